@@ -1,5 +1,5 @@
-//! `bench all`: every goal with its floor, one part after the other. Each part runs in a process of its own, so that none
-//! inherits what another one has left in memory.
+//! `bench all`: runs the benchmark for every performance goal, together with its floor. Each benchmark (a "part") runs in a
+//! separate process, so that no part inherits the memory state of another.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -12,8 +12,8 @@ use clap::CommandFactory;
 use crate::cpu;
 use crate::server::Build;
 
-/// Each part with the options that narrow it to what the goals ask. Those that say most come first.
-const ROWS: &[&str] = &[
+/// Each part, with the options that restrict it to the goals. The most informative parts come first.
+const PART_COMMAND_LINES: &[&str] = &[
     "shelf --rounds 3",
     "delivery --size 4096 --connections 64 --rounds 5",
     "screening",
@@ -31,53 +31,56 @@ const ROWS: &[&str] = &[
 ];
 
 /// Parts that have no goal, and so need no floor.
-const WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
+const PARTS_WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
 
-/// Whether a part takes an option.
-fn takes(part: &str, option: &str) -> bool {
+/// Whether a part accepts an option.
+fn accepts_option(part: &str, option: &str) -> bool {
     let bench = crate::Arguments::command();
     let mut options = bench
         .find_subcommand(part)
         .into_iter()
         .flat_map(clap::Command::get_arguments);
-    options.any(|known| known.get_id() == option)
+    options.any(|argument| argument.get_id() == option)
 }
 
-/// The arguments of each part, its name first. Beside a second build there are no floors, and only parts that compare builds.
-fn parts(second: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
-    ROWS.iter().filter_map(move |row| {
+/// Returns the arguments of each part, name first. A comparison with a second build skips the floors and the parts that cannot
+/// compare builds.
+fn parts(second_build: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
+    PART_COMMAND_LINES.iter().filter_map(move |row| {
         let part = row.split(' ').next()?;
         let mut arguments: Vec<&OsStr> = row.split(' ').map(OsStr::new).collect();
-        match second {
-            Some(dir) if takes(part, "beside") => arguments.extend([OsStr::new("--beside"), dir.as_os_str()]),
+        match second_build {
+            Some(dir) if accepts_option(part, "beside") => arguments.extend([OsStr::new("--beside"), dir.as_os_str()]),
             Some(_) => return None,
-            None if takes(part, "floor") && !WITHOUT_GOAL.contains(&part) => arguments.push(OsStr::new("--floor")),
+            None if accepts_option(part, "floor") && !PARTS_WITHOUT_GOAL.contains(&part) => {
+                arguments.push(OsStr::new("--floor"))
+            }
             None => {}
         }
         Some(arguments)
     })
 }
 
-pub(crate) fn run(dir: &Path, second: Option<&Build>) -> anyhow::Result<()> {
-    let own = std::env::current_exe().context("find this program")?;
+pub(crate) fn run(dir: &Path, second_build: Option<&Build>) -> anyhow::Result<()> {
+    let current_exe = std::env::current_exe().context("find this program")?;
     let (started, mut failed) = (Instant::now(), Vec::new());
     println!("{} cores, {}\n", cpu::cores(), dir.display());
-    for arguments in parts(second.map(|build| build.dir.as_path())) {
-        let (begun, row) = (Instant::now(), arguments[0].to_string_lossy());
-        let status = Command::new(&own).arg("--dir").arg(dir).args(&arguments).status();
-        let status = status.with_context(|| format!("run {}", own.display()))?;
-        eprintln!("bench {row}: {:.0} s", begun.elapsed().as_secs_f64());
-        // What the others find is worth having all the same.
+    for arguments in parts(second_build.map(|build| build.dir.as_path())) {
+        let (part_started, part) = (Instant::now(), arguments[0].to_string_lossy());
+        let status = Command::new(&current_exe)
+            .arg("--dir")
+            .arg(dir)
+            .args(&arguments)
+            .status();
+        let status = status.with_context(|| format!("run {}", current_exe.display()))?;
+        eprintln!("bench {part}: {:.0} s", part_started.elapsed().as_secs_f64());
+        // Continue after a failure: the results of the other parts are still useful.
         if !status.success() {
-            failed.push(row);
+            failed.push(part);
         }
     }
     eprintln!("all: {:.0} s", started.elapsed().as_secs_f64());
-    ensure!(
-        failed.is_empty(),
-        "these did not come to their end: {}",
-        failed.join(", ")
-    );
+    ensure!(failed.is_empty(), "these benchmarks failed: {}", failed.join(", "));
     Ok(())
 }
 
@@ -93,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn measurements_in_turns_compare_builds() {
+    fn second_build_is_passed_to_parts_that_compare_builds() {
         let second = Some(Path::new("older"));
         let compared = parts_with(second, "--beside");
         assert_eq!(
@@ -105,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn one_run_has_the_floors_of_the_goals() {
+    fn run_includes_a_floor_for_each_goal() {
         let floors = parts_with(None, "--floor");
         for part in ["delivery", "append", "mixed", "mailbox", "idle-groups"] {
             assert!(floors.contains(&OsStr::new(part)), "{part}");

@@ -1,15 +1,15 @@
-//! `bench append`: how many messages a second one client brings in with APPEND: one after the other, several sent at
-//! once, and several in one command (MULTIAPPEND, RFC 3502).
+//! `bench append`: APPEND throughput of one client: sequential, pipelined, and with several messages in one command (MULTIAPPEND,
+//! RFC 3502).
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
 
-use crate::imap::{Client, How};
+use crate::imap::{Client, ConnectMode};
 use crate::limits::{APPEND_BATCH, MESSAGE_BYTES};
-use crate::message::Stock;
-use crate::report::{Findings, Shown};
+use crate::message::MessageGenerator;
+use crate::report::{Results, SpeedFormat};
 use crate::server::Server;
 use crate::turns::{self, Bench, Cell, Load};
 
@@ -19,78 +19,93 @@ pub(crate) struct Options {
     turns: turns::TurnOptions,
 }
 
-/// A way to bring messages in.
+/// How the client sends its messages.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Way {
+enum AppendMode {
     Single,
     Pipelined,
     Multi,
 }
 
-const WAYS: [Way; 3] = [Way::Single, Way::Pipelined, Way::Multi];
+const APPEND_MODES: [AppendMode; 3] = [AppendMode::Single, AppendMode::Pipelined, AppendMode::Multi];
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Findings {
+    let mut results = Results {
         title: "APPEND by one client, 4 kB",
-        heads: vec!["how"],
+        headings: vec!["how"],
         cells: cells(),
         unit: "msg",
-        shown: Shown::Rate,
+        speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
-    let stock = Stock::new(MESSAGE_BYTES[0]);
+    let generator = MessageGenerator::new(MESSAGE_BYTES[0]);
     let mut acknowledged = vec![0; bench.servers.len()];
-    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
-        let way = WAYS[which.cell];
-        if way == Way::Multi && !bench.runtime.block_on(offers_multi(&bench.servers[which.server]))? {
+    bench.run_all_turns(&mut results, options.turns.each.turn_duration(), |turn_id, duration| {
+        let mode = APPEND_MODES[turn_id.cell];
+        if mode == AppendMode::Multi
+            && !bench
+                .runtime
+                .block_on(supports_multiappend(&bench.servers[turn_id.server]))?
+        {
             return Ok(None);
         }
-        let turn = bench.turn(which, async |server| append(server, way, &stock, wanted).await)?;
-        acknowledged[which.server] += turn.operations;
+        let turn = bench.turn(turn_id, async |server| append(server, mode, &generator, duration).await)?;
+        acknowledged[turn_id.server] += turn.operations;
         Ok(Some(turn))
     })?;
-    findings.print(&bench.servers)?;
+    results.print(&bench.servers)?;
     bench.ensure_inboxes_hold(&acknowledged)?;
     bench.stop()
 }
 
 fn cells() -> Vec<Cell> {
-    let name = |way| match way {
-        Way::Single => "one after the other".to_owned(),
-        Way::Pipelined => format!("{APPEND_BATCH} sent at once"),
-        Way::Multi => format!("MULTIAPPEND, {APPEND_BATCH} a command"),
+    let name = |mode| match mode {
+        AppendMode::Single => "one after the other".to_owned(),
+        AppendMode::Pipelined => format!("{APPEND_BATCH} sent at once"),
+        AppendMode::Multi => format!("MULTIAPPEND, {APPEND_BATCH} a command"),
     };
-    let goal = |way| if way == Way::Pipelined { "" } else { "≥ 1.5" };
-    WAYS.map(|way| Cell::new([&name(way)], goal(way))).to_vec()
+    let goal = |mode| if mode == AppendMode::Pipelined { "" } else { "≥ 1.5" };
+    APPEND_MODES.map(|mode| Cell::new([&name(mode)], goal(mode))).to_vec()
 }
 
-async fn offers_multi(server: &Server) -> anyhow::Result<bool> {
-    let mut client = Client::connect(server.imap[0], &How::Plain).await?;
+async fn supports_multiappend(server: &Server) -> anyhow::Result<bool> {
+    let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     client.log_in(1).await?;
-    let offers = client.offers("MULTIAPPEND").await?;
+    let is_supported = client.offers("MULTIAPPEND").await?;
     client.log_out().await?;
-    Ok(offers)
+    Ok(is_supported)
 }
 
-async fn append(server: &Server, way: Way, stock: &Stock, wanted: Duration) -> anyhow::Result<Load> {
-    let mut client = Client::connect(server.imap[0], &How::Plain).await?;
-    client.log_in(way as usize + 1).await?;
-    let (started, mut waits, mut done) = (Instant::now(), Vec::new(), 0);
-    let batch = if way == Way::Single { 1 } else { APPEND_BATCH };
-    while started.elapsed() < wanted {
-        let begun = Instant::now();
-        let appended = client.append(stock, done..done + batch, way == Way::Multi).await;
+async fn append(
+    server: &Server,
+    mode: AppendMode,
+    generator: &MessageGenerator,
+    duration: Duration,
+) -> anyhow::Result<Load> {
+    let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
+    client.log_in(mode as usize + 1).await?;
+    let (started, mut latencies, mut message_count) = (Instant::now(), Vec::new(), 0);
+    let batch = if mode == AppendMode::Single { 1 } else { APPEND_BATCH };
+    while started.elapsed() < duration {
+        let batch_started = Instant::now();
+        let appended = client
+            .append(
+                generator,
+                message_count..message_count + batch,
+                mode == AppendMode::Multi,
+            )
+            .await;
         appended.context("append")?;
-        waits.push(begun.elapsed().as_secs_f64());
-        done += batch;
+        latencies.push(batch_started.elapsed().as_secs_f64());
+        message_count += batch;
     }
     let took = started.elapsed();
     client.log_out().await?;
     Ok(Load {
-        took,
-        operations: done,
-        waits,
+        elapsed: took,
+        operations: message_count,
+        latencies,
     })
 }

@@ -1,8 +1,8 @@
-//! `bench backup`: the first and the second backup of three nodes while mail comes in, beside restic on a Maildir of the same
+//! `bench backup`: the first and second backup of three nodes under delivery load, compared with restic on a Maildir of the same
 //! messages.
 //!
-//! Both begin with nothing of the mail in memory, and write to a directory on the same disk. The same clients deliver to the cluster
-//! during both, so their waits show what each backup takes from the machine. Between the backups one message in a hundred is added.
+//! Both start with a cold page cache and write to a directory on the same disk. The same clients deliver to the cluster during
+//! both, so their latency shows the load that each backup puts on the machine. Between the backups, 1% more messages are added.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -18,82 +18,87 @@ use clap::builder::RangedU64ValueParser;
 use tokio::runtime::Runtime;
 
 use crate::limits::{
-    ACCOUNTS, BACKUP_CHANGED_SHARE, BACKUP_FILL_STEP, BACKUP_MESSAGE_BYTES, CONNECTIONS, FILL_WITHIN,
-    GROW_MESSAGES_PER_LOOK, REBUILD_CLIENTS, REBUILD_LOOK_EVERY, REBUILD_WATCH, RESTART_MESSAGES_MAX,
+    ACCOUNTS, BACKUP_FILL_STEP, BACKUP_INCREMENT_DIVISOR, BACKUP_MESSAGE_BYTES, CONNECTIONS, FILL_TIMEOUT,
+    GROW_MESSAGES_PER_POLL, REBUILD_BASELINE_DURATION, REBUILD_CLIENTS, REBUILD_POLL_INTERVAL, RESTART_MESSAGES_MAX,
 };
-use crate::lmtp::{self, Recipients, Work};
-use crate::message::{self, Stock};
-use crate::report::{short, table};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::message::{self, MessageGenerator};
+use crate::report::{format_number, table};
 use crate::senders::p99_ms;
-use crate::server::{Server, succeed};
+use crate::server::{Server, run_checked};
 use crate::statistics::ratio;
 use crate::turns::{self, Kind};
 use crate::{disk, imap};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
-    /// Messages of all accounts together
+    /// Total number of messages in all accounts
     #[arg(long, default_value_t = 1_000_000,
           value_parser = RangedU64ValueParser::<u64>::new().range(100..=RESTART_MESSAGES_MAX))]
     messages: u64,
-    /// Where the ports of the cluster start; 7,000 above it are used
+    /// Base port of the cluster; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::place(dir)?;
-    let [maildir, repository, archive] = ["maildir", "restic", "archive"].map(|name| place.path().join(name));
+    let temp_dir = turns::server_temp_dir(dir)?;
+    let [maildir, repository, archive] = ["maildir", "restic", "archive"].map(|name| temp_dir.path().join(name));
     let restic = |arguments: &[&str]| {
         let mut command = Command::new("restic");
-        command.current_dir(place.path()).env("RESTIC_PASSWORD", "bench");
+        command.current_dir(temp_dir.path()).env("RESTIC_PASSWORD", "bench");
         command.args(["--repo", "restic", "--cache-dir", "restic-cache", "--quiet"]);
-        succeed(command.args(arguments).stdin(Stdio::null())).map(drop)
+        run_checked(command.args(arguments).stdin(Stdio::null())).map(drop)
     };
     restic(&["init"]).context("install it with .ci/packages bench")?;
     fs::create_dir(&archive)?;
-    let to = archive.to_str().context("the directory has no name in UTF-8")?;
+    let archive_path = archive.to_str().context("the archive path is not valid UTF-8")?;
 
-    let mut server = Kind::ThreeNodes.start(place.path(), options.base_port)?;
+    let mut server = Kind::ThreeNodes.start(temp_dir.path(), options.base_port)?;
     let mut mail = Mail::new(maildir)?;
     let (mut rows, mut sizes) = (Vec::new(), [0, 0]);
     for (round, messages) in [
         ("first", options.messages),
-        ("second", options.messages / BACKUP_CHANGED_SHARE),
+        ("second", options.messages / BACKUP_INCREMENT_DIVISOR),
     ] {
         mail.add(&server, messages)?;
         server.settle()?;
         server.restart(true)?;
-        disk::drop_from_memory(&mail.maildir)?;
-        let (_, before_ms) = mail.watch(&server, || {
-            sleep(REBUILD_WATCH);
+        disk::evict_from_page_cache(&mail.maildir)?;
+        let (_, before_ms) = mail.measure_under_load(&server, || {
+            sleep(REBUILD_BASELINE_DURATION);
             Ok(())
         })?;
-        let theirs = mail.watch(&server, || restic(&["backup", "maildir"]))?;
-        let ours = mail.watch(&server, || server.ask(&["backup", "run", "--to", to]).map(drop))?;
-        let runs = [("restic", theirs, &repository), ("Holdfast", ours, &archive)];
+        let restic_run = mail.measure_under_load(&server, || restic(&["backup", "maildir"]))?;
+        let holdfast_run = mail.measure_under_load(&server, || {
+            server.run_tool(&["backup", "run", "--to", archive_path]).map(drop)
+        })?;
+        let runs = [
+            ("restic", restic_run, &repository),
+            ("Holdfast", holdfast_run, &archive),
+        ];
         for ((name, (took, p99_ms), dir), size) in runs.into_iter().zip(&mut sizes) {
-            let before = std::mem::replace(size, octets_below(dir)?);
+            let previous_size = std::mem::replace(size, octets_below(dir)?);
             #[expect(clippy::cast_precision_loss, reason = "a number of octets")]
             let figures = [
                 took.as_secs_f64(),
-                ratio(took.as_secs_f64(), theirs.0.as_secs_f64()),
-                size.saturating_sub(before) as f64 / 1e6,
+                ratio(took.as_secs_f64(), restic_run.0.as_secs_f64()),
+                size.saturating_sub(previous_size) as f64 / 1e6,
                 p99_ms,
                 ratio(p99_ms, before_ms),
             ];
             let row = [round.to_owned(), messages.to_string(), name.to_owned()];
-            rows.push(row.into_iter().chain(figures.map(short)).collect());
+            rows.push(row.into_iter().chain(figures.map(format_number)).collect());
         }
     }
-    let found = mail.runtime.block_on(imap::count_inboxes(&server))?;
+    let stored = mail.runtime.block_on(imap::count_inboxes(&server))?;
     ensure!(
-        found == mail.acknowledged,
-        "{} were acknowledged, and {found} are there",
+        stored == mail.acknowledged,
+        "{} messages were acknowledged, but the inboxes hold {stored}",
         mail.acknowledged
     );
     let started = Instant::now();
-    server.ask(&["backup", "check", to, "--key"])?;
+    server.run_tool(&["backup", "check", archive_path, "--key"])?;
     println!("### Backups of messages of {BACKUP_MESSAGE_BYTES} octets\n");
     let header = [
         "backup",
@@ -108,7 +113,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     println!("{}\n", table(header.map(str::to_owned).to_vec(), rows.into_iter()));
     println!(
         "`backup check --key` took {} s.\n",
-        short(started.elapsed().as_secs_f64())
+        format_number(started.elapsed().as_secs_f64())
     );
     server.stop()
 }
@@ -116,12 +121,12 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 /// The same messages in a cluster and in a Maildir.
 struct Mail {
     runtime: Runtime,
-    stock: Arc<Stock>,
-    numbers: Arc<AtomicU64>,
+    generator: Arc<MessageGenerator>,
+    next_message_number: Arc<AtomicU64>,
     acknowledged: u64,
     maildir: PathBuf,
     /// Messages in the Maildir.
-    written: u64,
+    maildir_messages: u64,
 }
 
 impl Mail {
@@ -131,76 +136,85 @@ impl Mail {
         }
         Ok(Self {
             runtime: turns::runtime()?,
-            stock: Arc::new(Stock::of(message::Kind::Distinct, BACKUP_MESSAGE_BYTES)),
-            numbers: Arc::default(),
+            generator: Arc::new(MessageGenerator::with_kind(
+                message::Kind::Distinct,
+                BACKUP_MESSAGE_BYTES,
+            )),
+            next_message_number: Arc::default(),
             acknowledged: 0,
             maildir,
-            written: 0,
+            maildir_messages: 0,
         })
     }
 
     fn deliver(&mut self, to: &[SocketAddr], connections: usize, messages_max: u64) -> anyhow::Result<Vec<f64>> {
-        let work = Work {
+        let workload = Workload {
             connections,
             recipients: Recipients::Accounts(1),
-            stock: self.stock.clone(),
-            wanted: FILL_WITHIN,
+            generator: self.generator.clone(),
+            duration: FILL_TIMEOUT,
             messages_max,
         };
-        let load = self.runtime.block_on(lmtp::deliver(to, &work, &self.numbers))?;
+        let load = self
+            .runtime
+            .block_on(lmtp::deliver(to, &workload, &self.next_message_number))?;
         self.acknowledged += load.operations as u64;
-        Ok(load.waits)
+        Ok(load.latencies)
     }
 
-    /// Delivers so many more, and gives the Maildir as many as the cluster has.
+    /// Delivers `messages` more messages, and fills the Maildir up to the cluster's count.
     fn add(&mut self, server: &Server, messages: u64) -> anyhow::Result<()> {
-        let wanted = self.acknowledged + messages;
-        while self.acknowledged < wanted {
-            let step = BACKUP_FILL_STEP.min(wanted - self.acknowledged);
+        let target_count = self.acknowledged + messages;
+        while self.acknowledged < target_count {
+            let step = BACKUP_FILL_STEP.min(target_count - self.acknowledged);
             self.deliver(&server.lmtp, CONNECTIONS[2], step)?;
             eprintln!("{}: {} messages", server.name, self.acknowledged);
         }
         let mut message = Vec::new();
-        for number in self.written..self.acknowledged {
-            self.stock.write(number, &mut message);
+        for number in self.maildir_messages..self.acknowledged {
+            self.generator.write(number, &mut message);
             let name = format!("user{}/cur/{number}.bench:2,", number % ACCOUNTS as u64);
             fs::write(self.maildir.join(name), &message).context("write the Maildir")?;
         }
-        self.written = self.acknowledged;
+        self.maildir_messages = self.acknowledged;
         nix::unistd::sync();
         Ok(())
     }
 
-    /// Delivers at a steady rate while `work` runs. Returns how long that took, and the p99 wait in milliseconds.
-    fn watch(&mut self, server: &Server, work: impl FnOnce() -> anyhow::Result<()>) -> anyhow::Result<(Duration, f64)> {
-        let (ends, addresses) = (AtomicBool::new(false), server.lmtp.clone());
+    /// Delivers at a steady rate while `action` runs. Returns the duration of `action` and the p99 latency in milliseconds.
+    fn measure_under_load(
+        &mut self,
+        server: &Server,
+        action: impl FnOnce() -> anyhow::Result<()>,
+    ) -> anyhow::Result<(Duration, f64)> {
+        let (should_stop, addresses) = (AtomicBool::new(false), server.lmtp.clone());
         thread::scope(|scope| {
             let clients = scope.spawn(|| {
-                let mut waits = Vec::new();
-                while !ends.load(Ordering::Relaxed) {
-                    let look = Instant::now();
-                    waits.extend(self.deliver(&addresses, REBUILD_CLIENTS, GROW_MESSAGES_PER_LOOK)?);
-                    sleep(REBUILD_LOOK_EVERY.saturating_sub(look.elapsed()));
+                let mut latencies = Vec::new();
+                while !should_stop.load(Ordering::Relaxed) {
+                    let batch_started = Instant::now();
+                    latencies.extend(self.deliver(&addresses, REBUILD_CLIENTS, GROW_MESSAGES_PER_POLL)?);
+                    sleep(REBUILD_POLL_INTERVAL.saturating_sub(batch_started.elapsed()));
                 }
-                anyhow::Ok(waits)
+                anyhow::Ok(latencies)
             });
             let started = Instant::now();
-            let took = work().map(|()| started.elapsed());
-            ends.store(true, Ordering::Relaxed);
-            let mut waits = clients.join().map_err(|_| anyhow!("a client ended"))??;
-            Ok((took?, p99_ms(&mut waits)))
+            let took = action().map(|()| started.elapsed());
+            should_stop.store(true, Ordering::Relaxed);
+            let mut latencies = clients.join().map_err(|_| anyhow!("the delivery thread panicked"))??;
+            Ok((took?, p99_ms(&mut latencies)))
         })
     }
 }
 
-/// The lengths of all files below a directory. A file may go meanwhile.
+/// Returns the total size of the files below a directory. Tolerates files that are deleted during the scan.
 fn octets_below(dir: &Path) -> anyhow::Result<u64> {
     let mut octets = 0;
     for entry in fs::read_dir(dir).with_context(|| format!("list {}", dir.display()))? {
         let entry = entry?;
         octets += match entry.metadata() {
-            Ok(found) if found.is_dir() => octets_below(&entry.path())?,
-            found => found.map_or(0, |found| found.len()),
+            Ok(metadata) if metadata.is_dir() => octets_below(&entry.path())?,
+            metadata => metadata.map_or(0, |metadata| metadata.len()),
         };
     }
     Ok(octets)

@@ -10,28 +10,28 @@ use nix::sys::time::TimeVal;
 use nix::time::{clock_getcpuclockid, clock_gettime};
 use nix::unistd::Pid;
 
-/// Ticks per second in what Linux tells about CPU time, whatever the kernel counts with.
+/// Linux reports CPU time in this many ticks per second, regardless of the kernel's internal tick rate.
 const TICKS_PER_SECOND: u64 = 100;
 
 /// One line of `/proc/PID/stat`.
 #[derive(Debug, PartialEq, Eq)]
 struct Process {
     parent: u32,
-    /// Of children that have ended and were waited for.
-    ended_ticks: u64,
+    /// CPU time of children that have exited and been reaped.
+    reaped_child_ticks: u64,
 }
 
-/// CPU time that these processes and all that they started have used, those included that have ended and were waited
-/// for by one of them. It only grows as long as the roots live, but for the last ticks of a process that ends.
+/// Returns the CPU time of these processes and their descendants, including reaped ones. It is monotonic while the roots live,
+/// except for the last ticks of a process that exits.
 pub(crate) fn of_trees(roots: &[u32]) -> anyhow::Result<Duration> {
     let processes = trees(roots)?;
     let used = processes.iter();
     Ok(used
-        .map(|(pid, process)| of_process(*pid) + of_ticks(process.ended_ticks))
+        .map(|(pid, process)| of_process(*pid) + of_ticks(process.reaped_child_ticks))
         .sum())
 }
 
-/// Numbers of these processes and all that they started.
+/// Returns the PIDs of these processes and their descendants.
 pub(crate) fn tree(roots: &[u32]) -> anyhow::Result<Vec<u32>> {
     Ok(trees(roots)?.into_keys().collect())
 }
@@ -42,32 +42,31 @@ fn trees(roots: &[u32]) -> anyhow::Result<BTreeMap<u32, Process>> {
         let Some(pid) = entry?.file_name().to_str().and_then(|name| name.parse::<u32>().ok()) else {
             continue;
         };
-        // It may have ended since.
+        // The process may have exited.
         let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok();
         if let Some(process) = stat.as_deref().and_then(parse_stat) {
             processes.insert(pid, process);
         }
     }
-    let (mut found, mut left) = (BTreeMap::new(), roots.to_vec());
-    while let Some(pid) = left.pop() {
+    let (mut descendants, mut pending) = (BTreeMap::new(), roots.to_vec());
+    while let Some(pid) = pending.pop() {
         if let Some(process) = processes.remove(&pid) {
             let children = processes.iter().filter(|(_, child)| child.parent == pid);
-            left.extend(children.map(|(pid, _)| pid));
-            found.insert(pid, process);
+            pending.extend(children.map(|(pid, _)| pid));
+            descendants.insert(pid, process);
         }
     }
-    Ok(found)
+    Ok(descendants)
 }
 
-/// What a process itself has used, to the microsecond, which ticks of 10 ms are too coarse for. Nothing when it has
-/// ended since.
+/// Returns a process's own CPU time with microsecond resolution; 10 ms ticks are too coarse. Returns zero if it has exited.
 fn of_process(pid: u32) -> Duration {
     let pid = Pid::from_raw(i32::try_from(pid).unwrap_or(i32::MAX));
     let clock = clock_getcpuclockid(pid).and_then(clock_gettime);
     clock.map_or(Duration::ZERO, Duration::from)
 }
 
-/// Fields as in proc_pid_stat(5). The name in parentheses may hold anything, so fields count from behind it.
+/// Parses the fields of proc_pid_stat(5). The name in parentheses may contain any character, so fields are counted from its end.
 fn parse_stat(line: &str) -> Option<Process> {
     let (_, fields) = line.rsplit_once(") ")?;
     let fields: Vec<&str> = fields.split_whitespace().collect();
@@ -75,7 +74,7 @@ fn parse_stat(line: &str) -> Option<Process> {
     let ticks = fields.get(13..15)?.iter().map(|field| field.parse::<u64>());
     Some(Process {
         parent: fields.get(1)?.parse().ok()?,
-        ended_ticks: ticks.sum::<Result<_, _>>().ok()?,
+        reaped_child_ticks: ticks.sum::<Result<_, _>>().ok()?,
     })
 }
 
@@ -89,7 +88,7 @@ pub(crate) fn of_self() -> anyhow::Result<Duration> {
     Ok(duration(usage.user_time()) + duration(usage.system_time()))
 }
 
-/// CPU time that all cores together were busy since the machine started, time that the hypervisor took included.
+/// Returns the total busy time of all cores since boot, including steal time.
 pub(crate) fn of_machine() -> anyhow::Result<Duration> {
     let stat = fs::read_to_string("/proc/stat").context("read /proc/stat")?;
     busy_ticks(&stat)
@@ -104,8 +103,8 @@ fn busy_ticks(stat: &str) -> Option<u64> {
         .split_whitespace()
         .map_while(|field| field.parse().ok())
         .collect();
-    let waiting = fields.get(3)? + fields.get(4)?;
-    Some(fields.iter().take(8).sum::<u64>() - waiting)
+    let idle_ticks = fields.get(3)? + fields.get(4)?;
+    Some(fields.iter().take(8).sum::<u64>() - idle_ticks)
 }
 
 fn of_ticks(ticks: u64) -> Duration {
@@ -122,42 +121,42 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_name_of_a_process_may_hold_anything() {
+    fn stat_parser_accepts_any_process_name() {
         let line = "7 (a) b (c) S 3 7 7 0 -1 4194560 1 2 3 4 10 20 30 40 20 0 5 0 99";
         assert_eq!(
             parse_stat(line),
             Some(Process {
                 parent: 3,
-                ended_ticks: 70
+                reaped_child_ticks: 70
             })
         );
         assert_eq!(parse_stat("7 (a) S 3 7"), None);
     }
 
     #[test]
-    fn waiting_is_not_work() {
+    fn busy_ticks_exclude_idle_and_iowait() {
         assert_eq!(busy_ticks("cpu  10 1 5 1000 500 2 3 4 0 0\ncpu0 1\n"), Some(25));
         assert_eq!(busy_ticks("intr 5\n"), None);
     }
 
     #[test]
-    fn a_tree_counts_its_children() {
-        let own = of_trees(&[std::process::id()]).unwrap();
+    fn tree_cpu_time_includes_children() {
+        let initial_cpu = of_trees(&[std::process::id()]).unwrap();
         let started = std::time::Instant::now();
         let mut child = std::process::Command::new("sh")
             .args(["-c", "while :; do :; done"])
             .spawn()
             .unwrap();
-        let grew = |time: Duration| time > own + Duration::from_millis(100);
-        let mut with_child = own;
+        let grew = |time: Duration| time > initial_cpu + Duration::from_millis(100);
+        let mut with_child = initial_cpu;
         while !grew(with_child) && started.elapsed() < Duration::from_secs(60) {
             std::thread::sleep(Duration::from_millis(20));
             with_child = of_trees(&[std::process::id()]).unwrap();
         }
         child.kill().unwrap();
         child.wait().unwrap();
-        assert!(grew(with_child), "{own:?} became {with_child:?}");
-        // User and system time of what has ended come in whole ticks.
+        assert!(grew(with_child), "{initial_cpu:?} became {with_child:?}");
+        // The user and system time of exited processes are reported in whole ticks.
         let ticks = of_ticks(2);
         assert!(of_trees(&[std::process::id()]).unwrap() + ticks >= with_child);
     }

@@ -1,5 +1,4 @@
-//! The disk: what it can do by itself, which is small appends, each synced before the next; and files that are on it and
-//! not in memory.
+//! Measures the disk's raw rate of small synced appends, and evicts files from the page cache.
 
 use std::fs::File;
 use std::io::{Read, Write};
@@ -10,15 +9,15 @@ use anyhow::{Context, ensure};
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use nix::sys::statfs::{TMPFS_MAGIC, statfs};
 
-use crate::limits::{CHECKED_BYTES, PROBE_BYTES, PROBE_FOR};
+use crate::limits::{CACHE_CHECK_BYTES, PROBE_BYTES, PROBE_DURATION};
 use crate::process_io;
 
 fn is_in_memory(dir: &Path) -> anyhow::Result<bool> {
-    let found = statfs(dir).with_context(|| format!("look at {}", dir.display()))?;
-    Ok(found.filesystem_type() == TMPFS_MAGIC)
+    let stats = statfs(dir).with_context(|| format!("statfs {}", dir.display()))?;
+    Ok(stats.filesystem_type() == TMPFS_MAGIC)
 }
 
-/// Refuses directories in memory.
+/// Rejects directories on an in-memory file system.
 pub(crate) fn ensure_disk(dir: &Path) -> anyhow::Result<()> {
     ensure!(
         !is_in_memory(dir)?,
@@ -34,7 +33,7 @@ pub(crate) fn synced_appends_per_second(dir: &Path) -> anyhow::Result<f64> {
     let bytes = [b'x'; PROBE_BYTES];
     let started = Instant::now();
     let mut appends = 0_u32;
-    while started.elapsed() < PROBE_FOR {
+    while started.elapsed() < PROBE_DURATION {
         file.write_all(&bytes)
             .and_then(|()| file.sync_data())
             .context("append to a file")?;
@@ -43,7 +42,7 @@ pub(crate) fn synced_appends_per_second(dir: &Path) -> anyhow::Result<f64> {
     Ok(f64::from(appends) / started.elapsed().as_secs_f64())
 }
 
-/// Octets per second that the disk takes of one file written from end to end, synced at its end.
+/// Measures sequential write throughput in octets per second: one file, with one sync at the end.
 pub(crate) fn written_per_second(dir: &Path, octets: u64) -> anyhow::Result<f64> {
     let mut file: File = tempfile::tempfile_in(dir).context("make a file to measure the disk with")?;
     let bytes = vec![b'x'; 1 << 20];
@@ -58,55 +57,55 @@ pub(crate) fn written_per_second(dir: &Path, octets: u64) -> anyhow::Result<f64>
     Ok(written / started.elapsed().as_secs_f64())
 }
 
-/// Has the kernel forget the contents of all files below `dir`, so that they are read from the disk next time. Names and
-/// attributes of files may stay in memory. A floor's directory has no disk, and stays as it is.
+/// Evicts all files below `dir` from the page cache, so that the next read goes to the disk. Names and attributes may stay
+/// cached. Does nothing for a floor's directory, which has no disk.
 ///
 /// # Errors
-/// When a file cannot be read, or the largest one stays in memory all the same.
-pub(crate) fn drop_from_memory(dir: &Path) -> anyhow::Result<()> {
+/// When a file cannot be read, or the largest one remains cached.
+pub(crate) fn evict_from_page_cache(dir: &Path) -> anyhow::Result<()> {
     if is_in_memory(dir)? {
         return Ok(());
     }
-    // What is not on the disk yet stays.
+    // Dirty pages cannot be evicted.
     let top = File::open(dir).with_context(|| format!("open {}", dir.display()))?;
     nix::unistd::syncfs(&top).context("sync a file system")?;
-    let (mut largest, mut left) = (None, vec![dir.to_owned()]);
-    while let Some(dir) = left.pop() {
+    let (mut largest, mut pending_dirs) = (None, vec![dir.to_owned()]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in std::fs::read_dir(&dir).with_context(|| format!("list {}", dir.display()))? {
             let entry = entry?;
             let (kind, path) = (entry.file_type()?, entry.path());
             if kind.is_dir() {
-                left.push(path);
+                pending_dirs.push(path);
             } else if kind.is_file() {
                 let file = File::open(&path).with_context(|| format!("open {}", path.display()))?;
-                forget(&file)?;
+                evict_file(&file)?;
                 let size = entry.metadata()?.len();
                 largest = largest.max(Some((size, path)));
             }
         }
     }
     match largest {
-        Some((size, path)) if size >= CHECKED_BYTES as u64 => ensure_on_disk(&path),
+        Some((size, path)) if size >= CACHE_CHECK_BYTES as u64 => ensure_on_disk(&path),
         _ => Ok(()),
     }
 }
 
-fn forget(file: &File) -> anyhow::Result<()> {
-    posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED).context("drop a file from memory")
+fn evict_file(file: &File) -> anyhow::Result<()> {
+    posix_fadvise(file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED).context("evict a file from the page cache")
 }
 
-/// Reads a bit of a file, and sees whether the disk had to be asked.
+/// Reads part of a file and checks that the read went to the disk.
 fn ensure_on_disk(path: &Path) -> anyhow::Result<()> {
     let mut file = File::open(path).with_context(|| format!("open {}", path.display()))?;
     let before = process_io::of(std::process::id())?.read_bytes;
-    let mut bytes = vec![0; CHECKED_BYTES];
+    let mut bytes = vec![0; CACHE_CHECK_BYTES];
     file.read_exact(&mut bytes)
         .with_context(|| format!("read {}", path.display()))?;
     let read = process_io::of(std::process::id())?.read_bytes - before;
     ensure!(
-        read >= CHECKED_BYTES as u64,
-        "{} stays in memory: this file system cannot be measured cold",
+        read >= CACHE_CHECK_BYTES as u64,
+        "{} stays in the page cache: cold reads cannot be measured on this file system",
         path.display()
     );
-    forget(&file)
+    evict_file(&file)
 }

@@ -1,4 +1,4 @@
-//! Mailboxes with many messages, made as fast as a server takes them; how fast is not measured here.
+//! Fills large mailboxes as fast as the server allows. The fill rate is not measured.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -6,12 +6,12 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use anyhow::{Context, ensure};
 use tokio::task::JoinSet;
 
-use crate::imap::{Client, How};
+use crate::imap::{Client, ConnectMode};
 use crate::limits::{FILL_BATCH, FILL_CLIENTS};
-use crate::message::{Kind, Stock};
+use crate::message::{Kind, MessageGenerator};
 use crate::server::Server;
 
-/// What a mailbox is to hold: messages of one size, every other one with `\Seen`.
+/// The desired contents of a mailbox: messages of one size, every other one with `\Seen`.
 #[derive(Clone, Copy)]
 pub(crate) struct Mailbox {
     pub(crate) account: usize,
@@ -20,53 +20,51 @@ pub(crate) struct Mailbox {
     pub(crate) kind: Kind,
 }
 
-/// Puts the messages into the INBOX of the account, and sees that all are there.
+/// Stores the messages in the account's INBOX and verifies the count.
 ///
 /// # Errors
-/// When the server refuses one.
+/// When the server rejects a message.
 pub(crate) async fn fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
     let filling = try_fill(server, mailbox).await;
     filling.with_context(|| format!("fill a mailbox of {} with {} messages", server.name, mailbox.messages))
 }
 
 async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
-    let mut first = Client::connect(server.imap[0], &How::Plain).await?;
+    let mut first = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     first.log_in(mailbox.account).await?;
     let is_multi = first.offers("MULTIAPPEND").await?;
-    // One lock on the mailbox for many messages, or many messages under way at once.
+    // Either take the mailbox lock once for many messages, or keep many messages in flight.
     let clients = if is_multi {
         1
     } else {
         mailbox.messages.div_ceil(FILL_BATCH).min(FILL_CLIENTS)
     };
-    let (stock, done) = (
-        Arc::new(Stock::of(mailbox.kind, mailbox.size)),
+    let (generator, next_message) = (
+        Arc::new(MessageGenerator::with_kind(mailbox.kind, mailbox.size)),
         Arc::new(AtomicUsize::new(0)),
     );
     let mut tasks = JoinSet::new();
     for client in 0..clients {
         let address = server.imap[client % server.imap.len()];
-        let (stock, done) = (stock.clone(), done.clone());
+        let (generator, next_message) = (generator.clone(), next_message.clone());
         tasks.spawn(async move {
-            let mut client = Client::connect(address, &How::Plain).await?;
+            let mut client = Client::connect(address, &ConnectMode::Plain).await?;
             client.log_in(mailbox.account).await?;
             loop {
-                let from = done.fetch_add(FILL_BATCH, Ordering::Relaxed);
+                let from = next_message.fetch_add(FILL_BATCH, Ordering::Relaxed);
                 let until = mailbox.messages.min(from + FILL_BATCH);
                 if from >= until {
                     return client.log_out().await;
                 }
-                client.append(&stock, from..until, is_multi).await?;
+                client.append(&generator, from..until, is_multi).await?;
             }
         });
     }
-    while let Some(ended) = tasks.join_next().await {
-        ended.context("a client ended")??;
+    while let Some(joined) = tasks.join_next().await {
+        joined.context("a client task failed")??;
     }
     let answer = first.run("SELECT INBOX").await?;
-    let exists = answer
-        .number("EXISTS")
-        .context("SELECT does not say how many messages there are")?;
-    ensure!(exists == mailbox.messages as u64, "it has {exists} messages");
+    let exists = answer.number("EXISTS").context("the SELECT response has no EXISTS")?;
+    ensure!(exists == mailbox.messages as u64, "the mailbox has {exists} messages");
     first.log_out().await
 }

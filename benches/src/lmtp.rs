@@ -1,9 +1,9 @@
-//! The load: LMTP clients (RFC 2033) that deliver one message after the other, each as fast as its server answers. With one
-//! recipient they can also speak SMTP, which then differs in the greeting alone.
+//! The load generator: LMTP clients (RFC 2033) that each deliver messages sequentially, as fast as the server answers. With one
+//! recipient they can also use SMTP, which then differs only in the greeting.
 //!
 //! Invariants
-//! - A message counts once its recipient was answered with 250.
-//! - Clients pipeline and declare the size where the server offers it, as mail servers do.
+//! - A message counts once the server has answered 250 for its recipient.
+//! - Clients pipeline and declare the size if the server offers it, as mail servers do.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -16,61 +16,62 @@ use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-use crate::limits::{ACCOUNTS, ANSWER_WITHIN, REPLY_LINE_BYTES_MAX};
-use crate::message::Stock;
+use crate::limits::{ACCOUNTS, REPLY_LINE_BYTES_MAX, REPLY_TIMEOUT};
+use crate::message::MessageGenerator;
 use crate::turns::Load;
 
-/// What is to be delivered.
+/// Describes a delivery workload.
 #[derive(Clone)]
-pub(crate) struct Work {
+pub(crate) struct Workload {
     pub(crate) connections: usize,
     pub(crate) recipients: Recipients,
-    pub(crate) stock: Arc<Stock>,
-    /// About how long.
-    pub(crate) wanted: Duration,
-    /// Most messages; a message to several accounts is one.
+    pub(crate) generator: Arc<MessageGenerator>,
+    /// Approximate duration.
+    pub(crate) duration: Duration,
+    /// Maximum messages. A message to several accounts counts once.
     pub(crate) messages_max: u64,
 }
 
-/// Whom each message goes to.
+/// The recipients of each message.
 #[derive(Clone, Copy)]
 pub(crate) enum Recipients {
-    /// So many accounts, the first of them another for each message.
+    /// This many accounts, starting at a different one for each message.
     Accounts(usize),
-    /// One account, another for each message, as other sites send.
+    /// One account, different for each message, over SMTP as from a remote site.
     AccountOverSmtp,
-    /// One address in the next of so many domains. Its local part is a [`Stamp`], whose time counts from this instant.
-    Elsewhere(u64, Instant),
+    /// One remote address, round-robin over this many domains. Its local part is a [`Stamp`], whose time is relative to this
+    /// instant.
+    Remote(u64, Instant),
 }
 
 impl Recipients {
     fn count(self) -> usize {
         match self {
             Self::Accounts(count) => count,
-            Self::AccountOverSmtp | Self::Elsewhere(..) => 1,
+            Self::AccountOverSmtp | Self::Remote(..) => 1,
         }
     }
 
-    fn address(self, number: u64, at: u64) -> String {
+    fn address(self, number: u64, recipient_index: u64) -> String {
         match self {
             Self::Accounts(_) | Self::AccountOverSmtp => {
-                format!("user{}@demo.test", (number + at) % ACCOUNTS as u64 + 1)
+                format!("user{}@demo.test", (number + recipient_index) % ACCOUNTS as u64 + 1)
             }
-            Self::Elsewhere(domains, began) => {
+            Self::Remote(domains, began) => {
                 format!("{number}.{}@d{}.test", began.elapsed().as_millis(), number % domains)
             }
         }
     }
 }
 
-/// What an address at another site tells of its message.
+/// Data about a message, encoded in its remote recipient address.
 pub(crate) struct Stamp {
     pub(crate) number: u64,
     pub(crate) sent_ms: u64,
 }
 
 impl Stamp {
-    /// That in a RCPT command.
+    /// Extracts the stamp from a RCPT command.
     pub(crate) fn find(command: &str) -> Option<Self> {
         let (number, sent_ms) = command.split_once('<')?.1.split_once('@')?.0.split_once('.')?;
         let (number, sent_ms) = (number.parse().ok()?, sent_ms.parse().ok()?);
@@ -78,30 +79,41 @@ impl Stamp {
     }
 }
 
-/// Delivers over connections that take the addresses in turn. Numbers of messages are taken from `numbers`, which tell
-/// them apart. What counts as an operation is a message for one account.
+/// Delivers over connections that are spread round-robin over `addresses`. `next_number` supplies unique message numbers. One
+/// operation is one message for one account.
 ///
 /// # Errors
-/// When a server does not answer, or not with success.
-pub(crate) async fn deliver(addresses: &[SocketAddr], work: &Work, numbers: &Arc<AtomicU64>) -> anyhow::Result<Load> {
+/// When a server does not answer, or answers with an error.
+pub(crate) async fn deliver(
+    addresses: &[SocketAddr],
+    workload: &Workload,
+    next_number: &Arc<AtomicU64>,
+) -> anyhow::Result<Load> {
     let mut clients = Vec::new();
-    for address in addresses.iter().cycle().take(work.connections) {
-        clients.push(Client::connect(*address, work.recipients).await?);
+    for address in addresses.iter().cycle().take(workload.connections) {
+        clients.push(Client::connect(*address, workload.recipients).await?);
     }
     let started = Instant::now();
     let mut tasks = JoinSet::new();
-    let last = numbers.load(Ordering::Relaxed).saturating_add(work.messages_max);
+    let end_number = next_number
+        .load(Ordering::Relaxed)
+        .saturating_add(workload.messages_max);
     for client in clients {
-        tasks.spawn(client.run(work.clone(), numbers.clone(), started + work.wanted, last));
+        tasks.spawn(client.run(
+            workload.clone(),
+            next_number.clone(),
+            started + workload.duration,
+            end_number,
+        ));
     }
-    let mut waits = Vec::new();
-    while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a client ended")??);
+    let mut latencies = Vec::new();
+    while let Some(joined) = tasks.join_next().await {
+        latencies.extend(joined.context("a client task failed")??);
     }
     Ok(Load {
-        took: started.elapsed(),
-        operations: waits.len() * work.recipients.count(),
-        waits,
+        elapsed: started.elapsed(),
+        operations: latencies.len() * workload.recipients.count(),
+        latencies,
     })
 }
 
@@ -125,58 +137,67 @@ impl Client {
         client.expect("220").await?;
         let hello = match recipients {
             Recipients::Accounts(_) => b"LHLO bench.sender.test\r\n",
-            Recipients::AccountOverSmtp | Recipients::Elsewhere(..) => b"EHLO bench.sender.test\r\n",
+            Recipients::AccountOverSmtp | Recipients::Remote(..) => b"EHLO bench.sender.test\r\n",
         };
         client.send(hello).await?;
-        let offered = client.expect("250").await?;
-        client.declares_size = offered.iter().any(|line| line[4..].starts_with("SIZE"));
+        let extensions = client.expect("250").await?;
+        client.declares_size = extensions.iter().any(|line| line[4..].starts_with("SIZE"));
         ensure!(
-            offered.iter().any(|line| &line[4..] == "PIPELINING"),
+            extensions.iter().any(|line| &line[4..] == "PIPELINING"),
             "{address} does not offer PIPELINING"
         );
         Ok(client)
     }
 
-    async fn run(mut self, work: Work, numbers: Arc<AtomicU64>, until: Instant, last: u64) -> anyhow::Result<Vec<f64>> {
-        let (mut waits, mut message) = (Vec::new(), Vec::new());
-        while Instant::now() < until {
-            let number = numbers.fetch_add(1, Ordering::Relaxed);
-            if number >= last {
+    async fn run(
+        mut self,
+        workload: Workload,
+        next_number: Arc<AtomicU64>,
+        deadline: Instant,
+        end_number: u64,
+    ) -> anyhow::Result<Vec<f64>> {
+        let (mut latencies, mut message) = (Vec::new(), Vec::new());
+        while Instant::now() < deadline {
+            let number = next_number.fetch_add(1, Ordering::Relaxed);
+            if number >= end_number {
                 break;
             }
-            work.stock.write(number, &mut message);
+            workload.generator.write(number, &mut message);
             message.extend_from_slice(b".\r\n");
             let started = Instant::now();
-            let delivered = timeout(ANSWER_WITHIN, self.deliver(number, &work, &message)).await;
+            let delivered = timeout(REPLY_TIMEOUT, self.deliver(number, &workload, &message)).await;
             delivered.with_context(|| format!("{} does not answer", self.address))??;
-            waits.push(started.elapsed().as_secs_f64());
+            latencies.push(started.elapsed().as_secs_f64());
         }
         self.send(b"QUIT\r\n").await?;
-        Ok(waits)
+        Ok(latencies)
     }
 
-    /// `message` ends with the dot that ends it.
-    async fn deliver(&mut self, number: u64, work: &Work, message: &[u8]) -> anyhow::Result<()> {
+    /// `message` includes the terminating dot.
+    async fn deliver(&mut self, number: u64, workload: &Workload, message: &[u8]) -> anyhow::Result<()> {
         let mut commands = "MAIL FROM:<ann@sender.test>".to_owned();
         if self.declares_size {
             commands.push_str(&format!(" SIZE={}", message.len() - 3));
         }
-        commands.push_str(if work.stock.is_8bit() {
+        commands.push_str(if workload.generator.is_8bit() {
             " BODY=8BITMIME\r\n"
         } else {
             "\r\n"
         });
-        for at in 0..work.recipients.count() as u64 {
-            commands.push_str(&format!("RCPT TO:<{}>\r\n", work.recipients.address(number, at)));
+        for recipient_index in 0..workload.recipients.count() as u64 {
+            commands.push_str(&format!(
+                "RCPT TO:<{}>\r\n",
+                workload.recipients.address(number, recipient_index)
+            ));
         }
         commands.push_str("DATA\r\n");
         self.send(commands.as_bytes()).await?;
-        for _ in 0..=work.recipients.count() {
+        for _ in 0..=workload.recipients.count() {
             self.expect("250").await?;
         }
         self.expect("354").await?;
         self.send(message).await?;
-        for _ in 0..work.recipients.count() {
+        for _ in 0..workload.recipients.count() {
             self.expect("250").await?;
         }
         Ok(())
@@ -187,7 +208,7 @@ impl Client {
         sent.with_context(|| format!("write to {}", self.address))
     }
 
-    /// The lines of the next reply, which has to have this code.
+    /// Returns the lines of the next reply, which must have this code.
     async fn expect(&mut self, code: &str) -> anyhow::Result<Vec<String>> {
         let mut lines = Vec::new();
         loop {

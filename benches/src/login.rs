@@ -1,7 +1,7 @@
-//! `bench login`: how many log-ins over TLS a second: connection, handshake, LOGIN, LOGOUT.
+//! `bench login`: logins per second over TLS: connection, handshake, LOGIN, LOGOUT.
 //!
-//! Dovecot has its passwords in clear text, and Holdfast remembers for five minutes that a password was right, so that
-//! neither hashes here: what a hash costs is chosen, not achieved.
+//! Neither server hashes passwords here, because the cost of a hash is a matter of configuration. Dovecot has its passwords in
+//! clear text, and Holdfast caches a successful check for five minutes.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -11,9 +11,9 @@ use std::time::{Duration, Instant};
 use anyhow::Context;
 use tokio::task::JoinSet;
 
-use crate::imap::{self, Client, How};
+use crate::imap::{self, Client, ConnectMode};
 use crate::limits::{ACCOUNTS, LOGIN_CLIENTS};
-use crate::report::{Findings, Shown};
+use crate::report::{Results, SpeedFormat};
 use crate::server::Server;
 use crate::turns::{self, Bench, Cell, Load};
 
@@ -25,35 +25,37 @@ pub(crate) struct Options {
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let bench = Bench::start(dir, &options.turns)?;
-    let mut findings = Findings {
+    let mut results = Results {
         title: "Log-ins over TLS",
-        heads: vec!["clients"],
+        headings: vec!["clients"],
         cells: LOGIN_CLIENTS
             .map(|clients| Cell::new([&clients.to_string()], ""))
             .to_vec(),
         unit: "log-in",
-        shown: Shown::Rate,
+        speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
     for server in &bench.servers {
         bench.runtime.block_on(log_in_everywhere(server))?;
     }
-    let next = Arc::default();
-    bench.all_turns(&mut findings, options.turns.each.wanted(), |which, wanted| {
-        let clients = LOGIN_CLIENTS[which.cell];
-        let turn = bench.turn(which, async |server| log_in_for(server, clients, &next, wanted).await);
+    let next_account = Arc::default();
+    bench.run_all_turns(&mut results, options.turns.each.turn_duration(), |turn_id, duration| {
+        let clients = LOGIN_CLIENTS[turn_id.cell];
+        let turn = bench.turn(turn_id, async |server| {
+            run_login_clients(server, clients, &next_account, duration).await
+        });
         turn.map(Some)
     })?;
-    findings.print(&bench.servers)?;
+    results.print(&bench.servers)?;
     bench.stop()
 }
 
-/// Each account once at each node, which knows its password then.
+/// Logs in to each account once at each node, to fill the password cache.
 async fn log_in_everywhere(server: &Server) -> anyhow::Result<()> {
     for address in &server.imap {
         for account in 1..=ACCOUNTS {
-            let mut client = Client::connect(*address, &How::Plain).await?;
+            let mut client = Client::connect(*address, &ConnectMode::Plain).await?;
             client.log_in(account).await?;
             client.log_out().await?;
         }
@@ -61,37 +63,37 @@ async fn log_in_everywhere(server: &Server) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// `clients` at once, each logging in and out again.
-async fn log_in_for(
+/// Runs `clients` concurrent clients that each log in and out repeatedly.
+async fn run_login_clients(
     server: &Server,
     clients: usize,
-    next: &Arc<AtomicUsize>,
-    wanted: Duration,
+    next_account: &Arc<AtomicUsize>,
+    duration: Duration,
 ) -> anyhow::Result<Load> {
-    let (how, started) = (imap::tls(&server.trusted)?, Instant::now());
+    let (connect_mode, started) = (imap::tls(&server.trust_anchor)?, Instant::now());
     let mut tasks = JoinSet::new();
     for address in server.imaps.iter().copied().cycle().take(clients) {
-        let (how, next) = (how.clone(), next.clone());
+        let (connect_mode, next_account) = (connect_mode.clone(), next_account.clone());
         tasks.spawn(async move {
-            let mut waits = Vec::new();
-            while started.elapsed() < wanted {
-                let begun = Instant::now();
-                let account = next.fetch_add(1, Ordering::Relaxed) % ACCOUNTS + 1;
-                let mut client = Client::connect(address, &how).await?;
+            let mut latencies = Vec::new();
+            while started.elapsed() < duration {
+                let login_started = Instant::now();
+                let account = next_account.fetch_add(1, Ordering::Relaxed) % ACCOUNTS + 1;
+                let mut client = Client::connect(address, &connect_mode).await?;
                 client.log_in(account).await?;
-                waits.push(begun.elapsed().as_secs_f64());
+                latencies.push(login_started.elapsed().as_secs_f64());
                 client.log_out().await?;
             }
-            anyhow::Ok(waits)
+            anyhow::Ok(latencies)
         });
     }
-    let mut waits = Vec::new();
+    let mut latencies = Vec::new();
     while let Some(ended) = tasks.join_next().await {
-        waits.extend(ended.context("a client ended")??);
+        latencies.extend(ended.context("a client task failed")??);
     }
     Ok(Load {
-        took: started.elapsed(),
-        operations: waits.len(),
-        waits,
+        elapsed: started.elapsed(),
+        operations: latencies.len(),
+        latencies,
     })
 }

@@ -1,8 +1,8 @@
-//! `bench mailbox`: how long it takes to open large mailboxes, to read, sort and thread them, cold and warm.
+//! `bench mailbox`: the time to open, read, sort and thread large mailboxes, cold and warm.
 //!
-//! Cold is a server that was started a moment ago, with nothing of its files in memory; warm is the same command again in
-//! the same session. The first time is the first command ever that needs envelopes or header fields: a server may store
-//! them from then on, or since the message came.
+//! Cold means a freshly started server with none of its files in the page cache. Warm means the same command repeated in the same
+//! session. The first time is the first command ever that needs envelopes or header fields: a server may cache them then, or
+//! already at delivery.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -12,12 +12,12 @@ use clap::ValueEnum;
 use clap::builder::RangedU64ValueParser;
 
 use crate::fill::{self, Mailbox};
-use crate::imap::{Answer, Client, How};
+use crate::imap::{Client, ConnectMode, Response};
 use crate::limits::{MAILBOX_MESSAGES_MAX, MESSAGE_BYTES, SHORT_MESSAGE_BYTES};
 use crate::message::Kind;
-use crate::report::{Findings, Shown};
+use crate::report::{Results, SpeedFormat};
 use crate::server::Server;
-use crate::turns::{self, Bench, Cell, Load, Which};
+use crate::turns::{self, Bench, Cell, Load, TurnId};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -29,131 +29,136 @@ pub(crate) struct Options {
     messages: usize,
     /// The commands, separated by commas
     #[arg(long, value_enum, value_delimiter = ',', value_name = "COMMANDS",
-          default_values_t = WORKS.map(|work| work.asked))]
-    commands: Vec<Asked>,
+          default_values_t = COMMANDS.map(|work| work.kind))]
+    commands: Vec<CommandKind>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-enum Asked {
+enum CommandKind {
     /// SELECT of the larger mailbox
     Select,
-    /// FETCH FLAGS of the same
+    /// FETCH FLAGS of the larger mailbox
     Flags,
-    /// FETCH ENVELOPE of the smaller one
+    /// FETCH ENVELOPE of the smaller mailbox
     Envelope,
-    /// FETCH BODY.PEEK[] of the same
+    /// FETCH BODY.PEEK[] of the smaller mailbox
     Body,
-    /// FETCH of the header field Date of the same, as webmail sorts
+    /// FETCH of the Date header field in the smaller mailbox, as webmail does to sort
     Date,
-    /// FETCH of the header fields that a mail program lists, of the same
+    /// FETCH of the header fields for a mail client's message list, in the smaller mailbox
     Fields,
     /// SORT of the larger mailbox by date
     SortDate,
-    /// The same by subject
+    /// SORT of the larger mailbox by subject
     SortSubject,
-    /// THREAD REFERENCES of the same
+    /// THREAD REFERENCES of the larger mailbox
     Thread,
 }
 
-/// The commands that share one start of a server. Each command that reads bodies has to find them cold.
-const STARTS: [&[Asked]; 6] = [
-    &[Asked::Select, Asked::Flags, Asked::Envelope, Asked::Body],
-    &[Asked::Date],
-    &[Asked::Fields],
-    &[Asked::SortDate],
-    &[Asked::SortSubject],
-    &[Asked::Thread],
+/// The commands that share one server start. Each command that reads bodies must find them cold.
+const COMMANDS_PER_START: [&[CommandKind]; 6] = [
+    &[
+        CommandKind::Select,
+        CommandKind::Flags,
+        CommandKind::Envelope,
+        CommandKind::Body,
+    ],
+    &[CommandKind::Date],
+    &[CommandKind::Fields],
+    &[CommandKind::SortDate],
+    &[CommandKind::SortSubject],
+    &[CommandKind::Thread],
 ];
 
 /// A command that is measured.
-struct Work {
-    asked: Asked,
-    what: &'static str,
+struct MeasuredCommand {
+    kind: CommandKind,
+    label: &'static str,
     command: &'static str,
     goals: [&'static str; 3],
-    /// In the smaller mailbox.
-    in_small: bool,
-    /// Told apart from the others: the first time of all.
-    has_first: bool,
+    /// Whether the command runs on the smaller mailbox.
+    uses_small_mailbox: bool,
+    /// Whether the first execution ever is reported separately.
+    reports_first_run: bool,
 }
 
-const WORKS: [Work; 9] = [
-    Work {
-        asked: Asked::Select,
-        what: "SELECT",
+const COMMANDS: [MeasuredCommand; 9] = [
+    MeasuredCommand {
+        kind: CommandKind::Select,
+        label: "SELECT",
         command: "SELECT INBOX",
         goals: ["", "≤ 0.5", "≤ 1"],
-        in_small: false,
-        has_first: false,
+        uses_small_mailbox: false,
+        reports_first_run: false,
     },
-    Work {
-        asked: Asked::Flags,
-        what: "FETCH 1:* FLAGS",
+    MeasuredCommand {
+        kind: CommandKind::Flags,
+        label: "FETCH 1:* FLAGS",
         command: "FETCH 1:* (FLAGS)",
         goals: ["", "≤ 1", "≤ 1"],
-        in_small: false,
-        has_first: false,
+        uses_small_mailbox: false,
+        reports_first_run: false,
     },
-    Work {
-        asked: Asked::Envelope,
-        what: "FETCH 1:* ENVELOPE",
+    MeasuredCommand {
+        kind: CommandKind::Envelope,
+        label: "FETCH 1:* ENVELOPE",
         command: "FETCH 1:* (ENVELOPE)",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: true,
+        uses_small_mailbox: true,
+        reports_first_run: true,
     },
-    Work {
-        asked: Asked::Body,
-        what: "FETCH 1:* BODY.PEEK[]",
+    MeasuredCommand {
+        kind: CommandKind::Body,
+        label: "FETCH 1:* BODY.PEEK[]",
         command: "FETCH 1:* (BODY.PEEK[])",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: false,
+        uses_small_mailbox: true,
+        reports_first_run: false,
     },
-    Work {
-        asked: Asked::Date,
-        what: "FETCH 1:* HEADER.FIELDS (DATE)",
+    MeasuredCommand {
+        kind: CommandKind::Date,
+        label: "FETCH 1:* HEADER.FIELDS (DATE)",
         command: "FETCH 1:* (BODY.PEEK[HEADER.FIELDS (DATE)])",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: true,
+        uses_small_mailbox: true,
+        reports_first_run: true,
     },
-    Work {
-        asked: Asked::Fields,
-        what: "FETCH 1:* HEADER.FIELDS, 14 names",
+    MeasuredCommand {
+        kind: CommandKind::Fields,
+        label: "FETCH 1:* HEADER.FIELDS, 14 names",
         command: "FETCH 1:* (UID RFC822.SIZE FLAGS BODY.PEEK[HEADER.FIELDS (From To Cc Bcc Subject Date Message-ID \
                   Priority X-Priority References Newsgroups In-Reply-To Content-Type Reply-To)])",
         goals: ["", "", "≤ 1"],
-        in_small: true,
-        has_first: true,
+        uses_small_mailbox: true,
+        reports_first_run: true,
     },
-    Work {
-        asked: Asked::SortDate,
-        what: "SORT (DATE)",
+    MeasuredCommand {
+        kind: CommandKind::SortDate,
+        label: "SORT (DATE)",
         command: "SORT (DATE) UTF-8 ALL",
         goals: ["", "", ""],
-        in_small: false,
-        has_first: true,
+        uses_small_mailbox: false,
+        reports_first_run: true,
     },
-    Work {
-        asked: Asked::SortSubject,
-        what: "SORT (SUBJECT)",
+    MeasuredCommand {
+        kind: CommandKind::SortSubject,
+        label: "SORT (SUBJECT)",
         command: "SORT (SUBJECT) UTF-8 ALL",
         goals: ["", "", ""],
-        in_small: false,
-        has_first: true,
+        uses_small_mailbox: false,
+        reports_first_run: true,
     },
-    Work {
-        asked: Asked::Thread,
-        what: "THREAD REFERENCES",
+    MeasuredCommand {
+        kind: CommandKind::Thread,
+        label: "THREAD REFERENCES",
         command: "THREAD REFERENCES UTF-8 ALL",
         goals: ["", "", ""],
-        in_small: false,
-        has_first: true,
+        uses_small_mailbox: false,
+        reports_first_run: true,
     },
 ];
 
-/// How often it was done before.
+/// Whether the command has run before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum State {
     First,
@@ -176,84 +181,84 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         size: MESSAGE_BYTES[0],
         kind: Kind::Mail,
     };
-    let mut reading = Reading {
+    let mut mailbox_bench = MailboxBench {
         bench: Bench::start(dir, &options.turns)?,
         mailboxes: [large, small],
         commands: options.commands.clone(),
-        seconds: options.turns.each.wanted(),
+        turn_duration: options.turns.each.turn_duration(),
     };
-    let mut findings = Findings {
+    let mut results = Results {
         title: "Large mailboxes",
-        heads: vec!["command", "messages", "state"],
-        cells: cells(&reading.mailboxes),
+        headings: vec!["command", "messages", "state"],
+        cells: cells(&mailbox_bench.mailboxes),
         unit: "command",
-        shown: Shown::Time,
+        speed_format: SpeedFormat::Time,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
-    reading.fill()?;
-    // The first start writes what the write-ahead log holds to new files, and those are in memory afterwards.
-    for server in &mut reading.bench.servers {
+    mailbox_bench.fill()?;
+    // The first start flushes the write-ahead log to new files, which stay in the page cache.
+    for server in &mut mailbox_bench.bench.servers {
         server.restart(false)?;
     }
     for round in 1..=options.turns.each.rounds {
-        for server in reading.bench.order(round) {
-            for start in STARTS {
-                reading.commands.clone_from(&options.commands);
-                reading.commands.retain(|asked| start.contains(asked));
-                if reading.commands.is_empty() {
+        for server in mailbox_bench.bench.order(round) {
+            for start in COMMANDS_PER_START {
+                mailbox_bench.commands.clone_from(&options.commands);
+                mailbox_bench.commands.retain(|kind| start.contains(kind));
+                if mailbox_bench.commands.is_empty() {
                     continue;
                 }
-                reading.bench.servers[server].restart(true)?;
-                for mailbox in reading.needed() {
-                    reading.read(&mut findings, server, round, mailbox)?;
+                mailbox_bench.bench.servers[server].restart(true)?;
+                for mailbox in mailbox_bench.needed_mailboxes() {
+                    mailbox_bench.read(&mut results, server, round, mailbox)?;
                 }
             }
         }
     }
-    findings.print(&reading.bench.servers)?;
-    reading.bench.stop()
+    results.print(&mailbox_bench.bench.servers)?;
+    mailbox_bench.bench.stop()
 }
 
 fn cells(mailboxes: &[Mailbox; 2]) -> Vec<Cell> {
-    let of_work = |work: &Work| {
-        let messages = mailboxes[usize::from(work.in_small)].messages.to_string();
+    let cells_of_command = |command: &MeasuredCommand| {
+        let messages = mailboxes[usize::from(command.uses_small_mailbox)].messages.to_string();
         let states = STATES
             .into_iter()
-            .filter(|state| work.has_first || *state != State::First);
+            .filter(|state| command.reports_first_run || *state != State::First);
         let cell = |state| {
             let name = match state {
                 State::First => "first time",
                 State::Cold => "cold",
                 State::Warm => "warm",
             };
-            Cell::new([work.what, &messages, name], work.goals[state as usize])
+            Cell::new([command.label, &messages, name], command.goals[state as usize])
         };
         states.map(cell).collect::<Vec<_>>()
     };
-    WORKS.iter().flat_map(of_work).collect()
+    COMMANDS.iter().flat_map(cells_of_command).collect()
 }
 
-/// Where the cell of a command in a state is, in the order of [`cells`].
-fn place(work: usize, state: State) -> usize {
-    let of = |work: &Work| if work.has_first { 3 } else { 2 };
-    let before: usize = WORKS[..work].iter().map(of).sum();
-    before + state as usize - (3 - of(&WORKS[work]))
+/// Returns the index in [`cells`] for a command in a state.
+fn cell_index(command: usize, state: State) -> usize {
+    let state_count = |command: &MeasuredCommand| if command.reports_first_run { 3 } else { 2 };
+    let before: usize = COMMANDS[..command].iter().map(state_count).sum();
+    before + state as usize - (3 - state_count(&COMMANDS[command]))
 }
 
-struct Reading {
+struct MailboxBench {
     bench: Bench,
     mailboxes: [Mailbox; 2],
-    commands: Vec<Asked>,
-    seconds: Duration,
+    commands: Vec<CommandKind>,
+    turn_duration: Duration,
 }
 
-impl Reading {
-    /// The mailboxes that a command is asked of.
-    fn needed(&self) -> impl Iterator<Item = usize> {
+impl MailboxBench {
+    /// Returns the mailboxes that the selected commands use.
+    fn needed_mailboxes(&self) -> impl Iterator<Item = usize> {
         let is_needed = |mailbox: &usize| {
-            let mut works = WORKS.iter().filter(|work| self.commands.contains(&work.asked));
-            works.any(|work| usize::from(work.in_small) == *mailbox)
+            let mut selected = COMMANDS.iter().filter(|command| self.commands.contains(&command.kind));
+            selected.any(|command| usize::from(command.uses_small_mailbox) == *mailbox)
         };
         (0..self.mailboxes.len()).filter(is_needed)
     }
@@ -261,7 +266,7 @@ impl Reading {
     fn fill(&self) -> anyhow::Result<()> {
         for server in &self.bench.servers {
             let started = Instant::now();
-            for mailbox in self.needed() {
+            for mailbox in self.needed_mailboxes() {
                 let mailbox = self.mailboxes[mailbox];
                 self.bench.runtime.block_on(fill::fill(server, mailbox))?;
             }
@@ -271,35 +276,35 @@ impl Reading {
         Ok(())
     }
 
-    /// All commands on one mailbox of a server that has just been started.
-    fn read(&self, findings: &mut Findings, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
+    /// Runs all commands on one mailbox of a freshly started server.
+    fn read(&self, results: &mut Results, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
         let Mailbox { account, messages, .. } = self.mailboxes[mailbox];
         let running = &self.bench.servers[server];
         let mut client = self.bench.runtime.block_on(log_in(running, account))?;
-        for (at, work) in WORKS.iter().enumerate() {
-            let is_opening = work.asked == Asked::Select;
-            if work.in_small != (mailbox == 1) || !self.commands.contains(&work.asked) {
-                if is_opening {
-                    self.bench.runtime.block_on(client.run(work.command))?;
+        for (command_index, measured) in COMMANDS.iter().enumerate() {
+            let is_select = measured.kind == CommandKind::Select;
+            if measured.uses_small_mailbox != (mailbox == 1) || !self.commands.contains(&measured.kind) {
+                if is_select {
+                    self.bench.runtime.block_on(client.run(measured.command))?;
                 }
                 continue;
             }
-            let cold = if work.has_first && round == 1 {
+            let cold = if measured.reports_first_run && round == 1 {
                 State::First
             } else {
                 State::Cold
             };
-            for (state, wanted) in [(cold, Duration::ZERO), (State::Warm, self.seconds)] {
-                let which = Which {
-                    cell: place(at, state),
+            for (state, duration) in [(cold, Duration::ZERO), (State::Warm, self.turn_duration)] {
+                let turn_id = TurnId {
+                    cell: cell_index(command_index, state),
                     server,
                     round,
                 };
-                let expected = if is_opening { 0 } else { messages };
-                let turn = self.bench.turn(which, async |_| {
-                    repeat(&mut client, work.command, expected, wanted).await
+                let expected = if is_select { 0 } else { messages };
+                let turn = self.bench.turn(turn_id, async |_| {
+                    repeat(&mut client, measured.command, expected, duration).await
                 })?;
-                findings.add(turn, &self.bench.servers);
+                results.add(turn, &self.bench.servers);
             }
         }
         self.bench.runtime.block_on(client.log_out())
@@ -307,32 +312,32 @@ impl Reading {
 }
 
 async fn log_in(server: &Server, account: usize) -> anyhow::Result<Client> {
-    let mut client = Client::connect(server.imap[0], &How::Plain).await?;
+    let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
     client.log_in(account).await?;
     Ok(client)
 }
 
-/// Gives a command again and again for as long as is wanted, at least once.
-async fn repeat(client: &mut Client, command: &str, expected: usize, wanted: Duration) -> anyhow::Result<Load> {
-    let (started, mut waits) = (Instant::now(), Vec::new());
-    while waits.is_empty() || started.elapsed() < wanted {
-        let given = Instant::now();
+/// Repeats a command for `duration`, at least once.
+async fn repeat(client: &mut Client, command: &str, expected: usize, duration: Duration) -> anyhow::Result<Load> {
+    let (started, mut latencies) = (Instant::now(), Vec::new());
+    while latencies.is_empty() || started.elapsed() < duration {
+        let sent_at = Instant::now();
         let answer = client.run(command).await.context("read a mailbox")?;
-        waits.push(given.elapsed().as_secs_f64());
-        let came = answer.fetched + numbers(&answer);
-        ensure!(came == expected, "{came} of {expected} messages came");
+        latencies.push(sent_at.elapsed().as_secs_f64());
+        let received = answer.fetched + count_messages(&answer);
+        ensure!(received == expected, "{received} of {expected} messages came");
     }
     Ok(Load {
-        took: Duration::from_secs_f64(waits.iter().sum()),
-        operations: waits.len(),
-        waits,
+        elapsed: Duration::from_secs_f64(latencies.iter().sum()),
+        operations: latencies.len(),
+        latencies,
     })
 }
 
-/// How many messages SORT or THREAD has named.
-fn numbers(answer: &Answer) -> usize {
-    let named = answer.after("SORT").or_else(|| answer.after("THREAD"));
-    let words = named.unwrap_or_default().split([' ', '(', ')']);
+/// Counts the messages in a SORT or THREAD response.
+fn count_messages(answer: &Response) -> usize {
+    let message_list = answer.text_after("SORT").or_else(|| answer.text_after("THREAD"));
+    let words = message_list.unwrap_or_default().split([' ', '(', ')']);
     words.filter(|word| !word.is_empty()).count()
 }
 
@@ -341,7 +346,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_command_has_its_row() {
+    fn every_command_has_a_table_row() {
         let mailbox = Mailbox {
             account: 1,
             messages: 10,
@@ -349,12 +354,12 @@ mod tests {
             kind: Kind::Mail,
         };
         let cells = cells(&[mailbox, mailbox]);
-        let keys = |work, state| cells[place(work, state)].keys.join(" ");
+        let keys = |work, state| cells[cell_index(work, state)].keys.join(" ");
         assert_eq!(keys(0, State::Cold), "SELECT 10 cold");
         assert_eq!(keys(2, State::First), "FETCH 1:* ENVELOPE 10 first time");
         assert_eq!(keys(2, State::Warm), "FETCH 1:* ENVELOPE 10 warm");
         assert_eq!(keys(3, State::Cold), "FETCH 1:* BODY.PEEK[] 10 cold");
-        assert_eq!(place(8, State::Warm), cells.len() - 1);
-        assert_eq!(STARTS.concat(), WORKS.map(|work| work.asked));
+        assert_eq!(cell_index(8, State::Warm), cells.len() - 1);
+        assert_eq!(COMMANDS_PER_START.concat(), COMMANDS.map(|work| work.kind));
     }
 }

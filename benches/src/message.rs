@@ -1,7 +1,7 @@
-//! Messages to deliver: a header that no other message has, and a body from a small stock.
+//! Generates messages: a unique header, and a body from a small pregenerated pool.
 //!
-//! Half of a body is words, half is base64 of random bytes, since mail compresses neither as well as text nor as badly
-//! as an archive. Other stocks are of octets that do not compress at all (8BITMIME, RFC 6152).
+//! A body is half words and half base64 of random bytes, because real mail compresses worse than text and better than an archive.
+//! With `Kind::Incompressible`, bodies consist of incompressible octets (8BITMIME, RFC 6152).
 
 use std::io::Write;
 
@@ -21,35 +21,35 @@ const LINE_BYTES: usize = 76;
 /// Messages of one conversation.
 const THREAD_MESSAGES: u64 = 5;
 /// Conversations that go on at the same time.
-const THREADS_AT_ONCE: u64 = 20;
+const CONCURRENT_THREADS: u64 = 20;
 
-/// What messages are made of.
+/// The kind of message content.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Kind {
     Mail,
-    /// Mail that answers other mail, with senders, subjects and dates that are worth sorting.
+    /// Threaded mail, with senders, subjects and dates that vary enough for sorting.
     Conversations,
-    /// Mail whose bodies all differ, so that no compression across messages can make little of it.
+    /// Mail whose bodies all differ, so that compression across messages gains little.
     Distinct,
     Incompressible,
 }
 
 /// Messages of one size.
-pub(crate) struct Stock {
+pub(crate) struct MessageGenerator {
     size: usize,
     kind: Kind,
     bodies: Vec<Vec<u8>>,
-    /// For each body, or none.
+    /// One signature for each body, or empty if the messages are unsigned.
     signatures: Vec<String>,
 }
 
-impl Stock {
-    /// Of messages with `size` bytes.
+impl MessageGenerator {
+    /// Creates a generator for messages of `size` bytes.
     pub(crate) fn new(size: usize) -> Self {
-        Self::of(Kind::Mail, size)
+        Self::with_kind(Kind::Mail, size)
     }
 
-    pub(crate) fn of(kind: Kind, size: usize) -> Self {
+    pub(crate) fn with_kind(kind: Kind, size: usize) -> Self {
         let mut rng = SmallRng::seed_from_u64(size as u64);
         let bodies = (0..BODIES).map(|_| body(&mut rng, kind, size)).collect();
         Self {
@@ -60,30 +60,30 @@ impl Stock {
         }
     }
 
-    /// The same with the field that `sign` makes of each message. It may cover only fields that all messages share. `size` is then that
-    /// of the body.
+    /// Adds the header field that `sign` computes for each message. The signature may cover only fields that all messages share.
+    /// `size` then refers to the body.
     pub(crate) fn signed(mut self, sign: impl Fn(&[u8]) -> anyhow::Result<String>) -> anyhow::Result<Self> {
         self.signatures = vec![String::new(); self.bodies.len()];
         let mut message = Vec::new();
-        for at in 0..self.bodies.len() {
-            self.write(at as u64, &mut message);
-            self.signatures[at] = sign(&message)?;
+        for index in 0..self.bodies.len() {
+            self.write(index as u64, &mut message);
+            self.signatures[index] = sign(&message)?;
         }
         Ok(self)
     }
 
-    /// Whether a client has to say so, since it has octets above 127.
+    /// Whether the messages have octets above 127, which a client must declare.
     pub(crate) fn is_8bit(&self) -> bool {
         self.kind == Kind::Incompressible
     }
 
-    /// Writes message `number` into `out`, which it clears. No line of it starts with a dot.
+    /// Clears `out` and writes message `number` into it. No line of the message starts with a dot.
     pub(crate) fn write(&self, number: u64, out: &mut Vec<u8>) {
         out.clear();
-        let at = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();
-        let own =
+        let index = usize::try_from(number).unwrap_or(usize::MAX) % self.bodies.len();
+        let unique_body =
             (self.kind == Kind::Distinct).then(|| body(&mut SmallRng::seed_from_u64(number), self.kind, self.size));
-        let body = own.as_ref().unwrap_or(&self.bodies[at]);
+        let body = unique_body.as_ref().unwrap_or(&self.bodies[index]);
         let (charset, encoding) = match self.kind {
             Kind::Mail | Kind::Conversations | Kind::Distinct => ("us-ascii", "7bit"),
             Kind::Incompressible => ("iso-8859-1", "8bit"),
@@ -104,7 +104,7 @@ impl Stock {
              Content-Type: text/plain; charset={charset}\r\nContent-Transfer-Encoding: {encoding}\r\n\r\n"
         );
         assert!(out.len() <= message_head_bytes_max(), "a header of {} bytes", out.len());
-        if let Some(signature) = self.signatures.get(at) {
+        if let Some(signature) = self.signatures.get(index) {
             out.splice(..0, signature.bytes());
             return out.extend_from_slice(body);
         }
@@ -113,23 +113,23 @@ impl Stock {
     }
 }
 
-/// A message names all earlier ones of its conversation. Dates rise by ten minutes, give or take an hour.
+/// A message references all earlier ones of its conversation. Dates rise by ten minutes, give or take an hour.
 fn write_conversation_fields(number: u64, out: &mut Vec<u8>) -> std::io::Result<()> {
-    let earlier = number / THREADS_AT_ONCE % THREAD_MESSAGES;
-    let first = number - earlier * THREADS_AT_ONCE;
+    let earlier_count = number / CONCURRENT_THREADS % THREAD_MESSAGES;
+    let first = number - earlier_count * CONCURRENT_THREADS;
     let word = |seed| WORDS[SmallRng::seed_from_u64(seed).random_range(0..WORDS.len())];
-    let (sender, topic, mark) = (word(number), word(!first), if earlier > 0 { "Re: " } else { "" });
+    let (sender, topic, reply_prefix) = (word(number), word(!first), if earlier_count > 0 { "Re: " } else { "" });
     let seconds = 1_600_000_000 + number * 600 + number * 1_009 % 3_600;
     let date = jiff::Timestamp::from_second(seconds.cast_signed()).map_err(std::io::Error::other)?;
     write!(
         out,
-        "From: {sender} <{sender}@sender.test>\r\nTo: list@sender.test\r\nSubject: {mark}{topic} {first}\r\nDate: {}\r\n",
+        "From: {sender} <{sender}@sender.test>\r\nTo: list@sender.test\r\nSubject: {reply_prefix}{topic} {first}\r\nDate: {}\r\n",
         date.strftime("%a, %d %b %Y %H:%M:%S +0000")
     )?;
-    if earlier > 0 {
+    if earlier_count > 0 {
         out.write_all(b"References:")?;
-        for step in 0..earlier {
-            write!(out, " <{}.bench@sender.test>", first + step * THREADS_AT_ONCE)?;
+        for step in 0..earlier_count {
+            write!(out, " <{}.bench@sender.test>", first + step * CONCURRENT_THREADS)?;
         }
         out.write_all(b"\r\n")?;
     }
@@ -151,7 +151,7 @@ fn body(rng: &mut SmallRng, kind: Kind, size: usize) -> Vec<u8> {
                 Kind::Mail | Kind::Conversations | Kind::Distinct => {
                     body.push(BASE64[rng.random_range(0..BASE64.len())])
                 }
-                // All octets but the few that mean something to SMTP.
+                // All octets except those that are special in SMTP.
                 Kind::Incompressible => {
                     let octet = rng.random_range(1..=u8::MAX);
                     body.push(if b"\r\n.".contains(&octet) { b'x' } else { octet });
@@ -169,8 +169,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_message_of_a_conversation_names_the_others_and_fits() {
-        let (stock, mut message) = (Stock::of(Kind::Conversations, 1 << 10), Vec::new());
+    fn last_message_of_thread_references_earlier_ones_within_size() {
+        let (stock, mut message) = (MessageGenerator::with_kind(Kind::Conversations, 1 << 10), Vec::new());
         stock.write(999_983, &mut message);
         let ids = [999_903, 999_923, 999_943, 999_963].map(|number| format!(" <{number}.bench@sender.test>"));
         let text = String::from_utf8(message).unwrap();
@@ -179,11 +179,11 @@ mod tests {
     }
 
     #[test]
-    fn a_message_has_the_size_that_was_asked_for_and_lines_that_smtp_may_carry() {
+    fn messages_have_requested_size_and_valid_smtp_lines() {
         let mut message = Vec::new();
         for (size, number) in [(4 << 10, 0), (64 << 10, u64::MAX)] {
             for kind in [Kind::Mail, Kind::Incompressible] {
-                Stock::of(kind, size).write(number, &mut message);
+                MessageGenerator::with_kind(kind, size).write(number, &mut message);
                 assert_eq!(message.len(), size);
                 assert!(message.ends_with(b"\r\n"));
                 let lines = message[..size - 2].split(|octet| *octet == b'\n');

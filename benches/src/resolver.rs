@@ -1,4 +1,4 @@
-//! A resolver that knows the names of one measurement.
+//! A DNS resolver for the names of one benchmark.
 
 use hickory_proto::op::Message;
 use hickory_proto::rr::{RData, Record, RecordType};
@@ -6,12 +6,12 @@ use tokio::net::UdpSocket;
 
 const TTL_S: u32 = 3_600;
 
-/// Answers on `socket` for ever. `data` gets a name in lower case with its final dot.
+/// Answers queries on `socket` forever. `data` receives a name in lower case with its final dot, and returns the record.
 pub(crate) async fn serve(socket: UdpSocket, data: impl Fn(&str, RecordType) -> Option<RData>) {
     let mut query = [0; 1_500];
     while let Ok((length, from)) = socket.recv_from(&mut query).await {
         if let Some(answer) = answer(&query[..length], &data) {
-            // Whoever has asked may be gone.
+            // The client may be gone.
             let _ = socket.send_to(&answer, from).await;
         }
     }

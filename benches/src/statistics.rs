@@ -1,6 +1,6 @@
-//! Middles and shares.
+//! Medians, quantiles and ratios.
 
-/// The middle one of `values`, or the mean of the two in the middle; 0 when there are none.
+/// Returns the median of `values`, or 0 if there are none. For an even count it is the mean of the middle two.
 pub(crate) fn median(values: impl IntoIterator<Item = f64>) -> f64 {
     let mut values: Vec<f64> = values.into_iter().collect();
     values.sort_by(f64::total_cmp);
@@ -23,11 +23,11 @@ pub(crate) fn quantile(sorted: &[f64], share: f64) -> f64 {
         clippy::cast_precision_loss,
         reason = "a place in a list, clamped to it"
     )]
-    let place = (last as f64 * share).round() as usize;
-    sorted[place.min(last)]
+    let index = (last as f64 * share).round() as usize;
+    sorted[index.min(last)]
 }
 
-/// `numerator` over `denominator`; 0 where there is nothing to divide by.
+/// Returns `numerator / denominator`, or 0 if the denominator is zero.
 pub(crate) fn ratio(numerator: f64, denominator: f64) -> f64 {
     if denominator > 0.0 {
         numerator / denominator
@@ -41,17 +41,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_median_of_an_even_number_is_between_the_two_in_the_middle() {
+    fn median_of_even_count_is_mean_of_middle_two() {
         assert!((median([4.0, 1.0, 2.0, 3.0]) - 2.5).abs() < 1e-9);
         assert!((median([9.0, 1.0, 2.0]) - 2.0).abs() < 1e-9);
         assert!(median([]).abs() < 1e-9);
     }
 
     #[test]
-    fn quantiles_are_values_that_were_seen() {
-        let seen = [1.0, 2.0, 3.0, 4.0, 100.0];
-        assert!((quantile(&seen, 0.5) - 3.0).abs() < 1e-9);
-        assert!((quantile(&seen, 0.99) - 100.0).abs() < 1e-9);
+    fn quantiles_are_not_interpolated() {
+        let samples = [1.0, 2.0, 3.0, 4.0, 100.0];
+        assert!((quantile(&samples, 0.5) - 3.0).abs() < 1e-9);
+        assert!((quantile(&samples, 0.99) - 100.0).abs() < 1e-9);
         assert!(quantile(&[], 0.5).abs() < 1e-9);
     }
 }

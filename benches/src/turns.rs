@@ -1,7 +1,7 @@
-//! Servers side by side that are given the same work in turns.
+//! Runs servers side by side and gives them the same work in turns.
 //!
-//! Every server runs the whole time. A *cell* is one kind of work. In each round all servers have their turn at each cell,
-//! one right after the other, the first one of them another in each round.
+//! All servers run the whole time. A *cell* is one kind of work. In each round, the servers take consecutive turns at each cell.
+//! A different server goes first in each round.
 
 use std::panic::resume_unwind;
 use std::path::Path;
@@ -15,12 +15,12 @@ use tempfile::TempDir;
 use tokio::runtime::Runtime;
 
 use crate::limits::{GROUPS, PORTS_PER_CLUSTER, ROUNDS_MAX, SECOND_BUILD_PORT_OFFSET, SECONDS_MAX, WARM_UP};
-use crate::report::Findings;
-use crate::server::{Build, Server, Shape};
+use crate::report::Results;
+use crate::server::{Build, Server, Topology};
 use crate::statistics::{quantile, ratio};
 use crate::{cpu, disk, imap};
 
-/// How long, and at which ports.
+/// Options for the duration and the ports.
 #[derive(clap::Args, Clone)]
 pub(crate) struct Rounds {
     /// Seconds of each turn of a server
@@ -30,12 +30,12 @@ pub(crate) struct Rounds {
     #[arg(long, default_value_t = 3,
           value_parser = RangedU64ValueParser::<usize>::new().range(1..=ROUNDS_MAX as u64))]
     pub(crate) rounds: usize,
-    /// Where the ports of the clusters start; 7,000 above it are used
+    /// Base port of the clusters; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     pub(crate) base_port: u16,
 }
 
-/// The same, and which servers.
+/// Options for the duration, the ports and the servers.
 #[derive(clap::Args, Clone)]
 pub(crate) struct TurnOptions {
     #[command(flatten)]
@@ -44,7 +44,7 @@ pub(crate) struct TurnOptions {
     #[arg(long, value_enum, value_delimiter = ',', value_name = "SERVERS",
           default_values_t = [Kind::Dovecot, Kind::OneNode, Kind::ThreeShelves, Kind::ThreeNodes])]
     servers: Vec<Kind>,
-    /// Also run one node and three nodes in /dev/shm, which takes the disk out: the floor that no saving there can pass
+    /// Also run one node and three nodes in /dev/shm, as the floor: the best result that savings in disk I/O could reach
     #[arg(long, conflicts_with = "beside")]
     floor: bool,
     #[command(flatten)]
@@ -73,44 +73,44 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    pub(crate) fn start(self, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        self.start_with(GROUPS, place, base_port)
+    pub(crate) fn start(self, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        self.start_with(GROUPS, dir, base_port)
     }
 
-    /// The same with another number of mail groups, where there are any.
-    pub(crate) fn start_with(self, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        self.start_build(&Build::own()?, groups, place, base_port)
+    /// Starts the server with this number of mail groups, if it has groups.
+    pub(crate) fn start_with(self, groups: u16, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        self.start_build(&Build::under_test()?, groups, dir, base_port)
     }
 
-    fn start_in_memory(self, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        let mut server = self.start(place, base_port)?;
+    fn start_in_memory(self, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        let mut server = self.start(dir, base_port)?;
         server.name += " in memory";
         Ok(server)
     }
 
-    fn start_build(self, build: &Build, groups: u16, place: &Path, base_port: u16) -> anyhow::Result<Server> {
-        let (nodes, shelves, at) = match self {
-            Self::Dovecot => return Server::dovecot(&place.join("dovecot")),
+    fn start_build(self, build: &Build, groups: u16, dir: &Path, base_port: u16) -> anyhow::Result<Server> {
+        let (nodes, shelves, cluster_index) = match self {
+            Self::Dovecot => return Server::dovecot(&dir.join("dovecot")),
             Self::OneNode => (1, 1, 0),
             Self::ThreeShelves => (1, 3, 1),
             Self::ThreeNodes => (3, 1, 2),
         };
-        let shape = Shape {
+        let topology = Topology {
             nodes,
             shelves,
             groups,
-            base_port: base_port + at * PORTS_PER_CLUSTER,
+            base_port: base_port + cluster_index * PORTS_PER_CLUSTER,
         };
-        Server::holdfast(&place.join(format!("holdfast{nodes}x{shelves}")), shape, build)
+        Server::holdfast(&dir.join(format!("holdfast{nodes}x{shelves}")), topology, build)
     }
 }
 
-/// One kind of work, and what the design asks of it.
+/// One kind of work, and its performance goal.
 #[derive(Clone, Debug)]
 pub(crate) struct Cell {
-    /// What stands in the first columns of its row.
+    /// The first columns of its row.
     pub(crate) keys: Vec<String>,
-    /// What is asked of Holdfast: a ratio, and by which server.
+    /// The goal for Holdfast: a ratio, and the server that it refers to.
     pub(crate) goal: &'static str,
 }
 
@@ -121,61 +121,61 @@ impl Cell {
     }
 }
 
-/// What a load did.
+/// The result of running a workload.
 pub(crate) struct Load {
     /// From the first command to the last reply.
-    pub(crate) took: Duration,
+    pub(crate) elapsed: Duration,
     /// Messages, commands, or whatever is counted.
     pub(crate) operations: usize,
-    /// Seconds from each command to its reply, or from a batch of them.
-    pub(crate) waits: Vec<f64>,
+    /// Latency of each command or batch, in seconds.
+    pub(crate) latencies: Vec<f64>,
 }
 
 /// One turn of one server at one cell.
 #[derive(Clone, Debug)]
 pub(crate) struct Turn {
-    /// Its place among the cells.
+    /// Index of the cell.
     pub(crate) cell: usize,
-    /// Its place among the servers.
+    /// Index of the server.
     pub(crate) server: usize,
-    /// From 1; 0 is the one that does not count.
+    /// Starts at 1. Round 0 is the warm-up.
     pub(crate) round: usize,
     pub(crate) operations: usize,
     /// Operations per second.
     pub(crate) rate: f64,
-    /// Middle and almost longest wait for a reply, in seconds.
-    pub(crate) wait_p50: f64,
-    pub(crate) wait_p99: f64,
-    /// CPU seconds per operation, of the server until it had settled.
+    /// Median and 99th percentile of the latency, in seconds.
+    pub(crate) latency_p50: f64,
+    pub(crate) latency_p99: f64,
+    /// Server CPU seconds per operation, counted until the server settled.
     pub(crate) server_cpu: f64,
-    /// The same, of the load generator.
+    /// Load generator CPU seconds per operation.
     pub(crate) load_cpu: f64,
-    /// Cores' worth of CPU that neither of them used meanwhile: other programs, and the kernel's own work.
+    /// Other CPU usage during the turn, in cores: other programs and the kernel's own work.
     pub(crate) other_cores: f64,
-    /// Small synced appends per second of the disk, right before.
-    pub(crate) disk: f64,
+    /// The disk's small synced appends per second, measured just before.
+    pub(crate) disk_syncs_per_second: f64,
 }
 
-/// Which turn.
+/// Identifies a turn.
 #[derive(Clone, Copy)]
-pub(crate) struct Which {
+pub(crate) struct TurnId {
     pub(crate) cell: usize,
     pub(crate) server: usize,
     pub(crate) round: usize,
 }
 
-/// The servers, and what gives them work. They are stopped before their directory is removed.
+/// The servers and the runtime of their clients. The servers are stopped before their directory is removed.
 pub(crate) struct Bench {
     pub(crate) servers: Vec<Server>,
     pub(crate) runtime: Runtime,
-    place: TempDir,
-    /// Of the clusters that `--floor` adds.
-    memory: Option<TempDir>,
+    temp_dir: TempDir,
+    /// The directory of the clusters that `--floor` adds.
+    memory_dir: Option<TempDir>,
 }
 
 impl Rounds {
     /// How long a turn takes.
-    pub(crate) fn wanted(&self) -> Duration {
+    pub(crate) fn turn_duration(&self) -> Duration {
         Duration::from_secs(self.seconds)
     }
 }
@@ -183,7 +183,7 @@ impl Rounds {
 impl Bench {
     /// Starts the servers below `dir`, Dovecot first.
     pub(crate) fn start(dir: &Path, options: &TurnOptions) -> anyhow::Result<Self> {
-        let place = place(dir)?;
+        let temp_dir = server_temp_dir(dir)?;
         let mut kinds = options.servers.clone();
         kinds.sort_unstable();
         kinds.dedup();
@@ -197,14 +197,16 @@ impl Bench {
             .floor
             .then(|| TempDir::with_prefix_in("holdfast-bench-", "/dev/shm"));
         let memory = memory.transpose().context("make a directory in /dev/shm")?;
-        let (disk, other_port) = (place.path(), options.each.base_port + SECOND_BUILD_PORT_OFFSET);
-        // A cluster that starts waits much, so all start together.
+        let (disk_dir, other_port) = (temp_dir.path(), options.each.base_port + SECOND_BUILD_PORT_OFFSET);
+        // A starting cluster mostly waits, so start all concurrently.
         let servers = thread::scope(|scope| {
             let mut starts = Vec::new();
             for kind in kinds {
-                starts.push(scope.spawn(move || kind.start(disk, options.each.base_port)));
+                starts.push(scope.spawn(move || kind.start(disk_dir, options.each.base_port)));
                 if let Some(build) = second.filter(|_| kind != Kind::Dovecot) {
-                    starts.push(scope.spawn(move || kind.start_build(build, GROUPS, &disk.join("second"), other_port)));
+                    starts.push(
+                        scope.spawn(move || kind.start_build(build, GROUPS, &disk_dir.join("second"), other_port)),
+                    );
                 }
                 // Three shelves are a floor themselves: that of three nodes without the network.
                 let has_floor = matches!(kind, Kind::OneNode | Kind::ThreeNodes);
@@ -217,18 +219,18 @@ impl Bench {
                 .map(|start| start.join().unwrap_or_else(|panic| resume_unwind(panic)));
             started.collect::<Vec<_>>()
         });
-        let mut bench = Self::of(servers.into_iter().collect::<anyhow::Result<_>>()?, place)?;
-        bench.memory = memory;
+        let mut bench = Self::from_servers(servers.into_iter().collect::<anyhow::Result<_>>()?, temp_dir)?;
+        bench.memory_dir = memory;
         Ok(bench)
     }
 
-    /// Of servers that run below `place` already.
-    pub(crate) fn of(servers: Vec<Server>, place: TempDir) -> anyhow::Result<Self> {
+    /// Wraps servers that are already running below `temp_dir`.
+    pub(crate) fn from_servers(servers: Vec<Server>, temp_dir: TempDir) -> anyhow::Result<Self> {
         Ok(Self {
             servers,
             runtime: runtime()?,
-            place,
-            memory: None,
+            temp_dir,
+            memory_dir: None,
         })
     }
 
@@ -238,22 +240,22 @@ impl Bench {
         (0..count).map(move |step| (round + step) % count)
     }
 
-    /// Every server at every cell, round after round. `turn` is told how long it should take; `None` is what a server
-    /// cannot do. A short round before the others makes mailboxes and connections, fills caches, and does not count.
-    pub(crate) fn all_turns(
+    /// Runs every server at every cell in each round. `turn` receives the desired duration, and returns `None` if the server does
+    /// not support the work. A short, uncounted warm-up round creates mailboxes and connections and fills caches.
+    pub(crate) fn run_all_turns(
         &self,
-        findings: &mut Findings,
-        wanted: Duration,
-        mut turn: impl FnMut(Which, Duration) -> anyhow::Result<Option<Turn>>,
+        results: &mut Results,
+        duration: Duration,
+        mut turn: impl FnMut(TurnId, Duration) -> anyhow::Result<Option<Turn>>,
     ) -> anyhow::Result<()> {
-        for round in 0..=findings.rounds {
-            for cell in 0..findings.cells.len() {
+        for round in 0..=results.rounds {
+            for cell in 0..results.cells.len() {
                 for server in self.order(round) {
-                    let which = Which { cell, server, round };
-                    let wanted = if round == 0 { WARM_UP } else { wanted };
-                    let turn = turn(which, wanted)?;
+                    let turn_id = TurnId { cell, server, round };
+                    let duration = if round == 0 { WARM_UP } else { duration };
+                    let turn = turn(turn_id, duration)?;
                     if let Some(turn) = turn.filter(|_| round > 0) {
-                        findings.add(turn, &self.servers);
+                        results.add(turn, &self.servers);
                     }
                 }
             }
@@ -261,48 +263,49 @@ impl Bench {
         Ok(())
     }
 
-    /// Gives a server work and sees what it costs.
+    /// Runs a workload on a server and measures its cost.
     pub(crate) fn turn(
         &self,
-        which: Which,
-        work: impl AsyncFnOnce(&Server) -> anyhow::Result<Load>,
+        turn_id: TurnId,
+        workload: impl AsyncFnOnce(&Server) -> anyhow::Result<Load>,
     ) -> anyhow::Result<Turn> {
-        let server = &self.servers[which.server];
-        let disk = disk::synced_appends_per_second(self.place.path())?;
+        let server = &self.servers[turn_id.server];
+        let disk = disk::synced_appends_per_second(self.temp_dir.path())?;
         let (started, server_before) = (Instant::now(), server.cpu()?);
-        let (own_before, machine_before) = (cpu::of_self()?, cpu::of_machine()?);
-        let load = self.runtime.block_on(work(server));
-        let load = load.with_context(|| format!("give {} work", server.name))?;
-        let own = cpu::of_self()?.saturating_sub(own_before);
-        let used = server.settle()?.saturating_sub(server_before);
+        let (load_cpu_before, machine_before) = (cpu::of_self()?, cpu::of_machine()?);
+        let load = self.runtime.block_on(workload(server));
+        let load = load.with_context(|| format!("run the workload on {}", server.name))?;
+        let generator_cpu = cpu::of_self()?.saturating_sub(load_cpu_before);
+        let server_cpu_time = server.settle()?.saturating_sub(server_before);
         let machine = cpu::of_machine()?.saturating_sub(machine_before);
         #[expect(clippy::cast_precision_loss, reason = "a number of operations")]
         let operations = load.operations.max(1) as f64;
-        let mut waits = load.waits;
-        waits.sort_by(f64::total_cmp);
+        let mut latencies = load.latencies;
+        latencies.sort_by(f64::total_cmp);
         Ok(Turn {
-            cell: which.cell,
-            server: which.server,
-            round: which.round,
+            cell: turn_id.cell,
+            server: turn_id.server,
+            round: turn_id.round,
             operations: load.operations,
-            rate: ratio(operations, load.took.as_secs_f64()),
-            wait_p50: quantile(&waits, 0.5),
-            wait_p99: quantile(&waits, 0.99),
-            server_cpu: used.as_secs_f64() / operations,
-            load_cpu: own.as_secs_f64() / operations,
-            other_cores: machine.saturating_sub(own + used).as_secs_f64() / started.elapsed().as_secs_f64(),
-            disk,
+            rate: ratio(operations, load.elapsed.as_secs_f64()),
+            latency_p50: quantile(&latencies, 0.5),
+            latency_p99: quantile(&latencies, 0.99),
+            server_cpu: server_cpu_time.as_secs_f64() / operations,
+            load_cpu: generator_cpu.as_secs_f64() / operations,
+            other_cores: machine.saturating_sub(generator_cpu + server_cpu_time).as_secs_f64()
+                / started.elapsed().as_secs_f64(),
+            disk_syncs_per_second: disk,
         })
     }
 
-    /// What was acknowledged has to be there: as many messages in the INBOXes of all accounts of each server.
+    /// Checks that the INBOXes of each server hold as many messages in total as it has acknowledged.
     pub(crate) fn ensure_inboxes_hold(&self, acknowledged: &[usize]) -> anyhow::Result<()> {
         for (server, acknowledged) in self.servers.iter().zip(acknowledged) {
-            let found = self.runtime.block_on(imap::count_inboxes(server));
-            let found = found.with_context(|| format!("count what {} has", server.name))?;
+            let stored = self.runtime.block_on(imap::count_inboxes(server));
+            let stored = stored.with_context(|| format!("count the messages on {}", server.name))?;
             ensure!(
-                found == *acknowledged as u64,
-                "{} acknowledged {acknowledged} messages and has {found}",
+                stored == *acknowledged as u64,
+                "{} acknowledged {acknowledged} messages and has {stored}",
                 server.name
             );
         }
@@ -315,18 +318,18 @@ impl Bench {
     }
 }
 
-/// A directory for servers, on a disk, which goes when dropped. Others may look into it: the processes of Dovecot run as
-/// several users.
-pub(crate) fn place(dir: &Path) -> anyhow::Result<TempDir> {
+/// Creates a temporary on-disk directory for servers. Other users can access it, because Dovecot's processes run as several
+/// users.
+pub(crate) fn server_temp_dir(dir: &Path) -> anyhow::Result<TempDir> {
     disk::ensure_disk(dir)?;
-    let place = tempfile::Builder::new()
+    let temp_dir = tempfile::Builder::new()
         .prefix("holdfast-bench-")
         .permissions(std::os::unix::fs::PermissionsExt::from_mode(0o755))
         .tempdir_in(dir);
-    place.with_context(|| format!("make a directory in {}", dir.display()))
+    temp_dir.with_context(|| format!("make a directory in {}", dir.display()))
 }
 
-/// What runs the clients: one thread, so that the rest of the machine is the servers'.
+/// Creates the clients' runtime. It has one thread, which leaves the rest of the machine to the servers.
 pub(crate) fn runtime() -> anyhow::Result<Runtime> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.context("start the load generator")

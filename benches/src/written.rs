@@ -1,8 +1,8 @@
-//! `bench written`: how many octets go to the disk for each octet of a message and each of its replicas.
+//! `bench written`: write amplification, as octets written to disk per octet of a message and per replica.
 //!
-//! Messages are of octets that do not compress. What counts is what the processes of the node have written (dirtied pages,
-//! as the kernel counts them) from the first message to the end of everything that they bring with them: the node is
-//! stopped and started again at the end, which writes what was still in memory, and then gets time for compaction.
+//! The messages are incompressible. The benchmark counts what the node's processes write (dirtied pages, as the kernel counts
+//! them), from the first message until all resulting work is done. At the end the node is restarted to flush its memory, and then
+//! given time for compaction.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -14,16 +14,17 @@ use clap::builder::RangedU64ValueParser;
 use nix::sys::resource::{UsageWho, getrusage};
 
 use crate::limits::{
-    CONNECTIONS, LOOK_EVERY, MESSAGE_BYTES, WRITTEN_MEGABYTES_MAX, WRITTEN_QUIET, WRITTEN_SETTLE_WITHIN, WRITTEN_WITHIN,
+    CONNECTIONS, MESSAGE_BYTES, POLL_INTERVAL, WRITTEN_DELIVERY_TIMEOUT, WRITTEN_MEGABYTES_MAX, WRITTEN_QUIET_PERIOD,
+    WRITTEN_SETTLE_TIMEOUT,
 };
-use crate::lmtp::{self, Recipients, Work};
-use crate::message::{Kind as Stuff, Stock};
+use crate::lmtp::{self, Recipients, Workload};
+use crate::message::{Kind as Stuff, MessageGenerator};
 use crate::process_io;
-use crate::report::{short, table};
-use crate::server::{Halt, Server};
+use crate::report::{format_number, table};
+use crate::server::{Server, StopMode};
 use crate::turns::{self, Kind};
 
-/// Unit of what the kernel keeps of processes that have ended.
+/// The unit in which the kernel reports the I/O of exited processes.
 const BLOCK_BYTES: u64 = 512;
 
 #[derive(clap::Args)]
@@ -31,103 +32,105 @@ pub(crate) struct Options {
     /// Megabytes of messages, of each size
     #[arg(long, default_value_t = 256, value_parser = RangedU64ValueParser::<u64>::new().range(1..=WRITTEN_MEGABYTES_MAX))]
     megabytes: u64,
-    /// Where the ports of the cluster start; 7,000 above it are used
+    /// Base port of the cluster; the 7,000 ports above it are used
     #[arg(long, default_value_t = 23_000, value_parser = RangedU64ValueParser::<u16>::new().range(1..=55_000))]
     base_port: u16,
 }
 
-/// What was found of one kind of server with messages of one size.
-struct Found {
+/// The results for one kind of server and one message size.
+struct Measurement {
     server: String,
     size: usize,
     replicas: u64,
     messages: usize,
-    /// While messages came, and from then until the end.
-    during: u64,
-    afterwards: u64,
+    /// Octets written during delivery, and afterwards.
+    bytes_during_delivery: u64,
+    bytes_after_delivery: u64,
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let place = turns::place(dir)?;
-    let mut found = Vec::new();
+    let temp_dir = turns::server_temp_dir(dir)?;
+    let mut measurements = Vec::new();
     for (kind, replicas) in [(Kind::OneNode, 1), (Kind::ThreeShelves, 3)] {
-        let mut server = kind.start(place.path(), options.base_port)?;
+        let mut server = kind.start(temp_dir.path(), options.base_port)?;
         for size in MESSAGE_BYTES.into_iter().rev() {
-            let one = measure(&mut server, size, replicas, options.megabytes << 20)?;
+            let measurement = measure(&mut server, size, replicas, options.megabytes << 20)?;
             eprintln!(
                 "{}, {size} bytes: {}",
-                one.server,
-                short(one.per_octet(one.during + one.afterwards))
+                measurement.server,
+                format_number(
+                    measurement.per_octet(measurement.bytes_during_delivery + measurement.bytes_after_delivery)
+                )
             );
-            found.push(one);
+            measurements.push(measurement);
         }
         server.stop()?;
     }
-    print(&found);
+    print(&measurements);
     Ok(())
 }
 
-fn measure(server: &mut Server, size: usize, replicas: u64, octets: u64) -> anyhow::Result<Found> {
+fn measure(server: &mut Server, size: usize, replicas: u64, octets: u64) -> anyhow::Result<Measurement> {
     server.restart(false)?;
-    quiet(server)?;
-    let (ended_before, before) = (written_by_ended()?, written(server)?);
-    let work = Work {
+    wait_until_quiet(server)?;
+    let (exited_children_before, before) = (written_by_exited_children()?, bytes_written(server)?);
+    let workload = Workload {
         connections: CONNECTIONS[2],
         recipients: Recipients::Accounts(1),
-        stock: Arc::new(Stock::of(Stuff::Incompressible, size)),
-        wanted: WRITTEN_WITHIN,
+        generator: Arc::new(MessageGenerator::with_kind(Stuff::Incompressible, size)),
+        duration: WRITTEN_DELIVERY_TIMEOUT,
         messages_max: octets / size as u64,
     };
-    let load = turns::runtime()?.block_on(lmtp::deliver(&server.lmtp, &work, &Arc::default()))?;
+    let load = turns::runtime()?.block_on(lmtp::deliver(&server.lmtp, &workload, &Arc::default()))?;
     ensure!(load.operations > 0, "no message was delivered");
-    let during = written(server)? - before;
-    quiet(server)?;
-    server.halt(Halt::InOrder)?;
-    let by_first = (written_by_ended()? - ended_before).saturating_sub(before);
+    let during = bytes_written(server)? - before;
+    wait_until_quiet(server)?;
+    server.halt(StopMode::Graceful)?;
+    let written_by_first_run = (written_by_exited_children()? - exited_children_before).saturating_sub(before);
     server.restart(false)?;
-    quiet(server)?;
-    Ok(Found {
+    wait_until_quiet(server)?;
+    Ok(Measurement {
         server: server.name.clone(),
         size,
         replicas,
         messages: load.operations,
-        during,
-        afterwards: by_first.saturating_sub(during) + written(server)?,
+        bytes_during_delivery: during,
+        bytes_after_delivery: written_by_first_run.saturating_sub(during) + bytes_written(server)?,
     })
 }
 
 /// Octets that the processes of a server have written since they were started.
-fn written(server: &Server) -> anyhow::Result<u64> {
-    let of = |pid: &u32| anyhow::Ok(process_io::of(*pid)?.write_bytes);
-    server.roots().iter().map(of).sum()
+fn bytes_written(server: &Server) -> anyhow::Result<u64> {
+    let write_bytes_of = |pid: &u32| anyhow::Ok(process_io::of(*pid)?.write_bytes);
+    server.roots().iter().map(write_bytes_of).sum()
 }
 
-/// The same of all processes of this one that have ended.
-fn written_by_ended() -> anyhow::Result<u64> {
-    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).context("ask what ended processes have used")?;
+/// Octets written by all exited children of this process.
+fn written_by_exited_children() -> anyhow::Result<u64> {
+    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).context("read the resource usage of exited child processes")?;
     let blocks = u64::try_from(usage.block_writes()).context("a number of blocks")?;
     Ok(blocks * BLOCK_BYTES)
 }
 
 /// Returns once a server has not written for a while.
-fn quiet(server: &Server) -> anyhow::Result<()> {
-    let deadline = Instant::now() + WRITTEN_SETTLE_WITHIN;
-    let (mut before, mut since) = (written(server)?, Instant::now());
-    while since.elapsed() < WRITTEN_QUIET && Instant::now() < deadline {
-        sleep(LOOK_EVERY);
-        let now = written(server)?;
-        if now > before + SMALL_BYTES {
-            since = Instant::now();
+fn wait_until_quiet(server: &Server) -> anyhow::Result<()> {
+    let deadline = Instant::now() + WRITTEN_SETTLE_TIMEOUT;
+    let (mut before, mut last_activity) = (bytes_written(server)?, Instant::now());
+    while last_activity.elapsed() < WRITTEN_QUIET_PERIOD && Instant::now() < deadline {
+        sleep(POLL_INTERVAL);
+        let now = bytes_written(server)?;
+        if now > before + BACKGROUND_WRITE_BYTES_MAX {
+            last_activity = Instant::now();
         }
         before = now;
     }
     Ok(())
 }
 
-/// What a server may write now and then without being busy: marks, logs.
-const SMALL_BYTES: u64 = 256 << 10;
+/// Background writes up to this size do not count as activity. They are high-water marks and logs.
+const BACKGROUND_WRITE_BYTES_MAX: u64 = 256 << 10;
 
-impl Found {
+impl Measurement {
     fn per_octet(&self, written: u64) -> f64 {
         let octets = self.messages as u64 * self.size as u64 * self.replicas;
         #[expect(clippy::cast_precision_loss, reason = "octets on a disk")]
@@ -136,7 +139,7 @@ impl Found {
     }
 }
 
-fn print(found: &[Found]) {
+fn print(measurement: &[Measurement]) {
     println!("### Octets written per octet of a message and replica\n");
     let header = [
         "size",
@@ -148,17 +151,28 @@ fn print(found: &[Found]) {
         "together",
         "goal",
     ];
-    let row = |found: &Found| {
+    let row = |measurement: &Measurement| {
         vec![
-            format!("{} kB", found.size >> 10),
-            found.server.clone(),
-            found.replicas.to_string(),
-            found.messages.to_string(),
-            format!("{:.2}", found.per_octet(found.during)),
-            format!("{:.2}", found.per_octet(found.afterwards)),
-            format!("{:.2}", found.per_octet(found.during + found.afterwards)),
-            if found.size > 4 << 10 { "≤ 2.3" } else { "≤ 3.5" }.to_owned(),
+            format!("{} kB", measurement.size >> 10),
+            measurement.server.clone(),
+            measurement.replicas.to_string(),
+            measurement.messages.to_string(),
+            format!("{:.2}", measurement.per_octet(measurement.bytes_during_delivery)),
+            format!("{:.2}", measurement.per_octet(measurement.bytes_after_delivery)),
+            format!(
+                "{:.2}",
+                measurement.per_octet(measurement.bytes_during_delivery + measurement.bytes_after_delivery)
+            ),
+            if measurement.size > 4 << 10 {
+                "≤ 2.3"
+            } else {
+                "≤ 3.5"
+            }
+            .to_owned(),
         ]
     };
-    println!("{}\n", table(header.map(str::to_owned).to_vec(), found.iter().map(row)));
+    println!(
+        "{}\n",
+        table(header.map(str::to_owned).to_vec(), measurement.iter().map(row))
+    );
 }

@@ -1,10 +1,10 @@
-//! How long groups take no writes when the shelf or node fails that leads them (DESIGN D13).
+//! Measures failover time: how long groups accept no writes after their leader's shelf or node fails (DESIGN D13).
 //!
-//! The same harm is done again and again under a few clients, and each time it is measured how long it takes until every
-//! group has taken a message that was sent after it. No client may see an error or lose its connection, but one whose own
+//! The same fault is injected repeatedly while a few clients deliver. Each time, the test measures how long it takes until every
+//! group has accepted a message that was sent after the fault. No client may see an error or lose its connection, unless its own
 //! node is killed.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
 use std::fmt;
 use std::fs;
@@ -13,8 +13,8 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use crate::fault_fs::{Calls, Fault, LinkError};
-use crate::process::client::{Dialect, Imap, Smtp, Trouble};
-use crate::process::limits::PATIENCE;
+use crate::process::client::{ClientError, Imap, Smtp, SmtpProtocol};
+use crate::process::limits::WAIT_TIMEOUT;
 use crate::process::{Cluster, Shape};
 
 const SHAPE: Shape = Shape {
@@ -23,22 +23,22 @@ const SHAPE: Shape = Shape {
     groups: 8,
     accounts: 8,
 };
-/// Clients. Each sends to as many groups, all of them together to all.
+/// The number of clients. Each sends to an equal share of the groups, and together they cover all groups.
 const CLIENTS: u32 = 4;
-/// Between two messages of a client, while nothing is measured: the machine is to be idle for half of the time.
-const PACE: Duration = Duration::from_millis(250);
-/// How long all is well before the next harm.
-const REST: Duration = Duration::from_millis(500);
-/// Nothing here is random but the faults of files, of which there are none.
+/// Pause between a client's messages outside a measurement, so that the machine is idle half of the time.
+const MESSAGE_INTERVAL: Duration = Duration::from_millis(250);
+/// Duration of the healthy phase before the next fault.
+const HEALTHY_DURATION: Duration = Duration::from_millis(500);
+/// The seed affects only random file faults, which this test does not use.
 const SEED: u64 = 1;
 /// Width of a row of the histogram.
-const STEP_MS: u128 = 100;
+const HISTOGRAM_BUCKET_MS: u128 = 100;
 
 const _: () = assert!(SHAPE.accounts == SHAPE.groups && SHAPE.accounts.is_multiple_of(CLIENTS));
 
-/// What is done again and again.
+/// The fault that is injected repeatedly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum Harm {
+pub enum FaultKind {
     /// The link of the shelf that leads most groups is cut.
     LinkCut,
     /// A node is killed.
@@ -50,55 +50,61 @@ pub enum Harm {
 /// What was measured.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    /// From each harm until every group had taken a message, in ascending order.
-    pub waits: Vec<Duration>,
-    /// How many of the groups, the system group among them, were led from where the harm was done, each time.
-    pub led: Vec<usize>,
-    /// Messages taken, each recipient counted.
-    pub taken: u64,
-    /// Share of the machine's processors that was busy, in hundredths; what runs at a lower priority aside.
+    /// Time from each fault until every group had accepted a message, in ascending order.
+    pub outages: Vec<Duration>,
+    /// For each fault: how many groups, including the system group, had their leader on the failed shelf or node.
+    pub leaders_affected: Vec<usize>,
+    /// Messages accepted, counted per recipient.
+    pub accepted: u64,
+    /// The machine's CPU usage in per cent, excluding processes with a lower priority.
     pub busy_percent: u64,
 }
 
 impl Report {
-    /// The wait that so many hundredths of all did not exceed.
+    /// Returns this percentile of the outage durations.
     #[must_use]
     pub fn percentile(&self, percent: usize) -> Duration {
-        let at = (self.waits.len() * percent).div_ceil(100).max(1) - 1;
-        self.waits.get(at).copied().unwrap_or_default()
+        let index = (self.outages.len() * percent).div_ceil(100).max(1) - 1;
+        self.outages.get(index).copied().unwrap_or_default()
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let led = self.led.iter().sum::<usize>() as f64 / self.led.len().max(1) as f64;
-        let all = SHAPE.groups + 1;
+        let mean_leaders_affected =
+            self.leaders_affected.iter().sum::<usize>() as f64 / self.leaders_affected.len().max(1) as f64;
+        let group_count = SHAPE.groups + 1;
         writeln!(
             f,
-            "{} times; {led:.1} of {all} groups were led from there; {} messages taken; processors {} % busy",
-            self.waits.len(),
-            self.taken,
+            "{} times; {mean_leaders_affected:.1} of {group_count} groups were led from there; {} messages taken; processors {} % busy",
+            self.outages.len(),
+            self.accepted,
             self.busy_percent
         )?;
         let ms = |wait: Duration| wait.as_millis();
-        let [half, most, max] = [50, 99, 100].map(|percent| ms(self.percentile(percent)));
+        let [p50, p99, max] = [50, 99, 100].map(|percent| ms(self.percentile(percent)));
         writeln!(
             f,
-            "until every group takes writes: p50 {half} ms, p99 {most} ms, max {max} ms\n"
+            "until every group takes writes: p50 {p50} ms, p99 {p99} ms, max {max} ms\n"
         )?;
         writeln!(f, "| ms | times |\n|---|---|")?;
-        let row = |wait: &Duration| ms(*wait) / STEP_MS;
-        let mut rest = self.waits.as_slice();
+        let row = |wait: &Duration| ms(*wait) / HISTOGRAM_BUCKET_MS;
+        let mut rest = self.outages.as_slice();
         while let Some(first) = rest.first().map(row) {
             let count = rest.iter().take_while(|wait| row(wait) == first).count();
-            writeln!(f, "| {} to {} | {count} |", first * STEP_MS, (first + 1) * STEP_MS)?;
+            writeln!(
+                f,
+                "| {} to {} | {count} |",
+                first * HISTOGRAM_BUCKET_MS,
+                (first + 1) * HISTOGRAM_BUCKET_MS
+            )?;
             rest = &rest[count..];
         }
         Ok(())
     }
 }
 
-/// What clients and the one who does harm know of each other.
+/// State shared by the clients and the fault injector.
 struct Meter {
     state: Mutex<State>,
     changed: Condvar,
@@ -106,43 +112,43 @@ struct Meter {
 
 #[derive(Default)]
 struct State {
-    /// The last harm, until every client was answered.
-    harm: Option<Done>,
-    /// How long each client waited after it, as far as it was answered.
+    /// The last fault, until every client has been answered.
+    injection: Option<Injection>,
+    /// How long each client waited after the fault, if it has been answered.
     waits: [Option<Duration>; CLIENTS as usize],
-    taken: u64,
-    is_over: bool,
-    trouble: Option<String>,
+    accepted: u64,
+    should_stop: bool,
+    client_error: Option<String>,
 }
 
-/// When a harm was done.
+/// When a fault was injected.
 #[derive(Clone, Copy)]
-struct Done {
-    /// Waits count from here.
+struct Injection {
+    /// The start of the injection. Outages are measured from this instant.
     began: Instant,
-    /// What was sent before may have been taken in spite of it.
+    /// The end of the injection. A message sent before this instant may have been accepted despite the fault.
     ended: Instant,
 }
 
 impl State {
-    /// Whether a client has yet to be answered since the last harm.
-    fn awaits(&self, client: usize) -> bool {
-        self.harm.is_some() && self.waits[client].is_none()
+    /// Whether a client has not been answered since the last fault.
+    fn is_awaiting_reply(&self, client: usize) -> bool {
+        self.injection.is_some() && self.waits[client].is_none()
     }
 }
 
 impl Meter {
     fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("nobody panics with it")
+        self.state.lock().expect("the lock is not poisoned")
     }
 
-    /// Does harm. From now on it counts when each client is answered, and those that pause go on at once.
-    fn harm<T>(&self, harm: impl FnOnce() -> T) -> T {
+    /// Injects a fault, starts timing each client's next answer, and wakes the clients that are pausing.
+    fn inject<T>(&self, inject_fault: impl FnOnce() -> T) -> T {
         let began = Instant::now();
-        let outcome = harm();
+        let outcome = inject_fault();
         let mut state = self.state();
         state.waits = [None; CLIENTS as usize];
-        state.harm = Some(Done {
+        state.injection = Some(Injection {
             began,
             ended: Instant::now(),
         });
@@ -152,59 +158,65 @@ impl Meter {
 
     /// A client's pause between two messages.
     fn pause(&self, client: usize) {
-        let goes_on = |state: &mut State| !state.awaits(client);
-        drop(self.changed.wait_timeout_while(self.state(), PACE, goes_on));
+        let keeps_pausing = |state: &mut State| !state.is_awaiting_reply(client);
+        drop(
+            self.changed
+                .wait_timeout_while(self.state(), MESSAGE_INTERVAL, keeps_pausing),
+        );
     }
 
-    /// Waits until all are, and says how long the last one waited.
-    fn end(&self) -> Result<Duration, String> {
+    /// Waits until all clients are answered, and returns the longest wait.
+    fn wait_for_recovery(&self) -> Result<Duration, String> {
         let state = self.state();
-        let is_open = |state: &mut State| state.trouble.is_none() && state.waits.contains(&None);
+        let is_pending = |state: &mut State| state.client_error.is_none() && state.waits.contains(&None);
         let (mut state, _) = self
             .changed
-            .wait_timeout_while(state, PATIENCE, is_open)
-            .expect("nobody panics with it");
-        state.harm = None;
-        match (&state.trouble, state.waits.iter().copied().collect::<Option<Vec<_>>>()) {
-            (Some(trouble), _) => Err(trouble.clone()),
+            .wait_timeout_while(state, WAIT_TIMEOUT, is_pending)
+            .expect("the lock is not poisoned");
+        state.injection = None;
+        match (
+            &state.client_error,
+            state.waits.iter().copied().collect::<Option<Vec<_>>>(),
+        ) {
+            (Some(error), _) => Err(error.clone()),
             (None, Some(waits)) => Ok(waits.into_iter().max().unwrap_or_default()),
-            (None, None) => Err("some group takes no writes in the end".to_owned()),
+            (None, None) => Err("timed out: some group still accepts no writes".to_owned()),
         }
     }
 
-    /// A client was answered for what it sent at `began`.
-    fn answered(&self, client: usize, began: Instant, recipients: u64) {
+    /// Records the answer to a message that a client sent at `began`.
+    fn record_answer(&self, client: usize, began: Instant, recipients: u64) {
         let mut state = self.state();
-        state.taken += recipients;
-        let counts = |harm: &Done| state.waits[client].is_none() && began >= harm.ended;
-        if let Some(harm) = state.harm.filter(counts) {
-            state.waits[client] = Some(harm.began.elapsed());
+        state.accepted += recipients;
+        let ends_outage = |injection: &Injection| state.waits[client].is_none() && began >= injection.ended;
+        if let Some(injection) = state.injection.filter(ends_outage) {
+            state.waits[client] = Some(injection.began.elapsed());
             self.changed.notify_all();
         }
     }
 }
 
-/// Does harm so many times, and measures each.
+/// Injects the fault `times` times, and measures each outage.
 ///
 /// # Errors
-/// What a client met, or what was lost or doubled. The cluster is kept then, and the text names it.
+/// A client's error, or a lost or duplicated message. The cluster is then preserved, and the text names it.
 ///
 /// # Panics
 /// When the cluster cannot be run at all.
-pub fn run(harm: Harm, times: usize) -> Result<Report, String> {
+pub fn run(fault_kind: FaultKind, times: usize) -> Result<Report, String> {
     let mut cluster = Cluster::start_on_mounts(SHAPE, SEED);
-    cluster.wait_until_led();
-    let (meter, busy) = (
+    cluster.wait_for_leaders();
+    let (meter, cpu_before) = (
         Meter {
             state: Mutex::default(),
             changed: Condvar::new(),
         },
-        Busy::now(),
+        CpuTicks::now(),
     );
     let mut report = Report::default();
     let ports: Vec<(u16, u16)> = (0..CLIENTS as u16)
         .map(|client| {
-            let nodes = if harm == Harm::Kill {
+            let nodes = if fault_kind == FaultKind::Kill {
                 SHAPE.nodes - 1
             } else {
                 SHAPE.nodes
@@ -217,132 +229,143 @@ pub fn run(harm: Harm, times: usize) -> Result<Report, String> {
         for (client, ports) in ports.into_iter().enumerate() {
             let meter = &meter;
             scope.spawn(move || {
-                if let Err(trouble) = send(meter, client, ports) {
-                    meter.state().trouble = Some(format!("client {client}: {trouble}"));
+                if let Err(error) = send(meter, client, ports) {
+                    meter.state().client_error = Some(format!("client {client}: {error}"));
                     meter.changed.notify_all();
                 }
             });
         }
         let outcome = (0..times).try_for_each(|_| {
-            thread::sleep(REST);
-            once(harm, &mut cluster, &meter, &mut report)
+            thread::sleep(HEALTHY_DURATION);
+            inject_and_recover(fault_kind, &mut cluster, &meter, &mut report)
         });
-        meter.state().is_over = true;
+        meter.state().should_stop = true;
         outcome
     });
-    report.busy_percent = busy.percent_until_now();
-    report.taken = meter.state().taken;
-    report.waits.sort_unstable();
-    outcome.and_then(|()| count(&cluster, report.taken)).map_err(|what| {
-        cluster.show();
-        format!("{what}; the cluster is kept in {}", cluster.keep().display())
-    })?;
+    report.busy_percent = cpu_before.percent_until_now();
+    report.accepted = meter.state().accepted;
+    report.outages.sort_unstable();
+    outcome
+        .and_then(|()| check_message_counts(&cluster, report.accepted))
+        .map_err(|violation| {
+            cluster.print_log_tails();
+            format!(
+                "{violation}; the cluster is kept in {}",
+                cluster.preserve_dir().display()
+            )
+        })?;
     Ok(report)
 }
 
-/// One harm, and what ends it.
-fn once(harm: Harm, cluster: &mut Cluster, meter: &Meter, report: &mut Report) -> Result<(), String> {
-    let (node, led) = leader(cluster, (harm == Harm::Kill).then_some(SHAPE.nodes));
-    report.led.push(led);
-    let fault = match harm {
-        Harm::LinkCut => Fault::LinkCut(LinkError::Io),
-        Harm::Hang => Fault::Hang {
+/// Injects one fault and recovers from it.
+fn inject_and_recover(
+    fault_kind: FaultKind,
+    cluster: &mut Cluster,
+    meter: &Meter,
+    report: &mut Report,
+) -> Result<(), String> {
+    let (node, leader_count) = target_node(cluster, (fault_kind == FaultKind::Kill).then_some(SHAPE.nodes));
+    report.leaders_affected.push(leader_count);
+    let fault = match fault_kind {
+        FaultKind::LinkCut => Fault::LinkCut(LinkError::Io),
+        FaultKind::Hang => Fault::Hang {
             calls: Calls::All,
-            lasting: None,
+            duration: None,
         },
-        Harm::Kill => {
-            meter.harm(|| cluster.kill(node));
-            report.waits.push(meter.end()?);
+        FaultKind::Kill => {
+            meter.inject(|| cluster.kill(node));
+            report.outages.push(meter.wait_for_recovery()?);
             cluster.start_node(node);
             cluster.wait_until_up(node);
-            // It gets its share of the leaders back when all has been calm for a while.
-            let deadline = Instant::now() + PATIENCE;
-            while leader(cluster, Some(node)).1 < SHAPE.groups as usize / usize::from(SHAPE.nodes) {
+            // The node gets its share of the leaders back once the cluster has been stable for a while.
+            let deadline = Instant::now() + WAIT_TIMEOUT;
+            while target_node(cluster, Some(node)).1 < SHAPE.groups as usize / usize::from(SHAPE.nodes) {
                 if Instant::now() > deadline {
-                    return Err(format!("n{node} leads nothing in the end"));
+                    return Err(format!("n{node} did not regain its share of the leaders"));
                 }
-                thread::sleep(REST);
+                thread::sleep(HEALTHY_DURATION);
             }
             return Ok(());
         }
     };
     let shelf = cluster.shelf(node, 1);
-    let fault = meter.harm(|| shelf.inject(fault));
-    report.waits.push(meter.end()?);
-    if harm == Harm::LinkCut {
-        // Its node may not have noticed yet, and count it among those in use.
+    let fault = meter.inject(|| shelf.inject(fault));
+    report.outages.push(meter.wait_for_recovery()?);
+    if fault_kind == FaultKind::LinkCut {
+        // The node may not have noticed yet, and may still count the shelf as in use.
         cluster.wait_for_shelf(node, 1, &["link-down"]);
     }
     shelf.end(fault);
-    // It would be tried again by itself, ever later since it fails again and again. It may be in use still.
+    // The node would retry by itself, but with growing backoff because the shelf keeps failing. The shelf may also still be in
+    // use.
     let _ = cluster.tool(&["shelf", "reopen", &format!("n{node}/shelf1")]);
     cluster.wait_for_shelf(node, 1, &["suspect", "healthy"]);
     Ok(())
 }
 
-/// The node that leads most groups, or the one that is asked for, and how many it leads.
-fn leader(cluster: &Cluster, wanted: Option<u16>) -> (u16, usize) {
+/// Returns `fixed_node`, or else the node that leads most groups, together with the number of groups that this node leads.
+fn target_node(cluster: &Cluster, fixed_node: Option<u16>) -> (u16, usize) {
     let (status, _) = cluster.status();
-    let leads = |node: &u16| {
+    let leader_count = |node: &u16| {
         let name = format!("n{node}/shelf1");
         let groups = status["groups"].as_array().into_iter().flatten();
         groups.filter(|group| group["leader"] == name.as_str()).count()
     };
-    let node = wanted.unwrap_or_else(|| cluster.nodes().max_by_key(leads).expect("there are some"));
-    (node, leads(&node))
+    let node = fixed_node.unwrap_or_else(|| cluster.nodes().max_by_key(leader_count).expect("the cluster has nodes"));
+    (node, leader_count(&node))
 }
 
-/// A client: one message after the other to its accounts, and a look at the mail of the first.
-fn send(meter: &Meter, client: usize, (lmtp, imap): (u16, u16)) -> Result<(), Trouble> {
-    // Accounts are spread over the groups in the order in which they were made.
-    let own = (1..=SHAPE.accounts).filter(|account| *account as usize % CLIENTS as usize == client);
-    let to: Vec<String> = own.map(user).collect();
-    let mut delivering = Smtp::connect(lmtp, Dialect::Lmtp)?;
-    let mut reading = Imap::log_in(imap, &to[0], "demo")?;
-    reading.select("INBOX")?;
+/// A client's loop: sends messages to its accounts one after the other, and reads the first account's mail.
+fn send(meter: &Meter, client: usize, (lmtp, imap): (u16, u16)) -> Result<(), ClientError> {
+    // Accounts are spread over the groups in creation order.
+    let accounts = (1..=SHAPE.accounts).filter(|account| *account as usize % CLIENTS as usize == client);
+    let to: Vec<String> = accounts.map(user).collect();
+    let mut lmtp_session = Smtp::connect(lmtp, SmtpProtocol::Lmtp)?;
+    let mut imap_session = Imap::log_in(imap, &to[0], "demo")?;
+    imap_session.select("INBOX")?;
     let mut number = 0_u64;
-    while !meter.state().is_over {
+    while !meter.state().should_stop {
         number += 1;
         let message = format!("Subject: {client}-{number}\r\n\r\n{}\r\n", "x".repeat(500));
         let began = Instant::now();
-        let taken = delivering.deliver("a@client.example", &to, message.as_bytes());
-        taken.into_iter().try_for_each(|taken| taken.map(drop))?;
-        meter.answered(client, began, to.len() as u64);
-        reading.noop()?;
+        let outcomes = lmtp_session.deliver("a@client.example", &to, message.as_bytes());
+        outcomes.into_iter().try_for_each(|outcomes| outcomes.map(drop))?;
+        meter.record_answer(client, began, to.len() as u64);
+        imap_session.noop()?;
         meter.pause(client);
     }
-    delivering.quit()?;
-    reading.log_out()
+    lmtp_session.quit()?;
+    imap_session.log_out()
 }
 
 fn user(account: u32) -> String {
     format!("user{account}@demo.test")
 }
 
-/// Every node has each message once.
-fn count(cluster: &Cluster, taken: u64) -> Result<(), String> {
+/// Checks that every node has each message once.
+fn check_message_counts(cluster: &Cluster, accepted: u64) -> Result<(), String> {
     for node in cluster.nodes() {
-        let mut found = 0;
+        let mut stored = 0;
         for account in 1..=SHAPE.accounts {
             let selected = Imap::log_in(cluster.port(node, 143), &user(account), "demo")
                 .and_then(|mut session| session.select("INBOX"))
-                .map_err(|trouble| format!("reading at n{node}: {trouble}"))?;
-            found += u64::from(selected.exists);
+                .map_err(|error| format!("reading at n{node}: {error}"))?;
+            stored += u64::from(selected.exists);
         }
-        if found != taken {
-            return Err(format!("{taken} messages were taken, and n{node} has {found}"));
+        if stored != accepted {
+            return Err(format!("{accepted} messages were accepted, but n{node} has {stored}"));
         }
     }
     Ok(())
 }
 
-/// What the processors of this machine have done since it was started, in its own ticks.
-struct Busy {
+/// The machine's CPU time since boot, in ticks.
+struct CpuTicks {
     busy: u64,
-    all: u64,
+    total: u64,
 }
 
-impl Busy {
+impl CpuTicks {
     fn now() -> Self {
         let text = fs::read_to_string("/proc/stat").unwrap_or_default();
         let first = text.lines().next().unwrap_or_default();
@@ -354,16 +377,16 @@ impl Busy {
             .filter_map(|tick| tick.parse().ok())
             .collect();
         let idle = [1, 3, 4, 7].map(|at| ticks.get(at).copied().unwrap_or(0));
-        let all = ticks.iter().sum();
+        let total = ticks.iter().sum();
         Self {
-            busy: all - idle.iter().sum::<u64>(),
-            all,
+            busy: total - idle.iter().sum::<u64>(),
+            total,
         }
     }
 
     fn percent_until_now(&self) -> u64 {
         let now = Self::now();
-        100 * (now.busy - self.busy) / (now.all - self.all).max(1)
+        100 * (now.busy - self.busy) / (now.total - self.total).max(1)
     }
 }
 
@@ -374,7 +397,7 @@ mod tests {
     #[test]
     fn a_report_has_percentiles_and_a_row_for_each_tenth_of_a_second() {
         let report = Report {
-            waits: [20, 90, 110, 450].map(Duration::from_millis).to_vec(),
+            outages: [20, 90, 110, 450].map(Duration::from_millis).to_vec(),
             ..Report::default()
         };
         let text = report.to_string();

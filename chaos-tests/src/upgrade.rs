@@ -1,10 +1,10 @@
-//! A cluster changes its programs while mail comes in: node by node from an older release to the one under test, back, and
-//! forward again. Then it is raised to the highest level, and the older release has to refuse what it cannot read any more.
+//! Tests a rolling upgrade under delivery load: from an older release to the one under test, back, and forward again. The cluster
+//! is then raised to the highest level, and the older release must refuse the data that it can no longer read.
 //!
-//! An older release is a directory with both of its programs. [`play_older`] makes one of the programs under test. A release
-//! that knows no levels cannot run beside a later one: there all nodes stop and start together.
+//! An older release is a directory with both of its binaries. [`simulate_older`] simulates one with the binaries under test. A
+//! release that predates levels cannot run alongside a later one, so in that case all nodes stop and start together.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -20,49 +20,50 @@ use tempfile::TempDir;
 use crate::campaign::{self, Counts, SHAPE, Violation, World};
 use crate::process::{self, Cluster, Programs};
 
-/// Decides what is sent.
+/// Seed for the messages.
 const SEED: u64 = 1;
-/// Where the older release is started again at the end.
+/// The node on which the older release is started again at the end.
 const LAST_NODE: u16 = SHAPE.nodes;
 
-/// What an upgrade was like.
+/// The results of an upgrade.
 #[derive(Clone, Debug)]
 pub struct Report {
-    /// The highest level that the older release knows; none for one of before there were levels.
-    pub older_knows: Option<u64>,
+    /// The highest level that the older release supports; `None` if it predates levels.
+    pub older_max_level: Option<u64>,
     /// The level of the cluster in the end.
     pub level: u64,
-    /// From the first program that changed until the last one served.
-    pub took: Duration,
-    /// What clients did and met meanwhile.
+    /// The time from the first change of release until the last node served.
+    pub elapsed: Duration,
+    /// Counts of client operations and outcomes during the upgrade.
     pub counts: Counts,
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (level, seconds) = (self.level, self.took.as_secs());
-        match self.older_knows {
+        let (level, seconds) = (self.level, self.elapsed.as_secs());
+        match self.older_max_level {
             Some(older) => write!(f, "from level {older} to {level} in {seconds} s: {}", self.counts),
             None => write!(f, "to level {level} in {seconds} s: {}", self.counts),
         }
     }
 }
 
-/// Makes an older release of the programs under test: its nodes know a level less. It lasts as long as the directory.
+/// Simulates an older release with the binaries under test: its nodes support one level less. The release exists as long as the
+/// returned directory.
 ///
 /// # Panics
-/// When there is no such level, or no file can be made beside the programs.
+/// When there is no lower level, or no file can be created next to the binaries.
 #[must_use]
-pub fn play_older() -> TempDir {
+pub fn simulate_older() -> TempDir {
     let newer = process::directory();
     let dir = tempfile::Builder::new().prefix("older-").tempdir_in(&newer);
     let dir = dir.expect("a directory can be made beside the programs");
-    // A demo looks for the node's program beside its own file, wherever a symbolic link to that is.
-    fs::hard_link(newer.join("holdfast"), dir.path().join("holdfast")).expect("it is on the same disk");
-    let knows = Level::KNOWN.0.checked_sub(1).expect("there are two levels");
-    let script = format!("#!/bin/sh\nexec \"${{0%/*}}/../holdfast-node\" --knows-level {knows} \"$@\"\n");
-    // The shell writes it. A process that another test starts at this moment could hold a file open that is written here, and
-    // nobody could run that.
+    // A demo looks for the node's program beside its own executable, after resolving symbolic links.
+    fs::hard_link(newer.join("holdfast"), dir.path().join("holdfast")).expect("both paths are on the same disk");
+    let max_level = Level::MAX_SUPPORTED.0.checked_sub(1).expect("there are two levels");
+    let script = format!("#!/bin/sh\nexec \"${{0%/*}}/../holdfast-node\" --knows-level {max_level} \"$@\"\n");
+    // Let a shell write the script. If this process wrote it, a process that another test starts at the same moment could inherit
+    // the open file, and the script could then not be executed.
     let mut write = Command::new("sh");
     write.args(["-c", r#"printf %s "$1" >"$0" && chmod 755 "$0""#]);
     let written = write.arg(dir.path().join("holdfast-node")).arg(script).status();
@@ -70,25 +71,27 @@ pub fn play_older() -> TempDir {
     dir
 }
 
-/// Founds a cluster with the release in the directory `older`, and takes it to the programs under test, as the module says.
+/// Bootstraps a cluster with the release in the directory `older`, and upgrades it to the release under test: forward, back, and
+/// forward again.
 ///
 /// # Errors
-/// What clients or the cluster lost, or met without a reason. The cluster's directory is kept then, and the text names it.
+/// Data loss, or an unjustified error in a client or the cluster. The cluster's directory is then preserved, and the text names
+/// it.
 ///
 /// # Panics
 /// When a node or the operator's tool does not do what it should.
 pub fn run(older: &Path) -> Result<Report, Violation> {
-    let older = Programs::of(older);
+    let older = Programs::in_dir(older);
     let mut cluster = Cluster::start_with(SHAPE, &older);
-    let older_knows = cluster.status().0["nodes"][0]["knows"].as_u64();
+    let older_max_level = cluster.status().0["nodes"][0]["knows"].as_u64();
     let started = Instant::now();
     let (mut level, mut took) = (0, Duration::ZERO);
-    let counts = campaign::work_during(&mut cluster, SEED, false, |world, cluster| {
+    let counts = campaign::run_with_clients(&mut cluster, SEED, false, |world, cluster| {
         let mut upgrade = Upgrade {
             world,
             cluster,
             older: &older,
-            older_knows,
+            older_max_level,
             started,
         };
         level = upgrade.run()?;
@@ -96,9 +99,9 @@ pub fn run(older: &Path) -> Result<Report, Violation> {
         Ok(())
     })?;
     Ok(Report {
-        older_knows,
+        older_max_level,
         level,
-        took,
+        elapsed: took,
         counts,
     })
 }
@@ -108,66 +111,66 @@ struct Upgrade<'u> {
     cluster: &'u mut Cluster,
     older: &'u Programs,
     /// See [`Report`].
-    older_knows: Option<u64>,
+    older_max_level: Option<u64>,
     started: Instant,
 }
 
 impl Upgrade<'_> {
     /// Returns the level of the cluster in the end.
     fn run(&mut self) -> Result<u64, Violation> {
-        let (older, newer) = (self.older, Programs::get());
-        match self.older_knows {
-            Some(older_knows) => {
-                let newer_knows = Level::KNOWN.0.into();
-                self.change_each(newer, newer_knows)?;
-                self.change_each(older, older_knows)?;
-                self.change_each(newer, newer_knows)?;
+        let (older, newer) = (self.older, Programs::under_test());
+        match self.older_max_level {
+            Some(older_max_level) => {
+                let newer_max_level = Level::MAX_SUPPORTED.0.into();
+                self.rolling_restart(newer, newer_max_level)?;
+                self.rolling_restart(older, older_max_level)?;
+                self.rolling_restart(newer, newer_max_level)?;
             }
-            None => self.change_all(newer)?,
+            None => self.full_restart(newer)?,
         }
         let level = self.cluster.finish_upgrade();
-        self.say(&format!("level {level} is in force"));
-        if self.older_knows < Some(level) {
+        self.print_progress(&format!("level {level} is in force"));
+        if self.older_max_level < Some(level) {
             self.try_older(LAST_NODE);
         }
         self.world.verdict()?;
         Ok(level)
     }
 
-    fn say(&self, what: &str) {
-        println!("{:3} s  {what}", self.started.elapsed().as_secs());
+    fn print_progress(&self, message: &str) {
+        println!("{:3} s  {message}", self.started.elapsed().as_secs());
     }
 
-    /// Installs a release that knows levels up to `knows`, and restarts one node after the other. The level of the cluster stays,
-    /// so that there is a way back.
-    fn change_each(&mut self, release: &Programs, knows: u64) -> Result<(), Violation> {
+    /// Installs a release that supports levels up to `max_level`, and restarts the nodes one by one. The cluster's level does not
+    /// change, so a rollback remains possible.
+    fn rolling_restart(&mut self, release: &Programs, max_level: u64) -> Result<(), Violation> {
         self.cluster.install(release);
         for node in self.cluster.nodes() {
             self.stop(node);
             self.start(node);
-            self.say(&format!("n{node} runs a program that knows level {knows}"));
+            self.print_progress(&format!("n{node} runs a release that supports level {max_level}"));
             self.world.verdict()?;
         }
-        let status = self.cluster.wait_for_levels(knows);
-        assert_eq!(status["level"].as_u64(), self.older_knows, "{status:#}");
+        let status = self.cluster.wait_for_levels(max_level);
+        assert_eq!(status["level"].as_u64(), self.older_max_level, "{status:#}");
         Ok(())
     }
 
     /// Stops all nodes, and starts them with another release.
-    fn change_all(&mut self, release: &Programs) -> Result<(), Violation> {
-        self.cluster.nodes().for_each(|node| self.world.falls(node));
-        let ended = self.cluster.stop();
-        assert!(ended.iter().all(ExitStatus::success), "{ended:?}");
+    fn full_restart(&mut self, release: &Programs) -> Result<(), Violation> {
+        self.cluster.nodes().for_each(|node| self.world.mark_down(node));
+        let exit_statuses = self.cluster.stop();
+        assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
         self.cluster.install(release);
         self.cluster.start_demo();
-        self.cluster.wait_until_whole();
-        self.cluster.nodes().for_each(|node| self.world.rises(node));
-        self.say("all nodes were stopped, and run the program under test");
+        self.cluster.wait_until_fully_replicated();
+        self.cluster.nodes().for_each(|node| self.world.mark_up(node));
+        self.print_progress("all nodes were stopped, and run the release under test");
         self.world.verdict()
     }
 
     fn stop(&mut self, node: u16) {
-        self.world.falls(node);
+        self.world.mark_down(node);
         self.cluster.stop_node(node);
     }
 
@@ -175,46 +178,49 @@ impl Upgrade<'_> {
     fn start(&mut self, node: u16) {
         self.cluster.start_node(node);
         self.cluster.wait_until_up(node);
-        self.world.rises(node);
-        self.cluster.wait_until_whole();
+        self.world.mark_up(node);
+        self.cluster.wait_until_fully_replicated();
     }
 
-    /// Starts the older release on shelves that it cannot read any more. It refuses them and leaves every byte as it is, and the
-    /// newer release goes on with them.
+    /// Starts the older release on shelves that it can no longer read. It must refuse them without changing a byte, and the newer
+    /// release must still work with them.
     fn try_older(&mut self, node: u16) {
         self.stop(node);
         let shelves = (1..=SHAPE.shelves).map(|shelf| self.cluster.node_dir(node).join(format!("shelf{shelf}")));
         let shelves: Vec<PathBuf> = shelves.collect();
         let before = contents(&shelves);
         self.cluster.install(self.older);
-        match self.older_knows {
+        match self.older_max_level {
             Some(_) => self.assert_refuses_to_start(node),
             None => self.assert_starts_without_shelves(node),
         }
         let after = contents(&shelves);
         let changed = differences(&before, &after);
-        assert!(changed.is_empty(), "the older program has changed {changed:?}");
-        self.say(&format!(
-            "the older program refuses the shelves of n{node}, and has changed nothing there"
+        assert!(changed.is_empty(), "the older release has changed {changed:?}");
+        self.print_progress(&format!(
+            "the older release refuses the shelves of n{node}, and has changed nothing there"
         ));
-        self.cluster.install(Programs::get());
+        self.cluster.install(Programs::under_test());
         self.start(node);
-        self.say(&format!("n{node} serves again"));
+        self.print_progress(&format!("n{node} serves again"));
     }
 
-    /// A program that knows levels ends, and names the release that is needed.
+    /// A release that supports levels must exit and name the required release.
     fn assert_refuses_to_start(&mut self, node: u16) {
-        let status = self.cluster.told(&["upgrade", "status"]);
+        let status = self.cluster.tool_json(&["upgrade", "status"]);
         let needed = status["program"]
             .as_str()
             .expect("a level above the first needs a release");
         let file = self.cluster.file();
-        let said = self.cluster.run_failing_node(node, &file);
-        let wanted = format!("holdfast {needed} or later");
-        assert!(said.contains(&wanted), "{wanted:?} is not said: {said}");
+        let output = self.cluster.run_failing_node(node, &file);
+        let expected = format!("holdfast {needed} or later");
+        assert!(
+            output.contains(&expected),
+            "{expected:?} is missing from the output: {output}"
+        );
     }
 
-    /// One that knows none runs on beside other nodes, without its shelves.
+    /// A release that predates levels keeps running alongside other nodes, without its shelves.
     fn assert_starts_without_shelves(&mut self, node: u16) {
         self.cluster.start_node(node);
         for shelf in 1..=SHAPE.shelves {
@@ -226,22 +232,22 @@ impl Upgrade<'_> {
     }
 }
 
-/// All files below some directories, each with a hash of its bytes, and the directories there.
+/// All files below some directories, each with a hash of its bytes, and all subdirectories, with `None`.
 type Contents = BTreeMap<PathBuf, Option<u64>>;
 
 fn contents(dirs: &[PathBuf]) -> Contents {
-    let (mut found, mut left) = (BTreeMap::new(), dirs.to_vec());
-    while let Some(dir) = left.pop() {
-        for entry in fs::read_dir(&dir).expect("it can be listed") {
+    let (mut found, mut pending_dirs) = (BTreeMap::new(), dirs.to_vec());
+    while let Some(dir) = pending_dirs.pop() {
+        for entry in fs::read_dir(&dir).expect("the directory can be listed") {
             let path = entry.expect("an entry of a directory").path();
             let hash = match path.is_dir() {
                 true => {
-                    left.push(path.clone());
+                    pending_dirs.push(path.clone());
                     None
                 }
                 false => {
                     let mut hasher = DefaultHasher::new();
-                    hasher.write(&fs::read(&path).expect("it can be read"));
+                    hasher.write(&fs::read(&path).expect("the file can be read"));
                     Some(hasher.finish())
                 }
             };
@@ -251,7 +257,7 @@ fn contents(dirs: &[PathBuf]) -> Contents {
     found
 }
 
-/// What is new, gone or changed.
+/// Returns the paths that were added, removed or changed.
 fn differences<'c>(before: &'c Contents, after: &'c Contents) -> BTreeSet<&'c PathBuf> {
     let all = before.keys().chain(after.keys());
     all.filter(|path| before.get(*path) != after.get(*path)).collect()
@@ -262,7 +268,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whatever_changes_below_a_directory_is_found() {
+    fn differences_finds_every_change_below_a_directory() {
         let root = tempfile::tempdir().unwrap();
         let [changed, gone, new] = ["changed", "gone", "new"].map(|name| root.path().join("dir").join(name));
         fs::create_dir(root.path().join("dir")).unwrap();

@@ -1,11 +1,11 @@
 //! Calls to the nodes of a running cluster: HTTP/1.1 under mutual TLS, one connection per call.
 //!
 //! Invariants
-//! - Only a node of this cluster is believed: its certificate is of the cluster's CA, for the host that was asked, and
-//!   a node's. The inventory in the administrator's directory says which nodes are removed, and which keys count. Others
-//!   are told nothing.
-//! - A change is sent to another node only when the one before cannot have taken it. What may have taken effect is said
-//!   as such.
+//! - The client trusts only nodes of this cluster: the certificate must be a node certificate from the cluster's CA, issued for
+//!   the requested host. The inventory in the administrator's directory lists the removed nodes and the valid keys. No request is
+//!   sent to any other peer.
+//! - A change fails over to another node only if the previous node cannot have applied it. An unknown outcome is reported as
+//!   such.
 //!
 //! Must not know: what calls mean.
 
@@ -26,81 +26,81 @@ use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use crate::found;
-use crate::limits::{ANSWER_WITHIN, CONNECT_WITHIN};
+use crate::bootstrap;
+use crate::limits::{CONNECT_TIMEOUT, REPLY_TIMEOUT};
 
-/// Why a call has no reply.
+/// Why a call failed.
 #[derive(Debug, thiserror::Error)]
 pub enum CallError {
-    /// The node never got it, or does not know the call.
-    #[error("node {node} ({at}) {what}")]
+    /// The node never received the call, or does not support it.
+    #[error("node {node} ({address}) {reason}")]
     Unreachable {
-        /// Whether one of the two does not believe the other's certificate.
-        is_distrust: bool,
+        /// Whether either side rejected the other's certificate.
+        is_certificate_rejected: bool,
         /// The node.
         node: String,
-        /// Its host and port for administrators.
-        at: String,
-        /// What stood in the way, and what to do about it.
-        what: String,
+        /// Host and port of the node's admin listener.
+        address: String,
+        /// The cause, and how to fix it.
+        reason: String,
     },
-    /// The node may have got it.
-    #[error("{}", silent(node, *is_change, detail))]
+    /// The node did not reply, but may have received the call.
+    #[error("{}", no_answer_message(node, *is_change, detail))]
     NoAnswer {
         /// The node.
         node: String,
-        /// Whether it would have changed something.
+        /// Whether the call changes state.
         is_change: bool,
         /// What went wrong.
         detail: String,
     },
-    /// The node said no.
-    #[error("{}", told(failure))]
+    /// The node replied with an error.
+    #[error("{}", failure_message(failure))]
     Failed {
-        /// What it said.
+        /// The node's error.
         failure: Failure,
     },
-    /// No node could do it.
-    #[error("no node can be asked:{}", .0.iter().map(|error| format!("\n  {error}")).collect::<String>())]
-    Nobody(Vec<CallError>),
+    /// The call failed on every node.
+    #[error("no node could handle the request:{}", .0.iter().map(|error| format!("\n  {error}")).collect::<String>())]
+    AllNodesFailed(Vec<CallError>),
 }
 
-fn silent(node: &str, is_change: bool, detail: &str) -> String {
+fn no_answer_message(node: &str, is_change: bool, detail: &str) -> String {
     if is_change {
         format!(
-            "node {node} gave no answer, and what was asked may have taken effect or not: {detail}; look, then ask again"
+            "node {node} gave no answer, and the request may have taken effect or not: {detail}; check before you retry"
         )
     } else {
         format!("node {node} gave no answer: {detail}")
     }
 }
 
-fn told(failure: &Failure) -> String {
+fn failure_message(failure: &Failure) -> String {
     match failure.kind {
         FailureKind::Refused => failure.error.clone(),
-        FailureKind::Unavailable => format!("not now, and nothing changed: {}", failure.error),
+        FailureKind::Unavailable => format!("temporarily unavailable, nothing changed: {}", failure.error),
         FailureKind::Uncertain => format!(
-            "it may have taken effect or not: {}; look, then ask again",
+            "it may have taken effect or not: {}; check before you retry",
             failure.error
         ),
     }
 }
 
-/// Calls nodes in the name of the administrator.
+/// Calls nodes with the administrator's certificate.
 #[derive(Clone)]
 pub struct AdminClient {
-    /// The cluster file as it is written.
-    written: ClusterConfig,
-    /// The same with the nodes of the inventory.
+    /// The cluster file as written.
+    file_config: ClusterConfig,
+    /// The cluster file, completed with the nodes of the inventory.
     config: ClusterConfig,
     inventory: Option<Inventory>,
-    /// The keys of that inventory.
+    /// The valid node keys from `inventory`.
     keys: KnownKeys,
     tls: Arc<ClientConfig>,
 }
 
 impl AdminClient {
-    /// With the administrator's certificate of a cluster.
+    /// Creates a client with the cluster's administrator certificate.
     ///
     /// # Errors
     /// When the certificate cannot be read.
@@ -109,39 +109,43 @@ impl AdminClient {
         let tls = Arc::new(tls);
         let inventory = Inventory::load(&config.admin_dir)?;
         let keys = credentials.known_keys().clone();
-        keys.set(inventory.as_ref().map_or(&[], |known| &known.keys));
+        keys.set(inventory.as_ref().map_or(&[], |saved| &saved.keys));
         Ok(Self {
             config: inventory
                 .as_ref()
-                .map_or_else(|| config.clone(), |known| known.complete(&config)),
-            written: config,
+                .map_or_else(|| config.clone(), |saved| saved.complete_config(&config)),
+            file_config: config,
             inventory,
             keys,
             tls,
         })
     }
 
-    /// Calls the nodes of this inventory from now on, and has later commands do so. Returns where the cluster file differs.
-    pub(crate) fn learn(&mut self, heard: &Inventory) -> Vec<String> {
-        let known = self.inventory.as_ref().filter(|known| known.cluster == heard.cluster);
-        let next = known.map_or_else(|| heard.clone(), |known| known.merged(heard));
-        let mut warnings = next.differences(&self.written);
-        let is_news = self
+    /// Merges `received` into the client's inventory, and saves the result for later commands. Returns warnings, such as
+    /// differences from the cluster file.
+    pub(crate) fn merge_inventory(&mut self, received: &Inventory) -> Vec<String> {
+        let current = self
             .inventory
             .as_ref()
-            .map_or(next.needs_file(), |known| *known != next);
-        if is_news && let Err(error) = found::save_inventory(&self.written.admin_dir, &next) {
+            .filter(|current| current.cluster == received.cluster);
+        let merged = current.map_or_else(|| received.clone(), |current| current.merged(received));
+        let mut warnings = merged.differences(&self.file_config);
+        let has_changed = self
+            .inventory
+            .as_ref()
+            .map_or(merged.needs_file(), |current| *current != merged);
+        if has_changed && let Err(error) = bootstrap::save_inventory(&self.file_config.admin_dir, &merged) {
             warnings.push(format!(
-                "later commands will not know which nodes were added or removed, and which keys count: {error}"
+                "later commands will not know which nodes were added or removed, or which keys are valid: {error}"
             ));
         }
-        self.config = next.complete(&self.written);
-        self.keys.set(&next.keys);
-        self.inventory = Some(next);
+        self.config = merged.complete_config(&self.file_config);
+        self.keys.set(&merged.keys);
+        self.inventory = Some(merged);
         warnings
     }
 
-    /// The cluster that is called.
+    /// The configuration of the cluster.
     #[must_use]
     pub fn config(&self) -> &ClusterConfig {
         &self.config
@@ -152,38 +156,38 @@ impl AdminClient {
     pub fn has_removed(&self, name: &str) -> bool {
         self.inventory
             .as_ref()
-            .is_some_and(|known| known.former(name).is_some())
+            .is_some_and(|inventory| inventory.removed_node(name).is_some())
     }
 
-    /// Asks one node.
+    /// Calls one node.
     ///
     /// # Errors
     /// See [`CallError`].
     pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> Result<C::Reply, CallError> {
         let name = node.name.to_string();
         let unreachable = |error: &anyhow::Error| CallError::Unreachable {
-            is_distrust: tls_error(error).is_some(),
+            is_certificate_rejected: tls_error(error).is_some(),
             node: name.clone(),
-            at: shown_at(node),
-            what: self.why(error),
+            address: format_admin_address(node),
+            reason: self.explain_error(error),
         };
-        let stream = match timeout(CONNECT_WITHIN, self.connect(node)).await {
+        let stream = match timeout(CONNECT_TIMEOUT, self.connect(node)).await {
             Ok(connected) => connected.map_err(|error| unreachable(&error))?,
             Err(_) => {
-                let seconds = CONNECT_WITHIN.as_secs();
+                let seconds = CONNECT_TIMEOUT.as_secs();
                 return Err(unreachable(&anyhow!(
                     "cannot be reached within {seconds} s; is it switched on, and its port open in the firewall?"
                 )));
             }
         };
-        let answer = match timeout(ANSWER_WITHIN, post(&node.host, stream, call)).await {
+        let answer = match timeout(REPLY_TIMEOUT, post(&node.host, stream, call)).await {
             Ok(Ok(answer)) => return answer.map_err(|failure| CallError::Failed { failure }),
-            // A node that refuses the certificate has not looked at what was asked.
-            Ok(Err(error)) if alert(&error).is_some() => return Err(unreachable(&error)),
+            // A node that rejects the certificate has not read the request.
+            Ok(Err(error)) if tls_alert(&error).is_some() => return Err(unreachable(&error)),
             Ok(Err(error)) if error.is::<UnknownCall>() => return Err(unreachable(&error)),
-            Ok(Err(error)) if has_ended(&error) => "it closed the connection".to_owned(),
+            Ok(Err(error)) if is_connection_closed(&error) => "it closed the connection".to_owned(),
             Ok(Err(error)) => format!("{error:#}"),
-            Err(_) => format!("not within {} s", ANSWER_WITHIN.as_secs()),
+            Err(_) => format!("not within {} s", REPLY_TIMEOUT.as_secs()),
         };
         Err(CallError::NoAnswer {
             node: name,
@@ -192,19 +196,19 @@ impl AdminClient {
         })
     }
 
-    /// Asks one node after the other until one can do it.
+    /// Tries the nodes in order until one handles the call.
     ///
     /// # Errors
     /// See [`CallError`].
-    pub async fn anywhere<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
-        self.in_turn(&self.config.nodes, call).await
+    pub async fn call_any<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
+        self.call_in_order(&self.config.nodes, call).await
     }
 
-    /// The same, in an order of the caller's.
+    /// Like [`Self::call_any`], but tries `nodes` in the given order.
     ///
     /// # Errors
     /// See [`CallError`].
-    pub async fn in_turn<'n, C: Call>(
+    pub async fn call_in_order<'n, C: Call>(
         &self,
         nodes: impl IntoIterator<Item = &'n NodeConfig>,
         call: &C,
@@ -217,64 +221,70 @@ impl AdminClient {
                 Err(error) => return Err(error),
             }
         }
-        Err(CallError::Nobody(errors))
+        Err(CallError::AllNodesFailed(errors))
     }
 
-    /// Asks all nodes at once, each for at most `within`; the answers in the order of the cluster file.
-    pub async fn everywhere<C: Call>(
+    /// Calls all nodes concurrently, each with `call_timeout`. Returns the results in the order of the cluster file.
+    pub async fn call_all<C: Call>(
         &self,
         call: &C,
-        within: Duration,
+        call_timeout: Duration,
     ) -> Vec<(&NodeConfig, Result<C::Reply, CallError>)> {
-        let asked = self.config.nodes.iter().map(|node| async move {
-            let answer = timeout(within, self.call(node, call)).await;
-            let late = |_| CallError::NoAnswer {
+        let calls = self.config.nodes.iter().map(|node| async move {
+            let answer = timeout(call_timeout, self.call(node, call)).await;
+            let timed_out = |_| CallError::NoAnswer {
                 node: node.name.to_string(),
                 is_change: C::IS_CHANGE,
-                detail: format!("not within {} s", within.as_secs()),
+                detail: format!("not within {} s", call_timeout.as_secs()),
             };
-            (node, answer.map_err(late).and_then(|answer| answer))
+            (node, answer.map_err(timed_out).and_then(|answer| answer))
         });
-        join_all(asked).await
+        join_all(calls).await
     }
 
     async fn connect(&self, node: &NodeConfig) -> anyhow::Result<TlsStream<TcpStream>> {
-        let at = node.listeners.get(&Listener::Admin);
-        let port = at.context("has its admin listener off: the cluster file says so")?.port;
+        let listener = node.listeners.get(&Listener::Admin);
+        let port = listener
+            .context("has its admin listener disabled in the cluster file")?
+            .port;
         let stream = TcpStream::connect((node.host.as_str(), port)).await?;
-        let host = ServerName::try_from(node.host.clone()).context("has a host that is no name for TLS")?;
+        let host = ServerName::try_from(node.host.clone()).context("has a host that is not a valid TLS server name")?;
         let stream = TlsConnector::from(self.tls.clone()).connect(host, stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         let id = tls::peer_node(chain)?;
-        if self.inventory.as_ref().is_some_and(|known| known.has_removed(id)) {
-            anyhow::bail!("shows the certificate of a node that was removed, and was told nothing");
+        if self
+            .inventory
+            .as_ref()
+            .is_some_and(|inventory| inventory.has_removed(id))
+        {
+            anyhow::bail!("presented the certificate of a removed node, so no request was sent");
         }
         anyhow::ensure!(
-            self.keys.counts(chain),
-            "shows a key that no longer counts, and was told nothing. If it is the right machine, its log says what to do. If you \
-             have put the whole cluster back from a backup, delete {}",
+            self.keys.accepts(chain),
+            "presented a key that is no longer valid, so no request was sent. If it is the right machine, its log says what to do. If you \
+             have restored the whole cluster from a backup, delete {}",
             self.config.admin_dir.join(INVENTORY_FILE).display()
         );
         Ok(stream)
     }
 
-    /// What kept a node from being asked, and what an administrator can do about it.
-    fn why(&self, error: &anyhow::Error) -> String {
+    /// Explains why a node could not be called, and how to fix it.
+    fn explain_error(&self, error: &anyhow::Error) -> String {
         let authority = self.config.admin_authority();
-        let own = self.config.admin_certificate().chain;
+        let admin_certificate = self.config.admin_certificate().chain;
         match (tls_error(error), io_kind(error)) {
-            (Some(rustls::Error::InvalidCertificate(wrong)), _) => format!(
-                "shows a certificate that {} does not vouch for ({wrong}); do node and administrator belong to the same \
+            (Some(rustls::Error::InvalidCertificate(cause)), _) => format!(
+                "presented a certificate that {} does not trust ({cause}); do node and administrator belong to the same \
                  cluster, is the clock right, and does the certificate cover its host?",
                 authority.display()
             ),
             (Some(rustls::Error::AlertReceived(alert)), _) => format!(
                 "refuses {} ({alert:?}); take the certificate that this cluster's CA issued, or a new one from \
                  holdfast ca issue --admin NAME",
-                own.display()
+                admin_certificate.display()
             ),
             (_, Some(io::ErrorKind::ConnectionRefused)) => {
-                "does not run, or listens elsewhere: connection refused".to_owned()
+                "is not running, or listens elsewhere: connection refused".to_owned()
             }
             (_, Some(_)) => format!("cannot be reached: {error:#}"),
             _ => format!("{error:#}"),
@@ -282,14 +292,15 @@ impl AdminClient {
     }
 }
 
-/// The administrator's certificate and key, and TLS with them.
+/// Loads the administrator's certificate and key, and builds the TLS configuration from them.
 ///
 /// # Errors
-/// When they cannot be read, do not belong together, or are not an administrator's.
+/// When the files cannot be read, do not match, or do not belong to an administrator.
 pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Credentials, ClientConfig)> {
     let files = config.admin_certificate();
     let credentials = tls::Credentials::load(&files, &config.admin_authority());
-    let credentials = credentials.map_err(|error| anyhow!("{error}; {}", advice(config, error.read_kind())))?;
+    let credentials =
+        credentials.map_err(|error| anyhow!("{error}; {}", certificate_advice(config, error.read_kind())))?;
     let tls = tls::admin_client_config(&credentials)
         .with_context(|| format!("use {} with {}", files.chain.display(), files.key.display()))?;
     credentials.admin().map_err(|_| {
@@ -299,31 +310,31 @@ pub(crate) fn credentials(config: &ClusterConfig) -> anyhow::Result<(tls::Creden
     Ok((credentials, tls))
 }
 
-/// Where an administrator reaches a node.
-pub(crate) fn shown_at(node: &NodeConfig) -> String {
-    let port = node.listeners.get(&Listener::Admin).map(|at| at.port);
+/// Formats the address of a node's admin listener.
+pub(crate) fn format_admin_address(node: &NodeConfig) -> String {
+    let port = node.listeners.get(&Listener::Admin).map(|listener| listener.port);
     port.map_or_else(|| node.host.clone(), |port| format!("{} port {port}", node.host))
 }
 
-/// What to do about an administrator's certificate that cannot be read. Founding again is never it: that would be a second
+/// Advice for an unreadable administrator certificate. The advice never suggests bootstrapping again, which would create a second
 /// cluster.
-fn advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> String {
+fn certificate_advice(config: &ClusterConfig, kind: Option<io::ErrorKind>) -> String {
     let (dir, file) = (config.admin_dir.display(), config.file.display());
     match kind {
         Some(io::ErrorKind::NotFound) => format!(
-            "this needs the administrator's certificate, which is on the machine where the cluster was founded: copy its \
+            "this needs the administrator's certificate, which is on the machine where the cluster was created: copy its \
              directory to {dir}, or name another one as cluster.admin_dir in {file}"
         ),
         Some(io::ErrorKind::PermissionDenied) => {
             format!(
-                "this needs the administrator's certificate: run it as the user that {dir} belongs to, as with sudo"
+                "this needs the administrator's certificate: run the command as the owner of {dir}, for example with sudo"
             )
         }
         _ => format!("the administrator's certificate in {dir} is needed for this"),
     }
 }
 
-/// What TLS says, somewhere below.
+/// The TLS error in the chain of causes, if any.
 fn tls_error(error: &anyhow::Error) -> Option<&rustls::Error> {
     error.chain().find_map(|cause| {
         let wrapped = cause.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
@@ -331,23 +342,23 @@ fn tls_error(error: &anyhow::Error) -> Option<&rustls::Error> {
     })
 }
 
-fn alert(error: &anyhow::Error) -> Option<rustls::AlertDescription> {
+fn tls_alert(error: &anyhow::Error) -> Option<rustls::AlertDescription> {
     match tls_error(error) {
         Some(rustls::Error::AlertReceived(alert)) => Some(*alert),
         _ => None,
     }
 }
 
-/// Whether the other end is gone, in whatever way.
-fn has_ended(error: &anyhow::Error) -> bool {
-    let ends = [
+/// Whether the peer closed or reset the connection.
+fn is_connection_closed(error: &anyhow::Error) -> bool {
+    let closed_kinds = [
         io::ErrorKind::UnexpectedEof,
         io::ErrorKind::ConnectionReset,
         io::ErrorKind::BrokenPipe,
     ];
     let closed = error.chain().filter_map(|cause| cause.downcast_ref::<hyper::Error>());
     let mut closed = closed.filter(|error| error.is_incomplete_message() || error.is_canceled());
-    io_kind(error).is_some_and(|kind| ends.contains(&kind)) || closed.next().is_some()
+    io_kind(error).is_some_and(|kind| closed_kinds.contains(&kind)) || closed.next().is_some()
 }
 
 fn io_kind(error: &anyhow::Error) -> Option<io::ErrorKind> {
@@ -356,18 +367,18 @@ fn io_kind(error: &anyhow::Error) -> Option<io::ErrorKind> {
 }
 
 impl CallError {
-    /// Whether it is certain that nothing happened, and another node may do better.
+    /// Whether the call certainly had no effect and may be retried on another node.
     fn had_no_effect(&self) -> bool {
         match self {
             Self::Unreachable { .. } => true,
             Self::Failed { failure } => failure.kind == FailureKind::Unavailable,
             Self::NoAnswer { is_change, .. } => !is_change,
-            Self::Nobody(_) => false,
+            Self::AllNodesFailed(_) => false,
         }
     }
 
-    /// The same, with what to do about it when it is a refusal.
-    pub(crate) fn advised(mut self, advice: &str) -> Self {
+    /// Appends `advice` to the message if the node refused the call.
+    pub(crate) fn with_advice(mut self, advice: &str) -> Self {
         if let Self::Failed { failure } = &mut self
             && failure.kind == FailureKind::Refused
         {
@@ -376,10 +387,10 @@ impl CallError {
         self
     }
 
-    /// Whether a change may have taken effect or not.
+    /// Whether the outcome of a change is unknown.
     pub(crate) fn is_uncertain(&self) -> bool {
         match self {
-            Self::Unreachable { .. } | Self::Nobody(_) => false,
+            Self::Unreachable { .. } | Self::AllNodesFailed(_) => false,
             Self::Failed { failure } => failure.kind == FailureKind::Uncertain,
             Self::NoAnswer { is_change, .. } => *is_change,
         }
@@ -393,7 +404,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_certificate_that_others_may_not_read_is_there_and_nothing_is_to_be_founded() {
+    fn unreadable_certificate_advice_does_not_suggest_bootstrapping() {
         let shape = demo::DemoShape {
             nodes: 1,
             shelves: 1,
@@ -404,9 +415,9 @@ mod tests {
         let file = dir.path().join("cluster.toml");
         std::fs::write(&file, demo::cluster_file(&shape).unwrap()).unwrap();
         let config = ClusterConfig::load(&file).unwrap();
-        let denied = advice(&config, Some(io::ErrorKind::PermissionDenied));
+        let denied = certificate_advice(&config, Some(io::ErrorKind::PermissionDenied));
         assert!(denied.contains("sudo") && !denied.contains("copy"), "{denied}");
-        let missing = advice(&config, Some(io::ErrorKind::NotFound));
+        let missing = certificate_advice(&config, Some(io::ErrorKind::NotFound));
         assert!(missing.contains("copy") && missing.contains("admin_dir"), "{missing}");
         for advice in [denied, missing] {
             assert!(!advice.contains("holdfast init"), "{advice}");

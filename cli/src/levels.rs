@@ -1,112 +1,115 @@
-//! How far the cluster is with the levels that its programs know, and what the next step is. Pure.
+//! The cluster's progress through the levels that its nodes support, and the next step. No I/O.
 //!
 //! Invariants
-//! - A node that answers counts by what runs on it, one that does not by what it announced last.
-//! - Levels follow one another: none is allowed before every group has taken up the one before it.
+//! - A node that answers is judged by the release that it runs. Any other node is judged by its last announcement.
+//! - Levels are sequential: no level is allowed before every group has adopted the previous level.
 
-use cluster_config::admin::{AnnouncedRow, NextLevelRow, UpgradeReport};
+use cluster_config::admin::{NextLevelRow, NodeVersionRow, UpgradeReport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use serde::Serialize;
 
-use crate::limits::GROUPS_NAMED_MAX;
+use crate::limits::LISTED_GROUPS_MAX;
 
-/// See the module.
+/// The cluster's current level, and the levels that its nodes support.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LevelStatus {
     /// The level that the cluster may use.
     pub level: u32,
-    /// The oldest release that can run in the cluster; `None` as long as that is any.
+    /// The oldest release that can run in the cluster; `None` while any release can.
     pub program: Option<String>,
-    /// Every node of the cluster file, in its order, and then those that only the directory has.
+    /// Every node of the cluster file, in the order of the file, followed by the nodes that are only in the directory.
     pub nodes: Vec<NodeLevel>,
-    /// Groups that have not taken the level up yet.
+    /// Groups that have not adopted the level yet.
     pub groups_behind: Vec<u32>,
-    /// The level after it, if any node knows that.
+    /// The next level, if any node supports it.
     pub next: Option<NextLevel>,
 }
 
-/// What a node knows.
+/// The version and highest level of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NodeLevel {
-    /// Its name.
+    /// The name of the node.
     pub name: String,
-    /// Whether it answers.
+    /// Whether the node answers.
     pub state: NodeState,
-    /// Version of its program.
+    /// The release that the node runs.
     pub version: Option<String>,
-    /// The highest level that this knows; `None` for one of before there were levels.
+    /// The highest level that the node supports; `None` for a release that predates levels.
     pub knows: Option<u32>,
 }
 
 /// A level that the cluster may not use yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct NextLevel {
-    /// Its number.
+    /// The number of the level.
     pub level: u32,
-    /// A release that knows it; the first one, if anybody says which that is.
+    /// A release that supports the level: the earliest such release, if a node reports it.
     pub program: Option<String>,
-    /// What it changes: the end of a sentence that begins with "it brings".
+    /// What the level changes, phrased as the end of a sentence that begins with "it brings".
     pub brings: Option<String>,
-    /// Nodes that do not know it.
+    /// The nodes that do not support the level.
     pub waits_for: Vec<String>,
 }
 
-/// What brings the cluster to the highest level that all its nodes know.
+/// The next step towards the highest level that all nodes support.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Step {
-    /// Nothing: it is there.
+    /// The highest level that all nodes support has been reached.
     Done,
-    /// Waiting until all groups have taken up the level that is allowed.
+    /// Wait until all groups have adopted the allowed level.
     Wait,
-    /// Allowing this level.
+    /// Allow this level.
     Raise(NextLevel),
-    /// Something that somebody has to do first.
+    /// The administrator has to do something first.
     Blocked(String),
 }
 
 impl LevelStatus {
-    /// From what the nodes say of themselves, and what the directory has of them.
+    /// Combines the nodes' own reports with their entries in the directory.
     #[must_use]
-    pub fn of(cluster: &ClusterStatus, directory: UpgradeReport) -> Self {
+    pub fn new(cluster: &ClusterStatus, directory: UpgradeReport) -> Self {
         let level = directory.allowed.level;
         let announced = |name: &str| directory.nodes.iter().find(|row| row.node == name);
-        let known = cluster
+        let file_nodes = cluster
             .nodes
             .iter()
-            .map(|node| NodeLevel::of(node, announced(&node.name)));
-        let mut nodes: Vec<NodeLevel> = known.collect();
+            .map(|node| NodeLevel::new(node, announced(&node.name)));
+        let mut nodes: Vec<NodeLevel> = file_nodes.collect();
         for row in &directory.nodes {
             if nodes.iter().all(|node| node.name != row.node) {
-                nodes.push(NodeLevel::absent(row));
+                nodes.push(NodeLevel::from_announcement(row));
             }
         }
-        let behind = directory.groups.iter().filter(|row| row.level < level);
+        let lagging = directory.groups.iter().filter(|row| row.level < level);
         Self {
             level,
-            groups_behind: behind.map(|row| row.group).collect(),
-            next: NextLevel::of(level + 1, &nodes, directory.next),
+            groups_behind: lagging.map(|row| row.group).collect(),
+            next: NextLevel::new(level + 1, &nodes, directory.next),
             program: directory.allowed.program,
             nodes,
         }
     }
 
-    /// Whether the highest level that any node knows is in force.
+    /// Whether the highest level that any node supports is active.
     #[must_use]
-    pub fn is_settled(&self) -> bool {
+    pub fn is_fully_upgraded(&self) -> bool {
         self.groups_behind.is_empty() && self.next.is_none()
     }
 
-    /// Whether the next level waits for a node that does not know it.
+    /// Whether the next level is waiting for a node that does not support it.
     pub(crate) fn is_waiting(&self) -> bool {
         self.next.as_ref().is_some_and(|next| !next.waits_for.is_empty())
     }
 
-    /// What the cluster is at, and what is left to do, in one line.
+    /// The current level and the remaining work, in one line.
     #[must_use]
-    pub fn sentence(&self) -> String {
+    pub fn summary_line(&self) -> String {
         let level = self.level;
         if !self.groups_behind.is_empty() {
-            return format!("level {level} is allowed; {}", lagging(&self.groups_behind));
+            return format!(
+                "level {level} is allowed; {}",
+                describe_lagging_groups(&self.groups_behind)
+            );
         }
         let Some(next) = &self.next else {
             return format!("level {level} is in force; nothing is left to do");
@@ -115,58 +118,61 @@ impl LevelStatus {
         if !next.waits_for.is_empty() {
             return format!(
                 "level {level} is in force; level {number} waits for {}",
-                self.remedy(next)
+                self.describe_remedies(next)
             );
         }
         format!(
             "level {level} is in force; every node knows level {number}: holdfast upgrade finish brings it. {}",
-            next.consequence()
+            next.irreversibility_warning()
         )
     }
 
-    /// The next step. `is_in_order` is what `holdfast status` says of the cluster.
-    pub(crate) fn step(&self, is_in_order: bool) -> Step {
+    /// Returns the next step. `is_healthy` is the verdict of `holdfast status` on the cluster.
+    pub(crate) fn next_step(&self, is_healthy: bool) -> Step {
         match &self.next {
             _ if !self.groups_behind.is_empty() => Step::Wait,
             None => Step::Done,
-            Some(_) if !is_in_order => Step::Blocked("first put in order what holdfast status says".to_owned()),
-            Some(next) if !next.waits_for.is_empty() => Step::Blocked(self.ignorance(next)),
+            Some(_) if !is_healthy => Step::Blocked("first fix what holdfast status reports".to_owned()),
+            Some(next) if !next.waits_for.is_empty() => Step::Blocked(self.blocked_reason(next)),
             Some(next) => Step::Raise(next.clone()),
         }
     }
 
-    /// Why the next level cannot be allowed while it waits for somebody.
-    fn ignorance(&self, next: &NextLevel) -> String {
-        let waiting: Vec<&NodeLevel> = self.waiting(next).collect();
+    /// Explains which nodes block the next level.
+    fn blocked_reason(&self, next: &NextLevel) -> String {
+        let blockers: Vec<&NodeLevel> = self.blocking_nodes(next).collect();
         let level = next.level;
-        match waiting[..] {
+        match blockers[..] {
             [node] if node.state != NodeState::Down => format!(
                 "{} runs holdfast {}, which does not know level {level}: {}",
                 node.name,
                 node.version.as_deref().unwrap_or_default(),
-                next.installation(&waiting)
+                next.install_instructions(&blockers)
             ),
-            _ => format!("level {level} waits for {}", self.remedy(next)),
+            _ => format!("level {level} waits for {}", self.describe_remedies(next)),
         }
     }
 
-    fn waiting<'s>(&'s self, next: &'s NextLevel) -> impl Iterator<Item = &'s NodeLevel> {
+    fn blocking_nodes<'s>(&'s self, next: &'s NextLevel) -> impl Iterator<Item = &'s NodeLevel> {
         self.nodes.iter().filter(|node| next.waits_for.contains(&node.name))
     }
 
-    /// The nodes that a level waits for, with what is to be done about each.
-    fn remedy(&self, next: &NextLevel) -> String {
-        let (down, up): (Vec<_>, Vec<_>) = self.waiting(next).partition(|node| node.state == NodeState::Down);
+    /// Lists the nodes that a level is waiting for, with the remedy for each.
+    fn describe_remedies(&self, next: &NextLevel) -> String {
+        let (down, up): (Vec<_>, Vec<_>) = self
+            .blocking_nodes(next)
+            .partition(|node| node.state == NodeState::Down);
         let mut parts = Vec::new();
         if !up.is_empty() {
-            parts.push(format!("{}: {}", names(&up, ", "), next.installation(&up)));
+            parts.push(format!("{}: {}", join_names(&up, ", "), next.install_instructions(&up)));
         }
         for node in down {
             let name = &node.name;
             let program = next.program.as_deref();
-            let needs = program.map_or_else(String::new, |program| format!("; it needs holdfast {program} or later"));
+            let requirement =
+                program.map_or_else(String::new, |program| format!("; it needs holdfast {program} or later"));
             parts.push(format!(
-                "{name}, which is down: start it, or bring it back with holdfast node restore {name}{needs}"
+                "{name}, which is down: start it, or bring it back with holdfast node restore {name}{requirement}"
             ));
         }
         parts.join("; and for ")
@@ -174,13 +180,13 @@ impl LevelStatus {
 }
 
 impl NodeLevel {
-    fn of(node: &NodeStatus, announced: Option<&AnnouncedRow>) -> Self {
+    fn new(node: &NodeStatus, announced: Option<&NodeVersionRow>) -> Self {
         let (name, state) = (node.name.clone(), node.state);
         match (&node.version, announced) {
             (None, Some(row)) => Self {
                 name,
                 state,
-                ..Self::absent(row)
+                ..Self::from_announcement(row)
             },
             (version, _) => Self {
                 name,
@@ -191,8 +197,8 @@ impl NodeLevel {
         }
     }
 
-    /// One that does not answer.
-    fn absent(row: &AnnouncedRow) -> Self {
+    /// The entry of a node that does not answer.
+    fn from_announcement(row: &NodeVersionRow) -> Self {
         Self {
             name: row.node.clone(),
             state: NodeState::Down,
@@ -201,20 +207,20 @@ impl NodeLevel {
         }
     }
 
-    fn does_know(&self, level: u32) -> bool {
+    fn supports(&self, level: u32) -> bool {
         self.knows.is_some_and(|knows| knows >= level)
     }
 }
 
 impl NextLevel {
-    /// `None` if no node knows it.
-    fn of(level: u32, nodes: &[NodeLevel], told: Option<NextLevelRow>) -> Option<Self> {
-        let knowing = nodes.iter().find(|node| node.does_know(level))?;
-        let (program, brings) = match told.filter(|told| told.level == level) {
-            Some(told) => (Some(told.program), Some(told.brings)),
-            None => (knowing.version.clone(), None),
+    /// Describes `level`. Returns `None` if no node supports the level.
+    fn new(level: u32, nodes: &[NodeLevel], reported: Option<NextLevelRow>) -> Option<Self> {
+        let supporting = nodes.iter().find(|node| node.supports(level))?;
+        let (program, brings) = match reported.filter(|reported| reported.level == level) {
+            Some(reported) => (Some(reported.program), Some(reported.brings)),
+            None => (supporting.version.clone(), None),
         };
-        let waits_for = nodes.iter().filter(|node| !node.does_know(level));
+        let waits_for = nodes.iter().filter(|node| !node.supports(level));
         Some(Self {
             level,
             program,
@@ -223,8 +229,8 @@ impl NextLevel {
         })
     }
 
-    /// What is to be done about nodes that run and do not know it.
-    fn installation(&self, nodes: &[&NodeLevel]) -> String {
+    /// Instructions for upgrading running nodes that do not support the level.
+    fn install_instructions(&self, nodes: &[&NodeLevel]) -> String {
         let program = self.program.as_deref();
         let program = program.map_or_else(
             || "a newer holdfast".to_owned(),
@@ -232,13 +238,13 @@ impl NextLevel {
         );
         format!(
             "install {program} there, then holdfast node restart {}",
-            names(nodes, " ")
+            join_names(nodes, " ")
         )
     }
 
-    /// What whoever allows it has to know before.
-    pub(crate) fn consequence(&self) -> String {
-        let older = self.program.as_deref().map_or_else(
+    /// The warning to show before the level is allowed.
+    pub(crate) fn irreversibility_warning(&self) -> String {
+        let older_releases = self.program.as_deref().map_or_else(
             || "older programs".to_owned(),
             |program| format!("programs before {program}"),
         );
@@ -246,21 +252,21 @@ impl NextLevel {
             .brings
             .as_deref()
             .map_or_else(String::new, |brings| format!(". Level {} brings {brings}", self.level));
-        format!("There is no way back to {older} then{brings}")
+        format!("There is no way back to {older_releases} then{brings}")
     }
 }
 
-fn names(nodes: &[&NodeLevel], between: &str) -> String {
+fn join_names(nodes: &[&NodeLevel], separator: &str) -> String {
     let names: Vec<&str> = nodes.iter().map(|node| node.name.as_str()).collect();
-    names.join(between)
+    names.join(separator)
 }
 
-/// Groups that have not taken up the level that is allowed.
-fn lagging(groups: &[u32]) -> String {
+/// Describes the groups that have not adopted the allowed level.
+fn describe_lagging_groups(groups: &[u32]) -> String {
     let numbers: Vec<String> = groups.iter().map(u32::to_string).collect();
     match groups {
         [group] => format!("group {group} has not taken it up yet"),
-        _ if groups.len() > GROUPS_NAMED_MAX => format!("{} groups have not taken it up yet", groups.len()),
+        _ if groups.len() > LISTED_GROUPS_MAX => format!("{} groups have not taken it up yet", groups.len()),
         _ => format!("groups {} have not taken it up yet", numbers.join(", ")),
     }
 }
@@ -272,7 +278,7 @@ mod tests {
 
     use super::*;
 
-    /// A node as `holdfast status` shows it: up with this program, or down.
+    /// A node as `holdfast status` shows it: up with the given release, or down.
     fn node(name: &str, running: Option<(&str, u32)>) -> NodeStatus {
         NodeStatus {
             workers: Vec::new(),
@@ -293,10 +299,11 @@ mod tests {
         }
     }
 
-    /// The directory of a cluster at level 1, in which each node has announced what it knows. Whoever answers knows level 2.
+    /// The directory of a cluster at level 1, in which each node has announced its highest level. The answering node supports
+    /// level 2.
     fn directory(nodes: [(&str, u32); 3], groups: &[u32]) -> UpgradeReport {
         let names = ["n1", "n2", "n3"].into_iter();
-        let announced = names.zip(nodes).map(|(node, (program, knows))| AnnouncedRow {
+        let announced = names.zip(nodes).map(|(node, (program, knows))| NodeVersionRow {
             node: node.to_owned(),
             knows: Some(knows),
             program: Some(program.to_owned()),
@@ -319,10 +326,10 @@ mod tests {
         }
     }
 
-    /// What runs on n1, n2 and n3; a node that is down announced the old program.
+    /// The level status for the releases that run on n1, n2 and n3. A node that is down has announced the old release.
     fn status(running: [Option<(&str, u32)>; 3]) -> LevelStatus {
-        let announced = running.map(|running| running.unwrap_or(OLD));
-        LevelStatus::of(&cluster(running), directory(announced, &[1, 1]))
+        let announced = running.map(|running| running.unwrap_or(OLD_RELEASE));
+        LevelStatus::new(&cluster(running), directory(announced, &[1, 1]))
     }
 
     fn cluster(running: [Option<(&str, u32)>; 3]) -> ClusterStatus {
@@ -344,41 +351,41 @@ mod tests {
         }
     }
 
-    const OLD: (&str, u32) = ("0.2.0", 1);
-    const NEW: (&str, u32) = ("0.3.0", 2);
+    const OLD_RELEASE: (&str, u32) = ("0.2.0", 1);
+    const NEW_RELEASE: (&str, u32) = ("0.3.0", 2);
 
     #[test]
-    fn when_all_programs_know_no_more_than_is_in_force_nothing_is_left_to_do() {
-        let status = status([Some(OLD); 3]);
-        assert!(status.is_settled());
-        assert_eq!(status.sentence(), "level 1 is in force; nothing is left to do");
-        // Whatever is down: there is nothing to bring.
-        assert_eq!(status.step(false), Step::Done);
+    fn upgrade_is_done_when_no_node_supports_a_higher_level() {
+        let status = status([Some(OLD_RELEASE); 3]);
+        assert!(status.is_fully_upgraded());
+        assert_eq!(status.summary_line(), "level 1 is in force; nothing is left to do");
+        // Even with nodes down, there is no level to activate.
+        assert_eq!(status.next_step(false), Step::Done);
     }
 
     #[test]
-    fn a_level_that_every_node_knows_is_offered_with_what_it_brings_and_costs() {
-        let status = status([Some(NEW); 3]);
-        assert!(!status.is_settled());
+    fn level_supported_by_all_nodes_is_offered_with_its_effects() {
+        let status = status([Some(NEW_RELEASE); 3]);
+        assert!(!status.is_fully_upgraded());
         assert_eq!(
-            status.sentence(),
+            status.summary_line(),
             "level 1 is in force; every node knows level 2: holdfast upgrade finish brings it. There is no way back to \
              programs before 0.3.0 then. Level 2 brings faster searches"
         );
-        assert!(matches!(status.step(true), Step::Raise(next) if next.level == 2));
-        let blocked = Step::Blocked("first put in order what holdfast status says".to_owned());
-        assert_eq!(status.step(false), blocked);
+        assert!(matches!(status.next_step(true), Step::Raise(next) if next.level == 2));
+        let blocked = Step::Blocked("first fix what holdfast status reports".to_owned());
+        assert_eq!(status.next_step(false), blocked);
     }
 
     #[test]
-    fn a_level_waits_for_a_node_with_an_older_program_and_says_what_to_do() {
-        let status = status([Some(NEW), Some(NEW), Some(OLD)]);
-        assert!(!status.is_settled());
+    fn older_node_blocks_the_level_with_upgrade_advice() {
+        let status = status([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(OLD_RELEASE)]);
+        assert!(!status.is_fully_upgraded());
         assert_eq!(
-            status.sentence(),
+            status.summary_line(),
             "level 1 is in force; level 2 waits for n3: install holdfast 0.3.0 there, then holdfast node restart n3"
         );
-        let Step::Blocked(reason) = status.step(true) else {
+        let Step::Blocked(reason) = status.next_step(true) else {
             panic!("an older program cannot follow");
         };
         assert_eq!(
@@ -388,37 +395,40 @@ mod tests {
     }
 
     #[test]
-    fn what_runs_counts_and_not_what_was_announced_before() {
-        let back = LevelStatus::of(
-            &cluster([Some(NEW), Some(NEW), Some(OLD)]),
-            directory([NEW, NEW, NEW], &[1, 1]),
+    fn running_version_overrides_the_announced_version() {
+        let rolled_back = LevelStatus::new(
+            &cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(OLD_RELEASE)]),
+            directory([NEW_RELEASE, NEW_RELEASE, NEW_RELEASE], &[1, 1]),
         );
-        assert_eq!(back.next.unwrap().waits_for, ["n3"]);
+        assert_eq!(rolled_back.next.unwrap().waits_for, ["n3"]);
     }
 
     #[test]
-    fn a_node_that_is_down_blocks_by_what_it_announced_last() {
-        let waits = status([Some(NEW), Some(NEW), None]);
+    fn down_node_is_judged_by_its_last_announcement() {
+        let announced_old = status([Some(NEW_RELEASE), Some(NEW_RELEASE), None]);
         assert_eq!(
-            waits.sentence(),
+            announced_old.summary_line(),
             "level 1 is in force; level 2 waits for n3, which is down: start it, or bring it back with holdfast node \
              restore n3; it needs holdfast 0.3.0 or later"
         );
-        assert_eq!(waits.nodes[2].version.as_deref(), Some("0.2.0"));
-        let knows = LevelStatus::of(&cluster([Some(NEW), Some(NEW), None]), directory([NEW; 3], &[1, 1]));
-        assert!(knows.next.unwrap().waits_for.is_empty());
+        assert_eq!(announced_old.nodes[2].version.as_deref(), Some("0.2.0"));
+        let announced_new = LevelStatus::new(
+            &cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), None]),
+            directory([NEW_RELEASE; 3], &[1, 1]),
+        );
+        assert!(announced_new.next.unwrap().waits_for.is_empty());
     }
 
     #[test]
-    fn nodes_that_are_down_and_up_are_told_apart() {
-        let line = status([Some(NEW), Some(OLD), None]).sentence();
+    fn down_and_running_nodes_get_different_advice() {
+        let line = status([Some(NEW_RELEASE), Some(OLD_RELEASE), None]).summary_line();
         let (up, down) = line.split_once("; and for ").unwrap();
         assert!(
             up.ends_with("waits for n2: install holdfast 0.3.0 there, then holdfast node restart n2"),
             "{line}"
         );
         assert!(down.starts_with("n3, which is down: start it"), "{line}");
-        let line = status([Some(NEW), Some(OLD), Some(OLD)]).sentence();
+        let line = status([Some(NEW_RELEASE), Some(OLD_RELEASE), Some(OLD_RELEASE)]).summary_line();
         assert!(
             line.ends_with("waits for n2, n3: install holdfast 0.3.0 there, then holdfast node restart n2 n3"),
             "{line}"
@@ -426,38 +436,39 @@ mod tests {
     }
 
     #[test]
-    fn a_level_that_is_allowed_waits_for_its_groups_before_the_next_one_is_looked_at() {
-        let of = |groups: &[u32]| LevelStatus::of(&cluster([Some(NEW); 3]), directory([NEW; 3], groups));
-        let behind = of(&[1, 1, 1, 0, 1, 1, 1, 0]);
-        assert_eq!(behind.groups_behind, [3, 7]);
-        assert!(!behind.is_settled());
+    fn next_level_waits_until_all_groups_adopt_the_current_one() {
+        let status_with_groups =
+            |groups: &[u32]| LevelStatus::new(&cluster([Some(NEW_RELEASE); 3]), directory([NEW_RELEASE; 3], groups));
+        let lagging = status_with_groups(&[1, 1, 1, 0, 1, 1, 1, 0]);
+        assert_eq!(lagging.groups_behind, [3, 7]);
+        assert!(!lagging.is_fully_upgraded());
         assert_eq!(
-            behind.sentence(),
+            lagging.summary_line(),
             "level 1 is allowed; groups 3, 7 have not taken it up yet"
         );
-        assert_eq!(behind.step(true), Step::Wait);
+        assert_eq!(lagging.next_step(true), Step::Wait);
         assert_eq!(
-            of(&[1, 0]).sentence(),
+            status_with_groups(&[1, 0]).summary_line(),
             "level 1 is allowed; group 1 has not taken it up yet"
         );
-        let many = vec![0; GROUPS_NAMED_MAX + 1];
-        let all = format!("level 1 is allowed; {} groups have not taken it up yet", many.len());
-        assert_eq!(of(&many).sentence(), all);
+        let many = vec![0; LISTED_GROUPS_MAX + 1];
+        let expected = format!("level 1 is allowed; {} groups have not taken it up yet", many.len());
+        assert_eq!(status_with_groups(&many).summary_line(), expected);
     }
 
     #[test]
-    fn a_program_of_before_there_were_levels_knows_none() {
-        let mut cluster = cluster([Some(NEW), Some(NEW), Some(OLD)]);
+    fn release_that_predates_levels_supports_none() {
+        let mut cluster = cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(OLD_RELEASE)]);
         cluster.nodes[2].knows = None;
-        let status = LevelStatus::of(&cluster, directory([NEW; 3], &[1]));
+        let status = LevelStatus::new(&cluster, directory([NEW_RELEASE; 3], &[1]));
         assert_eq!(status.next.unwrap().waits_for, ["n3"]);
     }
 
     #[test]
-    fn a_node_that_only_the_directory_has_counts_too() {
-        let mut cluster = cluster([Some(NEW), Some(NEW), Some(NEW)]);
+    fn node_known_only_to_the_directory_is_included() {
+        let mut cluster = cluster([Some(NEW_RELEASE), Some(NEW_RELEASE), Some(NEW_RELEASE)]);
         cluster.nodes.pop();
-        let status = LevelStatus::of(&cluster, directory([NEW, NEW, OLD], &[1]));
+        let status = LevelStatus::new(&cluster, directory([NEW_RELEASE, NEW_RELEASE, OLD_RELEASE], &[1]));
         assert_eq!(
             (status.nodes[2].name.as_str(), status.nodes[2].state),
             ("n3", NodeState::Down)
@@ -466,12 +477,12 @@ mod tests {
     }
 
     #[test]
-    fn where_nobody_can_tell_of_the_next_level_whoever_knows_it_is_the_example() {
-        // Only n3 knows it, and that is down.
-        let mut report = directory([OLD, OLD, NEW], &[1]);
+    fn undescribed_level_uses_the_version_of_a_supporting_node() {
+        // Only n3 supports the next level, and n3 is down.
+        let mut report = directory([OLD_RELEASE, OLD_RELEASE, NEW_RELEASE], &[1]);
         report.next = None;
-        let status = LevelStatus::of(&cluster([Some(OLD), Some(OLD), None]), report);
-        let line = status.sentence();
+        let status = LevelStatus::new(&cluster([Some(OLD_RELEASE), Some(OLD_RELEASE), None]), report);
+        let line = status.summary_line();
         assert!(
             line.contains("waits for n1, n2: install holdfast 0.3.0 there"),
             "{line}"

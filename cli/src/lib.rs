@@ -1,13 +1,13 @@
-//! The operator's tool: founding a cluster, and the subcommands of `holdfast`.
+//! The administration tool: cluster bootstrap, and the subcommands of `holdfast`.
 //!
-//! Must not know: RocksDB, Raft. What happens inside a running cluster is asked of its nodes.
+//! Must not know: RocksDB, Raft. The tool learns the state of a running cluster by querying the nodes.
 
 pub mod admin_client;
+pub mod bootstrap;
 pub mod command;
 mod demo;
 mod dns;
 pub mod exit;
-pub mod found;
 pub mod levels;
 pub mod limits;
 mod output;

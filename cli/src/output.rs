@@ -1,9 +1,9 @@
-//! How results are shown: tables on a terminal, lines of tab-separated columns in a pipe, JSON when asked for.
+//! Output of results: tables on a terminal, tab-separated lines in a pipe, JSON on request.
 //!
 //! Invariants
-//! - What a pipe gets has one record a line and no header, whatever the width of any terminal.
-//! - Cells and JSON show what users and strangers wrote. Both escape the characters that steer a terminal.
-//! - Colors only repeat what the words say. Whether there are any is decided by `--color`, `NO_COLOR` and the terminal.
+//! - A pipe gets one record per line and no header, regardless of the terminal width.
+//! - Cells and JSON contain text from users and remote senders. Both escape terminal control characters.
+//! - Colors only repeat what the text says. `--color`, `NO_COLOR` and the terminal decide whether they are used.
 
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
@@ -14,21 +14,21 @@ use comfy_table::{Attribute, Color, ColumnConstraint, ContentArrangement, Table,
 pub(crate) use inspect::amounts::{bytes, duration};
 use serde::Serialize;
 
-use crate::limits::{TABLE_WRAPPED_MIN, TERMINAL_WIDTH};
+use crate::limits::{TERMINAL_WIDTH_DEFAULT, WRAPPED_COLUMN_WIDTH_MIN};
 
-/// What a word means to the reader.
+/// The severity of a text, which selects its color.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Tone {
-    /// Nothing in particular.
+    /// Neutral.
     #[default]
     Plain,
-    /// All is well.
+    /// Healthy or successful.
     Good,
-    /// Somebody should look.
+    /// Needs attention.
     Warning,
     /// Something is wrong.
     Bad,
-    /// Of less interest than the rest.
+    /// Less important than the surrounding text.
     Faint,
 }
 
@@ -46,7 +46,7 @@ impl<T: Into<String>> From<T> for Cell {
 }
 
 impl Cell {
-    /// Its text, with colors if standard output has them.
+    /// The cell's text, with colors if standard output uses colors.
     pub(crate) fn painted(&self) -> Cow<'_, str> {
         self.tone.paint(&self.text)
     }
@@ -59,7 +59,7 @@ impl Tone {
         Cell { text, tone: self }
     }
 
-    /// A text in this tone, if standard output has colors.
+    /// Returns the text in this tone's color, if standard output uses colors.
     pub(crate) fn paint(self, text: &str) -> Cow<'_, str> {
         match self.style().filter(|_| has_colors()) {
             Some(style) => format!("{style}{text}{style:#}").into(),
@@ -81,18 +81,18 @@ impl Tone {
 
 /// Text that is safe to show on a terminal: an escape character, for example, becomes `\u{1b}`.
 pub(crate) fn escaped(text: &str) -> String {
-    escaped_by(text, |letter| letter.escape_unicode().to_string())
+    escape_with(text, |character| character.escape_unicode().to_string())
 }
 
-/// Escapes control characters other than tab and line feed, and the characters that reorder the text behind them.
-fn escaped_by(text: &str, escape: impl Fn(char) -> String) -> String {
+/// Escapes control characters other than tab and line feed, and bidirectional formatting characters.
+fn escape_with(text: &str, escape: impl Fn(char) -> String) -> String {
     let mut safe = String::with_capacity(text.len());
-    for letter in text.chars() {
-        let reorders = matches!(letter, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
-        if reorders || letter.is_control() && !matches!(letter, '\t' | '\n') {
-            safe.push_str(&escape(letter));
+    for character in text.chars() {
+        let is_bidi_control = matches!(character, '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if is_bidi_control || character.is_control() && !matches!(character, '\t' | '\n') {
+            safe.push_str(&escape(character));
         } else {
-            safe.push(letter);
+            safe.push(character);
         }
     }
     safe
@@ -100,36 +100,36 @@ fn escaped_by(text: &str, escape: impl Fn(char) -> String) -> String {
 
 /// A list of records.
 pub(crate) struct Rows<'a> {
-    /// What kind of record it is: the first column in a pipe, for a command that shows several kinds.
+    /// The record kind: the first column in a pipe, for commands that show several kinds.
     pub(crate) kind: Option<&'a str>,
-    /// For a human; a pipe does not get it.
+    /// The column headings, shown only on a terminal.
     pub(crate) header: &'a [&'a str],
     /// The records.
     pub(crate) rows: &'a [Vec<Cell>],
-    /// What a human reads when there are none.
-    pub(crate) none: &'a str,
+    /// The text shown on a terminal when there are no rows.
+    pub(crate) empty_text: &'a str,
 }
 
 /// Shows rows.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn rows(list: &Rows<'_>) -> io::Result<()> {
     let mut out = io::stdout().lock();
     match (is_terminal(), list.rows.is_empty()) {
-        (true, true) => writeln!(out, "{}", list.none)?,
+        (true, true) => writeln!(out, "{}", list.empty_text)?,
         (true, false) => writeln!(out, "{}", table(list.header, list.rows, width(), has_colors()))?,
         (false, _) => {
             for row in list.rows {
-                writeln!(out, "{}", line_of(list.kind, row))?;
+                writeln!(out, "{}", format_record_line(list.kind, row))?;
             }
         }
     }
     out.flush()
 }
 
-/// One record as a line. A tab or line end inside a field would be taken for one between fields.
-fn line_of(kind: Option<&str>, row: &[Cell]) -> String {
+/// Formats one record as a line. Replaces tabs and newlines in fields, which would look like separators.
+fn format_record_line(kind: Option<&str>, row: &[Cell]) -> String {
     let fields = kind.map(Cow::from).into_iter().chain(row.iter().map(|cell| {
         let text = cell.text.replace(['\t', '\n'], " ");
         Cow::from(cell.tone.paint(&text).into_owned())
@@ -137,8 +137,8 @@ fn line_of(kind: Option<&str>, row: &[Cell]) -> String {
     fields.collect::<Vec<_>>().join("\t")
 }
 
-/// Rows as a human reads them, in lines of at most `width` columns: as they are where they fit; with the widest column
-/// wrapped where enough is left for it; otherwise a line for each field.
+/// Formats rows as a table of at most `width` columns. If the table is too wide, wraps the widest column. If too little space
+/// remains for that column, prints one line per field.
 #[must_use]
 pub(crate) fn table(header: &[&str], rows: &[Vec<Cell>], width: u16, colored: bool) -> String {
     let mut table = Table::new();
@@ -156,16 +156,16 @@ pub(crate) fn table(header: &[&str], rows: &[Vec<Cell>], width: u16, colored: bo
         table.enforce_styling();
     }
     let columns: Vec<u16> = table.column_max_content_widths();
-    let natural: usize = columns.iter().map(|column| usize::from(*column) + 2).sum();
-    let Some((widest, most)) = columns.iter().enumerate().max_by_key(|(_, column)| **column) else {
+    let natural_width: usize = columns.iter().map(|column| usize::from(*column) + 2).sum();
+    let Some((widest_index, widest_width)) = columns.iter().enumerate().max_by_key(|(_, column)| **column) else {
         return String::new();
     };
-    let others = natural - usize::from(*most) - 2;
-    if natural > usize::from(width) + 2 {
-        if others + usize::from(TABLE_WRAPPED_MIN) > usize::from(width) {
-            return records(header, rows, colored);
+    let other_columns_width = natural_width - usize::from(*widest_width) - 2;
+    if natural_width > usize::from(width) + 2 {
+        if other_columns_width + usize::from(WRAPPED_COLUMN_WIDTH_MIN) > usize::from(width) {
+            return format_as_records(header, rows, colored);
         }
-        if let Some(column) = table.column_mut(widest) {
+        if let Some(column) = table.column_mut(widest_index) {
             column.remove_constraint();
         }
         table
@@ -187,9 +187,9 @@ fn painted(text: &str, tone: Tone, colored: bool) -> comfy_table::Cell {
     }
 }
 
-/// A line for each field that has something in it, an empty line between records.
-fn records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
-    let longest = header.iter().map(|name| name.len()).max().unwrap_or(0);
+/// One line per non-empty field, with an empty line between records.
+fn format_as_records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
+    let name_width = header.iter().map(|name| name.len()).max().unwrap_or(0);
     let record = |row: &Vec<Cell>| {
         let fields = header.iter().zip(row).filter(|(_, cell)| !cell.text.is_empty());
         let lines = fields.map(|(name, cell)| {
@@ -197,14 +197,14 @@ fn records(header: &[&str], rows: &[Vec<Cell>], colored: bool) -> String {
                 Some(style) => format!("{style}{}{style:#}", cell.text),
                 None => cell.text.clone(),
             };
-            format!("{name:longest$}  {text}")
+            format!("{name:name_width$}  {text}")
         });
         lines.collect::<Vec<_>>().join("\n")
     };
     rows.iter().map(record).collect::<Vec<_>>().join("\n\n")
 }
 
-/// Whether a human looks at standard output.
+/// Whether standard output is a terminal.
 #[must_use]
 pub(crate) fn is_terminal() -> bool {
     io::stdout().is_terminal()
@@ -214,7 +214,7 @@ fn has_colors() -> bool {
     AutoStream::choice(&io::stdout()) != ColorChoice::Never
 }
 
-/// Has colors as `--color` says.
+/// Applies `--color`.
 pub(crate) fn set_colors(choice: clap::ColorChoice) {
     let choice = match choice {
         clap::ColorChoice::Auto => ColorChoice::Auto,
@@ -231,19 +231,19 @@ pub(crate) fn terminal_rows(line: &str, width: u16) -> usize {
     columns.div_ceil(usize::from(width)).max(1)
 }
 
-/// Columns of the terminal.
+/// The width of the terminal, in columns.
 #[must_use]
 pub(crate) fn width() -> u16 {
     Table::new()
         .width()
         .filter(|width| *width > 0)
-        .unwrap_or(TERMINAL_WIDTH)
+        .unwrap_or(TERMINAL_WIDTH_DEFAULT)
 }
 
-/// Sets two lists apart for a human; a pipe needs nothing.
+/// Prints an empty line between two lists, on a terminal only.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn gap() -> io::Result<()> {
     if is_terminal() { line("") } else { Ok(()) }
 }
@@ -251,25 +251,27 @@ pub(crate) fn gap() -> io::Result<()> {
 /// Shows a value as JSON.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn json<T: Serialize + ?Sized>(value: &T) -> anyhow::Result<()> {
-    // Such characters occur only inside strings, where the escape means the same.
+    // The characters that need escaping occur only inside JSON strings, where the escape is equivalent.
     let text = serde_json::to_string_pretty(value)?;
-    line(&escaped_by(&text, |letter| format!("\\u{:04x}", u32::from(letter))))?;
+    line(&escape_with(&text, |character| {
+        format!("\\u{:04x}", u32::from(character))
+    }))?;
     Ok(())
 }
 
-/// Shows one line at once.
+/// Prints one line and flushes.
 ///
 /// # Errors
-/// When nobody takes the output.
+/// When writing to standard output fails.
 pub(crate) fn line(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
     writeln!(out, "{text}")?;
     out.flush()
 }
 
-/// Milliseconds since 1970 as a human reads them, UTC.
+/// Formats milliseconds since the Unix epoch as a UTC time.
 #[must_use]
 pub(crate) fn time(ms: u64) -> String {
     let time = i64::try_from(ms)
@@ -298,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_is_as_narrow_as_the_terminal_and_loses_no_word() {
+    fn table_wraps_to_terminal_width_without_losing_text() {
         for width in [200, 79, 60, 45, 40] {
             let table = table(&["NODE", "STATE", "NOTE"], &sample(), width, false);
             assert!(longest_line(&table) <= usize::from(width), "{width}:\n{table}");
@@ -310,14 +312,14 @@ mod tests {
     }
 
     #[test]
-    fn where_a_table_has_no_room_each_field_has_a_line() {
-        let shown = table(&["NODE", "STATE", "NOTE"], &sample(), 20, false);
-        let lines: Vec<&str> = shown.lines().collect();
-        assert_eq!(lines[..4], ["NODE   n1", "STATE  up", "", "NODE   n2"], "{shown}");
+    fn too_wide_table_falls_back_to_one_line_per_field() {
+        let formatted = table(&["NODE", "STATE", "NOTE"], &sample(), 20, false);
+        let lines: Vec<&str> = formatted.lines().collect();
+        assert_eq!(lines[..4], ["NODE   n1", "STATE  up", "", "NODE   n2"], "{formatted}");
     }
 
     #[test]
-    fn colors_add_nothing_but_colors() {
+    fn colors_do_not_change_the_text() {
         let plain = table(&["NODE", "STATE", "NOTE"], &sample(), 120, false);
         let colored = table(&["NODE", "STATE", "NOTE"], &sample(), 120, true);
         assert!(!plain.contains('\x1b') && colored.contains("\x1b["));
@@ -327,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn long_lines_take_several_rows_and_colors_none() {
+    fn terminal_rows_counts_wrapping_and_ignores_colors() {
         let rows = ["", "a", "12345678", "123456789", "\x1b[31m12345678\x1b[0m"].map(|line| terminal_rows(line, 8));
         assert_eq!(rows, [1, 1, 1, 2, 1]);
     }
@@ -335,14 +337,14 @@ mod tests {
     #[test]
     fn a_record_stays_on_one_line_of_a_pipe() {
         let row = ["a".into(), "two\nlines\tand a tab".into()];
-        assert_eq!(line_of(None, &row), "a\ttwo lines and a tab");
-        assert_eq!(line_of(Some("node"), &row[..1]), "node\ta");
+        assert_eq!(format_record_line(None, &row), "a\ttwo lines and a tab");
+        assert_eq!(format_record_line(Some("node"), &row[..1]), "node\ta");
     }
 
     #[test]
     fn bytes_are_shown_in_the_largest_unit_that_fits() {
-        let shown = [0, 1_023, 1_536, 5 << 30, u64::MAX].map(bytes);
-        assert_eq!(shown, ["0 B", "1023 B", "1.5 KiB", "5.0 GiB", "16777215.9 TiB"]);
+        let formatted = [0, 1_023, 1_536, 5 << 30, u64::MAX].map(bytes);
+        assert_eq!(formatted, ["0 B", "1023 B", "1.5 KiB", "5.0 GiB", "16777215.9 TiB"]);
     }
 
     #[test]

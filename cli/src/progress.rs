@@ -1,52 +1,52 @@
-//! That something goes on: one line on standard error for what takes longer than a second, gone when it is done.
+//! A progress line on standard error for operations that take longer than a second. It is cleared on completion.
 //!
-//! Invariant: nothing is written unless standard error is a terminal, so that no log and no script ever sees it.
+//! Invariant: nothing is written unless standard error is a terminal, so that no log and no script ever sees the progress line.
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-use crate::limits::PROGRESS_EVERY;
+use crate::limits::PROGRESS_REDRAW_INTERVAL;
 
-/// See the module. Shows nothing until it is revealed.
+/// A progress indicator. Hidden until [`Progress::reveal`] is called.
 pub(crate) struct Progress {
     bar: ProgressBar,
-    is_wanted: bool,
+    is_enabled: bool,
 }
 
 impl Progress {
-    /// Shows nothing at all when it is not wanted.
-    pub(crate) fn new(is_wanted: bool) -> Self {
+    /// Creates a hidden indicator. The indicator is never shown unless `is_enabled`.
+    pub(crate) fn new(is_enabled: bool) -> Self {
         let bar = ProgressBar::with_draw_target(None, ProgressDrawTarget::hidden());
-        bar.set_style(spinner());
+        bar.set_style(spinner_style());
         bar.set_message("waiting for the nodes");
-        Self { bar, is_wanted }
+        Self { bar, is_enabled }
     }
 
-    /// From now on it is seen.
+    /// Makes the indicator visible.
     pub(crate) fn reveal(&self) {
-        if self.is_wanted && self.bar.is_hidden() {
-            // Which is hidden as well where there is no terminal.
+        if self.is_enabled && self.bar.is_hidden() {
+            // This target is hidden too if there is no terminal.
             self.bar.set_draw_target(ProgressDrawTarget::stderr());
-            self.bar.enable_steady_tick(PROGRESS_EVERY);
+            self.bar.enable_steady_tick(PROGRESS_REDRAW_INTERVAL);
         }
     }
 
-    /// What goes on, of unknown length.
-    pub(crate) fn say(&self, what: impl Into<String>) {
-        self.bar.set_message(what.into());
+    /// Sets the message for an operation of unknown length.
+    pub(crate) fn set_message(&self, message: impl Into<String>) {
+        self.bar.set_message(message.into());
     }
 
-    /// What goes on, in `all` steps, of which `done` are done.
-    pub(crate) fn count(&self, what: &str, done: usize, all: usize) {
-        if self.bar.length() != Some(all as u64) {
-            self.bar.set_style(counter());
-            self.bar.set_length(all as u64);
+    /// Sets the message, and shows `completed` of `total` steps.
+    pub(crate) fn set_count(&self, message: &str, completed: usize, total: usize) {
+        if self.bar.length() != Some(total as u64) {
+            self.bar.set_style(counter_style());
+            self.bar.set_length(total as u64);
         }
-        self.bar.set_message(what.to_owned());
-        self.bar.set_position(done as u64);
+        self.bar.set_message(message.to_owned());
+        self.bar.set_position(completed as u64);
     }
 
-    /// Does something that writes, with the line out of the way.
-    pub(crate) fn aside<T>(&self, write: impl FnOnce() -> T) -> T {
+    /// Hides the progress line while `write` runs.
+    pub(crate) fn suspend<T>(&self, write: impl FnOnce() -> T) -> T {
         self.bar.suspend(write)
     }
 }
@@ -57,11 +57,11 @@ impl Drop for Progress {
     }
 }
 
-fn spinner() -> ProgressStyle {
+fn spinner_style() -> ProgressStyle {
     ProgressStyle::with_template("{spinner} {wide_msg} {elapsed}").unwrap_or_else(|_| ProgressStyle::default_spinner())
 }
 
-fn counter() -> ProgressStyle {
+fn counter_style() -> ProgressStyle {
     let template = "{spinner} {msg} [{wide_bar}] {pos} of {len} {elapsed}";
     let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
     style.progress_chars("=> ")
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_templates_are_legal() {
+    fn progress_templates_are_valid() {
         assert!(ProgressStyle::with_template("{spinner} {wide_msg} {elapsed}").is_ok());
         assert!(ProgressStyle::with_template("{spinner} {msg} [{wide_bar}] {pos} of {len} {elapsed}").is_ok());
     }
@@ -80,9 +80,9 @@ mod tests {
     #[test]
     fn steps_are_counted_and_their_number_may_change() {
         let progress = Progress::new(false);
-        progress.count("checking", 1, 3);
+        progress.set_count("checking", 1, 3);
         assert_eq!((progress.bar.position(), progress.bar.length()), (1, Some(3)));
-        progress.count("checking", 2, 5);
+        progress.set_count("checking", 2, 5);
         assert_eq!((progress.bar.position(), progress.bar.length()), (2, Some(5)));
         progress.reveal();
         assert!(progress.bar.is_hidden(), "nobody wanted it");

@@ -1,7 +1,7 @@
-//! The cluster file of the demo: nodes on loopback, side by side, with ports that can be guessed.
+//! Generates the demo's cluster file: all nodes on loopback, with predictable ports.
 //!
-//! Invariants: the text is a legal cluster file; ports of node *n* are base + 1000·n + the standard port; node *n*
-//! keeps everything below `n<n>` beside the file.
+//! Invariants: the text is a valid cluster file; ports of node *n* are base + 1000·n + the standard port; node *n* stores
+//! everything under `n<n>` next to the file.
 
 use std::fmt::Write;
 use std::net::SocketAddr;
@@ -11,24 +11,24 @@ use mail_model::Domain;
 
 use crate::limits::{DEMO_NODES_MAX, DEMO_PORT_STEP, DEMO_SHELVES_MAX, GROUPS_MAX};
 
-const ZONE: &str = "zone = \"mail.demo.test\"\n";
-/// The DKIM records of the demo's domain lie in this one.
-const ZONE_WITH_RELAY: &str = "zone = \"demo.test\" # for --relay\n";
-/// Around the tables of a relay.
-const RELAY_MARKS: [&str; 2] = [
+const ZONE_LINE: &str = "zone = \"mail.demo.test\"\n";
+/// The zone line for a demo with a relay. This zone contains the DKIM records of the demo's domain.
+const RELAY_ZONE_LINE: &str = "zone = \"demo.test\" # for --relay\n";
+/// Markers around the tables of a relay.
+const RELAY_MARKERS: [&str; 2] = [
     "\n# From here: holdfast demo --relay\n",
     "# Up to here: holdfast demo --relay\n",
 ];
 
-/// Around the tables that check senders.
-const SCREEN_MARKS: [&str; 2] = [
+/// Markers around the tables that check senders.
+const SCREENING_MARKERS: [&str; 2] = [
     "\n# From here: holdfast demo --screen\n",
     "# Up to here: holdfast demo --screen\n",
 ];
-/// The zone of the block list that a demo asks when it checks senders.
+/// The zone of the block list that a demo queries when it checks senders.
 pub const BLOCK_LIST_ZONE: &str = "blocklist.test";
 
-/// The shape of a demo.
+/// The size and ports of a demo.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DemoShape {
     /// Nodes, 1 to [`DEMO_NODES_MAX`].
@@ -37,21 +37,21 @@ pub struct DemoShape {
     pub shelves: u16,
     /// Mail groups, 1 to [`GROUPS_MAX`].
     pub groups: u32,
-    /// Where ports start.
+    /// The base port.
     pub base_port: u16,
 }
 
-/// A demo that cannot be.
+/// An invalid [`DemoShape`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DemoError {
     /// Too many nodes, or none.
-    #[error("a demo has 1 to {DEMO_NODES_MAX} nodes")]
+    #[error("a demo must have 1 to {DEMO_NODES_MAX} nodes")]
     Nodes,
     /// Too many shelves, or none.
-    #[error("a node of a demo has 1 to {DEMO_SHELVES_MAX} shelves")]
+    #[error("a demo node must have 1 to {DEMO_SHELVES_MAX} shelves")]
     Shelves,
     /// Too many groups, or none.
-    #[error("a demo has 1 to {GROUPS_MAX} mail groups")]
+    #[error("a demo must have 1 to {GROUPS_MAX} mail groups")]
     Groups,
     /// The ports of the last node would not fit.
     #[error("with this base port the last node would need ports above 65535")]
@@ -75,7 +75,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
     let mut text = format!(
         "# A demo cluster: every node on this machine, nothing reachable from outside.\n\n\
          [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\", \"mail.demo.test\"]\n\
-         {ZONE}web = true\n\n\
+         {ZONE_LINE}web = true\n\n\
          [mta_sts]\ndomains = [\"demo.test\"]\nmode = \"enforce\"\n# The MX host without and with --relay.\n\
          mx = [\"mx.mail.demo.test\", \"mx.demo.test\"]\n\n\
          [limits]\n# It shares its disk with all that is on this machine.\nshelf_full_percent = 99\n",
@@ -99,7 +99,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
     Ok(text)
 }
 
-/// The server that takes a demo's mail for other sites, written `HOST:PORT`.
+/// The server that relays a demo's outbound mail, written `HOST:PORT`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Relay {
     host: String,
@@ -110,54 +110,58 @@ impl FromStr for Relay {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let named = || {
+        let parse_host_name = || {
             let (host, port) = text.split_once(':')?;
             Some((Domain::new(host).ok()?.to_string(), port.parse().ok()?))
         };
         let address = text.parse::<SocketAddr>().ok();
-        match address.map(|at| (at.ip().to_string(), at.port())).or_else(named) {
+        match address
+            .map(|socket_address| (socket_address.ip().to_string(), socket_address.port()))
+            .or_else(parse_host_name)
+        {
             Some((host, port @ 1..)) => Ok(Self { host, port }),
-            _ => Err("write a host and a port, such as localhost:2525, 192.0.2.7:25 or [::1]:2525"),
+            _ => Err("expected a host and a port, such as localhost:2525, 192.0.2.7:25 or [::1]:2525"),
         }
     }
 }
 
-/// The text of a demo's cluster file with this relay, or without the one that it had. All else stays as it is.
+/// Sets or removes the relay in the text of a demo's cluster file. Leaves everything else unchanged.
 #[must_use]
 pub fn with_relay(text: &str, relay: Option<&Relay>) -> String {
-    let [from, to] = RELAY_MARKS;
-    let plain = without(text, RELAY_MARKS).replace(ZONE_WITH_RELAY, ZONE);
+    let [start_marker, end_marker] = RELAY_MARKERS;
+    let without_relay = strip_marked_section(text, RELAY_MARKERS).replace(RELAY_ZONE_LINE, ZONE_LINE);
     match relay {
-        None => plain,
+        None => without_relay,
         Some(Relay { host, port }) => format!(
-            "{}{from}[[outbound.smarthost]]\nhost = \"{host}\"\nport = {port}\ntls = \"optional\"\n{to}",
-            plain.replace(ZONE, ZONE_WITH_RELAY)
+            "{}{start_marker}[[outbound.smarthost]]\nhost = \"{host}\"\nport = {port}\ntls = \"optional\"\n{end_marker}",
+            without_relay.replace(ZONE_LINE, RELAY_ZONE_LINE)
         ),
     }
 }
 
-/// The text of a demo's cluster file with checks of senders that ask this resolver, or without those that it had.
+/// Adds sender checks that use this resolver to the text of a demo's cluster file, or removes them.
 #[must_use]
 pub fn with_screening(text: &str, resolver: Option<SocketAddr>) -> String {
-    let ([from, to], plain) = (SCREEN_MARKS, without(text, SCREEN_MARKS));
+    let ([start_marker, end_marker], without_screening) =
+        (SCREENING_MARKERS, strip_marked_section(text, SCREENING_MARKERS));
     match resolver {
-        None => plain,
+        None => without_screening,
         Some(resolver) => format!(
-            "{plain}{from}[inbound]\nresolvers = [\"{resolver}\"]\n\
-             block_list = [{{ name = \"demo\", zone = \"{BLOCK_LIST_ZONE}\", action = \"refuse\" }}]\n{to}"
+            "{without_screening}{start_marker}[inbound]\nresolvers = [\"{resolver}\"]\n\
+             block_list = [{{ name = \"demo\", zone = \"{BLOCK_LIST_ZONE}\", action = \"refuse\" }}]\n{end_marker}"
         ),
     }
 }
 
-/// `text` without the two marks and what stands between them.
-fn without(text: &str, [from, to]: [&str; 2]) -> String {
+/// Returns `text` without the two markers and the text between them.
+fn strip_marked_section(text: &str, [start_marker, end_marker]: [&str; 2]) -> String {
     let parts = text
-        .split_once(from)
-        .and_then(|(front, rest)| Some([front, rest.split_once(to)?.1]));
+        .split_once(start_marker)
+        .and_then(|(prefix, rest)| Some([prefix, rest.split_once(end_marker)?.1]));
     parts.map_or_else(|| text.to_owned(), |parts| parts.concat())
 }
 
-/// What is added to the standard ports of node `node`; `None` when one of them would be too large.
+/// The port offset of node `node`; `None` if one of its ports would overflow.
 fn base_port(base: u16, node: u16) -> Option<u16> {
     let base = DEMO_PORT_STEP.checked_mul(node)?.checked_add(base)?;
     let highest = crate::Listener::ALL
@@ -186,7 +190,7 @@ mod tests {
     }
 
     #[test]
-    fn the_demo_is_a_legal_cluster_with_ports_that_can_be_guessed() {
+    fn demo_file_is_valid_and_has_predictable_ports() {
         let config = demo(3, 20_000).unwrap();
         let node = config.node("n2").unwrap();
         assert_eq!(node.listeners[&Listener::Imap].port, 22_143);
@@ -207,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn a_relay_comes_changes_and_goes_without_a_trace() {
+    fn adding_changing_and_removing_a_relay_restores_the_file() {
         let shape = DemoShape {
             nodes: 1,
             shelves: 1,
@@ -216,21 +220,21 @@ mod tests {
         };
         let plain = cluster_file(&shape).unwrap();
         let mut text = plain.clone();
-        for (written, host, port) in [("Relay.example.:25", "relay.example", 25), ("[::1]:2525", "::1", 2_525)] {
-            text = with_relay(&text, Some(&written.parse().unwrap()));
+        for (relay_text, host, port) in [("Relay.example.:25", "relay.example", 25), ("[::1]:2525", "::1", 2_525)] {
+            text = with_relay(&text, Some(&relay_text.parse().unwrap()));
             let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap();
             let relays = config.outbound.unwrap().smarthosts;
             assert!(matches!(&relays[..], [relay] if relay.name() == host && relay.port == port));
             assert_eq!(config.service.zone.unwrap().as_str(), "demo.test");
         }
         assert_eq!(with_relay(&format!("{text}# mine\n"), None), format!("{plain}# mine\n"));
-        for wrong in ["relay", "relay:0", "relay:smtp", "::1:25", "a\"b:25", ":25"] {
-            assert!(wrong.parse::<Relay>().is_err(), "{wrong}");
+        for invalid in ["relay", "relay:0", "relay:smtp", "::1:25", "a\"b:25", ":25"] {
+            assert!(invalid.parse::<Relay>().is_err(), "{invalid}");
         }
     }
 
     #[test]
-    fn screening_comes_and_goes_beside_a_relay() {
+    fn screening_is_toggled_independently_of_the_relay() {
         let shape = DemoShape {
             nodes: 1,
             shelves: 1,
@@ -238,17 +242,18 @@ mod tests {
             base_port: 1,
         };
         let (plain, resolver) = (cluster_file(&shape).unwrap(), "127.0.0.1:54".parse().ok());
-        let both = |text: &str| with_screening(&with_relay(text, "relay:25".parse().ok().as_ref()), resolver);
-        let text = both(&plain);
+        let with_both_options =
+            |text: &str| with_screening(&with_relay(text, "relay:25".parse().ok().as_ref()), resolver);
+        let text = with_both_options(&plain);
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap();
         assert_eq!(config.inbound.unwrap().resolvers, Vec::from_iter(resolver));
         assert_eq!(config.service.verified_mx_host().unwrap().as_str(), "mx.demo.test");
-        assert_eq!(both(&text), text);
+        assert_eq!(with_both_options(&text), text);
         assert_eq!(with_screening(&with_relay(&text, None), None), plain);
     }
 
     #[test]
-    fn shapes_out_of_bounds_are_refused() {
+    fn out_of_range_demo_sizes_are_rejected() {
         assert_eq!(demo(0, 20_000), Err(DemoError::Nodes));
         assert_eq!(demo(DEMO_NODES_MAX + 1, 20_000), Err(DemoError::Nodes));
         assert_eq!(demo(3, 61_600), Err(DemoError::Ports));

@@ -1,8 +1,8 @@
-//! What the DNS should say of a cluster (DESIGN D27). The nodes serve it, and the tool prints and checks it.
+//! The DNS records of a cluster (DESIGN D27). The nodes serve the records, and the tool prints and checks them.
 //!
-//! Invariant: as long as some node offers a service, [`named`] names a node for it.
+//! Invariant: as long as some node offers a service, [`advertised_nodes`] returns a node for that service.
 //!
-//! Must not know: the wire format of the DNS, how health is found out.
+//! Must not know: the DNS wire format, how health is determined.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -12,14 +12,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Listener, MailRole, ServiceConfig};
 
-/// The hosts in each mail domain at which mail programs look for their settings.
-pub const SETTINGS_HOSTS: [&str; 2] = ["autoconfig", "autodiscover"];
+/// The hosts in each mail domain that mail clients query for autoconfiguration.
+pub const AUTOCONFIG_HOSTS: [&str; 2] = ["autoconfig", "autodiscover"];
 /// The preference of the cluster's MX record.
 pub const MX_PREFERENCE: u16 = 10;
 
 /// The SRV records of a mail domain (RFC 6186, RFC 8314 section 5.1, Outlook's autodiscover): name, listener and priority.
-/// Programs prefer the lowest priority, so IMAP comes before POP3, and TLS before STARTTLS.
-pub const SERVICES: [(&str, Listener, u16); 7] = [
+/// Clients prefer the lowest priority, so IMAP comes before POP3, and TLS before STARTTLS.
+pub const SRV_SERVICES: [(&str, Listener, u16); 7] = [
     ("_submissions._tcp", Listener::Submissions, 0),
     ("_submission._tcp", Listener::Submission, 10),
     ("_imaps._tcp", Listener::Imaps, 0),
@@ -32,20 +32,20 @@ pub const SERVICES: [(&str, Listener, u16); 7] = [
 /// A node as clients reach it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicNode {
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// Empty until the node has entered them, and if it finds none.
+    /// The node's public addresses. Empty until the node has registered its addresses, or if it finds none.
     pub addresses: Vec<IpAddr>,
-    /// The port of each listener that is on, by the listener's standard port.
+    /// The port of each enabled listener, keyed by the listener's standard port.
     pub ports: BTreeMap<u16, u16>,
-    /// It answers the other nodes, and has a shelf in use.
+    /// Whether the node answers the other nodes, and has a shelf in use.
     pub is_healthy: bool,
-    /// All its shelves are drained.
+    /// Whether all the node's shelves are drained.
     pub is_drained: bool,
 }
 
 impl PublicNode {
-    /// Where it has a listener, if clients can reach that.
+    /// The port of a listener, if clients can reach it.
     #[must_use]
     pub fn port(&self, listener: Listener) -> Option<u16> {
         let port = self.ports.get(&listener.standard_port());
@@ -54,28 +54,29 @@ impl PublicNode {
 }
 
 /// The nodes with any of `listeners`, whatever their health.
-pub fn offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
+pub fn nodes_offering<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
     let offers = |node: &&PublicNode| listeners.iter().any(|listener| node.port(*listener).is_some());
     nodes.iter().filter(offers).collect()
 }
 
-/// Those of them that clients are sent to: the healthy, undrained ones; without any, the healthy ones; without any, all.
+/// The nodes with any of `listeners` that clients are directed to. These are the healthy, undrained nodes. If there are none,
+/// they are the healthy nodes. If no node is healthy, they are all nodes with such a listener.
 #[must_use]
-pub fn named<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
+pub fn advertised_nodes<'n>(nodes: &'n [PublicNode], listeners: &[Listener]) -> Vec<&'n PublicNode> {
     let rank = |node: &PublicNode| (!node.is_healthy, node.is_healthy && node.is_drained);
-    let mut nodes = offering(nodes, listeners);
-    let best = nodes.iter().map(|node| rank(node)).min();
-    nodes.retain(|node| Some(rank(node)) == best);
+    let mut nodes = nodes_offering(nodes, listeners);
+    let best_rank = nodes.iter().map(|node| rank(node)).min();
+    nodes.retain(|node| Some(rank(node)) == best_rank);
     nodes
 }
 
-/// The addresses of some nodes, each once.
+/// The distinct addresses of `nodes`.
 #[must_use]
 pub fn addresses(nodes: &[&PublicNode]) -> BTreeSet<IpAddr> {
     nodes.iter().flat_map(|node| node.addresses.iter().copied()).collect()
 }
 
-/// The ports at which some nodes have a listener. Only nodes that share a machine have different ones.
+/// The ports of a listener on `nodes`. The ports differ only between nodes that share a machine.
 #[must_use]
 pub fn ports(nodes: &[&PublicNode], listener: Listener) -> BTreeSet<u16> {
     nodes.iter().filter_map(|node| node.port(listener)).collect()
@@ -83,20 +84,23 @@ pub fn ports(nodes: &[&PublicNode], listener: Listener) -> BTreeSet<u16> {
 
 /// Whether `name` is `zone`, or lies below it.
 #[must_use]
-pub fn is_inside(name: &str, zone: &Domain) -> bool {
-    let front = name.strip_suffix(zone.as_str());
-    front.is_some_and(|front| front.is_empty() || front.ends_with('.'))
+pub fn is_within_zone(name: &str, zone: &Domain) -> bool {
+    let prefix = name.strip_suffix(zone.as_str());
+    prefix.is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'))
 }
 
 impl crate::ServiceConfig {
     /// Whether the nodes answer DNS for this name.
     #[must_use]
     pub fn is_in_zone(&self, name: &Domain) -> bool {
-        self.zone.as_ref().is_some_and(|zone| is_inside(name.as_str(), zone))
+        self.zone
+            .as_ref()
+            .is_some_and(|zone| is_within_zone(name.as_str(), zone))
     }
 }
 
-/// The name in MX records. It has the addresses of all nodes, whatever their health: a sender tries one after the other.
+/// The host name in MX records. The name resolves to all nodes, regardless of health, because a sender tries each address in
+/// turn.
 #[must_use]
 pub fn mx_name(zone: &Domain) -> String {
     format!("mx.{zone}")
@@ -109,22 +113,27 @@ pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
 }
 
 impl ServiceConfig {
-    /// The listeners that a name stands for: those of its roles, or those of all roles.
+    /// The listeners that a name serves: the listeners of the name's roles, or of all roles if the name has no role.
     #[must_use]
     pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
-        let has = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
-        let is_general = !MailRole::ALL.iter().any(has);
-        let is_meant = |listener: &Listener| MailRole::of(*listener).is_some_and(|role| is_general || has(&role));
-        Listener::ALL.into_iter().filter(is_meant).collect()
+        let has_role = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
+        let is_general = !MailRole::ALL.iter().any(has_role);
+        let is_served =
+            |listener: &Listener| MailRole::for_listener(*listener).is_some_and(|role| is_general || has_role(&role));
+        Listener::ALL.into_iter().filter(is_served).collect()
     }
 
-    /// The name in the SRV record of a listener. A name outside the zone is an alias, which RFC 2782 does not allow there, so
-    /// a name inside comes first.
+    /// The target in the SRV record of a listener. Names inside the zone are preferred, because a name outside the zone is an
+    /// alias, which RFC 2782 forbids as a target.
     #[must_use]
     pub fn srv_target(&self, listener: Listener) -> &Domain {
-        let own = MailRole::of(listener).and_then(|role| self.role_names.get(&role));
-        let names = || own.into_iter().flatten().chain(&self.names);
-        let inside = names().find(|name| self.zone.as_ref().is_some_and(|zone| is_inside(name.as_str(), zone)));
-        inside.or_else(|| names().next()).unwrap_or(&self.names[0])
+        let role_specific = MailRole::for_listener(listener).and_then(|role| self.role_names.get(&role));
+        let names = || role_specific.into_iter().flatten().chain(&self.names);
+        let name_in_zone = names().find(|name| {
+            self.zone
+                .as_ref()
+                .is_some_and(|zone| is_within_zone(name.as_str(), zone))
+        });
+        name_in_zone.or_else(|| names().next()).unwrap_or(&self.names[0])
     }
 }

@@ -1,47 +1,52 @@
-//! What is wrong with a cluster file: every problem at once, each with its place and the way out.
+//! Errors in a cluster file. All problems are reported at once, each with its location and a suggested fix.
 
 use std::fmt;
 use std::path::PathBuf;
 
 use crate::certificate::CertificateError;
 
-/// One thing that is wrong.
+/// One problem in a cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// Line of the file, from 1; none for what is missing as a whole.
+    /// The line number, from 1; `None` if the item is missing altogether.
     pub line: Option<usize>,
     /// The key, as `node n1: shelf sun0: path`.
     pub key: String,
-    /// What is wrong.
-    pub what: String,
-    /// What to do about it.
+    /// The description of the problem.
+    pub description: String,
+    /// The suggested fix.
     pub advice: String,
 }
 
 /// A cluster file that cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ConfigError {
-    /// It could not be read.
+    /// The file could not be read.
     #[error("read {}: {detail}", file.display())]
     Read {
         /// The file.
         file: PathBuf,
-        /// What the system said.
+        /// The OS error.
         detail: String,
     },
-    /// It is not a cluster file, or not a legal one. Never empty, in the order of the file.
-    #[error("{}", listed(file, problems))]
+    /// The file is malformed or invalid. The list is never empty, and is in file order.
+    #[error("{}", format_problems(file, problems))]
     Problems {
         /// The file.
         file: PathBuf,
-        /// All of them.
+        /// All problems found.
         problems: Vec<Problem>,
     },
 }
 
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { key, what, advice, .. } = self;
+        let Self {
+            key,
+            description: what,
+            advice,
+            ..
+        } = self;
         if !key.is_empty() {
             write!(f, "{key}: ")?;
         }
@@ -56,24 +61,24 @@ impl fmt::Display for Problem {
 impl Problem {
     pub(crate) fn of_certificate(error: &CertificateError) -> Self {
         let advice = match error {
-            CertificateError::Read(_) | CertificateError::Unusable { .. } => "name readable PEM files",
-            CertificateError::OtherKey { .. } => "name the key that the certificate was made for",
-            CertificateError::Uncovered { .. } => {
-                "get a certificate for all names of [service] and [mta_sts], or remove the name there"
+            CertificateError::Read(_) | CertificateError::Unusable { .. } => "specify readable PEM files",
+            CertificateError::KeyMismatch { .. } => "specify the key that matches the certificate",
+            CertificateError::NameNotCovered { .. } => {
+                "get a certificate for all names of [service] and [mta_sts], or remove the name from the cluster file"
             }
-            CertificateError::Expired { .. } => "renew it",
-            CertificateError::NotYet { .. } => "look at the clock of this machine, or use the certificate later",
+            CertificateError::Expired { .. } => "renew the certificate",
+            CertificateError::NotYetValid { .. } => "check the clock of this machine, or use the certificate later",
         };
         Self {
             line: None,
             key: "service: certificate".to_owned(),
-            what: error.to_string(),
+            description: error.to_string(),
             advice: advice.to_owned(),
         }
     }
 }
 
-fn listed(file: &std::path::Path, problems: &[Problem]) -> String {
+fn format_problems(file: &std::path::Path, problems: &[Problem]) -> String {
     let lines = problems.iter().map(|problem| match problem.line {
         Some(line) => format!("{}:{line}: {problem}", file.display()),
         None => format!("{}: {problem}", file.display()),
@@ -81,6 +86,6 @@ fn listed(file: &std::path::Path, problems: &[Problem]) -> String {
     let lines = lines.collect::<Vec<_>>().join("\n");
     match problems.len() {
         0 | 1 => lines,
-        many => format!("{many} things are wrong in the cluster file:\n{lines}"),
+        count => format!("{count} problems in the cluster file:\n{lines}"),
     }
 }

@@ -1,4 +1,4 @@
-//! How mail from strangers is checked: `[inbound]`, once it has been checked.
+//! The validated `[inbound]` table: how mail from unauthenticated clients is screened.
 //!
 //! Invariant: no two block lists, subscriptions or filters have the same name.
 
@@ -15,46 +15,46 @@ use crate::name::Name;
 use crate::network::Networks;
 use crate::text;
 
-/// The table `[inbound]`. Without it, only the lists of the site and of its people screen mail.
+/// The table `[inbound]`. Without this table, only the site's and the users' allow and deny lists screen mail.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct InboundConfig {
-    /// The resolvers to ask: its own, else those of `[outbound]`. Empty if they are those of the machine.
+    /// The DNS resolvers of `[inbound]`, or else those of `[outbound]`. Empty for the system's resolvers.
     pub resolvers: Vec<SocketAddr>,
-    /// Hosts in front of the cluster. Their address says nothing of the sender.
+    /// Relays in front of the cluster. A relay's address does not identify the sender.
     pub trusted_relays: Networks,
-    /// Domains whose ARC seals the site believes.
+    /// Domains whose ARC seals the site trusts.
     pub arc_forwarders: Vec<Domain>,
-    /// In the order of the file.
+    /// The DNS block lists, in the order of the file.
     pub block_lists: Vec<BlockList>,
-    /// In the order of the file.
+    /// The subscribed lists, in the order of the file.
     pub subscriptions: Vec<Subscription>,
-    /// In the order of the file.
+    /// The filters, in the order of the file.
     pub filters: Vec<FilterConfig>,
 }
 
 /// A DNS block list (RFC 5782).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BlockList {
-    /// What the site calls it. Only this is shown: the zone may hold an access key.
+    /// The list's name at this site. Only the name is shown, because the zone may contain an access key.
     pub name: Name,
-    /// Below this name the list has the addresses of clients.
+    /// The DNS zone in which client addresses are looked up.
     pub zone: Domain,
-    /// The answers that are hits, all within 127.0.0.0/8. Every other answer is an error of the list.
+    /// The answers that count as hits, all within 127.0.0.0/8. Any other answer means that the list has an error.
     pub hits: Networks,
-    /// What a hit does.
+    /// The action on a hit.
     pub action: BlockAction,
 }
 
-/// An allow list or deny list that somebody else keeps.
+/// An allow list or deny list that a third party maintains.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Subscription {
-    /// What the site calls it.
+    /// The list's name at this site.
     pub name: Name,
-    /// What its entries do.
+    /// The effect of the list's entries.
     pub kind: ListKind,
-    /// Where each node gets it.
+    /// Where each node gets the list.
     pub source: ListSource,
-    /// An older list is stale.
+    /// The age after which the list is stale.
     pub max_age: Duration,
 }
 
@@ -63,37 +63,37 @@ pub struct Subscription {
 pub enum ListSource {
     /// From a web server.
     Url {
-        /// Begins with `https://`.
+        /// The URL, which begins with `https://`.
         url: String,
-        /// A file with the certificates that vouch for it. Without one, those that the machine trusts.
+        /// A file with the root certificates for the URL. If `None`, the system's trust store is used.
         root: Option<PathBuf>,
     },
-    /// From a file on its machine.
+    /// From a file on the node's machine.
     File(PathBuf),
 }
 
 /// A spam filter or virus scanner.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct FilterConfig {
-    /// What the site calls it.
+    /// The filter's name at this site.
     pub name: Name,
-    /// Which protocol it speaks.
+    /// The protocol that the filter speaks.
     pub kind: FilterKind,
-    /// Where it runs, in the order in which a node asks. At least one.
+    /// The filter's hosts, in the order in which a node tries them. At least one.
     pub hosts: Vec<FilterHost>,
-    /// Time for its verdict on one message, for all hosts together.
+    /// The timeout for the filter's verdict on one message, across all hosts.
     pub timeout: Duration,
-    /// What becomes of a message without its verdict.
-    pub when_absent: WhenAbsent,
-    /// The most that its verdict does.
-    pub at_most: AtMost,
-    /// From this score on spamd's verdict is a refusal.
+    /// How a message is handled if the filter gives no verdict.
+    pub on_unavailable: WhenAbsent,
+    /// The strongest action that the filter's verdict may cause.
+    pub max_action: AtMost,
+    /// The spamd score at or above which a message is rejected.
     pub refuse_score: Option<u32>,
-    /// It is not asked about a larger message. In bytes.
+    /// Messages above this size in bytes skip the filter.
     pub message_bytes_max: u64,
-    /// The domains of the recipients that it is for. Empty if it is for all.
+    /// The recipient domains that the filter applies to. Empty if the filter applies to all domains.
     pub domains: Vec<Domain>,
-    /// The hosts that learn from what people move into and out of Junk.
+    /// The hosts that are trained on the mail that users move into and out of Junk.
     pub learn_hosts: Vec<FilterHost>,
     /// The file whose first line is the password of rspamd's controller.
     pub password_file: Option<PathBuf>,
@@ -117,7 +117,7 @@ impl fmt::Display for FilterHost {
     }
 }
 
-/// An enum whose values are words of the cluster file.
+/// Defines an enum whose values are keywords of the cluster file.
 macro_rules! words {
     ($(#[$head:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)+ }) => {
         $(#[$head])*
@@ -126,7 +126,7 @@ macro_rules! words {
             $($(#[$doc])* #[serde(rename = $word)] $variant,)+
         }
 
-        /// As the cluster file writes it.
+        /// Formats the value as its keyword in the cluster file.
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(match self {
@@ -138,9 +138,9 @@ macro_rules! words {
 }
 
 words! {
-    /// What a hit in a DNS block list does.
+    /// The action on a hit in a DNS block list.
     BlockAction {
-        /// It counts as evidence beside other signs.
+        /// The hit counts as one signal among others.
         Signal = "signal",
         /// The message goes to Junk.
         Junk = "junk",
@@ -150,11 +150,11 @@ words! {
 }
 
 words! {
-    /// What the entries of a subscribed list do.
+    /// The effect of the entries of a subscribed list.
     ListKind {
-        /// They let mail pass.
+        /// The entries let mail pass.
         Allow = "allow",
-        /// They keep it out.
+        /// The entries block mail.
         Deny = "deny",
     }
 }
@@ -162,44 +162,44 @@ words! {
 words! {
     /// The protocol of a filter.
     FilterKind {
-        /// Rspamd's HTTP.
+        /// Rspamd's HTTP protocol.
         Rspamd = "rspamd",
-        /// That of `SpamAssassin`'s daemon.
+        /// The protocol of `SpamAssassin`'s daemon.
         Spamd = "spamd",
-        /// That of `ClamAV`'s daemon.
+        /// The protocol of `ClamAV`'s daemon.
         Clamd = "clamd",
     }
 }
 
 words! {
-    /// What becomes of a message about which a filter says nothing.
+    /// How a message is handled if a filter gives no verdict.
     WhenAbsent {
-        /// It is delivered, and a header field says so.
+        /// The message is delivered, with a header field that reports the missing verdict.
         Deliver = "deliver",
-        /// Its sender is told to try again.
+        /// The sender gets a temporary failure.
         Defer = "defer",
     }
 }
 
 words! {
-    /// The most that the verdict of a filter does.
+    /// The strongest action that the verdict of a filter may cause.
     AtMost {
-        /// It adds a header field.
+        /// The verdict adds a header field.
         Mark = "mark",
-        /// It sends the message to Junk.
+        /// The verdict sends the message to Junk.
         Junk = "junk",
-        /// It refuses the message.
+        /// The verdict refuses the message.
         Refuse = "refuse",
     }
 }
 
 impl InboundConfig {
-    /// What is wrong with the files that it names. A list that is missing is no mistake: another program may write it later.
-    pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
-        let problem = |key: String, what: String, advice: &str| Problem {
+    /// Checks the files that `[inbound]` names. A missing list is not an error: another program may write the list later.
+    pub(crate) fn file_problems(&self) -> Vec<Problem> {
+        let problem = |key: String, detail: String, advice: &str| Problem {
             line: None,
             key,
-            what,
+            description: detail,
             advice: advice.to_owned(),
         };
         let passwords = self.filters.iter().filter_map(|filter| {
@@ -214,7 +214,7 @@ impl InboundConfig {
             };
             let error = crate::tls::roots(root.as_deref()?).err()?;
             let key = format!("inbound: subscription {}: root", list.name);
-            let advice = "name a PEM file with the certificate of its CA";
+            let advice = "specify a PEM file with the certificate of its CA";
             Some(problem(key, error.to_string(), advice))
         });
         passwords.chain(roots).collect()

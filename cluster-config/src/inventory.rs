@@ -1,9 +1,9 @@
-//! The nodes and shelves of a cluster, as its directory listed them last. Nodes and the tool keep this in a file, since they need
-//! it before they can ask the directory.
+//! The nodes and shelves of a cluster, as the cluster's directory last listed them. Nodes and the tool cache this inventory in a
+//! file, because they need it before they can query the directory.
 //!
 //! Invariants
-//! - An inventory never gives way to an older one, and never forgets a removed node or the latest key of a node.
-//! - There is no file while the cluster has the nodes and shelves of its founding, and no node has entered a key.
+//! - An inventory is never replaced by an older inventory, and never loses a removed node or the latest key of a node.
+//! - There is no file while the cluster has its original nodes and shelves and no node has registered a key.
 
 mod compare;
 
@@ -11,31 +11,32 @@ use std::path::{Path, PathBuf};
 use std::{fmt, io};
 
 use mail_model::{ClusterId, NodeId, ShelfId};
-use placement::{Labels, Spot};
+use placement::{Labels, ShelfSite};
 use serde::{Deserialize, Serialize};
 
 use crate::keys::KeyEntry;
 use crate::limits::SHELF_WEIGHT_DEFAULT;
-use crate::{FoundingPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, id_text, text};
+use crate::{BootstrapPlan, Listener, NodeConfig, NodePlan, ShelfDir, ShelfPlan, id_text, text};
 
 /// The name of the file in a state directory, on a shelf, and in an administrator's directory.
 pub const INVENTORY_FILE: &str = "inventory.toml";
 
-/// See the module.
+/// A snapshot of the cluster's nodes, shelves and node keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Inventory {
     /// The cluster.
     #[serde(with = "id_text")]
     pub cluster: ClusterId,
-    /// When the directory last continued from one replica (ms), and how many changes it has counted. More is newer.
+    /// The time (ms) when the directory was last recovered from one replica, and the directory's change count. A greater value is
+    /// newer.
     pub revision: (u64, u64),
-    /// Nodes, shelves, labels and weights have always been those of the founding plan.
+    /// Whether nodes, shelves, labels and weights have never changed since bootstrap.
     pub is_as_founded: bool,
-    /// Founding nodes first.
+    /// The current nodes. The nodes from bootstrap come first.
     pub nodes: Vec<NodeEntry>,
-    /// Nodes whose certificates open nothing.
-    pub removed: Vec<FormerNode>,
-    /// The keys that nodes have entered, from level 5 on.
+    /// Removed nodes, whose certificates are rejected.
+    pub removed: Vec<RemovedNodeEntry>,
+    /// The keys that nodes have registered, from level 5 on.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub keys: Vec<KeyEntry>,
 }
@@ -43,20 +44,20 @@ pub struct Inventory {
 /// One node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeEntry {
-    /// The id in its certificate.
+    /// The id in the node's certificate.
     #[serde(with = "id_text")]
     pub id: NodeId,
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// `None` while only cluster files say it.
-    pub reach: Option<Reach>,
-    /// At least one.
+    /// The node's registered address; `None` while the address is only in cluster files.
+    pub reach: Option<NodeEndpoint>,
+    /// The node's shelves, at least one.
     pub shelves: Vec<ShelfEntry>,
 }
 
-/// Where a node is reached.
+/// The address of a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Reach {
+pub struct NodeEndpoint {
     /// A host name or an IP address.
     pub host: String,
     /// The port for other nodes; `None` if that listener is off.
@@ -68,42 +69,42 @@ pub struct Reach {
 /// One shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShelfEntry {
-    /// The id on its disk.
+    /// The id stored on the shelf's disk.
     #[serde(with = "id_text")]
     pub id: ShelfId,
-    /// Its name on its node.
+    /// The shelf's name on its node.
     pub name: String,
     /// See [`ShelfDir::weight`].
     pub weight: u32,
-    /// What it shares with other shelves.
+    /// The shelf's failure domains.
     #[serde(default, skip_serializing_if = "Labels::is_empty")]
     pub labels: Labels,
 }
 
 /// A node that was removed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FormerNode {
-    /// The id in its certificate.
+pub struct RemovedNodeEntry {
+    /// The id in the node's certificate.
     #[serde(with = "id_text")]
     pub id: NodeId,
-    /// Its last name. Another node may have it now.
+    /// The node's last name. Another node may have the same name now.
     pub name: String,
-    /// It was removed by `holdfast node refuse`.
+    /// Whether the node was removed by `holdfast node refuse`.
     pub is_refused: bool,
 }
 
-/// A file that exists and cannot be used.
+/// The inventory file exists but is unusable.
 #[derive(Debug, thiserror::Error)]
-#[error("read {}: {detail}; the state directory of each node has the same file, so copy it from one", file.display())]
+#[error("read {}: {detail}; the state directory of each node has the same file, so copy it from a node", file.display())]
 pub struct InventoryError {
     file: PathBuf,
     detail: String,
 }
 
 impl Inventory {
-    /// That of a cluster that was just founded.
+    /// The inventory of a newly bootstrapped cluster.
     #[must_use]
-    pub fn of(plan: &FoundingPlan) -> Self {
+    pub fn from_plan(plan: &BootstrapPlan) -> Self {
         let shelf = |shelf: &ShelfPlan| ShelfEntry {
             id: shelf.id,
             name: shelf.name.clone(),
@@ -129,26 +130,26 @@ impl Inventory {
     /// Reads the file in `dir`, if there is one.
     ///
     /// # Errors
-    /// When it is unreadable or damaged.
+    /// When the file is unreadable or damaged.
     pub fn load(dir: &Path) -> Result<Option<Self>, InventoryError> {
         let file = dir.join(INVENTORY_FILE);
-        let read = match text::read_file(&file) {
+        let result = match text::read_file(&file) {
             Ok(text) => toml::from_str(&text)
                 .map(Some)
                 .map_err(|error| error.message().to_owned()),
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
             Err(error) => Err(error.to_string()),
         };
-        read.map_err(|detail| InventoryError { file, detail })
+        result.map_err(|detail| InventoryError { file, detail })
     }
 
-    /// The file in `dir` if it belongs to the cluster of `plan`, else the inventory of the founding.
+    /// Loads the file in `dir` if it belongs to the cluster of `plan`, else returns the plan's initial inventory.
     ///
     /// # Errors
     /// When the file is unreadable or damaged.
-    pub fn load_or(dir: &Path, plan: &FoundingPlan) -> Result<Self, InventoryError> {
+    pub fn load_or(dir: &Path, plan: &BootstrapPlan) -> Result<Self, InventoryError> {
         let saved = Self::load(dir)?.filter(|saved| saved.cluster == plan.cluster);
-        Ok(saved.unwrap_or_else(|| Self::of(plan)))
+        Ok(saved.unwrap_or_else(|| Self::from_plan(plan)))
     }
 
     /// The text of the file.
@@ -162,18 +163,19 @@ impl Inventory {
         ))
     }
 
-    /// The newer of the two, without any node that either has removed, and with the later key of each node.
+    /// Returns the newer of the two inventories, without any node that either inventory has removed, and with the later key of
+    /// each node.
     #[must_use]
-    pub fn merged(&self, heard: &Self) -> Self {
-        let (mut newer, older) = if heard.revision >= self.revision {
-            (heard.clone(), self)
+    pub fn merged(&self, received: &Self) -> Self {
+        let (mut newer, older) = if received.revision >= self.revision {
+            (received.clone(), self)
         } else {
-            (self.clone(), heard)
+            (self.clone(), received)
         };
-        for former in &older.removed {
-            if !newer.has_removed(former.id) {
-                newer.nodes.retain(|node| node.id != former.id);
-                newer.removed.push(former.clone());
+        for removed_node in &older.removed {
+            if !newer.has_removed(removed_node.id) {
+                newer.nodes.retain(|node| node.id != removed_node.id);
+                newer.removed.push(removed_node.clone());
             }
         }
         for key in &older.keys {
@@ -186,19 +188,19 @@ impl Inventory {
         let removed = &newer.removed;
         newer
             .keys
-            .retain(|key| removed.iter().all(|former| former.id != key.node));
+            .retain(|key| removed.iter().all(|removed_node| removed_node.id != key.node));
         newer.keys.sort_by_key(|key| key.node);
         newer.is_as_founded &= older.is_as_founded;
         newer
     }
 
-    /// Whether it says more than the founding plan does.
+    /// Whether the inventory differs from the bootstrap plan, and so must be saved to a file.
     #[must_use]
     pub fn needs_file(&self) -> bool {
         !self.is_as_founded || !self.keys.is_empty()
     }
 
-    /// The key that a node has entered.
+    /// The key that a node has registered.
     #[must_use]
     pub fn key(&self, node: NodeId) -> Option<&KeyEntry> {
         self.keys.iter().find(|key| key.node == node)
@@ -210,9 +212,9 @@ impl Inventory {
         self.nodes.iter().find(|node| node.name == name)
     }
 
-    /// The node that had this name, unless another one has it now.
+    /// The removed node that had this name, unless a current node has the name now.
     #[must_use]
-    pub fn former(&self, name: &str) -> Option<&FormerNode> {
+    pub fn removed_node(&self, name: &str) -> Option<&RemovedNodeEntry> {
         self.removed
             .iter()
             .find(|former| former.name == name && self.node(name).is_none())
@@ -226,13 +228,13 @@ impl Inventory {
 
     /// All shelves, as placement sees them.
     #[must_use]
-    pub fn spots(&self) -> Vec<Spot> {
+    pub fn shelf_sites(&self) -> Vec<ShelfSite> {
         let shelves = self
             .nodes
             .iter()
             .flat_map(|node| node.shelves.iter().map(|shelf| (node.id, shelf)));
         shelves
-            .map(|(node, shelf)| Spot {
+            .map(|(node, shelf)| ShelfSite {
                 node,
                 shelf: shelf.id,
                 labels: shelf.labels.clone(),
@@ -253,7 +255,7 @@ impl NodeEntry {
 impl ShelfEntry {
     /// A shelf as the cluster file describes it.
     #[must_use]
-    pub fn of(id: ShelfId, dir: &ShelfDir) -> Self {
+    pub fn from_config(id: ShelfId, dir: &ShelfDir) -> Self {
         Self {
             id,
             name: dir.name.to_string(),
@@ -263,11 +265,11 @@ impl ShelfEntry {
     }
 }
 
-impl Reach {
-    /// What the cluster file says.
+impl NodeEndpoint {
+    /// The address from the cluster file.
     #[must_use]
-    pub fn of(node: &NodeConfig) -> Self {
-        let port = |listener| node.listeners.get(&listener).map(|at| at.port);
+    pub fn from_config(node: &NodeConfig) -> Self {
+        let port = |listener| node.listeners.get(&listener).map(|binding| binding.port);
         Self {
             host: node.host.clone(),
             node_port: port(Listener::Quic),
@@ -276,7 +278,7 @@ impl Reach {
     }
 }
 
-impl fmt::Display for Reach {
+impl fmt::Display for NodeEndpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [quic, admin] =
             [self.node_port, self.admin_port].map(|port| port.map_or("off".to_owned(), |port| port.to_string()));

@@ -1,11 +1,11 @@
-//! Which key of a node counts. `docs/developer/keys.md` has the reasons.
+//! Decides which key of a node is valid. `docs/developer/keys.md` has the rationale.
 //!
-//! A node shows its [`Lineage`]: the certificate by which the CA admitted it, and one more for each renewal, signed by the key
-//! before. The directory has one [`KeyEntry`] for each node.
+//! A node presents its [`Lineage`], the chain of its keys: the certificate by which the CA admitted the node, and one more
+//! certificate for each renewal, signed by the previous key. The directory has one [`KeyEntry`] for each node.
 //!
 //! Invariants
-//! - A lineage counts if it contains the entered key, or begins with a later admission. No other one does.
-//! - No clock has a part in that.
+//! - A lineage is accepted only if it contains the registered key, or begins with a later admission.
+//! - That decision does not depend on any clock.
 //!
 //! Must not know: files, connections, private keys.
 
@@ -22,90 +22,90 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 use crate::limits::KEY_RENEWALS_MAX;
 use crate::{id_text, tls};
 
-/// The key of a node, as the directory has it.
+/// The key of a node, as registered in the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KeyEntry {
-    /// Which node.
+    /// The node.
     #[serde(with = "id_text")]
     pub node: NodeId,
     /// See [`Lineage::admission`].
     pub admission: u64,
-    /// How often the node has renewed its key since.
+    /// The number of key renewals since the admission.
     pub renewals: u32,
     /// SHA-256 of the public key.
     pub fingerprint: [u8; 32],
 }
 
 impl KeyEntry {
-    /// Of two keys of one node, the later one has the higher rank.
+    /// The sort order of a node's keys: of two keys of one node, the later key has the higher rank.
     #[must_use]
     pub fn rank(&self) -> (u64, u32) {
         (self.admission, self.renewals)
     }
 }
 
-/// The certificates of one node, from its present key back to its admission.
+/// The certificates of one node, from its current key back to its admission.
 pub struct Lineage<'a> {
     node: NodeId,
-    /// Oldest first, at least one.
+    /// The certificates, oldest first, at least one.
     certificates: Vec<X509Certificate<'a>>,
 }
 
 impl<'a> Lineage<'a> {
-    /// Reads the certificates at the head of a chain that name the same node. Verifies nothing. `None` if the first names no node,
-    /// or there are too many.
+    /// Reads the certificates at the head of a chain that name the same node. Verifies nothing. Returns `None` if the first
+    /// certificate names no node, or if there are too many certificates.
     #[must_use]
-    pub fn of(chain: &'a [CertificateDer<'_>]) -> Option<Self> {
+    pub fn from_chain(chain: &'a [CertificateDer<'_>]) -> Option<Self> {
         let node = tls::peer_node(chain).ok()?;
-        let own = chain
+        let node_certificates = chain
             .chunks(1)
-            .take_while(|one| tls::peer_node(one).is_ok_and(|named| named == node));
-        let read = own.map(|one| Some(X509Certificate::from_der(&one[0]).ok()?.1));
-        let mut certificates: Vec<_> = read.take(KEY_RENEWALS_MAX as usize + 2).collect::<Option<_>>()?;
+            .take_while(|certificate| tls::peer_node(certificate).is_ok_and(|named_node| named_node == node));
+        let parsed = node_certificates.map(|certificate| Some(X509Certificate::from_der(&certificate[0]).ok()?.1));
+        let mut certificates: Vec<_> = parsed.take(KEY_RENEWALS_MAX as usize + 2).collect::<Option<_>>()?;
         certificates.reverse();
         let lineage = Self { node, certificates };
         (lineage.renewals() <= KEY_RENEWALS_MAX).then_some(lineage)
     }
 
-    /// The number of the CA's certificate, which its serial number gives. Older tools made longer, random ones: then the start of
-    /// its validity counts, in milliseconds since 1970.
+    /// The serial number of the certificate that the CA issued. Older tools generated longer, random serial numbers; for such
+    /// certificates, returns the start of validity in milliseconds since 1970.
     #[must_use]
     pub fn admission(&self) -> u64 {
         let serial = u64::try_from(&self.certificates[0].serial);
         serial.unwrap_or_else(|_| self.admitted_s().saturating_mul(1_000))
     }
 
-    /// When the CA's certificate became valid, in seconds since 1970.
+    /// When the certificate that the CA issued became valid, in seconds since 1970.
     pub(crate) fn admitted_s(&self) -> u64 {
-        start_s(&self.certificates[0])
+        not_before_s(&self.certificates[0])
     }
 
-    /// How often the key was renewed. The CA's certificate stands at this index of the chain.
+    /// The number of key renewals. The certificate that the CA issued is at this index of the chain.
     #[must_use]
     pub fn renewals(&self) -> u32 {
         u32::try_from(self.certificates.len() - 1).unwrap_or(u32::MAX)
     }
 
-    /// When the present key was made, in seconds since 1970.
+    /// When the current key was created, in seconds since 1970.
     #[must_use]
-    pub fn made_s(&self) -> u64 {
-        start_s(self.present())
+    pub fn key_created_s(&self) -> u64 {
+        not_before_s(self.current())
     }
 
-    /// What the directory has for the present key.
+    /// The directory entry for the current key.
     #[must_use]
     pub fn entry(&self) -> KeyEntry {
         KeyEntry {
             node: self.node,
             admission: self.admission(),
             renewals: self.renewals(),
-            fingerprint: fingerprint(self.present()),
+            fingerprint: fingerprint(self.current()),
         }
     }
 
-    /// Whether each key has signed the next one.
+    /// Whether each key has signed the certificate of the next key.
     #[must_use]
-    pub fn is_unbroken(&self) -> bool {
+    pub fn has_valid_signatures(&self) -> bool {
         self.certificates.windows(2).all(|pair| {
             let key = UnparsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, &pair[0].public_key().subject_public_key.data);
             let (signed, signature) = (pair[1].tbs_certificate.as_ref(), &pair[1].signature_value.data);
@@ -113,20 +113,21 @@ impl<'a> Lineage<'a> {
         })
     }
 
-    /// Whether this lineage counts where `entered` is the node's key. TLS has to verify it, too.
+    /// Whether this lineage is accepted, given the node's `registered` key. TLS must also verify the chain.
     #[must_use]
-    pub fn counts(&self, entered: &KeyEntry) -> bool {
-        let then = self.certificates.get(entered.renewals as usize);
-        let contains = then.is_some_and(|then| fingerprint(then) == entered.fingerprint);
-        self.admission() > entered.admission || self.admission() == entered.admission && contains
+    pub fn is_accepted(&self, registered: &KeyEntry) -> bool {
+        let registered_certificate = self.certificates.get(registered.renewals as usize);
+        let contains_registered_key = registered_certificate
+            .is_some_and(|registered_certificate| fingerprint(registered_certificate) == registered.fingerprint);
+        self.admission() > registered.admission || self.admission() == registered.admission && contains_registered_key
     }
 
-    fn present(&self) -> &X509Certificate<'a> {
+    fn current(&self) -> &X509Certificate<'a> {
         &self.certificates[self.certificates.len() - 1]
     }
 }
 
-fn start_s(certificate: &X509Certificate<'_>) -> u64 {
+fn not_before_s(certificate: &X509Certificate<'_>) -> u64 {
     u64::try_from(certificate.validity().not_before.timestamp()).unwrap_or(0)
 }
 
@@ -136,30 +137,33 @@ fn fingerprint(certificate: &X509Certificate<'_>) -> [u8; 32] {
     bytes
 }
 
-/// The entered keys, as a node or the tool knows them. Clones share one table.
+/// The registered keys known to a node or the tool. Clones share one table.
 #[derive(Clone, Debug, Default)]
 pub struct KnownKeys(Arc<RwLock<BTreeMap<NodeId, KeyEntry>>>);
 
 impl KnownKeys {
-    /// Takes the keys of an inventory.
+    /// Replaces the keys with those of an inventory.
     pub fn set(&self, keys: &[KeyEntry]) {
         let keys = keys.iter().map(|key| (key.node, *key)).collect();
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = keys;
     }
 
-    /// Whether a chain that TLS has verified counts. For a node that has entered no key, the CA's word is enough.
+    /// Whether to accept a chain that TLS has verified. For a node without a registered key, the CA's signature is enough.
     #[must_use]
-    pub fn counts(&self, chain: &[CertificateDer<'_>]) -> bool {
-        Lineage::of(chain).is_some_and(|lineage| self.of(&lineage).is_none_or(|entered| lineage.counts(&entered)))
+    pub fn accepts(&self, chain: &[CertificateDer<'_>]) -> bool {
+        Lineage::from_chain(chain).is_some_and(|lineage| {
+            self.registered_key(&lineage)
+                .is_none_or(|registered| lineage.is_accepted(&registered))
+        })
     }
 
-    /// Whether the cluster has seen this admission, or a later one.
+    /// Whether the cluster has registered this lineage's admission, or a later admission.
     pub(crate) fn has_admitted(&self, lineage: &Lineage<'_>) -> bool {
-        self.of(lineage)
-            .is_some_and(|entered| lineage.admission() <= entered.admission)
+        self.registered_key(lineage)
+            .is_some_and(|registered| lineage.admission() <= registered.admission)
     }
 
-    fn of(&self, lineage: &Lineage<'_>) -> Option<KeyEntry> {
+    fn registered_key(&self, lineage: &Lineage<'_>) -> Option<KeyEntry> {
         let keys = self.0.read().unwrap_or_else(PoisonError::into_inner);
         keys.get(&lineage.node).copied()
     }

@@ -1,4 +1,4 @@
-//! The listeners that a node can have, with the ports that the standards give them.
+//! The listeners that a node can have, and their standard ports.
 
 use std::net::IpAddr;
 
@@ -23,9 +23,9 @@ pub enum Listener {
     Pop3,
     /// POP3, TLS from the first byte.
     Pop3s,
-    /// HTTP in clear, which leads to HTTPS.
+    /// Plain HTTP, which redirects to HTTPS.
     Http,
-    /// The service page, and settings for mail programs.
+    /// The service page, and autoconfiguration for mail clients.
     Https,
     /// The name server of the zone, over TCP and UDP.
     Dns,
@@ -37,7 +37,7 @@ pub enum Listener {
     Metrics,
 }
 
-/// What carries the bytes: a UDP port and a TCP port of one number do not meet.
+/// The transport protocol. A UDP port and a TCP port with the same number do not conflict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Transport {
     /// TCP.
@@ -46,17 +46,17 @@ pub enum Transport {
     Udp,
 }
 
-/// Where a listener that is on listens.
+/// The addresses and port of an enabled listener.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ListenAt {
+pub struct ListenerBinding {
     /// Local addresses, at least one.
     pub bind: Vec<IpAddr>,
-    /// The port on each of them.
+    /// The port on each of these addresses.
     pub port: u16,
 }
 
 impl Listener {
-    /// All, in the order in which they are shown.
+    /// All listeners, in the order in which they are shown.
     pub const ALL: [Self; 14] = [
         Self::Smtp,
         Self::Lmtp,
@@ -74,7 +74,7 @@ impl Listener {
         Self::Metrics,
     ];
 
-    /// Its key in the cluster file.
+    /// The listener's key in the cluster file.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -95,7 +95,7 @@ impl Listener {
         }
     }
 
-    /// The port that it has on a node whose `base_port` is 0.
+    /// The listener's port on a node whose `base_port` is 0.
     #[must_use]
     pub fn standard_port(self) -> u16 {
         match self {
@@ -116,7 +116,7 @@ impl Listener {
         }
     }
 
-    /// Whether it takes a port of that transport.
+    /// Whether the listener binds a port of that transport.
     #[must_use]
     pub fn uses(self, transport: Transport) -> bool {
         match self {
@@ -126,20 +126,21 @@ impl Listener {
         }
     }
 
-    /// Whether it belongs to the HTTP server, which is off unless the cluster file asks for it.
+    /// Whether the listener belongs to the HTTP server, which is off unless the cluster file enables it.
     #[must_use]
     pub fn is_web(self) -> bool {
         matches!(self, Self::Http | Self::Https)
     }
 
-    /// Whether it stays on the machine unless its own `bind` says otherwise: it asks its clients for no proof.
+    /// Whether the listener binds to loopback by default, because it does not authenticate clients. The listener's own `bind`
+    /// overrides this.
     #[must_use]
     pub fn is_local(self) -> bool {
         matches!(self, Self::Lmtp | Self::Metrics)
     }
 }
 
-/// The start of every link to the HTTP server that listens at `port`.
+/// The origin for links to the HTTPS server on `port`.
 #[must_use]
 pub fn https_origin(name: &Domain, port: u16) -> String {
     match port == Listener::Https.standard_port() {

@@ -1,17 +1,17 @@
-//! Names by role: which of the service's names a mail program is given for which protocol.
+//! Host names by role: which of the service's names a mail client is given for each protocol.
 //!
-//! Invariant: a role says what is announced. Every name leads to the same nodes, and no listener refuses a client for the name
-//! that it used.
+//! Invariant: a role only affects which name is announced. Every name resolves to the same nodes, and no listener rejects a
+//! client because of the name that it used.
 
 use mail_model::Domain;
 
 use crate::config::ServiceConfig;
 use crate::listener::Listener;
 
-/// What a name is given out for.
+/// The protocol that a name is announced for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum MailRole {
-    /// Mail comes in: from other servers (MX) and from users (submission).
+    /// Incoming mail, from other servers (MX) and from users (submission).
     Smtp,
     /// IMAP.
     Imap,
@@ -20,10 +20,10 @@ pub enum MailRole {
 }
 
 impl MailRole {
-    /// All, in the order in which they are shown.
+    /// All roles, in the order in which they are shown.
     pub const ALL: [Self; 3] = [Self::Smtp, Self::Imap, Self::Pop];
 
-    /// The key of its names in the table `[service]`.
+    /// The key of the role's names in the table `[service]`.
     #[must_use]
     pub fn key(self) -> &'static str {
         match self {
@@ -33,9 +33,9 @@ impl MailRole {
         }
     }
 
-    /// The role of a listener; `None` if mail programs and other servers do not use it.
+    /// The role of a listener; `None` if mail clients and other servers do not use the listener.
     #[must_use]
-    pub fn of(listener: Listener) -> Option<Self> {
+    pub fn for_listener(listener: Listener) -> Option<Self> {
         match listener {
             Listener::Smtp | Listener::Submission | Listener::Submissions => Some(Self::Smtp),
             Listener::Imap | Listener::Imaps => Some(Self::Imap),
@@ -46,22 +46,23 @@ impl MailRole {
 }
 
 impl ServiceConfig {
-    /// Every name of the service, each once: first `names`, then those of the roles. A certificate has to cover them all.
+    /// Every name of the service, each once: first `names`, then the names of the roles. A certificate has to cover all these
+    /// names.
     #[must_use]
     pub fn all_names(&self) -> Vec<Domain> {
-        let mut all = self.names.clone();
+        let mut unique_names = self.names.clone();
         for name in self.role_names.values().flatten() {
-            if !all.contains(name) {
-                all.push(name.clone());
+            if !unique_names.contains(name) {
+                unique_names.push(name.clone());
             }
         }
-        all
+        unique_names
     }
 
-    /// The name that is announced for a role: the first of its own, else the first of `names`.
+    /// The name that is announced for a role: the first role-specific name, or else the first of `names`.
     #[must_use]
     pub fn name_for(&self, role: MailRole) -> &Domain {
-        let own = self.role_names.get(&role).and_then(|names| names.first());
-        own.unwrap_or(&self.names[0])
+        let role_specific = self.role_names.get(&role).and_then(|names| names.first());
+        role_specific.unwrap_or(&self.names[0])
     }
 }

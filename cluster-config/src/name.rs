@@ -1,18 +1,18 @@
 //! Names that an operator gives to nodes, shelves and clusters.
 //!
-//! Invariants: one to [`NAME_BYTES_MAX`] octets of `a-z`, `0-9` and `-`, a letter or digit at either end, so that a
-//! name can stand in a file name, a DNS label, a metric and a shell command as it is.
+//! Invariants: a name has 1 to [`NAME_BYTES_MAX`] octets of `a-z`, `0-9` and `-`, with a letter or digit at either end. It
+//! therefore needs no escaping in a file name, a DNS label, a metric or a shell command.
 
 use std::fmt;
 use std::str::FromStr;
 
 use crate::limits::NAME_BYTES_MAX;
 
-/// A legal name.
+/// A valid name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Name(String);
 
-/// Why a text is no name.
+/// The error for an invalid name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is not a name")]
 pub struct InvalidName {
@@ -20,7 +20,7 @@ pub struct InvalidName {
 }
 
 impl Name {
-    /// What to write instead of an illegal one.
+    /// Advice to show with an invalid name.
     pub const ADVICE: &'static str = "use 1 to 32 of a-z, 0-9 and -, with a letter or digit at either end";
 
     /// The text.
@@ -34,13 +34,13 @@ impl FromStr for Name {
     type Err = InvalidName;
 
     fn from_str(text: &str) -> Result<Self, InvalidName> {
-        let inner = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
-        let legal = !text.is_empty()
+        let is_alphanumeric = |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit();
+        let is_valid = !text.is_empty()
             && text.len() <= NAME_BYTES_MAX
-            && text.bytes().all(|byte| inner(byte) || byte == b'-')
+            && text.bytes().all(|byte| is_alphanumeric(byte) || byte == b'-')
             && !text.starts_with('-')
             && !text.ends_with('-');
-        if legal {
+        if is_valid {
             Ok(Self(text.to_owned()))
         } else {
             Err(InvalidName { text: text.to_owned() })
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_plain_names_are_legal() {
+    fn invalid_names_are_rejected() {
         for text in ["n1", "sun0", "a", "rack-2-left", &"x".repeat(NAME_BYTES_MAX)] {
             assert_eq!(text.parse::<Name>().map(|name| name.to_string()), Ok(text.to_owned()));
         }

@@ -1,7 +1,7 @@
-//! Sets of client addresses, as allow rules name them.
+//! Sets of client addresses for allow rules.
 //!
-//! Invariants: a [`Networks`] never covers every address of a family, however it is put together: an allow rule that
-//! matches everyone is not a rule. IPv4 addresses mapped into IPv6 count as the IPv4 addresses that they are.
+//! Invariants: a [`Networks`] never covers a whole address family, even as a union, because such a rule would allow everyone.
+//! IPv4-mapped IPv6 addresses are treated as IPv4 addresses.
 
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -10,28 +10,28 @@ use std::str::FromStr;
 /// Addresses that share a prefix.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Network {
-    first: IpAddr,
+    first_address: IpAddr,
     prefix: u8,
 }
 
-/// Why a text, or a list of them, names no set of clients.
+/// The error for an invalid network or list of networks.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidNetwork {
     /// Neither an address nor address/prefix.
     #[error("{0:?} is not a network")]
     Syntax(String),
-    /// Bits after the prefix are set: which of the two was meant?
+    /// Bits after the prefix are set, so it is unclear whether the host or the network was meant.
     #[error("{0} has bits beyond its prefix, the network is {1}")]
     HostBits(String, Network),
     /// It would match every client of a family.
     #[error("together these networks match everyone")]
-    Everyone,
+    MatchesAll,
 }
 
 impl Network {
     fn new(text: &str, address: IpAddr, prefix: u8) -> Result<Self, InvalidNetwork> {
         let network = Self::masked(address, prefix);
-        if network.first == address {
+        if network.first_address == address {
             Ok(network)
         } else {
             Err(InvalidNetwork::HostBits(text.to_owned(), network))
@@ -43,26 +43,29 @@ impl Network {
             IpAddr::V4(v4) => IpAddr::V4(Ipv4Addr::from(u32::from(v4) & mask_v4(prefix))),
             IpAddr::V6(v6) => IpAddr::V6(Ipv6Addr::from(u128::from(v6) & mask_v6(prefix))),
         };
-        Self { first, prefix }
+        Self {
+            first_address: first,
+            prefix,
+        }
     }
 
     /// Every network that contains `address`.
-    pub fn all_around(address: IpAddr) -> impl Iterator<Item = Self> {
+    pub fn all_containing(address: IpAddr) -> impl Iterator<Item = Self> {
         let address = address.to_canonical();
         let bits = if address.is_ipv4() { 32 } else { 128 };
         (0..=bits).map(move |prefix| Self::masked(address, prefix))
     }
 
-    /// Its first address, and the length of its prefix in bits.
+    /// The network's first address and its prefix length in bits.
     #[must_use]
     pub fn parts(&self) -> (IpAddr, u8) {
-        (self.first, self.prefix)
+        (self.first_address, self.prefix)
     }
 
-    /// Whether `address` is in it.
+    /// Whether the network contains `address`.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
-        match (self.first, address.to_canonical()) {
+        match (self.first_address, address.to_canonical()) {
             (IpAddr::V4(first), IpAddr::V4(v4)) => u32::from(v4) & mask_v4(self.prefix) == u32::from(first),
             (IpAddr::V6(first), IpAddr::V6(v6)) => u128::from(v6) & mask_v6(self.prefix) == u128::from(first),
             _ => false,
@@ -70,11 +73,11 @@ impl Network {
     }
 
     fn bits(&self) -> u8 {
-        if self.first.is_ipv4() { 32 } else { 128 }
+        if self.first_address.is_ipv4() { 32 } else { 128 }
     }
 
     fn covers(&self, other: &Self) -> bool {
-        self.bits() == other.bits() && self.prefix <= other.prefix && self.contains(other.first)
+        self.bits() == other.bits() && self.prefix <= other.prefix && self.contains(other.first_address)
     }
 }
 
@@ -90,18 +93,18 @@ impl FromStr for Network {
     type Err = InvalidNetwork;
 
     fn from_str(text: &str) -> Result<Self, InvalidNetwork> {
-        let syntax = || InvalidNetwork::Syntax(text.to_owned());
+        let syntax_error = || InvalidNetwork::Syntax(text.to_owned());
         let (address, prefix) = match text.split_once('/') {
             Some((address, prefix)) => (address, Some(prefix)),
             None => (text, None),
         };
-        let address: IpAddr = address.parse().map_err(|_| syntax())?;
+        let address: IpAddr = address.parse().map_err(|_| syntax_error())?;
         let bits = if address.is_ipv4() { 32 } else { 128 };
-        let prefix = prefix.map_or(Ok(bits), |prefix| prefix.parse().map_err(|_| syntax()))?;
-        // A mapped network would match nothing, since clients are looked up by the address they really have.
-        let mapped = matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some());
-        if prefix > bits || mapped {
-            return Err(syntax());
+        let prefix = prefix.map_or(Ok(bits), |prefix| prefix.parse().map_err(|_| syntax_error()))?;
+        // A mapped network would match nothing, since clients are looked up by their canonical address.
+        let is_mapped = matches!(address, IpAddr::V6(v6) if v6.to_ipv4_mapped().is_some());
+        if prefix > bits || is_mapped {
+            return Err(syntax_error());
         }
         Self::new(text, address, prefix)
     }
@@ -109,11 +112,11 @@ impl FromStr for Network {
 
 impl fmt::Display for Network {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}/{}", self.first, self.prefix)
+        write!(f, "{}/{}", self.first_address, self.prefix)
     }
 }
 
-/// A list of networks that leaves somebody out.
+/// A list of networks that does not match everyone.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Networks(Vec<Network>);
 
@@ -125,45 +128,45 @@ impl fmt::Display for Networks {
 }
 
 impl Networks {
-    /// The machine itself.
+    /// The loopback networks.
     #[must_use]
     pub fn loopback() -> Self {
         let v4 = Network {
-            first: IpAddr::V4(Ipv4Addr::new(127, 0, 0, 0)),
+            first_address: IpAddr::V4(Ipv4Addr::new(127, 0, 0, 0)),
             prefix: 8,
         };
         let v6 = Network {
-            first: IpAddr::V6(Ipv6Addr::LOCALHOST),
+            first_address: IpAddr::V6(Ipv6Addr::LOCALHOST),
             prefix: 128,
         };
         Self(vec![v4, v6])
     }
 
-    /// The list; it may be empty and matches nobody then.
+    /// Builds the list. An empty list matches no address.
     ///
     /// # Errors
-    /// [`InvalidNetwork::Everyone`] when it covers all of IPv4 or all of IPv6.
+    /// [`InvalidNetwork::MatchesAll`] when it covers all of IPv4 or all of IPv6.
     pub fn new(list: Vec<Network>) -> Result<Self, InvalidNetwork> {
         if covers_all(&list, 32) || covers_all(&list, 128) {
-            return Err(InvalidNetwork::Everyone);
+            return Err(InvalidNetwork::MatchesAll);
         }
         Ok(Self(list))
     }
 
-    /// Whether `address` is in one of them.
+    /// Whether any of the networks contains `address`.
     #[must_use]
     pub fn contains(&self, address: IpAddr) -> bool {
         self.0.iter().any(|network| network.contains(address))
     }
 
-    /// All of them.
+    /// Iterates over the networks.
     pub fn iter(&self) -> impl Iterator<Item = &Network> {
         self.0.iter()
     }
 }
 
-/// Whether networks of a family with `bits` bits cover it. Networks overlap only by containing each other, so those
-/// that no other one contains are disjoint, and cover everything when their sizes add up to it.
+/// Whether the networks cover the whole address family whose addresses have `bits` bits. Two networks overlap only if one
+/// contains the other. The outermost networks are therefore disjoint, and cover the family if their sizes add up to its size.
 fn covers_all(list: &[Network], bits: u8) -> bool {
     let mut family: Vec<&Network> = list.iter().filter(|network| network.bits() == bits).collect();
     family.sort();
@@ -171,13 +174,13 @@ fn covers_all(list: &[Network], bits: u8) -> bool {
     let outermost = family
         .iter()
         .filter(|network| !family.iter().any(|other| other != *network && other.covers(network)));
-    let all = 1_u128.checked_shl(u32::from(bits)).unwrap_or(0);
+    let family_size = 1_u128.checked_shl(u32::from(bits)).unwrap_or(0);
     let mut sum = 0_u128;
     for network in outermost {
         let size = 1_u128.checked_shl(u32::from(bits - network.prefix)).unwrap_or(0);
         sum = sum.wrapping_add(size);
-        // 2^128 wraps to 0, which is what `all` is for IPv6; sizes are never 0 but for /0 itself.
-        if sum == all {
+        // 2^128 wraps to 0, which is the value of `family_size` for IPv6. Only /0 has a size of 0.
+        if sum == family_size {
             return true;
         }
     }
@@ -193,7 +196,7 @@ mod tests {
     }
 
     #[test]
-    fn a_network_holds_what_shares_its_prefix() {
+    fn network_contains_addresses_with_its_prefix() {
         let listed = networks(&["10.1.0.0/16", "2001:db8::/32", "192.0.2.7"]).unwrap();
         for inside in ["10.1.255.255", "::ffff:10.1.2.3", "2001:db8:ffff::1", "192.0.2.7"] {
             assert!(listed.contains(inside.parse().unwrap()), "{inside}");
@@ -204,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_list_that_matches_everyone_is_refused_however_it_is_split() {
+    fn networks_that_together_cover_a_whole_family_are_rejected() {
         for everyone in [
             &["0.0.0.0/0"][..],
             &["::/0"],
@@ -212,7 +215,7 @@ mod tests {
             &["::/1", "8000::/1"],
             &["10.0.0.0/8", "0.0.0.0/2", "64.0.0.0/2", "128.0.0.0/1", "64.0.0.0/2"],
         ] {
-            assert_eq!(networks(everyone), Err(InvalidNetwork::Everyone), "{everyone:?}");
+            assert_eq!(networks(everyone), Err(InvalidNetwork::MatchesAll), "{everyone:?}");
         }
         for some in [
             &["0.0.0.0/1", "8000::/1"][..],
@@ -225,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_network_is_refused() {
+    fn malformed_networks_are_rejected() {
         for text in [
             "",
             "localhost",

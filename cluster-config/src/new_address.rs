@@ -1,13 +1,13 @@
-//! Which addresses an account or alias may get: those that all senders can write to.
+//! Validates new account and alias addresses: every sender must be able to send mail to them.
 //!
-//! Invariant: only new addresses are checked, before a change is proposed. The directory takes more, and may hold others from
-//! earlier releases: these can still be named, to change or remove them.
+//! Invariant: only new addresses are checked, before a change is proposed. The directory accepts more, and may hold such
+//! addresses from earlier releases. Those can still be changed or removed.
 
 use mail_model::{Address, is_atom_byte};
 
-use crate::text::lookalike;
+use crate::text::describe_lookalike;
 
-/// An address that some senders or all cannot write to.
+/// The error for an address that some or all senders cannot send mail to.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} cannot be a new address: {cause}")]
 pub struct UnusableAddress {
@@ -15,18 +15,18 @@ pub struct UnusableAddress {
     cause: String,
 }
 
-/// Reads an address that an account or alias is to get.
+/// Parses a new address for an account or alias.
 ///
 /// # Errors
-/// When it is no address, or SMTP without SMTPUTF8 does not carry it as it is written (RFC 5321 4.1.2).
+/// When it is not an address, or SMTP without SMTPUTF8 cannot carry it as written (RFC 5321 4.1.2).
 pub fn new_address(text: &str) -> Result<Address, UnusableAddress> {
     let unusable = |cause| UnusableAddress {
         text: text.to_owned(),
         cause,
     };
     let (local, _) = text.rsplit_once('@').unwrap_or_default();
-    if let Some(odd) = lookalike(local) {
-        return Err(unusable(format!("it has {odd}; type it again")));
+    if let Some(character) = describe_lookalike(local) {
+        return Err(unusable(format!("it has {character}; type it again")));
     }
     if let Some(letter) = local.chars().find(|letter| !letter.is_ascii()) {
         return Err(unusable(format!(
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_new_address_is_one_that_smtp_carries() {
+    fn new_address_must_be_valid_without_smtputf8() {
         for text in ["Ann.O'Neil+x@example.org", "ann@bücher.example", "\"a b\"@example.org"] {
             assert_eq!(new_address(text), Ok(Address::new(text).unwrap()));
         }

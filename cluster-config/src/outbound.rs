@@ -1,4 +1,4 @@
-//! How mail leaves for other sites: `[outbound]` and the nodes' `sender`, once they have been checked.
+//! The validated outbound mail settings: `[outbound]` and the nodes' `sender`.
 //!
 //! Invariant: every domain has a route. Either a smarthost takes all mail, or a node is a sender.
 
@@ -14,18 +14,18 @@ use crate::network::Networks;
 use crate::sending::Signatures;
 use crate::text;
 
-/// The table `[outbound]`. Without it, no mail leaves.
+/// The table `[outbound]`. Without it, no mail is sent to other sites.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct OutboundConfig {
     /// Clients that may send anywhere without a log-in.
     pub relay_from: Networks,
-    /// The resolvers to ask. Empty if they are those of the machine.
+    /// The DNS resolvers. Empty for the system's resolvers.
     pub resolvers: Vec<SocketAddr>,
-    /// Recipients at other sites that one account, or one host of `relay_from`, may write to in an hour.
+    /// The number of external recipients that one account, or one host of `relay_from`, may send to per hour.
     pub recipients_per_hour: u32,
-    /// The same for a day.
+    /// The same limit per day.
     pub recipients_per_day: u32,
-    /// In the order of the file.
+    /// The smarthosts, in the order of the cluster file.
     pub smarthosts: Vec<Smarthost>,
     /// How mail is signed.
     pub dkim: DkimConfig,
@@ -34,28 +34,28 @@ pub struct OutboundConfig {
 /// The keys of `[outbound]` for DKIM.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DkimConfig {
-    /// The signatures of mail that leaves by MX.
+    /// The signatures of mail that is delivered directly to MX hosts.
     pub signatures: Signatures,
-    /// Name servers that need not show the record of a key before it signs.
+    /// Name servers that need not serve a key's record before the key is used for signing.
     pub skipped_name_servers: Vec<Domain>,
 }
 
-/// A server that takes our mail and sends it on.
+/// A server that relays our outbound mail.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Smarthost {
-    /// Its name or address. Its certificate has to cover this.
+    /// The smarthost's name or address, which its certificate must cover.
     pub host: Host,
     /// Its TCP port.
     pub port: u16,
     /// How the connection is encrypted.
     pub tls: SmarthostTls,
-    /// A file with the certificates that vouch for it. Without one, those that the machine trusts.
+    /// A file with the root certificates for the smarthost. If `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
-    /// How nodes log in. Never together with [`SmarthostTls::Optional`].
+    /// How nodes log in. Never set together with [`SmarthostTls::Optional`].
     pub login: Option<SmarthostLogin>,
-    /// The domains whose mail it takes. Empty if it takes all mail that no other smarthost names.
+    /// The domains whose mail this smarthost relays. Empty if it relays all mail for domains that no other smarthost lists.
     pub domains: Vec<Domain>,
-    /// The signatures of mail that it gets.
+    /// The DKIM signatures of mail relayed through this smarthost.
     pub signatures: Signatures,
 }
 
@@ -74,13 +74,13 @@ pub enum SmarthostTls {
 /// The account at a smarthost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SmarthostLogin {
-    /// Its name.
+    /// The user name.
     pub user: String,
-    /// What proves it.
+    /// The credential.
     pub secret: SmarthostSecret,
 }
 
-/// What a node shows a smarthost.
+/// The credential for a smarthost.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SmarthostSecret {
     /// The password in the first line of this file.
@@ -94,34 +94,35 @@ pub enum SmarthostSecret {
 pub struct SmarthostOauth {
     /// The token endpoint.
     pub token_url: String,
-    /// The application that the site has registered there.
+    /// The id of the application that the site has registered with the token issuer.
     pub client_id: String,
     /// The file whose first line is the secret of that application.
     pub client_secret_file: Option<PathBuf>,
     /// The file whose first line is a refresh token. Without it, the grant is `client_credentials`.
     pub refresh_token_file: Option<PathBuf>,
-    /// What the token is asked for.
+    /// The scope to request.
     pub scope: Option<String>,
-    /// A file with the certificates that vouch for the endpoint. Without one, those that the machine trusts.
+    /// A file with the root certificates for the endpoint. If `None`, the system's trust store is used.
     pub root: Option<PathBuf>,
 }
 
-/// What makes a node send by MX.
+/// The settings of a node that sends directly by MX.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SenderConfig {
     /// The local addresses that it sends from, at least one.
     pub addresses: Vec<IpAddr>,
-    /// The name that it says in EHLO.
+    /// Its EHLO name.
     pub helo: Domain,
 }
 
 impl OutboundConfig {
-    /// The smarthosts that take mail for `host`, in the order in which they are tried. None if that mail goes by MX.
+    /// The smarthosts that relay mail for `host`, in the order in which they are tried. Empty if that mail goes by MX.
     pub fn smarthosts_for<'a>(&'a self, host: &Host) -> impl Iterator<Item = &'a Smarthost> {
-        let names = move |smarthost: &Smarthost| matches!(host, Host::Domain(name) if smarthost.domains.contains(name));
-        let is_named = self.smarthosts.iter().any(names);
-        self.smarthosts.iter().filter(move |smarthost| match is_named {
-            true => names(smarthost),
+        let lists_host =
+            move |smarthost: &Smarthost| matches!(host, Host::Domain(name) if smarthost.domains.contains(name));
+        let is_listed = self.smarthosts.iter().any(lists_host);
+        self.smarthosts.iter().filter(move |smarthost| match is_listed {
+            true => lists_host(smarthost),
             false => smarthost.domains.is_empty(),
         })
     }
@@ -132,38 +133,42 @@ impl OutboundConfig {
         self.smarthosts.iter().all(|smarthost| !smarthost.domains.is_empty())
     }
 
-    /// What is wrong with the files that the smarthosts name.
-    pub(crate) fn problems_of_files(&self) -> Vec<Problem> {
+    /// Checks the files that the smarthosts name.
+    pub(crate) fn file_problems(&self) -> Vec<Problem> {
         let mut problems = Vec::new();
         for smarthost in &self.smarthosts {
             let mut add = |key: &str, what: String, advice: &str| {
                 problems.push(Problem {
                     line: None,
                     key: format!("outbound: smarthost {}: {key}", smarthost.name()),
-                    what,
+                    description: what,
                     advice: advice.to_owned(),
                 });
             };
             let (password, oauth) = (smarthost.password_file(), smarthost.oauth());
-            let of_oauth = |file: fn(&SmarthostOauth) -> &Option<PathBuf>| oauth.and_then(|it| file(it).as_ref());
+            let oauth_file = |file: fn(&SmarthostOauth) -> &Option<PathBuf>| oauth.and_then(|it| file(it).as_ref());
             for (key, file) in [
                 ("root", smarthost.root.as_ref()),
-                ("oauth: root", of_oauth(|it| &it.root)),
+                ("oauth: root", oauth_file(|it| &it.root)),
             ] {
                 if let Some(Err(error)) = file.map(|file| crate::tls::roots(file)) {
-                    add(key, error.to_string(), "name a PEM file with the certificate of its CA");
+                    add(
+                        key,
+                        error.to_string(),
+                        "specify a PEM file with the certificate of its CA",
+                    );
                 }
             }
             for (key, file, what) in [
                 ("password_file", password, "password"),
                 (
                     "oauth: client_secret_file",
-                    of_oauth(|it| &it.client_secret_file),
+                    oauth_file(|it| &it.client_secret_file),
                     "secret",
                 ),
                 (
                     "oauth: refresh_token_file",
-                    of_oauth(|it| &it.refresh_token_file),
+                    oauth_file(|it| &it.refresh_token_file),
                     "token",
                 ),
             ] {
@@ -181,7 +186,7 @@ impl OutboundConfig {
 }
 
 impl Smarthost {
-    /// Its name or address as the cluster file writes it, without brackets.
+    /// The smarthost's name or address as written in the cluster file, without brackets.
     #[must_use]
     pub fn name(&self) -> String {
         match &self.host {
@@ -190,7 +195,7 @@ impl Smarthost {
         }
     }
 
-    /// The file with its password, if nodes log in with one.
+    /// The password file, if nodes log in with a password.
     #[must_use]
     pub fn password_file(&self) -> Option<&PathBuf> {
         match &self.login.as_ref()?.secret {
@@ -199,7 +204,7 @@ impl Smarthost {
         }
     }
 
-    /// Where its tokens come from, if nodes log in with them.
+    /// The source of access tokens, if nodes log in with tokens.
     #[must_use]
     pub fn oauth(&self) -> Option<&SmarthostOauth> {
         match &self.login.as_ref()?.secret {
@@ -210,7 +215,7 @@ impl Smarthost {
 }
 
 impl SmarthostTls {
-    /// The port that goes with it.
+    /// The standard port for this mode.
     pub(crate) fn standard_port(self) -> u16 {
         match self {
             Self::Starttls => 587,
@@ -220,7 +225,7 @@ impl SmarthostTls {
     }
 }
 
-/// As the cluster file writes it.
+/// Formats the value as written in the cluster file.
 impl fmt::Display for SmarthostTls {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {

@@ -1,6 +1,6 @@
-//! Files of certificates and keys as people get them: PEM in any form that [`text`] reads, or DER.
+//! Reads certificate and key files: PEM in any encoding that [`text`] supports, or DER.
 //!
-//! Invariant: a file of another kind is refused with what it is, and with the command that converts it.
+//! Invariant: the error for a file of another format names that format and the command that converts it.
 
 use std::fs::File;
 use std::io;
@@ -13,7 +13,7 @@ use x509_parser::prelude::{FromDer, X509Certificate};
 use crate::text::{self, invalid};
 use crate::tls::provider;
 
-/// Marks of PEM sections, each with what to say if the wanted section is missing.
+/// Markers of PEM sections, each with the message to show if that section is found instead of the wanted one.
 const OTHER_SECTIONS: [(&str, &str); 5] = [
     (
         "CERTIFICATE REQUEST-----",
@@ -40,26 +40,26 @@ pub(crate) fn certificates(file: &Path) -> io::Result<Vec<CertificateDer<'static
     if let Some(chain) = der_chain(&bytes) {
         return Ok(chain);
     }
-    let text = sections(&bytes)?;
+    let text = normalize_pem(&bytes)?;
     match CertificateDer::pem_slice_iter(text.as_bytes()).collect::<Result<Vec<_>, _>>() {
-        Ok(chain) if chain.is_empty() => Err(cause(&text, &Error::NoItemsFound)),
-        chain => chain.map_err(|error| cause(&text, &error)),
+        Ok(chain) if chain.is_empty() => Err(explain_pem_error(&text, &Error::NoItemsFound)),
+        chain => chain.map_err(|error| explain_pem_error(&text, &error)),
     }
 }
 
 /// The first private key of a file.
 pub(crate) fn key(file: &Path) -> io::Result<PrivateKeyDer<'static>> {
     let bytes = text::read_bytes(File::open(file)?)?;
-    // `try_from` looks at the first bytes only, and takes PKCS #12 for a key.
+    // `try_from` checks only the first bytes, and mistakes PKCS #12 for a key.
     if let Ok(key) = PrivateKeyDer::try_from(bytes.as_slice())
         && provider().key_provider.load_private_key(key.clone_key()).is_ok()
     {
         return Ok(key.clone_key());
     }
-    let text = sections(&bytes)?;
+    let text = normalize_pem(&bytes)?;
     PrivateKeyDer::from_pem_slice(text.as_bytes()).map_err(|error| match text.contains("ENCRYPTED") {
         true => invalid("it has a passphrase; openssl pkey -in FILE writes the key without one"),
-        false => cause(&text, &error),
+        false => explain_pem_error(&text, &error),
     })
 }
 
@@ -75,8 +75,8 @@ fn der_chain(mut bytes: &[u8]) -> Option<Vec<CertificateDer<'static>>> {
     }
 }
 
-/// The text with each mark at the start of a line: the PEM reader silently skips a section that begins anywhere else.
-fn sections(bytes: &[u8]) -> io::Result<String> {
+/// Returns the text with each marker at the start of a line. The PEM reader silently skips a section that begins anywhere else.
+fn normalize_pem(bytes: &[u8]) -> io::Result<String> {
     let text = match (text::decode(bytes), String::from_utf8_lossy(bytes)) {
         (Ok(text), _) => text,
         // Comments between the sections may be in any encoding.
@@ -90,7 +90,7 @@ fn sections(bytes: &[u8]) -> io::Result<String> {
         }
         (Err(error), _) => return Err(error),
     };
-    // Files that were joined have a byte-order mark in the middle, or no line end there.
+    // Concatenated files may have a byte-order mark or a missing line end at the join.
     let text = text
         .replace(text::is_invisible, "")
         .replace("----------BEGIN", "-----\n-----BEGIN");
@@ -98,13 +98,15 @@ fn sections(bytes: &[u8]) -> io::Result<String> {
     Ok(lines.collect())
 }
 
-fn cause(text: &str, error: &Error) -> io::Error {
-    let other = OTHER_SECTIONS.iter().find(|(mark, _)| text.contains(mark));
-    let mut marks = text
+fn explain_pem_error(text: &str, error: &Error) -> io::Error {
+    let other_section = OTHER_SECTIONS.iter().find(|(marker, _)| text.contains(marker));
+    let mut marker_lines = text
         .lines()
         .filter(|line| line.contains("BEGIN ") || line.contains("END "));
-    if let Some(odd) = marks.find_map(text::lookalike) {
-        return invalid(format!("a BEGIN or END line has {odd}; copy the file itself again"));
+    if let Some(character) = marker_lines.find_map(text::describe_lookalike) {
+        return invalid(format!(
+            "a BEGIN or END line contains {character}; copy the original file instead of pasting its text"
+        ));
     }
     invalid(match error {
         Error::NoItemsFound
@@ -112,12 +114,12 @@ fn cause(text: &str, error: &Error) -> io::Error {
                 .lines()
                 .any(|line| line.find("-----BEGIN").is_some_and(|at| at > 0)) =>
         {
-            "something stands before -----BEGIN on its line; copy the file itself again"
+            "there is text before -----BEGIN on its line; copy the original file instead of pasting its text"
         }
-        Error::NoItemsFound => other.map_or("there is none in it", |(_, what)| what),
+        Error::NoItemsFound => other_section.map_or("there is none in it", |(_, what)| what),
         Error::MissingSectionEnd { .. } => {
             "no line begins with -----END; was it cut off, or has it lost its line ends?"
         }
-        _ => "its PEM text is damaged; copy the file itself again",
+        _ => "its PEM text is damaged; copy the original file instead of pasting its text",
     })
 }

@@ -1,28 +1,28 @@
-//! A cluster that is founded from a backup: what its plan has, and what the tool and the node's program tell each other about it.
-//! `docs/developer/backup.md` has the steps.
+//! Bootstrapping a cluster from a backup: the extra data in the bootstrap plan, and the messages between the tool and
+//! `holdfast-node`. `docs/developer/backup.md` describes the steps.
 
 use std::path::Path;
 
 use mail_model::{ClusterId, EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
 use serde::{Deserialize, Serialize};
 
-use crate::founding::number_text;
+use crate::bootstrap_plan::number_text;
 use crate::id_text;
 
-/// The file with the [`BackupSource`], in the state directory of a node, until its shelves are made.
+/// The file with the [`BackupSource`]. It stays in a node's state directory until the node's shelves are created.
 pub const SOURCE_FILE: &str = "restore.toml";
 
-/// What the groups of a plan begin with. Every node makes the same states of it.
+/// The initial state of the groups of a plan. Every node derives the same states from it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Restored {
+pub struct RestorePlan {
     /// The cluster that wrote the backup.
     #[serde(with = "id_text")]
     pub former_cluster: ClusterId,
     /// When the plan was made, in milliseconds since 1970.
     pub time_ms: u64,
-    /// Commands of the directory, in base 64, that enter the keys of the nodes and seal the secret for certificates and DKIM to
-    /// them. Empty if that secret is lost.
+    /// Directory commands, in base64, that register the nodes' keys and encrypt the secret for certificates and DKIM to those
+    /// keys. Empty if that secret is lost.
     pub key_commands: Vec<String>,
     /// All groups, ascending.
     pub groups: Vec<RestoredGroup>,
@@ -35,18 +35,18 @@ pub struct RestoredGroup {
     /// The group.
     #[serde(with = "number_text::group")]
     pub id: GroupId,
-    /// Term, leader and index of its last entry.
+    /// Term, leader and index of the group's last log entry.
     pub entry: [u64; 3],
-    /// Log time after that entry, in milliseconds since 1970.
+    /// The time of the group's log after that entry, in milliseconds since 1970.
     pub time_ms: u64,
-    /// How many numbers of each kind the former cluster can have given to an account since.
+    /// An upper bound on how many numbers of each kind the former cluster can have allocated to an account since then.
     pub skipped: u32,
-    /// Whether the backup lacks entries between that state and the moment that was asked for.
+    /// Whether the backup lacks log entries between that state and the requested restore point.
     pub is_in_gap: bool,
 }
 
 impl RestoredGroup {
-    /// The same as replication names it.
+    /// This position as the replication layer's type.
     #[must_use]
     pub fn position(&self) -> LogPosition {
         let [term, leader, index] = self.entry;
@@ -58,15 +58,15 @@ impl RestoredGroup {
     }
 }
 
-/// How a program reads a backup. It has secrets.
+/// The location and secrets needed to read a backup.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BackupSource {
-    /// The place, as an administrator writes it.
+    /// The backup destination, as an administrator writes it.
     pub place: String,
-    /// What reaching it takes, in base 64.
+    /// The credential for the destination, in base64.
     pub credential: String,
-    /// The backup key, as its file has it.
+    /// The backup key, as written in its file.
     pub key: String,
 }
 
@@ -74,16 +74,16 @@ impl BackupSource {
     /// Reads [`SOURCE_FILE`].
     ///
     /// # Errors
-    /// Says which file cannot be read, and why.
+    /// The message names the file and the cause.
     pub fn load(state_dir: &Path) -> Result<Self, String> {
         let file = state_dir.join(SOURCE_FILE);
-        let failed = |why: &str| format!("read {}: {why}", file.display());
-        let text = crate::text::read_file(&file).map_err(|error| failed(&error.to_string()))?;
-        // The whole error would quote a line with a secret.
-        toml::from_str(&text).map_err(|error| failed(error.message()))
+        let read_error = |cause: &str| format!("read {}: {cause}", file.display());
+        let text = crate::text::read_file(&file).map_err(|error| read_error(&error.to_string()))?;
+        // The full error would quote a line that contains a secret.
+        toml::from_str(&text).map_err(|error| read_error(error.message()))
     }
 
-    /// The text of that file.
+    /// The contents of [`SOURCE_FILE`].
     #[must_use]
     pub fn to_toml(&self) -> String {
         let keys = toml::to_string(self).expect("three strings are TOML");
@@ -91,24 +91,24 @@ impl BackupSource {
     }
 }
 
-/// What `holdfast-node --survey-backup` reads as JSON. It has secrets.
+/// The JSON input of `holdfast-node --survey-backup`. Contains secrets.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SurveyRequest {
     /// The backup.
     pub source: BackupSource,
-    /// Milliseconds since 1970; `None` for the last state of each group.
+    /// The restore point in milliseconds since 1970; `None` for the last state of each group.
     pub moment_ms: Option<u64>,
-    /// The key of the former CA (PKCS #8), if the recovery key is at hand.
+    /// The key of the former CA (PKCS #8), if the recovery key is available.
     pub former_authority: Option<Vec<u8>>,
-    /// Who gets the secret that this key opens.
-    pub heir: Heir,
+    /// The keys of the new cluster, which receives the secret that `former_authority` decrypts.
+    pub heir: NewClusterKeys,
 }
 
 /// The keys of the new cluster.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Heir {
+pub struct NewClusterKeys {
     /// Its id.
     #[serde(with = "id_text")]
     pub cluster: ClusterId,
@@ -118,26 +118,26 @@ pub struct Heir {
     pub nodes: Vec<(String, String)>,
 }
 
-/// What a backup lacks of one group.
+/// The data of one group that is missing from a backup.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct Loss {
-    /// Whether the group had changes after the end of its archived log, and that end is before the wanted moment.
+pub struct BackupLoss {
+    /// Whether the group had changes after the end of its archived log, and that end is before the requested restore point.
     pub ends_early: bool,
-    /// Pieces of bodies that its state refers to and the backup does not have whole.
+    /// The number of message body chunks that the group's state refers to and that are missing or damaged in the backup.
     pub missing_pieces: u64,
-    /// Whether files with bodies are missing or damaged. Otherwise the former cluster had lost those pieces itself.
+    /// Whether backup files with message bodies are missing or damaged. If not, the former cluster had already lost those chunks.
     pub has_lost_files: bool,
-    /// The first messages that cannot be read, a sentence each.
+    /// The first unreadable messages, one sentence each.
     pub unreadable: Vec<String>,
 }
 
-/// What `holdfast-node --survey-backup` writes as JSON.
+/// The JSON output of `holdfast-node --survey-backup`.
 #[derive(Debug, Serialize, Deserialize)]
-pub struct Survey {
-    /// For the plan.
-    pub restored: Restored,
-    /// For each group of the plan, in the same order.
-    pub losses: Vec<Loss>,
+pub struct BackupSurvey {
+    /// The restore data for the bootstrap plan.
+    pub restored: RestorePlan,
+    /// The missing data of each group of the plan, in the same order.
+    pub losses: Vec<BackupLoss>,
     /// An id above those of all former replicas.
     #[serde(with = "number_text::replica")]
     pub first_replica: ReplicaId,

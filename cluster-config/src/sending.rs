@@ -1,5 +1,5 @@
-//! What the DNS should say of a cluster that sends mail: PTR, SPF, DKIM and DMARC. The nodes serve and watch it, and the tool
-//! prints and checks it.
+//! The DNS records of a cluster that sends mail: PTR, SPF, DKIM and DMARC. The nodes serve and monitor them, and the tool prints
+//! and checks them.
 //!
 //! Must not know: the wire format of the DNS, how a key signs.
 
@@ -13,24 +13,24 @@ use crate::{ClusterConfig, NodeConfig};
 
 /// The record of a selector that has no key (RFC 6376 section 3.6.1).
 pub const NO_KEY: &str = "v=DKIM1; p=";
-/// A DMARC record that asks receivers for nothing. Large providers demand at least this.
+/// A DMARC record that requests no action from receivers. Large providers require at least this.
 pub const DMARC: &str = "v=DMARC1; p=none";
 
-/// How a DKIM key signs.
+/// A DKIM signing algorithm.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Algorithm {
     /// Every receiver verifies it.
     Rsa,
-    /// RFC 8463. Many receivers pass it by.
+    /// RFC 8463. Many receivers ignore it.
     Ed25519,
 }
 
 impl Algorithm {
-    /// In the order in which the directory has them.
+    /// All algorithms, in the order in which the directory stores them.
     pub const ALL: [Self; 2] = [Self::Rsa, Self::Ed25519];
 
-    /// As the tag `k=` has it.
+    /// The algorithm's value in the tag `k=`.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -39,44 +39,47 @@ impl Algorithm {
         }
     }
 
-    /// The selector of this key in the pair with that number. Pairs take turns at two selectors, so that aliases last.
+    /// The selector of this key in the pair with that number. Pairs alternate between two selectors, so that DNS aliases stay
+    /// valid.
     #[must_use]
     pub fn selector(self, pair: u64) -> String {
         format!("hf{}-{}", 2 - pair % 2, self.name())
     }
 }
 
-/// The DKIM signatures that mail gets, in rising order.
+/// The DKIM signatures that mail gets, ordered from fewest to most.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Signatures {
     /// Mail leaves unsigned.
     None,
-    /// One, by RSA.
+    /// One RSA signature.
     Rsa,
-    /// One by RSA, and one by ed25519.
+    /// One RSA signature and one ed25519 signature.
     #[default]
     Both,
 }
 
 impl Signatures {
-    /// Whether one of them is by `algorithm`.
+    /// Whether the set includes a signature by `algorithm`.
     #[must_use]
-    pub fn has(self, algorithm: Algorithm) -> bool {
+    pub fn includes(self, algorithm: Algorithm) -> bool {
         self == Self::Both || (self, algorithm) == (Self::Rsa, Algorithm::Rsa)
     }
 
-    /// The selectors that they use.
+    /// The selectors that these signatures use.
     pub fn selectors(self) -> impl Iterator<Item = String> {
-        let of_pair = move |pair| {
-            let used = Algorithm::ALL.into_iter().filter(move |algorithm| self.has(*algorithm));
-            used.map(move |algorithm| algorithm.selector(pair))
+        let selectors_of_pair = move |pair| {
+            let algorithms = Algorithm::ALL
+                .into_iter()
+                .filter(move |algorithm| self.includes(*algorithm));
+            algorithms.map(move |algorithm| algorithm.selector(pair))
         };
-        [1, 2].into_iter().flat_map(of_pair)
+        [1, 2].into_iter().flat_map(selectors_of_pair)
     }
 }
 
-/// As the cluster file writes it.
+/// Formats the value as written in the cluster file.
 impl fmt::Display for Signatures {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
@@ -102,26 +105,33 @@ pub fn dkim_name(selector: &str, domain: &Domain) -> String {
 #[must_use]
 pub fn tag(record: &str, name: &str) -> Option<String> {
     let mut tags = record.split(';').filter_map(|tag| tag.split_once('='));
-    let (_, value) = tags.find(|(found, _)| found.trim() == name)?;
+    let (_, value) = tags.find(|(tag_name, _)| tag_name.trim() == name)?;
     Some(value.split_ascii_whitespace().collect())
 }
 
-/// Whether a TXT record is one of DMARC. Only the value of its first tag is case-sensitive (RFC 9989).
+/// Whether a TXT record is a DMARC record. Only the value of its first tag is case-sensitive (RFC 9989).
 #[must_use]
 pub fn is_dmarc(record: &str) -> bool {
     let first = record.split(';').next().and_then(|first| first.split_once('='));
     first.is_some_and(|(name, value)| name.trim().eq_ignore_ascii_case("v") && value.trim() == "DMARC1")
 }
 
-/// Whether the TXT records of a name give receivers the key of the record `wanted`. Of several records they may take any.
+/// Whether the TXT records of a name publish the same key as the record `expected`. All records must match, since a receiver may
+/// use any of them.
 #[must_use]
-pub fn has_key(found: &[String], wanted: &str) -> bool {
-    let or = |record, name, default: &str| tag(record, name).unwrap_or_else(|| default.to_owned());
-    let key = |record| (or(record, "v", "DKIM1"), or(record, "k", "rsa"), tag(record, "p"));
-    !found.is_empty() && found.iter().all(|record| key(record) == key(wanted))
+pub fn has_key(records: &[String], expected: &str) -> bool {
+    let tag_or_default = |record, name, default: &str| tag(record, name).unwrap_or_else(|| default.to_owned());
+    let key = |record| {
+        (
+            tag_or_default(record, "v", "DKIM1"),
+            tag_or_default(record, "k", "rsa"),
+            tag(record, "p"),
+        )
+    };
+    !records.is_empty() && records.iter().all(|record| key(record) == key(expected))
 }
 
-/// `name` and the names above it, the longest first, without the top level.
+/// `name` and its parent domains, longest first, without the top-level domain.
 pub fn with_parents(name: &str) -> impl Iterator<Item = &str> {
     let names = std::iter::successors(Some(name), |name| Some(name.split_once('.')?.1));
     names.filter(|name| name.contains('.'))
@@ -132,28 +142,29 @@ pub fn with_parents(name: &str) -> impl Iterator<Item = &str> {
 pub struct Sender {
     /// The name of the node.
     pub node: String,
-    /// The address on its machine.
+    /// The local address on the node's machine.
     pub local: IpAddr,
-    /// The address that other sites see. Behind NAT it is the node's public one.
+    /// The address that other sites see. Behind NAT this is the node's public address.
     pub public: IpAddr,
-    /// The name that it says in EHLO.
+    /// Its EHLO name.
     pub helo: Domain,
 }
 
 impl NodeConfig {
-    /// None if it does not send by MX.
+    /// The node's sending addresses; empty if it does not send by MX.
     #[must_use]
     pub fn senders(&self) -> Vec<Sender> {
-        let public = |local: IpAddr| {
-            let is_outer = |outer: &&IpAddr| outer.is_ipv4() == local.is_ipv4() && !is_private(**outer);
-            let outer = self.public_addresses.iter().find(is_outer);
-            outer.copied().filter(|_| is_private(local)).unwrap_or(local)
+        let public_address_for = |local: IpAddr| {
+            let is_public_in_family =
+                |candidate: &&IpAddr| candidate.is_ipv4() == local.is_ipv4() && !is_private(**candidate);
+            let candidate = self.public_addresses.iter().find(is_public_in_family);
+            candidate.copied().filter(|_| is_private(local)).unwrap_or(local)
         };
         let senders = self.sender.iter().flat_map(|sender| {
             sender.addresses.iter().map(|local| Sender {
                 node: self.name.to_string(),
                 local: *local,
-                public: public(*local),
+                public: public_address_for(*local),
                 helo: sender.helo.clone(),
             })
         });
@@ -161,29 +172,29 @@ impl NodeConfig {
     }
 }
 
-/// How the mail of a cluster leaves.
+/// The outbound routes of a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Exits {
+pub struct OutboundRoutes {
     /// The addresses of all nodes that send by MX.
     pub senders: Vec<Sender>,
-    /// Whether some mail leaves through a smarthost, whose addresses nobody here knows.
+    /// Whether some mail is sent through a smarthost, whose addresses are unknown.
     pub has_smarthost: bool,
-    /// The most signatures that mail has on any way out.
+    /// The largest set of signatures used on any route.
     pub signatures: Signatures,
 }
 
 impl ClusterConfig {
-    /// `None` if no mail leaves.
+    /// The outbound routes; `None` if the cluster sends no mail.
     #[must_use]
-    pub fn exits(&self) -> Option<Exits> {
-        Some(Exits {
+    pub fn outbound_routes(&self) -> Option<OutboundRoutes> {
+        Some(OutboundRoutes {
             has_smarthost: !self.outbound.as_ref()?.smarthosts.is_empty(),
             senders: self.nodes.iter().flat_map(NodeConfig::senders).collect(),
             signatures: self.signatures(),
         })
     }
 
-    /// The most signatures that mail has on any way out.
+    /// The largest set of signatures used on any route.
     #[must_use]
     pub fn signatures(&self) -> Signatures {
         let Some(outbound) = &self.outbound else {
@@ -195,8 +206,8 @@ impl ClusterConfig {
     }
 }
 
-impl Exits {
-    /// The SPF record of a mail domain, as far as the senders are concerned. `None` without any.
+impl OutboundRoutes {
+    /// The SPF record of a mail domain that covers the senders' addresses. `None` if there are no senders.
     #[must_use]
     pub fn spf(&self) -> Option<String> {
         let mut terms = Vec::new();
@@ -211,9 +222,9 @@ impl Exits {
 }
 
 impl Sender {
-    /// What is wrong if the PTR records of its address have these names.
+    /// Returns the problem, if any, given the names in the PTR records of the sender's address.
     #[must_use]
-    pub fn ptr_flaw(&self, names: &[String]) -> Option<String> {
+    pub fn ptr_problem(&self, names: &[String]) -> Option<String> {
         let Self { public, helo, .. } = self;
         match names {
             [] => Some(format!("{public} has no PTR record, and needs one that names {helo}")),
@@ -222,16 +233,16 @@ impl Sender {
         }
     }
 
-    /// What is wrong if its HELO name has these addresses.
+    /// Returns the problem, if any, given the addresses that the sender's HELO name resolves to.
     #[must_use]
-    pub fn helo_flaw(&self, addresses: &[IpAddr]) -> Option<String> {
+    pub fn helo_problem(&self, addresses: &[IpAddr]) -> Option<String> {
         let Self { public, helo, .. } = self;
         let kind = if public.is_ipv4() { "A" } else { "AAAA" };
         (!addresses.contains(public)).then(|| format!("{helo} has no {kind} record for {public}"))
     }
 }
 
-/// Whether the internet does not route it (RFC 1918, RFC 4193, RFC 6598).
+/// Whether the address is private, and not routed on the internet (RFC 1918, RFC 4193, RFC 6598).
 #[must_use]
 pub fn is_private(address: IpAddr) -> bool {
     match address {
@@ -247,7 +258,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_has_the_key_however_it_is_spaced() {
+    fn dkim_key_match_ignores_whitespace() {
         let has = |found: &[&str]| {
             let found = Vec::from_iter(found.iter().map(ToString::to_string));
             has_key(&found, "v=DKIM1; k=rsa; p=AB+c==")
@@ -266,13 +277,13 @@ mod tests {
     }
 
     #[test]
-    fn parents_end_below_the_top_level() {
+    fn parent_domains_exclude_the_top_level_domain() {
         assert!(with_parents("a.b.org").eq(["a.b.org", "b.org"]));
         assert_eq!(with_parents("localhost").count(), 0);
     }
 
     #[test]
-    fn behind_nat_other_sites_see_the_public_address() {
+    fn sender_behind_nat_uses_the_public_address() {
         let file = r#"
             cluster = { name = "c" }
             service = { names = ["mail.example.org"] }
@@ -286,7 +297,7 @@ mod tests {
             shelf = [{ name = "a", path = "a" }]
         "#;
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
-        let spf = config.exits().unwrap().spf().unwrap();
+        let spf = config.outbound_routes().unwrap().spf().unwrap();
         assert_eq!(spf, "v=spf1 ip4:192.0.2.1 ip4:192.0.2.7 ip6:2001:db8::7 ~all");
     }
 }

@@ -1,4 +1,4 @@
-//! The one reader of text that people save or paste: cluster files, certificates, keys, passwords and lists.
+//! The single reader for text that users save or paste: cluster files, certificates, keys, passwords and lists.
 //!
 //! Invariants
 //! - UTF-8 and UTF-16 give the same text, with or without a byte-order mark, and with the line ends of any system.
@@ -14,40 +14,42 @@ use crate::limits::FILE_BYTES_MAX;
 /// Reads a file as [`read`] does.
 ///
 /// # Errors
-/// When it cannot be read, is too large, or is no text.
+/// When the file cannot be read, is too large, or is not text.
 pub fn read_file(file: &Path) -> io::Result<String> {
     read(File::open(file)?)
 }
 
-/// Reads a text to its end. A Markdown fence around it becomes empty lines.
+/// Reads a text to its end. Markdown code fence lines around the text are replaced by empty lines.
 ///
 /// # Errors
-/// When it cannot be read, is too large, or is no text.
+/// When the source cannot be read, is too large, or is not text.
 pub fn read(source: impl Read) -> io::Result<String> {
-    Ok(unfenced(&decode(&read_bytes(source)?)?))
+    Ok(strip_markdown_fence(&decode(&read_bytes(source)?)?))
 }
 
-/// Reads the first line, without its end. In UTF-8 this does not wait for more: a program may keep its pipe open.
+/// Reads the first line, without its line ending. For UTF-8 this does not wait for further input, since the writing program may
+/// keep its pipe open.
 ///
 /// # Errors
-/// When it cannot be read, or is no text.
+/// When the source cannot be read, or is not text.
 pub fn read_line(source: impl BufRead) -> io::Result<String> {
-    read_first(source, |_| true)
+    read_first_matching_line(source, |_| true)
 }
 
-/// Reads the first line that is neither blank nor a Markdown fence, as [`read_line`] does. It is empty if there is none.
+/// Reads the first line that is neither blank nor a Markdown code fence, as [`read_line`] does. Returns an empty string if there
+/// is no such line.
 ///
 /// # Errors
-/// When it cannot be read, or is no text.
-pub fn read_filled_line(source: impl BufRead) -> io::Result<String> {
-    read_first(source, |line| !trimmed(line).is_empty() && !is_fence(line))
+/// When the source cannot be read, or is not text.
+pub fn read_nonblank_line(source: impl BufRead) -> io::Result<String> {
+    read_first_matching_line(source, |line| !trimmed(line).is_empty() && !is_fence(line))
 }
 
-fn read_first(source: impl BufRead, is_wanted: fn(&str) -> bool) -> io::Result<String> {
+fn read_first_matching_line(source: impl BufRead, is_wanted: fn(&str) -> bool) -> io::Result<String> {
     let mut source = source.take(FILE_BYTES_MAX);
     let mut bytes = Vec::new();
     while source.read_until(b'\n', &mut bytes)? > 0 {
-        // In UTF-16 that byte is half of a character.
+        // In UTF-16, a line feed byte may be half of another character.
         if utf16_order(&bytes).is_some() {
             source.read_to_end(&mut bytes)?;
         }
@@ -71,22 +73,22 @@ pub(crate) fn read_bytes(source: impl Read) -> io::Result<Vec<u8>> {
 
 /// The text of these bytes, with line feeds as line ends.
 pub(crate) fn decode(bytes: &[u8]) -> io::Result<String> {
-    let no_text = || invalid("it is no text in UTF-8 or UTF-16; is it another file?");
+    let not_text_error = || invalid("it is not UTF-8 or UTF-16 text; is it another file?");
     let text = match (utf16_order(bytes), bytes.as_chunks()) {
         (Some(order), (pairs, [])) => {
             let letters = char::decode_utf16(pairs.iter().copied().map(order));
-            letters.collect::<Result<String, _>>().map_err(|_| no_text())?
+            letters.collect::<Result<String, _>>().map_err(|_| not_text_error())?
         }
         (None, _) if !bytes.contains(&0) => utf8(bytes)?.to_owned(),
-        _ => return Err(no_text()),
+        _ => return Err(not_text_error()),
     };
     if text.contains('\0') {
-        return Err(no_text());
+        return Err(not_text_error());
     }
     if text.starts_with("{\\rtf") {
         return Err(invalid("it is rich text (RTF); save it as plain text"));
     }
-    // `copy` of Windows ends a file with Ctrl-Z.
+    // The Windows `copy` command ends a file with Ctrl-Z.
     let text = text.trim_start_matches('\u{feff}').trim_end_matches('\u{1a}');
     Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
 }
@@ -117,24 +119,24 @@ fn is_fence(line: &str) -> bool {
     ["```", "~~~"].iter().any(|fence| trimmed(line).starts_with(fence))
 }
 
-fn unfenced(text: &str) -> String {
+fn strip_markdown_fence(text: &str) -> String {
     let mut lines: Vec<&str> = text.split('\n').collect();
-    let mut filled = lines.iter_mut().filter(|line| !trimmed(line).is_empty());
-    for outer in [filled.next(), filled.next_back()].into_iter().flatten() {
-        if is_fence(outer) {
-            *outer = "";
+    let mut nonblank = lines.iter_mut().filter(|line| !trimmed(line).is_empty());
+    for edge_line in [nonblank.next(), nonblank.next_back()].into_iter().flatten() {
+        if is_fence(edge_line) {
+            *edge_line = "";
         }
     }
     lines.join("\n")
 }
 
-/// Whether a character takes no room on a screen.
+/// Whether a character is invisible and has no width.
 #[must_use]
 pub fn is_invisible(letter: char) -> bool {
     matches!(letter, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
-/// Whether a character is a hyphen, or what word processors make of one.
+/// Whether a character is a hyphen, or a dash that word processors substitute for one.
 #[must_use]
 pub fn is_dash(letter: char) -> bool {
     matches!(letter, '-' | '\u{2010}'..='\u{2015}' | '\u{2212}')
@@ -146,9 +148,9 @@ pub fn trimmed(text: &str) -> &str {
     text.trim_matches(|letter: char| letter.is_whitespace() || is_invisible(letter))
 }
 
-/// Names the first character that a reader would overlook, or take for one of ASCII.
+/// Describes the first character that is invisible or looks like an ASCII character.
 #[must_use]
-pub fn lookalike(text: &str) -> Option<String> {
+pub fn describe_lookalike(text: &str) -> Option<String> {
     text.chars().filter(|letter| !letter.is_ascii()).find_map(|letter| {
         let name = match letter {
             '\u{feff}' => "a byte-order mark",
@@ -169,11 +171,11 @@ pub fn lookalike(text: &str) -> Option<String> {
 /// When the file cannot be read, or its first line is empty. The error names the file.
 pub fn read_password(path: &Path) -> io::Result<mail_model::Secret> {
     let line = File::open(path).and_then(|file| read_line(io::BufReader::new(file)));
-    let filled = line.and_then(|line| match line.is_empty() {
+    let password = line.and_then(|line| match line.is_empty() {
         true => Err(invalid("its first line is empty")),
         false => Ok(mail_model::Secret::new(line)),
     });
-    filled.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", path.display())))
+    password.map_err(|error| io::Error::new(error.kind(), format!("read {}: {error}", path.display())))
 }
 
 #[cfg(test)]
@@ -181,14 +183,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn encodings_and_line_ends_give_the_same_text() {
+    fn all_encodings_and_line_endings_decode_to_the_same_text() {
         // One byte of U+4E0A is that of a line feed.
         let text = "aü\u{4e0a}b \n\nc\n";
-        for (mark, end) in [("", "\n"), ("", "\r"), ("", "\r\n"), ("\u{feff}", "\r\n")] {
-            let saved = format!("{mark}{}", text.replace('\n', end));
-            let little = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
-            let big = saved.encode_utf16().flat_map(u16::to_be_bytes).collect();
-            for bytes in [little, big, saved.into_bytes()] {
+        for (bom, end) in [("", "\n"), ("", "\r"), ("", "\r\n"), ("\u{feff}", "\r\n")] {
+            let saved = format!("{bom}{}", text.replace('\n', end));
+            let utf16_le = saved.encode_utf16().flat_map(u16::to_le_bytes).collect();
+            let utf16_be = saved.encode_utf16().flat_map(u16::to_be_bytes).collect();
+            for bytes in [utf16_le, utf16_be, saved.into_bytes()] {
                 assert_eq!(read(&bytes[..]).unwrap(), text, "{bytes:?}");
                 assert_eq!(read_line(&bytes[..]).unwrap(), "aü\u{4e0a}b ", "{bytes:?}");
             }
@@ -196,10 +198,10 @@ mod tests {
     }
 
     #[test]
-    fn a_fence_goes_and_lines_keep_their_numbers() {
+    fn markdown_fence_is_stripped_and_line_numbers_are_preserved() {
         let mut pasted = &b"\n```toml\na\n```\n"[..];
         assert_eq!(read(pasted).unwrap(), "\n\na\n\n");
-        assert_eq!(read_filled_line(&mut pasted).unwrap(), "a");
+        assert_eq!(read_nonblank_line(&mut pasted).unwrap(), "a");
         assert_eq!(
             read_line(pasted).unwrap(),
             "```",
@@ -208,11 +210,11 @@ mod tests {
     }
 
     #[test]
-    fn what_would_need_a_guess_is_refused_with_the_cause() {
+    fn unsupported_encodings_are_rejected_with_the_cause() {
         for (bytes, cause) in [
             (&b"a\nJ\xfcrgen\n"[..], "line 2 is not in UTF-8"),
-            (b"\xff\xfe\0\0a\0\0\0", "no text in UTF-8 or UTF-16"),
-            (b"PK\x03\x04\0\xff", "no text in UTF-8 or UTF-16"),
+            (b"\xff\xfe\0\0a\0\0\0", "not UTF-8 or UTF-16 text"),
+            (b"PK\x03\x04\0\xff", "not UTF-8 or UTF-16 text"),
             (b"{\\rtf1 a}", "rich text"),
         ] {
             let error = read(bytes).unwrap_err().to_string();

@@ -1,8 +1,8 @@
-//! From the tables of a cluster file to a [`ClusterConfig`], gathering everything that is wrong on the way.
+//! Validates the tables of a cluster file and builds a [`ClusterConfig`], collecting all problems.
 //!
 //! Invariants
-//! - A value that is wrong is reported and left out or replaced, and the check goes on, so that one run shows all.
-//! - Nothing is returned when anything was reported.
+//! - An invalid value is reported, then skipped or replaced. Validation continues, so that one run shows all problems.
+//! - No configuration is returned if any problem was reported.
 
 mod acme;
 mod inbound;
@@ -28,11 +28,11 @@ use crate::config::{ClusterConfig, Limits, NodeConfig, ServiceConfig};
 use crate::error::Problem;
 use crate::file::{ClusterFile, ClusterTable, LimitsTable, ServiceTable};
 use crate::limits::{
-    CONNECTIONS_DEFAULT, CONNECTIONS_HIGH, CONNECTIONS_PER_CLIENT_DEFAULT, CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
-    DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT,
-    MESSAGE_BYTES_LOW, NODES_MAX, REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT,
-    REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT, SHELF_FULL_PERCENT_HIGH, SHELF_FULL_PERCENT_LOW,
-    SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
+    CONNECTION_LIMIT_MAX, CONNECTIONS_DEFAULT, CONNECTIONS_PER_CLIENT_DEFAULT,
+    CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT, DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX, GROUPS_DEFAULT,
+    GROUPS_MAX, MESSAGE_BYTES_DEFAULT, MESSAGE_SIZE_LIMIT_MIN_BYTES, NODES_MAX, REMOVED_MAIL_DAYS_DEFAULT,
+    REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT,
+    SHELF_FULL_PERCENT_MAX, SHELF_FULL_PERCENT_MIN, SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
 };
 use crate::mail_role::MailRole;
 use crate::name::Name;
@@ -55,7 +55,7 @@ pub(crate) fn parse(file: &Path, text: &str) -> Result<ClusterConfig, Vec<Proble
     Err(report.problems)
 }
 
-/// What has been found, and how to say where.
+/// Collects problems, with the context needed to locate them.
 struct Report<'a> {
     text: &'a str,
     dir: PathBuf,
@@ -76,7 +76,7 @@ impl<'a> Report<'a> {
         self.problems.push(Problem {
             line,
             key: key.to_owned(),
-            what: what.into(),
+            description: what.into(),
             advice: advice.into(),
         });
     }
@@ -102,10 +102,10 @@ impl<'a> Report<'a> {
     where
         T: FromStr<Err: std::fmt::Display>,
     {
-        text.and_then(|text| self.value(key, text, "leave it out, and the founding makes one"))
+        text.and_then(|text| self.value(key, text, "leave it out, and holdfast init generates one"))
     }
 
-    /// A number between bounds; `default` when there is none or it is out of them.
+    /// Validates a number against a range. Returns `default` if it is absent or out of range.
     fn number<T>(&mut self, key: &str, number: Option<&Spanned<T>>, range: std::ops::RangeInclusive<T>, default: T) -> T
     where
         T: Copy + PartialOrd + std::fmt::Display,
@@ -120,32 +120,35 @@ impl<'a> Report<'a> {
         default
     }
 
-    /// The path, from where the file is, without `.` and `..`.
+    /// Resolves a path against the cluster file's directory, and removes `.` and `..`.
     fn path(&self, path: &Path) -> PathBuf {
-        let mut whole = PathBuf::new();
+        let mut resolved = PathBuf::new();
         for part in self.dir.join(path).components() {
             match part {
                 Component::CurDir => {}
                 Component::ParentDir => {
-                    whole.pop();
+                    resolved.pop();
                 }
-                part => whole.push(part),
+                part => resolved.push(part),
             }
         }
-        whole
+        resolved
     }
 
     fn https_url(&mut self, key: &str, text: &Spanned<String>, advice: &str) -> String {
         let url = text.get_ref();
-        let rest = url.strip_prefix("https://").unwrap_or_default();
-        if rest.is_empty() || rest.starts_with('/') || !rest.bytes().all(|byte| byte.is_ascii_graphic()) {
-            let what = format!("{url:?} is no URL that begins with https://");
+        let after_scheme = url.strip_prefix("https://").unwrap_or_default();
+        if after_scheme.is_empty()
+            || after_scheme.starts_with('/')
+            || !after_scheme.bytes().all(|byte| byte.is_ascii_graphic())
+        {
+            let what = format!("{url:?} is not a URL that begins with https://");
             self.add(Some(text.span()), key, what, advice);
         }
         url.clone()
     }
 
-    /// A list of networks; `default` when there is none.
+    /// Validates a list of networks. Returns `default` if the list is absent.
     fn networks(&mut self, key: &str, list: Option<&Spanned<Vec<Spanned<String>>>>, default: Networks) -> Networks {
         let Some(list) = list else { return default };
         let advice = "write networks as 10.1.0.0/16 or 2001:db8::/32, or single addresses";
@@ -155,7 +158,7 @@ impl<'a> Report<'a> {
             .filter_map(|text| self.value(key, text, advice))
             .collect();
         Networks::new(parsed).unwrap_or_else(|error: InvalidNetwork| {
-            let advice = "name the networks that you mean";
+            let advice = "list only the networks that need access";
             self.add(Some(list.span()), key, error.to_string(), advice);
             Networks::default()
         })
@@ -225,7 +228,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         refuse_weak_passwords: cluster
             .refuse_weak_passwords
             .as_ref()
-            .is_some_and(|given| *given.get_ref()),
+            .is_some_and(|value| *value.get_ref()),
         service,
         acme,
         oauth,
@@ -237,18 +240,18 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
     })
 }
 
-/// It would clash with the files of a node, or be wiped with a shelf.
-fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &[NodeConfig]) -> PathBuf {
-    let dir = report.path(given.map_or(Path::new("admin"), |given| given.get_ref()));
+/// Rejects a directory that would clash with a node's files, or be wiped with a shelf.
+fn admin_dir(report: &mut Report<'_>, configured_dir: Option<&Spanned<PathBuf>>, nodes: &[NodeConfig]) -> PathBuf {
+    let dir = report.path(configured_dir.map_or(Path::new("admin"), |configured_dir| configured_dir.get_ref()));
     for node in nodes {
         let shelf = node.shelves.iter().find(|shelf| dir.starts_with(&shelf.path));
-        if let Some(taken) = shelf
+        if let Some(owner) = shelf
             .map(|shelf| &shelf.name)
             .or((dir == node.state_dir).then_some(&node.name))
         {
-            let what = format!("{} belongs to {taken}", dir.display());
+            let what = format!("{} belongs to {owner}", dir.display());
             report.add(
-                given.map(Spanned::span),
+                configured_dir.map(Spanned::span),
                 "cluster: admin_dir",
                 what,
                 "choose a directory of its own",
@@ -260,27 +263,30 @@ fn admin_dir(report: &mut Report<'_>, given: Option<&Spanned<PathBuf>>, nodes: &
 
 fn replication(report: &mut Report<'_>, cluster: &ClusterTable, nodes: &[NodeConfig]) -> usize {
     let shelves = nodes.iter().map(|node| node.shelves.len()).sum();
-    let most = replication_default(shelves);
-    let Some(wanted) = &cluster.replication else {
-        return most;
+    let supported_max = replication_default(shelves);
+    let Some(configured) = &cluster.replication else {
+        return supported_max;
     };
     let key = "cluster: replication";
-    let number = *wanted.get_ref();
+    let number = *configured.get_ref();
     let (what, advice) = match number {
         1 => return 1,
         2 => (
             "two replicas survive no loss, since both are needed for a majority".to_owned(),
             "choose 3, or 1 for a cluster that need not survive anything".to_owned(),
         ),
-        REPLICATION_MAX if number <= most => return number,
+        REPLICATION_MAX if number <= supported_max => return number,
         REPLICATION_MAX => (
             format!("{number} replicas need {number} shelves, there are {shelves}"),
             "add shelves, or choose 1 for a cluster that need not survive anything".to_owned(),
         ),
-        _ => (format!("{number} replicas are not offered"), "choose 1 or 3".to_owned()),
+        _ => (
+            format!("{number} replicas are not supported"),
+            "choose 1 or 3".to_owned(),
+        ),
     };
-    report.add(Some(wanted.span()), key, what, advice);
-    most
+    report.add(Some(configured.span()), key, what, advice);
+    supported_max
 }
 
 fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
@@ -293,7 +299,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         )
     });
     if table.names.get_ref().is_empty() {
-        let advice = "list the names that mail programs are given, as [\"mail.example.org\"]";
+        let advice = "list the names that mail clients connect to, as [\"mail.example.org\"]";
         report.add(Some(table.names.span()), "service: names", "there is none", advice);
     }
     ServiceConfig {
@@ -302,7 +308,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         zone: public::zone(report, table),
         floating_addresses: public::addresses(report, public::FLOATING, table.floating_addresses.as_ref()),
         certificate: certificate(report, table),
-        web: table.web.as_ref().is_some_and(|given| *given.get_ref()),
+        web: table.web.as_ref().is_some_and(|value| *value.get_ref()),
         mta_sts: None,
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",
@@ -319,12 +325,17 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
     }
 }
 
-/// The names of one list. None may be among the `general` ones, which serve every role.
-fn service_names(report: &mut Report<'_>, key: &str, list: &[Spanned<String>], general: &[Domain]) -> Vec<Domain> {
+/// Validates one list of service names. A name must not also be in `general_names`, which serve every role.
+fn service_names(
+    report: &mut Report<'_>,
+    key: &str,
+    list: &[Spanned<String>],
+    general_names: &[Domain],
+) -> Vec<Domain> {
     let mut names = Vec::new();
     for text in list {
         if let Some(name) = service_name(report, key, text) {
-            if names.contains(&name) || general.contains(&name) {
+            if names.contains(&name) || general_names.contains(&name) {
                 let what = format!("{name} is listed twice");
                 report.add(Some(text.span()), key, what, "list each name once");
             }
@@ -341,9 +352,9 @@ fn service_name(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> O
             report.add(Some(text.span()), key, what, "write a name such as mail.example.org");
             None
         }
-        // Or the certificate for mail clients could pass for that of a node.
+        // Otherwise the certificate for mail clients could be mistaken for a node's.
         Ok(name) if name.as_str().ends_with(RESERVED_SUFFIX) => {
-            let what = format!("names that end with {RESERVED_SUFFIX} are those of nodes");
+            let what = format!("names that end with {RESERVED_SUFFIX} are reserved for nodes");
             report.add(Some(text.span()), key, what, "choose a name that your DNS serves");
             None
         }
@@ -359,14 +370,14 @@ fn certificate(report: &mut Report<'_>, table: &ServiceTable) -> Option<Certific
         }),
         (None, None) => None,
         (Some(path), None) | (None, Some(path)) => {
-            let (there, missing) = if table.key.is_some() {
+            let (present, missing) = if table.key.is_some() {
                 ("key", "certificate")
             } else {
                 ("certificate", "key")
             };
-            let what = format!("there is a {there} but no {missing}");
-            let advice = format!("add service.{missing}, or leave both out and the founding makes them");
-            report.add(Some(path.span()), &format!("service: {there}"), what, advice);
+            let what = format!("there is a {present} but no {missing}");
+            let advice = format!("add service.{missing}, or leave both out and holdfast init generates them");
+            report.add(Some(path.span()), &format!("service: {present}"), what, advice);
             None
         }
     }
@@ -377,7 +388,7 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
         message_bytes_max: report.number(
             "limits: message_bytes_max",
             table.message_bytes_max.as_ref(),
-            MESSAGE_BYTES_LOW..=MESSAGE_BYTES_MAX,
+            MESSAGE_SIZE_LIMIT_MIN_BYTES..=MESSAGE_BYTES_MAX,
             MESSAGE_BYTES_DEFAULT,
         ),
         delivery_log_days: report.number(
@@ -395,7 +406,7 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
         shelf_full_percent: report.number(
             "limits: shelf_full_percent",
             table.shelf_full_percent.as_ref(),
-            SHELF_FULL_PERCENT_LOW..=SHELF_FULL_PERCENT_HIGH,
+            SHELF_FULL_PERCENT_MIN..=SHELF_FULL_PERCENT_MAX,
             SHELF_FULL_PERCENT_DEFAULT,
         ),
         shelf_probation_s: report.number(
@@ -413,21 +424,21 @@ fn limits(report: &mut Report<'_>, table: &LimitsTable) -> Limits {
         connections_max: report.number(
             "limits: connections_max",
             table.connections_max.as_ref(),
-            1..=CONNECTIONS_HIGH,
+            1..=CONNECTION_LIMIT_MAX,
             CONNECTIONS_DEFAULT,
         ),
-        is_per_client_written: table.connections_per_client_max.is_some()
+        has_explicit_per_client_limit: table.connections_per_client_max.is_some()
             || table.connections_per_client_per_second.is_some(),
         connections_per_client_max: report.number(
             "limits: connections_per_client_max",
             table.connections_per_client_max.as_ref(),
-            1..=CONNECTIONS_HIGH,
+            1..=CONNECTION_LIMIT_MAX,
             CONNECTIONS_PER_CLIENT_DEFAULT,
         ),
         connections_per_client_per_second: report.number(
             "limits: connections_per_client_per_second",
             table.connections_per_client_per_second.as_ref(),
-            1..=CONNECTIONS_HIGH,
+            1..=CONNECTION_LIMIT_MAX,
             CONNECTIONS_PER_CLIENT_PER_SECOND_DEFAULT,
         ),
     }

@@ -1,4 +1,4 @@
-//! `holdfast-node`: reads the command line, sets up tracing, and runs one node, or makes its shelves.
+//! `holdfast-node`: parses the command line, sets up tracing, and runs one node or creates its shelves.
 
 use std::env;
 use std::io::{self, Write};
@@ -9,21 +9,21 @@ use std::time::Duration;
 use clap::{CommandFactory, Parser};
 use cluster_config::admin::LimitRow;
 use nix::sys::stat::fstat;
-use node::boot::{Ending, Removed};
+use node::boot::{ExitReason, RemovedError};
 use node::every_limit;
-use node::limits::RUNTIME_END_WITHIN;
+use node::limits::RUNTIME_SHUTDOWN_TIMEOUT;
 use tikv_jemallocator::Jemalloc;
 use tracing::{Level, Metadata};
 use tracing_subscriber::EnvFilter;
 use tracing_subscriber::fmt::MakeWriter;
 use tracing_subscriber::fmt::writer::BoxMakeWriter;
 
-/// The highest level that this program knows.
-const KNOWN: u32 = mail_model::Level::KNOWN.0;
+/// The highest level that this binary supports.
+const SUPPORTED_LEVEL: u32 = mail_model::Level::MAX_SUPPORTED.0;
 
 /// One node of a Holdfast mail cluster.
 ///
-/// Runs until SIGTERM or SIGINT. Writes what happens to standard error; RUST_LOG chooses what, as in RUST_LOG=debug.
+/// Runs until SIGTERM or SIGINT. Logs to standard error; RUST_LOG sets the log level, as in RUST_LOG=debug.
 #[derive(Parser)]
 #[command(
     name = "holdfast-node",
@@ -38,54 +38,55 @@ struct Arguments {
     /// The cluster file
     #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
     config: Option<PathBuf>,
-    /// Which node of it this is
+    /// The name of this node in the cluster file
     #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
     node: Option<String>,
-    /// Make the shelves of this node, once in its life, and end; in a restored cluster, fill them from the backup
+    /// Create this node's shelves (once only) and exit; in a restored cluster, fill them from the backup
     #[arg(long)]
     init_shelves: bool,
-    /// Run as an older program would that knows levels up to this one: to try an upgrade out
-    #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(KNOWN)), default_value_t = KNOWN)]
+    /// Act as an older version that supports levels up to this one, to test an upgrade
+    #[arg(long, value_name = "N", hide = true, value_parser = clap::value_parser!(u32).range(..=i64::from(SUPPORTED_LEVEL)), default_value_t = SUPPORTED_LEVEL)]
     knows_level: u32,
-    /// Let the node's key age by a clock that is so many days ahead: to try a renewal out
+    /// Age the node's key by this many days, to test its renewal
     #[arg(long, value_name = "DAYS", hide = true, default_value_t = 0)]
     key_clock_ahead: u16,
-    /// Write what happens as lines of JSON
+    /// Log as lines of JSON
     #[arg(long)]
     json_log: bool,
-    /// Write every bound of this program as JSON, and end
+    /// Print all limits of this program as JSON and exit
     #[arg(long, exclusive = true)]
     limits: bool,
-    /// Write the page of the manual, and end
+    /// Print the man page and exit
     #[arg(long, exclusive = true)]
     man: bool,
-    /// For holdfast backup check --key: read a request as JSON, replay the backup, write the findings as JSON, and end
+    /// For holdfast backup check --key: read a JSON request, replay the backup, print the findings as JSON and exit
     #[arg(long, exclusive = true, hide = true)]
     check_backup: bool,
-    /// For holdfast backup restore --cluster: read a request as JSON, write what the backup has as JSON, and end
+    /// For holdfast backup restore --cluster: read a JSON request, print what the backup has as JSON and exit
     #[arg(long, exclusive = true, hide = true)]
     survey_backup: bool,
 }
 
-/// Allocations of RocksDB go here too. The GNU allocator takes a lock for each arena, which is a fifth of what a delivery
-/// costs, or else many arenas, between which write buffers and bodies wander from thread to thread.
+/// The global allocator; RocksDB also allocates through jemalloc. The GNU allocator is unsuitable: it either takes a lock per
+/// arena, which makes up a fifth of the cost of a delivery, or uses many arenas, between which write buffers and bodies migrate
+/// from thread to thread.
 #[global_allocator]
 static ALLOCATOR: Jemalloc = Jemalloc;
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
     if arguments.limits || arguments.man {
-        return told(if arguments.man { man() } else { limits() });
+        return print_output(if arguments.man { man_page() } else { limits_json() });
     }
-    let for_journal = is_read_by_journal();
-    trace(arguments.json_log, for_journal);
+    let for_journal = is_stderr_journal();
+    init_tracing(arguments.json_log, for_journal);
     match run(&arguments) {
-        Ok(ending) => ending.status().into(),
+        Ok(exit_reason) => exit_reason.status().into(),
         Err(error) => {
             let priority = if for_journal { priority(Level::ERROR) } else { "" };
             eprintln!("{priority}holdfast-node: {error:#}");
-            if error.is::<Removed>() {
-                Removed::STATUS.into()
+            if error.is::<RemovedError>() {
+                RemovedError::STATUS.into()
             } else {
                 ExitCode::FAILURE
             }
@@ -93,24 +94,24 @@ fn main() -> ExitCode {
     }
 }
 
-/// For tools that have no node to ask.
-fn limits() -> io::Result<Vec<u8>> {
+/// Returns all limits as JSON, for tools that have no node to query.
+fn limits_json() -> io::Result<Vec<u8>> {
     let rows: Vec<LimitRow> = every_limit().into_iter().map(LimitRow::from).collect();
     let mut text = serde_json::to_vec_pretty(&rows)?;
     text.push(b'\n');
     Ok(text)
 }
 
-fn man() -> io::Result<Vec<u8>> {
+fn man_page() -> io::Result<Vec<u8>> {
     let mut page = Vec::new();
-    // holdfast-node(1) is the page of the command `holdfast node`.
+    // Use section 8, because holdfast-node(1) is the page of the command `holdfast node`.
     clap_mangen::Man::new(Arguments::command())
         .section("8")
         .render(&mut page)?;
     Ok(page)
 }
 
-fn told(text: io::Result<Vec<u8>>) -> ExitCode {
+fn print_output(text: io::Result<Vec<u8>>) -> ExitCode {
     let mut out = io::stdout().lock();
     match text.and_then(|text| out.write_all(&text)).and_then(|()| out.flush()) {
         Ok(()) => ExitCode::SUCCESS,
@@ -122,73 +123,80 @@ fn told(text: io::Result<Vec<u8>>) -> ExitCode {
 }
 
 fn check_backup() -> anyhow::Result<()> {
-    let (order, scratch) = (serde_json::from_reader(io::stdin().lock())?, env::temp_dir());
-    let check = Box::pin(node::backup::check_by_replay(&order, &scratch));
-    let replayed = tokio::runtime::Runtime::new()?.block_on(check)?;
-    Ok(serde_json::to_writer(io::stdout().lock(), &replayed)?)
+    let (request, scratch) = (serde_json::from_reader(io::stdin().lock())?, env::temp_dir());
+    let check = Box::pin(backup::check_by_replay(&request, &scratch));
+    let findings = tokio::runtime::Runtime::new()?.block_on(check)?;
+    Ok(serde_json::to_writer(io::stdout().lock(), &findings)?)
 }
 
 fn survey_backup() -> anyhow::Result<()> {
     let request = serde_json::from_reader(io::stdin().lock())?;
-    let survey = node::backup::survey(&request)?;
+    let survey = backup::survey(&request)?;
     Ok(serde_json::to_writer(io::stdout().lock(), &survey)?)
 }
 
-fn run(arguments: &Arguments) -> anyhow::Result<Ending> {
-    // Whatever asks for "the" provider gets this one; the second call of a process would be a mistake of ours.
+fn run(arguments: &Arguments) -> anyhow::Result<ExitReason> {
+    // Sets the default crypto provider. Only a second call in the process would fail, which would be a bug in Holdfast.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
     if arguments.check_backup {
-        return check_backup().map(|()| Ending::Stop);
+        return check_backup().map(|()| ExitReason::Stop);
     }
     if arguments.survey_backup {
-        return survey_backup().map(|()| Ending::Stop);
+        return survey_backup().map(|()| ExitReason::Stop);
     }
     let (Some(config), Some(node)) = (&arguments.config, &arguments.node) else {
         anyhow::bail!("name the cluster file with --config FILE and the node with --node NAME");
     };
     if arguments.init_shelves {
-        return node::boot::make_shelves(config, node).map(|()| Ending::Stop);
+        return node::boot::make_shelves(config, node).map(|()| ExitReason::Stop);
     }
-    let knows = mail_model::Level(arguments.knows_level);
-    if arguments.knows_level < KNOWN {
-        tracing::warn!("this program knows levels up to {KNOWN}, and runs as one that knows {knows}");
+    let max_supported_level = mail_model::Level(arguments.knows_level);
+    if arguments.knows_level < SUPPORTED_LEVEL {
+        tracing::warn!(
+            "this program knows levels up to {SUPPORTED_LEVEL}, and runs as one that knows {max_supported_level}"
+        );
     }
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
-    let key_ahead = Duration::from_secs(u64::from(arguments.key_clock_ahead) * 86_400);
-    let outcome = runtime.block_on(Box::pin(node::boot::run(config, node, knows, key_ahead)));
-    runtime.shutdown_timeout(RUNTIME_END_WITHIN);
+    let key_age_offset = Duration::from_secs(u64::from(arguments.key_clock_ahead) * 86_400);
+    let outcome = runtime.block_on(Box::pin(node::boot::run(
+        config,
+        node,
+        max_supported_level,
+        key_age_offset,
+    )));
+    runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
     outcome
 }
 
-fn trace(as_json: bool, for_journal: bool) {
-    // openraft warns twice a second for each replica that is away; that a node or shelf is away is said once by us.
+fn init_tracing(as_json: bool, for_journal: bool) {
+    // openraft warns twice a second for each unreachable replica. We log an unreachable node or shelf once instead.
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new("info,openraft=error"));
     let writer = if for_journal {
-        BoxMakeWriter::new(Journal)
+        BoxMakeWriter::new(JournalWriter)
     } else {
         BoxMakeWriter::new(io::stderr)
     };
-    let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer);
+    let subscriber = tracing_subscriber::fmt().with_env_filter(filter).with_writer(writer);
     if as_json {
-        lines.json().init();
+        subscriber.json().init();
     } else if for_journal {
-        // It has the time of each line.
-        lines.with_ansi(false).without_time().init();
+        // The systemd journal adds its own timestamps.
+        subscriber.with_ansi(false).without_time().init();
     } else {
-        lines.with_ansi(false).init();
+        subscriber.with_ansi(false).init();
     }
 }
 
-/// Whether standard error goes to systemd's journal. A shell that was started by systemd hands the variable on, but has
-/// another standard error.
-fn is_read_by_journal() -> bool {
+/// Whether standard error goes to the systemd journal. A shell started by systemd inherits `JOURNAL_STREAM`, but has a different
+/// standard error.
+fn is_stderr_journal() -> bool {
     let journal = env::var("JOURNAL_STREAM").ok();
     journal.is_some_and(|journal| {
         fstat(io::stderr()).is_ok_and(|stderr| journal == format!("{}:{}", stderr.st_dev, stderr.st_ino))
     })
 }
 
-/// How a line for the journal begins (sd-daemon(3)).
+/// Returns the priority prefix of a journal line (sd-daemon(3)).
 fn priority(level: Level) -> &'static str {
     match level {
         Level::ERROR => "<3>",
@@ -198,13 +206,13 @@ fn priority(level: Level) -> &'static str {
     }
 }
 
-/// Writes to standard error what the journal is to file by its priority.
-struct Journal;
+/// Writes to standard error with the priority prefixes of the systemd journal.
+struct JournalWriter;
 
-/// One line of that priority.
+/// Writes one log line with the given priority prefix.
 struct JournalLine(&'static str);
 
-impl MakeWriter<'_> for Journal {
+impl MakeWriter<'_> for JournalWriter {
     type Writer = JournalLine;
 
     fn make_writer(&self) -> JournalLine {
@@ -218,7 +226,7 @@ impl MakeWriter<'_> for Journal {
 
 impl Write for JournalLine {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
-        // At one go: other threads write, too.
+        // Use a single write, because other threads write too.
         io::stderr().write_all(&[self.0.as_bytes(), line].concat())?;
         Ok(line.len())
     }
@@ -233,7 +241,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_examples_of_the_help_are_taken() {
+    fn help_examples_parse() {
         let help = Arguments::command()
             .get_after_help()
             .map(ToString::to_string)
@@ -251,24 +259,24 @@ mod tests {
     }
 
     #[test]
-    fn a_node_runs_by_a_cluster_file_and_a_name_and_tells_of_itself_without() {
-        let is_taken = |line: &str| Arguments::try_parse_from(line.split(' ')).is_ok();
-        assert!(is_taken("holdfast-node --limits") && is_taken("holdfast-node --man"));
-        assert!(!is_taken("holdfast-node") && !is_taken("holdfast-node --config a"));
-        assert!(!is_taken("holdfast-node --limits --node n1"));
+    fn config_and_node_are_required_except_for_info_options() {
+        let is_accepted = |line: &str| Arguments::try_parse_from(line.split(' ')).is_ok();
+        assert!(is_accepted("holdfast-node --limits") && is_accepted("holdfast-node --man"));
+        assert!(!is_accepted("holdfast-node") && !is_accepted("holdfast-node --config a"));
+        assert!(!is_accepted("holdfast-node --limits --node n1"));
     }
 
     #[test]
-    fn the_journal_is_told_what_is_a_warning() {
+    fn journal_priority_marks_warnings() {
         let levels = [Level::ERROR, Level::WARN, Level::INFO, Level::DEBUG, Level::TRACE];
         assert_eq!(levels.map(priority), ["<3>", "<4>", "<6>", "<7>", "<7>"]);
     }
 
     #[test]
-    fn what_it_tells_of_itself_is_whole() {
-        let limits = String::from_utf8(limits().unwrap()).unwrap();
+    fn limits_and_man_output_are_complete() {
+        let limits = String::from_utf8(limits_json().unwrap()).unwrap();
         assert!(limits.contains("\"RECIPIENTS_MAX\"") && limits.contains("\"replication: quic\""));
-        let man = String::from_utf8(man().unwrap()).unwrap();
+        let man = String::from_utf8(man_page().unwrap()).unwrap();
         assert!(man.contains(".TH holdfast-node 8"), "{man}");
         assert!(man.contains("init\\-shelves") && man.contains("Examples"), "{man}");
     }

@@ -1,12 +1,15 @@
-//! What is counted, in Prometheus form at `/metrics`, and whether the node is well, at `/healthz`: plain HTTP for the
-//! machine itself or a network that the operator trusts.
+//! Serves Prometheus metrics at `/metrics` and a health check at `/healthz`. The server uses plain HTTP, and is meant for
+//! localhost or a trusted network.
 //!
-//! Must not know: who reads it.
+//! Must not know: who reads the metrics.
 
 use std::sync::Arc;
 use std::time::UNIX_EPOCH;
 
+use accounts::DROP_REASONS;
 use anyhow::Context;
+use async_trait::async_trait;
+use auth::LOGIN_OUTCOMES;
 use axum::Router;
 use axum::extract::State;
 use axum::http::{StatusCode, header};
@@ -15,76 +18,70 @@ use axum::routing::get;
 use cluster_config::admin::ShelfState;
 use metrics::{counter, describe_counter, describe_gauge, describe_histogram, gauge};
 use metrics_exporter_prometheus::{PrometheusBuilder, PrometheusHandle};
+use net::accept::{Acceptor, Stream};
+use net::admission::Admission;
+use net::budget::ReachedLimit;
+use net::http;
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
 
-use crate::accounts::DROP_REASONS;
-use crate::auth::LOGIN_OUTCOMES;
-use crate::budget::Reached;
-use crate::clock::now_ms;
-use crate::events::EventKind;
-use crate::http;
-use crate::limits::GAUGES_EVERY;
-use crate::listener::{Acceptor, Admission, Stream};
-use crate::view::NodeView;
-use crate::worker::Worker;
+use crate::limits::GAUGE_UPDATE_INTERVAL;
+use crate::status::NodeStatus;
 
-/// The text format that Prometheus reads.
-const FORMAT: &str = "text/plain; version=0.0.4; charset=utf-8";
+/// The content type of the text format that Prometheus reads.
+const METRICS_CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// The recorder of this process.
+/// The metrics recorder of this process.
 pub(crate) struct Metrics {
     handle: PrometheusHandle,
 }
 
 #[derive(Clone)]
-struct Shown {
+struct MetricsState {
     handle: PrometheusHandle,
-    view: Arc<NodeView>,
+    status: Arc<NodeStatus>,
 }
 
-impl Worker for Shown {
+#[async_trait]
+impl Worker for MetricsState {
     const NAME: &'static str = "gauges";
 
     async fn work(&self) {
         loop {
-            show(&self.view);
+            update_gauges(&self.status);
             self.handle.run_upkeep();
-            tokio::time::sleep(GAUGES_EVERY).await;
+            tokio::time::sleep(GAUGE_UPDATE_INTERVAL).await;
         }
     }
 }
 
 impl Metrics {
-    /// Becomes the recorder of this process, once.
+    /// Installs the global recorder. Call it once.
     pub(crate) fn install() -> anyhow::Result<Self> {
         let handle = PrometheusBuilder::new().install_recorder().context("set up metrics")?;
         describe_gauge!("holdfast_connections", "connections of mail clients that are open");
         describe_counter!(
             "holdfast_connections_total",
-            "connections of mail clients that were taken"
+            "connections of mail clients that were accepted"
         );
         describe_counter!(
             "holdfast_connections_refused_total",
-            "connections for which there was no room"
+            "connections refused at the connection limit"
         );
         describe_counter!(
             "holdfast_proxy_headers_refused_total",
             "connections of balancers without a PROXY header of version 2"
         );
-        describe_counter!(
-            "holdfast_accept_errors_total",
-            "connections that the system did not hand over"
-        );
+        describe_counter!("holdfast_accept_errors_total", "connections that failed in accept");
         describe_counter!(
             "holdfast_no_space_total",
             "changes refused because most shelves of their group are full"
         );
-        describe_counter!(
-            "holdfast_dns_answers_total",
-            "queries of the DNS, by the code of their answer"
-        );
+        describe_counter!("holdfast_dns_answers_total", "DNS queries, by response code");
         describe_counter!(
             "holdfast_dns_limited_total",
-            "queries over UDP whose network had used up its allowance"
+            "queries over UDP whose network was over its rate limit"
         );
         describe_gauge!(
             "holdfast_floating_addresses_held",
@@ -103,15 +100,15 @@ impl Metrics {
         describe_gauge!("holdfast_shelf_bytes", "bytes of the shelf's file system");
         describe_gauge!(
             "holdfast_shelf_write_buffer_bytes",
-            "memory that holds what is written to the shelf and not yet in a file of its own"
+            "memory used by the shelf's write buffers that are not yet flushed"
         );
         describe_gauge!(
             "holdfast_shelf_scrubbed_seconds",
-            "when everything on the shelf had last been read from its disk, in seconds since 1970; 0 for never"
+            "when the last complete scrub of the shelf ended, in seconds since 1970; 0 for never"
         );
         describe_counter!(
             "holdfast_rebuilt_bytes_total",
-            "bytes of bodies that replicas here got with a snapshot, by where they came from"
+            "bytes of message bodies that local replicas received with a snapshot, by source"
         );
         describe_gauge!(
             "holdfast_block_cache_bytes",
@@ -128,12 +125,12 @@ impl Metrics {
         );
         describe_gauge!(
             "holdfast_replicas_behind_entries",
-            "committed log entries that replicas here have not applied"
+            "committed log entries that replicas on this node have not applied"
         );
         describe_gauge!("holdfast_groups", "groups of the cluster, the system group included");
         describe_gauge!(
             "holdfast_certificate_end_seconds",
-            "when a certificate ends that this process uses, in seconds since 1970"
+            "expiry of a certificate that this process uses, in seconds since 1970"
         );
         describe_gauge!(
             "holdfast_certificate_ordered",
@@ -145,7 +142,7 @@ impl Metrics {
         );
         describe_gauge!("holdfast_uptime_seconds", "time since this process began to serve");
         describe_gauge!("holdfast_build_info", "1, with the version of the program");
-        describe_counter!("holdfast_logins_total", "passwords that were looked at, by outcome");
+        describe_counter!("holdfast_logins_total", "password checks, by outcome");
         describe_counter!(
             "holdfast_recipients_total",
             "recipients of mail that came in, by protocol and outcome"
@@ -162,7 +159,7 @@ impl Metrics {
             "holdfast_delivery_log_lost_total",
             "lines of the delivery log that could not be written"
         );
-        // What has not happened yet is zero, not absent: a rule that waits for the first one would miss it.
+        // Initialize counters to zero. If they were absent, an alert rule would miss the first increment.
         for outcome in LOGIN_OUTCOMES {
             counter!("holdfast_logins_total", "outcome" => outcome).increment(0);
         }
@@ -175,19 +172,19 @@ impl Metrics {
         describe_gauge!("holdfast_nodes_silent", "nodes that do not answer this one");
         describe_gauge!(
             "holdfast_clock_in_order",
-            "1 unless the clock of this node is off the other nodes' clocks or has jumped"
+            "1 unless the clock of this node differs from the other nodes' clocks or has jumped"
         );
         describe_counter!(
             "holdfast_events_total",
-            "events that this node told the journal, by kind"
+            "events that this node submitted to the journal, by kind"
         );
         describe_counter!(
             "holdfast_events_lost_total",
-            "events for which there was no room while the journal took none"
+            "events dropped because the buffer was full while the journal was unavailable"
         );
         describe_histogram!(
             "holdfast_node_silence_seconds",
-            "time between two answers of another node; a tenth of a second while all is well"
+            "time between two responses from another node; normally a tenth of a second"
         );
         describe_limits();
         describe_counter!(
@@ -200,19 +197,19 @@ impl Metrics {
         Ok(Self { handle })
     }
 
-    /// The worker that keeps the gauges up to date.
-    pub(crate) fn gauges(&self, view: Arc<NodeView>) -> impl Worker + use<> {
+    /// Returns the worker that keeps the gauges up to date.
+    pub(crate) fn gauges(&self, status: Arc<NodeStatus>) -> impl Worker + use<> {
         let handle = self.handle.clone();
-        Shown { handle, view }
+        MetricsState { handle, status }
     }
 
-    /// Answers on one port until the node stops.
-    pub(crate) async fn run(self: Arc<Self>, view: Arc<NodeView>, admission: Admission, mut acceptor: Acceptor) {
+    /// Serves one port until the node stops.
+    pub(crate) async fn run(self: Arc<Self>, status: Arc<NodeStatus>, admission: Admission, mut acceptor: Acceptor) {
         let handle = self.handle.clone();
         let router = Router::new()
-            .route("/metrics", get(all))
+            .route("/metrics", get(serve_metrics))
             .route("/healthz", get(health))
-            .with_state(Shown { handle, view });
+            .with_state(MetricsState { handle, status });
         while let Some((stream, peer)) = acceptor.next().await {
             let (Some(ticket), Stream::Tcp(stream)) = (admission.admit(peer), stream) else {
                 continue;
@@ -233,7 +230,7 @@ fn describe_screening() {
     );
     describe_gauge!(
         "holdfast_block_list_failing",
-        "1 while the test entries of a DNS block list are wrong or out of reach, else 0"
+        "1 while the test entries of a DNS block list are wrong or unreachable, else 0"
     );
     describe_counter!(
         "holdfast_screened_total",
@@ -249,23 +246,23 @@ fn describe_screening() {
     );
     describe_counter!(
         "holdfast_lessons_total",
-        "what the filters learn from moves: spam, ham, failed or dropped"
+        "filter training from moves: spam, ham, failed or dropped"
     );
-    describe_counter!("holdfast_filtered_total", "messages for each filter, by what it said");
+    describe_counter!("holdfast_filtered_total", "messages for each filter, by verdict");
     describe_gauge!(
         "holdfast_filter_hosts_failing",
         "hosts of filters that give this node no verdicts"
     );
     describe_gauge!(
         "holdfast_filter_absent",
-        "1 while none of the hosts of some filter does, else 0"
+        "1 while no host of some filter gives this node verdicts, else 0"
     );
 }
 
 fn describe_deleted() {
     describe_counter!(
         "holdfast_deleted_dropped_total",
-        "deleted messages that groups led here keep no longer: for their age, or early for room"
+        "deleted messages purged by groups that this node leads: by age, or early to free space"
     );
     for reason in DROP_REASONS {
         counter!("holdfast_deleted_dropped_total", "reason" => reason).increment(0);
@@ -275,7 +272,7 @@ fn describe_deleted() {
 fn describe_backup() {
     describe_gauge!(
         "holdfast_backup_age_seconds",
-        "age of the oldest among the groups' latest bases"
+        "age of the oldest among the groups' latest base snapshots"
     );
     describe_gauge!(
         "holdfast_backup_every_seconds",
@@ -283,11 +280,11 @@ fn describe_backup() {
     );
     describe_gauge!(
         "holdfast_backup_log_behind_seconds",
-        "for how long changes of the replicas here have waited to be archived"
+        "how long changes of this node's replicas have waited to be archived"
     );
     describe_gauge!(
         "holdfast_backup_log_every_seconds",
-        "how long the schedule lets them wait; 0 without a backup"
+        "how long the schedule lets changes wait to be archived; 0 without a backup"
     );
     describe_gauge!(
         "holdfast_backup_groups_failing",
@@ -295,15 +292,15 @@ fn describe_backup() {
     );
     describe_gauge!(
         "holdfast_backup_gaps_open",
-        "groups whose archived log has a gap that no base has ended yet"
+        "groups whose archived log has a gap that no base snapshot has closed yet"
     );
     describe_gauge!(
         "holdfast_backup_missing_pieces",
-        "pieces of message bodies that the latest bases lack, since no replica had them whole"
+        "pieces of message bodies that the latest base snapshots lack, since no replica had an intact copy"
     );
     describe_gauge!(
         "holdfast_backup_bases_unreadable",
-        "groups whose latest base this node fails to read back from the archive"
+        "groups whose latest base snapshot this node fails to read back from the archive"
     );
 }
 
@@ -314,88 +311,99 @@ fn describe_limits() {
     );
     describe_counter!(
         "holdfast_connections_displaced_total",
-        "connections without a log-in that were closed to make room for newer ones"
+        "unauthenticated connections that were closed to admit newer ones"
     );
     counter!("holdfast_connections_displaced_total").increment(0);
     describe_counter!(
         "holdfast_limit_reached_total",
-        "times that a client was refused for now or slowed down, by limit"
+        "times that a client was temporarily refused or throttled, by limit"
     );
-    for limit in Reached::ALL {
+    for limit in ReachedLimit::ALL {
         counter!("holdfast_limit_reached_total", "limit" => limit.as_str()).increment(0);
     }
 }
 
-async fn all(State(shown): State<Shown>) -> impl IntoResponse {
-    show(&shown.view);
-    let kept: Vec<String> = shown.view.shelves.iter().map(|shelf| shelf.name.clone()).collect();
-    // The recorder forgets nothing, and the last values of a removed shelf would keep its alerts firing.
+async fn serve_metrics(State(state): State<MetricsState>) -> impl IntoResponse {
+    update_gauges(&state.status);
+    let shelf_names: Vec<String> = state
+        .status
+        .node
+        .shelves
+        .iter()
+        .map(|shelf| shelf.name.clone())
+        .collect();
+    // Omit the series of removed shelves. The recorder never drops a series, and the last values of a removed shelf would keep
+    // its alerts firing.
     let is_current = |line: &&str| {
         let shelf = line
             .strip_prefix("holdfast_shelf_")
             .and_then(|rest| rest.split_once("shelf=\"")?.1.split_once('"'));
-        shelf.is_none_or(|(name, _)| kept.iter().any(|kept| kept == name))
+        shelf.is_none_or(|(name, _)| shelf_names.iter().any(|shelf_names| shelf_names == name))
     };
-    let text: String = shown.handle.render().split_inclusive('\n').filter(is_current).collect();
-    ([(header::CONTENT_TYPE, FORMAT)], text)
+    let text: String = state.handle.render().split_inclusive('\n').filter(is_current).collect();
+    ([(header::CONTENT_TYPE, METRICS_CONTENT_TYPE)], text)
 }
 
-async fn health(State(shown): State<Shown>) -> impl IntoResponse {
-    match shown.view.ailment() {
+async fn health(State(state): State<MetricsState>) -> impl IntoResponse {
+    match state.status.node.unhealthy_reason() {
         None => (StatusCode::OK, "ok\n".to_owned()),
-        Some(ailment) => (StatusCode::SERVICE_UNAVAILABLE, format!("{ailment}\n")),
+        Some(problem) => (StatusCode::SERVICE_UNAVAILABLE, format!("{problem}\n")),
     }
 }
 
-/// Puts the levels down as they are now.
-#[allow(clippy::cast_precision_loss, reason = "a level is shown, not counted with")]
-fn show(view: &NodeView) {
-    let report = view.report();
-    view.backup.borrow().show(now_ms());
+/// Sets the gauges to their current values.
+#[allow(clippy::cast_precision_loss, reason = "gauges are floats, and are only displayed")]
+fn update_gauges(status: &NodeStatus) {
+    let report = status.report();
+    status.backup.borrow().update_metrics(now_ms());
     for shelf in &report.shelves {
         let name = shelf.name.clone();
         let in_use = f64::from(u8::from(shelf.state.is_in_use()));
         gauge!("holdfast_shelf_in_use", "shelf" => name.clone()).set(in_use);
         for state in ShelfState::ALL {
-            let is_so = f64::from(u8::from(shelf.state == state));
-            gauge!("holdfast_shelf_state", "shelf" => name.clone(), "state" => state.as_str()).set(is_so);
+            let is_current = f64::from(u8::from(shelf.state == state));
+            gauge!("holdfast_shelf_state", "shelf" => name.clone(), "state" => state.as_str()).set(is_current);
         }
-        let scrubbed = shelf.scrubbed_ms.unwrap_or(0) / 1_000;
-        gauge!("holdfast_shelf_scrubbed_seconds", "shelf" => name.clone()).set(scrubbed as f64);
+        let scrubbed_s = shelf.scrubbed_ms.unwrap_or(0) / 1_000;
+        gauge!("holdfast_shelf_scrubbed_seconds", "shelf" => name.clone()).set(scrubbed_s as f64);
         if let (Some(free), Some(total)) = (shelf.free_bytes, shelf.total_bytes) {
             gauge!("holdfast_shelf_free_bytes", "shelf" => name.clone()).set(free as f64);
             gauge!("holdfast_shelf_bytes", "shelf" => name).set(total as f64);
         }
     }
-    for shelf in view.shelves.iter() {
+    for shelf in status.node.shelves.iter() {
         let bytes = shelf.write_buffer_bytes() as f64;
         gauge!("holdfast_shelf_write_buffer_bytes", "shelf" => shelf.name.clone()).set(bytes);
     }
-    gauge!("holdfast_block_cache_bytes").set(view.pool.cache_used_bytes() as f64);
+    gauge!("holdfast_block_cache_bytes").set(status.node.pool.cache_used_bytes() as f64);
     let groups = report
         .seats
         .as_ref()
-        .map_or(view.plan.groups.len(), |seats| seats.groups.len());
+        .map_or(status.node.plan.groups.len(), |seats| seats.groups.len());
     gauge!("holdfast_groups").set(groups as f64);
-    gauge!("holdfast_uptime_seconds").set(view.started.elapsed().as_secs_f64());
-    for (name, end) in [("service", view.certificate.end()), ("node", view.node_certificate_end)] {
-        let end = end.duration_since(UNIX_EPOCH).unwrap_or_default();
-        gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(end.as_secs_f64());
+    gauge!("holdfast_uptime_seconds").set(status.node.started.elapsed().as_secs_f64());
+    for (name, expiry) in [
+        ("service", status.certificate.earliest_expiry()),
+        ("node", status.node_certificate_expiry),
+    ] {
+        let expiry = expiry.duration_since(UNIX_EPOCH).unwrap_or_default();
+        gauge!("holdfast_certificate_end_seconds", "certificate" => name).set(expiry.as_secs_f64());
     }
-    gauge!("holdfast_certificate_ordered", "certificate" => "service").set(u8::from(view.certificate.is_ordered()));
-    let lists = view.screening.lists().subscriptions(&view.node);
+    gauge!("holdfast_certificate_ordered", "certificate" => "service")
+        .set(u8::from(status.certificate.has_all_acme_certificates()));
+    let lists = status.screening.lists().subscriptions(&status.node.name);
     gauge!("holdfast_lists_failing").set(lists.iter().filter(|list| list.warning.is_some()).count() as f64);
     gauge!("holdfast_certificates_failing").set(report.certificates.len() as f64);
     let failing = Vec::from_iter(report.filters.iter().filter(|row| row.trouble.is_some()));
     gauge!("holdfast_filter_hosts_failing").set(failing.len() as f64);
-    gauge!("holdfast_filter_absent").set(u8::from(failing.iter().any(|row| row.is_absent(&report.filters))));
+    gauge!("holdfast_filter_absent").set(u8::from(failing.iter().any(|row| row.all_hosts_down(&report.filters))));
     let replicas = &report.replicas;
-    let behind = replicas
+    let apply_lags = replicas
         .iter()
         .map(|replica| replica.committed_index.saturating_sub(replica.applied_index));
     gauge!("holdfast_replicas").set(replicas.len() as f64);
     gauge!("holdfast_replicas_leading").set(replicas.iter().filter(|replica| replica.leads).count() as f64);
-    gauge!("holdfast_replicas_behind_entries").set(behind.sum::<u64>() as f64);
+    gauge!("holdfast_replicas_behind_entries").set(apply_lags.sum::<u64>() as f64);
     let crowded = report.crowding.chunk_by(|one, next| one.0 == next.0);
     gauge!("holdfast_groups_crowded").set(crowded.count() as f64);
     gauge!("holdfast_nodes_silent").set(report.dead_nodes.len() as f64);

@@ -1,16 +1,16 @@
-//! What happens to a mailbox while its clients are away. One message in twenty changes, all over the mailbox: two fifths of the
-//! changes are new messages, two fifths are messages that were read, and one fifth are expunged ones.
+//! The changes to a mailbox while its clients are offline. They affect 5% of the messages, spread over the mailbox: 40% of the
+//! changes are new messages, 40% mark a message as read, and 20% are expunges.
 //!
-//! Invariant: the changes go by UID, and UIDs begin at 1 without gaps. Messages with odd UIDs are unseen (`fill`).
+//! Invariant: changes address messages by UID, and UIDs start at 1 without gaps. Messages with odd UIDs are unseen (`fill`).
 
 use crate::imap::Client;
 use crate::limits::FILL_BATCH;
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
-/// Of so many messages, one is expunged, two are read, and two come.
+/// For each `STRIDE` messages, one is expunged, two are read, and two arrive.
 pub(super) const STRIDE: usize = 100;
 
-/// What a mailbox holds, or a client's copy of it.
+/// The message counts of a mailbox, or of a client's copy of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Counts {
     pub(super) messages: usize,
@@ -40,8 +40,8 @@ impl Changes {
         self.expunged() + self.read() + self.new_messages()
     }
 
-    /// The mailbox after all changes. The expunged messages were seen, and so is every other new one.
-    pub(super) fn result(self) -> Counts {
+    /// Returns the counts after all changes. The expunged messages were `\Seen`, and so is every second new message.
+    pub(super) fn expected_counts(self) -> Counts {
         Counts {
             messages: self.messages - self.expunged() + self.new_messages(),
             unseen: (self.messages + self.new_messages()) / 2 - self.read(),
@@ -52,11 +52,11 @@ impl Changes {
     pub(super) async fn read_and_expunge(self, client: &mut Client) -> anyhow::Result<()> {
         client.run("SELECT INBOX").await?;
         for start in (0..self.messages).step_by(STRIDE) {
-            let (first, second, gone) = (start + 11, start + 61, start + 40);
+            let (first, second, expunged_uid) = (start + 11, start + 61, start + 40);
             for command in [
                 format!("UID STORE {first},{second} +FLAGS.SILENT (\\Seen)"),
-                format!("UID STORE {gone} +FLAGS.SILENT (\\Deleted)"),
-                format!("UID EXPUNGE {gone}"),
+                format!("UID STORE {expunged_uid} +FLAGS.SILENT (\\Deleted)"),
+                format!("UID EXPUNGE {expunged_uid}"),
             ] {
                 client.run(&command).await?;
             }
@@ -64,10 +64,10 @@ impl Changes {
         Ok(())
     }
 
-    pub(super) async fn append(self, client: &mut Client, stock: &Stock) -> anyhow::Result<()> {
+    pub(super) async fn append(self, client: &mut Client, generator: &MessageGenerator) -> anyhow::Result<()> {
         let end = self.messages + self.new_messages();
         for from in (self.messages..end).step_by(FILL_BATCH) {
-            client.append(stock, from..end.min(from + FILL_BATCH), true).await?;
+            client.append(generator, from..end.min(from + FILL_BATCH), true).await?;
         }
         Ok(())
     }

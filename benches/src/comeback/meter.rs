@@ -12,7 +12,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 use crate::limits::CLIENT_READ_BYTES;
 
-/// Runs `client`, which connects to the address that it is given. Also returns the octets that have passed in both directions.
+/// Runs `client` with the relay's address. Returns its result and the total octets relayed in both directions.
 pub(super) async fn metered<T>(
     server: SocketAddr,
     client: impl AsyncFnOnce(SocketAddr) -> anyhow::Result<T>,
@@ -26,21 +26,25 @@ pub(super) async fn metered<T>(
         tokio::select! {
             done = &mut client => return Ok((done?, octets.get())),
             accepted = listener.accept() => relays.push(relay(accepted?.0, server, &octets)),
-            // The client tells if a connection has failed.
+            // The client itself reports failed connections.
             Some(_) = relays.next() => {}
         }
     }
 }
 
-async fn relay(mut near: TcpStream, server: SocketAddr, octets: &Cell<usize>) -> io::Result<()> {
-    let mut far = TcpStream::connect(server).await?;
-    near.set_nodelay(true)?;
-    far.set_nodelay(true)?;
-    let ((from_near, to_near), (from_far, to_far)) = (near.split(), far.split());
-    tokio::try_join!(pass(from_near, to_far, octets), pass(from_far, to_near, octets)).map(drop)
+async fn relay(mut client_stream: TcpStream, server: SocketAddr, octets: &Cell<usize>) -> io::Result<()> {
+    let mut server_stream = TcpStream::connect(server).await?;
+    client_stream.set_nodelay(true)?;
+    server_stream.set_nodelay(true)?;
+    let ((from_client, to_client), (from_server, to_server)) = (client_stream.split(), server_stream.split());
+    tokio::try_join!(
+        forward(from_client, to_server, octets),
+        forward(from_server, to_client, octets)
+    )
+    .map(drop)
 }
 
-async fn pass(
+async fn forward(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
     octets: &Cell<usize>,

@@ -1,8 +1,8 @@
-//! `bench comeback`: what it costs a client to catch up with a large mailbox after a month, in time and in octets.
+//! `bench comeback`: the time and traffic that a client needs to resynchronize a large mailbox after a month offline.
 //!
-//! Each client first makes its copy of the mailbox. Then messages are read and expunged, the servers start anew with their clocks a
-//! month ahead, and new mail comes. So the servers have to remember the expunges for the whole month. Before each turn the server
-//! starts anew, with nothing of its files in memory. A client that ends up with a wrong copy ends the run.
+//! Each client first copies the mailbox. Then messages are read and expunged, the servers restart with their clocks a month
+//! ahead, and new mail arrives. The servers must therefore remember the expunges for the whole month. Before each turn the server
+//! restarts with a cold page cache. The run fails if a client ends up with a wrong copy.
 
 mod changes;
 mod meter;
@@ -21,12 +21,12 @@ use self::changes::{Changes, STRIDE};
 use self::meter::metered;
 use self::programs::Program;
 use crate::fill::{self, Mailbox};
-use crate::imap::{Client, How};
-use crate::limits::{AWAY_DAYS, MAILBOX_MESSAGES_MAX, SHORT_MESSAGE_BYTES};
-use crate::message::{Kind, Stock};
-use crate::report::{Findings, Shown, short, table};
+use crate::imap::{Client, ConnectMode};
+use crate::limits::{MAILBOX_MESSAGES_MAX, OFFLINE_DAYS, SHORT_MESSAGE_BYTES};
+use crate::message::{Kind, MessageGenerator};
+use crate::report::{Results, SpeedFormat, format_number, table};
 use crate::server::Clock;
-use crate::turns::{self, Bench, Cell, Load, Which};
+use crate::turns::{self, Bench, Cell, Load, TurnId};
 
 const ACCOUNT: usize = 1;
 
@@ -34,7 +34,7 @@ const ACCOUNT: usize = 1;
 pub(crate) struct Options {
     #[command(flatten)]
     turns: turns::TurnOptions,
-    /// Messages of the mailbox, in whole hundreds; one in twenty changes
+    /// Messages in the mailbox, a multiple of 100; one in twenty changes
     #[arg(long, default_value_t = 100_000,
           value_parser = RangedU64ValueParser::<usize>::new().range(STRIDE as u64..=MAILBOX_MESSAGES_MAX))]
     messages: usize,
@@ -45,37 +45,37 @@ pub(crate) struct Options {
 }
 
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
-    let copies = turns::place(dir)?;
-    let later = Clock::ahead(AWAY_DAYS, copies.path())?;
+    let copies = turns::server_temp_dir(dir)?;
+    let future_clock = Clock::ahead(OFFLINE_DAYS, copies.path())?;
     let mut comeback = Comeback {
         bench: Bench::start(dir, &options.turns)?,
         changes: Changes {
             messages: options.messages / STRIDE * STRIDE,
         },
         programs: &options.clients,
-        copies: copies.path(),
+        client_dirs_root: copies.path(),
     };
-    comeback.prepare(&later)?;
+    comeback.prepare(&future_clock)?;
     let sizes = [comeback.changes.messages, comeback.changes.count()].map(|number| number.to_string());
     let cell = |program: &Program| Cell::new([program.name(), &sizes[0], &sizes[1]], "");
-    let mut findings = Findings {
+    let mut results = Results {
         title: "Clients that come back after a month",
-        heads: vec!["client", "messages", "changes"],
+        headings: vec!["client", "messages", "changes"],
         cells: options.clients.iter().map(cell).collect(),
         unit: "visit",
-        shown: Shown::Time,
+        speed_format: SpeedFormat::Time,
         turns: Vec::new(),
         rounds: options.turns.each.rounds,
     };
     let mut octets = vec![vec![0; comeback.bench.servers.len()]; options.clients.len()];
-    for round in 1..=findings.rounds {
+    for round in 1..=results.rounds {
         for (cell, octets) in octets.iter_mut().enumerate() {
             for server in comeback.bench.order(round) {
-                octets[server] = comeback.turn(Which { cell, server, round }, &mut findings)?;
+                octets[server] = comeback.measure_resync(TurnId { cell, server, round }, &mut results)?;
             }
         }
     }
-    findings.print(&comeback.bench.servers)?;
+    results.print(&comeback.bench.servers)?;
     comeback.print_octets(&octets);
     comeback.bench.stop()
 }
@@ -84,41 +84,41 @@ struct Comeback<'a> {
     bench: Bench,
     changes: Changes,
     programs: &'a [Program],
-    /// Below it are the directories of the clients.
-    copies: &'a Path,
+    /// Parent of the clients' directories.
+    client_dirs_root: &'a Path,
 }
 
 impl Comeback<'_> {
-    /// Where a client has what it knew of a server when it went away.
-    fn copy_of(&self, program: Program, server: usize) -> PathBuf {
-        self.copies.join(format!("{}-{server}", program.name()))
+    /// Returns the directory with the client's state for a server, as it was when the client went offline.
+    fn client_dir(&self, program: Program, server: usize) -> PathBuf {
+        self.client_dirs_root.join(format!("{}-{server}", program.name()))
     }
 
-    fn prepare(&mut self, later: &Clock) -> anyhow::Result<()> {
+    fn prepare(&mut self, future_clock: &Clock) -> anyhow::Result<()> {
         for server in 0..self.bench.servers.len() {
-            self.bench.runtime.block_on(self.first_day(server))?;
+            self.bench.runtime.block_on(self.initial_sync(server))?;
         }
         for server in &mut self.bench.servers {
-            server.restart_with(later.clone())?;
+            server.restart_with(future_clock.clone())?;
         }
-        // The nodes drop what has become too old meanwhile.
-        sleep(mailstore::limits::SWEEP_EVERY);
-        let stock = Stock::of(Kind::Conversations, SHORT_MESSAGE_BYTES);
+        // Let the nodes sweep expired data.
+        sleep(mailstore::limits::SWEEP_INTERVAL);
+        let generator = MessageGenerator::with_kind(Kind::Conversations, SHORT_MESSAGE_BYTES);
         for server in &mut self.bench.servers {
             self.bench.runtime.block_on(async {
                 let mut client = log_in(server.imap[0]).await?;
-                self.changes.append(&mut client, &stock).await?;
+                self.changes.append(&mut client, &generator).await?;
                 client.log_out().await
             })?;
             server.settle()?;
-            // The first start writes what the write-ahead log holds to new files, and those are in memory afterwards.
+            // The first start flushes the write-ahead log to new files, which stay in the page cache.
             server.restart(false)?;
         }
         Ok(())
     }
 
-    async fn first_day(&self, at: usize) -> anyhow::Result<()> {
-        let server = &self.bench.servers[at];
+    async fn initial_sync(&self, server_index: usize) -> anyhow::Result<()> {
+        let server = &self.bench.servers[server_index];
         let mailbox = Mailbox {
             account: ACCOUNT,
             messages: self.changes.messages,
@@ -127,9 +127,9 @@ impl Comeback<'_> {
         };
         fill::fill(server, mailbox).await?;
         for program in self.programs {
-            let (dir, started) = (self.copy_of(*program, at), Instant::now());
+            let (dir, started) = (self.client_dir(*program, server_index), Instant::now());
             fs::create_dir(&dir).with_context(|| format!("make {}", dir.display()))?;
-            program.visit(server.imap[0], &dir).await?;
+            program.sync_mailbox(server.imap[0], &dir).await?;
             let seconds = started.elapsed().as_secs_f64();
             eprintln!("first visit: {}, {}: {seconds:.1} s", program.name(), server.name);
         }
@@ -138,30 +138,33 @@ impl Comeback<'_> {
         client.log_out().await
     }
 
-    /// Returns the octets that it took.
-    fn turn(&mut self, which: Which, findings: &mut Findings) -> anyhow::Result<usize> {
-        let program = self.programs[which.cell];
-        let (before, dir) = (self.copy_of(program, which.server), self.copies.join("turn"));
-        self.bench.runtime.block_on(program.copy(&before, &dir))?;
-        self.bench.servers[which.server].restart(true)?;
+    /// Returns the octets transferred.
+    fn measure_resync(&mut self, turn_id: TurnId, results: &mut Results) -> anyhow::Result<usize> {
+        let program = self.programs[turn_id.cell];
+        let (saved_dir, dir) = (
+            self.client_dir(program, turn_id.server),
+            self.client_dirs_root.join("turn"),
+        );
+        self.bench.runtime.block_on(program.copy(&saved_dir, &dir))?;
+        self.bench.servers[turn_id.server].restart(true)?;
         // Dovecot is still starting the processes that wait for clients.
-        self.bench.servers[which.server].settle()?;
+        self.bench.servers[turn_id.server].settle()?;
         let mut octets = 0;
-        let turn = self.bench.turn(which, async |server| {
+        let turn = self.bench.turn(turn_id, async |server| {
             let started = Instant::now();
-            // With several nodes it is another one than at the first visit.
+            // With several nodes, this is a different node than at the first visit.
             let address = server.imap[server.imap.len() - 1];
-            ((), octets) = metered(address, async |relay| program.visit(relay, &dir).await).await?;
+            ((), octets) = metered(address, async |relay| program.sync_mailbox(relay, &dir).await).await?;
             let took = started.elapsed();
             Ok(Load {
-                took,
+                elapsed: took,
                 operations: 1,
-                waits: vec![took.as_secs_f64()],
+                latencies: vec![took.as_secs_f64()],
             })
         })?;
-        findings.add(turn, &self.bench.servers);
+        results.add(turn, &self.bench.servers);
         let checked = program.check(&dir, self.changes);
-        checked.with_context(|| format!("come back to {}", self.bench.servers[which.server].name))?;
+        checked.with_context(|| format!("resynchronize with {}", self.bench.servers[turn_id.server].name))?;
         fs::remove_dir_all(&dir).with_context(|| format!("remove {}", dir.display()))?;
         Ok(octets)
     }
@@ -171,7 +174,7 @@ impl Comeback<'_> {
         let servers = self.bench.servers.iter().map(|server| format!("{} kB", server.name));
         let row = |(program, octets): (&Program, &Vec<usize>)| {
             #[expect(clippy::cast_precision_loss, reason = "shown with three places")]
-            let figures = octets.iter().map(|octets| short(*octets as f64 / 1e3));
+            let figures = octets.iter().map(|octets| format_number(*octets as f64 / 1e3));
             [program.name().to_owned()].into_iter().chain(figures).collect()
         };
         let header = ["client".to_owned()].into_iter().chain(servers).collect();
@@ -180,7 +183,7 @@ impl Comeback<'_> {
 }
 
 async fn log_in(server: SocketAddr) -> anyhow::Result<Client> {
-    let mut client = Client::connect(server, &How::Plain).await?;
+    let mut client = Client::connect(server, &ConnectMode::Plain).await?;
     client.log_in(ACCOUNT).await?;
     Ok(client)
 }

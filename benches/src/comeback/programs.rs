@@ -1,5 +1,5 @@
-//! The clients that come back. Each keeps what it knows of INBOX in a directory, so that a copy of the directory can come back
-//! again in each round.
+//! The clients that resynchronize. Each stores its INBOX state in a directory, so that every round can start from a copy of that
+//! directory.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -12,11 +12,11 @@ use tokio::process::Command;
 
 use super::changes::{Changes, Counts};
 use super::{ACCOUNT, log_in};
-use crate::imap::Answer;
+use crate::imap::Response;
 
-/// Files in the directory of a client: what it has to remember, and what it found at its last visit.
-const MEMORY: &str = "memory";
-const FOUND: &str = "found";
+/// Files in a client's directory: its saved state, and the result of its last visit.
+const STATE_FILE: &str = "memory";
+const RESULT_FILE: &str = "found";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(super) enum Program {
@@ -38,7 +38,7 @@ impl Program {
     }
 
     /// Brings the copy in `dir` up to date. The directory is empty at the first visit.
-    pub(super) async fn visit(self, server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
+    pub(super) async fn sync_mailbox(self, server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
         let visited = match self {
             Self::Qresync => qresync(server, dir).await,
             Self::Mbsync => mbsync(server, dir).await,
@@ -49,27 +49,33 @@ impl Program {
 
     /// Copies the directory of a client.
     pub(super) async fn copy(self, from: &Path, to: &Path) -> anyhow::Result<()> {
-        // mbsync renames messages and replaces its state, so hard links do.
-        let how = if self == Self::Mbsync { "-al" } else { "-a" };
-        succeed(Command::new("cp").arg(how).arg(from).arg(to)).await.map(drop)
+        // mbsync renames messages and replaces its state file, so hard links are sufficient.
+        let cp_flags = if self == Self::Mbsync { "-al" } else { "-a" };
+        run_checked(Command::new("cp").arg(cp_flags).arg(from).arg(to))
+            .await
+            .map(drop)
     }
 
-    /// Fails unless the client has learnt all changes at its last visit.
+    /// Fails unless the client received all changes at its last visit.
     pub(super) fn check(self, dir: &Path, changes: Changes) -> anyhow::Result<()> {
-        let Counts { messages, unseen } = changes.result();
-        let (what, wanted) = match self {
+        let Counts { messages, unseen } = changes.expected_counts();
+        let (description, expected) = match self {
             Self::Qresync => (
                 "changed and vanished messages",
                 format!("{} {}", changes.read() + changes.new_messages(), changes.expunged()),
             ),
             Self::Mbsync | Self::Evolution => ("messages and unseen ones", format!("{messages} {unseen}")),
         };
-        let found = match self {
+        let actual = match self {
             Self::Mbsync => count_maildir(&dir.join("INBOX"))?,
-            Self::Qresync | Self::Evolution => fs::read_to_string(dir.join(FOUND))?,
+            Self::Qresync | Self::Evolution => fs::read_to_string(dir.join(RESULT_FILE))?,
         };
-        let found = found.trim();
-        ensure!(found == wanted, "{} knows of {found} {what}, not {wanted}", self.name());
+        let actual = actual.trim();
+        ensure!(
+            actual == expected,
+            "{} knows of {actual} {description}, not {expected}",
+            self.name()
+        );
         Ok(())
     }
 }
@@ -77,8 +83,8 @@ impl Program {
 async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let mut client = log_in(server).await?;
     client.run("ENABLE QRESYNC").await?;
-    let memory = fs::read_to_string(dir.join(MEMORY)).unwrap_or_default();
-    let selected = if let Some((next, state)) = memory.split_once(' ') {
+    let saved_state = fs::read_to_string(dir.join(STATE_FILE)).unwrap_or_default();
+    let selected = if let Some((next, state)) = saved_state.split_once(' ') {
         let selected = client.run(&format!("SELECT INBOX (QRESYNC ({state}))")).await?;
         client.run(&format!("UID FETCH {next}:* (ENVELOPE)")).await?;
         selected
@@ -86,24 +92,27 @@ async fn qresync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
         client.run("SELECT INBOX").await?
     };
     let code = |name: &str| {
-        let rest = selected.after(&format!("OK [{name} "));
+        let rest = selected.text_after(&format!("OK [{name} "));
         let value = rest.and_then(|rest| Some(rest.split_once(']')?.0));
-        value.with_context(|| format!("SELECT does not tell {name}"))
+        value.with_context(|| format!("the SELECT response has no {name}"))
     };
-    let memory = [code("UIDNEXT")?, code("UIDVALIDITY")?, code("HIGHESTMODSEQ")?];
-    fs::write(dir.join(MEMORY), memory.join(" "))?;
-    fs::write(dir.join(FOUND), format!("{} {}", selected.fetched, vanished(&selected)))?;
+    let saved_state = [code("UIDNEXT")?, code("UIDVALIDITY")?, code("HIGHESTMODSEQ")?];
+    fs::write(dir.join(STATE_FILE), saved_state.join(" "))?;
+    fs::write(
+        dir.join(RESULT_FILE),
+        format!("{} {}", selected.fetched, count_vanished(&selected)),
+    )?;
     client.log_out().await
 }
 
-/// No two expunged messages are neighbours, so the sets have no ranges.
-fn vanished(answer: &Answer) -> usize {
+/// Counts the UIDs in the VANISHED responses. No two expunged UIDs are adjacent, so the UID sets contain no ranges.
+fn count_vanished(answer: &Response) -> usize {
     let lines = answer.lines.iter();
     let sets = lines.filter_map(|line| line.strip_prefix("* VANISHED (EARLIER) "));
     sets.flat_map(|set| set.split(',')).count()
 }
 
-/// Without compression, which Dovecot does not offer as it comes.
+/// Runs without compression, which Dovecot does not offer by default.
 async fn mbsync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let (host, port, inbox) = (server.ip(), server.port(), dir.join("INBOX"));
     let text = format!(
@@ -117,10 +126,12 @@ async fn mbsync(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let file = dir.with_extension("mbsyncrc");
     fs::write(&file, text)?;
     let mut command = Command::new("mbsync");
-    succeed(command.arg("--config").arg(file).arg("inbox")).await.map(drop)
+    run_checked(command.arg("--config").arg(file).arg("inbox"))
+        .await
+        .map(drop)
 }
 
-/// The number of messages, and that of unseen ones.
+/// Returns the total and unseen message counts.
 fn count_maildir(maildir: &Path) -> anyhow::Result<String> {
     let (mut messages, mut unseen) = (0, 0);
     for entry in fs::read_dir(maildir.join("cur"))?.chain(fs::read_dir(maildir.join("new"))?) {
@@ -135,13 +146,13 @@ async fn evolution(server: SocketAddr, dir: &Path) -> anyhow::Result<()> {
     let mut command = Command::new("/usr/bin/python3");
     command.args(["-c", include_str!("evolution.py")]).arg(dir);
     command.args([&server.port().to_string(), &format!("user{ACCOUNT}@demo.test"), "demo"]);
-    Ok(fs::write(dir.join(FOUND), succeed(&mut command).await?)?)
+    Ok(fs::write(dir.join(RESULT_FILE), run_checked(&mut command).await?)?)
 }
 
-/// The standard output of a command that has to end with 0.
-async fn succeed(command: &mut Command) -> anyhow::Result<Vec<u8>> {
+/// Runs a command and returns its standard output. Fails on a non-zero exit status.
+async fn run_checked(command: &mut Command) -> anyhow::Result<Vec<u8>> {
     let output = command.stdin(Stdio::null()).kill_on_drop(true).output().await?;
-    let said = String::from_utf8_lossy(&output.stderr);
-    ensure!(output.status.success(), "{}: {said}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{}: {stderr}", output.status);
     Ok(output.stdout)
 }

@@ -1,48 +1,47 @@
-//! Where replies end: lines, and the literals in them (RFC 3501 section 4.3).
+//! Finds reply boundaries: lines, and the literals in them (RFC 3501 section 4.3).
 
 use memchr::memchr;
 
-/// What stands at the beginning of the bytes at hand.
+/// The kind of part at the start of the buffer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Part {
     /// A reply of one line.
-    Whole,
+    SingleLine,
     /// The last piece of an untagged FETCH.
     Fetch,
-    /// A piece of a reply that goes on.
-    Inside,
+    /// A piece of an unfinished reply.
+    Partial,
 }
 
-/// Finds one part after the other.
+/// Splits the input into parts.
 #[derive(Default)]
 pub(super) struct Scanner {
     /// Octets of a literal that are still to come.
-    literal: usize,
-    /// The reply has begun before what is at hand, and whether it is a FETCH.
-    begun: Option<bool>,
+    literal_remaining: usize,
+    /// `Some` if a reply began in earlier input. The value is whether it is a FETCH.
+    partial_reply: Option<bool>,
 }
 
 impl Scanner {
-    /// The next part in `bytes`, which start where the last part ended, and its length; `None` when more have to be
-    /// read.
+    /// Returns the next part and its length, or `None` if more input is needed. `bytes` must start where the last part ended.
     pub(super) fn next(&mut self, bytes: &[u8]) -> Option<(Part, usize)> {
-        if self.literal > 0 {
-            let length = self.literal.min(bytes.len());
-            self.literal -= length;
-            return (length > 0).then_some((Part::Inside, length));
+        if self.literal_remaining > 0 {
+            let length = self.literal_remaining.min(bytes.len());
+            self.literal_remaining -= length;
+            return (length > 0).then_some((Part::Partial, length));
         }
         let length = memchr(b'\n', bytes)? + 1;
         let line = &bytes[..length];
-        let is_fetch = self.begun.unwrap_or_else(|| is_fetch(line));
+        let is_fetch = self.partial_reply.unwrap_or_else(|| is_fetch(line));
         if let Some(literal) = literal_bytes(line) {
-            self.literal = literal;
-            self.begun = Some(is_fetch);
-            return Some((Part::Inside, length));
+            self.literal_remaining = literal;
+            self.partial_reply = Some(is_fetch);
+            return Some((Part::Partial, length));
         }
-        let part = match (is_fetch, self.begun.take()) {
+        let part = match (is_fetch, self.partial_reply.take()) {
             (true, _) => Part::Fetch,
-            (false, None) => Part::Whole,
-            (false, Some(_)) => Part::Inside,
+            (false, None) => Part::SingleLine,
+            (false, Some(_)) => Part::Partial,
         };
         Some((part, length))
     }
@@ -70,7 +69,7 @@ fn literal_bytes(line: &[u8]) -> Option<usize> {
 mod tests {
     use super::*;
 
-    /// All parts of `text`, which comes `step` octets at a time.
+    /// Returns all parts of `text`, fed in `step` octets at a time.
     fn parts(text: &str, step: usize) -> Vec<Part> {
         let (mut scanner, mut parts) = (Scanner::default(), Vec::new());
         let (mut at, mut end) = (0, 0);
@@ -86,27 +85,27 @@ mod tests {
     }
 
     #[test]
-    fn a_literal_may_look_like_replies() {
+    fn literal_content_is_not_parsed_as_replies() {
         let text = "* 1 FETCH (BODY[] {17}\r\na1 OK\r\n* 2 x {9}\n)\r\n* 2 FETCH (FLAGS ())\r\na2 OK done\r\n";
         for step in 1..text.len() {
             let parts = parts(text, step);
             let of = |wanted| parts.iter().filter(|part| **part == wanted).count();
-            assert_eq!((of(Part::Fetch), of(Part::Whole)), (2, 1), "{parts:?} by {step}");
+            assert_eq!((of(Part::Fetch), of(Part::SingleLine)), (2, 1), "{parts:?} by {step}");
         }
     }
 
     #[test]
-    fn only_fetch_replies_count_as_such() {
+    fn only_fetch_replies_are_classified_as_fetch() {
         let text = "* 23 EXISTS\r\n* OK FETCH {3}x\r\n* LIST () \"/\" {3}\r\nabc\r\n+ idling\r\n";
         assert_eq!(
             parts(text, text.len()),
             [
-                Part::Whole,
-                Part::Whole,
-                Part::Inside,
-                Part::Inside,
-                Part::Inside,
-                Part::Whole
+                Part::SingleLine,
+                Part::SingleLine,
+                Part::Partial,
+                Part::Partial,
+                Part::Partial,
+                Part::SingleLine
             ]
         );
     }

@@ -1,4 +1,4 @@
-//! The octets of a connection, with TLS around them or without.
+//! The byte stream of a connection, with or without TLS.
 
 use std::io;
 use std::net::SocketAddr;
@@ -17,9 +17,9 @@ use tokio::net::{TcpSocket, TcpStream};
 use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
-use super::How;
+use super::ConnectMode;
 
-/// What is trusted over TLS. Sessions are not resumed: every connection is a whole handshake.
+/// The TLS trust settings. Session resumption is off, so every connection does a full handshake.
 #[derive(Clone)]
 pub(crate) struct Tls(TlsConnector);
 
@@ -45,16 +45,20 @@ pub(super) enum Stream {
 }
 
 impl Stream {
-    pub(super) async fn connect(from: Option<SocketAddr>, address: SocketAddr, how: &How) -> anyhow::Result<Self> {
+    pub(super) async fn connect(
+        from: Option<SocketAddr>,
+        address: SocketAddr,
+        connect_mode: &ConnectMode,
+    ) -> anyhow::Result<Self> {
         let socket = TcpSocket::new_v4()?;
         if let Some(from) = from {
             socket.bind(from).with_context(|| format!("use {from}"))?;
         }
         let stream = socket.connect(address).await?;
         stream.set_nodelay(true)?;
-        Ok(match how {
-            How::Plain => Self::Plain(stream),
-            How::Tls(Tls(connector)) => {
+        Ok(match connect_mode {
+            ConnectMode::Plain => Self::Plain(stream),
+            ConnectMode::Tls(Tls(connector)) => {
                 let stream = connector.connect(ServerName::try_from("localhost")?, stream).await;
                 Self::Tls(Box::new(stream.context("set TLS up")?))
             }

@@ -5,8 +5,8 @@ use std::fs;
 
 use anyhow::{Context, ensure};
 
-use crate::limits::DEARER_MAX;
-use crate::report::short;
+use crate::limits::INSTRUCTION_RATIO_MAX;
+use crate::report::format_number;
 
 const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/micro-baseline.txt");
 
@@ -48,7 +48,7 @@ impl Baseline {
         self.0.iter().map(|(name, count)| (name.as_str(), *count))
     }
 
-    /// With the counts of `newer` in place of its own.
+    /// Returns a copy in which the counts of `newer` take precedence.
     pub(super) fn with(&self, newer: &Self) -> Self {
         let mut counts = self.0.clone();
         counts.extend(newer.0.clone());
@@ -56,24 +56,29 @@ impl Baseline {
     }
 
     /// # Errors
-    /// When a path of `now` takes more than [`DEARER_MAX`] times what it took.
-    pub(super) fn ensure_not_dearer(&self, now: &Self) -> anyhow::Result<()> {
-        let dearer = now.iter().filter_map(|(name, count)| {
-            let times = times(self.get(name)?, count)?;
-            (times > DEARER_MAX).then(|| format!("{name} takes {} times what it took", short(times)))
+    /// When the count of a path in `current` exceeds [`INSTRUCTION_RATIO_MAX`] times its baseline.
+    pub(super) fn ensure_no_regression(&self, current: &Self) -> anyhow::Result<()> {
+        let regressions = current.iter().filter_map(|(name, count)| {
+            let factor = count_ratio(self.get(name)?, count)?;
+            (factor > INSTRUCTION_RATIO_MAX).then(|| {
+                format!(
+                    "{name} takes {} times its baseline instruction count",
+                    format_number(factor)
+                )
+            })
         });
-        let dearer: Vec<String> = dearer.collect();
+        let regressions: Vec<String> = regressions.collect();
         ensure!(
-            dearer.is_empty(),
+            regressions.is_empty(),
             "{}: make it cheaper, or write a new baseline with --update and say why",
-            dearer.join(", ")
+            regressions.join(", ")
         );
         Ok(())
     }
 }
 
-/// `now` over `before`; `None` where there is nothing to divide by.
-pub(super) fn times(before: u64, now: u64) -> Option<f64> {
+/// Returns `now / before`, or `None` if `before` is zero.
+pub(super) fn count_ratio(before: u64, now: u64) -> Option<f64> {
     #[expect(clippy::cast_precision_loss, reason = "numbers of instructions")]
     let times = now as f64 / before as f64;
     (before > 0).then_some(times)
@@ -84,12 +89,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_that_got_dearer_is_named() {
+    fn regression_error_names_the_path() {
         let before = Baseline::parse("a 1000\nb 1000\n").unwrap();
         let now = |a, b| Baseline::parse(&format!("a {a}\nb {b}\nnew 7\n")).unwrap();
-        before.ensure_not_dearer(&now(1_090, 10)).unwrap();
-        let error = before.ensure_not_dearer(&now(1_000, 1_110)).unwrap_err().to_string();
-        assert!(error.starts_with("b takes 1.11 times what it took"), "{error}");
+        before.ensure_no_regression(&now(1_090, 10)).unwrap();
+        let error = before.ensure_no_regression(&now(1_000, 1_110)).unwrap_err().to_string();
+        assert!(
+            error.starts_with("b takes 1.11 times its baseline instruction count"),
+            "{error}"
+        );
         assert_eq!(before.with(&now(1, 2)), now(1, 2));
         assert!(Baseline::parse("a many\n").is_err());
     }

@@ -1,9 +1,7 @@
-//! `bench micro`: instructions of the hot paths, each by itself, counted by valgrind and compared with what they were when
-//! the baseline was written. Times differ from run to run and machine to machine; these hardly do, so that a change that
-//! makes a path dearer is seen.
+//! `bench micro`: counts the instructions of each hot path with valgrind and compares them with the baseline. Unlike times, these
+//! counts hardly vary between runs and machines, so they reveal regressions.
 //!
-//! A path is run some times and twice as often, each in a process of its own; the difference is what the additional runs
-//! took, without what it takes to start.
+//! Each path runs N times in one process and 2N times in another. The difference is the cost of N runs without the startup cost.
 
 mod baseline;
 mod groups;
@@ -20,20 +18,20 @@ use crate::report::table;
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
-    /// Write what is found as the new baseline
+    /// Write the results as the new baseline
     #[arg(long)]
     update: bool,
     /// Only this path
     #[arg(long, value_name = "NAME")]
     path: Option<String>,
-    /// Run the path so often and count nothing: for a profiler
+    /// Run the path this many times without counting, for a profiler
     #[arg(long, value_name = "NUMBER", requires = "path")]
     times: Option<usize>,
 }
 
 pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
-    let wanted = |path: &&Path| options.path.as_ref().is_none_or(|only| only == path.name);
-    let paths: Vec<&Path> = PATHS.iter().filter(wanted).collect();
+    let is_selected = |path: &&Path| options.path.as_ref().is_none_or(|only| only == path.name);
+    let paths: Vec<&Path> = PATHS.iter().filter(is_selected).collect();
     let names: Vec<&str> = PATHS.iter().map(|path| path.name).collect();
     ensure!(
         !paths.is_empty(),
@@ -45,42 +43,42 @@ pub(crate) fn run(options: &Options) -> anyhow::Result<()> {
     }
     let mut counts = Baseline::default();
     for path in paths {
-        let once = instructions(path.name, path.times)?;
-        let twice = instructions(path.name, 2 * path.times)?;
-        let each = twice.saturating_sub(once) / path.times as u64;
-        eprintln!("{}: {each}", path.name);
-        counts.set(path.name, each);
+        let once = instructions(path.name, path.iterations)?;
+        let twice = instructions(path.name, 2 * path.iterations)?;
+        let per_run = twice.saturating_sub(once) / path.iterations as u64;
+        eprintln!("{}: {per_run}", path.name);
+        counts.set(path.name, per_run);
     }
-    let before = Baseline::read()?;
-    print(&before, &counts);
+    let baseline_counts = Baseline::read()?;
+    print(&baseline_counts, &counts);
     if options.update {
-        return before.with(&counts).write();
+        return baseline_counts.with(&counts).write();
     }
-    before.ensure_not_dearer(&counts)
+    baseline_counts.ensure_no_regression(&counts)
 }
 
-/// Of one process that runs a path so often.
+/// Counts the instructions of one process that runs a path `times` times.
 fn instructions(path: &str, times: usize) -> anyhow::Result<u64> {
-    let own = std::env::current_exe().context("find this program")?;
+    let current_exe = std::env::current_exe().context("find this program")?;
     let output = Command::new("valgrind")
         .args(["--tool=cachegrind", "--cache-sim=no", "--cachegrind-out-file=/dev/null"])
-        .arg(own)
+        .arg(current_exe)
         .args(["micro", "--path", path, "--times", &times.to_string()])
         .stdin(Stdio::null())
         .output()
         .context("run valgrind: install it first")?;
-    let said = String::from_utf8_lossy(&output.stderr);
+    let stderr = String::from_utf8_lossy(&output.stderr);
     ensure!(
         output.status.success(),
-        "valgrind ended with {}:\n{said}",
+        "valgrind ended with {}:\n{stderr}",
         output.status
     );
-    counted(&said).with_context(|| format!("valgrind does not say how many instructions it saw:\n{said}"))
+    parse_instruction_count(&stderr).with_context(|| format!("valgrind reported no instruction count:\n{stderr}"))
 }
 
-/// From a line such as `==1== I refs: 1,234`.
-fn counted(said: &str) -> Option<u64> {
-    let (_, number) = said
+/// Parses a line such as `==1== I refs: 1,234`.
+fn parse_instruction_count(output: &str) -> Option<u64> {
+    let (_, number) = output
         .lines()
         .find_map(|line| line.split_once(" I ")?.1.split_once("refs:"))?;
     number.trim().replace(',', "").parse().ok()
@@ -89,14 +87,17 @@ fn counted(said: &str) -> Option<u64> {
 fn print(before: &Baseline, counts: &Baseline) {
     let header = ["path", "what", "instructions", "baseline", "×"].map(str::to_owned);
     let row = |(name, count): (&str, u64)| {
-        let what = PATHS.iter().find(|path| path.name == name).map_or("", |path| path.what);
-        let known = before.get(name);
-        let times = known.and_then(|known| baseline::times(known, count));
+        let description = PATHS
+            .iter()
+            .find(|path| path.name == name)
+            .map_or("", |path| path.description);
+        let baseline_count = before.get(name);
+        let times = baseline_count.and_then(|baseline_count| baseline::count_ratio(baseline_count, count));
         vec![
             name.to_owned(),
-            what.to_owned(),
+            description.to_owned(),
             count.to_string(),
-            known.map_or_else(|| "–".to_owned(), |known| known.to_string()),
+            baseline_count.map_or_else(|| "–".to_owned(), |baseline_count| baseline_count.to_string()),
             times.map_or_else(|| "–".to_owned(), |times| format!("{times:.2}")),
         ]
     };
@@ -108,11 +109,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_count_is_found_in_what_valgrind_says() {
-        let said = "==7== Cachegrind\n==7== \n==7== I   refs:      12,345,678\n";
-        assert_eq!(counted(said), Some(12_345_678));
-        assert_eq!(counted("==7== I refs:  9\n"), Some(9));
-        assert_eq!(counted("valgrind: no such file\n"), None);
+    fn parses_instruction_count_from_valgrind_output() {
+        let output = "==7== Cachegrind\n==7== \n==7== I   refs:      12,345,678\n";
+        assert_eq!(parse_instruction_count(output), Some(12_345_678));
+        assert_eq!(parse_instruction_count("==7== I refs:  9\n"), Some(9));
+        assert_eq!(parse_instruction_count("valgrind: no such file\n"), None);
     }
 
     #[test]

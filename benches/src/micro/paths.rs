@@ -1,4 +1,4 @@
-//! The hot paths: what a node does for each message or command, cut where one part hands over to the next.
+//! The hot paths: a node's work for each message or command, split at component boundaries.
 
 use std::hint::black_box;
 use std::time::Instant;
@@ -10,121 +10,121 @@ use imap_wire::response::FetchReply;
 use imap_wire::{Event as ImapEvent, ImapServer, SessionState};
 use mail_message::{StructureReader, StructureRow, append_envelope};
 use mail_model::{FlagSet, GroupId, LogIndex, ReplicaId, SeqNum, SystemFlags, Uid};
-use shelf::piece::{self, PiecePlace};
+use shelf::piece::{self, PiecePosition};
 use shelf::{LogEntry, MemDisk, Shelf};
 use smtp_wire::{AuthPolicy, Config, Event, Machine, Profile, Server, Tls, replies};
 
 use super::{groups, store};
 use crate::limits::{BLOB_BYTES, HEAD_BYTES, MESSAGE_BYTES};
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
-/// One of them.
+/// One hot path.
 pub(super) struct Path {
     pub(super) name: &'static str,
-    pub(super) what: &'static str,
-    /// Runs that are counted: enough for the start of the program to matter little.
-    pub(super) times: usize,
+    pub(super) description: &'static str,
+    /// Runs to count: enough to make the startup cost negligible.
+    pub(super) iterations: usize,
     pub(super) run: fn(usize) -> anyhow::Result<()>,
 }
 
 pub(super) const PATHS: &[Path] = &[
     Path {
         name: "imap-parse-fetch",
-        what: "a UID FETCH command with six items becomes an event",
-        times: 1_000,
+        description: "a UID FETCH command with six items becomes an event",
+        iterations: 1_000,
         run: imap_parse_fetch,
     },
     Path {
         name: "imap-write-fetch",
-        what: "a FETCH reply with flags, UID, size and envelope",
-        times: 1_000,
+        description: "a FETCH reply with flags, UID, size and envelope",
+        iterations: 1_000,
         run: imap_write_fetch,
     },
     Path {
         name: "imap-envelope",
-        what: "a stored structure becomes an ENVELOPE",
-        times: 1_000,
+        description: "a stored structure becomes an ENVELOPE",
+        iterations: 1_000,
         run: imap_envelope,
     },
     Path {
         name: "mime-structure",
-        what: "a message of 4 kB in three parts becomes its stored structure",
-        times: 200,
+        description: "a message of 4 kB in three parts becomes its stored structure",
+        iterations: 200,
         run: mime_structure,
     },
     Path {
         name: "lmtp-message",
-        what: "the LMTP machine, from LHLO to the reply to 4 kB",
-        times: 200,
+        description: "the LMTP machine, from LHLO to the reply to 4 kB",
+        iterations: 200,
         run: lmtp_message,
     },
     Path {
         name: "piece-encode",
-        what: "a body of 4 kB is hashed and compressed",
-        times: 200,
+        description: "a body of 4 kB is hashed and compressed",
+        iterations: 200,
         run: piece_encode,
     },
     Path {
         name: "piece-decode",
-        what: "it is decompressed and checked",
-        times: 200,
+        description: "it is decompressed and checked",
+        iterations: 200,
         run: piece_decode,
     },
     Path {
         name: "shelf-append",
-        what: "an entry of 512 + 4,096 bytes, of 64 that share a sync, on a shelf in memory",
-        times: 1_024,
+        description: "an entry of 512 + 4,096 bytes, of 64 that share a sync, on a shelf in memory",
+        iterations: 1_024,
         run: shelf_append,
     },
     Path {
         name: "store-deliver",
-        what: "a delivery of 4 kB, from its octets to the applied command, on a shelf in memory",
-        times: 200,
+        description: "a delivery of 4 kB, from its octets to the applied command, on a shelf in memory",
+        iterations: 200,
         run: store::deliver,
     },
     Path {
         name: "store-select",
-        what: "a mailbox of 200 messages is opened",
-        times: 50,
+        description: "a mailbox of 200 messages is opened",
+        iterations: 50,
         run: store::open,
     },
     Path {
         name: "store-structures",
-        what: "envelopes and structures of 200 messages are read from the store",
-        times: 50,
+        description: "envelopes and structures of 200 messages are read from the store",
+        iterations: 50,
         run: store::read_structures,
     },
     Path {
         name: "store-fields",
-        what: "kept header fields of 200 messages are found, and checked against their rows",
-        times: 50,
-        run: store::read_kept_fields,
+        description: "kept header fields of 200 messages are found, and checked against their rows",
+        iterations: 50,
+        run: store::read_cached_fields,
     },
     Path {
         name: "groups-write",
-        what: "16 groups on three nodes in memory take a command each",
-        times: 30,
+        description: "16 groups on three nodes in memory take a command each",
+        iterations: 30,
         run: groups::write,
     },
     Path {
         name: "groups-read",
-        what: "they confirm a read each",
+        description: "they confirm a read each",
         // Reads take no virtual time, and the runtime allows 100,000 polls at one instant.
-        times: 50,
+        iterations: 50,
         run: groups::read,
     },
     Path {
         name: "groups-idle",
-        what: "they are left alone for a second",
-        times: 60,
+        description: "they are left alone for a second",
+        iterations: 60,
         run: groups::idle,
     },
 ];
 
-/// A message in parts, of the size of a small one.
+/// Returns a small multipart message.
 fn message_in_parts() -> Vec<u8> {
     let (mut text, mut message) = (Vec::new(), Vec::new());
-    Stock::new(MESSAGE_BYTES[0] / 2).write(1, &mut text);
+    MessageGenerator::new(MESSAGE_BYTES[0] / 2).write(1, &mut text);
     message.extend_from_slice(
         b"From: Ann Example <ann@sender.test>\r\nTo: Bob <bob@demo.test>, \"C. D.\" <carl@demo.test>\r\n\
           Cc: =?utf-8?q?J=C3=BCrgen?= <j@demo.test>\r\nSubject: =?utf-8?b?R3LDvMOfZQ==?= from the garden\r\n\
@@ -182,7 +182,7 @@ fn imap_write_fetch(times: usize) -> anyhow::Result<()> {
 
 fn imap_envelope(times: usize) -> anyhow::Result<()> {
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
     let mut reader = StructureReader::new();
     reader.push(&message);
     let row = StructureRow::new(reader.finish()).encode();
@@ -215,20 +215,23 @@ fn lmtp_message(times: usize) -> anyhow::Result<()> {
         auth: AuthPolicy::Hidden,
     };
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
     message.extend_from_slice(b".\r\n");
     let commands = b"LHLO x.test\r\nMAIL FROM:<ann@sender.test> SIZE=4096\r\nRCPT TO:<user1@demo.test>\r\nDATA\r\n";
-    let (now, taken) = (Instant::now(), replies::delivered("1"));
+    let (now, delivered_reply) = (Instant::now(), replies::delivered("1"));
     for _ in 0..times {
         let mut machine = Server::new(config.clone(), now);
         let mut octets = 0;
         for input in [&commands[..], &message] {
-            ensure!(machine.receive(input, now) == input.len(), "the machine takes no more");
+            ensure!(
+                machine.receive(input, now) == input.len(),
+                "the state machine accepts no more input"
+            );
             while let Some(event) = machine.next_event() {
                 match event {
                     Event::Mail(_) | Event::Rcpt(..) | Event::DataStart => machine.accept()?,
                     Event::Chunk(chunk) => octets += black_box(chunk).len(),
-                    Event::DataEnd(_) => drop(machine.conclude(&taken)?),
+                    Event::DataEnd(_) => drop(machine.conclude(&delivered_reply)?),
                     _ => {}
                 }
             }
@@ -241,17 +244,17 @@ fn lmtp_message(times: usize) -> anyhow::Result<()> {
 
 fn piece_encode(times: usize) -> anyhow::Result<()> {
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
     for _ in 0..times {
-        black_box(piece::encode(black_box(&message), PiecePlace::Whole)?);
+        black_box(piece::encode(black_box(&message), PiecePosition::Whole)?);
     }
     Ok(())
 }
 
 fn piece_decode(times: usize) -> anyhow::Result<()> {
     let mut message = Vec::new();
-    Stock::new(MESSAGE_BYTES[0]).write(1, &mut message);
-    let record = piece::encode(&message, PiecePlace::Whole)?.record;
+    MessageGenerator::new(MESSAGE_BYTES[0]).write(1, &mut message);
+    let record = piece::encode(&message, PiecePosition::Whole)?.record;
     for _ in 0..times {
         black_box(piece::decode(black_box(&record))?);
     }

@@ -1,4 +1,4 @@
-//! The mail store above a group that is one replica in memory: no network, no Raft, no disk.
+//! The mail store on a group with one in-memory replica: no network, no Raft, no disk.
 
 use std::hint::black_box;
 use std::sync::Arc;
@@ -11,11 +11,11 @@ use mailstore::{DeliveryId, MailMachine, Mailstore};
 use replication::testing::{MemoryGroups, MemoryReplica};
 
 use crate::limits::{MESSAGE_BYTES, MICRO_MESSAGES};
-use crate::message::Stock;
+use crate::message::MessageGenerator;
 
 const GROUP: GroupId = GroupId(1);
 const ACCOUNT: AccountId = AccountId(11);
-/// When everything happens, in milliseconds since 1970.
+/// The fixed current time, in milliseconds since 1970.
 const NOW_MS: u64 = 1_795_000_000_000;
 
 fn empty_store() -> Mailstore {
@@ -49,7 +49,7 @@ pub(super) fn open(times: usize) -> anyhow::Result<()> {
     })
 }
 
-/// Reads what FETCH ENVELOPE sends of as many messages.
+/// Reads the data for FETCH ENVELOPE of [`MICRO_MESSAGES`] messages.
 pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
     let store = empty_store();
     crate::turns::runtime()?.block_on(async {
@@ -58,19 +58,22 @@ pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
         let view = account.select(inbox()?, SelectMode::ReadOnly).await?;
         let uids: Vec<Uid> = view.entries().iter().map(|entry| entry.uid).collect();
         for _ in 0..times {
-            let mut left = &uids[..];
-            while !left.is_empty() {
-                let (summaries, _) = account.summaries(view.mailbox(), left, true).await?;
-                ensure!(!summaries.is_empty(), "nothing comes any more");
-                left = &left[black_box(summaries).len()..];
+            let mut remaining = &uids[..];
+            while !remaining.is_empty() {
+                let (summaries, _) = account.summaries(view.mailbox(), remaining, true).await?;
+                ensure!(
+                    !summaries.is_empty(),
+                    "the store returned no summaries for the remaining UIDs"
+                );
+                remaining = &remaining[black_box(summaries).len()..];
             }
         }
         Ok(())
     })
 }
 
-/// Reads what a repeated FETCH of header fields sends of as many messages.
-pub(super) fn read_kept_fields(times: usize) -> anyhow::Result<()> {
+/// Reads the data for a repeated FETCH of header fields of [`MICRO_MESSAGES`] messages.
+pub(super) fn read_cached_fields(times: usize) -> anyhow::Result<()> {
     let store = empty_store();
     crate::turns::runtime()?.block_on(async {
         deliver_to_one(&store, MICRO_MESSAGES).await?;
@@ -89,12 +92,15 @@ pub(super) fn read_kept_fields(times: usize) -> anyhow::Result<()> {
         };
         let list = account.field_list(mailbox, b"Date");
         for row in rows().await? {
-            list.keep(&row, b"Date: Wed, 25 Nov 2026 09:00:00 +0000\r\n\r\n");
+            list.insert(&row, b"Date: Wed, 25 Nov 2026 09:00:00 +0000\r\n\r\n");
         }
         for _ in 0..times {
             let rows = rows().await?;
-            let kept = list.leading(rows.iter().map(|row| row.uid));
-            let checked = kept.iter().zip(&rows).filter_map(|(fields, row)| fields.checked(row));
+            let cached = list.get_leading(rows.iter().map(|row| row.uid));
+            let checked = cached
+                .iter()
+                .zip(&rows)
+                .filter_map(|(fields, row)| fields.verified_bytes(row));
             ensure!(checked.count() == MICRO_MESSAGES, "fields are missing");
         }
         Ok(())
@@ -107,9 +113,9 @@ fn inbox() -> anyhow::Result<MailboxName> {
 
 async fn deliver_to_one(store: &Mailstore, messages: usize) -> anyhow::Result<()> {
     store.account(ACCOUNT, GROUP).ensure(None).await?;
-    let (stock, mut message) = (Stock::new(MESSAGE_BYTES[0]), Vec::new());
+    let (generator, mut message) = (MessageGenerator::new(MESSAGE_BYTES[0]), Vec::new());
     for number in 0..messages as u64 {
-        stock.write(number, &mut message);
+        generator.write(number, &mut message);
         let mut writer = store.body_writer([GROUP]);
         writer.push(&message).await?;
         let body = writer.finish().await?;
@@ -118,12 +124,12 @@ async fn deliver_to_one(store: &Mailstore, messages: usize) -> anyhow::Result<()
             group: GROUP,
             prefix: b"Return-Path: <ann@sender.test>\r\nDelivered-To: user1@demo.test\r\n".to_vec(),
             path: "user1@demo.test".to_owned(),
-            has_room: true,
-            asked: None,
+            has_free_quota: true,
+            requested_dsn: None,
             is_junk: false,
         };
         let delivered = store.deliver(body, &delivery(number), &[recipient]).await;
-        let answer = delivered.answers.into_iter().next().context("no answer")?;
+        let answer = delivered.results.into_iter().next().context("no answer")?;
         ensure!(black_box(answer).is_ok(), "a message was not delivered");
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! The mail server of all living domains. It takes every message, keeps none, and notes when each came.
+//! The mail server of all live domains. It accepts and discards every message, and records its arrival time.
 
 use std::collections::HashSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,18 +11,18 @@ use tokio::task::JoinHandle;
 
 use crate::lmtp::Stamp;
 
-/// As large as Linux lets it be by default.
+/// The default maximum on Linux.
 const BACKLOG: u32 = 4_096;
 
-/// See the module.
+/// An SMTP sink that records arrival times.
 pub(super) struct Receiver {
     arrivals: Arc<Mutex<Arrivals>>,
-    listening: JoinHandle<()>,
+    accept_task: JoinHandle<()>,
 }
 
 struct Arrivals {
-    began: Instant,
-    last: Instant,
+    start_time: Instant,
+    last_arrival: Instant,
     numbers: HashSet<u64>,
     /// In seconds, one for each arrival.
     delays: Vec<f64>,
@@ -33,47 +33,50 @@ impl Receiver {
     pub(super) async fn start() -> anyhow::Result<Self> {
         let socket = TcpSocket::new_v4()?;
         socket.set_reuseaddr(true)?;
-        socket.bind(([0; 4], 25).into()).context("take port 25")?;
+        socket.bind(([0; 4], 25).into()).context("bind port 25")?;
         let (listener, began) = (socket.listen(BACKLOG)?, Instant::now());
         let arrivals = Arc::new(Mutex::new(Arrivals {
-            began,
-            last: began,
+            start_time: began,
+            last_arrival: began,
             numbers: HashSet::new(),
             delays: Vec::new(),
         }));
         let shared = arrivals.clone();
         let listening = tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                // A message that a broken session loses is missed in the end.
+                // If a broken session loses a message, the final count shows it.
                 tokio::spawn(session(stream, shared.clone()));
             }
         });
-        Ok(Self { arrivals, listening })
+        Ok(Self {
+            arrivals,
+            accept_task: listening,
+        })
     }
 
-    /// From when the stamps of messages have to count.
-    pub(super) fn began(&self) -> Instant {
-        lock(&self.arrivals).began
+    /// The instant to which message stamps must be relative.
+    pub(super) fn start_time(&self) -> Instant {
+        lock(&self.arrivals).start_time
     }
 
-    /// Messages that have come.
+    /// Returns the number of messages received.
     pub(super) fn count(&self) -> usize {
         lock(&self.arrivals).numbers.len()
     }
 
-    /// Stops listening. Returns when the last message came, and all delays in ascending order.
+    /// Stops listening. Returns the arrival time of the last message, and all delays in ascending order.
     ///
     /// # Errors
-    /// When a message came twice.
+    /// When a message arrived twice.
     pub(super) async fn finish(self) -> anyhow::Result<(Instant, Vec<f64>)> {
-        self.listening.abort();
-        // It ends as cancelled, and frees the port.
-        let _ = self.listening.await;
+        self.accept_task.abort();
+        // The task ends as cancelled, which frees the port.
+        let _ = self.accept_task.await;
         let mut arrivals = lock(&self.arrivals);
-        let doubles = arrivals.delays.len() - arrivals.numbers.len();
-        ensure!(doubles == 0, "{doubles} messages came twice");
+        let duplicates = arrivals.delays.len() - arrivals.numbers.len();
+        ensure!(duplicates == 0, "{duplicates} messages arrived twice");
         arrivals.delays.sort_by(f64::total_cmp);
-        Ok((arrivals.last, std::mem::take(&mut arrivals.delays)))
+        Ok((arrivals.last_arrival, std::mem::take(&mut arrivals.delays)))
     }
 }
 
@@ -97,8 +100,11 @@ async fn session(stream: TcpStream, arrivals: Arc<Mutex<Arrivals>>) -> anyhow::R
             b".\r\n" if std::mem::take(&mut is_in_message) => {
                 let Stamp { number, sent_ms } = stamp.take().context("a message without a recipient")?;
                 let mut arrivals = lock(&arrivals);
-                let delay = arrivals.began.elapsed().saturating_sub(Duration::from_millis(sent_ms));
-                arrivals.last = Instant::now();
+                let delay = arrivals
+                    .start_time
+                    .elapsed()
+                    .saturating_sub(Duration::from_millis(sent_ms));
+                arrivals.last_arrival = Instant::now();
                 arrivals.numbers.insert(number);
                 arrivals.delays.push(delay.as_secs_f64());
                 "250 2.0.0 taken\r\n"

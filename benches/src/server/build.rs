@@ -1,4 +1,4 @@
-//! Which programs a cluster of Holdfast runs.
+//! Selects the binaries that a Holdfast cluster runs.
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -14,29 +14,29 @@ const NODE: &str = "holdfast-node";
 #[derive(Clone, Debug)]
 pub(crate) struct Build {
     pub(crate) dir: PathBuf,
-    /// Whether `--beside` has named it.
-    pub(crate) is_second: bool,
-    /// What the programs go by.
+    /// Whether this is the build given with `--beside`.
+    pub(crate) is_second_build: bool,
+    /// The clock that the programs use.
     pub(super) clock: Clock,
 }
 
 impl Build {
-    /// The programs in the directory of this one.
-    pub(crate) fn own() -> anyhow::Result<Self> {
+    /// Returns the build under test: the binaries in the directory `BENCH_PROGRAMS`, or else those next to this executable.
+    pub(crate) fn under_test() -> anyhow::Result<Self> {
         let mut dir = std::env::current_exe().context("find this program")?;
         dir.pop();
         Ok(Self {
-            dir,
-            is_second: false,
+            dir: std::env::var_os("BENCH_PROGRAMS").map_or(dir, PathBuf::from),
+            is_second_build: false,
             clock: Clock::default(),
         })
     }
 
-    /// Reads the value of `--beside`. Both programs have to be there.
+    /// Parses the value of `--beside`. Both programs must exist.
     pub(crate) fn second(dir: &str) -> anyhow::Result<Self> {
         let build = Self {
             dir: std::path::absolute(dir)?,
-            is_second: true,
+            is_second_build: true,
             clock: Clock::default(),
         };
         for program in [build.dir.join(TOOL), build.dir.join(NODE)] {

@@ -1,4 +1,4 @@
-//! A server's clock that is days ahead of the machine's, by the library of `clock.c`. Timers and the times of files stay as they are.
+//! Sets a server's clock days ahead, using the library in `clock.c`. Timers and file times are unaffected.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -7,7 +7,7 @@ use std::process::Command;
 
 use anyhow::{Context, ensure};
 
-use super::process::succeed;
+use super::process::run_checked;
 
 const DAY_SECONDS: u64 = 86_400;
 
@@ -18,10 +18,10 @@ pub(crate) struct Clock {
 }
 
 impl Clock {
-    /// Compiles the library in `dir`, where it has to stay.
+    /// Compiles the library into `dir`, where it must remain.
     ///
     /// # Errors
-    /// When it cannot be compiled, or has no effect: the loader only warns of a library that it cannot load.
+    /// When compilation fails, or the library has no effect: the loader only warns if it cannot load a library.
     pub(crate) fn ahead(days: u64, dir: &Path) -> anyhow::Result<Self> {
         let (source, library) = (dir.join("clock.c"), std::path::absolute(dir.join("clock.so"))?);
         fs::write(&source, include_str!("clock.c")).with_context(|| format!("write {}", source.display()))?;
@@ -33,20 +33,20 @@ impl Clock {
             &format!("-DAHEAD={}", days * DAY_SECONDS),
             "-o",
         ]);
-        succeed(compiler.arg(&library).arg(source))?;
+        run_checked(compiler.arg(&library).arg(source))?;
         let clock = Self { preload: Some(library) };
         let now = Self::default().seconds()?;
         ensure!(clock.seconds()? >= now + days * DAY_SECONDS, "the clock cannot be set");
         Ok(clock)
     }
 
-    /// Since 1970.
+    /// Returns this clock's seconds since 1970.
     fn seconds(&self) -> anyhow::Result<u64> {
-        let said = succeed(self.command("date").arg("+%s"))?;
-        String::from_utf8_lossy(&said).trim().parse().context("read the time")
+        let output = run_checked(self.command("date").arg("+%s"))?;
+        String::from_utf8_lossy(&output).trim().parse().context("read the time")
     }
 
-    /// A program that goes by this clock.
+    /// Returns a command that runs `program` with this clock.
     pub(super) fn command(&self, program: impl AsRef<OsStr>) -> Command {
         let mut command = Command::new(program);
         command.envs(self.preload.iter().map(|library| ("LD_PRELOAD", library)));

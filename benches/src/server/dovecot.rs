@@ -1,5 +1,5 @@
-//! Dovecot from the distribution, with a configuration of its own below the run's directory: sdbox, every write synced,
-//! ports on loopback, any account, all of one system user. What its packages set up is neither used nor touched.
+//! Runs the distribution's Dovecot with a private configuration below the run's directory: sdbox, a sync for every write,
+//! loopback ports, and any account name, all under one system user. The packaged configuration is neither used nor modified.
 
 use std::fs::{self, DirBuilder};
 use std::net::{SocketAddr, TcpListener};
@@ -11,11 +11,11 @@ use anyhow::{Context, ensure};
 use nix::unistd::{Group, Uid, User, getgid, getuid};
 
 use super::process::{Process, wait_listening};
-use super::{Again, Clock, Server, loopback};
+use super::{Clock, Launcher, Server, loopback};
 use crate::limits::{CONNECTIONS, IDLE_SESSIONS, MIXED_CLIENTS};
 
-/// The user that the packages make for Dovecot; owns the mail when this program runs as root, which Dovecot does not let
-/// own any.
+/// The user that Dovecot's packages create. It owns the mail when this program runs as root, because Dovecot does not allow root
+/// to own mail.
 const SYSTEM_USER: &str = "dovecot";
 
 pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
@@ -23,17 +23,18 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
     let version = Command::new(&program).arg("--version").output();
     let version = String::from_utf8_lossy(&version.context("ask Dovecot for its version")?.stdout).into_owned();
     let owner = Owner::find()?;
-    ensure_passable(dir)?;
-    // Its processes run as several users and have to get through.
+    ensure_traversable(dir)?;
+    // Dovecot's processes run as several users, which all must be able to traverse the directory.
     DirBuilder::new()
         .mode(0o755)
         .create(dir)
         .with_context(|| format!("make {}", dir.display()))?;
     let mail = dir.join("mail");
     fs::create_dir(&mail).with_context(|| format!("make {}", mail.display()))?;
-    chown(&mail, Some(owner.uid), Some(owner.gid)).with_context(|| format!("give away {}", mail.display()))?;
+    chown(&mail, Some(owner.uid), Some(owner.gid))
+        .with_context(|| format!("change the owner of {}", mail.display()))?;
     let certificate = rcgen::generate_simple_self_signed(["localhost".to_owned()]).context("make a certificate")?;
-    let trusted = dir.join("certificate.pem");
+    let certificate_path = dir.join("certificate.pem");
     let ports = Ports {
         lmtp: free_address()?,
         imap: free_address()?,
@@ -41,55 +42,55 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         pop3: free_address()?,
     };
     let texts = [
-        (trusted.clone(), certificate.cert.pem()),
+        (certificate_path.clone(), certificate.cert.pem()),
         (dir.join("key.pem"), certificate.signing_key.serialize_pem()),
         (dir.join("dovecot.conf"), configuration(dir, &owner, &ports)),
     ];
     for (file, text) in texts {
         fs::write(&file, text).with_context(|| format!("write {}", file.display()))?;
     }
-    let again = Master {
+    let launcher = Master {
         program,
         dir: dir.to_owned(),
         ports,
         clock: Clock::default(),
     };
-    let mut processes = again.launch().context("start Dovecot")?;
-    again.wait_ready(&mut processes).context("start Dovecot")?;
+    let mut processes = launcher.launch().context("start Dovecot")?;
+    launcher.wait_ready(&mut processes).context("start Dovecot")?;
     let version = version.split_whitespace().next().unwrap_or_default();
     Ok(Server {
         name: "Dovecot".to_owned(),
         description: format!("Dovecot {version}, sdbox, mail_fsync=always, one copy"),
-        is_second: false,
+        is_second_build: false,
         smtp: Vec::new(),
         lmtp: vec![ports.lmtp],
         imap: vec![ports.imap],
         imaps: vec![ports.imaps],
         pop3: vec![ports.pop3],
-        trusted,
+        trust_anchor: certificate_path,
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),
         processes,
-        again: Box::new(again),
+        launcher: Box::new(launcher),
     })
 }
 
-/// Its processes may be of another user than this one.
-fn ensure_passable(dir: &Path) -> anyhow::Result<()> {
-    for above in dir.ancestors().skip(1) {
-        let mode = fs::metadata(above)
-            .with_context(|| format!("look at {}", above.display()))?
+/// Dovecot's processes may run as a different user than this process.
+fn ensure_traversable(dir: &Path) -> anyhow::Result<()> {
+    for ancestor in dir.ancestors().skip(1) {
+        let mode = fs::metadata(ancestor)
+            .with_context(|| format!("stat {}", ancestor.display()))?
             .mode();
         ensure!(
             mode & 0o001 != 0,
-            "Dovecot's users cannot pass {}: name a directory below others with --dir DIR",
-            above.display()
+            "Dovecot's users cannot traverse {}: choose a directory with other parents using --dir DIR",
+            ancestor.display()
         );
     }
     Ok(())
 }
 
-/// Where it listens.
+/// Dovecot's listening addresses.
 #[derive(Clone, Copy)]
 struct Ports {
     lmtp: SocketAddr,
@@ -106,7 +107,7 @@ struct Master {
     clock: Clock,
 }
 
-impl Again for Master {
+impl Launcher for Master {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
         let mut command = self.clock.command(&self.program);
         let file = self.dir.join("dovecot.conf");
@@ -115,7 +116,7 @@ impl Again for Master {
     }
 
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()> {
-        let master = processes.first_mut().context("it was not started")?;
+        let master = processes.first_mut().context("Dovecot was not started")?;
         for address in [self.ports.lmtp, self.ports.imap, self.ports.imaps, self.ports.pop3] {
             wait_listening(master, address, &self.dir.join("log"))?;
         }
@@ -130,18 +131,18 @@ impl Again for Master {
 
 fn program() -> anyhow::Result<PathBuf> {
     let path = std::env::var_os("PATH").unwrap_or_default();
-    let mut places: Vec<PathBuf> = std::env::split_paths(&path).collect();
-    places.extend(["/usr/sbin".into(), "/usr/local/sbin".into()]);
-    let found = places
+    let mut search_dirs: Vec<PathBuf> = std::env::split_paths(&path).collect();
+    search_dirs.extend(["/usr/sbin".into(), "/usr/local/sbin".into()]);
+    let found = search_dirs
         .iter()
-        .map(|place| place.join("dovecot"))
+        .map(|dir| dir.join("dovecot"))
         .find(|file| file.is_file());
     found.context(
         "there is no Dovecot: install dovecot-lmtpd, dovecot-imapd and dovecot-pop3d, or leave it out of --servers",
     )
 }
 
-/// Whose the mail is, and as whom Dovecot's processes run.
+/// The user that owns the mail and runs Dovecot's processes.
 struct Owner {
     uid: u32,
     gid: u32,
@@ -158,7 +159,7 @@ impl Owner {
         };
         let gid = if getuid().is_root() { user.gid } else { getgid() };
         let group = Group::from_gid(gid)?.context("this group has no name")?;
-        ensure!(user.uid != Uid::from_raw(0), "mail may not be root's");
+        ensure!(user.uid != Uid::from_raw(0), "root must not own the mail");
         Ok(Self {
             uid: user.uid.as_raw(),
             gid: gid.as_raw(),
@@ -168,7 +169,7 @@ impl Owner {
     }
 }
 
-/// A port that nothing uses now.
+/// Returns an address with a currently unused port.
 fn free_address() -> anyhow::Result<SocketAddr> {
     let listener = TcpListener::bind(loopback(0)).context("find a free port")?;
     Ok(listener.local_addr()?)
@@ -179,9 +180,8 @@ fn configuration(dir: &Path, owner: &Owner, ports: &Ports) -> String {
     let dir = dir.display();
     let connections = CONNECTIONS.into_iter().max().unwrap_or(1);
     let sessions = IDLE_SESSIONS[0] + 100;
-    // Log-in processes that take many connections each, and others that wait beforehand and are used again, spare each
-    // log-in two forks: what its manual calls the high-performance mode. Passwords are in clear text here, so that
-    // nobody hashes.
+    // This is what Dovecot's manual calls high-performance mode. Login processes serve many connections each, and the other
+    // processes are pre-forked and reused, which saves two forks per login. Passwords are in clear text to avoid hashing.
     format!(
         "\
 protocols = lmtp imap pop3

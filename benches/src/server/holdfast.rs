@@ -1,5 +1,5 @@
-//! Holdfast as `holdfast demo` runs it: the same program, the same cluster file, one process per node. When it is started
-//! anew, its nodes are started as an operator starts them, without the demo, which asks them how they are.
+//! Runs Holdfast with `holdfast demo`: the same program, the same cluster file, one process per node. On a restart the nodes are
+//! started directly, as an operator would start them, without the demo, which polls their status.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{BufRead, BufReader, Write};
@@ -12,29 +12,29 @@ use std::time::Instant;
 use anyhow::{Context, bail, ensure};
 use serde_json::Value;
 
-use super::process::{Process, stop_all, succeed, wait_listening};
-use super::{Again, Build, Clock, Halt, Server, loopback};
-use crate::limits::{ACCOUNTS, LOOK_EVERY, START_WITHIN};
+use super::process::{Process, run_checked, stop_all, wait_listening};
+use super::{Build, Clock, Launcher, Server, StopMode, loopback};
+use crate::limits::{ACCOUNTS, POLL_INTERVAL, START_TIMEOUT};
 
 const SMTP: u16 = 25;
 const LMTP: u16 = 24;
 const IMAP: u16 = 143;
 const IMAPS: u16 = 993;
 const POP3: u16 = 110;
-/// What the ports of node n are above those of the one before.
+/// The port offset between consecutive nodes.
 const PORT_STEP: u16 = 1_000;
 
-/// A demo: its nodes, the shelves of each, its mail groups, and where its ports start.
+/// The layout of a demo: nodes, shelves per node, mail groups and base port.
 #[derive(Clone, Copy)]
-pub(crate) struct Shape {
+pub(crate) struct Topology {
     pub(crate) nodes: u16,
     pub(crate) shelves: u16,
     pub(crate) groups: u16,
     pub(crate) base_port: u16,
 }
 
-impl Shape {
-    /// What tables call it.
+impl Topology {
+    /// Returns the name used in tables.
     pub(crate) fn name(&self) -> String {
         match (self.nodes, self.shelves) {
             (1, 1) => "one node".to_owned(),
@@ -43,26 +43,26 @@ impl Shape {
         }
     }
 
-    fn at(&self, node: u16, port: u16) -> std::net::SocketAddr {
+    fn address(&self, node: u16, port: u16) -> std::net::SocketAddr {
         loopback(self.base_port + PORT_STEP * node + port)
     }
 
-    fn at_all(&self, port: u16) -> Vec<std::net::SocketAddr> {
-        (1..=self.nodes).map(|node| self.at(node, port)).collect()
+    fn all_addresses(&self, port: u16) -> Vec<std::net::SocketAddr> {
+        (1..=self.nodes).map(|node| self.address(node, port)).collect()
     }
 }
 
-pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<Server> {
-    let name = shape.name() + if build.is_second { " (second build)" } else { "" };
+pub(super) fn start(dir: &Path, topology: Topology, build: &Build) -> anyhow::Result<Server> {
+    let name = topology.name() + if build.is_second_build { " (second build)" } else { "" };
     fs::create_dir_all(dir).with_context(|| format!("make {}", dir.display()))?;
     let log = dir.with_extension("log");
     let mut command = build.tool();
     let numbers = [
-        ("--nodes", u32::from(shape.nodes)),
-        ("--shelves", u32::from(shape.shelves)),
-        ("--groups", u32::from(shape.groups)),
+        ("--nodes", u32::from(topology.nodes)),
+        ("--shelves", u32::from(topology.shelves)),
+        ("--groups", u32::from(topology.groups)),
         ("--accounts", u32::try_from(ACCOUNTS).context("a number of accounts")?),
-        ("--base-port", u32::from(shape.base_port)),
+        ("--base-port", u32::from(topology.base_port)),
     ];
     command.arg("--dir").arg(dir).arg("demo");
     for (option, number) in numbers {
@@ -75,15 +75,15 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
     let mut process = Process::start(command).context("build it with cargo build -p cli -p node")?;
     let out = process.child.stdout.take().context("a process without output")?;
     let (sender, lines) = mpsc::channel();
-    // Reads on to the end, so that the demo never waits for its screen.
+    // Drain the output, so that the demo never blocks on writing it.
     thread::spawn(move || {
         for line in BufReader::new(out).lines().map_while(Result::ok) {
-            // Nobody listens any more once it is ready.
+            // The receiver is dropped once the demo is ready.
             let _ = sender.send(line);
         }
     });
-    let said = wait_ready(&lines, &log).with_context(|| format!("start Holdfast with {name}"))?;
-    let key_line = said.iter().find(|line| line.starts_with("recovery key"));
+    let output_lines = wait_ready(&lines, &log).with_context(|| format!("start Holdfast with {name}"))?;
+    let key_line = output_lines.iter().find(|line| line.starts_with("recovery key"));
     let pid = |node: u16| {
         let file = dir.join(format!("n{node}/pid"));
         let text = fs::read_to_string(&file).with_context(|| format!("read {}", file.display()))?;
@@ -92,24 +92,24 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
     Ok(Server {
         description: format!(
             "Holdfast, {} groups, every message on {} of {} shelves, programs in {}",
-            shape.groups,
-            (shape.nodes * shape.shelves).min(3),
-            shape.nodes * shape.shelves,
+            topology.groups,
+            (topology.nodes * topology.shelves).min(3),
+            topology.nodes * topology.shelves,
             build.dir.display()
         ),
-        is_second: build.is_second,
-        smtp: shape.at_all(SMTP),
-        lmtp: shape.at_all(LMTP),
-        imap: shape.at_all(IMAP),
-        imaps: shape.at_all(IMAPS),
-        pop3: shape.at_all(POP3),
-        trusted: dir.join("n1/ca.pem"),
+        is_second_build: build.is_second_build,
+        smtp: topology.all_addresses(SMTP),
+        lmtp: topology.all_addresses(LMTP),
+        imap: topology.all_addresses(IMAP),
+        imaps: topology.all_addresses(IMAPS),
+        pop3: topology.all_addresses(POP3),
+        trust_anchor: dir.join("n1/ca.pem"),
         dir: dir.to_owned(),
-        roots: (1..=shape.nodes).map(pid).collect::<anyhow::Result<_>>()?,
+        roots: (1..=topology.nodes).map(pid).collect::<anyhow::Result<_>>()?,
         processes: vec![process],
-        again: Box::new(Nodes {
+        launcher: Box::new(Nodes {
             dir: dir.to_owned(),
-            shape,
+            topology,
             build: build.clone(),
             recovery_key: key_line.and_then(|line| Some(line.rsplit_once(' ')?.1.to_owned())),
         }),
@@ -117,17 +117,17 @@ pub(super) fn start(dir: &Path, shape: Shape, build: &Build) -> anyhow::Result<S
     })
 }
 
-/// Returns the lines that came before.
+/// Waits until the demo is ready. Returns the lines that it printed before.
 fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String>> {
-    let deadline = Instant::now() + START_WITHIN;
-    let mut seen = Vec::new();
+    let deadline = Instant::now() + START_TIMEOUT;
+    let mut output_lines = Vec::new();
     loop {
         match lines.recv_timeout(deadline.saturating_duration_since(Instant::now())) {
-            Ok(line) if line.starts_with("ready") => return Ok(seen),
-            Ok(line) => seen.push(line),
+            Ok(line) if line.starts_with("ready") => return Ok(output_lines),
+            Ok(line) => output_lines.push(line),
             Err(_) => {
                 let log = fs::read_to_string(log).unwrap_or_default();
-                bail!("it does not get ready:\n{}\n{log}", seen.join("\n"));
+                bail!("the demo did not become ready:\n{}\n{log}", output_lines.join("\n"));
             }
         }
     }
@@ -136,28 +136,31 @@ fn wait_ready(lines: &Receiver<String>, log: &Path) -> anyhow::Result<Vec<String
 /// The nodes of a demo that was stopped.
 struct Nodes {
     dir: PathBuf,
-    shape: Shape,
+    topology: Topology,
     build: Build,
     recovery_key: Option<String>,
 }
 
-impl Again for Nodes {
+impl Launcher for Nodes {
     fn launch(&self) -> anyhow::Result<Vec<Process>> {
-        (1..=self.shape.nodes)
+        (1..=self.topology.nodes)
             .map(|node| start_node(&self.build, &self.dir, node))
             .collect()
     }
 
-    /// Every node listens, and every group is led.
+    /// Waits until every node listens and every group has a leader.
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()> {
         for (node, process) in (1..).zip(processes) {
             let log = self.dir.join(format!("n{node}/log"));
-            wait_listening(process, self.shape.at(node, IMAP), &log)?;
+            wait_listening(process, self.topology.address(node, IMAP), &log)?;
         }
-        let deadline = Instant::now() + START_WITHIN;
+        let deadline = Instant::now() + START_TIMEOUT;
         while !tool(&self.build, &self.dir, &["status"])?.status.success() {
-            ensure!(Instant::now() < deadline, "its groups have no leaders");
-            thread::sleep(LOOK_EVERY);
+            ensure!(
+                Instant::now() < deadline,
+                "timed out waiting for all groups to have leaders"
+            );
+            thread::sleep(POLL_INTERVAL);
         }
         Ok(())
     }
@@ -167,56 +170,64 @@ impl Again for Nodes {
         Ok(())
     }
 
-    fn lose_a_shelf(&self, processes: &mut [Process]) -> anyhow::Result<()> {
-        let (node, last) = (self.shape.nodes, processes.last_mut().context("it does not run")?);
-        stop_all(std::slice::from_mut(last), Halt::Killed)?;
+    fn destroy_shelf(&self, processes: &mut [Process]) -> anyhow::Result<()> {
+        let (node, last) = (
+            self.topology.nodes,
+            processes.last_mut().context("the cluster is not running")?,
+        );
+        stop_all(std::slice::from_mut(last), StopMode::Killed)?;
         let shelf = self.dir.join(format!("n{node}/shelf1"));
         fs::remove_dir_all(&shelf)
             .and_then(|()| fs::create_dir(&shelf))
             .with_context(|| format!("empty {}", shelf.display()))?;
         *last = start_node(&self.build, &self.dir, node)?;
-        wait_listening(last, self.shape.at(node, IMAP), &self.dir.join(format!("n{node}/log")))?;
-        self.ask(&["shelf", "replace", &format!("n{node}/shelf1")]).map(drop)
+        wait_listening(
+            last,
+            self.topology.address(node, IMAP),
+            &self.dir.join(format!("n{node}/log")),
+        )?;
+        self.run_tool(&["shelf", "replace", &format!("n{node}/shelf1")])
+            .map(drop)
     }
 
     fn add_node(&mut self, processes: &mut Vec<Process>) -> anyhow::Result<()> {
-        self.shape.nodes += 1;
-        let (node, name) = (self.shape.nodes, format!("n{}", self.shape.nodes));
+        self.topology.nodes += 1;
+        let (node, name) = (self.topology.nodes, format!("n{}", self.topology.nodes));
         let table = format!(
             "\n[[node]]\nname = '{name}'\nhost = '127.0.0.1'\nbind = ['127.0.0.1']\nbase_port = {}\nstate_dir = '{name}'\n\
              shelf = [{{ name = 'shelf1', path = '{name}-shelf1' }}]\n",
-            self.shape.at(node, 0).port()
+            self.topology.address(node, 0).port()
         );
         add_to_cluster_file(&self.dir, &table)?;
         let key = self.dir.with_extension("key");
         fs::write(
             &key,
-            self.recovery_key.as_ref().context("the demo told no recovery key")?,
+            self.recovery_key.as_ref().context("the demo printed no recovery key")?,
         )?;
         let mut add = tool_command(&self.build, &self.dir, &["node", "add", &name, "--here"]);
-        succeed(add.stdin(File::open(&key)?))?;
-        succeed(node_command(&self.build, &self.dir, node).arg("--init-shelves"))?;
+        run_checked(add.stdin(File::open(&key)?))?;
+        run_checked(node_command(&self.build, &self.dir, node).arg("--init-shelves"))?;
         processes.push(start_node(&self.build, &self.dir, node)?);
         self.wait_ready(processes)
     }
 
-    fn ask(&self, arguments: &[&str]) -> anyhow::Result<Value> {
-        let said = succeed(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
-        serde_json::from_slice(&said).context("read what the tool says")
+    fn run_tool(&self, arguments: &[&str]) -> anyhow::Result<Value> {
+        let stdout = run_checked(tool_command(&self.build, &self.dir, arguments).arg("--json"))?;
+        serde_json::from_slice(&stdout).context("parse the tool's output")
     }
 
-    fn is_whole(&self) -> anyhow::Result<bool> {
-        let told = tool(&self.build, &self.dir, &["status", "--json"])?;
-        let status: Value = serde_json::from_slice(&told.stdout).context("read what the tool says")?;
-        let runs = |replica: &&Value| replica["state"] == "leader" || replica["state"] == "follower";
-        let is_whole = |group: &Value| {
+    fn is_fully_replicated(&self) -> anyhow::Result<bool> {
+        let output = tool(&self.build, &self.dir, &["status", "--json"])?;
+        let status: Value = serde_json::from_slice(&output.stdout).context("parse the tool's output")?;
+        let is_running = |replica: &&Value| replica["state"] == "leader" || replica["state"] == "follower";
+        let has_all_replicas = |group: &Value| {
             group["replicas"]
                 .as_array()
-                .is_some_and(|of| of.iter().filter(runs).count() == 3)
+                .is_some_and(|replicas| replicas.iter().filter(is_running).count() == 3)
         };
         Ok(status["groups"]
             .as_array()
-            .is_some_and(|groups| groups.iter().all(is_whole)))
+            .is_some_and(|groups| groups.iter().all(has_all_replicas)))
     }
 }
 

@@ -1,11 +1,11 @@
-//! Faults at length: many simulated runs, or many rounds of faults on real clusters. Says which seed failed and how to run it
-//! again. And upgrades from the programs of other commits.
+//! Long-running fault tests: many simulated runs, or many rounds of faults on real clusters. Reports which seed failed and how to
+//! rerun it. Also tests upgrades from the binaries of other commits.
 
 use std::fmt::Display;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use chaos_tests::campaign::{self, Harm};
+use chaos_tests::campaign::{self, FaultKind};
 use chaos_tests::imap_model::{self, Groups, Simulator};
 use chaos_tests::machines;
 use chaos_tests::openings::{self, Sample};
@@ -15,7 +15,7 @@ use chaos_tests::sim::{self, Shape};
 use chaos_tests::upgrade;
 use clap::{Parser, Subcommand, ValueEnum};
 
-/// Puts clusters under faults and checks that nothing acknowledged is lost, doubled or changed.
+/// Injects faults into clusters and checks that nothing acknowledged is lost, duplicated or changed.
 #[derive(Parser)]
 struct Args {
     #[command(subcommand)]
@@ -30,27 +30,27 @@ enum Command {
         /// First seed
         #[arg(long, default_value_t = 1)]
         seed: u64,
-        /// How many seeds, one after the other
+        /// Number of consecutive seeds
         #[arg(long, default_value_t = 20)]
         runs: u64,
     },
-    /// Strike real clusters on this machine, round by round, while mail comes in
+    /// Inject faults into real clusters on this machine, round by round, under delivery load
     #[command(after_help = "Example: chaos campaign --seed 1 --runs 3 --rounds 20 --harm power-cut")]
     Campaign {
-        /// Decides what strikes whom when, and what is sent; each run has the next one
+        /// Seed for the fault schedule and the messages; each further run uses the next seed
         #[arg(long, default_value_t = 1)]
         seed: u64,
-        /// How many clusters, one after the other
+        /// Number of clusters, run one after the other
         #[arg(long, default_value_t = 1)]
         runs: u64,
-        /// How many rounds for each
+        /// Number of rounds for each cluster
         #[arg(long, default_value_t = 20)]
         rounds: u32,
-        /// What may strike; may be given again [default: everything]
+        /// Fault to inject; may be repeated [default: everything]
         #[arg(long = "harm", value_enum)]
-        harms: Vec<Harm>,
+        harms: Vec<FaultKind>,
     },
-    /// Judge every IMAP response by a model, while clients at different nodes overlap and faults strike
+    /// Check every IMAP response against a model, with concurrent clients at different nodes and injected faults
     #[command(after_help = "Example: chaos imap-model --runs 10000")]
     ImapModel {
         /// First seed
@@ -62,63 +62,64 @@ enum Command {
         /// Run real processes and kill them, instead of the simulator
         #[arg(long)]
         real: bool,
-        /// In the simulator, multiples of N have real replication, and other seeds have replicas that only lag
-        #[arg(long, value_name = "N", default_value_t = RAFT_EVERY, conflicts_with = "real")]
+        /// In the simulator, seeds that are multiples of N use real replication; the others use replicas that only lag
+        #[arg(long, value_name = "N", default_value_t = RAFT_SEED_INTERVAL, conflicts_with = "real")]
         raft_every: u64,
     },
     /// Open a shelf under one fault at a time: each read and listing wrong once, each header bit, each file damaged
     #[command(after_help = "Example: chaos openings --per-kind 50")]
     Openings {
-        /// Decides the order of the cases
+        /// Seed for the order of the cases
         #[arg(long, default_value_t = 1)]
         seed: u64,
         /// How many cases of each kind [default: all]
         #[arg(long, value_name = "N")]
         per_kind: Option<usize>,
     },
-    /// What `openings` starts to use the shelf
+    /// The child process that `openings` starts to use the shelf
     #[command(hide = true)]
     UseShelf { task: openings::user::Task, root: PathBuf },
-    /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on machines of namespaces; then cut a sender off
+    /// Send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS, on hosts in namespaces; then cut a sender off
     Routes,
     /// Send ordinary and awkward messages through every way in and out of a node and of Postfix, and compare what arrives
     BesidePostfix,
-    /// Measure how long groups take no writes when the shelf or node fails that leads them
+    /// Measure how long groups accept no writes after their leader's shelf or node fails
     #[command(after_help = "Example: chaos outages --harm link-cut --times 20")]
     Outages {
-        /// What is done
-        #[arg(long, value_enum, default_value_t = outage::Harm::LinkCut)]
-        harm: outage::Harm,
-        /// How often
+        /// Fault to inject
+        #[arg(long, value_enum, default_value_t = outage::FaultKind::LinkCut)]
+        harm: outage::FaultKind,
+        /// Number of repetitions
         #[arg(long, default_value_t = 20)]
         times: usize,
     },
-    /// Strike the node that sends mail to another site, while the far side holds back its 250
+    /// Inject a fault into the node that sends mail to another site, while the remote server delays its 250
     #[command(after_help = "Example: chaos sending --times 3 --harm freeze")]
     Sending {
-        /// What is done; may be given again [default: everything]
+        /// Fault to inject; may be repeated [default: everything]
         #[arg(long = "harm", value_enum)]
-        harms: Vec<sending::Harm>,
-        /// How often each
+        harms: Vec<sending::SenderFault>,
+        /// Number of repetitions of each fault
         #[arg(long, default_value_t = 1)]
         times: usize,
     },
     /// Kill, hang and replace real rspamd, spamd and clamd in the path of mail. Needs root and `.ci/packages filters`
     Filters,
-    /// Spoil each DNS record for sending in turn, before a receiver that demands what large providers do
+    /// Break each DNS record for sending in turn, against a receiver with the requirements of large providers
     StrictReceiver,
-    /// Take a real cluster from an older release to the programs beside this one, back, and forward again, while mail comes in
+    /// Upgrade a real cluster from an older release to the binaries next to this executable, roll back, and upgrade again, under
+    /// delivery load
     #[command(after_help = "Example: chaos upgrade --older \"$(.ci/older HEAD~10)\"")]
     Upgrade {
-        /// Directory with holdfast and holdfast-node of the older release [default: the programs beside this one, as ones that
-        /// know a level less]
-        #[arg(long, value_name = "DIR", value_parser = release)]
+        /// Directory with holdfast and holdfast-node of the older release [default: the binaries next to this executable, acting
+        /// as if they supported one level less]
+        #[arg(long, value_name = "DIR_ENV", value_parser = parse_release_dir)]
         older: Option<PathBuf>,
     },
 }
 
-/// A directory that has both programs of a release.
-fn release(dir: &str) -> Result<PathBuf, String> {
+/// Validates that a directory has both binaries of a release.
+fn parse_release_dir(dir: &str) -> Result<PathBuf, String> {
     let dir = PathBuf::from(dir);
     let programs = ["holdfast", "holdfast-node"].map(|name| dir.join(name));
     match programs.iter().find(|program| !program.is_file()) {
@@ -127,10 +128,11 @@ fn release(dir: &str) -> Result<PathBuf, String> {
     }
 }
 
-/// One seed in so many is also run with wrong clocks alone, with groups that are resized, and with machines that come and go.
-const CLOCKS_EVERY: u64 = 5;
-/// Real replication makes a run of the IMAP model several times as dear. An odd number leaves the others half with faults, half without.
-const RAFT_EVERY: u64 = 11;
+/// One seed in this many also runs three extra scenarios: wrong clocks only, resized groups, and machines that join and leave.
+const EXTRA_SCENARIO_SEED_INTERVAL: u64 = 5;
+/// Real replication makes an IMAP model run several times as expensive, so only one seed in this many uses it. The number is odd,
+/// so that half of the other seeds still have faults.
+const RAFT_SEED_INTERVAL: u64 = 11;
 
 fn main() -> ExitCode {
     match Args::parse().command {
@@ -163,7 +165,7 @@ fn main() -> ExitCode {
         Command::StrictReceiver => {
             print!(
                 "{}",
-                machines::play("signatures.sh", &machines::THREE, "strict_receiver")
+                machines::run_steps("signatures.sh", &machines::THREE_MACHINES, "strict_receiver")
             );
             ExitCode::SUCCESS
         }
@@ -181,12 +183,12 @@ fn openings(seed: u64, per_kind: usize) -> ExitCode {
 fn upgrade(older: Option<PathBuf>) -> ExitCode {
     let outcome = match older {
         Some(dir) => upgrade::run(&dir),
-        None => upgrade::run(upgrade::play_older().path()),
+        None => upgrade::run(upgrade::simulate_older().path()),
     };
-    verdict(outcome)
+    report_outcome(outcome)
 }
 
-fn verdict(outcome: Result<impl Display, impl Display>) -> ExitCode {
+fn report_outcome(outcome: Result<impl Display, impl Display>) -> ExitCode {
     match outcome {
         Ok(report) => {
             println!("all holds: {report}");
@@ -199,56 +201,62 @@ fn verdict(outcome: Result<impl Display, impl Display>) -> ExitCode {
     }
 }
 
-fn sending(harms: &[sending::Harm], times: usize) -> ExitCode {
-    let harms = if harms.is_empty() {
-        sending::Harm::value_variants()
+fn sending(faults: &[sending::SenderFault], times: usize) -> ExitCode {
+    let faults = if faults.is_empty() {
+        sending::SenderFault::value_variants()
     } else {
-        harms
+        faults
     };
-    verdict(sending::run(&harms.repeat(times)))
+    report_outcome(sending::run(&faults.repeat(times)))
 }
 
 fn routes() -> ExitCode {
-    let far = machines::Shape {
+    let remote_host = machines::MachineSpec {
         name: "far",
         address: "192.0.2.21",
         disks: 0,
     };
-    let shapes = [&machines::THREE[..], &[far]].concat();
-    print!("{}", machines::play("routes.sh", &shapes, "every_route"));
-    print!("{}", machines::play("takeover.sh", &shapes, "every_takeover"));
+    let machine_specs = [&machines::THREE_MACHINES[..], &[remote_host]].concat();
+    print!("{}", machines::run_steps("routes.sh", &machine_specs, "every_route"));
+    print!(
+        "{}",
+        machines::run_steps("takeover.sh", &machine_specs, "every_takeover")
+    );
     ExitCode::SUCCESS
 }
 
 fn beside_postfix() -> ExitCode {
-    let shapes = [("n1", "192.0.2.11"), ("peer", "192.0.2.12"), ("far", "192.0.2.21")];
-    let shapes = shapes.map(|(name, address)| machines::Shape {
+    let machine_specs = [("n1", "192.0.2.11"), ("peer", "192.0.2.12"), ("far", "192.0.2.21")];
+    let machine_specs = machine_specs.map(|(name, address)| machines::MachineSpec {
         name,
         address,
         disks: 0,
     });
-    print!("{}", machines::play("beside_postfix.sh", &shapes, "compare"));
+    print!(
+        "{}",
+        machines::run_steps("beside_postfix.sh", &machine_specs, "compare")
+    );
     ExitCode::SUCCESS
 }
 
-fn outages(harm: outage::Harm, times: usize) -> ExitCode {
-    match outage::run(harm, times) {
+fn outages(fault: outage::FaultKind, times: usize) -> ExitCode {
+    match outage::run(fault, times) {
         Ok(report) => {
             println!("{report}");
             ExitCode::SUCCESS
         }
-        Err(what) => {
-            println!("{what}");
+        Err(violation) => {
+            println!("{violation}");
             ExitCode::FAILURE
         }
     }
 }
 
-fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[Harm]) -> ExitCode {
-    let all = if harms.is_empty() { Harm::ALL } else { harms };
+fn campaign(first_seed: u64, runs: u64, rounds: u32, faults: &[FaultKind]) -> ExitCode {
+    let selected_faults = if faults.is_empty() { FaultKind::ALL } else { faults };
     let (mut total, mut failed) = (campaign::Report::default(), 0);
     for seed in first_seed..first_seed.saturating_add(runs) {
-        match campaign::run(seed, rounds, all) {
+        match campaign::run(seed, rounds, selected_faults) {
             Ok(report) => {
                 println!("seed {seed}: all holds: {report}");
                 total += report;
@@ -256,10 +264,10 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[Harm]) -> ExitCode
             Err(violation) => {
                 failed += 1;
                 println!("{violation}");
-                let harms: Vec<String> = harms.iter().map(Harm::to_string).collect();
+                let faults: Vec<String> = faults.iter().map(FaultKind::to_string).collect();
                 println!(
                     "run it again: make chaos SEED={seed} ROUNDS={rounds} HARM=\"{}\"",
-                    harms.join(" ")
+                    faults.join(" ")
                 );
             }
         }
@@ -275,21 +283,21 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, harms: &[Harm]) -> ExitCode
 fn imap_model(first_seed: u64, runs: u64, is_real: bool, raft_every: u64) -> ExitCode {
     let seeds = first_seed..first_seed.saturating_add(runs);
     let (mut total, mut failed) = (imap_model::Report::default(), 0);
-    let mut note = |seed, outcome: Result<imap_model::Report, imap_model::Violation>| match outcome {
+    let mut record_outcome = |seed, outcome: Result<imap_model::Report, imap_model::Violation>| match outcome {
         Ok(report) => total += report,
         Err(violation) => {
             failed += 1;
-            let how = if is_real {
+            let rerun_args = if is_real {
                 "--real".to_owned()
             } else {
                 format!("--raft-every {raft_every}")
             };
             println!("seed {seed}:\n{violation}");
-            println!("run it again: make imap-model SEED={seed} RUNS=1 ARGS=\"{how}\"");
+            println!("run it again: make imap-model SEED={seed} RUNS=1 ARGS=\"{rerun_args}\"");
         }
     };
     if is_real {
-        imap_model::real::run(seeds, note);
+        imap_model::real::run(seeds, record_outcome);
     } else {
         let simulator = Simulator::default();
         for seed in seeds {
@@ -298,7 +306,7 @@ fn imap_model(first_seed: u64, runs: u64, is_real: bool, raft_every: u64) -> Exi
             } else {
                 Groups::Lagging
             };
-            note(seed, simulator.run(seed, groups, None));
+            record_outcome(seed, simulator.run(seed, groups, None));
         }
     }
     println!("{runs} runs, {failed} failed: {total}");
@@ -315,7 +323,7 @@ fn simulate(first_seed: u64, runs: u64) -> ExitCode {
     for seed in first_seed..first_seed.saturating_add(runs) {
         let shape = [Shape::THREE_NODES, Shape::ONE_NODE, Shape::FIVE_NODES][usize::try_from(seed % 3).unwrap_or(0)];
         let mut outcomes = vec![sim::run(seed, shape)];
-        if seed % CLOCKS_EVERY == 0 {
+        if seed % EXTRA_SCENARIO_SEED_INTERVAL == 0 {
             outcomes.push(sim::run_clocks(seed));
             outcomes.push(sim::seats::run(seed));
             outcomes.push(sim::growth::run(seed));

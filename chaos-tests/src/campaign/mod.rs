@@ -1,23 +1,22 @@
-//! Faults strike a cluster round by round, while mail comes in and is worked on; then every message is asked for at every
-//! node. [`work_during`] does the same around anything else that is done to a cluster.
+//! Injects faults into a cluster round by round while clients deliver and change mail, then verifies every message at every node.
+//! [`run_with_clients`] runs the same load and checks around any other operation on a cluster.
 //!
-//! What may strike is in [`Harm`]. Meanwhile clients deliver over SMTP at n1, over LMTP at n2 and append over IMAP at n3, or
-//! where they find a node that is up; others flag, move and remove messages over IMAP and POP3. What must hold is in
-//! [`ledger`].
+//! [`FaultKind`] lists the faults. Clients deliver over SMTP at n1 and over LMTP at n2, and append over IMAP at n3, or fail over
+//! to a node that is up. Other clients flag, move and remove messages over IMAP and POP3. [`ledger`] lists the checked
+//! properties.
 //!
-//! Everything random is drawn from one seed; when what happens is up to the machine, so that a seed makes a schedule and
-//! not a run.
+//! All randomness comes from one seed. Timing depends on the machine, so a seed reproduces a schedule but not an exact run.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
-mod curator;
-mod harm;
+mod fault_kind;
 mod ledger;
 mod limits;
-mod look;
 mod message;
+mod mutator;
+mod rounds;
 mod sender;
-mod strike;
+mod verify;
 mod witness;
 mod world;
 
@@ -27,16 +26,16 @@ use std::ops::AddAssign;
 use std::thread;
 use std::time::Duration;
 
-pub use self::harm::Harm;
+pub use self::fault_kind::FaultKind;
 use self::limits::{ACCOUNTS, GROUPS, NODES, SHELVES};
-use self::strike::{Load, Rounds};
+use self::rounds::{Load, Rounds};
 pub use self::world::Counts;
-use self::world::Visit;
+use self::world::NodeSession;
 pub(crate) use self::world::World;
-use crate::fault_fs::Lost;
-use crate::process::{Cluster, OwnNetwork, Shape};
+use crate::fault_fs::LostData;
+use crate::process::{Cluster, PrivateNetwork, Shape};
 
-/// The clusters that clients work on.
+/// The shape of the clusters under test.
 pub(crate) const SHAPE: Shape = Shape {
     nodes: NODES,
     shelves: SHELVES,
@@ -44,184 +43,185 @@ pub(crate) const SHAPE: Shape = Shape {
     accounts: ACCOUNTS,
 };
 
-/// What must never be, and was. The text says what, where and when.
+/// A violated invariant. The text says what, where and when.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Violation(String);
 
-/// What one or more runs did, to be sure that they did something.
+/// Statistics of one or more runs, which show that the runs did real work.
 #[derive(Clone, Debug, Default)]
 pub struct Report {
-    /// How often each harm struck, and the longest that a session then waited for a reply whose own node was not struck.
-    pub harms: BTreeMap<Harm, (u32, Duration)>,
-    /// What power cuts took.
-    pub lost: Lost,
-    /// What clients did and met.
+    /// For each fault: how often it was injected, and the longest wait for a reply in a session at an unaffected node.
+    pub faults: BTreeMap<FaultKind, (u32, Duration)>,
+    /// The data lost in power cuts.
+    pub lost_data: LostData,
+    /// Counts of client operations and outcomes.
     pub counts: Counts,
-    /// The longest that a node took from its start until it served and every group was led.
+    /// The longest time from a node's start until it served and every group had a leader.
     pub longest_restart: Duration,
-    /// The longest that a shelf was not in use, or a node put its clients off, after what was wrong with it had ended.
-    pub longest_return: Duration,
-    /// The longest that it took until a shelf with a rotten file was read whole and every group had all its replicas.
+    /// The longest time after a fault ended that a shelf stayed unused or a node returned temporary failures.
+    pub longest_recovery: Duration,
+    /// The longest time until a shelf with a corrupt file was fully read and every group had all its replicas.
     pub longest_repair: Duration,
 }
 
 impl Report {
-    /// Sees that a run was not about nothing.
+    /// Asserts that a run did real work.
     ///
     /// # Panics
     /// When one of `counts` is ten or less.
-    pub fn assert_has_done(&self, counts: &[u32]) {
+    pub fn assert_did_work(&self, counts: &[u32]) {
         assert!(
             counts.iter().all(|count| *count > 10),
-            "next to nothing was done: {self}"
+            "the run did almost no work: {self}"
         );
     }
 }
 
 impl AddAssign for Report {
     fn add_assign(&mut self, other: Self) {
-        for (harm, (times, pause)) in other.harms {
-            let (all, longest) = self.harms.entry(harm).or_default();
-            (*all, *longest) = (*all + times, pause.max(*longest));
+        for (fault, (times, pause)) in other.faults {
+            let (total_times, longest) = self.faults.entry(fault).or_default();
+            (*total_times, *longest) = (*total_times + times, pause.max(*longest));
         }
-        self.lost += other.lost;
+        self.lost_data += other.lost_data;
         self.counts += other.counts;
         self.longest_restart = self.longest_restart.max(other.longest_restart);
-        self.longest_return = self.longest_return.max(other.longest_return);
+        self.longest_recovery = self.longest_recovery.max(other.longest_recovery);
         self.longest_repair = self.longest_repair.max(other.longest_repair);
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (harm, (times, pause)) in &self.harms {
-            write!(f, "{times} {harm} (pause {} ms), ", pause.as_millis())?;
+        for (fault, (times, pause)) in &self.faults {
+            write!(f, "{times} {fault} (pause {} ms), ", pause.as_millis())?;
         }
         write!(
             f,
             "{} blocks and {} names lost; {}",
-            self.lost.blocks, self.lost.names, self.counts
+            self.lost_data.blocks, self.lost_data.names, self.counts
         )?;
-        for (what, longest) in [
+        for (label, longest) in [
             ("restart", self.longest_restart),
-            ("return", self.longest_return),
+            ("return", self.longest_recovery),
             ("repair", self.longest_repair),
         ] {
-            write!(f, "; longest {what} {} ms", longest.as_millis())?;
+            write!(f, "; longest {label} {} ms", longest.as_millis())?;
         }
         Ok(())
     }
 }
 
-/// [`run`] as a part of the suite: clients send less between the strikes, and the report is printed.
+/// [`run`] for the test suite: clients send less between faults, and the report is printed.
 ///
 /// # Panics
-/// When something was that must never be, or the cluster cannot be run at all.
+/// When an invariant is violated, or the cluster cannot be run at all.
 #[must_use]
-pub fn run_in_suite(seed: u64, rounds: u32, harms: &[Harm]) -> Report {
-    println!("seed {seed}, {rounds} rounds of {harms:?}");
-    let report = run_under(Load::AroundStrikes, seed, rounds, harms).unwrap_or_else(|violation| panic!("{violation}"));
+pub fn run_in_suite(seed: u64, rounds: u32, faults: &[FaultKind]) -> Report {
+    println!("seed {seed}, {rounds} rounds of {faults:?}");
+    let report =
+        run_with_load(Load::AroundFaults, seed, rounds, faults).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     report
 }
 
-/// Runs `rounds` rounds on a cluster of its own, each with one of `harms`.
+/// Runs `rounds` rounds on a dedicated cluster, each with one of `faults`.
 ///
 /// # Errors
-/// The first thing that did not hold. The cluster's directory is kept then, and the text names it.
+/// The first violation. The cluster's directory is then preserved, and the text names it.
 ///
 /// # Panics
-/// When the cluster cannot be run at all, or there are no harms.
-pub fn run(seed: u64, rounds: u32, harms: &[Harm]) -> Result<Report, Violation> {
-    run_under(Load::Always, seed, rounds, harms)
+/// When the cluster cannot be run at all, or `faults` is empty.
+pub fn run(seed: u64, rounds: u32, faults: &[FaultKind]) -> Result<Report, Violation> {
+    run_with_load(Load::Always, seed, rounds, faults)
 }
 
-fn run_under(load: Load, seed: u64, rounds: u32, harms: &[Harm]) -> Result<Report, Violation> {
-    if !harms.contains(&Harm::Partition) {
-        return run_here(load, seed, rounds, harms, None);
+fn run_with_load(load: Load, seed: u64, rounds: u32, faults: &[FaultKind]) -> Result<Report, Violation> {
+    if !faults.contains(&FaultKind::Partition) {
+        return run_on_this_thread(load, seed, rounds, faults, None);
     }
-    // On a thread of its own, since there is no way back from such a network.
-    let run = || run_here(load, seed, rounds, harms, Some(&OwnNetwork::enter()));
+    // Use a separate thread, because a thread cannot leave the private network again.
+    let run = || run_on_this_thread(load, seed, rounds, faults, Some(&PrivateNetwork::enter()));
     thread::scope(|scope| scope.spawn(run).join()).unwrap_or_else(|panic| std::panic::resume_unwind(panic))
 }
 
-fn run_here(
+fn run_on_this_thread(
     load: Load,
     seed: u64,
     rounds: u32,
-    harms: &[Harm],
-    network: Option<&OwnNetwork>,
+    faults: &[FaultKind],
+    network: Option<&PrivateNetwork>,
 ) -> Result<Report, Violation> {
-    let mut cluster = match harms.iter().any(|harm| harm.needs_mounts()) {
+    let mut cluster = match faults.iter().any(|fault| fault.needs_mounts()) {
         false => Cluster::start(SHAPE),
         true => Cluster::start_on_mounts(SHAPE, seed),
     };
     let mut report = Report::default();
-    let may_rebuild = harms.contains(&Harm::Rot);
-    report.counts = work_during(&mut cluster, seed, may_rebuild, |world, cluster| {
-        Rounds::new(world, cluster, network, &mut report, load).run(rounds, harms)
+    let may_rebuild = faults.contains(&FaultKind::Rot);
+    report.counts = run_with_clients(&mut cluster, seed, may_rebuild, |world, cluster| {
+        Rounds::new(world, cluster, network, &mut report, load).run(rounds, faults)
     })?;
     Ok(report)
 }
 
-/// Has clients work on a cluster of [`SHAPE`] while `act` does something to it, and compares every message at every node
-/// afterwards. Returns what the clients did.
+/// Runs clients on a cluster of [`SHAPE`] while `operation` acts on the cluster, then verifies every message at every node.
+/// Returns the clients' counts.
 ///
-/// `act` tells the world before a node falls, and when it serves again. Where it damages nothing, `may_rebuild` is false: then
-/// no replica may be given up.
+/// `operation` must notify the `World` before a node goes down and when the node serves again. Pass false for `may_rebuild` if
+/// `operation` damages nothing: no replica may then be discarded.
 ///
 /// # Errors
-/// The first thing that did not hold. The cluster's directory is kept then, and the text names it.
-pub(crate) fn work_during(
+/// The first violation. The cluster's directory is then preserved, and the text names it.
+pub(crate) fn run_with_clients(
     cluster: &mut Cluster,
     seed: u64,
     may_rebuild: bool,
-    act: impl FnOnce(&World, &mut Cluster) -> Result<(), Violation>,
+    operation: impl FnOnce(&World, &mut Cluster) -> Result<(), Violation>,
 ) -> Result<Counts, Violation> {
     let world = World::new(cluster, seed);
-    let acted = thread::scope(|scope| {
+    let operation_result = thread::scope(|scope| {
         let workers = sender::start(scope, &world)
             .into_iter()
-            .chain(curator::start(scope, &world));
+            .chain(mutator::start(scope, &world));
         let workers: Vec<_> = workers.collect();
-        let clients_end = EndOfClients(&world);
-        let acted = act(&world, cluster);
-        drop(clients_end);
+        let stop_clients = StopClientsGuard(&world);
+        let operation_result = operation(&world, cluster);
+        drop(stop_clients);
         let panicked = workers.into_iter().filter_map(|worker| worker.join().err()).count();
-        acted.and_then(|()| match panicked {
+        operation_result.and_then(|()| match panicked {
             0 => Ok(()),
             _ => Err(Violation("a client of the test panicked".to_owned())),
         })
     });
-    let outcome = acted
+    let outcome = operation_result
         .and_then(|()| world.verdict())
         .and_then(|()| scan(&world, cluster))
         .and_then(|()| match may_rebuild {
             true => Ok(()),
             false => check_nothing_rebuilt(cluster),
         });
-    outcome.map_err(|Violation(what)| {
-        cluster.show();
-        let dir = cluster.keep().display();
+    outcome.map_err(|Violation(description)| {
+        cluster.print_log_tails();
+        let dir = cluster.preserve_dir().display();
         Violation(format!(
-            "seed {seed}, round {}: {what}; the cluster is kept in {dir}",
+            "seed {seed}, round {}: {description}; the cluster is kept in {dir}",
             world.round()
         ))
     })?;
     Ok(world.counts())
 }
 
-/// Tells all clients to end, also when a panic ends the rounds: the scope waits for them.
-struct EndOfClients<'a>(&'a World);
+/// Stops all clients when dropped, including on a panic, because the thread scope waits for them.
+struct StopClientsGuard<'a>(&'a World);
 
-impl Drop for EndOfClients<'_> {
+impl Drop for StopClientsGuard<'_> {
     fn drop(&mut self) {
         self.0.stop();
     }
 }
 
-/// Nothing but damage is a reason to give a copy up.
+/// Checks that no replica was rebuilt. Only damage justifies discarding one.
 fn check_nothing_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
     let events = cluster.events(&[]);
     let is_rebuilding = |kind: &&String| ["shelf-damaged", "replica-planned"].contains(&kind.as_str());
@@ -231,14 +231,14 @@ fn check_nothing_rebuilt(cluster: &Cluster) -> Result<(), Violation> {
     }
 }
 
-/// Asks every node for everything, all at once, and then the cluster for its own opinion.
+/// Scans all nodes concurrently, then runs `holdfast check`.
 fn scan(world: &World, cluster: &Cluster) -> Result<(), Violation> {
     cluster.wait_until_delivered();
-    world.ledger.note_all_delivered();
+    world.ledger.record_all_delivered();
     thread::scope(|scope| {
         let scans = cluster.nodes().map(|node| {
             scope.spawn(move || {
-                (1..=ACCOUNTS).try_for_each(|account| look::scan(world, Visit::at(world, node), account))
+                (1..=ACCOUNTS).try_for_each(|account| verify::scan(world, NodeSession::at(world, node), account))
             })
         });
         let scans: Vec<_> = scans.collect();

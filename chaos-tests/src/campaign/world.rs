@@ -1,7 +1,7 @@
-//! What all clients of a run share: where the nodes are, which of them were struck when, the ledger, and whether to go on.
+//! State shared by all clients of a run: node addresses, the fault history of each node, the ledger, and the stop flag.
 //!
-//! Invariant: a node's good time ends before it is struck. So a session that was begun in a good time that still goes on had
-//! no reason to break.
+//! Invariant: a node's healthy period ends before a fault is injected into it. A session that began in the current healthy period
+//! therefore has no reason to break.
 
 use std::fmt;
 use std::ops::AddAssign;
@@ -16,60 +16,60 @@ use rand::{RngExt, SeedableRng};
 
 use super::Violation;
 use super::ledger::Ledger;
-use super::limits::{ACCOUNTS, CALM_PACE_MS_MAX, DRAIN_WITHIN, PACE_MS_MAX, PUT_OFF_WITHIN};
+use super::limits::{ACCOUNTS, DRAIN_TIMEOUT, PACE_MS_MAX, REDUCED_LOAD_PACE_MS_MAX, TEMPORARY_FAILURE_TIMEOUT};
 use crate::process::Cluster;
-use crate::process::client::{Dialect, Imap, Pop3, Smtp, Trouble};
+use crate::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol};
 
-/// What POP3 says of a maildrop that another session has open (RFC 2449).
+/// The POP3 response code for a maildrop that another session has locked (RFC 2449).
 const MAILDROP_LOCKED: &str = "[IN-USE]";
 
-/// Why a client's visit ended early.
-pub(super) enum Fault {
-    /// Something that a server may do when nodes die.
-    Trouble(Trouble),
-    /// Something that must not be.
+/// Why a client's session ended early.
+pub(super) enum SessionError {
+    /// A failure that is allowed when nodes die.
+    Client(ClientError),
+    /// A violated invariant.
     Violation(Violation),
 }
 
-impl From<Trouble> for Fault {
-    fn from(trouble: Trouble) -> Self {
-        Self::Trouble(trouble)
+impl From<ClientError> for SessionError {
+    fn from(error: ClientError) -> Self {
+        Self::Client(error)
     }
 }
 
-impl From<Violation> for Fault {
+impl From<Violation> for SessionError {
     fn from(violation: Violation) -> Self {
         Self::Violation(violation)
     }
 }
 
-/// One of those that work on mail: its share of what is random, and its patience.
+/// The state of one client: its random number generator and its wait timer.
 pub(super) struct Client {
     pub(super) rng: StdRng,
-    /// Since when nothing is done for it, though some node is up.
-    waits_since: Instant,
+    /// Since when the client has made no progress although some node is up.
+    stalled_since: Instant,
 }
 
 impl Client {
     pub(super) fn new(seed: u64) -> Self {
         Self {
             rng: StdRng::seed_from_u64(seed),
-            waits_since: Instant::now(),
+            stalled_since: Instant::now(),
         }
     }
 
-    /// Something was done for it, or nobody is there who could.
+    /// Resets the wait timer, after progress or when no node is up.
     pub(super) fn reset_wait(&mut self) {
-        self.waits_since = Instant::now();
+        self.stalled_since = Instant::now();
     }
 }
 
-/// What clients did and met.
+/// Counts of client operations and outcomes.
 #[derive(Clone, Debug, Default)]
 pub struct Counts {
-    /// Messages taken over SMTP, each recipient counted.
+    /// Messages accepted over SMTP, counted per recipient.
     pub smtp: u32,
-    /// Messages taken over LMTP, each recipient counted.
+    /// Messages accepted over LMTP, counted per recipient.
     pub lmtp: u32,
     /// Messages appended.
     pub appended: u32,
@@ -81,12 +81,12 @@ pub struct Counts {
     pub deleted: u32,
     /// Flags changed.
     pub flagged: u32,
-    /// Messages sent again, and found to be there already.
+    /// Resent messages that the server recognized as duplicates.
     pub suppressed: u32,
-    /// Commands whose outcome nobody knew.
+    /// Commands with an unknown outcome.
     pub unanswered: u32,
-    /// Commands that a server asked to try again later.
-    pub put_off: u32,
+    /// Commands that got a temporary failure.
+    pub deferred: u32,
 }
 
 impl AddAssign for Counts {
@@ -100,7 +100,7 @@ impl AddAssign for Counts {
         self.flagged += other.flagged;
         self.suppressed += other.suppressed;
         self.unanswered += other.unanswered;
-        self.put_off += other.put_off;
+        self.deferred += other.deferred;
     }
 }
 
@@ -109,7 +109,7 @@ impl fmt::Display for Counts {
         write!(
             f,
             "{} by SMTP, {} by LMTP, {} appended; {} moved, {} expunged, {} deleted by POP3, {} flags; \
-             {} unanswered, {} found there when sent again, {} put off",
+             {} unanswered, {} resent and recognized as duplicates, {} deferred",
             self.smtp,
             self.lmtp,
             self.appended,
@@ -119,7 +119,7 @@ impl fmt::Display for Counts {
             self.flagged,
             self.unanswered,
             self.suppressed,
-            self.put_off
+            self.deferred
         )
     }
 }
@@ -130,8 +130,8 @@ struct Node {
     lmtp: u16,
     imap: u16,
     pop3: u16,
-    /// How often it was killed, or cut off.
-    strikes: AtomicU32,
+    /// How often the node was killed or partitioned.
+    fault_count: AtomicU32,
     is_up: AtomicBool,
 }
 
@@ -142,33 +142,33 @@ impl Node {
             lmtp: port(24),
             imap: port(143),
             pop3: port(110),
-            strikes: AtomicU32::new(0),
+            fault_count: AtomicU32::new(0),
             is_up: AtomicBool::new(true),
         }
     }
 }
 
-/// See the module.
+/// The state shared by all clients of a run.
 pub(crate) struct World {
     pub(super) seed: u64,
     pub(super) ledger: Ledger,
     nodes: Vec<Node>,
     round: AtomicU32,
-    is_calm: AtomicBool,
+    is_load_reduced: AtomicBool,
     last_number: AtomicU32,
     stopped_at: Mutex<Option<Instant>>,
     violation: Mutex<Option<Violation>>,
     counts: Mutex<Counts>,
 }
 
-/// A client's time at a node, in one good time of the node.
+/// A client's session at a node, within one healthy period of that node.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Visit {
+pub(super) struct NodeSession {
     pub(super) node: u16,
-    strikes: u32,
+    fault_count_at_start: u32,
 }
 
-/// Log-in name of an account, from 1.
+/// Returns the login name of an account. Accounts are numbered from 1.
 pub(super) fn user(account: u32) -> String {
     format!("user{account}@demo.test")
 }
@@ -179,9 +179,9 @@ impl World {
         Self::of_nodes(cluster.nodes().map(node).collect(), seed)
     }
 
-    /// With one node, where nobody listens.
+    /// Creates a world with one node, on whose ports nothing listens.
     #[cfg(test)]
-    pub(super) fn nowhere() -> Self {
+    pub(super) fn unreachable() -> Self {
         Self::of_nodes(vec![Node::with_ports(|_| 0)], 1)
     }
 
@@ -191,7 +191,7 @@ impl World {
             ledger: Ledger::new(ACCOUNTS),
             nodes,
             round: AtomicU32::new(0),
-            is_calm: AtomicBool::new(false),
+            is_load_reduced: AtomicBool::new(false),
             last_number: AtomicU32::new(0),
             stopped_at: Mutex::default(),
             violation: Mutex::default(),
@@ -205,18 +205,18 @@ impl World {
 
     pub(super) fn begin_round(&self, round: u32) {
         self.round.store(round, Ordering::SeqCst);
-        self.is_calm.store(false, Ordering::SeqCst);
+        self.is_load_reduced.store(false, Ordering::SeqCst);
     }
 
     /// Clients send less until the next round begins.
-    pub(super) fn calm_down(&self) {
-        self.is_calm.store(true, Ordering::SeqCst);
+    pub(super) fn reduce_load(&self) {
+        self.is_load_reduced.store(true, Ordering::SeqCst);
     }
 
     /// Pauses between two messages of a client.
     pub(super) fn pace(&self, rng: &mut StdRng) {
-        let ms_max = match self.is_calm.load(Ordering::SeqCst) {
-            true => CALM_PACE_MS_MAX,
+        let ms_max = match self.is_load_reduced.load(Ordering::SeqCst) {
+            true => REDUCED_LOAD_PACE_MS_MAX,
             false => PACE_MS_MAX,
         };
         thread::sleep(Duration::from_millis(rng.random_range(0..ms_max)));
@@ -226,14 +226,14 @@ impl World {
         self.round.load(Ordering::SeqCst)
     }
 
-    /// A node is about to be struck, or stopped.
-    pub(crate) fn falls(&self, node: u16) {
+    /// Records that a node is about to fail or be stopped.
+    pub(crate) fn mark_down(&self, node: u16) {
         self.node(node).is_up.store(false, Ordering::SeqCst);
-        self.node(node).strikes.fetch_add(1, Ordering::SeqCst);
+        self.node(node).fault_count.fetch_add(1, Ordering::SeqCst);
     }
 
-    /// A node serves again.
-    pub(crate) fn rises(&self, node: u16) {
+    /// Records that a node serves again.
+    pub(crate) fn mark_up(&self, node: u16) {
         self.node(node).is_up.store(true, Ordering::SeqCst);
     }
 
@@ -242,31 +242,31 @@ impl World {
         self.last_number.fetch_add(1, Ordering::SeqCst) + 1
     }
 
-    /// Tells all clients to come to an end.
+    /// Signals all clients to stop.
     pub(super) fn stop(&self) {
         *self.stopped_at.lock().expect("no client panics") = Some(Instant::now());
     }
 
     /// Whether clients may begin something new.
-    pub(super) fn goes_on(&self) -> bool {
+    pub(super) fn is_running(&self) -> bool {
         self.stopped_at.lock().expect("no client panics").is_none() && self.verdict().is_ok()
     }
 
     /// Whether clients that have to finish something still have time.
     pub(super) fn has_time(&self) -> bool {
         let stopped_at = *self.stopped_at.lock().expect("no client panics");
-        stopped_at.is_none_or(|at| at.elapsed() < DRAIN_WITHIN) && self.verdict().is_ok()
+        stopped_at.is_none_or(|at| at.elapsed() < DRAIN_TIMEOUT) && self.verdict().is_ok()
     }
 
-    /// Takes note of something that must not be; the first counts.
-    pub(super) fn violate(&self, violation: Violation) {
+    /// Records a violation. Only the first one is reported.
+    pub(super) fn record_violation(&self, violation: Violation) {
         self.violation
             .lock()
             .expect("no client panics")
             .get_or_insert(violation);
     }
 
-    /// The first thing that clients met and that must not be.
+    /// Returns the first violation that a client found.
     pub(crate) fn verdict(&self) -> Result<(), Violation> {
         self.violation
             .lock()
@@ -283,73 +283,79 @@ impl World {
         count(&mut self.counts.lock().expect("no client panics"));
     }
 
-    /// The preferred node if it is up, else another one; `None` when none is.
-    pub(super) fn choose(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<Visit> {
-        // Each visit begins before it is asked whether the node is up: one that falls in between counts as struck.
-        let visits = (1..).zip(&self.nodes).map(|(node, _)| Visit::at(self, node));
-        let is_up = |visit: &Visit| self.node(visit.node).is_up.load(Ordering::SeqCst);
-        let up: Vec<Visit> = visits.filter(is_up).collect();
-        let wanted = up.iter().find(|visit| Some(visit.node) == preferred);
-        wanted.or_else(|| up.choose(rng)).copied()
+    /// Returns a session at the preferred node if that is up, else at another node. Returns `None` when all nodes are down.
+    pub(super) fn choose_session(&self, preferred: Option<u16>, rng: &mut StdRng) -> Option<NodeSession> {
+        // Create each session before checking that its node is up, so that a node that fails in between counts as failed.
+        let sessions = (1..).zip(&self.nodes).map(|(node, _)| NodeSession::at(self, node));
+        let is_up = |session: &NodeSession| self.node(session.node).is_up.load(Ordering::SeqCst);
+        let live_sessions: Vec<NodeSession> = sessions.filter(is_up).collect();
+        let preferred_session = live_sessions.iter().find(|session| Some(session.node) == preferred);
+        preferred_session.or_else(|| live_sessions.choose(rng)).copied()
     }
 
-    /// An account at random.
-    pub(super) fn any_account(rng: &mut StdRng) -> u32 {
+    /// Returns a random account.
+    pub(super) fn random_account(rng: &mut StdRng) -> u32 {
         rng.random_range(1..=ACCOUNTS)
     }
 
-    /// Whether what happened to a client may happen: a session may break when its node is struck, and anybody may be put off for
-    /// a while, by a group without a majority or a machine that is too busy for an answer in time. `what` it did is for the
-    /// text.
-    pub(super) fn excuse(
+    /// Decides whether a client's failure is allowed. A session may break when a fault hits its node. Any client may get
+    /// temporary failures for a while, from a group without a quorum or a machine too busy to answer in time. `operation` names
+    /// the operation in the error text.
+    pub(super) fn tolerate_failure(
         &self,
         client: &mut Client,
-        visit: Visit,
-        what: &str,
-        trouble: &Trouble,
+        node_session: NodeSession,
+        operation: &str,
+        error: &ClientError,
     ) -> Result<(), Violation> {
-        let was_struck = self.node(visit.node).strikes.load(Ordering::SeqCst) != visit.strikes;
-        let is_excused = match trouble {
-            Trouble::Gone(_) | Trouble::Bye(_) => was_struck,
-            // The lock of a session whose node died runs out after a while.
-            Trouble::Refused(text) if text.contains(MAILDROP_LOCKED) => true,
-            Trouble::Refused(_) => trouble.is_temporary() && client.waits_since.elapsed() < PUT_OFF_WITHIN,
-            Trouble::Nonsense(_) => false,
+        let had_fault =
+            self.node(node_session.node).fault_count.load(Ordering::SeqCst) != node_session.fault_count_at_start;
+        let is_tolerated = match error {
+            ClientError::Gone(_) | ClientError::Bye(_) => had_fault,
+            // The lock of a session whose node died expires after a while.
+            ClientError::Refused(text) if text.contains(MAILDROP_LOCKED) => true,
+            ClientError::Refused(_) => {
+                error.is_temporary() && client.stalled_since.elapsed() < TEMPORARY_FAILURE_TIMEOUT
+            }
+            ClientError::Nonsense(_) => false,
         };
-        if !is_excused {
+        if !is_tolerated {
             return Err(Violation(format!(
-                "{what} at n{}, to which nothing was done, nor for this client for {} s: {trouble}",
-                visit.node,
-                client.waits_since.elapsed().as_secs()
+                "{operation} at n{}, which had no fault injected, with no progress for this client for {} s: {error}",
+                node_session.node,
+                client.stalled_since.elapsed().as_secs()
             )));
         }
-        self.count(|counts| match trouble {
-            Trouble::Refused(_) => counts.put_off += 1,
+        self.count(|counts| match error {
+            ClientError::Refused(_) => counts.deferred += 1,
             _ => counts.unanswered += 1,
         });
         Ok(())
     }
 }
 
-impl Visit {
+impl NodeSession {
     pub(super) fn at(world: &World, node: u16) -> Self {
-        let strikes = world.node(node).strikes.load(Ordering::SeqCst);
-        Self { node, strikes }
-    }
-
-    pub(super) fn smtp(self, world: &World, dialect: Dialect) -> Result<Smtp, Trouble> {
-        let node = world.node(self.node);
-        match dialect {
-            Dialect::Smtp => Smtp::connect(node.smtp, dialect),
-            Dialect::Lmtp => Smtp::connect(node.lmtp, dialect),
+        let fault_count = world.node(node).fault_count.load(Ordering::SeqCst);
+        Self {
+            node,
+            fault_count_at_start: fault_count,
         }
     }
 
-    pub(super) fn imap(self, world: &World, account: u32) -> Result<Imap, Trouble> {
+    pub(super) fn smtp(self, world: &World, protocol: SmtpProtocol) -> Result<Smtp, ClientError> {
+        let node = world.node(self.node);
+        match protocol {
+            SmtpProtocol::Smtp => Smtp::connect(node.smtp, protocol),
+            SmtpProtocol::Lmtp => Smtp::connect(node.lmtp, protocol),
+        }
+    }
+
+    pub(super) fn imap(self, world: &World, account: u32) -> Result<Imap, ClientError> {
         Imap::log_in_once(world.node(self.node).imap, &user(account), "demo")
     }
 
-    pub(super) fn pop3(self, world: &World, account: u32) -> Result<Pop3, Trouble> {
+    pub(super) fn pop3(self, world: &World, account: u32) -> Result<Pop3, ClientError> {
         Pop3::log_in_once(world.node(self.node).pop3, &user(account), "demo")
     }
 }
@@ -358,40 +364,42 @@ impl Visit {
 mod tests {
     use super::*;
 
-    fn excuse(world: &World, visit: Visit, trouble: &Trouble) -> bool {
-        world.excuse(&mut Client::new(1), visit, "test", trouble).is_ok()
+    fn is_tolerated(world: &World, node_session: NodeSession, error: &ClientError) -> bool {
+        world
+            .tolerate_failure(&mut Client::new(1), node_session, "test", error)
+            .is_ok()
     }
 
     #[test]
-    fn a_session_may_break_when_its_node_was_struck_and_not_otherwise() {
-        let world = World::nowhere();
-        let troubles = [
-            Trouble::Gone("reset".to_owned()),
-            Trouble::Bye("* BYE [UNAVAILABLE]".to_owned()),
+    fn broken_session_is_tolerated_only_after_a_fault_on_its_node() {
+        let world = World::unreachable();
+        let errors = [
+            ClientError::Gone("reset".to_owned()),
+            ClientError::Bye("* BYE [UNAVAILABLE]".to_owned()),
         ];
-        let all = |visit, is_excused| {
-            troubles
+        let all = |node_session, is_excused| {
+            errors
                 .iter()
-                .all(|trouble| excuse(&world, visit, trouble) == is_excused)
+                .all(|trouble| is_tolerated(&world, node_session, trouble) == is_excused)
         };
-        let visit = Visit::at(&world, 1);
-        assert!(all(visit, false));
-        world.falls(1);
-        assert!(all(visit, true));
-        world.rises(1);
-        assert!(all(Visit::at(&world, 1), false));
+        let node_session = NodeSession::at(&world, 1);
+        assert!(all(node_session, false));
+        world.mark_down(1);
+        assert!(all(node_session, true));
+        world.mark_up(1);
+        assert!(all(NodeSession::at(&world, 1), false));
     }
 
     #[test]
-    fn a_client_may_be_put_off_for_a_while_and_not_for_long() {
-        let world = World::nowhere();
-        let visit = Visit::at(&world, 1);
-        let refused = |text: &str| Trouble::Refused(text.to_owned());
-        assert!(excuse(&world, visit, &refused("451 4.3.0 later")));
-        assert!(!excuse(&world, visit, &refused("550 5.1.1 nobody")));
+    fn temporary_failures_are_tolerated_only_for_a_limited_time() {
+        let world = World::unreachable();
+        let node_session = NodeSession::at(&world, 1);
+        let refused = |text: &str| ClientError::Refused(text.to_owned());
+        assert!(is_tolerated(&world, node_session, &refused("451 4.3.0 later")));
+        assert!(!is_tolerated(&world, node_session, &refused("550 5.1.1 nobody")));
         let mut client = Client::new(1);
-        client.waits_since -= PUT_OFF_WITHIN;
-        let mut asks = |text: &str| world.excuse(&mut client, visit, "test", &refused(text));
-        assert!(asks("451 4.3.0 later").is_err() && asks("-ERR [IN-USE] locked").is_ok());
+        client.stalled_since -= TEMPORARY_FAILURE_TIMEOUT;
+        let mut tolerate = |text: &str| world.tolerate_failure(&mut client, node_session, "test", &refused(text));
+        assert!(tolerate("451 4.3.0 later").is_err() && tolerate("-ERR [IN-USE] locked").is_ok());
     }
 }

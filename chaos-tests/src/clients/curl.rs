@@ -2,42 +2,42 @@
 
 use std::process::{Command, Output};
 
-use super::{Answer, Errand, PASSWORD, Place, Protocol, Sender, Submitter, address, run, text};
+use super::{DeliveryOutcome, Endpoint, OutgoingMessage, PASSWORD, Protocol, Sender, Submitter, address, run, text};
 
 /// curl: SMTP with STARTTLS, IMAP and POP3 over TLS.
 #[derive(Debug)]
 pub struct Curl;
 
-/// It says so when a server refuses what it was sent (CURLE_SEND_ERROR, CURLE_WEIRD_SERVER_REPLY, CURLE_UPLOAD_FAILED).
-const REFUSED: [i32; 3] = [55, 8, 25];
+/// curl's exit codes when a server rejects what it sent (CURLE_SEND_ERROR, CURLE_WEIRD_SERVER_REPLY, CURLE_UPLOAD_FAILED).
+const REJECTION_EXIT_CODES: [i32; 3] = [55, 8, 25];
 
 impl Sender for Curl {
     fn name(&self) -> &'static str {
         "curl"
     }
 
-    fn deliver(&self, to: &Place, protocol: Protocol, errands: &[Errand]) -> Vec<Answer> {
+    fn deliver(&self, to: &Endpoint, protocol: Protocol, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
         assert_eq!(protocol, Protocol::Smtp, "curl does not speak LMTP");
-        let deliver = |errand: &Errand| {
+        let deliver = |message: &OutgoingMessage| {
             let mut curl = curl(to);
             curl.arg("--ssl-reqd")
                 .arg(format!("smtp://localhost:{}/curl.example", to.port(25)))
-                .args(["--mail-from", &errand.sender(), "--mail-rcpt", &errand.recipient()])
+                .args(["--mail-from", &message.sender(), "--mail-rcpt", &message.recipient()])
                 .arg("--upload-file")
-                .arg(&errand.file);
-            answer(errand, &mut curl)
+                .arg(&message.file);
+            delivery_outcome(message, &mut curl)
         };
-        errands.iter().map(deliver).collect()
+        messages.iter().map(deliver).collect()
     }
 }
 
 impl Submitter for Curl {
-    fn submit(&self, at: &Place, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
+    fn submit(&self, endpoint: &Endpoint, standard_port: u16, (from, to): (u32, u32), subject: &str) -> Output {
         let scheme = if standard_port == 465 { "smtps" } else { "smtp" };
-        run(curl(at)
+        run(curl(endpoint)
             .args([
                 "--ssl-reqd",
-                &format!("{scheme}://localhost:{}", at.port(standard_port)),
+                &format!("{scheme}://localhost:{}", endpoint.port(standard_port)),
             ])
             .args([
                 "--user",
@@ -48,23 +48,23 @@ impl Submitter for Curl {
                 &address(to),
             ])
             .arg("--upload-file")
-            .arg(at.write("message", &format!("Subject: {subject}\r\n\r\nHello.\r\n"))))
+            .arg(endpoint.write("message", &format!("Subject: {subject}\r\n\r\nHello.\r\n"))))
     }
 }
 
 impl Curl {
     /// Puts messages into INBOX over IMAP.
     #[must_use]
-    pub fn append(to: &Place, errands: &[Errand]) -> Vec<Answer> {
-        let append = |errand: &Errand| {
+    pub fn append(to: &Endpoint, messages: &[OutgoingMessage]) -> Vec<DeliveryOutcome> {
+        let append = |message: &OutgoingMessage| {
             let mut curl = curl(to);
             curl.arg(format!("imaps://localhost:{}/INBOX", to.port(993)))
-                .args(["--user", &credentials(errand.account)])
+                .args(["--user", &credentials(message.account)])
                 .arg("--upload-file")
-                .arg(&errand.file);
-            answer(errand, &mut curl)
+                .arg(&message.file);
+            delivery_outcome(message, &mut curl)
         };
-        errands.iter().map(append).collect()
+        messages.iter().map(append).collect()
     }
 
     /// The message of that UID in the account's INBOX. Marks it as seen.
@@ -72,7 +72,7 @@ impl Curl {
     /// # Panics
     /// When it cannot be read.
     #[must_use]
-    pub fn read_imap(from: &Place, account: u32, uid: &str) -> Vec<u8> {
+    pub fn read_imap(from: &Endpoint, account: u32, uid: &str) -> Vec<u8> {
         let url = format!("imaps://localhost:{}/INBOX;UID={uid}", from.port(993));
         retrieve(curl(from).arg(url).args(["--user", &credentials(account)]))
     }
@@ -82,7 +82,7 @@ impl Curl {
     /// # Panics
     /// When it cannot be read.
     #[must_use]
-    pub fn read_pop3(from: &Place, account: u32, number: usize) -> Vec<u8> {
+    pub fn read_pop3(from: &Endpoint, account: u32, number: usize) -> Vec<u8> {
         let url = format!("pop3s://localhost:{}/{number}", from.port(995));
         retrieve(curl(from).arg(url).args(["--user", &credentials(account)]))
     }
@@ -92,9 +92,9 @@ fn credentials(account: u32) -> String {
     format!("{}:{PASSWORD}", address(account))
 }
 
-fn curl(at: &Place) -> Command {
+fn curl(endpoint: &Endpoint) -> Command {
     let mut curl = Command::new("curl");
-    // A configuration of whoever runs the test does not count.
+    // Ignore the configuration of the user who runs the test.
     curl.args([
         "--disable",
         "--silent",
@@ -104,7 +104,7 @@ fn curl(at: &Place) -> Command {
         "300",
         "--cacert",
     ]);
-    curl.arg(&at.ca);
+    curl.arg(&endpoint.ca);
     curl
 }
 
@@ -119,27 +119,30 @@ fn retrieve(curl: &mut Command) -> Vec<u8> {
     output.stdout
 }
 
-fn answer(errand: &Errand, curl: &mut Command) -> Answer {
+fn delivery_outcome(outgoing: &OutgoingMessage, curl: &mut Command) -> DeliveryOutcome {
     let output = run(curl);
     let is_accepted = output.status.success();
-    let is_refused = output.status.code().is_some_and(|code| REFUSED.contains(&code));
+    let is_refused = output
+        .status
+        .code()
+        .is_some_and(|code| REJECTION_EXIT_CODES.contains(&code));
     assert!(
         is_accepted || is_refused,
         "{curl:?}: {}\n{}",
         output.status,
         text(&output.stderr)
     );
-    Answer {
-        id: errand.id,
+    DeliveryOutcome {
+        id: outgoing.id,
         is_accepted,
         reply: reply(&output),
     }
 }
 
-/// The last reply but the good-bye.
+/// Returns the last reply before the one to QUIT or LOGOUT.
 fn reply(output: &Output) -> String {
-    let shown = text(&output.stderr);
-    let decides = |line: &&str| !line.starts_with("221 ") && !line.contains("LOGOUT") && !line.starts_with("* BYE");
-    let mut replies = shown.lines().filter_map(|line| line.strip_prefix("< "));
-    replies.rfind(decides).unwrap_or_default().trim_end().to_owned()
+    let transcript = text(&output.stderr);
+    let is_decisive = |line: &&str| !line.starts_with("221 ") && !line.contains("LOGOUT") && !line.starts_with("* BYE");
+    let mut replies = transcript.lines().filter_map(|line| line.strip_prefix("< "));
+    replies.rfind(is_decisive).unwrap_or_default().trim_end().to_owned()
 }

@@ -6,48 +6,48 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use super::{PASSWORD, Place, address, read};
+use super::{Endpoint, PASSWORD, address, read};
 use crate::mail::crlf;
 
-/// What becomes of mail that was fetched. It is known by its unique id in any case.
+/// What happens to fetched mail on the server. In both cases fetchmail tracks messages by unique id.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Fetching {
-    /// It stays.
-    Keeping,
-    /// It is deleted.
-    Deleting,
+pub enum FetchMode {
+    /// The mail stays on the server.
+    Keep,
+    /// The mail is deleted from the server.
+    Delete,
 }
 
-/// Where one account's mail is fetched to.
+/// A fetchmail setup for one account.
 pub struct Fetchmail {
     dir: PathBuf,
     account: u32,
-    fetching: Fetching,
+    mode: FetchMode,
 }
 
 impl Fetchmail {
-    /// Nothing fetched yet; the directory is there.
+    /// Creates a setup with no fetched mail in an existing directory.
     ///
     /// # Panics
-    /// When it cannot be written to.
+    /// When the directory cannot be written to.
     #[must_use]
-    pub fn new(dir: &Path, account: u32, fetching: Fetching) -> Self {
+    pub fn new(dir: &Path, account: u32, mode: FetchMode) -> Self {
         fs::create_dir_all(dir.join("mail")).expect("a directory can be made");
         Self {
             dir: dir.to_owned(),
             account,
-            fetching,
+            mode,
         }
     }
 
-    fn configure(&self, at: &Place) -> PathBuf {
-        let keep = match self.fetching {
-            Fetching::Keeping => "keep",
-            // Old ones too, whose deletion a broken connection has undone.
-            Fetching::Deleting => "nokeep flush",
+    fn configure(&self, endpoint: &Endpoint) -> PathBuf {
+        let keep = match self.mode {
+            FetchMode::Keep => "keep",
+            // Also delete old messages whose deletion was undone by a broken connection.
+            FetchMode::Delete => "nokeep flush",
         };
-        let port = at.port(995);
-        let (user, ca, dir) = (address(self.account), at.ca.display(), self.dir.display());
+        let port = endpoint.port(995);
+        let (user, ca, dir) = (address(self.account), endpoint.ca.display(), self.dir.display());
         let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("clients/keep.sh");
         let text = format!(
             "set no bouncemail\nset no spambounce\nset invisible\n\
@@ -57,7 +57,7 @@ impl Fetchmail {
             script.display()
         );
         let file = self.dir.join("fetchmailrc");
-        // It refuses one that others could read.
+        // fetchmail rejects a configuration file that others can read.
         let options = OpenOptions::new()
             .write(true)
             .create(true)
@@ -72,15 +72,15 @@ impl Fetchmail {
     /// Starts a run at a node.
     ///
     /// # Panics
-    /// When there is no fetchmail.
+    /// When fetchmail is not installed.
     #[must_use]
-    pub fn start(&self, at: &Place) -> Child {
+    pub fn start(&self, endpoint: &Endpoint) -> Child {
         let mut fetchmail = Command::new("fetchmail");
         fetchmail
             .env("FETCHMAILHOME", &self.dir)
             .arg("--nosyslog")
             .arg("--fetchmailrc")
-            .arg(self.configure(at));
+            .arg(self.configure(endpoint));
         fetchmail
             .arg("--idfile")
             .arg(self.dir.join("ids"))
@@ -95,26 +95,28 @@ impl Fetchmail {
             .unwrap_or_else(|error| panic!("{fetchmail:?}: {error}"))
     }
 
-    /// A run at a node, to its end.
+    /// Runs fetchmail against a node to completion.
     #[must_use]
-    pub fn run(&self, at: &Place) -> Output {
-        self.start(at).wait_with_output().expect("it is a child")
+    pub fn run(&self, endpoint: &Endpoint) -> Output {
+        self.start(endpoint)
+            .wait_with_output()
+            .expect("fetchmail can be waited for")
     }
 
-    /// Has fetchmail wait once it has fetched `count` messages in all, until [`Self::go_on`].
+    /// Pauses fetchmail once it has fetched `count` messages in total, until [`Self::resume`].
     ///
     /// # Panics
     /// When the directory is gone.
-    pub fn hold_after(&self, count: usize) {
+    pub fn pause_after(&self, count: usize) {
         fs::write(self.dir.join("hold"), count.to_string()).expect("a file can be written");
     }
 
-    /// Lets it go on.
+    /// Resumes fetchmail.
     ///
     /// # Panics
-    /// When it was not held.
-    pub fn go_on(&self) {
-        fs::remove_file(self.dir.join("hold")).expect("it was held");
+    /// When it was not paused.
+    pub fn resume(&self) {
+        fs::remove_file(self.dir.join("hold")).expect("fetchmail was paused");
     }
 
     /// How many messages were fetched.
@@ -123,14 +125,14 @@ impl Fetchmail {
         self.paths().len()
     }
 
-    /// What was fetched; lines end with CR LF.
+    /// Returns the fetched messages, with CR LF line endings.
     #[must_use]
     pub fn messages(&self) -> Vec<Vec<u8>> {
         self.paths().iter().map(|path| crlf(&read(path))).collect()
     }
 
     fn paths(&self) -> Vec<PathBuf> {
-        let entries = fs::read_dir(self.dir.join("mail")).expect("it was made");
+        let entries = fs::read_dir(self.dir.join("mail")).expect("the mail directory exists");
         entries
             .map(|entry| entry.expect("an entry of a directory").path())
             .collect()

@@ -1,11 +1,11 @@
-//! mbsync (isync): a Maildir and an account's mailboxes kept alike, changes on both sides allowed.
+//! mbsync (isync): two-way synchronization of a Maildir and an account's mailboxes.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Output, Stdio};
 
-use super::{PASSWORD, Place, address, read};
+use super::{Endpoint, PASSWORD, address, read};
 use crate::mail::{crlf, lf};
 
 /// A local copy of one account.
@@ -23,15 +23,15 @@ pub struct LocalMessage {
     pub flags: BTreeSet<String>,
     /// Lines end with CR LF.
     pub bytes: Vec<u8>,
-    /// Where it is.
+    /// The message's file.
     pub path: PathBuf,
 }
 
 /// Letters of flags in file names of a Maildir.
-const LETTERS: [(char, &str); 4] = [('D', "Draft"), ('F', "Flagged"), ('R', "Answered"), ('S', "Seen")];
+const FLAG_LETTERS: [(char, &str); 4] = [('D', "Draft"), ('F', "Flagged"), ('R', "Answered"), ('S', "Seen")];
 
 impl Mbsync {
-    /// An empty copy of an account, in a directory that is there.
+    /// Creates an empty copy of an account in an existing directory.
     #[must_use]
     pub fn new(dir: &Path, account: u32) -> Self {
         Self {
@@ -44,11 +44,17 @@ impl Mbsync {
         self.dir.join("maildir")
     }
 
-    /// The configuration for one node, with one command at a time, so that a kill finds much left to do. What mbsync knows of the account does not depend on it.
-    fn configure(&self, at: &Place) -> PathBuf {
+    /// Writes the configuration for one node. It disables pipelining, so that a kill interrupts the run with much left to do.
+    /// mbsync's saved state does not depend on the configuration.
+    fn configure(&self, endpoint: &Endpoint) -> PathBuf {
         let maildir = self.maildir();
         fs::create_dir_all(&maildir).expect("a directory can be made");
-        let (user, port, ca, maildir) = (address(self.account), at.port(993), at.ca.display(), maildir.display());
+        let (user, port, ca, maildir) = (
+            address(self.account),
+            endpoint.port(993),
+            endpoint.ca.display(),
+            maildir.display(),
+        );
         let text = format!(
             "IMAPAccount account\nHost localhost\nPort {port}\nUser {user}\nPass {PASSWORD}\nSSLType IMAPS\n\
              SystemCertificates no\nCertificateFile {ca}\nTimeout 60\nPipelineDepth 1\n\n\
@@ -65,11 +71,11 @@ impl Mbsync {
     /// Starts a run at a node.
     ///
     /// # Panics
-    /// When there is no mbsync.
+    /// When mbsync is not installed.
     #[must_use]
-    pub fn start(&self, at: &Place) -> Child {
+    pub fn start(&self, endpoint: &Endpoint) -> Child {
         let mut mbsync = Command::new("mbsync");
-        mbsync.arg("--config").arg(self.configure(at)).arg("all");
+        mbsync.arg("--config").arg(self.configure(endpoint)).arg("all");
         mbsync
             .stdin(Stdio::null())
             .stdout(Stdio::piped())
@@ -77,13 +83,15 @@ impl Mbsync {
         mbsync.spawn().unwrap_or_else(|error| panic!("{mbsync:?}: {error}"))
     }
 
-    /// A run at a node, to its end.
+    /// Runs mbsync against a node to completion.
     #[must_use]
-    pub fn run(&self, at: &Place) -> Output {
-        self.start(at).wait_with_output().expect("it is a child")
+    pub fn run(&self, endpoint: &Endpoint) -> Output {
+        self.start(endpoint)
+            .wait_with_output()
+            .expect("mbsync can be waited for")
     }
 
-    /// Everything in the Maildir, while no run changes it.
+    /// Returns all messages in the Maildir. No run may be changing it.
     ///
     /// # Panics
     /// When it cannot be read.
@@ -91,7 +99,7 @@ impl Mbsync {
     pub fn messages(&self) -> Vec<LocalMessage> {
         let root = self.maildir();
         let message = |path: PathBuf| {
-            // Below it is the directory `cur` or `new`.
+            // The message file is in the mailbox's subdirectory `cur` or `new`.
             let mailbox = path
                 .ancestors()
                 .nth(2)
@@ -112,36 +120,37 @@ impl Mbsync {
         message_files(&self.maildir()).len()
     }
 
-    /// Files a new message in a mailbox, as a mail program does that works on a Maildir.
+    /// Adds a new message to a mailbox, as a Maildir mail client does.
     ///
     /// # Panics
     /// When there is no such mailbox.
     pub fn add(&self, mailbox: &str, name: &str, message: &[u8]) {
         let file = self.maildir().join(mailbox).join("new").join(name);
-        fs::write(file, lf(message)).expect("the mailbox is there");
+        fs::write(file, lf(message)).expect("the mailbox exists");
     }
 }
 
 impl LocalMessage {
-    /// Gives it other flags, as a mail program does that works on a Maildir.
+    /// Sets the message's flags, as a Maildir mail client does.
     ///
     /// # Panics
-    /// When it is gone.
-    pub fn flag(&self, flags: &BTreeSet<String>) {
+    /// When the message file is gone.
+    pub fn set_flags(&self, flags: &BTreeSet<String>) {
         let name = self.path.file_name().expect("a file").to_string_lossy().into_owned();
         let base = name.split_once(":2,").map_or(name.as_str(), |(base, _)| base);
-        let letters = LETTERS.iter().filter(|(_, flag)| flags.contains(*flag));
+        let letters = FLAG_LETTERS.iter().filter(|(_, flag)| flags.contains(*flag));
         let letters: String = letters.map(|(letter, _)| letter).collect();
         let mailbox = self.path.parent().and_then(Path::parent).expect("a mailbox");
-        fs::rename(&self.path, mailbox.join("cur").join(format!("{base}:2,{letters}"))).expect("it is there");
+        fs::rename(&self.path, mailbox.join("cur").join(format!("{base}:2,{letters}")))
+            .expect("the message file exists");
     }
 
-    /// Removes it.
+    /// Removes the message file.
     ///
     /// # Panics
-    /// When it is gone.
+    /// When the message file is gone.
     pub fn remove(&self) {
-        fs::remove_file(&self.path).expect("it is there");
+        fs::remove_file(&self.path).expect("the message file exists");
     }
 }
 
@@ -165,6 +174,6 @@ fn message_files(dir: &Path) -> Vec<PathBuf> {
 fn flags(path: &Path) -> BTreeSet<String> {
     let name = path.file_name().expect("a file").to_string_lossy();
     let letters = name.split_once(":2,").map_or("", |(_, letters)| letters);
-    let known = LETTERS.iter().filter(|(letter, _)| letters.contains(*letter));
-    known.map(|(_, flag)| (*flag).to_owned()).collect()
+    let present_flags = FLAG_LETTERS.iter().filter(|(letter, _)| letters.contains(*letter));
+    present_flags.map(|(_, flag)| (*flag).to_owned()).collect()
 }

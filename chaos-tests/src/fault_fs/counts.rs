@@ -1,8 +1,8 @@
-//! How many calls a mount has had, and how many bytes went through it.
+//! Call and byte counters of a mount.
 
 use std::collections::BTreeMap;
 
-use super::call::{Call, Subject};
+use super::call::{Call, CallInfo};
 use super::file_kind::FileKind;
 
 /// Calls of one kind on files of one kind.
@@ -10,7 +10,7 @@ use super::file_kind::FileKind;
 pub struct Count {
     /// Calls that were answered.
     pub calls: u64,
-    /// Those of them that failed.
+    /// The answered calls that failed.
     pub failed: u64,
     /// Bytes read or written.
     pub bytes: u64,
@@ -21,8 +21,8 @@ pub struct Count {
 pub struct Counts(BTreeMap<(Call, FileKind), Count>);
 
 impl Counts {
-    pub(super) fn note(&mut self, subject: &Subject, outcome: Result<u64, ()>) {
-        let count = self.0.entry((subject.call, subject.kind)).or_default();
+    pub(super) fn record(&mut self, call_info: &CallInfo, outcome: Result<u64, ()>) {
+        let count = self.0.entry((call_info.call, call_info.kind)).or_default();
         count.calls += 1;
         match outcome {
             Ok(bytes) => count.bytes += bytes,
@@ -40,7 +40,7 @@ impl Counts {
     #[must_use]
     pub fn of_call(&self, call: Call) -> Count {
         let mut sum = Count::default();
-        for (_, count) in self.0.iter().filter(|((of, _), _)| *of == call) {
+        for (_, count) in self.0.iter().filter(|((counted_call, _), _)| *counted_call == call) {
             sum.calls += count.calls;
             sum.failed += count.failed;
             sum.bytes += count.bytes;

@@ -1,8 +1,8 @@
-//! The directory behind a mount: every call of a file system, done there, with a note of what is not durable.
+//! The backing directory of a mount. Performs every file system call there, and tracks what is not durable.
 //!
 //! Invariants
-//! - A change and its note are made under one lock, so that a power cut finds either both or neither.
-//! - Paths are below the mount point; no call leaves it, since the kernel follows symbolic links by itself.
+//! - A change and its record are made under one lock, so that a power cut sees both or neither.
+//! - Paths are relative to the mount point. No call leaves it, since the kernel resolves symbolic links itself.
 
 use std::collections::HashMap;
 use std::fs::{self, File, Metadata, OpenOptions, Permissions};
@@ -18,12 +18,12 @@ use nix::fcntl::FallocateFlags;
 
 use super::listing::Entry;
 use super::names::Names;
-use super::unsynced::{Loss, Lost, Sync, Unsynced};
-use super::unsynced_names::{Change, Grave, UnsyncedNames};
+use super::unsynced::{Loss, LostData, PendingSync, Unsynced};
+use super::unsynced_names::{Change, UnlinkedFile, UnsyncedNames};
 
 /// An open file, or a directory that is being listed.
 #[derive(Clone)]
-pub(super) enum Open {
+pub(super) enum OpenHandle {
     File {
         number: u64,
         file: Arc<File>,
@@ -34,20 +34,20 @@ pub(super) enum Open {
     },
 }
 
-/// See the module.
+/// The backing directory, with its open files and unsynced changes.
 pub(super) struct Disk {
     root: PathBuf,
-    graves: PathBuf,
-    last_grave: u64,
+    unlinked_dir: PathBuf,
+    last_unlinked_id: u64,
     names: Names,
-    open: HashMap<u64, Open>,
+    open_handles: HashMap<u64, OpenHandle>,
     last_handle: u64,
     unsynced: Unsynced,
     unsynced_names: UnsyncedNames,
 }
 
-/// What is to be set of a file.
-pub(super) struct Settings {
+/// The attributes to set on a file.
+pub(super) struct AttributeChanges {
     pub(super) mode: Option<u32>,
     pub(super) len: Option<u64>,
     pub(super) accessed: Option<SystemTime>,
@@ -55,15 +55,16 @@ pub(super) struct Settings {
 }
 
 impl Disk {
-    /// Files are in `root`; `graves` is an empty directory beside it.
-    pub(super) fn new(root: PathBuf, graves: PathBuf) -> Self {
+    /// Files are in `root`. `unlinked_dir` is an empty directory next to `root`, which holds unlinked files until their removal
+    /// is durable.
+    pub(super) fn new(root: PathBuf, unlinked_dir: PathBuf) -> Self {
         Self {
             unsynced_names: UnsyncedNames::new(root.clone()),
             root,
-            graves,
-            last_grave: 0,
+            unlinked_dir,
+            last_unlinked_id: 0,
             names: Names::new(),
-            open: HashMap::new(),
+            open_handles: HashMap::new(),
             last_handle: 0,
             unsynced: Unsynced::default(),
         }
@@ -73,36 +74,39 @@ impl Disk {
         &self.root
     }
 
-    /// Where a file is.
+    /// Returns the path of a file.
     pub(super) fn path(&self, number: u64) -> io::Result<PathBuf> {
         let path = self.names.path(number).map(Path::to_owned);
         path.ok_or_else(|| Errno::ESTALE.into())
     }
 
-    /// Where a name is in a directory.
+    /// Returns the path of a name in a directory.
     pub(super) fn path_in(&self, directory: u64, name: &std::ffi::OsStr) -> io::Result<PathBuf> {
         Ok(self.path(directory)?.join(name))
     }
 
-    pub(super) fn handle(&self, handle: u64) -> io::Result<Open> {
-        self.open.get(&handle).cloned().ok_or_else(|| Errno::EBADF.into())
+    pub(super) fn handle(&self, handle: u64) -> io::Result<OpenHandle> {
+        self.open_handles
+            .get(&handle)
+            .cloned()
+            .ok_or_else(|| Errno::EBADF.into())
     }
 
     fn file(&self, handle: u64) -> io::Result<(u64, Arc<File>)> {
-        match self.open.get(&handle) {
-            Some(Open::File { number, file, .. }) => Ok((*number, file.clone())),
+        match self.open_handles.get(&handle) {
+            Some(OpenHandle::File { number, file, .. }) => Ok((*number, file.clone())),
             _ => Err(Errno::EBADF.into()),
         }
     }
 
-    fn hold(&mut self, open: Open) -> u64 {
+    fn register_handle(&mut self, open: OpenHandle) -> u64 {
         self.last_handle += 1;
-        self.open.insert(self.last_handle, open);
+        self.open_handles.insert(self.last_handle, open);
         self.last_handle
     }
 
     pub(super) fn release(&mut self, handle: u64) {
-        self.open.remove(&handle);
+        self.open_handles.remove(&handle);
     }
 
     /// Attributes of a file by its path.
@@ -111,37 +115,37 @@ impl Disk {
         Ok(attributes(self.names.number(path), &metadata))
     }
 
-    /// Attributes of a file by its number, also when it has lost its name and is still open.
+    /// Returns a file's attributes by inode number, even if it is unlinked but still open.
     pub(super) fn attributes(&self, number: u64) -> io::Result<FileAttr> {
         let metadata = match self.names.path(number) {
             Some(path) => fs::symlink_metadata(self.root.join(path))?,
-            None => self.nameless(number)?.metadata()?,
+            None => self.unlinked_open_file(number)?.metadata()?,
         };
         Ok(attributes(number, &metadata))
     }
 
-    fn nameless(&self, wanted: u64) -> io::Result<Arc<File>> {
-        let of_number = |open: &Open| match open {
-            Open::File { number, file, .. } if *number == wanted => Some(file.clone()),
+    fn unlinked_open_file(&self, inode: u64) -> io::Result<Arc<File>> {
+        let of_number = |open: &OpenHandle| match open {
+            OpenHandle::File { number, file, .. } if *number == inode => Some(file.clone()),
             _ => None,
         };
-        self.open
+        self.open_handles
             .values()
             .find_map(of_number)
             .ok_or_else(|| Errno::ESTALE.into())
     }
 
-    pub(super) fn set(&mut self, number: u64, settings: &Settings) -> io::Result<FileAttr> {
+    pub(super) fn set_attributes(&mut self, number: u64, settings: &AttributeChanges) -> io::Result<FileAttr> {
         let file = match self.names.path(number) {
             Some(path) if self.root.join(path).is_dir() => Arc::new(File::open(self.root.join(path))?),
             Some(path) => {
                 let file = OpenOptions::new().read(true).write(true).open(self.root.join(path));
                 Arc::new(file?)
             }
-            None => self.nameless(number)?,
+            None => self.unlinked_open_file(number)?,
         };
         if let Some(len) = settings.len {
-            self.unsynced.resizes(number, &file, len)?;
+            self.unsynced.record_resize(number, &file, len)?;
             file.set_len(len)?;
         }
         if let Some(mode) = settings.mode {
@@ -158,7 +162,7 @@ impl Disk {
         self.attributes(number)
     }
 
-    /// Opens a file that is there.
+    /// Opens an existing file.
     pub(super) fn open(&mut self, number: u64, for_writing: bool) -> io::Result<u64> {
         let path = self.path(number)?;
         let file = OpenOptions::new()
@@ -166,13 +170,13 @@ impl Disk {
             .write(for_writing)
             .open(self.root.join(&path))?;
         let file = Arc::new(file);
-        Ok(self.hold(Open::File { number, file, path }))
+        Ok(self.register_handle(OpenHandle::File { number, file, path }))
     }
 
-    /// Opens a file that is made if it is not there.
+    /// Opens a file, creating it if necessary.
     pub(super) fn create(&mut self, path: PathBuf, mode: u32, is_exclusive: bool) -> io::Result<(FileAttr, u64)> {
-        let full = self.root.join(&path);
-        let is_new = !full.exists();
+        let backing_path = self.root.join(&path);
+        let is_new = !backing_path.exists();
         let file = OpenOptions::new()
             .read(true)
             .write(true)
@@ -180,31 +184,34 @@ impl Disk {
             .create_new(is_exclusive)
             .truncate(false)
             .mode(mode)
-            .open(full)?;
+            .open(backing_path)?;
         if is_new {
-            self.unsynced_names.note(Change::Created { path: path.clone() });
+            self.unsynced_names.record(Change::Created { path: path.clone() });
         }
         let attributes = self.look_up(&path)?;
         let (number, file) = (attributes.ino.0, Arc::new(file));
-        Ok((attributes, self.hold(Open::File { number, file, path })))
+        Ok((
+            attributes,
+            self.register_handle(OpenHandle::File { number, file, path }),
+        ))
     }
 
     pub(super) fn make_directory(&mut self, path: &Path, mode: u32) -> io::Result<FileAttr> {
         fs::DirBuilder::new().mode(mode).create(self.root.join(path))?;
-        self.unsynced_names.note(Change::Created { path: path.to_owned() });
+        self.unsynced_names.record(Change::Created { path: path.to_owned() });
         self.look_up(path)
     }
 
     pub(super) fn link(&mut self, number: u64, path: &Path) -> io::Result<FileAttr> {
         fs::hard_link(self.root.join(self.path(number)?), self.root.join(path))?;
-        self.unsynced_names.note(Change::Created { path: path.to_owned() });
+        self.unsynced_names.record(Change::Created { path: path.to_owned() });
         self.names.linked(number, path);
         self.look_up(path)
     }
 
     pub(super) fn symlink(&mut self, target: &Path, path: &Path) -> io::Result<FileAttr> {
         std::os::unix::fs::symlink(target, self.root.join(path))?;
-        self.unsynced_names.note(Change::Created { path: path.to_owned() });
+        self.unsynced_names.record(Change::Created { path: path.to_owned() });
         self.look_up(path)
     }
 
@@ -213,29 +220,30 @@ impl Disk {
         Ok(target.into_os_string().into_encoded_bytes())
     }
 
-    /// Puts a file aside until it may be gone.
-    fn bury(&mut self, path: &Path) -> io::Result<Grave> {
-        self.last_grave += 1;
-        let at = self.graves.join(self.last_grave.to_string());
-        fs::rename(self.root.join(path), &at)?;
+    /// Moves a file aside until its removal is durable.
+    fn set_aside(&mut self, path: &Path) -> io::Result<UnlinkedFile> {
+        self.last_unlinked_id += 1;
+        let aside_path = self.unlinked_dir.join(self.last_unlinked_id.to_string());
+        fs::rename(self.root.join(path), &aside_path)?;
         let number = self.names.number(path);
-        Ok(Grave { at, number })
+        Ok(UnlinkedFile { aside_path, number })
     }
 
-    /// A file that still has another name, or is open, may have changes that are not durable.
-    fn forget(&mut self, gone: Vec<u64>) {
-        for number in gone {
-            if self.names.path(number).is_none() && self.nameless(number).is_err() {
+    /// Drops the unsynced changes of deleted inodes. An inode that still has another name, or is open, keeps its unsynced
+    /// changes.
+    fn forget_deleted_inodes(&mut self, deleted_inodes: Vec<u64>) {
+        for number in deleted_inodes {
+            if self.names.path(number).is_none() && self.unlinked_open_file(number).is_err() {
                 self.unsynced.forget(number);
             }
         }
     }
 
     pub(super) fn remove(&mut self, path: &Path) -> io::Result<()> {
-        let grave = self.bury(path)?;
+        let unlinked = self.set_aside(path)?;
         let path = path.to_owned();
         self.names.removed(&path);
-        self.unsynced_names.note(Change::Removed { path, grave });
+        self.unsynced_names.record(Change::Removed { path, unlinked });
         Ok(())
     }
 
@@ -243,7 +251,7 @@ impl Disk {
         fs::remove_dir(self.root.join(path))?;
         let path = path.to_owned();
         self.names.removed(&path);
-        self.unsynced_names.note(Change::RemovedDirectory { path });
+        self.unsynced_names.record(Change::RemovedDirectory { path });
         Ok(())
     }
 
@@ -251,17 +259,17 @@ impl Disk {
         let (full_from, full_to) = (self.root.join(from), self.root.join(to));
         if fs::symlink_metadata(&full_from)?.is_dir() {
             fs::rename(full_from, full_to)?;
-            let gone = self.unsynced_names.settle_all();
-            self.forget(gone);
+            let deleted_inodes = self.unsynced_names.make_all_durable();
+            self.forget_deleted_inodes(deleted_inodes);
         } else if from != to {
-            let grave = match fs::symlink_metadata(&full_to) {
+            let unlinked = match fs::symlink_metadata(&full_to) {
                 Ok(metadata) if metadata.is_dir() => return Err(Errno::EISDIR.into()),
-                Ok(_) => Some(self.bury(to)?),
+                Ok(_) => Some(self.set_aside(to)?),
                 Err(_) => None,
             };
             fs::rename(full_from, full_to)?;
             let (from, to) = (from.to_owned(), to.to_owned());
-            self.unsynced_names.note(Change::Renamed { from, to, grave });
+            self.unsynced_names.record(Change::Renamed { from, to, unlinked });
         }
         self.names.renamed(from, to);
         Ok(())
@@ -269,30 +277,30 @@ impl Disk {
 
     pub(super) fn write(&mut self, handle: u64, offset: u64, bytes: &[u8]) -> io::Result<()> {
         let (number, file) = self.file(handle)?;
-        self.unsynced.writes(number, &file, offset, bytes.len() as u64)?;
+        self.unsynced.record_write(number, &file, offset, bytes.len() as u64)?;
         file.write_all_at(bytes, offset)
     }
 
     pub(super) fn allocate(&mut self, handle: u64, offset: u64, len: u64, mode: i32) -> io::Result<()> {
         let (number, file) = self.file(handle)?;
         let flags = FallocateFlags::from_bits_retain(mode);
-        // Holes and the like would need notes of their own.
+        // Punching holes and similar modes would need their own undo records.
         if !FallocateFlags::FALLOC_FL_KEEP_SIZE.contains(flags) {
             return Err(Errno::EOPNOTSUPP.into());
         }
-        self.unsynced.writes(number, &file, offset, 0)?;
+        self.unsynced.record_write(number, &file, offset, 0)?;
         let signed = |number: u64| i64::try_from(number).map_err(|_| Errno::EFBIG);
         Ok(nix::fcntl::fallocate(&file, flags, signed(offset)?, signed(len)?)?)
     }
 
-    /// First half of a sync; the file has to be synced between the two, without this lock.
-    pub(super) fn begin_sync(&mut self, handle: u64) -> io::Result<(Arc<File>, Sync)> {
+    /// The first half of a sync. The caller must sync the file between the halves, without holding this lock.
+    pub(super) fn begin_sync(&mut self, handle: u64) -> io::Result<(Arc<File>, PendingSync)> {
         let (number, file) = self.file(handle)?;
         Ok((file, self.unsynced.begin_sync(number)))
     }
 
-    /// The other half.
-    pub(super) fn end_sync(&mut self, sync: &Sync) {
+    /// The second half of a sync.
+    pub(super) fn end_sync(&mut self, sync: &PendingSync) {
         self.unsynced.end_sync(sync);
     }
 
@@ -300,26 +308,26 @@ impl Disk {
     pub(super) fn sync_directory(&mut self, number: u64) -> io::Result<()> {
         let path = self.path(number)?;
         File::open(self.root.join(&path))?.sync_all()?;
-        let gone = self.unsynced_names.synced(&path);
-        self.forget(gone);
+        let deleted_inodes = self.unsynced_names.record_sync(&path);
+        self.forget_deleted_inodes(deleted_inodes);
         Ok(())
     }
 
     /// Begins to list a directory.
     pub(super) fn open_directory(&mut self) -> u64 {
         let entries = Arc::default();
-        self.hold(Open::Directory { entries })
+        self.register_handle(OpenHandle::Directory { entries })
     }
 
-    /// What a directory holds now.
+    /// Returns the current entries of a directory.
     pub(super) fn list(&mut self, number: u64) -> io::Result<Vec<Entry>> {
         let path = self.path(number)?;
-        let own = |name: &str| Entry {
+        let dot_entry = |name: &str| Entry {
             number,
             file_type: FileType::Directory,
             name: name.into(),
         };
-        let mut entries = vec![own("."), own("..")];
+        let mut entries = vec![dot_entry("."), dot_entry("..")];
         for entry in fs::read_dir(self.root.join(&path))? {
             let entry = entry?;
             entries.push(Entry {
@@ -331,30 +339,30 @@ impl Disk {
         Ok(entries)
     }
 
-    /// The listing that a handle goes through from now on.
-    pub(super) fn keep_listing(&mut self, handle: u64, entries: Vec<Entry>) -> Arc<Vec<Entry>> {
+    /// Stores the listing that a handle iterates over from now on.
+    pub(super) fn store_listing(&mut self, handle: u64, entries: Vec<Entry>) -> Arc<Vec<Entry>> {
         let entries = Arc::new(entries);
-        let open = Open::Directory {
+        let open = OpenHandle::Directory {
             entries: entries.clone(),
         };
-        self.open.insert(handle, open);
+        self.open_handles.insert(handle, open);
         entries
     }
 
-    /// Takes all that is there for durable, and forgets which file has which name. Nobody has a file open any more.
+    /// Treats all current data as durable, and forgets the names of all inodes. No file may be open.
     pub(super) fn forget_all(&mut self) {
-        self.unsynced_names.settle_all();
+        self.unsynced_names.make_all_durable();
         self.unsynced = Unsynced::default();
-        self.open.clear();
+        self.open_handles.clear();
         self.names.forget_all();
     }
 
-    /// Loses what is not durable. Nobody has a file open any more.
-    pub(super) fn lose(&mut self, loss: Loss) -> io::Result<Lost> {
-        let names = self.unsynced_names.lose(loss)?;
-        let lost = self.unsynced.lose(loss)?;
+    /// Discards what is not durable. No file may be open.
+    pub(super) fn discard_unsynced(&mut self, loss: Loss) -> io::Result<LostData> {
+        let names = self.unsynced_names.discard(loss)?;
+        let lost = self.unsynced.discard(loss)?;
         self.forget_all();
-        Ok(Lost { names, ..lost })
+        Ok(LostData { names, ..lost })
     }
 }
 

@@ -1,4 +1,4 @@
-//! What can go wrong, as a test says it. The table in docs/developer/testing.md has what a call sees of each.
+//! The faults that a test can inject. The table in docs/developer/testing.md shows the effect of each on a call.
 
 use std::time::Duration;
 
@@ -7,78 +7,78 @@ use nix::errno::Errno;
 use super::call::Call;
 use super::file_kind::FileKind;
 
-/// Something that goes wrong until it is ended.
+/// A fault that lasts until it is ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
-    /// No call gets through.
+    /// Every call fails.
     LinkCut(LinkError),
     /// The link is up for a while, then cut for a while, and so on.
     Flapping {
-        /// How long it is up each time, first of all.
+        /// Duration of each up phase. The link starts up.
         up: Duration,
-        /// How long it is cut each time.
+        /// Duration of each down phase.
         down: Duration,
-        /// What calls get meanwhile.
+        /// The error that calls get while the link is cut.
         error: LinkError,
     },
     /// Calls get no answer.
     Hang {
-        /// Which.
+        /// The affected calls.
         calls: Calls,
-        /// How long, from the injection on; `None` is for ever.
-        lasting: Option<Duration>,
+        /// The duration from the injection on; `None` means forever.
+        duration: Option<Duration>,
     },
     /// Each call takes longer.
     Slow {
-        /// Which.
+        /// The affected calls.
         calls: Calls,
-        /// By how much.
-        by: Duration,
+        /// The added delay.
+        delay: Duration,
     },
-    /// Directories are listed otherwise than they are.
+    /// Directory listings are wrong.
     Listings(Listing),
     /// Files that exist are not found by name.
     Missing {
-        /// One name of so many is hidden, the same ones every time.
+        /// One name in this many is hidden, the same names every time.
         one_in: u32,
     },
-    /// A bit of what a read returns is wrong; the file is intact.
+    /// A read returns data with one flipped bit; the file is intact.
     FlippedReads {
-        /// In which files.
+        /// The affected files.
         files: Files,
-        /// In one read of so many.
+        /// One read in this many is affected.
         one_in: u32,
     },
-    /// A bit of what is written is wrong on its way to the file.
+    /// A bit of a write is flipped before it reaches the file.
     FlippedWrites {
-        /// In which files.
+        /// The affected files.
         files: Files,
-        /// In one write of so many.
+        /// One write in this many is affected.
         one_in: u32,
     },
     /// A read returns half of what was asked for.
     ShortReads {
-        /// One read of so many.
+        /// One read in this many is affected.
         one_in: u32,
     },
-    /// No room is left.
+    /// No free space is left.
     Full,
-    /// Mounted read-only, as some file systems do of themselves after an error.
+    /// The file system is read-only, as some become automatically after an error.
     ReadOnly,
-    /// Nothing can be reached by name; open files stay.
+    /// Access by name is denied. Open files still work.
     NoPermission,
-    /// Syncs are said to be done, and nothing is durable.
+    /// Syncs report success but make nothing durable.
     LyingSyncs,
     /// The file system cannot make such links.
     NoLinks(Links),
 }
 
-/// Which links.
+/// The kinds of links that are not supported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Links {
-    /// Symbolic ones.
+    /// Symbolic links.
     Symbolic,
-    /// Hard ones too.
+    /// Symbolic and hard links.
     Any,
 }
 
@@ -86,14 +86,14 @@ pub enum Links {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultId(pub(super) u64);
 
-/// What calls get whose link is cut.
+/// The error that calls get while the link is cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LinkError {
     /// ENOTCONN, as from a file server that is gone.
     NotConnected,
     /// EIO, as from a device that is gone.
     Io,
-    /// ESTALE, as from a file server that has forgotten us.
+    /// ESTALE, as from a file server that no longer knows the handle.
     Stale,
 }
 
@@ -107,10 +107,10 @@ impl LinkError {
     }
 }
 
-/// Which calls.
+/// Selects the calls that a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Calls {
-    /// All of them.
+    /// All calls.
     All,
     /// Syncs of files and directories.
     Syncs,
@@ -125,12 +125,12 @@ impl Calls {
     }
 }
 
-/// Which files.
+/// Selects the files that a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Files {
-    /// All of them.
+    /// All files.
     All,
-    /// Those of one kind.
+    /// Files of one kind.
     Of(FileKind),
 }
 
@@ -143,13 +143,13 @@ impl Files {
     }
 }
 
-/// How directories are listed.
+/// How directory listings are wrong.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Listing {
-    /// With nothing in them.
+    /// Listings have no entries.
     Empty,
-    /// With wrong letters in their names.
+    /// Names in listings have wrong letters.
     Garbled,
-    /// Without one name: this one in alphabetical order, modulo their number.
+    /// One name is omitted: the one at this index in alphabetical order, modulo the number of names.
     Without(usize),
 }

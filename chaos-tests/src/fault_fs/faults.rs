@@ -1,6 +1,6 @@
-//! Which faults there are now, and what they make of a call: values and an instant in, a ruling out.
+//! The active faults and their effect on a call. Takes values and an instant, and returns a decision.
 //!
-//! Invariant: all that is random comes from the seed of the mount.
+//! Invariant: all randomness comes from the mount's seed.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::Path;
@@ -10,48 +10,48 @@ use nix::errno::Errno;
 use rand::rngs::StdRng;
 use rand::{Rng, RngExt, SeedableRng};
 
-use super::call::{Call, Subject};
+use super::call::{Call, CallInfo};
 use super::fault::{Fault, FaultId, Links, Listing};
-use super::once::Trace;
+use super::single_fault::Trace;
 
-struct Active {
+struct ActiveFault {
     id: FaultId,
     fault: Fault,
-    since: Instant,
+    injected_at: Instant,
 }
 
-/// See the module.
+/// The active faults of a mount.
 pub(super) struct Faults {
     seed: u64,
     rng: StdRng,
     last_id: u64,
-    active: Vec<Active>,
-    /// While calls are traced.
+    active: Vec<ActiveFault>,
+    /// Present while calls are traced.
     pub(super) trace: Option<Trace>,
 }
 
-/// What becomes of a call.
+/// The decision on a call.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Ruling {
-    /// It is done, with a twist where there is one.
-    Done(Twist),
-    Fails(Errno),
-    /// It waits until then, or until the fault is ended.
+pub(super) enum Decision {
+    /// The call is performed, possibly with corruption.
+    Perform(Corruption),
+    Fail(Errno),
+    /// The call waits until the given time, or until the fault is ended.
     Waits(Wait),
 }
 
-/// How a call is done otherwise than it should be.
+/// The corruption to apply to a call.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(super) struct Twist {
-    /// Says which bit is wrong.
+pub(super) struct Corruption {
+    /// Selects the bit to flip.
     pub(super) flip: Option<u64>,
     pub(super) is_short: bool,
     pub(super) is_empty: bool,
     pub(super) is_zeroed: bool,
-    /// With the seed of what is wrong in it.
+    /// The listing fault and its seed.
     pub(super) listing: Option<(Listing, u64)>,
     pub(super) is_full: bool,
-    pub(super) is_lie: bool,
+    pub(super) skips_sync: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -75,7 +75,11 @@ impl Faults {
         self.last_id += 1;
         let id = FaultId(self.last_id);
         let since = now;
-        self.active.push(Active { id, fault, since });
+        self.active.push(ActiveFault {
+            id,
+            fault,
+            injected_at: since,
+        });
         id
     }
 
@@ -91,37 +95,40 @@ impl Faults {
         self.active.iter().any(|active| active.id == id)
     }
 
-    /// What becomes of a call that has waited for `waited` already.
-    pub(super) fn judge(&mut self, subject: &Subject, now: Instant, waited: &[FaultId]) -> Ruling {
-        if let Some(ruling) = self.trace.as_mut().and_then(|trace| trace.judge(subject)) {
-            return ruling;
+    /// Decides on a call that has already waited for the faults in `waited`.
+    pub(super) fn decide(&mut self, call_info: &CallInfo, now: Instant, waited: &[FaultId]) -> Decision {
+        if let Some(decision) = self.trace.as_mut().and_then(|trace| trace.decide(call_info)) {
+            return decision;
         }
         let Self { seed, rng, active, .. } = self;
         let mut waits = active.iter().filter(|active| !waited.contains(&active.id));
-        if let Some(wait) = waits.find_map(|active| active.wait(subject, now)) {
-            return Ruling::Waits(wait);
+        if let Some(wait) = waits.find_map(|active| active.wait(call_info, now)) {
+            return Decision::Waits(wait);
         }
-        if let Some(errno) = active.iter().find_map(|active| active.errno(subject, now, *seed)) {
-            return Ruling::Fails(errno);
+        if let Some(errno) = active.iter().find_map(|active| active.errno(call_info, now, *seed)) {
+            return Decision::Fail(errno);
         }
-        let mut twist = Twist::default();
+        let mut corruption = Corruption::default();
         for active in active {
-            active.fault.twist(subject, rng, &mut twist);
+            active.fault.add_corruption(call_info, rng, &mut corruption);
         }
-        Ruling::Done(twist)
+        Decision::Perform(corruption)
     }
 }
 
-impl Active {
-    fn wait(&self, subject: &Subject, now: Instant) -> Option<Wait> {
+impl ActiveFault {
+    fn wait(&self, call_info: &CallInfo, now: Instant) -> Option<Wait> {
         let fault = self.id;
         match self.fault {
-            Fault::Hang { calls, lasting } if calls.include(subject.call) => {
-                let until = lasting.map(|lasting| self.since + lasting);
+            Fault::Hang {
+                calls,
+                duration: lasting,
+            } if calls.include(call_info.call) => {
+                let until = lasting.map(|lasting| self.injected_at + lasting);
                 let is_over = until.is_some_and(|until| until <= now);
                 (!is_over).then_some(Wait { fault, until })
             }
-            Fault::Slow { calls, by } if calls.include(subject.call) => {
+            Fault::Slow { calls, delay: by } if calls.include(call_info.call) => {
                 let until = Some(now + by);
                 Some(Wait { fault, until })
             }
@@ -129,21 +136,21 @@ impl Active {
         }
     }
 
-    fn errno(&self, subject: &Subject, now: Instant, seed: u64) -> Option<Errno> {
-        let call = subject.call;
+    fn errno(&self, call_info: &CallInfo, now: Instant, seed: u64) -> Option<Errno> {
+        let call = call_info.call;
         match self.fault {
             Fault::LinkCut(error) => Some(error.errno()),
             Fault::Flapping { up, down, error } => {
-                is_down(now.duration_since(self.since), up, down).then(|| error.errno())
+                is_down(now.duration_since(self.injected_at), up, down).then(|| error.errno())
             }
             Fault::Missing { one_in } => {
-                let is_hidden = call == Call::Lookup && is_hidden(&subject.path, one_in, seed);
+                let is_hidden = call == Call::Lookup && is_hidden(&call_info.path, one_in, seed);
                 is_hidden.then_some(Errno::ENOENT)
             }
-            Fault::NoLinks(Links::Any) => subject.link.map(|_| Errno::EPERM),
-            Fault::NoLinks(links) => (subject.link == Some(links)).then_some(Errno::EPERM),
-            Fault::Full => call.grows().then_some(Errno::ENOSPC),
-            Fault::ReadOnly => call.changes().then_some(Errno::EROFS),
+            Fault::NoLinks(Links::Any) => call_info.link.map(|_| Errno::EPERM),
+            Fault::NoLinks(links) => (call_info.link == Some(links)).then_some(Errno::EPERM),
+            Fault::Full => call.consumes_space().then_some(Errno::ENOSPC),
+            Fault::ReadOnly => call.is_mutating().then_some(Errno::EROFS),
             Fault::NoPermission => call.is_by_name().then_some(Errno::EACCES),
             _ => None,
         }
@@ -151,18 +158,18 @@ impl Active {
 }
 
 impl Fault {
-    fn twist(self, subject: &Subject, rng: &mut StdRng, twist: &mut Twist) {
-        match (self, subject.call) {
+    fn add_corruption(self, call_info: &CallInfo, rng: &mut StdRng, corruption: &mut Corruption) {
+        match (self, call_info.call) {
             (Self::FlippedReads { files, one_in }, Call::Read)
             | (Self::FlippedWrites { files, one_in }, Call::Write)
-                if files.include(subject.kind) && happens(rng, one_in) =>
+                if files.include(call_info.kind) && happens(rng, one_in) =>
             {
-                twist.flip = Some(rng.next_u64());
+                corruption.flip = Some(rng.next_u64());
             }
-            (Self::ShortReads { one_in }, Call::Read) if happens(rng, one_in) => twist.is_short = true,
-            (Self::Listings(listing), Call::List) => twist.listing = Some((listing, rng.next_u64())),
-            (Self::Full, Call::Space) => twist.is_full = true,
-            (Self::LyingSyncs, Call::Sync) => twist.is_lie = true,
+            (Self::ShortReads { one_in }, Call::Read) if happens(rng, one_in) => corruption.is_short = true,
+            (Self::Listings(listing), Call::List) => corruption.listing = Some((listing, rng.next_u64())),
+            (Self::Full, Call::Space) => corruption.is_full = true,
+            (Self::LyingSyncs, Call::Sync) => corruption.skips_sync = true,
             _ => {}
         }
     }
@@ -191,38 +198,38 @@ mod tests {
     use super::super::file_kind::FileKind;
     use super::*;
 
-    fn subject(call: Call, path: &str) -> Subject {
-        Subject::new(call, PathBuf::from(path))
+    fn call_info(call: Call, path: &str) -> CallInfo {
+        CallInfo::new(call, PathBuf::from(path))
     }
 
-    fn judged(fault: Fault, after: Duration, call: Call, path: &str) -> Ruling {
+    fn decision_for(fault: Fault, after: Duration, call: Call, path: &str) -> Decision {
         let (mut faults, begin) = (Faults::new(1), Instant::now());
         faults.inject(fault, begin);
-        faults.judge(&subject(call, path), begin + after, &[])
+        faults.decide(&call_info(call, path), begin + after, &[])
     }
 
     const SECOND: Duration = Duration::from_secs(1);
 
     #[test]
-    fn a_link_flaps_up_first_and_then_in_turns() {
+    fn flapping_link_starts_up_and_alternates() {
         let flapping = Fault::Flapping {
             up: SECOND,
             down: SECOND * 2,
             error: LinkError::Io,
         };
         for (seconds, is_up) in [(0, true), (1, false), (2, false), (3, true), (4, false)] {
-            let ruling = judged(flapping, SECOND * seconds, Call::Read, "x");
-            assert_eq!(ruling != Ruling::Fails(Errno::EIO), is_up, "{seconds} s");
+            let decision = decision_for(flapping, SECOND * seconds, Call::Read, "x");
+            assert_eq!(decision != Decision::Fail(Errno::EIO), is_up, "{seconds} s");
         }
     }
 
     #[test]
-    fn a_hang_ends_by_itself_and_concerns_those_calls_that_it_names() {
+    fn hang_expires_and_affects_only_selected_calls() {
         let hang = |lasting| Fault::Hang {
             calls: Calls::Syncs,
-            lasting,
+            duration: lasting,
         };
-        let waits = |fault, after, call| matches!(judged(fault, after, call, "x"), Ruling::Waits(_));
+        let waits = |fault, after, call| matches!(decision_for(fault, after, call, "x"), Decision::Waits(_));
         assert!(waits(hang(None), SECOND * 999, Call::Sync) && !waits(hang(None), SECOND, Call::Write));
         assert!(waits(hang(Some(SECOND)), SECOND / 2, Call::Sync) && !waits(hang(Some(SECOND)), SECOND, Call::Sync));
     }
@@ -231,36 +238,40 @@ mod tests {
     fn a_call_is_slowed_down_once() {
         let (mut faults, now) = (Faults::new(1), Instant::now());
         let calls = Calls::All;
-        let id = faults.inject(Fault::Slow { calls, by: SECOND }, now);
-        let read = subject(Call::Read, "x");
+        let id = faults.inject(Fault::Slow { calls, delay: SECOND }, now);
+        let read = call_info(Call::Read, "x");
         let wait = Wait {
             fault: id,
             until: Some(now + SECOND),
         };
-        assert_eq!(faults.judge(&read, now, &[]), Ruling::Waits(wait));
-        assert_eq!(faults.judge(&read, now, &[id]), Ruling::Done(Twist::default()));
+        assert_eq!(faults.decide(&read, now, &[]), Decision::Waits(wait));
+        assert_eq!(
+            faults.decide(&read, now, &[id]),
+            Decision::Perform(Corruption::default())
+        );
     }
 
     #[test]
-    fn the_same_names_are_missing_every_time_and_not_all_of_them() {
+    fn missing_fault_hides_a_stable_subset_of_names() {
         let missing = Fault::Missing { one_in: 2 };
         let hidden = || -> Vec<bool> {
-            let judge = |n: u32| judged(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
-            (0..40).map(|n| judge(n) == Ruling::Fails(Errno::ENOENT)).collect()
+            let decide_lookup = |n: u32| decision_for(missing, SECOND, Call::Lookup, &format!("{n}.sst"));
+            (0..40)
+                .map(|n| decide_lookup(n) == Decision::Fail(Errno::ENOENT))
+                .collect()
         };
         assert_eq!(hidden(), hidden());
         assert!(hidden().contains(&true) && hidden().contains(&false));
     }
 
     #[test]
-    fn bits_flip_in_the_files_that_are_named_about_as_often_as_said() {
+    fn bit_flips_hit_selected_files_at_the_configured_rate() {
         let (mut faults, now) = (Faults::new(1), Instant::now());
         let files = Files::Of(FileKind::Sst);
         faults.inject(Fault::FlippedReads { files, one_in: 4 }, now);
         let mut flips = |path: &str, call: Call| {
-            let judge =
-                |_: &u32| matches!(faults.judge(&subject(call, path), now, &[]), Ruling::Done(t) if t.flip.is_some());
-            (0..400).filter(judge).count()
+            let is_flipped = |_: &u32| matches!(faults.decide(&call_info(call, path), now, &[]), Decision::Perform(t) if t.flip.is_some());
+            (0..400).filter(is_flipped).count()
         };
         assert!((50..150).contains(&flips("1.sst", Call::Read)));
         assert_eq!(flips("1.log", Call::Read) + flips("1.sst", Call::Write), 0);

@@ -1,4 +1,4 @@
-//! One mount, from the outside: made, steered and removed by a test.
+//! The handle with which a test creates, controls and removes a mount.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -19,148 +19,157 @@ use super::fault::{Fault, FaultId, Files};
 use super::faults::Faults;
 use super::leftovers;
 use super::limits::THREADS;
-use super::once::{Trace, Traced, Wrong};
-use super::rot::{self, Rotten};
+use super::rot::{self, FlippedBit};
 use super::server::{Server, Shared};
-use super::unsynced::{Loss, Lost};
+use super::single_fault::{CallFault, Trace, TracedCall};
+use super::unsynced::{Loss, LostData};
 
-/// Set on a machine without FUSE, this leaves out the tests that need it.
-pub const EXCEPTION: &str = "HOLDFAST_WITHOUT_FUSE";
+/// Set this environment variable on a machine without FUSE to skip the tests that need it.
+pub const SKIP_FUSE_ENV: &str = "HOLDFAST_WITHOUT_FUSE";
 
-/// Whether file systems can be mounted here. If not, and [`EXCEPTION`] is set, says why.
+/// Whether file systems can be mounted here. If not, and [`SKIP_FUSE_ENV`] is set, prints the reason.
 ///
 /// # Panics
-/// When they cannot, and [`EXCEPTION`] is not set.
+/// When mounting is not possible and [`SKIP_FUSE_ENV`] is not set.
 #[must_use]
 pub fn may_mount() -> bool {
-    let try_it = || {
+    let try_mount = || {
         let dir = tempfile::tempdir()?;
-        let at = dir.path().join("mounted");
-        fs::create_dir(&at)?;
-        Mount::new(&dir.path().join("behind"), &at, 0).map(drop)
+        let mount_point = dir.path().join("mounted");
+        fs::create_dir(&mount_point)?;
+        Mount::new(&dir.path().join("behind"), &mount_point, 0).map(drop)
     };
-    let tried = OpenOptions::new().read(true).write(true).open("/dev/fuse").map(drop);
-    let Err(reason) = tried.and_then(|()| try_it()) else {
+    let device_opened = OpenOptions::new().read(true).write(true).open("/dev/fuse").map(drop);
+    let Err(reason) = device_opened.and_then(|()| try_mount()) else {
         return true;
     };
     assert!(
-        std::env::var_os(EXCEPTION).is_some(),
+        std::env::var_os(SKIP_FUSE_ENV).is_some(),
         "no file system can be mounted with FUSE here: {reason}\nOn a machine that has no /dev/fuse or forbids mounts, set \
-         {EXCEPTION}=1 to leave this test out."
+         {SKIP_FUSE_ENV}=1 to leave this test out."
     );
-    eprintln!("left out, as {EXCEPTION} says: {reason}");
+    eprintln!("skipped because {SKIP_FUSE_ENV} is set: {reason}");
     false
 }
 
-/// See the module of the crate's `fault_fs`. Unmounted when dropped; what calls wait for then fails.
+/// A mounted fault-injecting file system. Dropping it unmounts it, and blocked calls then fail.
 pub struct Mount {
-    at: PathBuf,
-    files: PathBuf,
+    mount_point: PathBuf,
+    backing_dir: PathBuf,
     shared: Arc<Shared>,
     /// `None` while it is not mounted.
     session: Option<BackgroundSession>,
-    /// Keeps the mount in use, so that an abort leaves it there.
-    user: Option<File>,
+    /// Keeps the mount busy, so that an abort does not unmount it.
+    busy_handle: Option<File>,
 }
 
 impl Mount {
-    /// Mounts at `at`, a directory that is there. Files are in `behind/files`, which may be there already.
+    /// Mounts on the existing directory `mount_point`. Files are stored in `storage_dir/files`, which may already exist.
     ///
     /// # Errors
-    /// When directories cannot be made, or the system does not let us mount.
-    pub fn new(behind: &Path, at: &Path, seed: u64) -> io::Result<Self> {
-        // Others may mount with a helper's help, but could neither abort nor unmount.
+    /// When directories cannot be created, or the mount is not permitted.
+    pub fn new(storage_dir: &Path, mount_point: &Path, seed: u64) -> io::Result<Self> {
+        // Other users can mount through a helper program, but could neither abort nor unmount.
         if !Uid::effective().is_root() {
-            return Err(io::Error::new(io::ErrorKind::PermissionDenied, "it takes root"));
+            return Err(io::Error::new(
+                io::ErrorKind::PermissionDenied,
+                "mounting requires root",
+            ));
         }
         leftovers::unmount();
-        let (files, graves) = (behind.join("files"), behind.join("graves"));
+        let (files, unlinked_dir) = (storage_dir.join("files"), storage_dir.join("graves"));
         fs::create_dir_all(&files)?;
-        fs::create_dir_all(&graves)?;
-        let shared = Shared::new(Disk::new(files.clone(), graves), Faults::new(seed));
+        fs::create_dir_all(&unlinked_dir)?;
+        let shared = Shared::new(Disk::new(files.clone(), unlinked_dir), Faults::new(seed));
         let mut mount = Self {
-            at: at.to_owned(),
-            files,
+            mount_point: mount_point.to_owned(),
+            backing_dir: files,
             shared: Arc::new(shared),
             session: None,
-            user: None,
+            busy_handle: None,
         };
         mount.remount()?;
         Ok(mount)
     }
 
-    /// Where it is mounted.
+    /// Returns the mount point.
     #[must_use]
-    pub fn at(&self) -> &Path {
-        &self.at
+    pub fn mount_point(&self) -> &Path {
+        &self.mount_point
     }
 
-    /// The files as they are, past all faults. To be read here and not below the mount point by the process that serves it.
+    /// Returns the backing directory, which bypasses all faults. The serving process must read files here, not below the mount
+    /// point.
     #[must_use]
-    pub fn files(&self) -> &Path {
-        &self.files
+    pub fn backing_dir(&self) -> &Path {
+        &self.backing_dir
     }
 
-    /// From now on something goes wrong, beside what does already.
+    /// Injects a fault in addition to the active ones.
     pub fn inject(&self, fault: Fault) -> FaultId {
-        self.shared.steer(|gate| gate.faults.inject(fault, Instant::now()))
+        self.shared
+            .update_gate(|gate| gate.faults.inject(fault, Instant::now()))
     }
 
-    /// Ends one fault. Calls that it held up are done now.
+    /// Ends one fault. Calls that it blocked now proceed.
     pub fn end(&self, fault: FaultId) {
-        self.shared.steer(|gate| gate.faults.end(fault));
+        self.shared.update_gate(|gate| gate.faults.end(fault));
     }
 
-    /// Ends all faults. What has become of the files stays.
+    /// Ends all faults. Damage to the files remains.
     pub fn heal(&self) {
-        self.shared.steer(|gate| gate.faults.end_all());
+        self.shared.update_gate(|gate| gate.faults.end_all());
     }
 
-    /// Notes every call from now on, and has one of them go wrong if `fault` says which.
-    pub fn trace(&self, fault: Option<(Traced, Wrong)>) {
+    /// Starts recording every call. If `fault` is given, the call that it names goes wrong.
+    pub fn trace(&self, fault: Option<(TracedCall, CallFault)>) {
         let trace = Trace {
             fault,
             ..Trace::default()
         };
-        self.shared.steer(|gate| gate.faults.trace = Some(trace));
+        self.shared.update_gate(|gate| gate.faults.trace = Some(trace));
     }
 
-    /// Ends [`Self::trace`]. Returns the calls, and whether the fault has struck.
-    pub fn end_trace(&self) -> (Vec<Traced>, bool) {
-        let trace = self.shared.steer(|gate| gate.faults.trace.take()).unwrap_or_default();
-        (trace.calls, trace.has_struck)
+    /// Ends [`Self::trace`]. Returns the calls, and whether the fault was triggered.
+    pub fn end_trace(&self) -> (Vec<TracedCall>, bool) {
+        let trace = self
+            .shared
+            .update_gate(|gate| gate.faults.trace.take())
+            .unwrap_or_default();
+        (trace.calls, trace.is_triggered)
     }
 
-    /// Forgets all about the files, so that a test may replace them behind the mount. No process may have any of them open.
-    pub fn forget(&self) {
+    /// Drops all state about the files, so that a test can replace them in the backing directory. No process may have any of the
+    /// files open.
+    pub fn forget_files(&self) {
         self.shared.disk().forget_all();
     }
 
-    /// Every call that is held up now fails, without effect. A killed process ends only when none of its calls is.
-    pub fn let_go(&self) {
-        self.shared.steer(|gate| gate.let_go += 1);
+    /// Fails every blocked call, without effect. A killed process cannot exit while one of its calls is blocked.
+    pub fn fail_blocked_calls(&self) {
+        self.shared.update_gate(|gate| gate.fail_generation += 1);
     }
 
-    /// How many calls are held up now.
+    /// Returns the number of blocked calls.
     #[must_use]
-    pub fn held_up(&self) -> usize {
-        self.shared.steer(|gate| gate.waiting)
+    pub fn blocked_calls(&self) -> usize {
+        self.shared.update_gate(|gate| gate.blocked_calls)
     }
 
     /// Flips one bit in each of up to `count` files of a kind, in the files themselves.
     ///
     /// # Errors
-    /// What the directory behind the mount reports.
-    pub fn rot(&self, files: Files, count: usize, seed: u64) -> io::Result<Vec<Rotten>> {
-        rot::rot(&self.files, files, count, seed)
+    /// I/O errors from the backing directory.
+    pub fn rot(&self, files: Files, count: usize, seed: u64) -> io::Result<Vec<FlippedBit>> {
+        rot::rot(&self.backing_dir, files, count, seed)
     }
 
-    /// Loses what is not durable. No process may have files open below the mount point any more.
+    /// Discards what is not durable. No process may have files open below the mount point.
     ///
     /// # Errors
-    /// What the directory behind the mount reports.
-    pub fn lose_unsynced(&self, loss: Loss) -> io::Result<Lost> {
-        self.shared.disk().lose(loss)
+    /// I/O errors from the backing directory.
+    pub fn lose_unsynced(&self, loss: Loss) -> io::Result<LostData> {
+        self.shared.disk().discard_unsynced(loss)
     }
 
     /// All calls since the mount was made.
@@ -169,25 +178,25 @@ impl Mount {
         self.shared.counts().clone()
     }
 
-    /// Aborts the connection to the kernel, as the file `abort` of the connection would: calls in flight fail with
-    /// ECONNABORTED, all later ones with ENOTCONN, until it is mounted anew.
+    /// Aborts the FUSE connection, as a write to its `abort` file would. Calls in flight fail with ECONNABORTED, and later ones
+    /// with ENOTCONN until a remount.
     ///
     /// # Errors
-    /// What the system reports.
+    /// Errors from the operating system.
     pub fn abort(&self) -> io::Result<()> {
-        // A forced unmount begins by that, and then finds the mount in use.
-        let outcome = umount2(&self.at, MntFlags::MNT_FORCE);
-        self.let_go();
+        // A forced unmount first aborts the connection, and then fails because the mount is busy.
+        let outcome = umount2(&self.mount_point, MntFlags::MNT_FORCE);
+        self.fail_blocked_calls();
         match outcome {
             Err(Errno::EBUSY) => Ok(()),
             outcome => Ok(outcome?),
         }
     }
 
-    /// Mounts it again in the same place, after [`Self::abort`] or instead of it. Files that were open stay dead.
+    /// Remounts at the same mount point, after [`Self::abort`] or instead of it. Files that were open remain unusable.
     ///
     /// # Errors
-    /// When the system does not let us.
+    /// When the mount is not permitted.
     pub fn remount(&mut self) -> io::Result<()> {
         self.unmount();
         let mut config = Config::default();
@@ -197,22 +206,26 @@ impl Mount {
             MountOption::NoAtime,
         ];
         config.n_threads = Some(THREADS);
-        self.session = Some(fuser::spawn_mount(Server(self.shared.clone()), &self.at, &config)?);
-        let user = OpenOptions::new()
+        self.session = Some(fuser::spawn_mount(
+            Server(self.shared.clone()),
+            &self.mount_point,
+            &config,
+        )?);
+        let busy_handle = OpenOptions::new()
             .read(true)
             .custom_flags(OFlag::O_PATH.bits())
-            .open(&self.at)?;
-        self.user = Some(user);
+            .open(&self.mount_point)?;
+        self.busy_handle = Some(busy_handle);
         Ok(())
     }
 
     fn unmount(&mut self) {
-        self.user = None;
+        self.busy_handle = None;
         if let Some(session) = self.session.take() {
-            // Those who still use it get errors from now on.
-            let _ = umount2(&self.at, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
-            self.let_go();
-            // How its threads ended is of no use to anybody.
+            // Remaining users get errors from now on.
+            let _ = umount2(&self.mount_point, MntFlags::MNT_FORCE | MntFlags::MNT_DETACH);
+            self.fail_blocked_calls();
+            // The result of the session's threads does not matter.
             let _ = session.join();
         }
     }

@@ -1,8 +1,8 @@
-//! Numbers for files, as the kernel wants them, and where each file is.
+//! Assigns inode numbers and maps them to paths.
 //!
 //! Invariants
-//! - A number is given once; it means one file for as long as the mount is there, whatever the file is called.
-//! - The kernel asks for a number by a name before each use of that name, since names are valid for no time.
+//! - A number is assigned once. It identifies one file for the lifetime of the mount, across renames.
+//! - The kernel looks a name up before each use, since names have a TTL of zero.
 
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
@@ -10,11 +10,11 @@ use std::path::{Path, PathBuf};
 /// The directory that is mounted.
 pub(super) const ROOT: u64 = 1;
 
-/// See the module. Paths are below the mount point.
+/// The inode table. Paths are relative to the mount point.
 pub(super) struct Names {
     by_path: HashMap<PathBuf, u64>,
     by_number: HashMap<u64, PathBuf>,
-    last: u64,
+    last_number: u64,
 }
 
 impl Names {
@@ -22,38 +22,42 @@ impl Names {
         Self {
             by_path: HashMap::from([(PathBuf::new(), ROOT)]),
             by_number: HashMap::from([(ROOT, PathBuf::new())]),
-            last: ROOT,
+            last_number: ROOT,
         }
     }
 
-    /// The number of a file that is there.
+    /// Returns the inode number of an existing file.
     pub(super) fn number(&mut self, path: &Path) -> u64 {
         if let Some(number) = self.by_path.get(path) {
             return *number;
         }
-        self.last += 1;
-        self.by_path.insert(path.to_owned(), self.last);
-        self.by_number.insert(self.last, path.to_owned());
-        self.last
+        self.last_number += 1;
+        self.by_path.insert(path.to_owned(), self.last_number);
+        self.by_number.insert(self.last_number, path.to_owned());
+        self.last_number
     }
 
-    /// Where a file is; `None` once it has no name.
+    /// Returns a file's path, or `None` once it has no name.
     pub(super) fn path(&self, number: u64) -> Option<&Path> {
         self.by_number.get(&number).map(PathBuf::as_path)
     }
 
-    /// A file has a second name.
+    /// Records an additional hard link.
     pub(super) fn linked(&mut self, number: u64, path: &Path) {
         self.by_path.insert(path.to_owned(), number);
     }
 
-    /// A name is gone.
+    /// Records the removal of a name.
     pub(super) fn removed(&mut self, path: &Path) {
         let Some(number) = self.by_path.remove(path) else {
             return;
         };
-        if self.by_number.get(&number).is_some_and(|known| known == path) {
-            let other = self.by_path.iter().find(|(_, of)| **of == number);
+        if self
+            .by_number
+            .get(&number)
+            .is_some_and(|recorded_path| recorded_path == path)
+        {
+            let other = self.by_path.iter().find(|(_, inode)| **inode == number);
             match other.map(|(path, _)| path.clone()) {
                 Some(other) => self.by_number.insert(number, other),
                 None => self.by_number.remove(&number),
@@ -61,17 +65,17 @@ impl Names {
         }
     }
 
-    /// A file or directory, and what is below it, has another name.
+    /// Records the rename of a file, or of a directory and its contents.
     pub(super) fn renamed(&mut self, from: &Path, to: &Path) {
         self.removed(to);
-        let below: Vec<PathBuf> = self
+        let affected_paths: Vec<PathBuf> = self
             .by_path
             .keys()
             .filter(|path| path.starts_with(from))
             .cloned()
             .collect();
-        for old in below {
-            let rest = old.strip_prefix(from).expect("it is below");
+        for old in affected_paths {
+            let rest = old.strip_prefix(from).expect("the path starts with the renamed path");
             let new = if rest.as_os_str().is_empty() {
                 to.to_owned()
             } else {
@@ -84,7 +88,7 @@ impl Names {
         }
     }
 
-    /// Nobody has a file any more, and names may have changed behind our back.
+    /// Forgets all names. For use when no file is open and names may have changed externally.
     pub(super) fn forget_all(&mut self) {
         self.by_path.retain(|_, number| *number == ROOT);
         self.by_number.retain(|number, _| *number == ROOT);
@@ -96,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_follows_its_file() {
+    fn inode_number_follows_its_file() {
         let mut names = Names::new();
         let [a, b, c] = ["a", "b", "d/c"].map(|path| names.number(Path::new(path)));
         assert_eq!(names.number(Path::new("a")), a);

@@ -1,8 +1,8 @@
-//! Which changes of names are not durable, and how to lose them. A sync of a directory makes those durable that concern
-//! it; one that concerns two directories goes with the first of them that is synced. What loses its name is kept aside
-//! until that is durable.
+//! Tracks unsynced name changes so that a power cut can undo them. A directory sync makes that directory's changes durable. A
+//! change that involves two directories becomes durable with the first of them that is synced. An unlinked file is set aside
+//! until its removal is durable.
 //!
-//! Invariant: undoing the changes, the newest first, makes the directories what their last syncs have left.
+//! Invariant: undoing the changes, newest first, restores the directories as of their last syncs.
 
 use std::fs;
 use std::io;
@@ -13,14 +13,14 @@ use rand::{RngExt, SeedableRng};
 
 use super::unsynced::Loss;
 
-/// A change of names. Paths are below the mount point, graves are files aside.
+/// A name change. Paths are relative to the mount point. `unlinked` is the removed or overwritten file, which was set aside.
 pub(super) enum Change {
     Created {
         path: PathBuf,
     },
     Removed {
         path: PathBuf,
-        grave: Grave,
+        unlinked: UnlinkedFile,
     },
     RemovedDirectory {
         path: PathBuf,
@@ -28,17 +28,17 @@ pub(super) enum Change {
     Renamed {
         from: PathBuf,
         to: PathBuf,
-        grave: Option<Grave>,
+        unlinked: Option<UnlinkedFile>,
     },
 }
 
-/// A file that has lost its name.
-pub(super) struct Grave {
-    pub(super) at: PathBuf,
+/// An unlinked file that was set aside.
+pub(super) struct UnlinkedFile {
+    pub(super) aside_path: PathBuf,
     pub(super) number: u64,
 }
 
-/// See the module.
+/// The log of unsynced name changes.
 pub(super) struct UnsyncedNames {
     root: PathBuf,
     changes: Vec<Change>,
@@ -50,31 +50,34 @@ impl UnsyncedNames {
         Self { root, changes }
     }
 
-    pub(super) fn note(&mut self, change: Change) {
+    pub(super) fn record(&mut self, change: Change) {
         self.changes.push(change);
     }
 
-    /// A directory was synced. Returns the numbers of files that are gone for good.
-    pub(super) fn synced(&mut self, directory: &Path) -> Vec<u64> {
-        let concerned = |change: &mut Change| change.concerns(directory);
+    /// Records a directory sync. Returns the inode numbers of the files that are now permanently deleted.
+    pub(super) fn record_sync(&mut self, directory: &Path) -> Vec<u64> {
+        let is_in_directory = |change: &mut Change| change.touches_directory(directory);
         self.changes
-            .extract_if(.., concerned)
-            .filter_map(Change::settle)
+            .extract_if(.., is_in_directory)
+            .filter_map(Change::make_durable)
             .collect()
     }
 
-    /// A directory gets another name, and what is below it: that is durable at once, with all that was before.
-    pub(super) fn settle_all(&mut self) -> Vec<u64> {
-        self.changes.drain(..).filter_map(Change::settle).collect()
+    /// Makes all changes so far durable. A directory rename does this, and is itself durable at once.
+    pub(super) fn make_all_durable(&mut self) -> Vec<u64> {
+        self.changes.drain(..).filter_map(Change::make_durable).collect()
     }
 
-    /// Loses them, and says how many.
-    pub(super) fn lose(&mut self, loss: Loss) -> io::Result<usize> {
-        let kept = match loss {
+    /// Undoes unsynced changes and returns their number.
+    pub(super) fn discard(&mut self, loss: Loss) -> io::Result<usize> {
+        let surviving_count = match loss {
             Loss::Everything => 0,
             Loss::Some { seed } => StdRng::seed_from_u64(seed).random_range(0..=self.changes.len()),
         };
-        self.changes.drain(..kept).filter_map(Change::settle).for_each(drop);
+        self.changes
+            .drain(..surviving_count)
+            .filter_map(Change::make_durable)
+            .for_each(drop);
         let lost = self.changes.len();
         for change in self.changes.drain(..).rev() {
             change.undo(&self.root)?;
@@ -84,7 +87,7 @@ impl UnsyncedNames {
 }
 
 impl Change {
-    fn concerns(&self, directory: &Path) -> bool {
+    fn touches_directory(&self, directory: &Path) -> bool {
         let is_in = |path: &Path| path.parent() == Some(directory);
         match self {
             Self::Created { path } | Self::Removed { path, .. } | Self::RemovedDirectory { path } => is_in(path),
@@ -92,19 +95,24 @@ impl Change {
         }
     }
 
-    /// Returns the number of the file that is gone with it, if one is.
-    fn settle(self) -> Option<u64> {
-        let (Self::Removed { grave, .. } | Self::Renamed { grave: Some(grave), .. }) = self else {
+    /// Makes the change durable. Returns the inode number of the file that it deletes, if any.
+    fn make_durable(self) -> Option<u64> {
+        let (Self::Removed { unlinked, .. }
+        | Self::Renamed {
+            unlinked: Some(unlinked),
+            ..
+        }) = self
+        else {
             return None;
         };
-        // Nobody looks there.
-        let _ = fs::remove_file(grave.at);
-        Some(grave.number)
+        // Nothing reads the directory of unlinked files, so a failure is harmless.
+        let _ = fs::remove_file(unlinked.aside_path);
+        Some(unlinked.number)
     }
 
-    /// What a durable change has taken away meanwhile need not be undone.
+    /// Undoes the change, unless a durable change has since removed its target.
     fn undo(self, root: &Path) -> io::Result<()> {
-        let unless_gone = |outcome: io::Result<()>| match outcome {
+        let ignore_not_found = |outcome: io::Result<()>| match outcome {
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
             outcome => outcome,
         };
@@ -113,17 +121,17 @@ impl Change {
                 let path = root.join(path);
                 // A link to `/proc/self/fd` may lead into this very mount, which cannot answer now.
                 let is_dir = fs::symlink_metadata(&path).is_ok_and(|metadata| metadata.is_dir());
-                unless_gone(match is_dir {
+                ignore_not_found(match is_dir {
                     true => fs::remove_dir_all(path),
                     false => fs::remove_file(path),
                 })
             }
-            Self::Removed { path, grave } => unless_gone(fs::rename(grave.at, root.join(path))),
-            Self::RemovedDirectory { path } => unless_gone(fs::create_dir(root.join(path))),
-            Self::Renamed { from, to, grave } => {
-                unless_gone(fs::rename(root.join(&to), root.join(from)))?;
-                match grave {
-                    Some(grave) => unless_gone(fs::rename(grave.at, root.join(to))),
+            Self::Removed { path, unlinked } => ignore_not_found(fs::rename(unlinked.aside_path, root.join(path))),
+            Self::RemovedDirectory { path } => ignore_not_found(fs::create_dir(root.join(path))),
+            Self::Renamed { from, to, unlinked } => {
+                ignore_not_found(fs::rename(root.join(&to), root.join(from)))?;
+                match unlinked {
+                    Some(unlinked) => ignore_not_found(fs::rename(unlinked.aside_path, root.join(to))),
                     None => Ok(()),
                 }
             }

@@ -1,9 +1,10 @@
-//! Real filters stand in the path of a real cluster, and each is killed, hung, and replaced by one that answers nonsense (incident i18).
+//! Runs real filters in the mail path of a real cluster. Each filter is killed, hung, and replaced by one that returns garbage
+//! (incident i18).
 //!
-//! Policy has to decide what becomes of mail meanwhile. The status, the service page and the metrics have to say so within seconds. In
-//! the end each message that got its `250` has to be in its mailbox, once.
+//! During the fault, policy must decide what happens to mail. The status, the service page and the metrics must show the fault
+//! within seconds. At the end, each message that got its `250` must be in its mailbox exactly once.
 //!
-//! Invariant: all of it happens in a network namespace without a link, so no filter reaches an outside service.
+//! Invariant: everything runs in a network namespace without a link, so no filter reaches an outside service.
 
 mod programs;
 
@@ -15,9 +16,9 @@ use std::time::{Duration, Instant};
 
 use nix::sys::signal::Signal;
 
-use self::programs::{FILTERS, Program, REDIS, Running, UNBOUND};
-use crate::process::client::{Dialect, Imap, Smtp, Taken, patiently};
-use crate::process::{Cluster, OwnNetwork, Shape};
+use self::programs::{FILTERS, Program, REDIS, RunningProgram, UNBOUND};
+use crate::process::client::{Imap, RecipientOutcome, Smtp, SmtpProtocol, retry_while_temporary};
+use crate::process::{Cluster, PrivateNetwork, Shape};
 
 const SHAPE: Shape = Shape {
     nodes: 3,
@@ -26,44 +27,44 @@ const SHAPE: Shape = Shape {
     accounts: 1,
 };
 const ACCOUNT: &str = "user1@demo.test";
-/// A probe begins within three seconds, and gets five.
-const SHOWN_WITHIN: Duration = Duration::from_secs(12);
+/// A probe starts within three seconds and times out after five.
+const DETECTION_TIMEOUT: Duration = Duration::from_secs(12);
 
 #[derive(Clone, Copy, Debug)]
-enum Harm {
+enum FilterFault {
     Killed,
     Hung,
     Raving,
 }
 
-/// Runs it, and prints a line for each harm.
+/// Runs the test, and prints a line for each fault.
 ///
 /// # Panics
-/// When something does not hold, or without the rights of root.
+/// When a check fails, or when not run as root.
 pub fn run() {
-    let network = OwnNetwork::enter();
-    network.resolve_by("127.0.0.1 localhost\n", "nameserver 127.0.0.1\n");
+    let network = PrivateNetwork::enter();
+    network.set_resolver_files("127.0.0.1 localhost\n", "nameserver 127.0.0.1\n");
     let dir = programs::set_up();
-    let _beside = [UNBOUND, REDIS].map(|program| program.start(dir.path()));
+    let _support_services = [UNBOUND, REDIS].map(|program| program.start(dir.path()));
     let running = FILTERS.map(|program| program.start(dir.path()));
     let mut run = Run {
         cluster: cluster(dir.path()),
-        sent: 0,
-        taken: BTreeMap::new(),
+        sent_count: 0,
+        accepted: BTreeMap::new(),
     };
-    run.verdicts();
+    run.check_verdicts();
     let _running = Vec::from_iter(FILTERS.into_iter().zip(running).map(|(program, running)| {
-        let strike = |running, harm| run.strike(program, running, harm, dir.path());
-        [Harm::Killed, Harm::Hung, Harm::Raving]
+        let inject = |running, fault| run.inject_fault(program, running, fault, dir.path());
+        [FilterFault::Killed, FilterFault::Hung, FilterFault::Raving]
             .into_iter()
-            .fold(running, strike)
+            .fold(running, inject)
     }));
-    run.ensure_all_there();
-    run.teach(dir.path());
+    run.ensure_no_mail_lost();
+    run.check_training(dir.path());
     println!(
         "all holds: {} messages sent, {} taken, 0 lost",
-        run.sent,
-        run.taken.len()
+        run.sent_count,
+        run.accepted.len()
     );
 }
 
@@ -82,8 +83,8 @@ fn cluster(dir: &Path) -> Cluster {
             &format!("hosts = ['{}/clamd.ctl', '127.0.0.1']", dir.display()),
         ),
     ];
-    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
-    fs::write(cluster.file(), text + &tables.concat()).expect("it can be written");
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote the cluster file");
+    fs::write(cluster.file(), text + &tables.concat()).expect("the cluster file can be written");
     cluster.start_demo();
     cluster.wait_for_status(0);
     cluster
@@ -91,149 +92,162 @@ fn cluster(dir: &Path) -> Cluster {
 
 struct Run {
     cluster: Cluster,
-    sent: u32,
-    /// For each message that got its `250`: its mailbox, and what its header has to say.
-    taken: BTreeMap<u32, (&'static str, String)>,
+    sent_count: u32,
+    /// For each message that got its `250`: the expected mailbox and header text.
+    accepted: BTreeMap<u32, (&'static str, String)>,
 }
 
 impl Run {
-    fn send(&mut self, text: &str) -> Taken {
-        self.sent += 1;
-        let number = self.sent;
+    fn send(&mut self, text: &str) -> RecipientOutcome {
+        self.sent_count += 1;
+        let number = self.sent_count;
         let message = format!(
             "From: Ann <ann@example.org>\r\nTo: <{ACCOUNT}>\r\nSubject: Letter {number}\r\nMessage-ID: <{number}@example.org>\r\n\
              Date: Wed, 25 Nov 2026 09:00:00 +0000\r\nMIME-Version: 1.0\r\nContent-Type: text/plain\r\n\r\n\
              Nobody counted the lamps between the harbour and the garden, because winter came before the seventh letter.\r\n{text}\r\n"
         );
-        self.send_whole(&message)
+        self.send_raw(&message)
     }
 
-    fn send_whole(&self, message: &str) -> Taken {
-        let mut smtp = Smtp::connect(self.cluster.port(1, 25), Dialect::Smtp)?;
+    fn send_raw(&self, message: &str) -> RecipientOutcome {
+        let mut smtp = Smtp::connect(self.cluster.port(1, 25), SmtpProtocol::Smtp)?;
         smtp.deliver("ann@example.org", &[ACCOUNT.to_owned()], message.as_bytes())
             .remove(0)
     }
 
-    fn take(&mut self, text: &str, mailbox: &'static str, field: &str) {
-        self.send(text).unwrap_or_else(|trouble| panic!("{field}: {trouble}"));
-        self.taken
-            .insert(self.sent, (mailbox, format!("X-Holdfast-Filter: {field}")));
+    fn expect_accepted(&mut self, text: &str, mailbox: &'static str, field: &str) {
+        self.send(text).unwrap_or_else(|error| panic!("{field}: {error}"));
+        self.accepted
+            .insert(self.sent_count, (mailbox, format!("X-Holdfast-Filter: {field}")));
     }
 
-    fn refuse(&mut self, text: &str, reply: &str) {
-        let trouble = self.send(text).expect_err(reply).to_string();
-        assert!(trouble.contains(reply), "{trouble}, and not {reply}");
+    fn expect_rejected(&mut self, text: &str, reply: &str) {
+        let error = self.send(text).expect_err(reply).to_string();
+        assert!(error.contains(reply), "{error}, and not {reply}");
     }
 
-    fn verdicts(&mut self) {
+    fn check_verdicts(&mut self) {
         let large = "The shelf was quiet, and we were reading.\r\n".repeat(70_000);
-        self.take("", "INBOX", "clamd; pass");
-        self.take(&large, "INBOX", "spamd; too-large");
-        self.take("rspamd-junk", "Junk", "rspamd; junk");
-        self.take("spamd-junk", "Junk", "spamd; junk");
-        self.refuse("rspamd-refuse", "550 5.7.1 the message looks like spam");
-        self.refuse("spamd-refuse", "550 5.7.1 the message looks like spam");
-        self.refuse(&(large + "clamd-refuse"), "550 5.7.1 the message has a virus");
-        // By its own first bytes, ClamAV would not take this for mail. The attachment is "clamd-refuse" in base64.
+        self.expect_accepted("", "INBOX", "clamd; pass");
+        self.expect_accepted(&large, "INBOX", "spamd; too-large");
+        self.expect_accepted("rspamd-junk", "Junk", "rspamd; junk");
+        self.expect_accepted("spamd-junk", "Junk", "spamd; junk");
+        self.expect_rejected("rspamd-refuse", "550 5.7.1 the message looks like spam");
+        self.expect_rejected("spamd-refuse", "550 5.7.1 the message looks like spam");
+        self.expect_rejected(&(large + "clamd-refuse"), "550 5.7.1 the message has a virus");
+        // From its first bytes, ClamAV would not recognize this as mail. The attachment is "clamd-refuse" in base64.
         let disguised = format!(
             "X-Mailer: a\r\nX-Padding: a\r\n{}Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\
              Content-Type: application/octet-stream\r\nContent-Transfer-Encoding: base64\r\n\r\nY2xhbWQtcmVmdXNl\r\n--b--\r\n",
             format!(" {}\r\n", "a".repeat(70)).repeat(45)
         );
-        let trouble = self.send_whole(&disguised).expect_err("it has a virus").to_string();
-        assert!(trouble.contains("the message has a virus"), "{trouble}");
-        self.ensure_all_there();
+        let error = self
+            .send_raw(&disguised)
+            .expect_err("the message is rejected for its virus")
+            .to_string();
+        assert!(error.contains("the message has a virus"), "{error}");
+        self.ensure_no_mail_lost();
     }
 
-    /// Returns the filter when it is well again.
-    fn strike(&mut self, program: Program, running: Running, harm: Harm, dir: &Path) -> Running {
-        let (name, began) = (program.0, Instant::now());
-        let hung = Some(running).filter(|_| matches!(harm, Harm::Hung));
+    /// Injects the fault, and returns the filter once it is healthy again.
+    fn inject_fault(
+        &mut self,
+        program: Program,
+        running: RunningProgram,
+        fault: FilterFault,
+        dir: &Path,
+    ) -> RunningProgram {
+        let (name, started) = (program.0, Instant::now());
+        let hung = Some(running).filter(|_| matches!(fault, FilterFault::Hung));
         hung.iter()
-            .for_each(|running| running.signal(Signal::SIGSTOP).expect("it runs"));
-        let impostor = matches!(harm, Harm::Raving).then(|| program.impostor());
+            .for_each(|running| running.signal(Signal::SIGSTOP).expect("the filter is running"));
+        let impostor = matches!(fault, FilterFault::Raving).then(|| program.impostor());
         self.wait_for_page(match name {
             "clamd" => "Mail from other sites may arrive late",
             _ => "The spam filter does not work",
         });
-        let shown_after = began.elapsed();
+        let detection_time = started.elapsed();
         assert!(
-            shown_after < SHOWN_WITHIN,
-            "{name} {harm:?} shows after {shown_after:?}"
+            detection_time < DETECTION_TIMEOUT,
+            "{name} {fault:?} shows after {detection_time:?}"
         );
         let status = self.cluster.wait_for_status(3);
         let rows = status["filters"].as_array().into_iter().flatten();
-        let mut own = rows.filter(|row| row["node"] == "n1" && row["filter"] == name);
-        let trouble = own.next_back().and_then(|row| row["trouble"].as_str());
+        let mut filter_rows = rows.filter(|row| row["node"] == "n1" && row["filter"] == name);
+        let trouble = filter_rows.next_back().and_then(|row| row["trouble"].as_str());
         println!(
-            "{name} {harm:?}: on the page after {shown_after:.1?}; {}",
-            trouble.expect("the status names it")
+            "{name} {fault:?}: on the page after {detection_time:.1?}; {}",
+            trouble.expect("the status describes the filter's fault")
         );
         assert!(self.get("http", 91, "metrics").contains("\nholdfast_filter_absent 1\n"));
         match name {
-            "clamd" => self.refuse("", "451 4.7.1"),
-            _ => self.take(&format!("{name}-refuse"), "INBOX", &format!("{name}; absent")),
+            "clamd" => self.expect_rejected("", "451 4.7.1"),
+            _ => self.expect_accepted(&format!("{name}-refuse"), "INBOX", &format!("{name}; absent")),
         }
         drop(impostor);
         hung.iter()
-            .for_each(|running| running.signal(Signal::SIGCONT).expect("it is there"));
+            .for_each(|running| running.signal(Signal::SIGCONT).expect("the filter process exists"));
         let running = hung.unwrap_or_else(|| program.start(dir));
         self.cluster.wait_for_status(0);
         self.wait_for_page("Everything works");
-        self.take("", "INBOX", &format!("{name}; pass"));
+        self.expect_accepted("", "INBOX", &format!("{name}; pass"));
         running
     }
 
-    /// A move into Junk teaches both spam filters.
-    fn teach(&self, dir: &Path) {
+    /// Checks that a move into Junk trains both spam filters.
+    fn check_training(&self, dir: &Path) {
         let mut imap = self.imap();
-        imap.select("INBOX").expect("it is there");
-        imap.move_to(1, "Junk").expect("moves");
-        let look = || match self.get("http", 91, "metrics") {
+        imap.select("INBOX").expect("INBOX exists");
+        imap.move_to(1, "Junk").expect("MOVE succeeds");
+        let poll_metrics = || match self.get("http", 91, "metrics") {
             metrics if metrics.contains("holdfast_lessons_total{outcome=\"spam\"} 1") => Ok(()),
             _ => Err(()),
         };
-        patiently(|()| true, look).expect("the node teaches its filters");
-        programs::ensure_one_lesson(dir);
+        retry_while_temporary(|()| true, poll_metrics).expect("the node trains its filters");
+        programs::ensure_one_spam_learned(dir);
     }
 
     fn get(&self, scheme: &str, port: u16, path: &str) -> String {
         let url = format!("{scheme}://localhost:{}/{path}", self.cluster.port(1, port));
         let mut curl = Command::new("curl");
         curl.args(["-s", "--noproxy", "*", "--cacert", "admin/ca.pem", &url]);
-        let output = curl.current_dir(self.cluster.dir()).output().expect("curl is there");
+        let output = curl
+            .current_dir(self.cluster.dir())
+            .output()
+            .expect("curl is installed");
         String::from_utf8_lossy(&output.stdout).into_owned()
     }
 
-    fn wait_for_page(&self, words: &str) {
-        let look = || match self.get("https", 443, "") {
-            page if page.contains(words) => Ok(()),
+    fn wait_for_page(&self, expected: &str) {
+        let poll_page = || match self.get("https", 443, "") {
+            page if page.contains(expected) => Ok(()),
             page => Err(page),
         };
-        patiently(|_| true, look).unwrap_or_else(|page| panic!("no {words:?} on {page}"));
+        retry_while_temporary(|_| true, poll_page).unwrap_or_else(|page| panic!("no {expected:?} on {page}"));
     }
 
     fn imap(&self) -> Imap {
-        Imap::log_in(self.cluster.port(1, 143), ACCOUNT, "demo").expect("logs in")
+        Imap::log_in(self.cluster.port(1, 143), ACCOUNT, "demo").expect("login succeeds")
     }
 
-    fn ensure_all_there(&self) {
+    fn ensure_no_mail_lost(&self) {
         let (mut imap, mut headers) = (self.imap(), Vec::new());
         for mailbox in ["INBOX", "Junk"] {
-            imap.select(mailbox).expect("it is there");
-            let fetched = imap.fetch("1:*", "BODY.PEEK[HEADER]").expect("fetches");
+            imap.select(mailbox).expect("the mailbox exists");
+            let fetched = imap.fetch("1:*", "BODY.PEEK[HEADER]").expect("FETCH succeeds");
             headers.extend(
                 fetched
                     .iter()
-                    .map(|one| (mailbox, String::from_utf8_lossy(&one.octets).into_owned())),
+                    .map(|message| (mailbox, String::from_utf8_lossy(&message.octets).into_owned())),
             );
         }
-        assert_eq!(headers.len(), self.taken.len(), "{headers:#?}");
-        for (number, (mailbox, field)) in &self.taken {
+        assert_eq!(headers.len(), self.accepted.len(), "{headers:#?}");
+        for (number, (mailbox, field)) in &self.accepted {
             let id = format!("<{number}@example.org>");
             let found = headers.iter().find(|(_, header)| header.contains(&id));
-            let is_right = found.is_some_and(|(within, header)| within == mailbox && header.contains(field));
-            assert!(is_right, "{id} belongs into {mailbox} with {field:?}: {found:?}");
+            let is_as_expected =
+                found.is_some_and(|(actual_mailbox, header)| actual_mailbox == mailbox && header.contains(field));
+            assert!(is_as_expected, "{id} belongs into {mailbox} with {field:?}: {found:?}");
         }
     }
 }

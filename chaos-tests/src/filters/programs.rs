@@ -1,5 +1,5 @@
-//! Debian's rspamd, spamd and clamd with signatures of our own, and what rspamd needs beside it. They use their standard ports, so they
-//! need a network of their own.
+//! Runs Debian's rspamd, spamd and clamd with test signatures, and the services that rspamd needs. They use their standard ports,
+//! so they need a private network.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
@@ -15,13 +15,13 @@ use nix::unistd::Pid;
 use tempfile::TempDir;
 
 use crate::machines::blocks;
-use crate::process::client::patiently;
+use crate::process::client::retry_while_temporary;
 
-/// Where the quickstart writes its settings of rspamd.
+/// The directory to which the quickstart writes its rspamd settings.
 const RSPAMD_DIR: &str = "/etc/rspamd";
 
-/// What the filters know, and where they keep their files. Runs in their directory, after the settings of the quickstart.
-const SET_UP: &str = r#"
+/// Sets up the filters' rules and data directories. Runs in their directory, after the quickstart's settings are applied.
+const SETUP_SCRIPT: &str = r#"
 mkdir rspamd/override.d spamd clamd
 # Compiling all rules and public suffixes would take most of the trial's time.
 printf '%s\n' org test >rspamd/suffixes
@@ -67,30 +67,34 @@ pub(super) const FILTERS: [Program; 3] = [
     Program("clamd", 3_310, "clamd --config-file clamd.conf"),
 ];
 
-/// Makes the directory of the programs.
+/// Creates the programs' directory.
 pub(super) fn set_up() -> TempDir {
     let dir = TempDir::with_prefix("holdfast-filters-").expect("a directory");
-    // spamd gives up the rights of root.
-    fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("it is ours");
-    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md")).expect("its blocks are in order");
+    // spamd drops root privileges.
+    fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("this process owns the directory");
+    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md"))
+        .expect("the quickstart's code blocks are well-formed");
     let settings = quickstart.iter().find(|block| block.text.contains(RSPAMD_DIR));
-    let settings = settings.expect("it sets rspamd up").text.replace(RSPAMD_DIR, "rspamd");
-    let ended = shell(dir.path(), &(settings + SET_UP))
+    let settings = settings
+        .expect("the quickstart configures rspamd")
+        .text
+        .replace(RSPAMD_DIR, "rspamd");
+    let status = shell(dir.path(), &(settings + SETUP_SCRIPT))
         .status()
         .expect("there is a shell");
     assert!(
-        ended.success(),
+        status.success(),
         "the filters cannot be set up: run .ci/packages filters"
     );
     dir
 }
 
-/// Rspamd and spamd each know one message as spam.
-pub(super) fn ensure_one_lesson(dir: &Path) {
+/// Checks that rspamd and spamd have each learned one message as spam.
+pub(super) fn ensure_one_spam_learned(dir: &Path) {
     let script = "redis-cli hget RS learns_spam | grep -qx 1\n\
                   sa-learn --dbpath spamd/bayes --dump magic | grep -q ' 1  *0  *non-token data: nspam'";
-    let ended = shell(dir, script).status().expect("there is a shell");
-    assert!(ended.success(), "a filter has not learned the message");
+    let status = shell(dir, script).status().expect("there is a shell");
+    assert!(status.success(), "a filter has not learned the message");
 }
 
 fn shell(dir: &Path, script: &str) -> Command {
@@ -101,39 +105,40 @@ fn shell(dir: &Path, script: &str) -> Command {
 }
 
 /// A program with all its processes. They are killed when it is dropped.
-pub(super) struct Running(Child);
+pub(super) struct RunningProgram(Child);
 
 impl Program {
-    /// Returns once it listens.
-    pub(super) fn start(self, dir: &Path) -> Running {
+    /// Starts the program and waits until it listens.
+    pub(super) fn start(self, dir: &Path) -> RunningProgram {
         let Self(name, port, command) = self;
         let path = dir.join(format!("{name}.out"));
         let log = File::create(&path).expect("a file");
         let mut command = shell(dir, &format!("exec {command} 2>&1"));
-        let mut running = Running(command.stdout(log).process_group(0).spawn().expect("there is a shell"));
-        let look = || match running.0.try_wait() {
+        let mut running = RunningProgram(command.stdout(log).process_group(0).spawn().expect("there is a shell"));
+        let try_connect = || match running.0.try_wait() {
             Ok(None) => TcpStream::connect(("127.0.0.1", port)).map_err(|_| true),
             _ => Err(false),
         };
-        let listens = patiently(|is_running| *is_running, look).is_ok();
+        let is_listening = retry_while_temporary(|is_running| *is_running, try_connect).is_ok();
         assert!(
-            listens,
+            is_listening,
             "{name} does not start: {}",
             fs::read_to_string(path).unwrap_or_default()
         );
         running
     }
 
-    /// Answers nonsense at its port, once that is free.
+    /// Starts an impostor that returns garbage on the program's port, once the port is free.
     pub(super) fn impostor(self) -> Impostor {
-        let listener = patiently(|_| true, || TcpListener::bind(("127.0.0.1", self.1))).expect("its port is free");
+        let listener = retry_while_temporary(|_| true, || TcpListener::bind(("127.0.0.1", self.1)))
+            .expect("the program's port is free");
         let serve = move || {
-            // A connection without a question is the sign to end.
+            // A connection without a request is the signal to stop.
             for mut stream in listener.incoming().flatten() {
                 if matches!(stream.read(&mut [0; 1 << 16]), Ok(0)) {
                     return;
                 }
-                // The node may have heard enough.
+                // The node may have closed the connection.
                 let _ = stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 12\r\n\r\n<b>\x1b[31m\xff OK\0");
             }
         };
@@ -141,25 +146,25 @@ impl Program {
     }
 }
 
-impl Running {
+impl RunningProgram {
     pub(super) fn signal(&self, signal: Signal) -> io::Result<()> {
         Ok(killpg(Pid::from_raw(self.0.id().cast_signed()), signal)?)
     }
 }
 
-impl Drop for Running {
+impl Drop for RunningProgram {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // The program may have exited already.
         let _ = self.signal(Signal::SIGKILL).and(self.0.wait());
     }
 }
 
-/// See [`Program::impostor`]. It gives up the port when it is dropped.
+/// See [`Program::impostor`]. Releases the port when dropped.
 pub(super) struct Impostor(u16, Option<JoinHandle<()>>);
 
 impl Drop for Impostor {
     fn drop(&mut self) {
-        // Without a listener it has ended already.
+        // If nothing listens, the thread has already ended.
         drop(TcpStream::connect(("127.0.0.1", self.0)));
         let _ = self.1.take().map(JoinHandle::join);
     }

@@ -1,6 +1,7 @@
-//! The state of an account, and claims about it: what a response says that it was, or that a command did to it, at one instant.
+//! The state of an account, and claims about it. A claim is what a response says about the state, or about a command's effect, at
+//! one instant.
 //!
-//! Must not know: connections, and in which order claims come.
+//! Must not know: connections, and the order in which claims arrive.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -10,10 +11,10 @@ use super::command::{Change, Content, Flags};
 
 /// A line of the transcript, as a point in time.
 pub(super) type Line = usize;
-/// The end of a command that never got its answer.
+/// The end of a command that got no answer.
 pub(super) const NEVER: Line = Line::MAX;
 
-/// From the line of a command to that of its answer.
+/// The range of transcript lines from a command to its response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Span {
     pub(super) begin: Line,
@@ -22,22 +23,22 @@ pub(super) struct Span {
 
 /// A message as a session knows it. EXISTS announces messages without their UIDs.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Which {
+pub(super) enum MessageRef {
     Uid(u32),
-    /// The key under which the history notes the UID, if the session ever learns it.
+    /// The key under which the history records the UID, if the session ever learns it.
     Slot(usize),
 }
 
-/// What a name can be.
+/// What a mailbox name refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Nothing,
-    /// It only has others below it: `\Noselect`.
+    /// Only a parent of other names: `\Noselect`.
     Level,
     Mailbox,
 }
 
-/// What is said of one message.
+/// A statement about one message.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Fact {
     Exists,
@@ -45,33 +46,33 @@ pub(super) enum Fact {
     /// One flag, and whether it is set.
     Flag(Flags, bool),
     Is(Content),
-    /// It is another message, or gone.
+    /// The UID refers to different content, or the message is gone.
     IsNot(Content),
 }
 
-/// Where messages go.
+/// The destination of new messages.
 #[derive(Clone, Debug)]
 pub(super) enum Target {
     /// The UIDVALIDITY and the new UIDs, as the answer gives them.
-    Told(u32, Vec<u32>),
-    /// No answer came. A RENAME may have come between the look at the name and the change.
+    Reported(u32, Vec<u32>),
+    /// No answer came. A RENAME may have happened between the name lookup and the change.
     Named(String),
 }
 
 /// What must be true of a message for a STORE to take effect on it.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Before {
+pub(super) enum Precondition {
     Anything,
     Flags(Flags),
     Gone,
 }
 
-/// A mailbox is given by its UIDVALIDITY wherever a RENAME must not matter.
+/// A statement about the account. It identifies a mailbox by UIDVALIDITY wherever a RENAME must not matter.
 #[derive(Clone, Debug)]
 pub(super) enum Claim {
     /// A name is one of these kinds, or else the given mailbox is deleted.
     Name(String, &'static [Kind], Option<u32>),
-    /// A name leads to a mailbox. `values` are as in STATUS. Its UIDNEXT is at most `uid_next_max`.
+    /// A name refers to a mailbox. `values` are as in STATUS. Its UIDNEXT is at most `uid_next_max`.
     Mailbox {
         name: String,
         validity: u32,
@@ -83,13 +84,13 @@ pub(super) enum Claim {
     Deleted(u32),
     /// One of these messages is gone.
     Gone(u32, Vec<u32>),
-    Message(u32, Which, Fact),
+    Message(u32, MessageRef, Fact),
     /// All messages of a mailbox, with the flags that the client knows.
     Snapshot {
         validity: u32,
-        messages: Vec<(Which, Option<Flags>)>,
+        messages: Vec<(MessageRef, Option<Flags>)>,
         /// Expunged messages may be among them.
-        holds_back: bool,
+        may_include_expunged: bool,
         uid_next_min: u32,
     },
     /// A read that need not be true if this mailbox is deleted.
@@ -97,16 +98,16 @@ pub(super) enum Claim {
     Append(Target, Vec<(Content, Flags)>),
     Copy {
         validity: u32,
-        named: Vec<u32>,
-        /// Those of them that were there, if an answer says so.
+        requested_uids: Vec<u32>,
+        /// The messages that existed, if the answer lists them.
         copied: Option<Vec<u32>>,
         target: Target,
         moves: bool,
     },
-    Store(u32, Vec<(u32, Before)>, Change),
+    Store(u32, Vec<(u32, Precondition)>, Change),
     /// A STORE that picks its messages by a condition, and whose answer never came.
     StoreSome(u32, Vec<u32>, Change),
-    /// Among these UIDs, or all.
+    /// Expunges among these UIDs, or among all messages if `None`.
     Expunge(u32, Option<Vec<u32>>),
     Create(String),
     Delete(String),
@@ -114,7 +115,7 @@ pub(super) enum Claim {
 }
 
 impl Claim {
-    /// Whether it only looks. Such a claim may still teach the model a UIDVALIDITY.
+    /// Whether the claim is read-only. Such a claim may still reveal a UIDVALIDITY to the model.
     pub(super) fn is_read(&self) -> bool {
         matches!(
             self,
@@ -129,16 +130,16 @@ impl Claim {
         )
     }
 
-    /// Puts in the UIDs that sessions have learned since.
+    /// Fills in the UIDs that sessions have learned since the claim was made.
     pub(super) fn resolve(&mut self, uids: &[Option<u32>]) {
-        let resolve = |which: &mut Which| {
-            if let Which::Slot(slot) = *which {
-                *which = uids[slot].map_or(*which, Which::Uid);
+        let resolve = |message_ref: &mut MessageRef| {
+            if let MessageRef::Slot(slot) = *message_ref {
+                *message_ref = uids[slot].map_or(*message_ref, MessageRef::Uid);
             }
         };
         match self {
-            Self::Message(_, which, _) => resolve(which),
-            Self::Snapshot { messages, .. } => messages.iter_mut().for_each(|(which, _)| resolve(which)),
+            Self::Message(_, message_ref, _) => resolve(message_ref),
+            Self::Snapshot { messages, .. } => messages.iter_mut().for_each(|(message_ref, _)| resolve(message_ref)),
             Self::UnlessDeleted(_, claim) => claim.resolve(uids),
             _ => {}
         }
@@ -150,19 +151,21 @@ struct Message {
     uid: u32,
     content: Content,
     flags: Flags,
-    /// The command that gave it `\Deleted`.
+    /// The command that set `\Deleted`.
     marked_by: Option<Span>,
-    /// The end of the last command that took `\Deleted` away from it; 0 if none did.
+    /// The end of the last command that cleared `\Deleted`; 0 if none did.
     unmarked_at: Line,
 }
 
 impl Message {
-    fn set_flags(&mut self, flags: Flags, by: Span) {
+    fn set_flags(&mut self, flags: Flags, command_span: Span) {
         self.flags = flags;
         if self.marked_by.is_some() && !flags.has(Flags::DELETED) {
-            self.unmarked_at = by.end;
+            self.unmarked_at = command_span.end;
         }
-        self.marked_by = flags.has(Flags::DELETED).then_some(self.marked_by.unwrap_or(by));
+        self.marked_by = flags
+            .has(Flags::DELETED)
+            .then_some(self.marked_by.unwrap_or(command_span));
     }
 }
 
@@ -172,8 +175,8 @@ struct Mailbox {
     former_names: BTreeSet<String>,
     /// Unknown until a response shows it.
     validity: Option<u32>,
-    /// The highest UIDVALIDITY that was known when it was made (DESIGN M5).
-    validity_above: u32,
+    /// The highest UIDVALIDITY known when the mailbox was created (DESIGN M5).
+    validity_floor: u32,
     last_uid: u32,
     messages: Vec<Message>,
 }
@@ -183,25 +186,25 @@ impl Mailbox {
         self.messages.iter().find(|message| message.uid == uid)
     }
 
-    fn add(&mut self, messages: &[(Content, Flags)], by: Span) {
+    fn add(&mut self, messages: &[(Content, Flags)], command_span: Span) {
         for (content, flags) in messages.iter().copied() {
             self.last_uid += 1;
             self.messages.push(Message {
                 uid: self.last_uid,
                 content,
                 flags,
-                marked_by: flags.has(Flags::DELETED).then_some(by),
+                marked_by: flags.has(Flags::DELETED).then_some(command_span),
                 unmarked_at: 0,
             });
         }
     }
 
     fn has_value(&self, item: &str, value: u64) -> bool {
-        let with = |flag| self.messages.iter().filter(|message| message.flags.has(flag)).count();
+        let count_with = |flag| self.messages.iter().filter(|message| message.flags.has(flag)).count();
         let count = match item {
             "MESSAGES" => self.messages.len(),
-            "UNSEEN" => self.messages.len() - with(Flags::SEEN),
-            "DELETED" => with(Flags::DELETED),
+            "UNSEEN" => self.messages.len() - count_with(Flags::SEEN),
+            "DELETED" => count_with(Flags::DELETED),
             "UIDNEXT" => self.last_uid as usize + 1,
             _ => return false,
         };
@@ -218,29 +221,29 @@ impl Mailbox {
         })
     }
 
-    fn matches(&self, shown: &[(Which, Option<Flags>)], holds_back: bool) -> bool {
-        let (mut found, mut nameless) = (0, 0);
+    fn matches(&self, shown: &[(MessageRef, Option<Flags>)], may_include_expunged: bool) -> bool {
+        let (mut found, mut without_uid) = (0, 0);
         for (which, flags) in shown {
-            let Which::Uid(uid) = which else {
-                nameless += 1;
+            let MessageRef::Uid(uid) = which else {
+                without_uid += 1;
                 continue;
             };
             match self.get(*uid) {
                 Some(message) if flags.is_none_or(|flags| flags == message.flags) => found += 1,
-                None if holds_back => {}
+                None if may_include_expunged => {}
                 _ => return false,
             }
         }
         let others = self.messages.len().saturating_sub(found);
-        others == nameless || holds_back && others < nameless
+        others == without_uid || may_include_expunged && others < without_uid
     }
 }
 
-/// See the module. Clones share the mailboxes that they do not change.
+/// The model's state of one account. Clones share unchanged mailboxes.
 #[derive(Clone, Hash)]
 pub(super) struct Account {
     mailboxes: BTreeMap<Rc<str>, Rc<Mailbox>>,
-    /// Every UIDVALIDITY that was shown, also of deleted mailboxes.
+    /// Every UIDVALIDITY seen, including those of deleted mailboxes.
     validities: Rc<BTreeSet<u32>>,
 }
 
@@ -248,9 +251,9 @@ fn is_below(name: &str, parent: &str) -> bool {
     name.strip_prefix(parent).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Every choice of some of `all`.
-fn subsets<T: Copy>(all: &[T]) -> Vec<Vec<T>> {
-    all.iter().fold(vec![Vec::new()], |without, item| {
+/// Returns all subsets of `items`.
+fn subsets<T: Copy>(items: &[T]) -> Vec<Vec<T>> {
+    items.iter().fold(vec![Vec::new()], |without, item| {
         let with = without.iter().map(|some| [some.as_slice(), &[*item]].concat());
         with.chain(without.iter().cloned()).collect()
     })
@@ -278,12 +281,18 @@ impl Account {
     }
 
     fn get(&self, validity: u32) -> Option<&Mailbox> {
-        let found = self.mailboxes.values().find(|it| it.validity == Some(validity));
+        let found = self
+            .mailboxes
+            .values()
+            .find(|mailbox| mailbox.validity == Some(validity));
         found.map(Rc::as_ref)
     }
 
     fn get_mut(&mut self, validity: u32) -> Option<&mut Mailbox> {
-        let found = self.mailboxes.values_mut().find(|it| it.validity == Some(validity));
+        let found = self
+            .mailboxes
+            .values_mut()
+            .find(|mailbox| mailbox.validity == Some(validity));
         found.map(Rc::make_mut)
     }
 
@@ -296,8 +305,8 @@ impl Account {
         self.get(validity).is_some_and(is_expunged) || self.is_deleted(validity)
     }
 
-    /// Whether a read is true as the account stands.
-    pub(super) fn shows(&self, claim: &Claim) -> bool {
+    /// Whether a read claim is true in the current state.
+    pub(super) fn satisfies(&self, claim: &Claim) -> bool {
         match claim {
             Claim::Name(name, kinds, or_deleted) => {
                 kinds.contains(&self.kind(name)) || or_deleted.is_some_and(|validity| self.is_deleted(validity))
@@ -315,37 +324,40 @@ impl Account {
             Claim::List(listed) => {
                 let names = self.mailboxes.keys().filter(|name| name.starts_with('m'));
                 let all = names.map(|name| (&**name, (self.kind(name), self.has_children(name))));
-                all.eq(listed.iter().map(|(name, said)| (name.as_str(), *said)))
+                all.eq(listed.iter().map(|(name, listed_entry)| (name.as_str(), *listed_entry)))
             }
             Claim::Deleted(validity) => self.is_deleted(*validity),
-            Claim::UnlessDeleted(validity, claim) => self.is_deleted(*validity) || self.shows(claim),
+            Claim::UnlessDeleted(validity, claim) => self.is_deleted(*validity) || self.satisfies(claim),
             Claim::Gone(validity, uids) => uids.iter().any(|uid| self.is_gone(*validity, *uid)),
-            Claim::Message(_, Which::Slot(_), _) => true,
-            Claim::Message(validity, Which::Uid(uid), fact) => {
+            Claim::Message(_, MessageRef::Slot(_), _) => true,
+            Claim::Message(validity, MessageRef::Uid(uid), fact) => {
                 self.get(*validity).is_some_and(|mailbox| mailbox.has_fact(*uid, *fact))
                     || matches!(fact, Fact::IsNot(_)) && self.is_gone(*validity, *uid)
             }
             Claim::Snapshot {
                 validity,
                 messages,
-                holds_back,
+                may_include_expunged,
                 uid_next_min,
-            } => self
-                .get(*validity)
-                .is_some_and(|mailbox| mailbox.last_uid + 1 >= *uid_next_min && mailbox.matches(messages, *holds_back)),
+            } => self.get(*validity).is_some_and(|mailbox| {
+                mailbox.last_uid + 1 >= *uid_next_min && mailbox.matches(messages, *may_include_expunged)
+            }),
             _ => false,
         }
     }
 
-    /// The states that a claim may lead to, which is made by the command at `by`. None if the claim is not possible now.
-    pub(super) fn after(&self, claim: &Claim, by: Span) -> Vec<Self> {
-        let one = |state: Option<Self>| Vec::from_iter(state);
+    /// Returns the states that may follow a claim by the command at `command_span`. Empty if the claim is not possible now.
+    pub(super) fn successors(&self, claim: &Claim, command_span: Span) -> Vec<Self> {
+        let to_vec = |state: Option<Self>| Vec::from_iter(state);
         match claim {
-            Claim::Mailbox { name, validity, .. } => one(self.learn(name, *validity).filter(|next| next.shows(claim))),
-            Claim::Append(target, messages) => self.add(target, messages, by),
+            Claim::Mailbox { name, validity, .. } => to_vec(
+                self.learn_validity(name, *validity)
+                    .filter(|next| next.satisfies(claim)),
+            ),
+            Claim::Append(target, messages) => self.add(target, messages, command_span),
             Claim::Copy {
                 validity,
-                named,
+                requested_uids: named,
                 copied,
                 target,
                 moves,
@@ -358,7 +370,7 @@ impl Account {
                 if copied.as_ref().is_some_and(|copied| *copied != uids) {
                     return Vec::new();
                 }
-                let mut states = self.add(target, &messages, by);
+                let mut states = self.add(target, &messages, command_span);
                 for from in states
                     .iter_mut()
                     .filter(|_| *moves)
@@ -368,34 +380,34 @@ impl Account {
                 }
                 states
             }
-            Claim::Store(validity, uids, change) => one(self.store(*validity, uids, *change, by)),
+            Claim::Store(validity, uids, change) => to_vec(self.store(*validity, uids, *change, command_span)),
             Claim::StoreSome(validity, uids, change) => {
-                let uids: Vec<_> = uids.iter().map(|uid| (*uid, Before::Anything)).collect();
-                let store = |some: Vec<_>| self.store(*validity, &some, *change, by);
+                let uids: Vec<_> = uids.iter().map(|uid| (*uid, Precondition::Anything)).collect();
+                let store = |some: Vec<_>| self.store(*validity, &some, *change, command_span);
                 subsets(&uids).into_iter().filter_map(store).collect()
             }
-            Claim::Expunge(validity, among) => self.expunge(*validity, among.as_deref(), by),
-            Claim::Create(name) => one(self.create(name)),
-            Claim::Delete(name) => one(self.delete(name)),
-            Claim::Rename(from, to) => one(self.rename(from, to, by)),
+            Claim::Expunge(validity, among) => self.expunge(*validity, among.as_deref(), command_span),
+            Claim::Create(name) => to_vec(self.create(name)),
+            Claim::Delete(name) => to_vec(self.delete(name)),
+            Claim::Rename(from, to) => to_vec(self.rename(from, to, command_span)),
             _ => Vec::new(),
         }
     }
 
-    /// A response shows the UIDVALIDITY of a mailbox for the first time. No other mailbox has ever had it.
-    fn learn(&self, name: &str, validity: u32) -> Option<Self> {
+    /// Records the first sighting of a mailbox's UIDVALIDITY. No other mailbox may ever have had that value.
+    fn learn_validity(&self, name: &str, validity: u32) -> Option<Self> {
         let mailbox = self.mailboxes.get(name)?;
-        let is_new = validity > mailbox.validity_above && !self.validities.contains(&validity);
+        let is_new = validity > mailbox.validity_floor && !self.validities.contains(&validity);
         let mut next = (is_new && mailbox.validity.is_none() && !mailbox.is_level).then(|| self.clone())?;
         let mailbox = Rc::make_mut(next.mailboxes.get_mut(name)?);
-        (mailbox.validity, mailbox.validity_above) = (Some(validity), 0);
+        (mailbox.validity, mailbox.validity_floor) = (Some(validity), 0);
         Rc::make_mut(&mut next.validities).insert(validity);
         Some(next)
     }
 
-    fn add(&self, target: &Target, messages: &[(Content, Flags)], by: Span) -> Vec<Self> {
+    fn add(&self, target: &Target, messages: &[(Content, Flags)], command_span: Span) -> Vec<Self> {
         let is_target = |name: &str, mailbox: &Mailbox| match target {
-            Target::Told(validity, uids) => {
+            Target::Reported(validity, uids) => {
                 let next = (mailbox.last_uid + 1..).take(messages.len());
                 mailbox.validity == Some(*validity) && next.eq(uids.iter().copied())
             }
@@ -404,40 +416,41 @@ impl Account {
         let targets = self.mailboxes.iter().filter(|(name, mailbox)| is_target(name, mailbox));
         let add = |(name, mailbox): (&Rc<str>, &Rc<Mailbox>)| {
             let (mut next, mut mailbox) = (self.clone(), mailbox.clone());
-            Rc::make_mut(&mut mailbox).add(messages, by);
+            Rc::make_mut(&mut mailbox).add(messages, command_span);
             next.mailboxes.insert(name.clone(), mailbox);
             next
         };
         targets.map(add).collect()
     }
 
-    /// Messages that are gone are passed over (RFC 2180, section 4.2).
-    fn store(&self, validity: u32, uids: &[(u32, Before)], change: Change, by: Span) -> Option<Self> {
+    /// Expunged messages are skipped (RFC 2180, section 4.2).
+    fn store(&self, validity: u32, uids: &[(u32, Precondition)], change: Change, command_span: Span) -> Option<Self> {
         let mut next = self.clone();
         for message in &mut next.get_mut(validity)?.messages {
             match uids.iter().find(|(uid, _)| *uid == message.uid) {
                 None => {}
-                Some((_, Before::Gone)) => return None,
-                Some((_, Before::Flags(flags))) if *flags != message.flags => return None,
-                Some(_) => message.set_flags(change.apply(message.flags), by),
+                Some((_, Precondition::Gone)) => return None,
+                Some((_, Precondition::Flags(flags))) if *flags != message.flags => return None,
+                Some(_) => message.set_flags(change.apply(message.flags), command_span),
             }
         }
         Some(next)
     }
 
-    /// Only messages with `\Deleted` go. They may stay if the command that marked them had not ended when this one began.
-    /// The messages of one such command go or stay together, except one that lost an earlier mark meanwhile: it may go for that mark.
-    fn expunge(&self, validity: u32, among: Option<&[u32]>, by: Span) -> Vec<Self> {
+    /// Removes only messages with `\Deleted`. Such messages may stay if the command that marked them had not ended when this
+    /// EXPUNGE began. The messages that one such command marked are removed together or stay together. The exception is a message
+    /// that lost an earlier `\Deleted` mark meanwhile: the EXPUNGE may remove it because of that earlier mark.
+    fn expunge(&self, validity: u32, among: Option<&[u32]>, command_span: Span) -> Vec<Self> {
         let Some(mailbox) = self.get(validity) else {
             return Vec::new();
         };
         let is_named = |message: &Message| among.is_none_or(|uids| uids.contains(&message.uid));
         let mark = |message: &Message| {
-            let own_choice = (message.unmarked_at > by.begin).then_some(message.uid);
-            Some((message.marked_by.filter(|_| is_named(message))?, own_choice))
+            let independent_uid = (message.unmarked_at > command_span.begin).then_some(message.uid);
+            Some((message.marked_by.filter(|_| is_named(message))?, independent_uid))
         };
         let marks = mailbox.messages.iter().filter_map(mark);
-        let overlapping: BTreeSet<_> = marks.filter(|(mark, _)| mark.end > by.begin).collect();
+        let overlapping: BTreeSet<_> = marks.filter(|(mark, _)| mark.end > command_span.begin).collect();
         let expunge = |spared: Vec<_>| {
             let mut next = self.clone();
             let stays = |message: &Message| mark(message).is_none_or(|mark| spared.contains(&mark));
@@ -450,20 +463,20 @@ impl Account {
 
     fn new_mailbox(&self) -> Mailbox {
         Mailbox {
-            validity_above: self.validities.last().copied().unwrap_or(0),
+            validity_floor: self.validities.last().copied().unwrap_or(0),
             ..Mailbox::default()
         }
     }
 
-    /// Makes what is missing of a name and the levels above it (RFC 3501, section 6.3.3).
-    fn make(&mut self, name: &str) {
+    /// Creates a name and any missing parents (RFC 3501, section 6.3.3).
+    fn create_with_parents(&mut self, name: &str) {
         let new = Rc::new(self.new_mailbox());
         for end in name.match_indices('/').map(|(at, _)| at).chain([name.len()]) {
             self.mailboxes.entry(name[..end].into()).or_insert_with(|| new.clone());
         }
     }
 
-    /// A `\Noselect` name goes with the last name below it.
+    /// Removes `\Noselect` names that no longer have children.
     fn prune(&mut self) {
         let names: Vec<_> = self.mailboxes.keys().rev().cloned().collect();
         for name in names {
@@ -475,7 +488,7 @@ impl Account {
 
     fn create(&self, name: &str) -> Option<Self> {
         let mut next = (self.kind(name) != Kind::Mailbox).then(|| self.clone())?;
-        next.make(name);
+        next.create_with_parents(name);
         Rc::make_mut(next.mailboxes.get_mut(name)?).is_level = false;
         Some(next)
     }
@@ -491,15 +504,18 @@ impl Account {
         Some(next)
     }
 
-    /// RFC 3501, section 6.3.5: names below come along; INBOX gives its messages and stays.
-    fn rename(&self, from: &str, to: &str, by: Span) -> Option<Self> {
+    /// RFC 3501, section 6.3.5: children are renamed too. Renaming INBOX moves its messages, and INBOX remains.
+    fn rename(&self, from: &str, to: &str, command_span: Span) -> Option<Self> {
         let is_possible = self.kind(from) != Kind::Nothing && self.kind(to) == Kind::Nothing;
         let mut next = is_possible.then(|| self.clone())?;
-        next.make(to);
+        next.create_with_parents(to);
         if from == "INBOX" {
-            let taken = std::mem::take(&mut Rc::make_mut(next.mailboxes.get_mut(from)?).messages);
-            let messages: Vec<_> = taken.iter().map(|message| (message.content, message.flags)).collect();
-            Rc::make_mut(next.mailboxes.get_mut(to)?).add(&messages, by);
+            let moved_messages = std::mem::take(&mut Rc::make_mut(next.mailboxes.get_mut(from)?).messages);
+            let messages: Vec<_> = moved_messages
+                .iter()
+                .map(|message| (message.content, message.flags))
+                .collect();
+            Rc::make_mut(next.mailboxes.get_mut(to)?).add(&messages, command_span);
             return Some(next);
         }
         for name in self

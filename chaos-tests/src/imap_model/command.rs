@@ -5,22 +5,25 @@ use std::fmt;
 
 /// What a client has enabled.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Dialect {
+pub(super) struct Extensions {
     pub(super) rev2: bool,
     pub(super) condstore: bool,
     /// Only together with `condstore`.
     pub(super) qresync: bool,
 }
 
-impl Dialect {
-    /// The arguments of its ENABLE.
+impl Extensions {
+    /// Returns the arguments of the ENABLE command for these extensions.
     pub(super) fn names(self) -> Vec<&'static str> {
         let all = [
             (self.rev2, "IMAP4rev2"),
             (self.condstore && !self.qresync, "CONDSTORE"),
             (self.qresync, "QRESYNC"),
         ];
-        all.into_iter().filter(|(is, _)| *is).map(|(_, name)| name).collect()
+        all.into_iter()
+            .filter(|(is_enabled, _)| *is_enabled)
+            .map(|(_, name)| name)
+            .collect()
     }
 }
 
@@ -67,7 +70,7 @@ impl Change {
     }
 }
 
-/// Stands for the octets of a message. Each APPEND has new ones.
+/// Identifies the contents of a message. Each APPEND uses new contents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Content(pub(super) u32);
 
@@ -80,8 +83,8 @@ impl Content {
         format!("Subject: {0}\r\n\r\n{0}\r\n", self.subject())
     }
 
-    /// `None` if no client has sent such a text.
-    pub(super) fn of(text: &str) -> Option<Self> {
+    /// Parses a message text. Returns `None` if no client has sent such a text.
+    pub(super) fn parse(text: &str) -> Option<Self> {
         let (number, _) = text.strip_prefix("Subject: m")?.split_once('x')?;
         Some(Self(number.parse().ok()?)).filter(|content| content.text() == text)
     }
@@ -91,7 +94,7 @@ impl Content {
 #[derive(Clone, Debug)]
 pub(super) struct Set {
     pub(super) by_uid: bool,
-    /// The ends of a range come in any order. `None` is `*`.
+    /// The ends of a range may be in either order. `None` is `*`.
     pub(super) ranges: Vec<(u32, Option<u32>)>,
 }
 
@@ -123,7 +126,7 @@ pub(super) enum Items {
     Flags,
     /// Flags and the whole message.
     Peek,
-    /// The same, and it sets `\Seen`.
+    /// Flags and the whole message, and sets `\Seen`.
     Body,
     /// Flags, with CHANGEDSINCE.
     ChangedSince(u64),
@@ -138,7 +141,7 @@ pub(super) enum Key {
     Subject(Content),
 }
 
-/// What a client of QRESYNC keeps of a mailbox between sessions.
+/// What a QRESYNC client caches about a mailbox between sessions.
 #[derive(Clone, Debug)]
 pub(super) struct Cache {
     pub(super) validity: u32,
@@ -150,7 +153,7 @@ pub(super) struct Cache {
 #[derive(Clone, Debug)]
 pub(super) enum Command {
     Login(String),
-    Enable(Dialect),
+    Enable(Extensions),
     Select {
         name: String,
         is_read_only: bool,
@@ -180,7 +183,7 @@ pub(super) enum Command {
     },
     Expunge(Option<Set>),
     Status(String),
-    /// Lists the mailboxes that clients have made. Their names begin with `m`.
+    /// Lists the mailboxes that clients have created. Their names begin with `m`.
     List,
     Create(String),
     Delete(String),
@@ -188,7 +191,7 @@ pub(super) enum Command {
 }
 
 impl Command {
-    /// Its name, without UID.
+    /// Returns the command's name, without the UID prefix.
     pub(super) fn name(&self) -> &'static str {
         match self {
             Self::Login(_) => "LOGIN",
@@ -214,7 +217,7 @@ impl Command {
         }
     }
 
-    /// The messages that it works on.
+    /// Returns the messages that the command works on.
     pub(super) fn set(&self) -> Option<&Set> {
         match self {
             Self::Fetch(set, _) | Self::Store { set, .. } | Self::Copy { set, .. } => Some(set),
@@ -227,30 +230,30 @@ impl Command {
         matches!(self, Self::Search { by_uid: true, .. }) || self.set().is_some_and(|set| set.by_uid)
     }
 
-    /// Whether sequence numbers have to stay as they are while it runs (RFC 3501, section 7.4.1; RFC 7162, section 3.2.10.2).
-    pub(super) fn keeps_numbers(&self, dialect: Dialect) -> bool {
+    /// Whether sequence numbers must not change while the command runs (RFC 3501, section 7.4.1; RFC 7162, section 3.2.10.2).
+    pub(super) fn forbids_renumbering(&self, extensions: Extensions) -> bool {
         match self {
             Self::Search {
                 key: Key::Within(set), ..
-            } if dialect.qresync && !set.by_uid => true,
+            } if extensions.qresync && !set.by_uid => true,
             Self::Fetch(..) | Self::Store { .. } | Self::Search { .. } => !self.is_by_uid(),
             _ => false,
         }
     }
 
-    /// Without the tag and the end of the line.
-    pub(super) fn text(&self, dialect: Dialect) -> String {
+    /// Returns the command text without tag and line ending.
+    pub(super) fn text(&self, extensions: Extensions) -> String {
         let uid = if self.is_by_uid() { "UID " } else { "" };
-        let text = format!("{uid}{} {}", self.name(), self.arguments(dialect));
+        let text = format!("{uid}{} {}", self.name(), self.arguments(extensions));
         text.trim_end_matches(' ').to_owned()
     }
 
-    fn arguments(&self, dialect: Dialect) -> String {
-        let when = |is: bool, text: &'static str| if is { text } else { "" };
+    fn arguments(&self, extensions: Extensions) -> String {
+        let text_if = |is: bool, text: &'static str| if is { text } else { "" };
         match self {
             Self::Close | Self::Unselect | Self::Noop | Self::Idle | Self::Expunge(None) => String::new(),
             Self::Login(user) => format!("{user} demo"),
-            Self::Enable(dialect) => dialect.names().join(" "),
+            Self::Enable(extensions) => extensions.names().join(" "),
             Self::Select { name, cache: None, .. } | Self::Create(name) | Self::Delete(name) => name.clone(),
             Self::Select {
                 name,
@@ -262,14 +265,14 @@ impl Command {
                 format!("{line} {flags:?} {{{}+}}\r\n{text}", text.len())
             }),
             Self::Fetch(set, items) => {
-                let modseq = when(dialect.condstore, " MODSEQ");
+                let modseq = text_if(extensions.condstore, " MODSEQ");
                 match items {
                     Items::Uid => format!("{set} (UID)"),
                     Items::Flags => format!("{set} (FLAGS{modseq})"),
                     Items::Peek => format!("{set} (FLAGS{modseq} BODY.PEEK[])"),
                     Items::Body => format!("{set} (FLAGS{modseq} BODY[])"),
                     Items::ChangedSince(since) => {
-                        let vanished = when(dialect.qresync, " VANISHED");
+                        let vanished = text_if(extensions.qresync, " VANISHED");
                         format!("{set} (FLAGS) (CHANGEDSINCE {since}{vanished})")
                     }
                 }
@@ -286,17 +289,20 @@ impl Command {
                     Change::Remove(flags) => ("-", flags),
                     Change::Replace(flags) => ("", flags),
                 };
-                format!("{set}{condition} {sign}FLAGS{} {flags:?}", when(*is_silent, ".SILENT"))
+                format!(
+                    "{set}{condition} {sign}FLAGS{} {flags:?}",
+                    text_if(*is_silent, ".SILENT")
+                )
             }
             Self::Search { key, is_extended, .. } => {
-                format!("{}{}", when(*is_extended, "RETURN (MIN MAX COUNT ALL) "), key.text())
+                format!("{}{}", text_if(*is_extended, "RETURN (MIN MAX COUNT ALL) "), key.text())
             }
             Self::Copy { set, to, .. } => format!("{set} {to}"),
             Self::Expunge(Some(set)) => set.to_string(),
             Self::Status(name) => {
                 let (deleted, modseq) = (
-                    when(dialect.rev2, " DELETED"),
-                    when(dialect.condstore, " HIGHESTMODSEQ"),
+                    text_if(extensions.rev2, " DELETED"),
+                    text_if(extensions.condstore, " HIGHESTMODSEQ"),
                 );
                 format!("{name} (MESSAGES UIDNEXT UIDVALIDITY UNSEEN{deleted}{modseq})")
             }

@@ -1,12 +1,13 @@
-//! One connection: its state, its command, and whether an untagged response may come now. `completion` judges the tagged ones.
+//! Tracks one connection's state and pending command, and checks whether an untagged response is allowed now. `completion` checks
+//! tagged responses.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::account::{Before, Claim, Kind, Line, Target};
-use super::command::{Change, Command, Dialect, Flags, Items};
+use super::account::{Claim, Kind, Line, Precondition, Target};
+use super::command::{Change, Command, Extensions, Flags, Items};
 use super::history::History;
-use super::response::{self, Code, Extended, Fetched, Response, Status};
+use super::response::{self, Code, EsearchData, Fetched, Response, Status};
 use super::view::{Entry, View};
 use super::{Breach, Rule, require};
 
@@ -18,59 +19,62 @@ pub(super) struct Pending {
     pub(super) tag: String,
     pub(super) command: Command,
     pub(super) begin: Line,
-    /// The messages of its set, as they were known when it began.
-    pub(super) named: Vec<Entry>,
-    /// How many messages had left the view by then.
-    pub(super) left_before: usize,
-    /// [`History::modseqs`] at that time.
+    /// The messages in the command's sequence set, as the session knew them when the command began.
+    pub(super) target_entries: Vec<Entry>,
+    /// How many messages had been removed from the view when the command began.
+    pub(super) removed_count_before: usize,
+    /// [`History::modseqs`] when the command began.
     pub(super) modseqs_before: BTreeMap<u32, u64>,
     /// The view that SELECT closes.
-    pub(super) closed: Option<View>,
+    pub(super) closed_view: Option<View>,
     /// The FETCH responses so far, each with its slot.
     pub(super) fetched: Vec<(usize, Fetched)>,
     /// The other responses that the completion needs.
-    pub(super) heard: Vec<Response>,
+    pub(super) received: Vec<Response>,
 }
 
 impl Pending {
     pub(super) fn uids(&self) -> Vec<u32> {
-        self.named.iter().filter_map(|entry| entry.uid).collect()
+        self.target_entries.iter().filter_map(|entry| entry.uid).collect()
     }
 
     /// The FETCH responses about one message.
     pub(super) fn fetched(&self, entry: &Entry) -> impl DoubleEndedIterator<Item = &Fetched> {
         let slot = entry.slot;
-        self.fetched.iter().filter(move |(of, _)| *of == slot).map(|(_, it)| it)
+        self.fetched
+            .iter()
+            .filter(move |(fetched_slot, _)| *fetched_slot == slot)
+            .map(|(_, it)| it)
     }
 
     /// The untagged codes of this name.
     pub(super) fn codes(&self, name: &str) -> impl DoubleEndedIterator<Item = &Code> {
-        self.heard.iter().filter_map(move |response| match response {
+        self.received.iter().filter_map(move |response| match response {
             Response::Untagged(Status::Ok, code) if code.name == name => Some(code),
             _ => None,
         })
     }
 }
 
-/// See the module.
+/// The model of one connection.
 #[derive(Default)]
 pub(super) struct Connection {
     label: String,
-    commands: usize,
+    command_count: usize,
     pub(super) is_greeted: bool,
-    pub(super) has_said_bye: bool,
+    pub(super) has_received_bye: bool,
     pub(super) capabilities: Vec<String>,
-    pub(super) dialect: Dialect,
+    pub(super) extensions: Extensions,
     pub(super) view: Option<View>,
-    /// The client has deleted a mailbox while one was selected. The RFCs leave open what is selected then.
-    pub(super) may_have_left: bool,
+    /// The client deleted a mailbox while one was selected. The RFCs do not specify what is selected then.
+    pub(super) may_be_deselected: bool,
     pub(super) pending: Option<Pending>,
     /// Whether the last command ended in OK.
     pub(super) is_ok: bool,
 }
 
 impl Connection {
-    /// `label` stands before its lines in the transcript.
+    /// `label` prefixes the connection's lines in the transcript.
     pub(super) fn new(label: String) -> Self {
         Self {
             label,
@@ -79,19 +83,19 @@ impl Connection {
     }
 
     pub(super) fn is_idling(&self) -> bool {
-        let mut heard = self.pending.iter().flat_map(|pending| &pending.heard);
-        heard.any(|response| matches!(response, Response::Continue))
+        let mut responses = self.pending.iter().flat_map(|pending| &pending.received);
+        responses.any(|response| matches!(response, Response::Continue))
     }
 
     pub(super) fn note(&self, time: Duration, text: &str, history: &mut History) {
         history.note(time, format!("{} {text}", self.label));
     }
 
-    /// The client is about to send a command. Returns its line, without the last CRLF.
+    /// Records a command that the client is about to send. Returns its line, without the last CRLF.
     pub(super) fn begin(&mut self, time: Duration, command: Command, history: &mut History) -> String {
-        self.commands += 1;
-        let tag = format!("t{}", self.commands);
-        let line = format!("{tag} {}", command.text(self.dialect));
+        self.command_count += 1;
+        let tag = format!("t{}", self.command_count);
+        let line = format!("{tag} {}", command.text(self.extensions));
         self.note(time, &format!("C: {line}"), history);
         if history.in_flight > 0 {
             history.report.count("overlapping commands");
@@ -101,15 +105,15 @@ impl Connection {
         self.pending = Some(Pending {
             tag,
             begin: history.now(),
-            named: view
+            target_entries: view
                 .zip(command.set())
-                .map_or(Vec::new(), |(view, set)| view.named(set)),
-            left_before: view.map_or(0, |view| view.left.len()),
+                .map_or(Vec::new(), |(view, set)| view.entries_in(set)),
+            removed_count_before: view.map_or(0, |view| view.removed_uids.len()),
             modseqs_before: history.modseqs.clone(),
-            closed: self.view.take_if(|_| matches!(command, Command::Select { .. })),
+            closed_view: self.view.take_if(|_| matches!(command, Command::Select { .. })),
             command,
             fetched: Vec::new(),
-            heard: Vec::new(),
+            received: Vec::new(),
         });
         line
     }
@@ -120,20 +124,20 @@ impl Connection {
         Some(pending)
     }
 
-    /// Judges a response.
-    pub(super) fn hear(&mut self, time: Duration, line: &str, history: &mut History) {
+    /// Checks a response.
+    pub(super) fn receive(&mut self, time: Duration, line: &str, history: &mut History) {
         self.note(time, &format!("S: {line}"), history);
-        let outcome = self.judge(line, history);
-        history.judge(outcome);
+        let outcome = self.check_response(line, history);
+        history.record_breach(outcome);
     }
 
-    fn judge(&mut self, line: &str, history: &mut History) -> Result<(), Breach> {
-        let response = needed(
+    fn check_response(&mut self, line: &str, history: &mut History) -> Result<(), Breach> {
+        let response = required(
             response::parse(line),
             Rule::Form,
             "a response that these commands may get",
         )?;
-        require!(!self.has_said_bye, Form, "a response follows BYE");
+        require!(!self.has_received_bye, Form, "a response follows BYE");
         if !std::mem::replace(&mut self.is_greeted, true) {
             require!(
                 matches!(response, Response::Untagged(Status::Ok, _)),
@@ -145,7 +149,7 @@ impl Connection {
         match response {
             Response::Tagged(tag, status, code) => {
                 let pending = self.take_pending(history).filter(|pending| pending.tag == tag);
-                let pending = needed(pending, Rule::Form, "a command with this tag")?;
+                let pending = required(pending, Rule::Form, "a command with this tag")?;
                 self.complete(pending, status, &code, history)
             }
             Response::Untagged(Status::Bye, code) => self.bye(&code, history),
@@ -154,7 +158,7 @@ impl Connection {
                 let outcome = match &mut pending {
                     // The view needs the UIDVALIDITY, which may come last.
                     Some(pending) if matches!(pending.command, Command::Select { .. }) => {
-                        pending.heard.push(response);
+                        pending.received.push(response);
                         Ok(())
                     }
                     pending => self.untagged(response, pending.as_mut(), history),
@@ -168,21 +172,21 @@ impl Connection {
     /// A server may end a session if it cannot know the outcome of a command (DESIGN P6), or if the selected mailbox is deleted
     /// (RFC 2180, section 3.3).
     fn bye(&mut self, code: &Code, history: &mut History) -> Result<(), Breach> {
-        self.has_said_bye = true;
+        self.has_received_bye = true;
         history.report.count("BYE");
         if code.name == "UNAVAILABLE" {
-            require!(!history.is_calm, Answer, "the server gives up without a fault");
+            require!(!history.is_fault_free, Answer, "the server gives up without a fault");
         } else if let Some(Pending {
             command: Command::Select { name, .. },
             begin,
-            closed,
+            closed_view: closed,
             ..
         }) = &self.pending
         {
             let closed = closed.as_ref().map(|view| view.validity);
             history.claim(Rule::Names, *begin, None, Claim::Name(name.clone(), NO_MAILBOX, closed));
         } else {
-            let view = needed(self.view.as_ref(), Rule::Answer, "a reason for BYE")?;
+            let view = required(self.view.as_ref(), Rule::Answer, "a reason for BYE")?;
             history.claim_by_now(Rule::Names, Claim::Deleted(view.validity));
         }
         Ok(())
@@ -194,14 +198,14 @@ impl Connection {
         mut pending: Option<&mut Pending>,
         history: &mut History,
     ) -> Result<(), Breach> {
-        let (dialect, command) = (self.dialect, pending.as_ref().map(|pending| &pending.command));
-        let view = needed(self.view.as_mut(), Rule::Form, "a selected mailbox");
+        let (extensions, command) = (self.extensions, pending.as_ref().map(|pending| &pending.command));
+        let view = required(self.view.as_mut(), Rule::Form, "a selected mailbox");
         if matches!(response, Response::Expunge(_) | Response::Vanished(_)) {
-            let may_come = command.is_some_and(|command| !command.keeps_numbers(dialect));
-            require!(may_come, ExpungeTime, "sequence numbers must not change now");
+            let is_allowed = command.is_some_and(|command| !command.forbids_renumbering(extensions));
+            require!(is_allowed, ExpungeTime, "sequence numbers must not change now");
             let is_vanished = matches!(response, Response::Vanished(_));
             require!(
-                is_vanished == dialect.qresync,
+                is_vanished == extensions.qresync,
                 Form,
                 "VANISHED is for QRESYNC, EXPUNGE for all others"
             );
@@ -214,11 +218,11 @@ impl Connection {
                 return uids.iter().try_for_each(|uid| view.vanish(*uid, history));
             }
             Response::Recent(count) => {
-                require!(!dialect.rev2, Form, "IMAP4rev2 has no RECENT");
-                view?.recent = *count;
+                require!(!extensions.rev2, Form, "IMAP4rev2 has no RECENT");
+                view?.recent_count = *count;
             }
             Response::Fetch(number, fetched) => {
-                check_items(fetched, command, dialect)?;
+                check_items(fetched, command, extensions)?;
                 let slot = view?.fetch(*number, *fetched, history)?;
                 pending.iter_mut().for_each(|it| it.fetched.push((slot, *fetched)));
                 return Ok(());
@@ -235,12 +239,12 @@ impl Connection {
                     view.claim_gone(Rule::Resync, *uid, history);
                 }
             }
-            Response::Found(found, extended) => {
+            Response::SearchResult(found, extended) => {
                 let (Some(Command::Search { by_uid, key, .. }), Some(pending)) = (command, &pending) else {
-                    return needed(None, Rule::Form, "a SEARCH");
+                    return required(None, Rule::Form, "a SEARCH");
                 };
-                check_form_of_search(pending, found, extended.as_ref(), dialect)?;
-                view?.found(key, *by_uid, found, history)?;
+                check_search_format(pending, found, extended.as_ref(), extensions)?;
+                view?.check_search(key, *by_uid, found, history)?;
             }
             Response::Continue => require!(
                 matches!(command, Some(Command::Idle)),
@@ -251,17 +255,17 @@ impl Connection {
             _ => {}
         }
         if let Some(pending) = pending {
-            pending.heard.push(response);
+            pending.received.push(response);
         }
         Ok(())
     }
 
-    /// The client has cut the connection before its command was whole, so that has no effect.
+    /// Withdraws a command that has no effect because the client cut the connection before sending all of it.
     pub(super) fn withdraw(&mut self, history: &mut History) {
         self.take_pending(history);
     }
 
-    /// The connection is over. A command without an answer may still take effect.
+    /// Records the end of the connection. A command without an answer may still take effect.
     pub(super) fn end(&mut self, history: &mut History) {
         let Some(pending) = self.take_pending(history) else {
             return;
@@ -275,7 +279,7 @@ impl Connection {
             (Command::Rename(from, to), ..) => Claim::Rename(from, to),
             (Command::Copy { to, moves, .. }, _, Some(view)) if !(moves && view.is_read_only) => Claim::Copy {
                 validity: view.validity,
-                named: uids,
+                requested_uids: uids,
                 copied: None,
                 target: Target::Named(to),
                 moves,
@@ -292,7 +296,7 @@ impl Connection {
                 Some(_) => Claim::StoreSome(validity, uids, change),
                 None => Claim::Store(
                     validity,
-                    uids.iter().map(|uid| (*uid, Before::Anything)).collect(),
+                    uids.iter().map(|uid| (*uid, Precondition::Anything)).collect(),
                     change,
                 ),
             },
@@ -303,12 +307,12 @@ impl Connection {
             (Command::Close, Some(validity), _) => Claim::Expunge(validity, None),
             _ => return,
         };
-        history.allow(begin, claim);
+        history.allow_unanswered_change(begin, claim);
     }
 }
 
-/// `what` says what is missing.
-pub(super) fn needed<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T, Breach> {
+/// Returns `value`, or a breach of `rule` if it is `None`. `what` describes the missing value.
+pub(super) fn required<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T, Breach> {
     value.ok_or_else(|| Breach {
         rule,
         what: format!("the model expects {what}"),
@@ -316,37 +320,42 @@ pub(super) fn needed<T>(value: Option<T>, rule: Rule, what: &str) -> Result<T, B
 }
 
 /// RFC 3501, section 6.4.8; RFC 9051, section 7.5.2; RFC 7162, section 3.1.
-fn check_items(fetched: &Fetched, command: Option<&Command>, dialect: Dialect) -> Result<(), Breach> {
-    let is_asked = matches!(command, Some(Command::Fetch(..) | Command::Store { .. }));
-    let needs_uid = command.is_some_and(Command::is_by_uid) || !is_asked && (dialect.rev2 || dialect.condstore);
+fn check_items(fetched: &Fetched, command: Option<&Command>, extensions: Extensions) -> Result<(), Breach> {
+    let is_requested = matches!(command, Some(Command::Fetch(..) | Command::Store { .. }));
+    let needs_uid =
+        command.is_some_and(Command::is_by_uid) || !is_requested && (extensions.rev2 || extensions.condstore);
     require!(fetched.uid.is_some() || !needs_uid, Form, "the UID is missing");
-    let needs_modseq = dialect.condstore && fetched.flags.is_some();
+    let needs_modseq = extensions.condstore && fetched.flags.is_some();
     require!(
         fetched.modseq.is_some() == needs_modseq,
         Form,
         "MODSEQ comes with the flags under CONDSTORE only"
     );
-    require!(!(fetched.is_recent && dialect.rev2), Form, "IMAP4rev2 has no \\Recent");
+    require!(
+        !(fetched.is_recent && extensions.rev2),
+        Form,
+        "IMAP4rev2 has no \\Recent"
+    );
     Ok(())
 }
 
 /// RFC 4731, section 3.1; RFC 9051, section 6.4.4.
-fn check_form_of_search(
+fn check_search_format(
     pending: &Pending,
     found: &[u32],
-    extended: Option<&Extended>,
-    dialect: Dialect,
+    extended: Option<&EsearchData>,
+    extensions: Extensions,
 ) -> Result<(), Breach> {
     let is_extended = matches!(pending.command, Command::Search { is_extended: true, .. });
-    let expects_extended = is_extended || dialect.rev2;
+    let expects_extended = is_extended || extensions.rev2;
     require!(
         extended.is_some() == expects_extended,
         Form,
         "ESEARCH is for RETURN and IMAP4rev2 only"
     );
     let Some(extended) = extended else { return Ok(()) };
-    let fits = extended.tag == pending.tag && extended.by_uid == pending.command.is_by_uid();
-    require!(fits, Form, "TAG or UID do not fit the command");
+    let matches_command = extended.tag == pending.tag && extended.by_uid == pending.command.is_by_uid();
+    require!(matches_command, Form, "TAG or UID do not fit the command");
     let summary = (
         found.iter().min().copied(),
         found.iter().max().copied(),

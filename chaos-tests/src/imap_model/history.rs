@@ -1,7 +1,7 @@
-//! What all connections of a run have in common: the transcript, the steps, and what holds across sessions.
+//! State shared by all connections of a run: the transcript, the steps, and the properties that span sessions.
 //!
-//! Invariant: a command is noted before it is sent, and a response after it has come. So whatever the server does for a command
-//! lies between the two lines.
+//! Invariant: a command is recorded before it is sent, and a response after it arrives. All the server's work for a command
+//! therefore happens between the two lines.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,11 +11,11 @@ use super::command::Flags;
 use super::order::{self, Step};
 use super::{Breach, Report, Rule, Violation};
 
-/// See the module.
+/// The recorded history of a run.
 #[derive(Default)]
 pub(super) struct History {
-    /// No fault reaches the servers. They have no excuse then for a refusal, or for telling something late.
-    pub(super) is_calm: bool,
+    /// No faults are injected into the servers. Failures and late notifications are then violations.
+    pub(super) is_fault_free: bool,
     pub(super) report: Report,
     /// Commands that wait for their answer, IDLE not counted.
     pub(super) in_flight: usize,
@@ -25,7 +25,7 @@ pub(super) struct History {
     pub(super) recent: BTreeMap<(u32, u32), Line>,
     /// By UIDVALIDITY, UID and MODSEQ: the flags that came with them.
     pub(super) versions: BTreeMap<(u32, u32, u64), Flags>,
-    /// By UIDVALIDITY: the highest MODSEQ that anybody has seen.
+    /// By UIDVALIDITY: the highest MODSEQ that any client has seen.
     pub(super) modseqs: BTreeMap<u32, u64>,
     lines: Vec<(Duration, String)>,
     steps: Vec<Step>,
@@ -33,9 +33,9 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn new(is_calm: bool) -> Self {
+    pub(super) fn new(is_fault_free: bool) -> Self {
         Self {
-            is_calm,
+            is_fault_free,
             ..Self::default()
         }
     }
@@ -49,10 +49,10 @@ impl History {
         self.lines.len().saturating_sub(1)
     }
 
-    /// The first line that is at most `time` old.
-    pub(super) fn ago(&self, time: Duration) -> Line {
-        let then = self.lines[self.now()].0.saturating_sub(time);
-        self.lines.partition_point(|(at, _)| *at < then)
+    /// Returns the first line that is at most `time` old.
+    pub(super) fn first_line_within(&self, time: Duration) -> Line {
+        let cutoff = self.lines[self.now()].0.saturating_sub(time);
+        self.lines.partition_point(|(at, _)| *at < cutoff)
     }
 
     /// Claims that something was true, or took effect, between `begin` and now. Returns the number of the step.
@@ -67,13 +67,13 @@ impl History {
         self.steps.len() - 1
     }
 
-    /// Claims what stays true once it is true.
+    /// Claims something that stays true once it is true.
     pub(super) fn claim_by_now(&mut self, rule: Rule, claim: Claim) {
         self.claim(rule, self.now(), None, claim);
     }
 
-    /// A change may take effect at any time after `begin`, or never.
-    pub(super) fn allow(&mut self, begin: Line, claim: Claim) {
+    /// Allows a change to take effect at any time after `begin`, or never.
+    pub(super) fn allow_unanswered_change(&mut self, begin: Line, claim: Claim) {
         self.report.count("unanswered changes");
         self.steps.push(Step {
             claim,
@@ -83,8 +83,8 @@ impl History {
         });
     }
 
-    /// Keeps the first breach.
-    pub(super) fn judge(&mut self, outcome: Result<(), Breach>) {
+    /// Records the first breach.
+    pub(super) fn record_breach(&mut self, outcome: Result<(), Breach>) {
         if let (None, Err(breach)) = (&self.breach, outcome) {
             self.breach = Some((self.now(), breach));
         }
@@ -101,9 +101,13 @@ impl History {
         self.steps.iter_mut().for_each(|step| step.claim.resolve(&self.slots));
         if let Err(stuck) = order::find(&self.steps) {
             let Step { claim, span, rule, .. } = &self.steps[stuck.step];
-            let doubt = if stuck.is_certain { "" } else { " (the search gave up)" };
+            let uncertainty_note = if stuck.is_exhaustive {
+                ""
+            } else {
+                " (the search gave up)"
+            };
             let what = format!(
-                "no order of the commands explains this between lines {} and {}{doubt}:\n  {claim:?}\none of the best orders ends in:{}",
+                "no order of the commands explains this between lines {} and {}{uncertainty_note}:\n  {claim:?}\none of the best orders ends in:{}",
                 span.begin, span.end, stuck.account
             );
             return Err(self.violation(Breach { rule: *rule, what }, *span));
@@ -112,7 +116,7 @@ impl History {
     }
 
     fn violation(&self, Breach { rule, what }: Breach, span: Span) -> Violation {
-        /// Answers to overlapping commands often explain the matter.
+        /// Transcript lines shown after the failure. The responses to overlapping commands often explain it.
         const LINES_AFTER: usize = 20;
         let shown = self.lines.iter().enumerate().take(span.end + LINES_AFTER);
         let lines = shown.map(|(line, (time, text))| {

@@ -1,9 +1,9 @@
-//! Runs in virtual time: the real IMAP sessions and the real mail store of three nodes, over streams in memory. The directory is one
-//! replica in memory that no fault reaches. A seed fixes clients, faults and delays, but not the random choices of tokio. So a run
-//! nearly always repeats itself, and no test may count on that.
+//! Runs the model in virtual time: the real IMAP sessions and mail stores of three nodes, over in-memory streams. The directory
+//! is one in-memory replica without faults. A seed determines clients, faults and delays, but not tokio's random choices. A run
+//! is therefore almost always reproducible, but no test may rely on that.
 //!
-//! Sessions run on the executor of the simulator. They take their timers from a tokio runtime whose clock stands still; the run
-//! moves that clock along in steps.
+//! Sessions run on the simulator's executor. Their timers come from a tokio runtime with a paused clock, which the run advances
+//! in steps.
 
 use std::cell::RefCell;
 use std::net::{IpAddr, Ipv4Addr};
@@ -11,19 +11,24 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
+use auth::{Access, Authenticator};
 use cluster_config::Networks;
-use directory::testing::{Replica, address, domain};
-use directory::{ActivateAccount, AddAccount, Credential, Directory, NewAccount};
+use cluster_directory::testing::{Replica, address, domain};
+use cluster_directory::{ActivateAccount, AddAccount, Credential, Directory, NewAccount};
 use futures::executor::block_on;
 use futures::future::{AbortHandle, abortable, join};
+use imap_server::ImapContext;
 use mail_model::{Level, Secret};
+use mail_session::SessionContext;
+use mailbox::MailLayer;
 use mailstore::{MailMachine, Mailstore};
-use node::connection::{Connection, Peer};
-use node::delivery_log::DeliveryLog;
-use node::services::{Services, Settings, SharedServices};
+use net::connection::Connection;
+use net::peer::Peer;
+use node_base::settings::Settings;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use replication::{GroupClient, simulation};
+use screening::Screening;
 use tempfile::TempDir;
 use tokio::io::DuplexStream;
 use tokio::runtime::{Builder, Runtime};
@@ -31,7 +36,7 @@ use tokio::sync::watch;
 
 use super::client::{NODES, Run, Servers};
 use super::lagging::LaggingGroup;
-use super::{Lie, Report, Violation};
+use super::{InjectedBug, Report, Violation};
 use crate::sim::world::World;
 use crate::sim::{Shape, nemesis, unfit};
 
@@ -40,12 +45,12 @@ const USER: &str = "user1@demo.test";
 const CHEAP_HASH: &str = "$argon2id$v=19$m=8,t=1,p=1$c29tZXNhbHQ$UTKVI/0/fQgApNLlBjLGMwfYuhodW/DsYIABsDmWOls";
 const CLIENT: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 const STREAM_BYTES: usize = 64 << 10;
-/// The step in which the clock of the sessions moves.
+/// The step by which the sessions' clock advances.
 const TICK: Duration = Duration::from_millis(20);
-/// Faults of a run that strike a whole node.
-const STRIKES: usize = 2;
+/// The number of whole-node faults in a run.
+const NODE_FAULTS: usize = 2;
 
-/// What is below the mail stores.
+/// The group implementation below the mail stores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Groups {
     /// One log and replicas that lag, without Raft. Every second seed has faults: failed calls, lost answers, crashes.
@@ -54,13 +59,12 @@ pub enum Groups {
     Replicated,
 }
 
-/// What all runs share. No run changes it.
+/// The state that all runs share. No run changes it.
 pub struct Simulator {
     directory: Directory,
     account: NewAccount,
-    delivery_log: DeliveryLog,
     dir: TempDir,
-    never_stops: watch::Sender<bool>,
+    shutdown_sender: watch::Sender<bool>,
 }
 
 impl Default for Simulator {
@@ -78,52 +82,53 @@ impl Default for Simulator {
         let activated = block_on(directory.change(ActivateAccount {
             account: account.account,
         }));
-        activated.expect("the account is there");
+        activated.expect("the account exists");
         let dir = tempfile::tempdir().expect("a directory can be made");
         Self {
             directory,
             account,
-            delivery_log: DeliveryLog::open(dir.path(), 1).expect("the directory is new"),
             dir,
-            never_stops: watch::Sender::new(false),
+            shutdown_sender: watch::Sender::new(false),
         }
     }
 }
 
 impl Simulator {
-    /// Runs one seed. Lies of the groups need [`Groups::Lagging`].
+    /// Runs one seed. Bugs injected into the groups need [`Groups::Lagging`].
     ///
     /// # Errors
     /// The first rule that did not hold.
     ///
     /// # Panics
     /// When the simulated cluster does not start.
-    pub fn run(&self, seed: u64, groups: Groups, lie: Option<Lie>) -> Result<Report, Violation> {
+    pub fn run(&self, seed: u64, groups: Groups, injected_bug: Option<InjectedBug>) -> Result<Report, Violation> {
         let runtime = Builder::new_current_thread().enable_time().start_paused(true).build();
         let runtime = Arc::new(runtime.expect("a runtime without I/O"));
         let _timers = runtime.enter();
-        let is_calm = groups == Groups::Lagging && seed.is_multiple_of(2);
+        let is_fault_free = groups == Groups::Lagging && seed.is_multiple_of(2);
         simulation::run(seed, async {
             simulation::spawn(tick(runtime.clone()));
-            let below = match groups {
-                Groups::Lagging => Below::Lagging(Arc::new(LaggingGroup::new(self.account.group, seed, lie))),
-                Groups::Replicated => Below::Replicated(self.found(seed).await),
+            let backend = match groups {
+                Groups::Lagging => {
+                    Backend::Lagging(Arc::new(LaggingGroup::new(self.account.group, seed, injected_bug)))
+                }
+                Groups::Replicated => Backend::Replicated(self.bootstrap(seed).await),
             };
             let cluster = Cluster {
                 simulator: self,
                 runtime: &runtime,
-                below,
+                backend,
                 nodes: RefCell::default(),
             };
-            cluster.start_missing().await;
+            cluster.start_stopped_nodes().await;
             let store = Mailstore::new(cluster.client(0));
-            let made = store.account(self.account.account, self.account.group);
-            made.ensure(None).await.expect("there is no fault yet");
-            let run = Run::new(&cluster, seed, USER.to_owned(), is_calm, lie);
+            let account_store = store.account(self.account.account, self.account.group);
+            account_store.ensure(None).await.expect("there is no fault yet");
+            let run = Run::new(&cluster, seed, USER.to_owned(), is_fault_free, injected_bug);
             run.prepare().await;
-            match is_calm {
-                true => run.play().await,
-                false => drop(join(run.play(), cluster.rage(&run, seed)).await),
+            match is_fault_free {
+                true => run.run_clients().await,
+                false => drop(join(run.run_clients(), cluster.inject_faults(&run, seed)).await),
             }
             cluster.set_failing_calls(false);
             run.audit().await;
@@ -131,18 +136,22 @@ impl Simulator {
         })
     }
 
-    async fn found(&self, seed: u64) -> Arc<World> {
+    async fn bootstrap(&self, seed: u64) -> Arc<World> {
         let group = self.account.group;
         let shape = Shape {
             groups: group.0,
             ..Shape::THREE_NODES
         };
-        let world = Arc::new(World::new(seed, shape).running(Arc::new(MailMachine)));
+        let world = Arc::new(World::new(seed, shape).with_state_machine(Arc::new(MailMachine)));
         world.start_machines().await.expect("empty disks start");
-        let running: Vec<_> = world.machines.iter().filter_map(|it| it.replicator()).collect();
+        let running: Vec<_> = world
+            .machines
+            .iter()
+            .filter_map(|machine| machine.replicator())
+            .collect();
         loop {
             for (_, replicator) in &running {
-                if replicator.take_up_level(group, Level::KNOWN).await == Ok(Some(Level::KNOWN)) {
+                if replicator.raise_level(group, Level::MAX_SUPPORTED).await == Ok(Some(Level::MAX_SUPPORTED)) {
                     return world;
                 }
             }
@@ -151,7 +160,7 @@ impl Simulator {
     }
 }
 
-/// Moves the clock of the sessions along, and runs the tasks that they have spawned.
+/// Advances the sessions' clock, and runs the tasks that they have spawned.
 async fn tick(runtime: Arc<Runtime>) {
     loop {
         simulation::sleep(TICK).await;
@@ -159,47 +168,47 @@ async fn tick(runtime: Arc<Runtime>) {
     }
 }
 
-enum Below {
+enum Backend {
     Lagging(Arc<LaggingGroup>),
     Replicated(Arc<World>),
 }
 
-/// A node that runs.
+/// A running node.
 struct Node {
-    services: SharedServices,
+    imap_context: Arc<ImapContext>,
     sessions: Vec<AbortHandle>,
 }
 
 struct Cluster<'a> {
     simulator: &'a Simulator,
     runtime: &'a Runtime,
-    below: Below,
+    backend: Backend,
     nodes: RefCell<[Option<Node>; NODES]>,
 }
 
 impl Cluster<'_> {
     fn client(&self, node: usize) -> Arc<dyn GroupClient> {
-        match &self.below {
-            Below::Lagging(group) => group.client(node),
-            Below::Replicated(world) => Arc::new(world.machines[node].replicator().expect("it runs").1),
+        match &self.backend {
+            Backend::Lagging(group) => group.client(node),
+            Backend::Replicated(world) => Arc::new(world.machines[node].replicator().expect("the node is running").1),
         }
     }
 
-    async fn start_missing(&self) {
-        if let Below::Replicated(world) = &self.below {
+    async fn start_stopped_nodes(&self) {
+        if let Backend::Replicated(world) = &self.backend {
             nemesis::restart_all(world)
                 .await
                 .expect("nodes start on what their disks hold");
         }
         for (number, node) in self.nodes.borrow_mut().iter_mut().enumerate() {
             node.get_or_insert_with(|| Node {
-                services: self.services(number),
+                imap_context: self.imap_context(number),
                 sessions: Vec::new(),
             });
         }
     }
 
-    fn services(&self, node: usize) -> SharedServices {
+    fn imap_context(&self, node: usize) -> Arc<ImapContext> {
         let settings = Settings {
             node: format!("n{}", node + 1),
             host: domain("mail.demo.test"),
@@ -210,57 +219,66 @@ impl Cluster<'_> {
             trusted_from: Networks::default(),
         };
         let shared = self.simulator;
-        let services = Services::plain(
-            Mailstore::new(self.client(node)),
-            shared.directory.clone(),
-            shared.delivery_log.clone(),
-            shared.dir.path().to_owned(),
-            settings,
-            shared.never_stops.subscribe(),
-        );
-        let services = services.expect("the system has random bytes");
-        // The first log-in hashes on another thread, which no seed controls. Later ones find the password in memory.
+        let auth = Authenticator::new(shared.directory.clone()).expect("the system has random bytes");
+        // The first login hashes on another thread, which no seed controls. Later logins hit the password cache.
         let password = Secret::new("demo".to_owned());
-        let first = self.runtime.block_on(services.auth.log_in(USER, &password, CLIENT));
-        first.expect("the password is right");
-        Arc::new(services)
+        let first_login = self.runtime.block_on(auth.log_in(USER, &password, CLIENT));
+        first_login.expect("the password is right");
+        let session = SessionContext {
+            auth: Arc::new(auth),
+            access: Access::new(shared.directory.clone()),
+            refusals: Arc::default(),
+            settings,
+            stopping: shared.shutdown_sender.subscribe(),
+        };
+        Arc::new(ImapContext {
+            session: Arc::new(session),
+            store: Mailstore::new(self.client(node)),
+            directory: shared.directory.clone(),
+            mail: MailLayer {
+                zone: Default::default(),
+                screening: Screening::new(None, None, shared.dir.path().to_owned()),
+                budgets: Arc::default(),
+            },
+        })
     }
 
     fn crash(&self, node: usize) {
         let sessions = self.nodes.borrow_mut()[node].take().map(|node| node.sessions);
         sessions.iter().flatten().for_each(AbortHandle::abort);
-        if let Below::Replicated(world) = &self.below {
-            world.crash(&world.machines[node], nemesis::some_crash(world));
+        if let Backend::Replicated(world) = &self.backend {
+            world.crash(&world.machines[node], nemesis::random_crash(world));
         }
     }
 
     fn set_failing_calls(&self, fail: bool) {
-        if let Below::Lagging(group) = &self.below {
+        if let Backend::Lagging(group) = &self.backend {
             group.has_faults.store(fail, Ordering::Relaxed);
         }
     }
 
-    /// Strikes while the clients play, and mends everything after each strike.
-    async fn rage(&self, run: &Run<'_, Self>, seed: u64) {
+    /// Injects faults while the clients run, and heals everything after each fault.
+    async fn inject_faults(&self, run: &Run<'_, Self>, seed: u64) {
         let mut rng = StdRng::seed_from_u64(!seed);
         self.set_failing_calls(true);
-        for _ in 0..STRIKES {
+        for _ in 0..NODE_FAULTS {
             self.sleep(Duration::from_millis(rng.random_range(10..200))).await;
             let node = rng.random_range(0..NODES);
-            let (kind, lasting_ms) = self.strike(node, rng.random_range(0..6));
-            run.note_fault(kind, &format!("at n{}", node + 1));
-            self.sleep(Duration::from_millis(rng.random_range(0..lasting_ms))).await;
-            if let Below::Replicated(world) = &self.below {
-                world.network.mend();
+            let (kind, max_duration_ms) = self.inject_node_fault(node, rng.random_range(0..6));
+            run.record_fault(kind, &format!("at n{}", node + 1));
+            self.sleep(Duration::from_millis(rng.random_range(0..max_duration_ms)))
+                .await;
+            if let Backend::Replicated(world) = &self.backend {
+                world.network.heal();
                 unfit::set_unfit(&world.machines[node], Vec::new());
             }
-            self.start_missing().await;
+            self.start_stopped_nodes().await;
         }
     }
 
     /// Returns the name of the fault, and for how many milliseconds it may last.
-    fn strike(&self, node: usize, choice: u32) -> (&'static str, u64) {
-        let Below::Replicated(world) = &self.below else {
+    fn inject_node_fault(&self, node: usize, choice: u32) -> (&'static str, u64) {
+        let Backend::Replicated(world) = &self.backend else {
             self.crash(node);
             return ("crash", 50);
         };
@@ -271,7 +289,7 @@ impl Cluster<'_> {
                 ("power cut", 100)
             }
             1 => {
-                nemesis::part(world, machine);
+                nemesis::partition(world, machine);
                 ("partition", 2_000)
             }
             2 => {
@@ -296,14 +314,14 @@ impl Servers for Cluster<'_> {
     async fn connect(&self, node: usize) -> Option<DuplexStream> {
         let mut nodes = self.nodes.borrow_mut();
         let node = nodes[node].as_mut()?;
-        let (ours, theirs) = tokio::io::duplex(STREAM_BYTES);
-        let connection = Connection::plain(theirs, Peer::Ip(CLIENT), None);
-        let (session, handle) = abortable(node::session::imap::serve(connection, node.services.clone()));
+        let (client_end, server_end) = tokio::io::duplex(STREAM_BYTES);
+        let connection = Connection::plain(server_end, Peer::Ip(CLIENT), None);
+        let (session, handle) = abortable(imap_server::serve(connection, node.imap_context.clone()));
         node.sessions.push(handle);
         simulation::spawn(async move {
             let _crashed = session.await;
         });
-        Some(ours)
+        Some(client_end)
     }
 
     async fn sleep(&self, time: Duration) {

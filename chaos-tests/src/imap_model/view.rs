@@ -1,11 +1,11 @@
 //! A selected mailbox as its client knows it from the responses alone (RFC 3501, sections 2.3.1 and 7.3 to 7.4).
 //!
-//! A session may show an old state (DESIGN D6). But it shows nothing older than at its last fresh look, and the flags of a message
-//! never go back.
+//! A session may show a stale state (DESIGN D6). But it shows nothing older than at its last fresh read, and a message's flags
+//! never revert.
 
 use std::collections::BTreeMap;
 
-use super::account::{Claim, Fact, Line, Which};
+use super::account::{Claim, Fact, Line, MessageRef};
 use super::command::{Cache, Flags, Key, Set};
 use super::history::History;
 use super::response::Fetched;
@@ -17,41 +17,41 @@ pub(super) struct Entry {
     pub(super) slot: usize,
     pub(super) uid: Option<u32>,
     pub(super) flags: Option<Flags>,
-    /// The server has not said `flags`: the client has them from its silent STORE, or from its cache.
+    /// The server has not reported `flags`: the client assumes them from its silent STORE or its cache.
     pub(super) is_assumed: bool,
     /// The last MODSEQ, and the flags that came with it.
     pub(super) version: Option<(u64, Flags)>,
     is_recent: bool,
-    /// The last step that saw its flags.
-    seen_by: Option<usize>,
+    /// The last step that observed this message's flags.
+    last_flags_step: Option<usize>,
 }
 
-/// A cache that SELECT has brought up to date, until the client knows the UIDs of the view.
+/// A cache that SELECT has updated. It is tracked until the client knows the UIDs of the view.
 pub(super) struct Resync {
-    /// The messages that have to be in the view, and were not met there yet.
+    /// The messages that must be in the view and have not been seen there yet.
     pub(super) expected: BTreeMap<u32, Option<Flags>>,
-    /// The slots below this one were there when the mailbox was opened.
+    /// The slots below this index existed when the mailbox was opened.
     pub(super) slots_end: usize,
 }
 
-/// See the module.
+/// A client's view of the selected mailbox.
 #[derive(Default)]
 pub(super) struct View {
     pub(super) name: String,
     pub(super) validity: u32,
     pub(super) is_read_only: bool,
-    /// The line of its SELECT.
-    pub(super) opened: Line,
-    /// The beginning of the last command that had to show everything.
+    /// The transcript line of the SELECT that opened the view.
+    pub(super) select_line: Line,
+    /// The first line of the last command that had to show all acknowledged changes.
     pub(super) fresh_since: Line,
     pub(super) entries: Vec<Entry>,
-    /// The last RECENT.
-    pub(super) recent: u32,
+    /// The count in the last RECENT response.
+    pub(super) recent_count: u32,
     /// The UIDs that have left the view, in that order.
-    pub(super) left: Vec<u32>,
-    /// The HIGHESTMODSEQ of its SELECT.
+    pub(super) removed_uids: Vec<u32>,
+    /// The HIGHESTMODSEQ that the SELECT reported.
     pub(super) first_modseq: u64,
-    /// The client has been told every change up to here (RFC 7162, section 3.2).
+    /// The client has been notified of every change up to this MODSEQ (RFC 7162, section 3.2).
     pub(super) modseq: u64,
     pub(super) resync: Option<Resync>,
 }
@@ -62,7 +62,7 @@ impl View {
     }
 
     /// The number of the first message whose UID the client does not know.
-    pub(super) fn first_nameless(&self) -> Option<u32> {
+    pub(super) fn first_without_uid(&self) -> Option<u32> {
         let mut numbered = (1..).zip(&self.entries);
         numbered.find_map(|(number, entry)| entry.uid.is_none().then_some(number))
     }
@@ -71,8 +71,8 @@ impl View {
         self.entries.iter().position(|entry| entry.uid == Some(uid))
     }
 
-    /// The messages that a set names.
-    pub(super) fn named(&self, set: &Set) -> Vec<Entry> {
+    /// Returns the messages in a sequence set.
+    pub(super) fn entries_in(&self, set: &Set) -> Vec<Entry> {
         let number = |seq: u32, entry: &Entry| if set.by_uid { entry.uid.unwrap_or(0) } else { seq };
         let last = self.entries.last().map_or(0, |entry| number(self.len(), entry));
         let numbered = (1..).zip(&self.entries);
@@ -80,7 +80,7 @@ impl View {
         named.map(|(_, entry)| *entry).collect()
     }
 
-    /// What a client of QRESYNC may keep after the answer to a command.
+    /// Returns what a QRESYNC client may cache after a command completes.
     pub(super) fn cache(&self) -> Option<Cache> {
         let messages = self.entries.iter().map(|entry| Some((entry.uid?, entry.flags)));
         Some(Cache {
@@ -95,27 +95,30 @@ impl View {
     }
 
     /// Claims that the view is the whole mailbox.
-    pub(super) fn snapshot(&self, holds_back: bool, uid_next_min: u32) -> Claim {
-        let messages = self.entries.iter().map(|entry| (Which::Slot(entry.slot), entry.flags));
+    pub(super) fn snapshot(&self, may_include_expunged: bool, uid_next_min: u32) -> Claim {
+        let messages = self
+            .entries
+            .iter()
+            .map(|entry| (MessageRef::Slot(entry.slot), entry.flags));
         Claim::Snapshot {
             validity: self.validity,
             messages: messages.collect(),
-            holds_back,
+            may_include_expunged,
             uid_next_min,
         }
     }
 
-    fn claim(&mut self, rule: Rule, at: usize, fact: Fact, history: &mut History) {
-        let entry = &mut self.entries[at];
-        let claim = Claim::Message(self.validity, Which::Slot(entry.slot), fact);
+    fn claim(&mut self, rule: Rule, index: usize, fact: Fact, history: &mut History) {
+        let entry = &mut self.entries[index];
+        let claim = Claim::Message(self.validity, MessageRef::Slot(entry.slot), fact);
         if matches!(fact, Fact::Flags(_) | Fact::Flag(..)) {
-            entry.seen_by = Some(history.claim(rule, self.fresh_since, entry.seen_by, claim));
+            entry.last_flags_step = Some(history.claim(rule, self.fresh_since, entry.last_flags_step, claim));
         } else {
             history.claim(rule, self.fresh_since, None, claim);
         }
     }
 
-    fn at(&self, number: u32) -> Result<usize, Breach> {
+    fn index_of(&self, number: u32) -> Result<usize, Breach> {
         require!(number <= self.len(), Numbers, "the session has {} messages", self.len());
         Ok(number as usize - 1)
     }
@@ -134,109 +137,113 @@ impl View {
     }
 
     pub(super) fn expunge(&mut self, number: u32, history: &mut History) -> Result<(), Breach> {
-        let at = self.at(number)?;
-        if let Some(uid) = self.entries.remove(at).uid {
-            self.note_left(uid, history);
+        let index = self.index_of(number)?;
+        if let Some(uid) = self.entries.remove(index).uid {
+            self.record_removal(uid, history);
         }
         Ok(())
     }
 
-    /// VANISHED may name a message that the client knows only from EXISTS. Which of the nameless ones in that place goes does not
-    /// matter for the numbers. If the first one goes, the others get no UID that came later than they did.
+    /// VANISHED may name a message that the client knows only from EXISTS. For the sequence numbers, it does not matter which of
+    /// the UID-less entries at that position is removed. Removing the first ensures that no other entry is assigned the UID of a
+    /// later message.
     pub(super) fn vanish(&mut self, uid: u32, history: &mut History) -> Result<(), Breach> {
-        let below = self
+        let previous_index = self
             .entries
             .iter()
-            .rposition(|entry| entry.uid.is_some_and(|it| it < uid));
-        let at = self.position(uid).unwrap_or(below.map_or(0, |below| below + 1));
-        let fits = self
+            .rposition(|entry| entry.uid.is_some_and(|other_uid| other_uid < uid));
+        let index = self
+            .position(uid)
+            .unwrap_or(previous_index.map_or(0, |previous_index| previous_index + 1));
+        let is_candidate = self
             .entries
-            .get(at)
-            .is_some_and(|entry| entry.uid.is_none_or(|it| it == uid));
+            .get(index)
+            .is_some_and(|entry| entry.uid.is_none_or(|other_uid| other_uid == uid));
         require!(
-            fits && !self.left.contains(&uid),
+            is_candidate && !self.removed_uids.contains(&uid),
             Numbers,
             "the session has no UID {uid}"
         );
-        self.entries.remove(at);
-        self.note_left(uid, history);
+        self.entries.remove(index);
+        self.record_removal(uid, history);
         Ok(())
     }
 
-    fn note_left(&mut self, uid: u32, history: &mut History) {
-        self.left.push(uid);
+    fn record_removal(&mut self, uid: u32, history: &mut History) {
+        self.removed_uids.push(uid);
         self.forget(uid);
         self.claim_gone(Rule::Existence, uid, history);
     }
 
-    /// The client takes a message out of its cache.
+    /// Removes a message from the client's cache.
     pub(super) fn forget(&mut self, uid: u32) {
         if let Some(resync) = &mut self.resync {
             resync.expected.remove(&uid);
         }
     }
 
-    /// Returns the slot of the message.
+    /// Processes a FETCH response. Returns the slot of the message.
     pub(super) fn fetch(&mut self, number: u32, fetched: Fetched, history: &mut History) -> Result<usize, Breach> {
-        let at = self.at(number)?;
+        let index = self.index_of(number)?;
         if let Some(uid) = fetched.uid {
-            self.learn_uid(at, uid, fetched.flags.is_some(), history)?;
+            self.learn_uid(index, uid, fetched.flags.is_some(), history)?;
         }
         if let Some(content) = fetched.content {
-            self.claim(Rule::Content, at, Fact::Is(content), history);
+            self.claim(Rule::Content, index, Fact::Is(content), history);
         }
         let Some(flags) = fetched.flags else {
-            return Ok(self.entries[at].slot);
+            return Ok(self.entries[index].slot);
         };
-        self.claim(Rule::Flags, at, Fact::Flags(flags), history);
-        let entry = &mut self.entries[at];
+        self.claim(Rule::Flags, index, Fact::Flags(flags), history);
+        let entry = &mut self.entries[index];
         (entry.flags, entry.is_assumed, entry.is_recent) = (Some(flags), false, fetched.is_recent);
         let Entry { slot, uid, .. } = *entry;
         if let Some(uid) = uid {
-            // EXAMINE shows `\Recent` without taking it (RFC 3501, section 6.3.2).
+            // EXAMINE shows `\Recent` without clearing it (RFC 3501, section 6.3.2).
             if fetched.is_recent && !self.is_read_only {
-                let first = *history.recent.entry((self.validity, uid)).or_insert(self.opened);
+                let first = *history.recent.entry((self.validity, uid)).or_insert(self.select_line);
                 require!(
-                    first == self.opened,
+                    first == self.select_line,
                     Recent,
                     "UID {uid} is recent since line {first}, too"
                 );
             }
             if let Some(modseq) = fetched.modseq {
-                self.note_version(at, uid, (modseq, flags), history);
+                self.record_version(index, uid, (modseq, flags), history);
             }
         }
         Ok(slot)
     }
 
-    fn learn_uid(&mut self, at: usize, uid: u32, has_flags: bool, history: &mut History) -> Result<(), Breach> {
-        if let Some(known) = self.entries[at].uid {
-            require!(known == uid, Numbers, "this number had UID {known}");
+    fn learn_uid(&mut self, index: usize, uid: u32, has_flags: bool, history: &mut History) -> Result<(), Breach> {
+        if let Some(known_uid) = self.entries[index].uid {
+            require!(known_uid == uid, Numbers, "this number had UID {known_uid}");
             return Ok(());
         }
-        let (before, after) = self.entries.split_at(at);
+        let (before, after) = self.entries.split_at(index);
         let ascends = before.iter().filter_map(|entry| entry.uid).all(|other| other < uid)
             && after.iter().filter_map(|entry| entry.uid).all(|other| other > uid);
         require!(ascends, Numbers, "UIDs do not ascend with the sequence numbers");
-        require!(!self.left.contains(&uid), Numbers, "UID {uid} was expunged");
-        let entry = &mut self.entries[at];
+        require!(!self.removed_uids.contains(&uid), Numbers, "UID {uid} was expunged");
+        let entry = &mut self.entries[index];
         (entry.uid, history.slots[entry.slot]) = (Some(uid), Some(uid));
         let Some(resync) = &mut self.resync else { return Ok(()) };
         match resync.expected.remove(&uid) {
             Some(cached) => (entry.flags, entry.is_assumed) = (cached, true),
-            // SELECT has not told of this new message. Only an expunge at that moment excuses it.
+            // SELECT did not report this new message. Only a concurrent expunge can explain that.
             None if !has_flags && entry.slot < resync.slots_end => self.claim_gone(Rule::Resync, uid, history),
             None => {}
         }
         Ok(())
     }
 
-    /// RFC 7162, section 3.1. It says nothing about the MODSEQ of a message that is expunged.
-    fn note_version(&mut self, at: usize, uid: u32, (modseq, flags): (u64, Flags), history: &mut History) {
-        let before = self.entries[at].version.replace((modseq, flags));
-        let falls = before.is_some_and(|(before, _)| modseq < before);
+    /// Records and checks a message's MODSEQ (RFC 7162, section 3.1). The RFC says nothing about the MODSEQ of an expunged
+    /// message.
+    fn record_version(&mut self, index: usize, uid: u32, (modseq, flags): (u64, Flags), history: &mut History) {
+        let before = self.entries[index].version.replace((modseq, flags));
+        let has_decreased = before.is_some_and(|(before, _)| modseq < before);
         let is_ambiguous = *history.versions.entry((self.validity, uid, modseq)).or_insert(flags) != flags;
-        if falls || is_ambiguous {
+        if has_decreased || is_ambiguous {
             self.claim_gone(Rule::ModSeq, uid, history);
         }
         let highest = history.modseqs.entry(self.validity).or_default();
@@ -245,7 +252,7 @@ impl View {
 
     /// Once the client knows all UIDs, its cache must have no message that the view lacks.
     pub(super) fn end_resync(&mut self) -> Result<(), Breach> {
-        if self.first_nameless().is_none()
+        if self.first_without_uid().is_none()
             && let Some(Resync { expected, .. }) = self.resync.take()
         {
             let uids = expected.keys();
@@ -260,13 +267,13 @@ impl View {
 
     /// RECENT counts the messages with `\Recent`, as far as the client knows their flags.
     pub(super) fn check_recent(&self) -> Result<(), Breach> {
-        let told = self
+        let reported = self
             .entries
             .iter()
             .filter(|entry| entry.flags.is_some() && !entry.is_assumed);
-        let (recent, others): (Vec<&Entry>, _) = told.partition(|entry| entry.is_recent);
+        let (recent, others): (Vec<&Entry>, _) = reported.partition(|entry| entry.is_recent);
         let possible = recent.len()..=self.entries.len() - others.len();
-        let count = self.recent as usize;
+        let count = self.recent_count as usize;
         require!(
             possible.contains(&count),
             Recent,
@@ -275,8 +282,8 @@ impl View {
         Ok(())
     }
 
-    /// Judges the result of SEARCH.
-    pub(super) fn found(
+    /// Checks the result of SEARCH.
+    pub(super) fn check_search(
         &mut self,
         key: &Key,
         by_uid: bool,
@@ -288,28 +295,32 @@ impl View {
             false => (1..=self.len()).map(Some).collect(),
         };
         let are_known = numbers.contains(&None) || found.iter().all(|number| numbers.contains(&Some(*number)));
-        require!(are_known, Search, "it finds a message that the session does not have");
-        for (at, number) in numbers.into_iter().enumerate() {
+        require!(
+            are_known,
+            Search,
+            "SEARCH finds a message that the session does not have"
+        );
+        for (index, number) in numbers.into_iter().enumerate() {
             let Some(number) = number else { continue };
-            let (entry, is_found) = (self.entries[at], found.contains(&number));
+            let (entry, is_found) = (self.entries[index], found.contains(&number));
             match (key, entry.flags.filter(|_| !entry.is_assumed)) {
                 (Key::Within(set), _) => {
-                    let is_named = self.named(set).iter().any(|named| named.slot == entry.slot);
-                    require!(is_found == is_named, Search, "it is wrong about {number}");
+                    let is_named = self.entries_in(set).iter().any(|named| named.slot == entry.slot);
+                    require!(is_found == is_named, Search, "SEARCH is wrong about message {number}");
                 }
-                (Key::Flag(flag, is_wanted), Some(told)) => {
-                    let matches = told.has(*flag) == *is_wanted;
+                (Key::Flag(flag, is_wanted), Some(reported_flags)) => {
+                    let matches = reported_flags.has(*flag) == *is_wanted;
                     require!(
                         is_found == matches,
                         Search,
-                        "the session has shown {told:?} for {number}"
+                        "the session has shown {reported_flags:?} for {number}"
                     );
                 }
                 (Key::Flag(flag, is_wanted), None) => {
-                    self.claim(Rule::Search, at, Fact::Flag(*flag, is_found == *is_wanted), history);
+                    self.claim(Rule::Search, index, Fact::Flag(*flag, is_found == *is_wanted), history);
                 }
-                (Key::Subject(content), _) if is_found => self.claim(Rule::Search, at, Fact::Is(*content), history),
-                (Key::Subject(content), _) => self.claim(Rule::Search, at, Fact::IsNot(*content), history),
+                (Key::Subject(content), _) if is_found => self.claim(Rule::Search, index, Fact::Is(*content), history),
+                (Key::Subject(content), _) => self.claim(Rule::Search, index, Fact::IsNot(*content), history),
             }
         }
         Ok(())

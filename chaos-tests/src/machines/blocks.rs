@@ -1,32 +1,32 @@
-//! The commands of a guide, as its reader copies them: the fenced blocks of a page in Markdown, each with where it runs.
+//! Extracts the commands of a guide: the fenced blocks of a Markdown page, each with the hosts that it runs on.
 //!
-//! A block starts with "```sh on n1 n2" and may end that line with ", not in the test: REASON". Blocks of other languages
-//! are not commands.
+//! A block starts with "```sh on n1 n2" and may end that line with ", not in the test: REASON". Blocks in other languages are not
+//! commands.
 //!
-//! Invariant: no block of `sh` is passed over. One that does not say where it runs, or is left out with a command that
-//! was not named to the reader of the page, is a failure.
+//! Invariant: no `sh` block is skipped silently. It is a failure if a block does not say where it runs, or if an excluded block
+//! has a command that the caller has not allowed.
 
-/// Commands that run on some places, one after the other.
+/// Commands that run on one or more hosts, one host after the other.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Block {
-    /// Line of the page, from 1, on which it starts.
+    /// The line of the page on which the block starts, counted from 1.
     pub line: usize,
     /// Names of machines, or `outside`.
-    pub places: Vec<String>,
-    /// Why it is not run.
-    pub left_out: Option<String>,
+    pub hosts: Vec<String>,
+    /// The reason why the block is not run, if it is excluded.
+    pub skip_reason: Option<String>,
     /// The commands.
     pub text: String,
 }
 
-/// The blocks of a page, in its order.
+/// Parses the blocks of a page, in order.
 ///
 /// # Errors
-/// What is wrong with the page, with the line.
+/// A description of the page's error, with its line number.
 pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
     let mut blocks = Vec::new();
     let mut lines = page.lines().enumerate();
-    while let Some((at, line)) = lines.next() {
+    while let Some((index, line)) = lines.next() {
         let Some(info) = line.strip_prefix("```") else { continue };
         let body: Vec<&str> = lines
             .by_ref()
@@ -34,18 +34,18 @@ pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
             .take_while(|line| *line != "```")
             .collect();
         let Some(info) = info.strip_prefix("sh") else { continue };
-        let wrong = |what: &str| format!("line {}: {what}", at + 1);
+        let error_at_line = |problem: &str| format!("line {}: {problem}", index + 1);
         let info = info
             .strip_prefix(" on ")
-            .ok_or_else(|| wrong("it does not say where it runs"))?;
-        let (places, left_out) = match info.split_once(", not in the test: ") {
-            Some((places, reason)) => (places, Some(reason.to_owned())),
+            .ok_or_else(|| error_at_line("it does not say where it runs"))?;
+        let (hosts, skip_reason) = match info.split_once(", not in the test: ") {
+            Some((hosts, reason)) => (hosts, Some(reason.to_owned())),
             None => (info, None),
         };
         blocks.push(Block {
-            line: at + 1,
-            places: places.split_whitespace().map(str::to_owned).collect(),
-            left_out,
+            line: index + 1,
+            hosts: hosts.split_whitespace().map(str::to_owned).collect(),
+            skip_reason,
             text: body.join("\n") + "\n",
         });
     }
@@ -53,9 +53,9 @@ pub fn blocks(page: &str) -> Result<Vec<Block>, String> {
 }
 
 impl Block {
-    /// Its commands that are none of `allowed`, by their first word; for blocks that are left out.
+    /// Returns the block's commands whose first word is not in `allowed`. Used for excluded blocks.
     #[must_use]
-    pub fn beyond(&self, allowed: &[&str]) -> Vec<String> {
+    pub fn disallowed_commands(&self, allowed: &[&str]) -> Vec<String> {
         let words = self.text.lines().filter_map(|line| line.split_whitespace().next());
         words
             .filter(|word| !allowed.contains(word))
@@ -69,20 +69,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_block_says_where_it_runs_and_why_it_is_left_out() {
+    fn block_header_gives_hosts_and_skip_reason() {
         let page = "# A\n\n```sh on n1 n2\nls\necho a\n```\ntext\n```toml\nx = 1\n```\n\
                     ```sh on n1, not in the test: no network\napt-get update\n```\n";
         let found = blocks(page).unwrap();
         assert_eq!(found.len(), 2);
         assert_eq!((found[0].line, found[0].text.as_str()), (3, "ls\necho a\n"));
-        assert_eq!(found[0].places, ["n1", "n2"]);
-        assert_eq!(found[1].left_out.as_deref(), Some("no network"));
-        assert!(found[1].beyond(&["apt-get"]).is_empty());
-        assert_eq!(found[0].beyond(&["ls"]), ["echo"]);
+        assert_eq!(found[0].hosts, ["n1", "n2"]);
+        assert_eq!(found[1].skip_reason.as_deref(), Some("no network"));
+        assert!(found[1].disallowed_commands(&["apt-get"]).is_empty());
+        assert_eq!(found[0].disallowed_commands(&["ls"]), ["echo"]);
     }
 
     #[test]
-    fn a_block_of_commands_that_says_nothing_is_an_error() {
+    fn shell_block_without_hosts_is_an_error() {
         assert_eq!(
             blocks("```sh\nls\n```\n").unwrap_err(),
             "line 1: it does not say where it runs"

@@ -1,14 +1,14 @@
-//! Machines that share nothing but a kernel and a network, for tests that do as a guide says: each with its own network,
-//! mounts and name, a file system on which what it writes is its own, and bare disks.
+//! Simulated machines for tests that follow a guide. They share only a kernel and a network. Each has its own network namespace,
+//! mounts and host name, a file system with private writes, and bare disks.
 //!
-//! What is played there, and by what, stands in `chaos-tests/machines`: `world.sh` and `machine.sh` set them up, and `bin`
-//! has what stands in for systemd, `ssh` and `scp`. Names are in `/etc/hosts`; disks are loop devices; the host's own
-//! programs are there, since its file system lies below.
+//! The scripts are in `chaos-tests/machines`: `world.sh` and `machine.sh` set the machines up, and `bin` has stand-ins for
+//! systemd, `ssh` and `scp`. Names are in `/etc/hosts`, and disks are loop devices. The host's programs are available, because
+//! its file system is the lower layer.
 //!
-//! Invariant: nothing outlives the value, nor the process that holds it, however that ends: the first process of the PID
-//! namespace ends with its input, all others with it, mounts and networks with them, and disks are let go by then.
+//! Invariant: nothing outlives the `World` or the test process, however that process ends. The first process of the PID namespace
+//! exits when its input closes. That ends all other processes, which releases the mounts, networks and disks.
 //!
-//! Must not know: what is run on them.
+//! Must not know: what is run on the machines.
 
 mod blocks;
 pub mod limits;
@@ -24,121 +24,124 @@ use nix::pty::{OpenptyResult, openpty};
 use tempfile::TempDir;
 
 pub use blocks::{Block, blocks};
-use limits::{BLOCK_WITHIN, DISK_BYTES, JOURNAL_LINES, WORLD_WITHIN};
+use limits::{BLOCK_TIMEOUT, DISK_BYTES, JOURNAL_LINES, MACHINES_START_TIMEOUT};
 
-/// The place that is none of the machines: the rest of the world, `192.0.2.1`.
+/// The host that represents the rest of the world, `192.0.2.1`.
 pub const OUTSIDE: &str = "outside";
-/// A PATH that has programs of administrators.
-const SEARCHED: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+/// A PATH that includes administration programs.
+const ADMIN_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// A machine to be.
+/// The specification of a machine.
 #[derive(Clone, Copy, Debug)]
-pub struct Shape {
-    /// Its name. It is reached as `NAME.example.org`, all together as `mail.example.org`.
+pub struct MachineSpec {
+    /// The host name. The machine is reachable as `NAME.example.org`, and all machines as `mail.example.org`.
     pub name: &'static str,
-    /// Its address, in `192.0.2.0/24`.
+    /// The machine's address, in `192.0.2.0/24`.
     pub address: &'static str,
-    /// Bare disks, as `/dev/sdb` and on.
+    /// The number of bare disks. They appear as `/dev/sdb`, `/dev/sdc` and so on.
     pub disks: usize,
 }
 
 /// Three machines without disks.
-pub const THREE: [Shape; 3] = [
-    Shape {
+pub const THREE_MACHINES: [MachineSpec; 3] = [
+    MachineSpec {
         name: "n1",
         address: "192.0.2.11",
         disks: 0,
     },
-    Shape {
+    MachineSpec {
         name: "n2",
         address: "192.0.2.12",
         disks: 0,
     },
-    Shape {
+    MachineSpec {
         name: "n3",
         address: "192.0.2.13",
         disks: 0,
     },
 ];
 
-/// See the module.
+/// A set of running machines.
 pub struct World {
     dir: TempDir,
-    first: Child,
-    /// Its process id for the host.
-    inside: String,
-    shapes: Vec<Shape>,
-    /// Held open, so that each stays as long as this value does.
+    unshare_process: Child,
+    /// The PID of the first process in the PID namespace, as the host sees it.
+    init_pid: String,
+    specs: Vec<MachineSpec>,
+    /// Held open, so that the disks last as long as this value.
     _disks: Vec<File>,
 }
 
-/// How a command ended.
+/// The result of a command.
 #[derive(Debug)]
-pub struct Ended {
-    /// Whether it ended with 0.
+pub struct CommandResult {
+    /// Whether the command exited with 0.
     pub is_success: bool,
-    /// What it wrote.
-    pub output: String,
-    /// What it complained of.
-    pub errors: String,
+    /// The command's standard output.
+    pub stdout: String,
+    /// The command's standard error.
+    pub stderr: String,
 }
 
-/// Why there can be no machines here, if there is a reason.
+/// Checks whether this host can run machines.
 ///
 /// # Errors
-/// The reason.
-pub fn may_have_machines() -> Result<(), String> {
-    let try_all = "mount -t tmpfs tmpfs /mnt && ip link add type veth && \
+/// The reason why this host cannot run machines.
+pub fn check_host_support() -> Result<(), String> {
+    let probe_script = "mount -t tmpfs tmpfs /mnt && ip link add type veth && \
                    nft 'add table inet t; add chain inet t c { type filter hook input priority 0; }' && losetup -f";
     let mut unshare = Command::new("unshare");
-    unshare.args(["--mount", "--net", "--pid", "--fork", "sh", "-c", try_all]);
-    let tried = unshare.env("PATH", SEARCHED).output();
-    match tried {
+    unshare.args(["--mount", "--net", "--pid", "--fork", "sh", "-c", probe_script]);
+    let probe_result = unshare.env("PATH", ADMIN_PATH).output();
+    match probe_result {
         Err(error) => Err(format!("unshare does not run: {error}")),
         Ok(output) if output.status.success() => Ok(()),
         Ok(output) => Err(String::from_utf8_lossy(&output.stderr).trim().to_owned()),
     }
 }
 
-/// Whether a test is to leave its machines out: there can be none here, and `HOLDFAST_WITHOUT_NAMESPACES` is set.
+/// Whether a test should skip its machines: this host cannot run them, and `HOLDFAST_WITHOUT_NAMESPACES` is set.
 ///
 /// # Panics
-/// When there can be none, and it is not set.
+/// When the host cannot run machines and the variable is not set.
 #[must_use]
-pub fn are_left_out() -> bool {
-    const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
-    let Err(reason) = may_have_machines() else { return false };
+pub fn should_skip() -> bool {
+    const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+    let Err(reason) = check_host_support() else {
+        return false;
+    };
     assert!(
-        std::env::var_os(EXCEPTION).is_some(),
-        "there can be no machines here, and {EXCEPTION} is not set: {reason}"
+        std::env::var_os(SKIP_ENV).is_some(),
+        "this host cannot run simulated machines, and {SKIP_ENV} is not set: {reason}"
     );
-    eprintln!("left out, as {EXCEPTION} says: {reason}");
+    eprintln!("skipped because {SKIP_ENV} is set: {reason}");
     true
 }
 
-/// Runs `steps`, which are functions of a script in `chaos-tests/machines`, outside of new machines. Returns what they wrote.
+/// Starts new machines and runs `steps` on the outside host. The steps are functions of a script in `chaos-tests/machines`.
+/// Returns their output.
 ///
 /// # Panics
-/// When one fails.
+/// When a step fails.
 #[must_use]
-pub fn play(script: &str, shapes: &[Shape], steps: &str) -> String {
+pub fn run_steps(script: &str, specs: &[MachineSpec], steps: &str) -> String {
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let built = &*crate::process::directory();
-    let world = World::start(shapes, &source, built);
-    let shared = world.shared();
-    let variables = [("SOURCE", &*source), ("BUILT", built), ("SHARED", &shared)];
+    let binaries_dir = &*crate::process::directory();
+    let world = World::start(specs, &source, binaries_dir);
+    let shared = world.shared_dir();
+    let variables = [("SOURCE", &*source), ("BUILT", binaries_dir), ("SHARED", &shared)];
     let variables = variables.map(|(name, path)| (name, path.to_str().expect("UTF-8")));
     let steps = format!(". \"$SOURCE/chaos-tests/machines/{script}\"\n{steps}");
-    world.must(OUTSIDE, &steps, "", &variables)
+    world.run_checked(OUTSIDE, &steps, "", &variables)
 }
 
 impl World {
-    /// Sets them up. They see two directories, which they cannot write to, as `/source` and `/built`.
+    /// Starts the machines. They see the two directories read-only as `/source` and `/built`.
     ///
     /// # Panics
-    /// When something is refused; ask [`may_have_machines`] first.
+    /// When the setup is denied. Call [`check_host_support`] first.
     #[must_use]
-    pub fn start(shapes: &[Shape], source: &Path, built: &Path) -> Self {
+    pub fn start(specs: &[MachineSpec], source: &Path, binaries_dir: &Path) -> Self {
         let dir = tempfile::Builder::new()
             .prefix("holdfast-machines-")
             .tempdir()
@@ -146,10 +149,10 @@ impl World {
         let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("machines");
         let mut disks = Vec::new();
         let mut descriptions = Vec::new();
-        for shape in shapes {
-            let mut description = format!("{}:{}", shape.name, shape.address);
-            for number in 0..shape.disks {
-                let (disk, numbers) = attach(&dir.path().join(format!("{}-{number}.disk", shape.name)));
+        for spec in specs {
+            let mut description = format!("{}:{}", spec.name, spec.address);
+            for number in 0..spec.disks {
+                let (disk, numbers) = attach_disk(&dir.path().join(format!("{}-{number}.disk", spec.name)));
                 disks.push(disk);
                 description = format!("{description}:{numbers}");
             }
@@ -161,121 +164,124 @@ impl World {
         unshare
             .args(["--mount", "--net", "--pid", "--uts", "--fork", "--kill-child", "bash"])
             .arg(scripts.join("world.sh"))
-            .args([memory.as_path(), source, built, &scripts.join("bin")])
+            .args([memory.as_path(), source, binaries_dir, &scripts.join("bin")])
             .args(descriptions)
-            .env("PATH", SEARCHED)
+            .env("PATH", ADMIN_PATH)
             .stdin(Stdio::piped())
             .stdout(Stdio::piped());
-        let mut first = unshare.spawn().expect("unshare runs");
-        await_ready(&mut first);
-        let inside = child_of(first.id());
+        let mut unshare_process = unshare.spawn().expect("unshare runs");
+        await_ready(&mut unshare_process);
+        let init_pid = child_of(unshare_process.id());
         Self {
             dir,
-            first,
-            inside,
-            shapes: shapes.to_vec(),
+            unshare_process,
+            init_pid,
+            specs: specs.to_vec(),
             _disks: disks,
         }
     }
 
-    /// The directory that each machine sees as `/run/machines`, as [`OUTSIDE`] sees it. `NAME.pid` there names a process of
-    /// each machine.
+    /// Returns the path, on the [`OUTSIDE`] host, of the directory that each machine sees as `/run/machines`. For each machine,
+    /// the file `NAME.pid` in that directory holds the PID of one of its processes.
     #[must_use]
-    pub fn shared(&self) -> PathBuf {
+    pub fn shared_dir(&self) -> PathBuf {
         self.dir.path().join("memory/shared")
     }
 
-    /// Runs commands at a place, as root, at a terminal on which `input` is typed.
+    /// Runs commands as root on a host, with `input` typed at its terminal.
     ///
     /// # Panics
-    /// When they cannot be run at all.
+    /// When the commands cannot be run at all.
     #[must_use]
-    pub fn run(&self, place: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> Ended {
+    pub fn run(&self, host: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> CommandResult {
         let OpenptyResult { master, slave } = openpty(None, None).expect("a terminal");
         let mut enter = Command::new("timeout");
         enter
-            .args(["--kill-after=5", &BLOCK_WITHIN.as_secs().to_string()])
+            .args(["--kill-after=5", &BLOCK_TIMEOUT.as_secs().to_string()])
             .args([
                 "setsid",
                 "--ctty",
                 "nsenter",
                 "-t",
-                &self.inside,
+                &self.init_pid,
                 "-m",
                 "-n",
                 "-u",
                 "-p",
                 "--",
             ]);
-        if place != OUTSIDE {
-            let pid = self.shared().join(format!("{place}.pid"));
+        if host != OUTSIDE {
+            let pid = self.shared_dir().join(format!("{host}.pid"));
             let script = "exec nsenter -t $(cat \"$0\") -m -n -u -- \"$@\"";
             enter.args(["sh", "-c", script]).arg(pid);
         }
         enter.args(["bash", "-euo", "pipefail", "-c", &format!("cd\n{commands}")]);
         enter
-            .env("PATH", SEARCHED)
+            .env("PATH", ADMIN_PATH)
             .envs(variables.iter().copied())
             .stdin(slave)
             .stdout(Stdio::piped())
             .stderr(Stdio::piped());
-        let mut typing = File::from(master);
-        typing.write_all(input.as_bytes()).expect("it waits there");
+        let mut terminal = File::from(master);
+        terminal
+            .write_all(input.as_bytes())
+            .expect("the terminal buffers the input");
         let output = enter.output().expect("timeout and nsenter run");
-        // It hangs up, so not before they have ended.
-        drop(typing);
-        Ended {
+        // Dropping this hangs up the terminal, so do it only after the commands have ended.
+        drop(terminal);
+        CommandResult {
             is_success: output.status.success(),
-            output: String::from_utf8_lossy(&output.stdout).into_owned(),
-            errors: String::from_utf8_lossy(&output.stderr).into_owned(),
+            stdout: String::from_utf8_lossy(&output.stdout).into_owned(),
+            stderr: String::from_utf8_lossy(&output.stderr).into_owned(),
         }
     }
 
-    /// The same, of which success is expected; gives what it wrote.
+    /// Like [`Self::run`], but expects success and returns the output.
     ///
     /// # Panics
-    /// When it fails, with what the machines have to say.
-    pub fn must(&self, place: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> String {
-        let ended = self.run(place, commands, input, variables);
+    /// When the commands fail. The message includes the machines' journals.
+    pub fn run_checked(&self, host: &str, commands: &str, input: &str, variables: &[(&str, &str)]) -> String {
+        let result = self.run(host, commands, input, variables);
         assert!(
-            ended.is_success,
-            "on {place}:\n{commands}\nwrote:\n{}\ncomplained:\n{}\n{}",
-            ended.output,
-            ended.errors,
+            result.is_success,
+            "on {host}:\n{commands}\nwrote:\n{}\ncomplained:\n{}\n{}",
+            result.stdout,
+            result.stderr,
             self.journals()
         );
-        ended.output
+        result.stdout
     }
 
     /// The end of each unit's journal, on all machines.
     #[must_use]
     pub fn journals(&self) -> String {
         let tail = format!("tail -v -n {JOURNAL_LINES} /var/log/units/*.log");
-        let shown = self.shapes.iter().map(|shape| {
-            let ended = self.run(shape.name, &tail, "", &[]);
-            format!("{}: {}{}", shape.name, ended.output, ended.errors)
+        let tails = self.specs.iter().map(|spec| {
+            let result = self.run(spec.name, &tail, "", &[]);
+            format!("{}: {}{}", spec.name, result.stdout, result.stderr)
         });
-        shown.collect()
+        tails.collect()
     }
 }
 
 impl Drop for World {
     fn drop(&mut self) {
-        // Its input ends, and it with all that it started.
-        drop(self.first.stdin.take());
-        // The command that watches over it ends it otherwise.
-        let _ = self.first.wait();
+        // Closing its input ends the first process and all its descendants.
+        drop(self.unshare_process.stdin.take());
+        // If closing the input does not end the first process, its supervising command does.
+        let _ = self.unshare_process.wait();
     }
 }
 
-/// A new disk with its major and minor number. It lasts as long as the file is open or it is mounted.
-fn attach(backing: &PathBuf) -> (File, String) {
+/// Attaches a new disk, and returns it with its major and minor number. The disk lasts while the file is open or the disk is
+/// mounted.
+fn attach_disk(backing: &PathBuf) -> (File, String) {
     let file = File::create(backing).expect("a file");
-    file.set_len(DISK_BYTES).expect("room for holes");
+    file.set_len(DISK_BYTES).expect("a sparse file can be created");
     let losetup = |arguments: &[&str]| {
         let output = Command::new("losetup")
             .args(arguments)
-            .env("PATH", SEARCHED)
+            .env("PATH", ADMIN_PATH)
             .output()
             .expect("losetup runs");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -289,31 +295,34 @@ fn attach(backing: &PathBuf) -> (File, String) {
     (disk, numbers)
 }
 
-/// Waits for the machines to be there.
-fn await_ready(first: &mut Child) {
-    let output = first.stdout.take().expect("it was asked for");
-    let (tell, told) = mpsc::channel();
+/// Waits until the machines are ready.
+fn await_ready(unshare_process: &mut Child) {
+    let output = unshare_process.stdout.take().expect("stdout is piped");
+    let (ready_tx, ready_rx) = mpsc::channel();
     thread::spawn(move || {
         let mut line = String::new();
         let read = BufReader::new(output).read_line(&mut line);
-        // The test has given up if nobody listens.
-        let _ = tell.send(read.map(|_| line));
+        // If the receiver is gone, the test has timed out.
+        let _ = ready_tx.send(read.map(|_| line));
     });
-    let line = told.recv_timeout(WORLD_WITHIN);
+    let line = ready_rx.recv_timeout(MACHINES_START_TIMEOUT);
     let is_ready = matches!(&line, Ok(Ok(line)) if line == "ready\n");
     if !is_ready {
-        drop(first.stdin.take());
-        let _ = first.kill();
-        panic!("the machines were not there in {} s: {line:?}", WORLD_WITHIN.as_secs());
+        drop(unshare_process.stdin.take());
+        let _ = unshare_process.kill();
+        panic!(
+            "the machines were not ready within {} s: {line:?}",
+            MACHINES_START_TIMEOUT.as_secs()
+        );
     }
 }
 
 /// The one child of a process.
 fn child_of(pid: u32) -> String {
     let list =
-        std::fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).expect("the kernel tells of children");
+        std::fs::read_to_string(format!("/proc/{pid}/task/{pid}/children")).expect("the kernel lists child processes");
     let mut children = list.split_whitespace();
-    let child = children.next().expect("it has one");
-    assert_eq!(children.next(), None, "it has one");
+    let child = children.next().expect("the process has a child");
+    assert_eq!(children.next(), None, "the process has only one child");
     child.to_owned()
 }

@@ -1,26 +1,26 @@
-//! Messages to put through a cluster: plain ones, odd ones, damaged ones, and real ones where they are at hand.
+//! Test messages: plain, unusual and damaged ones, and real ones if available.
 //!
-//! Invariant: the same seed makes the same messages, byte for byte, with names that say what is odd about them.
+//! Invariant: the same seed produces the same messages, byte for byte. Their names say what is unusual about them.
 //!
 //! Must not know: how messages are sent, and what a cluster is.
 
 mod corpus;
-mod form;
 mod ledger;
-mod odd;
-mod odd_mime;
 mod random;
+mod transform;
+mod unusual;
+mod unusual_mime;
 
 pub use corpus::corpus;
-pub use form::{Refusal, as_delivered, as_pop3_sends, as_smtp_carries, crlf, dot_stuffed, lf, smtp_refusal};
 pub use ledger::Ledger;
+pub use transform::{Refusal, as_delivered, as_pop3_sends, as_smtp_carries, crlf, dot_stuffed, lf, smtp_refusal};
 
 /// One message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Message {
-    /// What is odd about it, or where it is from. No two have the same.
+    /// A unique name that says what is unusual about the message, or where it is from.
     pub name: String,
-    /// As it is handed to a client: lines end with CR LF, unless that is what is odd.
+    /// The bytes given to a client. Lines end with CR LF, unless the line endings are the unusual part.
     pub bytes: Vec<u8>,
 }
 
@@ -33,11 +33,11 @@ impl Message {
     }
 }
 
-/// The messages of this project's own making: each oddity once, and `random` more of which `seed` decides.
+/// Returns the generated messages: each unusual case once, and `random` more that `seed` determines.
 #[must_use]
-pub fn of_our_own(seed: u64, random: usize) -> Vec<Message> {
-    let mut messages = odd::messages();
-    messages.extend(odd_mime::messages());
+pub fn generated(seed: u64, random: usize) -> Vec<Message> {
+    let mut messages = unusual::messages();
+    messages.extend(unusual_mime::messages());
     messages.extend(random::messages(seed, random));
     messages
 }
@@ -49,15 +49,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_seed_makes_the_messages() {
-        let messages = of_our_own(3, 100);
-        assert_eq!(messages, of_our_own(3, 100));
-        assert_ne!(messages, of_our_own(4, 100));
+    fn seed_determines_the_messages() {
+        let messages = generated(3, 100);
+        assert_eq!(messages, generated(3, 100));
+        assert_ne!(messages, generated(4, 100));
     }
 
     #[test]
     fn no_two_messages_are_alike() {
-        let messages = of_our_own(1, 200);
+        let messages = generated(1, 200);
         assert!(messages.len() > 300, "{}", messages.len());
         let names: BTreeSet<_> = messages.iter().map(|message| &message.name).collect();
         let bytes: BTreeSet<_> = messages.iter().map(|message| &message.bytes).collect();
@@ -65,8 +65,8 @@ mod tests {
     }
 
     #[test]
-    fn most_may_go_by_smtp_and_every_refusal_is_provoked() {
-        let messages = of_our_own(1, 200);
+    fn most_messages_are_valid_for_smtp_and_every_refusal_occurs() {
+        let messages = generated(1, 200);
         let refusals: Vec<_> = messages
             .iter()
             .filter_map(|message| smtp_refusal(&message.bytes))

@@ -1,4 +1,4 @@
-//! The process that uses the shelf. It says one line: a digest of what the replicas have, or why it has none.
+//! The process that uses the shelf. It prints one line: a digest of the replicas' contents, or why there is none.
 
 use std::error::Error;
 use std::fs;
@@ -12,55 +12,55 @@ use bytes::Bytes;
 use clap::ValueEnum;
 use mail_model::{ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
 use shelf::{
-    Done, KeyRange, LogEntry, Next, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity,
-    StateTxn, Trial, piece,
+    Completion, KeyRange, LogEntry, NextAction, OpenOutcome, RecoveryEvent, ReplicaStore, SharedPool, Shelf,
+    ShelfConfig, ShelfError, ShelfIdentity, StateTxn, piece,
 };
 
-use crate::process::limits::{LOOK_EVERY, PATIENCE};
+use crate::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 
 pub(super) const REFUSED: &str = "refused";
 pub(super) const DOUBTFUL: &str = "doubtful";
 
-/// Gets entries, state and votes in each opening.
-const WRITTEN: ReplicaId = ReplicaId(1);
-/// Gets a snapshot.
-const INSTALLED: ReplicaId = ReplicaId(2);
-/// Is made by the last write that is synced.
-const LAST: ReplicaId = ReplicaId(3);
-/// Gets what may be lost, and is left out of the digest.
-const EXTRA: ReplicaId = ReplicaId(4);
+/// The replica that gets entries, state and votes in each opening.
+const WRITTEN_REPLICA: ReplicaId = ReplicaId(1);
+/// The replica that gets a snapshot.
+const SNAPSHOT_REPLICA: ReplicaId = ReplicaId(2);
+/// The replica that the last synced write creates.
+const LAST_CREATED_REPLICA: ReplicaId = ReplicaId(3);
+/// The replica that gets data that may be lost. It is excluded from the digest.
+const EXTRA_REPLICA: ReplicaId = ReplicaId(4);
 const SNAPSHOT_BLOBS: u64 = 3;
-/// Examinations and openings after which a single misread must be over.
-const TRIALS_MAX: usize = 5;
+/// The number of examinations and openings within which the shelf must recover from a single bad read.
+const RECOVERY_EVENTS_MAX: usize = 5;
 
 type Outcome<T> = Result<T, Box<dyn Error>>;
 
 /// What to do with the shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Task {
-    /// Make it if it is not there, and write to it
+    /// Create the shelf if it does not exist, and write to it
     Write,
     /// Write, install a snapshot, and write again
     Install,
-    /// The same, then end in the middle of a write
+    /// Like `install`, then exit in the middle of a write
     InstallAndDie,
-    /// Read it, and open it again as the verdicts say
+    /// Read the shelf, and reopen it for as long as the recovery verdicts say so
     Read,
-    /// Read it if it opens at once
+    /// Read the shelf if it opens at the first attempt
     ReadOnce,
-    /// The same, then install a snapshot in another replica
+    /// Like `read-once`, then install a snapshot in another replica
     Extend,
 }
 
 /// Does the task with the shelf and the state directory below `root`, and prints its line.
 pub fn run(task: Task, root: &Path) {
-    match work(task, root) {
+    match open_and_run(task, root) {
         Ok(digest) => println!("rows {digest:016x}"),
         Err(error) => println!("{error}"),
     }
 }
 
-fn work(task: Task, root: &Path) -> Outcome<u64> {
+fn open_and_run(task: Task, root: &Path) -> Outcome<u64> {
     let (cluster, node, shelf) = (ClusterId([1; 16]), NodeId([2; 16]), ShelfId([3; 16]));
     let config = ShelfConfig {
         name: "tested".to_owned(),
@@ -70,7 +70,7 @@ fn work(task: Task, root: &Path) -> Outcome<u64> {
         state_dir: root.join("state"),
         siblings: Vec::new(),
         epoch: 1,
-        knows: Level::KNOWN,
+        max_level: Level::MAX_SUPPORTED,
     };
     let pool = SharedPool::new(1, 8 << 20)?;
     if task == Task::Write && !config.dir.join("db").exists() {
@@ -81,54 +81,56 @@ fn work(task: Task, root: &Path) -> Outcome<u64> {
             &pool,
         )?;
     }
-    let mut trials = Vec::new();
+    let mut recovery_events = Vec::new();
     loop {
-        let trial = match shelf::open(&config, &pool) {
-            Ok(Opened::Sound(shelf, _)) => {
-                let outcome = work_on(&shelf, task, &config);
-                assert!(shelf.close(PATIENCE));
+        let event = match shelf::open(&config, &pool) {
+            Ok(OpenOutcome::Trusted(shelf, _)) => {
+                let outcome = run_task(&shelf, task, &config);
+                assert!(shelf.close(WAIT_TIMEOUT));
                 match (outcome, shelf.failure()) {
-                    (Err(_), Some(failure)) if task == Task::Read => Trial::Failed(failure),
+                    (Err(_), Some(failure)) if task == Task::Read => RecoveryEvent::Failed(failure),
                     (outcome, _) => return outcome,
                 }
             }
-            Ok(Opened::Doubtful(doubtful)) => {
+            Ok(OpenOutcome::Doubtful(doubtful)) => {
                 let verdict = doubtful.verdict();
-                assert!(doubtful.close(PATIENCE));
+                assert!(doubtful.close(WAIT_TIMEOUT));
                 return Err(format!("{DOUBTFUL}: {verdict}").into());
             }
-            Err(error) if task == Task::Read => Trial::NotOpened(error),
+            Err(error) if task == Task::Read => RecoveryEvent::OpenFailed(error),
             Err(error) => return Err(format!("{REFUSED}: {error}").into()),
         };
-        trials.extend([trial, Trial::Looked(shelf::examine(&config))]);
-        if shelf::judge(&[], &trials).next != Next::Open || trials.len() > TRIALS_MAX {
-            return Err(format!("{REFUSED}: {trials:?}").into());
+        recovery_events.extend([event, RecoveryEvent::Examined(shelf::examine(&config))]);
+        if shelf::judge(&[], &recovery_events).next_action != NextAction::Open
+            || recovery_events.len() > RECOVERY_EVENTS_MAX
+        {
+            return Err(format!("{REFUSED}: {recovery_events:?}").into());
         }
     }
 }
 
-fn work_on(shelf: &Shelf, task: Task, config: &ShelfConfig) -> Outcome<u64> {
+fn run_task(shelf: &Shelf, task: Task, config: &ShelfConfig) -> Outcome<u64> {
     match task {
         Task::Read | Task::ReadOnce => return digest(shelf),
         Task::Extend => {
-            let store = shelf.create_replica(EXTRA, GroupId(1))?;
+            let store = shelf.create_replica(EXTRA_REPLICA, GroupId(1))?;
             write(&store, 100)?;
             install(&store)?;
             write(&store, 20_000)?;
             return digest(shelf);
         }
-        Task::Write => write(&replica(shelf, WRITTEN)?, 100)?,
+        Task::Write => write(&replica(shelf, WRITTEN_REPLICA)?, 100)?,
         Task::Install | Task::InstallAndDie => {
-            write(&replica(shelf, WRITTEN)?, 40_000)?;
-            install(&replica(shelf, INSTALLED)?)?;
-            write(&replica(shelf, WRITTEN)?, 100)?;
-            replica(shelf, LAST)?;
+            write(&replica(shelf, WRITTEN_REPLICA)?, 40_000)?;
+            install(&replica(shelf, SNAPSHOT_REPLICA)?)?;
+            write(&replica(shelf, WRITTEN_REPLICA)?, 100)?;
+            replica(shelf, LAST_CREATED_REPLICA)?;
         }
     }
-    wait_for_mark(shelf, config);
+    wait_for_high_water_mark(shelf, config);
     let digest = digest(shelf)?;
     if task == Task::InstallAndDie {
-        let store = shelf.replica(WRITTEN)?;
+        let store = shelf.replica(WRITTEN_REPLICA)?;
         put_state(&store, LogIndex(0), b"torn", vec![7; 20_000])?;
         println!("rows {digest:016x}");
         nix::sys::signal::raise(nix::sys::signal::SIGKILL)?;
@@ -140,7 +142,7 @@ fn replica(shelf: &Shelf, id: ReplicaId) -> Result<ReplicaStore, ShelfError> {
     shelf.replica(id).or_else(|_| shelf.create_replica(id, GroupId(1)))
 }
 
-/// An entry with a head of so many bytes and a blob, a row of state, and a vote, which syncs that.
+/// Writes an entry with a head of `head_bytes` and a blob, a state row, and a vote, which syncs them.
 fn write(store: &ReplicaStore, head_bytes: usize) -> Outcome<()> {
     let index = LogIndex(store.bounds()?.last.map_or(0, |(last, _)| last.0 + 1));
     let entry = LogEntry::new(index, vec![9; head_bytes].into(), Some(blob(index)));
@@ -156,35 +158,38 @@ fn put_state(store: &ReplicaStore, index: LogIndex, key: &[u8], value: Vec<u8>) 
     store.write_state(index, &changes.finish().batch)
 }
 
-/// Its blobs are in no write-ahead log, and their flush begins another one.
+/// Installs a snapshot. Its blobs bypass the write-ahead log, and their flush starts a new log.
 fn install(store: &ReplicaStore) -> Outcome<()> {
     let staging = store.stage(b"snapshot")?;
     staging.put_state([(b"row", Bytes::from_static(b"installed"))])?;
     staging.put_blobs((0..SNAPSHOT_BLOBS).map(|index| (LogIndex(index), blob(LogIndex(index)))))?;
-    let gathered = staging.complete()?;
-    durably(|done| gathered.install(LogIndex(SNAPSHOT_BLOBS), done))
+    let staged_snapshot = staging.complete()?;
+    durably(|done| staged_snapshot.install(LogIndex(SNAPSHOT_BLOBS), done))
 }
 
 fn blob(index: LogIndex) -> Bytes {
     let text = format!("the body of entry {index}");
-    piece::encode(text.as_bytes(), piece::PiecePlace::Whole)
-        .expect("it is small")
+    piece::encode(text.as_bytes(), piece::PiecePosition::Whole)
+        .expect("the body fits in one piece")
         .record
 }
 
-fn durably(begin: impl FnOnce(Done)) -> Outcome<()> {
+fn durably(begin: impl FnOnce(Completion)) -> Outcome<()> {
     let (sender, receiver) = mpsc::channel();
     begin(Box::new(move |result| drop(sender.send(result))));
     Ok(receiver.recv()??)
 }
 
-/// A single node knows of a lost end of its log only by the mark, which is written once a second.
-fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
-    let wanted = shelf.high_water().to_le_bytes();
-    let has_it = |file: fs::DirEntry| {
+/// Waits until the high-water mark is stored. A single node can detect a lost log tail only from that mark, which is written once
+/// a second.
+fn wait_for_high_water_mark(shelf: &Shelf, config: &ShelfConfig) {
+    let expected_mark = shelf.high_water().to_le_bytes();
+    let has_mark = |file: fs::DirEntry| {
         // The batch number in each of the two slots, see docs/developer/formats.md.
         let bytes = fs::read(file.path()).unwrap_or_default();
-        [25, 4096 + 25].iter().any(|at| bytes.get(*at..at + 8) == Some(&wanted))
+        [25, 4096 + 25]
+            .iter()
+            .any(|at| bytes.get(*at..at + 8) == Some(&expected_mark))
     };
     let marks = || {
         fs::read_dir(config.state_dir.join("marks"))
@@ -192,19 +197,23 @@ fn wait_for_mark(shelf: &Shelf, config: &ShelfConfig) {
             .flatten()
             .flatten()
     };
-    while !marks().any(has_it) {
-        thread::sleep(LOOK_EVERY);
+    while !marks().any(has_mark) {
+        thread::sleep(POLL_INTERVAL);
     }
     for mark in marks() {
         fs::File::open(mark.path())
             .and_then(|file| file.sync_all())
-            .expect("it can be synced");
+            .expect("the mark file can be synced");
     }
 }
 
 fn digest(shelf: &Shelf) -> Outcome<u64> {
     let mut hasher = DefaultHasher::new();
-    for replica in shelf.replicas()?.into_iter().filter(|replica| replica.id != EXTRA) {
+    for replica in shelf
+        .replicas()?
+        .into_iter()
+        .filter(|replica| replica.id != EXTRA_REPLICA)
+    {
         let store = shelf.replica(replica.id)?;
         (format!("{replica:?}"), store.vote()).hash(&mut hasher);
         for entry in store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true)? {

@@ -1,4 +1,4 @@
-//! A cluster that runs: its directory, its ports, its demo, and those of its nodes that were started by hand.
+//! A running cluster: its directory, its ports, its demo process, and the nodes that were started manually.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
@@ -18,12 +18,12 @@ use nix::unistd::Pid;
 use tempfile::TempDir;
 
 use super::demo::Demo;
-use super::limits::{GREET_WITHIN, LOG_LINES, LOOK_EVERY, PATIENCE, START_WITHIN};
+use super::limits::{GREETING_TIMEOUT, LOG_LINES, POLL_INTERVAL, START_TIMEOUT, WAIT_TIMEOUT};
 use super::ports::Ports;
 use super::programs::Programs;
-use crate::fault_fs::{Calls, Fault, FaultId, Loss, Lost, Mount};
+use crate::fault_fs::{Calls, Fault, FaultId, Loss, LostData, Mount};
 
-/// How large a cluster is.
+/// The size of a cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct Shape {
     /// Nodes, `n1` and so on.
@@ -46,48 +46,48 @@ impl Shape {
     };
 }
 
-/// Where the demo is, in the directory that goes with the cluster.
+/// The demo's subdirectory in the cluster's temporary directory.
 const DIR: &str = "demo";
 const CLUSTER_FILE: &str = "cluster.toml";
 
-/// A cluster of real processes. Stopped when dropped; its directory goes with it, unless the test failed.
+/// A cluster of real processes. Dropping it stops it, and removes its directory unless the test failed.
 pub struct Cluster {
     shape: Shape,
     root: Option<TempDir>,
     pub(super) dir: PathBuf,
     ports: Ports,
-    /// What the next demo and the next node are started with.
+    /// The programs with which the next demo and the next node start.
     programs: Programs,
     demo: Option<Demo>,
-    /// Started by hand, by the number of their node.
+    /// Manually started nodes, by node number.
     children: Vec<(u16, Child)>,
-    /// By node and shelf, where the shelves are on mounts.
+    /// The mounts by node and shelf, if the shelves are on mounts.
     mounts: BTreeMap<(u16, u16), Mount>,
 }
 
 impl Cluster {
-    /// Founds a cluster in a directory of its own and returns once it is ready.
+    /// Bootstraps a cluster in its own directory and returns once it is ready.
     ///
     /// # Panics
-    /// When it does not get ready.
+    /// When the cluster does not become ready.
     #[must_use]
     pub fn start(shape: Shape) -> Self {
-        Self::start_with(shape, Programs::get())
+        Self::start_with(shape, Programs::under_test())
     }
 
-    /// The same with the programs of another release.
+    /// Like [`Self::start`], with the programs of another release.
     ///
     /// # Panics
-    /// When it does not get ready.
+    /// When the cluster does not become ready.
     #[must_use]
     pub fn start_with(shape: Shape, programs: &Programs) -> Self {
         Self::start_with_spare_ports(shape, programs, 0)
     }
 
-    /// The same, with ports for nodes that a test adds later.
+    /// Like [`Self::start_with`], and reserves ports for nodes that a test adds later.
     ///
     /// # Panics
-    /// When it does not get ready.
+    /// When the cluster does not become ready.
     #[must_use]
     pub fn start_with_spare_ports(shape: Shape, programs: &Programs, spare_nodes: u16) -> Self {
         let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
@@ -97,10 +97,10 @@ impl Cluster {
         cluster
     }
 
-    /// Unpacks the directory of a demo that another program ran, for [`Self::start_demo`]. Its nodes get ports that are free here.
+    /// Unpacks the directory of a demo that another release ran, for [`Self::start_demo`]. Its nodes are assigned free ports.
     ///
     /// # Panics
-    /// When `archive` is no such directory, packed by tar and zstd.
+    /// When `archive` is not such a directory, packed by tar and zstd.
     #[must_use]
     pub fn unpack(archive: &Path) -> Self {
         let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
@@ -112,43 +112,42 @@ impl Cluster {
         let unpacked = tar.arg(archive).arg("--directory").arg(&dir).status();
         assert!(unpacked.is_ok_and(|status| status.success()), "{tar:?} fails");
 
-        let config = ClusterConfig::load(&dir.join(CLUSTER_FILE)).expect("it has a cluster file");
+        let config = ClusterConfig::load(&dir.join(CLUSTER_FILE)).expect("the archive has a cluster file");
         let shape = Shape {
             nodes: config.nodes.len().try_into().expect("a few nodes"),
             shelves: config.nodes[0].shelves.len().try_into().expect("a few shelves"),
             groups: config.groups,
-            // The demo makes none that are missing.
+            // The demo does not create missing accounts.
             accounts: 0,
         };
         let cluster = Self::new(shape, 0, root);
-        cluster.take_ports();
+        cluster.rewrite_ports();
         cluster
     }
 
-    /// One that does not run.
+    /// Creates a cluster that is not running yet.
     fn new(shape: Shape, spare_nodes: u16, root: TempDir) -> Self {
         Self {
             shape,
             dir: root.path().join(DIR),
             root: Some(root),
-            ports: Ports::take(shape.nodes + spare_nodes),
-            programs: Programs::get().clone(),
+            ports: Ports::reserve(shape.nodes + spare_nodes),
+            programs: Programs::under_test().clone(),
             demo: None,
             children: Vec::new(),
             mounts: BTreeMap::new(),
         }
     }
 
-    /// Installs another release: demos and nodes that start from now on run its programs. Tests go on asking with the tool that
-    /// is under test.
+    /// Installs another release: demos and nodes that start from now on run its programs. Tests keep using the tool under test.
     pub fn install(&mut self, programs: &Programs) {
         self.programs = programs.clone();
     }
 
-    /// Writes this cluster's ports into a cluster file that has others.
-    fn take_ports(&self) {
+    /// Replaces the ports in the cluster file with this cluster's ports.
+    fn rewrite_ports(&self) {
         let file = self.file();
-        let text = fs::read_to_string(&file).expect("it was read before");
+        let text = fs::read_to_string(&file).expect("the cluster file can be read");
         let mut nodes = self.nodes();
         let line = |line: &str| match line.starts_with("base_port = ") {
             true => format!(
@@ -157,30 +156,30 @@ impl Cluster {
             ),
             false => format!("{line}\n"),
         };
-        fs::write(&file, text.lines().map(line).collect::<String>()).expect("it can be written");
+        fs::write(&file, text.lines().map(line).collect::<String>()).expect("the cluster file can be written");
     }
 
-    /// The same with every shelf on a mount of its own, on which things can go wrong. The shelves are made on ordinary
-    /// directories; then these become what is behind the mounts.
+    /// Starts a cluster with every shelf on its own fault-injecting mount. The shelves are created in ordinary directories, which
+    /// then become the backing directories of the mounts.
     ///
     /// # Panics
-    /// When the cluster does not get ready, or nothing can be mounted.
+    /// When the cluster does not become ready, or nothing can be mounted.
     #[must_use]
     pub fn start_on_mounts(shape: Shape, seed: u64) -> Self {
         let mut cluster = Self::start(shape);
-        let ended = cluster.stop();
-        assert!(ended.iter().all(ExitStatus::success), "{ended:?}");
-        // Leaders come back while a test looks.
+        let exit_statuses = cluster.stop();
+        assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
+        // A short probation lets leaders return within the time of a test.
         cluster.set_limit("shelf_probation_s = 2");
         for node in cluster.nodes() {
             for shelf in 1..=shape.shelves {
-                let at = cluster.node_dir(node).join(format!("shelf{shelf}"));
-                let behind = cluster.dir.join(format!("behind-n{node}-shelf{shelf}"));
-                fs::create_dir(&behind).expect("a directory can be made");
-                fs::rename(&at, behind.join("files")).expect("it is on the same disk");
-                fs::create_dir(&at).expect("a directory can be made");
+                let mount_point = cluster.node_dir(node).join(format!("shelf{shelf}"));
+                let storage_dir = cluster.dir.join(format!("behind-n{node}-shelf{shelf}"));
+                fs::create_dir(&storage_dir).expect("a directory can be made");
+                fs::rename(&mount_point, storage_dir.join("files")).expect("both paths are on the same disk");
+                fs::create_dir(&mount_point).expect("a directory can be made");
                 let seed = seed ^ (u64::from(node) << 32) ^ (u64::from(shelf) << 48);
-                let mount = Mount::new(&behind, &at, seed).expect("it can be mounted");
+                let mount = Mount::new(&storage_dir, &mount_point, seed).expect("the file system can be mounted");
                 cluster.mounts.insert((node, shelf), mount);
             }
         }
@@ -194,15 +193,15 @@ impl Cluster {
     /// When the file cannot be changed.
     pub fn set_limit(&self, line: &str) {
         let file = self.file();
-        let text = fs::read_to_string(&file).expect("the demo wrote it");
+        let text = fs::read_to_string(&file).expect("the demo wrote the cluster file");
         let text = text.replace("[limits]\n", &format!("[limits]\n{line}\n"));
-        fs::write(&file, text).expect("it can be written");
+        fs::write(&file, text).expect("the cluster file can be written");
     }
 
     /// The mount that a shelf is on.
     ///
     /// # Panics
-    /// When there is no such shelf, or the shelves are on no mounts.
+    /// When there is no such shelf, or the shelves are not on mounts.
     #[must_use]
     pub fn shelf(&self, node: u16, shelf: u16) -> &Mount {
         let mount = self.mounts.get(&(node, shelf));
@@ -215,24 +214,21 @@ impl Cluster {
         mounts.map(|(_, mount)| mount)
     }
 
-    /// Cuts the power of some nodes at one instant, and returns once they are gone, with what was lost: from that instant on
-    /// nothing reaches their shelves, and what is not durable there by then is lost. What else is wrong with the shelves
-    /// stays.
+    /// Cuts the power of some nodes at the same instant. From then on no call reaches their shelves, and data that is not durable
+    /// is lost. Other faults on the shelves remain. Returns what was lost, once the nodes have exited.
     ///
     /// # Panics
-    /// When one of them does not run, or the shelves are on no mounts.
-    pub fn cut_power(&mut self, nodes: &[u16], loss: Loss) -> Lost {
+    /// When one of the nodes is not running, or the shelves are not on mounts.
+    pub fn cut_power(&mut self, nodes: &[u16], loss: Loss) -> LostData {
         assert!(self.mounts(nodes).next().is_some(), "there are no mounts");
         let calls = Calls::All;
-        let stand_still = |mount: &Mount| mount.inject(Fault::Hang { calls, lasting: None });
-        let still: Vec<FaultId> = self.mounts(nodes).map(stand_still).collect();
+        let hang_all_calls = |mount: &Mount| mount.inject(Fault::Hang { calls, duration: None });
+        let hang: Vec<FaultId> = self.mounts(nodes).map(hang_all_calls).collect();
         self.kill_all(nodes);
-        let mut lost = Lost::default();
-        for (mount, still) in self.mounts(nodes).zip(still) {
-            lost += mount
-                .lose_unsynced(loss)
-                .expect("what is behind a mount can be written");
-            mount.end(still);
+        let mut lost = LostData::default();
+        for (mount, hang) in self.mounts(nodes).zip(hang) {
+            lost += mount.lose_unsynced(loss).expect("the backing directory can be written");
+            mount.end(hang);
         }
         lost
     }
@@ -240,12 +236,12 @@ impl Cluster {
     /// Runs the demo on the cluster's directory, after [`Self::stop`] or [`Self::unpack`], and returns its `ready` line.
     ///
     /// # Panics
-    /// When it does not get ready, or runs already.
+    /// When the demo does not become ready, or is already running.
     pub fn start_demo(&mut self) -> String {
         self.start_demo_with(&[])
     }
 
-    /// The same with further arguments.
+    /// Like [`Self::start_demo`], with additional arguments.
     ///
     /// # Panics
     /// As [`Self::start_demo`].
@@ -257,7 +253,7 @@ impl Cluster {
             groups,
             accounts,
         } = self.shape;
-        // Tests may run under nohup, which a demo would take for its own.
+        // Reset SIGHUP to its default: if the tests run under nohup, the demo would inherit that.
         let mut demo = Command::new("env");
         demo.arg("--default-signal=HUP").arg(&self.programs.tool);
         demo.arg("--dir").arg(&self.dir);
@@ -266,20 +262,20 @@ impl Cluster {
             .args(["--base-port", &self.ports.base.to_string()])
             .args(arguments);
         self.demo = Some(Demo::start(demo));
-        self.demo.as_mut().expect("just set").line("ready", START_WITHIN)
+        self.demo.as_mut().expect("just set").line("ready", START_TIMEOUT)
     }
 
-    /// Kills all nodes and moves their directory to the returned path. The cluster is then a new demo of at most as many nodes, at
-    /// the same ports, with a cluster file and nothing else.
+    /// Kills all nodes and moves their directory to the returned path. The cluster is then a new demo with at most as many nodes,
+    /// on the same ports, with only a cluster file.
     ///
     /// # Panics
     /// When a node does not run.
-    pub fn burn_down(&mut self, nodes: u16, shelves: u16) -> PathBuf {
+    pub fn destroy_all_nodes(&mut self, nodes: u16, shelves: u16) -> PathBuf {
         assert!(nodes <= self.shape.nodes, "there are no ports for more nodes");
         self.kill_all(&Vec::from_iter(self.nodes()));
         self.stop();
-        let former = self.dir.with_file_name("former");
-        fs::rename(&self.dir, &former).expect("it is on the same disk");
+        let old_dir = self.dir.with_file_name("former");
+        fs::rename(&self.dir, &old_dir).expect("both paths are on the same disk");
         fs::create_dir(&self.dir).expect("a directory can be made");
         (self.shape.nodes, self.shape.shelves) = (nodes, shelves);
         let text = cluster_config::demo::cluster_file(&cluster_config::demo::DemoShape {
@@ -288,41 +284,41 @@ impl Cluster {
             groups: self.shape.groups,
             base_port: self.ports.base,
         });
-        fs::write(self.file(), text.expect("a legal shape")).expect("it can be written");
-        former
+        fs::write(self.file(), text.expect("a legal shape")).expect("the cluster file can be written");
+        old_dir
     }
 
-    /// The next line of the demo that starts so.
+    /// Returns the demo's next output line that begins with `start`.
     ///
     /// # Panics
-    /// When there is none in time.
+    /// On a timeout.
     pub fn line(&mut self, start: &str) -> String {
-        self.demo.as_mut().expect("the demo runs").line(start, PATIENCE)
+        self.demo.as_mut().expect("the demo runs").line(start, WAIT_TIMEOUT)
     }
 
-    /// The line with this text that the demo has said before the last line that was asked for.
+    /// Returns the demo's output line that contains `text`, among those before the last requested line.
     ///
     /// # Panics
-    /// When there is none.
+    /// When there is no such line.
     #[must_use]
-    pub fn said_with(&self, text: &str) -> &str {
-        let mut seen = self.demo.as_ref().expect("the demo runs").seen.iter();
+    pub fn output_line_containing(&self, text: &str) -> &str {
+        let mut seen = self.demo.as_ref().expect("the demo runs").skipped_lines.iter();
         seen.find(|line| line.contains(text))
             .unwrap_or_else(|| panic!("the demo has not said {text:?}"))
     }
 
-    /// What the demo has said that starts so, before the last line that was asked for.
+    /// Returns the demo's output line that begins with `start`, among those before the last requested line.
     ///
     /// # Panics
-    /// When it has not.
+    /// When there is no such line.
     #[must_use]
-    pub fn said(&self, start: &str) -> &str {
+    pub fn output_line_starting_with(&self, start: &str) -> &str {
         let demo = self.demo.as_ref().expect("the demo runs");
-        let line = demo.seen.iter().find(|line| line.starts_with(start));
-        line.unwrap_or_else(|| panic!("no line {start:?} of the demo in {:#?}", demo.seen))
+        let line = demo.skipped_lines.iter().find(|line| line.starts_with(start));
+        line.unwrap_or_else(|| panic!("no line {start:?} of the demo in {:#?}", demo.skipped_lines))
     }
 
-    /// Where a node has a service, by the service's standard port (DESIGN section 6).
+    /// Returns a node's port for the service with this standard port (DESIGN section 6).
     #[must_use]
     pub fn port(&self, node: u16, standard_port: u16) -> u16 {
         self.ports.base + 1_000 * node + standard_port
@@ -351,17 +347,17 @@ impl Cluster {
         self.dir.join(format!("n{node}"))
     }
 
-    /// Whether a process has the node's directory.
+    /// Whether a process holds the lock on the node's directory.
     #[must_use]
     pub fn is_running(&self, node: u16) -> bool {
         let lock = File::open(self.node_dir(node).join(LOCK_FILE));
         lock.is_ok_and(|lock| Flock::lock(lock, FlockArg::LockSharedNonblock).is_err())
     }
 
-    /// The process of a node that runs.
+    /// Returns the PID of a running node.
     ///
     /// # Panics
-    /// When it does not run.
+    /// When the node is not running.
     #[must_use]
     pub fn pid(&self, node: u16) -> Pid {
         assert!(self.is_running(node), "n{node} does not run");
@@ -376,7 +372,7 @@ impl Cluster {
     /// Kills a node with SIGKILL and returns once it is gone.
     ///
     /// # Panics
-    /// When it does not run.
+    /// When the node is not running.
     pub fn kill(&mut self, node: u16) {
         self.kill_all(&[node]);
     }
@@ -384,46 +380,46 @@ impl Cluster {
     /// Kills several nodes at once with SIGKILL and returns once all are gone.
     ///
     /// # Panics
-    /// When one of them does not run.
+    /// When one of the nodes is not running.
     pub fn kill_all(&mut self, nodes: &[u16]) {
         let pids: Vec<Pid> = nodes.iter().map(|node| self.pid(*node)).collect();
         for pid in pids {
-            kill(pid, Signal::SIGKILL).expect("it runs");
+            kill(pid, Signal::SIGKILL).expect("the node is running");
         }
         for node in nodes {
             wait_for(&format!("n{node} is gone"), || {
-                // A process ends when none of its calls hangs any more.
-                self.mounts(nodes).for_each(Mount::let_go);
+                // A process cannot exit while one of its calls hangs.
+                self.mounts(nodes).for_each(Mount::fail_blocked_calls);
                 (!self.is_running(*node)).then_some(())
             });
         }
         self.reap(nodes);
     }
 
-    /// Stops a node in order, as systemd does, and returns once it is gone.
+    /// Stops a node cleanly, as systemd does, and returns once it has exited.
     ///
     /// # Panics
-    /// When it does not run, or does not stop.
+    /// When the node is not running, or does not stop.
     pub fn stop_node(&mut self, node: u16) {
-        kill(self.pid(node), Signal::SIGTERM).expect("it runs");
+        kill(self.pid(node), Signal::SIGTERM).expect("the node is running");
         wait_for(&format!("n{node} stops"), || (!self.is_running(node)).then_some(()));
         self.reap(&[node]);
     }
 
-    /// Waits for the ends of processes that were started by hand.
+    /// Waits for manually started processes to exit.
     fn reap(&mut self, nodes: &[u16]) {
         for (node, child) in &mut self.children {
             if nodes.contains(node) {
-                child.wait().expect("it has ended");
+                child.wait().expect("the node has exited");
             }
         }
         self.children.retain(|(node, _)| !nodes.contains(node));
     }
 
-    /// Starts a node that does not run, as the demo says that it is done by hand. Does not wait.
+    /// Starts a stopped node with the manual command that the demo documents. Does not wait.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the node cannot be started.
     pub fn start_node(&mut self, node: u16) {
         self.start_node_under(node, &[]);
     }
@@ -431,7 +427,7 @@ impl Cluster {
     /// Starts a node under another program, such as strace, which gets `wrapper` and then the node's own command line.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the node cannot be started.
     pub fn start_node_under(&mut self, node: u16, wrapper: &[&OsStr]) {
         assert!(!self.is_running(node), "n{node} runs already");
         self.reap(&[node]);
@@ -455,10 +451,10 @@ impl Cluster {
         self.children.push((node, child));
     }
 
-    /// Runs a node that is not expected to start, with a cluster file of its own, until it ends, and returns what it said.
+    /// Runs a node that is expected to fail at startup, with the given cluster file. Returns its output once it exits.
     ///
     /// # Panics
-    /// When it does not end, or not with status 1: it could not start.
+    /// When the node does not exit, or not with status 1 (failed to start).
     #[must_use]
     pub fn run_failing_node(&mut self, node: u16, file: &Path) -> String {
         assert!(!self.is_running(node), "n{node} runs already");
@@ -472,67 +468,68 @@ impl Cluster {
             .stderr(Stdio::piped())
             .spawn()
             .unwrap_or_else(|error| panic!("start n{node}: {error}"));
-        let mut told = child.stderr.take().expect("a pipe");
-        let (sender, said) = mpsc::channel();
+        let mut stderr = child.stderr.take().expect("a pipe");
+        let (sender, output) = mpsc::channel();
         thread::spawn(move || {
             let mut text = String::new();
-            let read = told.read_to_string(&mut text);
-            // The other end goes with the test.
+            let read = stderr.read_to_string(&mut text);
+            // The receiver is dropped when the test ends.
             let _ = sender.send(read.map(|_| text));
         });
-        let Ok(said) = said.recv_timeout(PATIENCE) else {
+        let Ok(output) = output.recv_timeout(WAIT_TIMEOUT) else {
             let _ = child.kill();
             let _ = child.wait();
             panic!("n{node} was expected to end, and runs");
         };
-        let said = said.expect("it speaks UTF-8");
-        let ended = child.wait().expect("it has ended");
-        assert_eq!(ended.code(), Some(1), "n{node} said: {said}");
-        said
+        let output = output.expect("the output is UTF-8");
+        let status = child.wait().expect("the node has exited");
+        assert_eq!(status.code(), Some(1), "n{node} said: {output}");
+        output
     }
 
     /// Waits until a node greets mail clients.
     ///
     /// # Panics
-    /// When it does not, or ends.
+    /// When the node sends no greeting, or exits.
     pub fn wait_until_up(&mut self, node: u16) {
         let port = self.port(node, 143);
         let children = &mut self.children;
         wait_for(&format!("n{node} greets on port {port}"), || {
             for (_, child) in children.iter_mut().filter(|(number, _)| *number == node) {
-                if let Some(status) = child.try_wait().expect("it is a child") {
+                if let Some(status) = child.try_wait().expect("the node's status can be polled") {
                     panic!("n{node} did not start: {status}");
                 }
             }
-            greets(port).then_some(())
+            sends_greeting(port).then_some(())
         });
     }
 
-    /// Ends the demo, which stops every node, and says how both it and the nodes that were started by hand ended.
+    /// Stops the demo, which stops every node. Returns the exit statuses of the demo and of the manually started nodes.
     ///
     /// # Panics
-    /// When the demo does not run, or does not end.
+    /// When the demo is not running, or does not exit.
     pub fn stop(&mut self) -> Vec<ExitStatus> {
         self.stop_by(Signal::SIGTERM)
     }
 
-    /// The same by another signal.
+    /// Like [`Self::stop`], with another signal.
     ///
     /// # Panics
     /// As [`Self::stop`].
     pub fn stop_by(&mut self, signal: Signal) -> Vec<ExitStatus> {
         let demo = self.demo.take().expect("the demo runs");
-        let mut ended = vec![demo.stop(signal)];
-        ended.extend(
+        let mut exit_statuses = vec![demo.stop(signal)];
+        exit_statuses.extend(
             self.children
                 .drain(..)
-                .map(|(_, mut child)| child.wait().expect("it ends")),
+                .map(|(_, mut child)| child.wait().expect("the node exits")),
         );
-        ended
+        exit_statuses
     }
 
-    /// Kills what the demo could not stop: nothing may outlive its test. A node is known by the file in its command line.
-    fn end_leftovers(&self) {
+    /// Kills nodes that the demo could not stop, so that none outlives its test. A node is identified by the file in its command
+    /// line.
+    fn kill_leftover_nodes(&self) {
         let file = self.file().into_os_string().into_encoded_bytes();
         for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
             let command_line = fs::read(entry.path().join("cmdline")).unwrap_or_default();
@@ -540,14 +537,14 @@ impl Cluster {
             if let Some(pid) = pid
                 && command_line.split(|byte| *byte == 0).any(|word| word == file)
             {
-                // It may have ended since.
+                // The node may have exited already.
                 let _ = kill(Pid::from_raw(pid), Signal::SIGKILL);
             }
         }
     }
 
-    /// Leaves the directory behind, to be looked at.
-    pub fn keep(&mut self) -> &Path {
+    /// Preserves the directory for inspection.
+    pub fn preserve_dir(&mut self) -> &Path {
         if let Some(root) = self.root.take() {
             let _ = root.keep();
         }
@@ -555,7 +552,7 @@ impl Cluster {
     }
 
     /// Shows the end of each node's log on standard error.
-    pub fn show(&self) {
+    pub fn print_log_tails(&self) {
         for node in self.nodes() {
             let path = self.node_dir(node).join("log");
             let log = fs::read(&path).unwrap_or_default();
@@ -570,8 +567,8 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         if thread::panicking() {
-            self.show();
-            let dir = self.keep().display();
+            self.print_log_tails();
+            let dir = self.preserve_dir().display();
             eprintln!("the cluster is kept in {dir}");
         }
         // A node whose calls hang does not stop.
@@ -579,37 +576,41 @@ impl Drop for Cluster {
         if let Some(demo) = self.demo.take() {
             demo.stop(Signal::SIGTERM);
         }
-        self.end_leftovers();
+        self.kill_leftover_nodes();
         for (_, child) in &mut self.children {
             let _ = child.kill();
             let _ = child.wait();
         }
-        // Before the directory goes that they are in.
+        // Unmount before their parent directory is removed.
         self.mounts.clear();
     }
 }
 
-/// Whether something that greets listens there.
-fn greets(port: u16) -> bool {
+/// Whether a server on this port sends a greeting.
+fn sends_greeting(port: u16) -> bool {
     let greet = || {
         let mut stream = TcpStream::connect(("127.0.0.1", port))?;
-        stream.set_read_timeout(Some(GREET_WITHIN))?;
+        stream.set_read_timeout(Some(GREETING_TIMEOUT))?;
         stream.read_exact(&mut [0])
     };
     greet().is_ok()
 }
 
-/// Looks until `look` finds something.
+/// Polls until `poll` returns a value.
 ///
 /// # Panics
-/// When it does not in the end.
-pub(super) fn wait_for<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
+/// On a timeout.
+pub(super) fn wait_for<T>(condition: &str, mut poll: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
-        if let Some(found) = look() {
+        if let Some(found) = poll() {
             return found;
         }
-        assert!(Instant::now() < deadline, "waited for {} s: {what}", PATIENCE.as_secs());
-        thread::sleep(LOOK_EVERY);
+        assert!(
+            Instant::now() < deadline,
+            "waited for {} s: {condition}",
+            WAIT_TIMEOUT.as_secs()
+        );
+        thread::sleep(POLL_INTERVAL);
     }
 }

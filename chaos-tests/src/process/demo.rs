@@ -1,4 +1,4 @@
-//! `holdfast demo` as a process: what it says, and its end.
+//! The `holdfast demo` process: reads its output and stops it.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -9,24 +9,24 @@ use std::time::{Duration, Instant};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use super::limits::{LOOK_EVERY, STOP_WITHIN};
+use super::limits::{POLL_INTERVAL, STOP_TIMEOUT};
 
-/// A demo that runs, and the lines that it writes.
+/// A running demo and its output.
 pub(super) struct Demo {
     process: Child,
     lines: Receiver<String>,
-    /// Lines that were skipped, to be shown when another one does not come.
-    pub(super) seen: Vec<String>,
+    /// Skipped lines, shown if an expected line does not appear.
+    pub(super) skipped_lines: Vec<String>,
 }
 
 impl Demo {
-    /// Starts it with a command line of its own.
+    /// Starts the demo with the given command.
     pub(super) fn start(mut command: Command) -> Self {
         let mut process = command.stdout(Stdio::piped()).spawn().expect("the demo starts");
         let out = process.stdout.take().expect("a pipe");
         let (sender, lines) = mpsc::channel();
         thread::spawn(move || {
-            // The other end goes with the test.
+            // The receiver is dropped when the test ends.
             let _ = BufReader::new(out)
                 .lines()
                 .map_while(Result::ok)
@@ -35,36 +35,39 @@ impl Demo {
         Self {
             process,
             lines,
-            seen: Vec::new(),
+            skipped_lines: Vec::new(),
         }
     }
 
-    /// The next line that starts so.
-    pub(super) fn line(&mut self, start: &str, within: Duration) -> String {
-        let deadline = Instant::now() + within;
+    /// Returns the next line that begins with `start`.
+    pub(super) fn line(&mut self, start: &str, timeout: Duration) -> String {
+        let deadline = Instant::now() + timeout;
         loop {
-            let left = deadline.saturating_duration_since(Instant::now());
-            match self.lines.recv_timeout(left) {
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            match self.lines.recv_timeout(remaining) {
                 Ok(line) if line.starts_with(start) => return line,
-                Ok(line) => self.seen.push(line),
-                Err(error) => panic!("no line {start:?} of the demo: {error}, after {:#?}", self.seen),
+                Ok(line) => self.skipped_lines.push(line),
+                Err(error) => panic!(
+                    "no line {start:?} of the demo: {error}, after {:#?}",
+                    self.skipped_lines
+                ),
             }
         }
     }
 
-    /// Lets it stop its nodes, and ends it when it takes too long.
+    /// Signals the demo to stop its nodes, and kills it on a timeout.
     pub(super) fn stop(mut self, signal: Signal) -> ExitStatus {
         let pid = Pid::from_raw(self.process.id().try_into().expect("a pid"));
-        // It may have ended already.
+        // The demo may have exited already.
         let _ = kill(pid, signal);
-        let deadline = Instant::now() + STOP_WITHIN;
+        let deadline = Instant::now() + STOP_TIMEOUT;
         while Instant::now() < deadline {
-            if let Some(status) = self.process.try_wait().expect("it is a child") {
+            if let Some(status) = self.process.try_wait().expect("the demo's status can be polled") {
                 return status;
             }
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
         let _ = self.process.kill();
-        self.process.wait().expect("it was killed")
+        self.process.wait().expect("the killed demo exits")
     }
 }

@@ -1,24 +1,24 @@
-//! Port numbers for clusters that run side by side, of one test or of many.
+//! Allocates ports for concurrent clusters, within one test or across tests.
 //!
-//! Invariant: the ports of a cluster stay its own while some of its nodes are down. A guard socket on a port that no
-//! node uses stands for each thousand of them, and goes with the process that holds it.
+//! Invariant: a cluster keeps its ports while some of its nodes are down. A guard socket on an otherwise unused port reserves
+//! each block of 1,000 ports, and is released when its process exits.
 
 use std::net::{TcpListener, UdpSocket};
 use std::thread;
 use std::time::Instant;
 
-use super::limits::{LOOK_EVERY, PATIENCE};
+use super::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 
 /// Ports of a node begin at a multiple of this.
-const STEP: u16 = 1_000;
-/// Where the first node's ports may begin: above those of system services, below those that the system gives to clients.
-const FIRST: u16 = 3 * STEP;
-const LAST: u16 = 31 * STEP;
-/// No service has it.
-const GUARD: u16 = 899;
-const QUIC: u16 = 900;
-/// What a node may take over TCP.
-const TCP: [u16; 15] = [24, 25, 53, 80, 90, 91, 110, 143, 190, 389, 443, 465, 587, 993, 995];
+const PORTS_PER_NODE: u16 = 1_000;
+/// The lowest base port. Node ports lie above those of system services and below the ephemeral range.
+const BASE_PORT_MIN: u16 = 3 * PORTS_PER_NODE;
+const BASE_PORT_MAX: u16 = 31 * PORTS_PER_NODE;
+/// The offset of the guard port, which no service uses.
+const GUARD_OFFSET: u16 = 899;
+const QUIC_OFFSET: u16 = 900;
+/// The TCP port offsets that a node may use.
+const TCP_OFFSETS: [u16; 15] = [24, 25, 53, 80, 90, 91, 110, 143, 190, 389, 443, 465, 587, 993, 995];
 
 /// A base port with the ports of `nodes` nodes, held until dropped.
 pub(super) struct Ports {
@@ -27,32 +27,33 @@ pub(super) struct Ports {
 }
 
 impl Ports {
-    /// Waits until some are free.
+    /// Reserves ports, waiting until enough are free.
     ///
     /// # Panics
-    /// When none are in the end.
-    pub(super) fn take(nodes: u16) -> Self {
-        let deadline = Instant::now() + PATIENCE;
+    /// On a timeout.
+    pub(super) fn reserve(nodes: u16) -> Self {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
-            let bases = (FIRST..=LAST - STEP * nodes).step_by(usize::from(STEP));
-            if let Some(ports) = bases.into_iter().find_map(|base| Self::try_take(base, nodes)) {
+            let bases = (BASE_PORT_MIN..=BASE_PORT_MAX - PORTS_PER_NODE * nodes).step_by(usize::from(PORTS_PER_NODE));
+            if let Some(ports) = bases.into_iter().find_map(|base| Self::try_reserve(base, nodes)) {
                 return ports;
             }
             assert!(
                 Instant::now() < deadline,
-                "no thousand ports for each of {nodes} nodes are free"
+                "no free block of 1,000 ports for each of {nodes} nodes"
             );
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
-    fn try_take(base: u16, nodes: u16) -> Option<Self> {
+    fn try_reserve(base: u16, nodes: u16) -> Option<Self> {
         let guard = |node: u16| {
-            let at = |port: u16| ("127.0.0.1", base + STEP * node + port);
-            let guard = UdpSocket::bind(at(GUARD)).ok()?;
-            UdpSocket::bind(at(QUIC)).ok()?;
-            TCP.iter()
-                .try_for_each(|port| TcpListener::bind(at(*port)).map(drop))
+            let address = |port: u16| ("127.0.0.1", base + PORTS_PER_NODE * node + port);
+            let guard = UdpSocket::bind(address(GUARD_OFFSET)).ok()?;
+            UdpSocket::bind(address(QUIC_OFFSET)).ok()?;
+            TCP_OFFSETS
+                .iter()
+                .try_for_each(|port| TcpListener::bind(address(*port)).map(drop))
                 .ok()?;
             Some(guard)
         };
@@ -67,8 +68,8 @@ mod tests {
 
     #[test]
     fn two_clusters_get_different_ports() {
-        let (one, other) = (Ports::take(3), Ports::take(3));
-        assert!(one.base.abs_diff(other.base) >= 3 * STEP);
-        assert!(Ports::try_take(one.base + STEP, 3).is_none());
+        let (one, other) = (Ports::reserve(3), Ports::reserve(3));
+        assert!(one.base.abs_diff(other.base) >= 3 * PORTS_PER_NODE);
+        assert!(Ports::try_reserve(one.base + PORTS_PER_NODE, 3).is_none());
     }
 }

@@ -1,8 +1,8 @@
-//! The programs that clusters run: `holdfast` and `holdfast-node`, in one directory. Those under test are beside the test's own
-//! executable.
+//! The binaries that clusters run: `holdfast` and `holdfast-node`, in one directory. The binaries under test are next to the
+//! test's executable.
 //!
-//! Invariant: the ones under test are never older than their sources. The whole suite builds them before it runs; where they are
-//! missing or stale, since only some crates were built, cargo builds them here.
+//! Invariant: the binaries under test are never older than their sources. A full suite run builds them first. If they are missing
+//! or stale because only some crates were built, this module runs cargo to build them.
 
 use std::ffi::OsString;
 use std::fs;
@@ -11,7 +11,7 @@ use std::process::Command;
 use std::sync::OnceLock;
 use std::time::SystemTime;
 
-/// Both programs of a release.
+/// Both binaries of a release.
 #[derive(Clone, Debug)]
 pub struct Programs {
     pub(super) tool: PathBuf,
@@ -19,25 +19,25 @@ pub struct Programs {
 }
 
 impl Programs {
-    /// Those of the release that is in a directory.
+    /// Returns the binaries of the release in `dir`.
     #[must_use]
-    pub fn of(dir: &Path) -> Self {
+    pub fn in_dir(dir: &Path) -> Self {
         Self {
             tool: dir.join("holdfast"),
             node: dir.join("holdfast-node"),
         }
     }
 
-    /// Those under test; builds them first where it has to, once in a process.
+    /// Returns the binaries under test. Builds them first if necessary, once per process.
     ///
     /// # Panics
-    /// When they cannot be built.
+    /// When the binaries cannot be built.
     #[must_use]
-    pub fn get() -> &'static Self {
+    pub fn under_test() -> &'static Self {
         static PROGRAMS: OnceLock<Programs> = OnceLock::new();
         PROGRAMS.get_or_init(|| {
-            let dir = own_dir();
-            let programs = Self::of(&dir);
+            let dir = profile_dir();
+            let programs = Self::in_dir(&dir);
             if !is_fresh(&programs.tool) || !is_fresh(&programs.node) {
                 build(&dir);
             }
@@ -46,39 +46,38 @@ impl Programs {
     }
 }
 
-/// The directory that those under test are in.
+/// Returns the directory of the binaries under test.
 ///
 /// # Panics
-/// When they are not there and cannot be built.
+/// When the binaries are missing and cannot be built.
 #[must_use]
 pub fn directory() -> PathBuf {
-    let dir = Programs::get().tool.parent();
-    dir.expect("they are in a directory").to_owned()
+    let dir = Programs::under_test().tool.parent();
+    dir.expect("the binaries are in a directory").to_owned()
 }
 
-/// Where cargo puts programs of the profile that this one was built with.
-fn own_dir() -> PathBuf {
-    let own = std::env::current_exe().expect("this program has a path");
-    let dir = own.parent().expect("it is in a directory");
+/// Returns cargo's output directory for the profile that this executable was built with.
+fn profile_dir() -> PathBuf {
+    let current_exe = std::env::current_exe().expect("this program has a path");
+    let dir = current_exe.parent().expect("the executable is in a directory");
     match dir.ends_with("deps") {
-        true => dir.parent().expect("it is below the profile's").to_owned(),
+        true => dir.parent().expect("deps is below the profile's directory").to_owned(),
         false => dir.to_owned(),
     }
 }
 
-/// Whether the program is there, and is as new as each source file that went into it, by the list that cargo keeps
-/// beside it.
+/// Whether the program exists and is at least as new as each source file in cargo's dependency list beside it.
 fn is_fresh(program: &Path) -> bool {
     let modified = |path: &Path| fs::metadata(path)?.modified();
     let (Ok(built), Ok(list)) = (modified(program), fs::read_to_string(program.with_extension("d"))) else {
         return false;
     };
-    // A list as make reads it: the program, a colon, and the sources, in whose names a backslash hides a space.
+    // The list is in make syntax: the program, a colon, and the sources. A backslash escapes a space in a name.
     let Some((_, sources)) = list.split_once(": ") else {
         return false;
     };
     let sources = sources.replace("\\ ", "\0");
-    let is_older = |at: SystemTime| at <= built;
+    let is_older = |source_time: SystemTime| source_time <= built;
     sources
         .split_whitespace()
         .all(|source| modified(Path::new(&source.replace('\0', " "))).is_ok_and(is_older))
@@ -116,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_program_is_stale_once_a_source_of_it_has_changed_or_is_gone() {
+    fn program_is_stale_when_a_source_changes_or_is_deleted() {
         let dir = tempfile::tempdir().unwrap();
         let (program, source) = (dir.path().join("program"), dir.path().join("the source.rs"));
         assert!(!is_fresh(&program));

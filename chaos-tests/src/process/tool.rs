@@ -1,4 +1,4 @@
-//! The operator's tool on a cluster: what it says, and waiting until it says what is wanted.
+//! Runs the operator's tool on a cluster, and waits until it reports a given state.
 
 use std::io::Write;
 use std::path::Path;
@@ -8,20 +8,20 @@ use std::time::Instant;
 
 use serde_json::Value;
 
-use super::client::patiently;
+use super::client::retry_while_temporary;
 use super::cluster::{Cluster, wait_for};
-use super::limits::{LOOK_EVERY, QUEUE_LOOKS, QUEUED_WITHIN};
+use super::limits::{EMPTY_QUEUE_POLLS, POLL_INTERVAL, QUEUE_DRAIN_TIMEOUT};
 use super::programs::Programs;
 
-/// Replicas of a group, where there are shelves for them.
+/// Replicas of a group, if there are enough shelves.
 const VOTERS: usize = 3;
 
 impl Cluster {
     /// Waits until every group has a leader.
     ///
     /// # Panics
-    /// When some has none in the end.
-    pub fn wait_until_led(&self) {
+    /// On a timeout.
+    pub fn wait_for_leaders(&self) {
         wait_for("every group has a leader", || {
             let (status, _) = self.status();
             let mut groups = status["groups"].as_array()?.iter();
@@ -29,22 +29,22 @@ impl Cluster {
         });
     }
 
-    /// Waits until `holdfast status` ends with this code, and returns what it says then: one slow call into a disk keeps a
-    /// shelf from leading for a minute, and that is not all in order.
+    /// Waits until `holdfast status` exits with this code, and returns its output. Waiting is necessary because one slow disk
+    /// call bars a shelf from leading for a minute, which the status reports as a problem.
     ///
     /// # Panics
-    /// When it does not come to that.
+    /// On a timeout.
     pub fn wait_for_status(&self, code: i32) -> Value {
         wait_for(&format!("holdfast status ends with {code}"), || {
-            let (status, ended) = self.status();
-            (ended == Some(code)).then_some(status)
+            let (status, exit_code) = self.status();
+            (exit_code == Some(code)).then_some(status)
         })
     }
 
-    /// Waits until a shelf is in one of these states, as the operator's tool says, and returns what that says of it.
+    /// Waits until the operator's tool reports one of these states for a shelf, and returns the shelf's entry.
     ///
     /// # Panics
-    /// When it does not come to that.
+    /// On a timeout.
     pub fn wait_for_shelf(&self, node: u16, shelf: u16, states: &[&str]) -> Value {
         wait_for(&format!("shelf {shelf} of n{node} is {}", states.join(" or ")), || {
             let (status, _) = self.status();
@@ -53,157 +53,169 @@ impl Cluster {
         })
     }
 
-    /// Waits until every group has all its replicas, and each of them runs and has its vote for good.
+    /// Waits until every group has all its replicas, and each is running and a permanent voter.
     ///
     /// # Panics
-    /// When one lacks some in the end.
-    pub fn wait_until_whole(&self) {
-        let runs = |replica: &Value| ["leader", "follower"].contains(&replica["state"].as_str().unwrap_or_default());
-        let is_whole = |group: &Value| {
+    /// On a timeout.
+    pub fn wait_until_fully_replicated(&self) {
+        let is_running =
+            |replica: &Value| ["leader", "follower"].contains(&replica["state"].as_str().unwrap_or_default());
+        let is_fully_replicated = |group: &Value| {
             let replicas = group["replicas"].as_array().expect("a list");
             group["leader"].is_string()
                 && group["is_changing"] == false
                 && replicas.len() == VOTERS
-                && replicas.iter().all(runs)
+                && replicas.iter().all(is_running)
         };
         wait_for("every group has all its replicas", || {
             let (status, _) = self.status();
-            status["groups"].as_array()?.iter().all(is_whole).then_some(())
+            status["groups"]
+                .as_array()?
+                .iter()
+                .all(is_fully_replicated)
+                .then_some(())
         });
     }
 
-    /// Has all that a shelf holds read from its disk, and waits for the end of it: what is damaged is replaced by then, one
-    /// by one or all of it.
+    /// Scrubs a shelf and waits until that is done. Damaged data has then been replaced, individually or as a whole.
     ///
     /// # Panics
-    /// When it does not come to an end.
+    /// When the scrub does not finish.
     pub fn wait_until_scrubbed(&self, node: u16, shelf: u16) {
         let name = format!("n{node}/shelf{shelf}");
         let scrubbed_ms = || {
-            self.told(&["shelf", "show", &name])["scrubbed_ms"]
+            self.tool_json(&["shelf", "show", &name])["scrubbed_ms"]
                 .as_u64()
                 .unwrap_or(0)
         };
         let before = scrubbed_ms();
         wait_for(&format!("{name} is read"), || {
-            // A shelf that fails for what is read begins anew, and is to be asked again.
+            // A shelf that fails during the scrub starts over, so the scrub must be requested again.
             let _refused_meanwhile = self.tool(&["shelf", "scrub", &name]);
             (scrubbed_ms() > before).then_some(())
         });
     }
 
-    /// What the operator's tool tells in JSON. A node that is busy may take longer than the tool waits, so it is asked again.
+    /// Returns the JSON output of the operator's tool. Retries, because a busy node may exceed the tool's timeout.
     ///
     /// # Panics
-    /// When it tells nothing in the end.
+    /// When all retries fail.
     #[must_use]
-    pub fn told(&self, arguments: &[&str]) -> Value {
-        let ask = || {
+    pub fn tool_json(&self, arguments: &[&str]) -> Value {
+        let run_tool = || {
             let output = self.tool(&[arguments, &["--json"]].concat());
-            let told = serde_json::from_slice(&output.stdout);
-            told.map_err(|error| format!("{arguments:?}: {error}: {}", String::from_utf8_lossy(&output.stderr)))
+            let parsed = serde_json::from_slice(&output.stdout);
+            parsed.map_err(|error| format!("{arguments:?}: {error}: {}", String::from_utf8_lossy(&output.stderr)))
         };
-        patiently(|_: &String| true, ask).unwrap_or_else(|error| panic!("{error}"))
+        retry_while_temporary(|_: &String| true, run_tool).unwrap_or_else(|error| panic!("{error}"))
     }
 
-    /// Kinds of the events that the operator's tool tells with these arguments, in their order.
+    /// Returns the kinds of the events that the operator's tool lists with these arguments, in order.
     ///
     /// # Panics
-    /// When it does not.
+    /// When the tool fails.
     #[must_use]
-    pub fn events(&self, of: &[&str]) -> Vec<String> {
-        let events = self.told(&[&["events"], of].concat());
+    pub fn events(&self, filter: &[&str]) -> Vec<String> {
+        let events = self.tool_json(&[&["events"], filter].concat());
         let events = events.as_array().expect("a list").iter();
         events
             .map(|event| event["kind"].as_str().expect("a word").to_owned())
             .collect()
     }
 
-    /// Waits until events of these kinds are told, in their order, whatever else is among them: what happens on a machine
-    /// that is busy is up to it, and a node hears of an event a moment after it was told.
+    /// Waits until events of these kinds are listed in this order, ignoring others. A busy machine may cause additional events,
+    /// and a node learns of an event shortly after it was reported.
     ///
     /// # Panics
-    /// When they are not.
-    pub fn wait_for_events(&self, of: &[&str], wanted: &[&str]) {
-        wait_for(&format!("{wanted:?} of {of:?}"), || {
-            let events = self.events(of);
-            let mut told = events.iter();
-            wanted.iter().all(|kind| told.any(|told| told == kind)).then_some(())
+    /// On a timeout.
+    pub fn wait_for_events(&self, filter: &[&str], expected_kinds: &[&str]) {
+        wait_for(&format!("{expected_kinds:?} of {filter:?}"), || {
+            let events = self.events(filter);
+            let mut listed = events.iter();
+            expected_kinds
+                .iter()
+                .all(|kind| listed.any(|listed| listed == kind))
+                .then_some(())
         });
     }
 
-    /// Waits until `holdfast upgrade status` tells of every node that its program knows levels up to `knows`, and returns what it
-    /// tells.
+    /// Waits until `holdfast upgrade status` reports that every node's release supports levels up to `max_level`, and returns the
+    /// command's output.
     ///
     /// # Panics
-    /// When it does not come to that.
-    pub fn wait_for_levels(&self, knows: u64) -> Value {
-        wait_for(&format!("every program knows level {knows}"), || {
-            let status = self.told(&["upgrade", "status"]);
+    /// On a timeout.
+    pub fn wait_for_levels(&self, max_level: u64) -> Value {
+        wait_for(&format!("every node supports level {max_level}"), || {
+            let status = self.tool_json(&["upgrade", "status"]);
             let mut nodes = status["nodes"].as_array()?.iter();
-            nodes.all(|node| node["knows"] == knows).then_some(status)
+            nodes.all(|node| node["knows"] == max_level).then_some(status)
         })
     }
 
-    /// Brings the cluster to the highest level that all its nodes know, as an administrator does, and returns that level. While
-    /// something is not in order the tool refuses, and is asked again.
+    /// Raises the cluster to the highest level that all its nodes support, as an administrator does, and returns that level.
+    /// Retries while the tool refuses because the cluster is unhealthy.
     ///
     /// # Panics
-    /// When it refuses in the end.
+    /// When the tool still refuses at the timeout.
     pub fn finish_upgrade(&self) -> u64 {
         let finish = || {
-            let ended = self.tool(&["upgrade", "finish"]);
-            match ended.status.success() {
+            let output = self.tool(&["upgrade", "finish"]);
+            match output.status.success() {
                 true => Ok(()),
-                false => Err(String::from_utf8_lossy(&ended.stderr).into_owned()),
+                false => Err(String::from_utf8_lossy(&output.stderr).into_owned()),
             }
         };
-        patiently(|_: &String| true, finish).unwrap_or_else(|refusal| panic!("{refusal}"));
-        self.told(&["upgrade", "status"])["level"].as_u64().expect("a number")
+        retry_while_temporary(|_: &String| true, finish).unwrap_or_else(|refusal| panic!("{refusal}"));
+        self.tool_json(&["upgrade", "status"])["level"]
+            .as_u64()
+            .expect("a number")
     }
 
-    /// What waits for people whose groups are out of reach.
+    /// Returns the mail that is queued for recipients whose groups are unreachable.
     ///
     /// # Panics
-    /// When the operator's tool does not tell.
+    /// When the operator's tool fails.
     #[must_use]
     pub fn queued(&self) -> Vec<Value> {
-        match self.told(&["queue"]) {
+        match self.tool_json(&["queue"]) {
             Value::Array(waiting) => waiting,
             other => panic!("no list: {other}"),
         }
     }
 
-    /// Waits until nothing of the kind waits any more.
+    /// Waits until no mail is queued for recipients whose groups were unreachable.
     ///
     /// # Panics
-    /// When something does in the end.
+    /// On a timeout.
     pub fn wait_until_delivered(&self) {
-        let deadline = Instant::now() + QUEUED_WITHIN;
-        let mut looks = 0;
-        while looks < QUEUE_LOOKS {
+        let deadline = Instant::now() + QUEUE_DRAIN_TIMEOUT;
+        let mut empty_polls = 0;
+        while empty_polls < EMPTY_QUEUE_POLLS {
             let waiting = self.queued();
-            looks = if waiting.is_empty() { looks + 1 } else { 0 };
-            assert!(Instant::now() < deadline, "it is never delivered: {waiting:#?}");
-            thread::sleep(LOOK_EVERY);
+            empty_polls = if waiting.is_empty() { empty_polls + 1 } else { 0 };
+            assert!(
+                Instant::now() < deadline,
+                "queued mail was not delivered in time: {waiting:#?}"
+            );
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
     /// Runs the operator's tool on this cluster.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the tool cannot be started.
     #[must_use]
     pub fn tool(&self, arguments: &[&str]) -> Output {
         self.tool_command().args(arguments).output().expect("the tool runs")
     }
 
-    /// The same, with a line to read.
+    /// Like [`Self::tool`], with a line on standard input.
     ///
     /// # Panics
-    /// When it cannot be run.
+    /// When the tool cannot be run.
     #[must_use]
-    pub fn tool_reading(&self, line: &str, arguments: &[&str]) -> Output {
+    pub fn tool_with_stdin(&self, line: &str, arguments: &[&str]) -> Output {
         let mut command = self.tool_command();
         command.args(arguments).stdin(Stdio::piped());
         let mut tool = command
@@ -211,31 +223,33 @@ impl Cluster {
             .stderr(Stdio::piped())
             .spawn()
             .expect("the tool runs");
-        let mut told = tool.stdin.take().expect("a pipe");
-        writeln!(told, "{line}").expect("the tool reads");
-        drop(told);
+        let mut stdin = tool.stdin.take().expect("a pipe");
+        writeln!(stdin, "{line}").expect("the tool reads");
+        drop(stdin);
         tool.wait_with_output().expect("the tool ends")
     }
 
-    /// Runs the operator's tool on a terminal until the returned process is ended; what the terminal gets is written to
-    /// `shown` as it comes.
+    /// Runs the operator's tool on a terminal until the caller ends the returned process. The terminal output is streamed to
+    /// `output_file`.
     ///
     /// # Panics
-    /// When it cannot be started.
+    /// When the tool cannot be started.
     #[must_use]
-    pub fn tool_on_terminal(&self, arguments: &str, shown: &Path) -> Child {
-        let tool = Programs::get().tool.display();
+    pub fn tool_on_terminal(&self, arguments: &str, output_file: &Path) -> Child {
+        let tool = Programs::under_test().tool.display();
         let command = format!("exec '{tool}' --dir '{}' {arguments}", self.dir.display());
         let mut script = Command::new("script");
-        script.args(["--quiet", "--flush", "--command", &command]).arg(shown);
+        script
+            .args(["--quiet", "--flush", "--command", &command])
+            .arg(output_file);
         script.env("TERM", "xterm").stdin(Stdio::null()).stdout(Stdio::null());
         script.spawn().expect("script runs")
     }
 
-    /// `holdfast status` and its exit code.
+    /// Returns the JSON output of `holdfast status` and its exit code.
     ///
     /// # Panics
-    /// When it is not JSON.
+    /// When the output is not JSON.
     #[must_use]
     pub fn status(&self) -> (Value, Option<i32>) {
         let output = self.tool(&["status", "--json"]);
@@ -245,7 +259,7 @@ impl Cluster {
     }
 
     pub(super) fn tool_command(&self) -> Command {
-        let mut command = Command::new(&Programs::get().tool);
+        let mut command = Command::new(&Programs::under_test().tool);
         command.arg("--dir").arg(&self.dir);
         command
     }

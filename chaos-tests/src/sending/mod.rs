@@ -1,10 +1,10 @@
-//! Mail leaves a real cluster while the node that sends it is struck (DESIGN D28).
+//! Tests outbound mail from a real cluster while faults hit the sending node (DESIGN D28).
 //!
-//! In each round one node takes a burst of mail for another site. The far side holds back its `250`, so that some messages are in
-//! flight and the others wait under claims. Then the node is struck. Every message has to arrive, and only those in flight may
-//! arrive twice.
+//! In each round one node accepts a burst of mail for another site. The remote server delays its `250`, so that some messages are
+//! in flight and the others wait under claims. Then the fault is injected. Every message must arrive, and only those in flight
+//! may arrive twice.
 //!
-//! Must not know: what is inside a node.
+//! Must not know: the internals of a node.
 
 mod commits;
 mod receiver;
@@ -15,7 +15,7 @@ use nix::sys::signal::{Signal, kill};
 
 use self::receiver::NUMBER_FIELD;
 pub use self::receiver::Receiver;
-use crate::process::client::{Dialect, Smtp, Trouble, patiently};
+use crate::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
 use crate::process::{Cluster, Shape};
 
 const SHAPE: Shape = Shape {
@@ -30,87 +30,87 @@ const BURST: u64 = 40;
 
 /// What happens to the node that sends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub enum Harm {
-    /// It is killed right before the far side's 250, and started again.
+pub enum SenderFault {
+    /// The node is killed right before the remote server's 250, and restarted.
     KillBefore,
-    /// It is killed right after the far side's 250, and started again.
+    /// The node is killed right after the remote server's 250, and restarted.
     KillAfter,
-    /// It is killed, and stays away until the others have sent its mail.
+    /// The node is killed, and stays down until the other nodes have sent its mail.
     Loss,
-    /// It stands still until the others have sent its mail, and then goes on as if it still led and held its claims.
+    /// The node is frozen until the other nodes have sent its mail, and then resumes as if it still led and held its claims.
     Freeze,
-    /// It is told to stop, and stays away. Nothing may arrive twice.
+    /// The node is stopped cleanly, and stays down. Nothing may arrive twice.
     Stop,
-    /// It is killed in each commit that a message and its notice take, and started again. This needs strace.
+    /// The node is killed during each commit that a message and its bounce need, and restarted. This needs strace.
     EachCommit,
 }
 
-/// What a run has seen.
+/// The results of a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Report {
     /// Messages that were accepted. All have arrived.
     pub sent: u64,
-    /// Strikes.
-    pub strikes: usize,
-    /// Messages that were in flight at a strike.
+    /// Injected faults.
+    pub faults: usize,
+    /// Messages that were in flight during a fault.
     pub in_flight: usize,
-    /// Those of them that arrived twice.
-    pub doubled: usize,
+    /// In-flight messages that arrived twice.
+    pub duplicated: usize,
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             sent,
-            strikes,
+            faults: fault_count,
             in_flight,
-            doubled,
+            duplicated: duplicates,
         } = self;
         write!(
             f,
-            "{strikes} strikes, {sent} sent, 0 lost, {doubled} doubled of {in_flight} in flight"
+            "{fault_count} faults, {sent} sent, 0 lost, {duplicates} duplicated of {in_flight} in flight"
         )
     }
 }
 
-/// One round for each harm. The nodes take turns.
+/// Runs one round for each fault. The nodes take turns.
 ///
 /// # Errors
-/// Says what is lost or doubled.
+/// Describes the lost or duplicated messages.
 ///
 /// # Panics
-/// When the cluster does not start, or takes no mail.
-pub fn run(harms: &[Harm]) -> Result<Report, String> {
+/// When the cluster does not start, or accepts no mail.
+pub fn run(faults: &[SenderFault]) -> Result<Report, String> {
     let receiver = Receiver::start().expect("a port is free");
-    let cluster = relaying_to(SHAPE, receiver.port);
+    let cluster = start_relaying_cluster(SHAPE, receiver.port);
     let mut run = Run {
         cluster,
         receiver,
         sent: 0,
-        strikes: 0,
+        fault_count: 0,
     };
-    for (harm, node) in harms.iter().zip((1..=SHAPE.nodes).cycle()) {
-        if let Err(violation) = run.round(*harm, node) {
+    for (fault, node) in faults.iter().zip((1..=SHAPE.nodes).cycle()) {
+        if let Err(violation) = run.round(*fault, node) {
             return Err(format!(
-                "{harm:?} of n{node}: {violation}; see {}",
-                run.cluster.keep().display()
+                "{fault:?} of n{node}: {violation}; see {}",
+                run.cluster.preserve_dir().display()
             ));
         }
     }
-    Ok(run.receiver.with(|state| Report {
+    Ok(run.receiver.with_state(|state| Report {
         sent: run.sent,
-        strikes: run.strikes,
+        faults: run.fault_count,
         in_flight: state.in_flight.len(),
-        doubled: state.arrivals.values().filter(|count| **count > 1).count(),
+        duplicated: state.arrivals.values().filter(|count| **count > 1).count(),
     }))
 }
 
-/// A cluster whose mail for other sites goes to this port of loopback.
+/// Starts a cluster that relays outbound mail to this loopback port.
 ///
 /// # Panics
-/// When it does not start.
+/// When the cluster does not start.
 #[must_use]
-pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
+pub fn start_relaying_cluster(shape: Shape, port: u16) -> Cluster {
     let mut cluster = Cluster::start(shape);
     cluster.stop();
     relay_to(&cluster, port);
@@ -118,7 +118,7 @@ pub fn relaying_to(shape: Shape, port: u16) -> Cluster {
     cluster
 }
 
-/// Writes into the cluster file that mail for other sites goes to this port of loopback.
+/// Configures the cluster file to relay outbound mail to this loopback port.
 ///
 /// # Panics
 /// When the file cannot be changed.
@@ -127,22 +127,22 @@ pub fn relay_to(cluster: &Cluster, port: u16) {
         "\n[outbound]\nrelay_from = [\"127.0.0.1/32\"]\nrecipients_per_hour = 100000\nrecipients_per_day = 100000\n\
          [[outbound.smarthost]]\nhost = \"127.0.0.1\"\nport = {port}\ntls = \"optional\"\n"
     );
-    let text = fs::read_to_string(cluster.file()).expect("the demo wrote it");
-    fs::write(cluster.file(), text + &outbound).expect("it can be written");
+    let text = fs::read_to_string(cluster.file()).expect("the demo wrote the cluster file");
+    fs::write(cluster.file(), text + &outbound).expect("the cluster file can be written");
 }
 
-/// Hands a node the message with this number, for another site.
+/// Submits the outbound message with this number to a node.
 ///
 /// # Panics
-/// When it is not taken.
+/// When the message is not accepted.
 pub fn send(cluster: &Cluster, node: u16, number: u64) {
     let to = [format!("x@far{}.example", number % 7)];
     let send = || {
-        let mut smtp = Smtp::connect(cluster.port(node, 25), Dialect::Smtp)?;
+        let mut smtp = Smtp::connect(cluster.port(node, 25), SmtpProtocol::Smtp)?;
         smtp.deliver(AUTHOR, &to, message(number).as_bytes()).remove(0)?;
         smtp.quit()
     };
-    patiently(Trouble::is_temporary, send).expect("it is taken");
+    retry_while_temporary(ClientError::is_temporary, send).expect("the message is accepted");
 }
 
 fn message(number: u64) -> String {
@@ -153,57 +153,57 @@ struct Run {
     cluster: Cluster,
     receiver: Receiver,
     sent: u64,
-    strikes: usize,
+    fault_count: usize,
 }
 
 impl Run {
-    fn round(&mut self, harm: Harm, node: u16) -> Result<(), String> {
-        if harm == Harm::EachCommit {
+    fn round(&mut self, fault: SenderFault, node: u16) -> Result<(), String> {
+        if fault == SenderFault::EachCommit {
             return self.kill_in_each_commit(node);
         }
-        self.strikes += 1;
+        self.fault_count += 1;
         self.receiver
-            .with(|state| (state.is_holding, state.suspect_below) = (true, u64::MAX));
+            .with_state(|state| (state.is_holding, state.suspect_below) = (true, u64::MAX));
         self.send_burst(node);
         if !self.receiver.wait_until(|state| state.held > 0) {
-            return Err("nothing leaves".to_owned());
+            return Err("no message reached the remote server".to_owned());
         }
         let pid = self.cluster.pid(node);
-        match harm {
-            Harm::KillBefore | Harm::Loss | Harm::EachCommit => self.cluster.kill(node),
-            Harm::KillAfter => {
-                self.receiver.with(|state| state.is_holding = false);
+        match fault {
+            SenderFault::KillBefore | SenderFault::Loss | SenderFault::EachCommit => self.cluster.kill(node),
+            SenderFault::KillAfter => {
+                self.receiver.with_state(|state| state.is_holding = false);
                 self.receiver.wait_until(|state| state.held == 0);
                 self.cluster.kill(node);
             }
-            Harm::Freeze => kill(pid, Signal::SIGSTOP).expect("it runs"),
-            Harm::Stop => {
-                self.receiver.with(|state| state.is_holding = false);
+            SenderFault::Freeze => kill(pid, Signal::SIGSTOP).expect("the node is running"),
+            SenderFault::Stop => {
+                self.receiver.with_state(|state| state.is_holding = false);
                 self.cluster.stop_node(node);
             }
         }
         self.receiver
-            .with(|state| (state.is_holding, state.suspect_below) = (false, state.connections));
-        if matches!(harm, Harm::KillBefore | Harm::KillAfter) {
+            .with_state(|state| (state.is_holding, state.suspect_below) = (false, state.connections));
+        if matches!(fault, SenderFault::KillBefore | SenderFault::KillAfter) {
             self.cluster.start_node(node);
         }
         let sent = self.sent;
         self.receiver.wait_until(|state| state.arrivals.len() as u64 == sent);
-        // One look is enough, since nothing joins the queue. Each waits long for a frozen node.
-        let look = || match self.cluster.queued().len() {
+        // One empty result is enough, since nothing is added to the queue. Each poll waits a long time for a frozen node.
+        let poll = || match self.cluster.queued().len() {
             0 => Ok(()),
-            left => Err(format!("{left} messages stay in the queue")),
+            queued => Err(format!("{queued} messages stay in the queue")),
         };
-        patiently(|_| true, look)?;
-        self.receiver.with(|state| state.suspect_below = 0);
-        match harm {
-            Harm::Freeze => kill(pid, Signal::SIGCONT).expect("it is there"),
-            Harm::Loss | Harm::Stop => self.cluster.start_node(node),
-            Harm::KillBefore | Harm::KillAfter | Harm::EachCommit => {}
+        retry_while_temporary(|_| true, poll)?;
+        self.receiver.with_state(|state| state.suspect_below = 0);
+        match fault {
+            SenderFault::Freeze => kill(pid, Signal::SIGCONT).expect("the frozen node exists"),
+            SenderFault::Loss | SenderFault::Stop => self.cluster.start_node(node),
+            SenderFault::KillBefore | SenderFault::KillAfter | SenderFault::EachCommit => {}
         }
         self.cluster.wait_until_up(node);
-        self.cluster.wait_until_whole();
-        self.check(if harm == Harm::Stop { BURST } else { 0 })
+        self.cluster.wait_until_fully_replicated();
+        self.check(if fault == SenderFault::Stop { BURST } else { 0 })
     }
 
     fn send_burst(&mut self, node: u16) {
@@ -213,14 +213,18 @@ impl Run {
         self.sent += BURST;
     }
 
-    /// All rounds so far: a late double shows in the next one. The last `single` messages must not come twice at all.
-    fn check(&self, single: u64) -> Result<(), String> {
-        self.receiver.with(|state| {
+    /// Checks all rounds so far, so that a late duplicate is caught in the next round. The last `exactly_once` messages must not
+    /// arrive twice at all.
+    fn check(&self, exactly_once: u64) -> Result<(), String> {
+        self.receiver.with_state(|state| {
             for number in 0..self.sent {
-                let most = 1 + u32::from(state.in_flight.contains(&number) && number < self.sent - single);
+                let max_arrivals =
+                    1 + u32::from(state.in_flight.contains(&number) && number < self.sent - exactly_once);
                 match state.arrivals.get(&number) {
                     None => return Err(format!("message {number} is lost")),
-                    Some(count) if *count > most => return Err(format!("message {number} has come {count} times")),
+                    Some(count) if *count > max_arrivals => {
+                        return Err(format!("message {number} arrived {count} times"));
+                    }
                     Some(_) => {}
                 }
             }

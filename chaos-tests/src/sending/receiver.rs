@@ -1,4 +1,4 @@
-//! The far side: an SMTP server on loopback that counts what it gets, and can hold back its `250`.
+//! The remote server: a loopback SMTP server that counts the messages that it receives, and can delay its `250`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead, BufReader, Write};
@@ -6,16 +6,16 @@ use std::net::{Ipv4Addr, TcpListener, TcpStream};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard};
 use std::thread;
 
-use crate::process::limits::PATIENCE;
+use crate::process::limits::WAIT_TIMEOUT;
 
 /// The field that has the number of a message.
 pub(super) const NUMBER_FIELD: &str = "Subject: number ";
-/// How the address of a recipient begins that is refused.
-pub(super) const UNKNOWN: &str = "nobody@";
+/// Recipients with this prefix are rejected.
+pub(super) const UNKNOWN_RECIPIENT_PREFIX: &str = "nobody@";
 
-/// It listens until the process ends.
+/// The mock remote server. It listens until the process ends.
 pub struct Receiver {
-    /// Where it listens.
+    /// The port on which the receiver listens.
     pub port: u16,
     shared: Arc<Shared>,
 }
@@ -26,10 +26,10 @@ struct Shared {
     changed: Condvar,
 }
 
-/// What it has seen.
+/// What the receiver has seen.
 #[derive(Default)]
 pub(super) struct State {
-    /// How often each message has come.
+    /// How often each message has arrived.
     pub(super) arrivals: BTreeMap<u64, u32>,
     /// The messages that came over a suspect connection.
     pub(super) in_flight: BTreeSet<u64>,
@@ -41,7 +41,7 @@ pub(super) struct State {
     pub(super) held: usize,
     /// Connections so far.
     pub(super) connections: u64,
-    /// Connections with a lower number than this may belong to a node that is struck.
+    /// Connections with a lower number than this may belong to the failed node.
     pub(super) suspect_below: u64,
 }
 
@@ -49,7 +49,7 @@ impl Receiver {
     /// Begins to listen.
     ///
     /// # Errors
-    /// When there is no port.
+    /// When no port can be bound.
     pub fn start() -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
         let receiver = Self {
@@ -67,23 +67,23 @@ impl Receiver {
         Ok(receiver)
     }
 
-    /// Puts off all recipients from now on, or no longer.
+    /// Sets whether all recipients are deferred.
     pub fn defer(&self, is_deferring: bool) {
-        self.with(|state| state.is_deferring = is_deferring);
+        self.with_state(|state| state.is_deferring = is_deferring);
     }
 
-    /// Waits for the message with this number. Returns the number of each one that has come, and how often it has.
+    /// Waits for the message with this number. Returns the number and arrival count of each message received.
     #[must_use]
-    pub fn arrivals_with(&self, number: u64) -> Vec<(u64, u32)> {
+    pub fn wait_for_arrival(&self, number: u64) -> Vec<(u64, u32)> {
         self.wait_until(|state| state.arrivals.contains_key(&number));
-        self.with(|state| state.arrivals.clone().into_iter().collect())
+        self.with_state(|state| state.arrivals.clone().into_iter().collect())
     }
 
-    pub(super) fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
-        self.shared.with(change)
+    pub(super) fn with_state<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
+        self.shared.with_state(change)
     }
 
-    /// Returns whether it came true in time.
+    /// Returns whether the condition became true before the timeout.
     pub(super) fn wait_until(&self, holds: impl Fn(&State) -> bool) -> bool {
         self.shared.wait_until(holds)
     }
@@ -91,10 +91,10 @@ impl Receiver {
 
 impl Shared {
     fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().expect("nobody panics with it")
+        self.state.lock().expect("the lock is not poisoned")
     }
 
-    fn with<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
+    fn with_state<T>(&self, change: impl FnOnce(&mut State) -> T) -> T {
         let outcome = change(&mut self.lock());
         self.changed.notify_all();
         outcome
@@ -103,12 +103,12 @@ impl Shared {
     fn wait_until(&self, holds: impl Fn(&State) -> bool) -> bool {
         let waited = self
             .changed
-            .wait_timeout_while(self.lock(), PATIENCE, |state| !holds(state));
-        !waited.expect("nobody panics with it").1.timed_out()
+            .wait_timeout_while(self.lock(), WAIT_TIMEOUT, |state| !holds(state));
+        !waited.expect("the lock is not poisoned").1.timed_out()
     }
 
     fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
-        let connection = self.with(|state| {
+        let connection = self.with_state(|state| {
             state.connections += 1;
             state.connections - 1
         });
@@ -119,15 +119,15 @@ impl Shared {
                 "QUIT" => return stream.write_all(b"221 bye\r\n"),
                 "DATA" => {
                     stream.write_all(b"354 go on\r\n")?;
-                    self.take(connection, read_message(&mut lines)?);
+                    self.accept_message(connection, read_message(&mut lines)?);
                     let replied = stream.write_all(b"250 taken\r\n");
-                    self.with(|state| state.held -= 1);
+                    self.with_state(|state| state.held -= 1);
                     replied?;
                 }
                 _ if command.starts_with("RCPT") && self.lock().is_deferring => {
                     stream.write_all(b"451 4.3.0 later\r\n")?
                 }
-                _ if command.contains(UNKNOWN) => stream.write_all(b"550 5.1.1 no such person\r\n")?,
+                _ if command.contains(UNKNOWN_RECIPIENT_PREFIX) => stream.write_all(b"550 5.1.1 no such person\r\n")?,
                 _ => stream.write_all(b"250 ok\r\n")?,
             }
         }
@@ -135,8 +135,8 @@ impl Shared {
     }
 
     /// Counts a message, and waits until it may be answered.
-    fn take(&self, connection: u64, number: u64) {
-        self.with(|state| {
+    fn accept_message(&self, connection: u64, number: u64) {
+        self.with_state(|state| {
             *state.arrivals.entry(number).or_default() += 1;
             if connection < state.suspect_below {
                 state.in_flight.insert(number);
@@ -147,7 +147,7 @@ impl Shared {
     }
 }
 
-/// The number of a message that comes whole.
+/// Reads a complete message and returns its number.
 fn read_message(lines: &mut impl Iterator<Item = io::Result<String>>) -> io::Result<u64> {
     let mut number = None;
     loop {

@@ -1,5 +1,4 @@
-//! Load: on every node some clients append and read, one thing after the other, and tell the oracle what they were
-//! told.
+//! The load: on every node, some clients append and read sequentially, and report each result to the oracle.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -15,10 +14,10 @@ use super::world::World;
 
 /// Clients on each node.
 const CLIENTS: usize = 3;
-/// Time for one request.
-const WITHIN: Duration = Duration::from_secs(6);
+/// Timeout for one request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(6);
 /// How long a group gets no writes.
-const LULL: Duration = Duration::from_secs(8);
+const QUIET_PERIOD: Duration = Duration::from_secs(8);
 
 /// Running clients.
 pub struct Load {
@@ -29,18 +28,18 @@ pub struct Load {
 /// Starts the clients.
 #[must_use]
 pub fn start(world: &Arc<World>) -> Load {
-    start_as(world, |_| true)
+    start_with_write_filter(world, |_| true)
 }
 
-/// The same, but each group gets only reads for a quarter of the time. So faults also meet groups that rest.
+/// Like [`Self::start`], but each group gets only reads for a quarter of the time, so that faults also hit idle groups.
 #[must_use]
 pub fn start_with_lulls(world: &Arc<World>) -> Load {
-    start_as(world, |group| {
-        !(simulation::elapsed().as_secs() / LULL.as_secs() + u64::from(group.0)).is_multiple_of(4)
+    start_with_write_filter(world, |group| {
+        !(simulation::elapsed().as_secs() / QUIET_PERIOD.as_secs() + u64::from(group.0)).is_multiple_of(4)
     })
 }
 
-fn start_as(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
+fn start_with_write_filter(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
     let load = Load {
         stop: Arc::default(),
         running: Arc::default(),
@@ -51,7 +50,7 @@ fn start_as(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
             let (world, stop, running) = (world.clone(), load.stop.clone(), load.running.clone());
             simulation::spawn(async move {
                 while !stop.load(Ordering::Relaxed) {
-                    if !world.is_left_alone.load(Ordering::Relaxed) {
+                    if !world.clients_paused.load(Ordering::Relaxed) {
                         step(&world, node, takes_writes).await;
                     }
                     simulation::sleep(Duration::from_millis(1 + world.random(40))).await;
@@ -64,7 +63,7 @@ fn start_as(world: &Arc<World>, takes_writes: fn(GroupId) -> bool) -> Load {
 }
 
 impl Load {
-    /// Lets every client finish what it is at.
+    /// Stops the clients once each has finished its current request.
     pub async fn stop(self) {
         self.stop.store(true, Ordering::Relaxed);
         while self.running.load(Ordering::Relaxed) > 0 {
@@ -86,11 +85,11 @@ async fn step(world: &Arc<World>, node: usize, takes_writes: fn(GroupId) -> bool
     let with_blob = world.random(3) == 0;
     let value = world.oracle.begin(group, key, with_blob);
     let outcome = append(&replicator, group, key, value, with_blob).await;
-    let same_start = world.machines[node].replicator().is_some_and(|(now, _)| now == start);
+    let is_same_incarnation = world.machines[node].replicator().is_some_and(|(now, _)| now == start);
     match outcome {
-        Ok(position) if same_start => world.oracle.acknowledged(value, position),
-        Err(ProposeError::NotDone { .. }) if same_start => world.oracle.not_done(value),
-        // A client of a node that died in between was told nothing.
+        Ok(position) if is_same_incarnation => world.oracle.acknowledged(value, position),
+        Err(ProposeError::NotDone { .. }) if is_same_incarnation => world.oracle.not_done(value),
+        // If the node died meanwhile, its client got no answer.
         _ => world.oracle.unknown(value),
     }
 }
@@ -105,7 +104,7 @@ pub fn body(value: u64) -> Vec<u8> {
 /// Appends one value; returns its position in the list.
 ///
 /// # Errors
-/// What the proposal came to.
+/// The proposal's error.
 pub async fn append(
     replicator: &Replicator<SimTypes>,
     group: GroupId,
@@ -115,35 +114,40 @@ pub async fn append(
 ) -> Result<u64, ProposeError> {
     let command = journal::append(replicator.level(group), key, value);
     let blob = with_blob.then(|| {
-        piece::encode(&body(value), piece::PiecePlace::Whole)
+        piece::encode(&body(value), piece::PiecePosition::Whole)
             .expect("one piece")
             .record
     });
     propose(replicator, group, Command { blob, ..command }).await
 }
 
-/// Has a group apply a command of [`journal::append`]; returns the position of the value in its list.
+/// Proposes a command from [`journal::append`] to a group. Returns the position of the value in its list.
 ///
 /// # Errors
-/// What the proposal came to.
+/// The proposal's error.
 pub(super) async fn propose(
     replicator: &Replicator<SimTypes>,
     group: GroupId,
     command: Command,
 ) -> Result<u64, ProposeError> {
-    let applied = replicator.propose(group, command, WITHIN).await?;
+    let applied = replicator.propose(group, command, REQUEST_TIMEOUT).await?;
     Ok(journal::position(&applied.reply))
 }
 
-/// A linearizable read. Tells the oracle what it should and what it does show.
+/// Performs a linearizable read, and gives the oracle the expected and the actual result.
 async fn read(world: &Arc<World>, node: usize, replicator: &Replicator<SimTypes>, group: GroupId, key: u8) {
     let journal = world.journal(&world.machines[node]);
     let promised = world.oracle.promised(group, key);
-    let Ok(token) = replicator.read_index(group, WITHIN).await else {
+    let Ok(token) = replicator.read_index(group, REQUEST_TIMEOUT).await else {
         return;
     };
-    let Ok(answer) = replicator.query(group, token, Bytes::from(vec![key]), WITHIN).await else {
+    let Ok(answer) = replicator
+        .query(group, token, Bytes::from(vec![key]), REQUEST_TIMEOUT)
+        .await
+    else {
         return;
     };
-    world.oracle.saw(group, key, &promised, &journal.items(&answer.reply));
+    world
+        .oracle
+        .check_read(group, key, &promised, &journal.items(&answer.reply));
 }

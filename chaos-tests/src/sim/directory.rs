@@ -1,27 +1,28 @@
-//! The directory of a simulated cluster: the product's state machine, with its commands and refusals, on one replica in memory.
+//! The directory of a simulated cluster: the product's state machine, with its commands and rejections, on one in-memory replica.
 //!
-//! The simulator has no system group. So every machine reads the latest rows at once, and no fault reaches them.
+//! The simulator has no system group. Every machine therefore reads the latest rows at once, and faults do not affect them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 
-use directory::{
-    AdvanceReplica, ChangeError, DirectoryCommand, DirectoryMachine, DrainShelf, Found, NewNode, NewReplica, NewShelf,
-    Read, Rejection, RetireReplicas, Topology,
+use cluster_directory::{
+    AdvanceReplica, BootstrapCluster, ChangeError, DirectoryCommand, DirectoryMachine, DrainShelf, NewNode, NewReplica,
+    NewShelf, Read, Rejection, RetireReplicas, Topology,
 };
 use futures::FutureExt;
 use mail_model::{ClusterId, GroupId, Level, LevelMark, NodeId, ReplicaId, ShelfId};
 use placement::{
-    Assignment, GroupPlan, Groups, Labels, ReplicaPlace, Spot, Stage, by_group, is_whole, vacancies, wanted_members,
+    Assignment, GroupPlan, Groups, Labels, ReplicaPlace, ShelfSite, Stage, by_group, is_complete_group, vacancies,
+    wanted_members,
 };
 use replication::testing::{MemoryGroups, MemoryReplica};
 
 use super::levels::Levels;
 use super::world::{World, lock, wall_ms};
 
-/// A founding has to name a replica of the system group. That one is on no machine, and [`Rows`] leaves it out.
-const NOWHERE: (ReplicaId, ReplicaPlace) = (
+/// A bootstrap must name a replica of the system group. This one is on no machine, and [`Rows`] omits it.
+const SYSTEM_REPLICA: (ReplicaId, ReplicaPlace) = (
     ReplicaId(10_000),
     ReplicaPlace {
         node: NodeId([0; 16]),
@@ -29,33 +30,33 @@ const NOWHERE: (ReplicaId, ReplicaPlace) = (
     },
 );
 
-/// See the module.
+/// The simulated cluster's directory.
 pub struct Directory {
     system_group: Arc<MemoryGroups<DirectoryMachine>>,
     rows: Mutex<Arc<Rows>>,
     successions: AtomicUsize,
-    /// Whether intact replicas move. They do while faults go on, and stand still while the oracle looks at them.
-    pub(super) moves_intact: AtomicBool,
-    /// Levels of the cluster and the groups. They go one beyond those that the product's directory knows.
+    /// Whether intact replicas move. They move while faults are injected, but not while the oracle inspects them.
+    pub(super) moves_intact_replicas: AtomicBool,
+    /// Levels of the cluster and the groups. They go one level beyond the highest that the product's directory supports.
     pub levels: Levels,
 }
 
-/// What the directory says at one moment.
+/// A snapshot of the directory.
 pub(super) struct Rows {
     pub(super) topology: Topology,
     pub(super) nodes: BTreeSet<NodeId>,
-    pub(super) spots: Vec<Spot>,
+    pub(super) sites: Vec<ShelfSite>,
     pub(super) replicas: Vec<Assignment>,
     pub(super) groups: Groups,
 }
 
 impl Rows {
     fn read(system_group: &Arc<MemoryGroups<DirectoryMachine>>) -> Self {
-        let directory = directory::Directory::new(system_group.clone());
-        let topology = at_once(directory.topology(Read::Fresh)).expect("it is in memory");
-        let topology = topology.expect("it is founded");
-        let shelves = topology.shelves.iter().filter(|info| info.id != NOWHERE.1.shelf);
-        let spots = Vec::from_iter(shelves.map(|info| Spot {
+        let directory = cluster_directory::Directory::new(system_group.clone());
+        let topology = expect_ready(directory.topology(Read::Fresh)).expect("an in-memory read succeeds");
+        let topology = topology.expect("the cluster is bootstrapped");
+        let shelves = topology.shelves.iter().filter(|info| info.id != SYSTEM_REPLICA.1.shelf);
+        let sites = Vec::from_iter(shelves.map(|info| ShelfSite {
             node: info.record.node,
             shelf: info.id,
             labels: Labels::default(),
@@ -69,16 +70,16 @@ impl Rows {
             row.lost_ms.take_if(|ms| Some(*ms) != last_ms);
         }
         Self {
-            nodes: spots.iter().map(|spot| spot.node).collect(),
+            nodes: sites.iter().map(|site| site.node).collect(),
             groups: by_group(&replicas),
             topology,
-            spots,
+            sites,
             replicas,
         }
     }
 
     pub(super) fn has_shelf(&self, shelf: ShelfId) -> bool {
-        self.spots.iter().any(|spot| spot.shelf == shelf)
+        self.sites.iter().any(|spot| spot.shelf == shelf)
     }
 
     /// The replicas that are not retired.
@@ -87,12 +88,12 @@ impl Rows {
     }
 }
 
-fn at_once<T>(call: impl Future<Output = T>) -> T {
-    call.now_or_never().expect("a group in memory waits for nothing")
+fn expect_ready<T>(call: impl Future<Output = T>) -> T {
+    call.now_or_never().expect("an in-memory group answers immediately")
 }
 
-fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
-    let places = || places.iter().chain([&NOWHERE.1]);
+fn bootstrap_command(places: &[ReplicaPlace], groups: &[GroupPlan]) -> BootstrapCluster {
+    let places = || places.iter().chain([&SYSTEM_REPLICA.1]);
     let names: BTreeMap<_, _> = places().map(|place| (place.node, place.node.to_string())).collect();
     let shelf = |place: &ReplicaPlace| NewShelf {
         id: place.shelf,
@@ -100,7 +101,7 @@ fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
         name: place.shelf.to_string(),
     };
     let voters = groups.iter().map(|plan| (plan.group, &plan.voters[..]));
-    let voters: BTreeMap<_, _> = voters.chain([(GroupId::SYSTEM, &[NOWHERE][..])]).collect();
+    let voters: BTreeMap<_, _> = voters.chain([(GroupId::SYSTEM, &[SYSTEM_REPLICA][..])]).collect();
     let replicas = voters.iter().flat_map(|(&group, voters)| {
         voters.iter().map(move |(id, place)| NewReplica {
             id: *id,
@@ -109,7 +110,7 @@ fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
             learner: false,
         })
     });
-    Found {
+    BootstrapCluster {
         cluster: ClusterId([1; 16]),
         version: 1,
         nodes: names.into_iter().map(|(id, name)| NewNode { id, name }).collect(),
@@ -123,20 +124,20 @@ fn founding(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Found {
 }
 
 impl Directory {
-    /// As the groups are founded.
-    pub(super) fn of(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
+    /// Creates the directory for the groups as they are bootstrapped.
+    pub(super) fn bootstrapped(places: &[ReplicaPlace], groups: &[GroupPlan]) -> Self {
         let mut replica = MemoryReplica::new(GroupId::SYSTEM);
-        (replica.level, replica.now_ms) = (Level::KNOWN, wall_ms());
+        (replica.level, replica.now_ms) = (Level::MAX_SUPPORTED, wall_ms());
         let system_group = Arc::new(MemoryGroups::new([replica]));
-        let directory = directory::Directory::new(system_group.clone());
-        at_once(directory.change(founding(places, groups))).expect("the shape is possible");
+        let directory = cluster_directory::Directory::new(system_group.clone());
+        expect_ready(directory.change(bootstrap_command(places, groups))).expect("the shape is possible");
         let rows = Rows::read(&system_group);
         Self {
-            levels: Levels::of(rows.nodes.iter().copied(), rows.groups.keys().copied()),
+            levels: Levels::bootstrapped(rows.nodes.iter().copied(), rows.groups.keys().copied()),
             rows: Mutex::new(Arc::new(rows)),
             system_group,
             successions: AtomicUsize::new(0),
-            moves_intact: AtomicBool::new(false),
+            moves_intact_replicas: AtomicBool::new(false),
         }
     }
 
@@ -147,13 +148,13 @@ impl Directory {
     /// Applies a command.
     ///
     /// # Errors
-    /// Why the directory refuses it.
+    /// The directory's reason for rejecting it.
     pub(super) fn change(&self, command: impl Into<DirectoryCommand>) -> Result<(), Rejection> {
-        // No two entries have the same time, so there is one last loss.
+        // Give every entry a distinct time, so that exactly one loss is the latest.
         self.system_group.replica(GroupId::SYSTEM, |replica| {
             replica.now_ms = wall_ms().max(replica.now_ms + 1);
         });
-        match at_once(directory::Directory::new(self.system_group.clone()).change(command)) {
+        match expect_ready(cluster_directory::Directory::new(self.system_group.clone()).change(command)) {
             Ok(_) => *lock(&self.rows) = Arc::new(Rows::read(&self.system_group)),
             Err(ChangeError::Rejected(rejection)) => return Err(rejection),
             Err(error) => panic!("a group in memory fails: {error}"),
@@ -161,14 +162,14 @@ impl Directory {
         Ok(())
     }
 
-    /// Applies a command that was decided on the latest rows. Panics if the directory refuses it.
+    /// Applies a command that was decided on the latest rows. Panics if the directory rejects it.
     #[track_caller]
-    pub(super) fn enter(&self, command: impl Into<DirectoryCommand>) {
+    pub(super) fn must_apply(&self, command: impl Into<DirectoryCommand>) {
         let command = command.into();
         assert_eq!(self.change(command.clone()), Ok(()), "{command:?}");
     }
 
-    /// Gives replicas up: all of them, or none if a group needs one.
+    /// Gives up all of these replicas, or none if a group needs one of them.
     pub(super) fn give_up(&self, replicas: impl IntoIterator<Item = ReplicaId>) -> Result<(), Rejection> {
         self.change(RetireReplicas {
             replicas: replicas.into_iter().collect(),
@@ -176,66 +177,69 @@ impl Directory {
         })
     }
 
-    /// A replica has come to a stage, unless it was given up meanwhile.
+    /// Records that a replica has reached a stage, unless it was given up meanwhile.
     pub(super) fn advance(&self, replica: ReplicaId, stage: Stage) {
         let rows = self.rows();
         let Some(row) = rows.live().find(|row| row.replica == replica && row.stage < stage) else {
             return;
         };
-        self.enter(AdvanceReplica { replica, stage });
+        self.must_apply(AdvanceReplica { replica, stage });
         if stage == Stage::Member && row.succeeds.is_some() {
             self.successions.fetch_add(1, Ordering::Relaxed);
         }
     }
 
-    /// How many successors have taken a place.
+    /// Returns how many successors have replaced another replica.
     #[must_use]
     pub fn successions(&self) -> usize {
         self.successions.load(Ordering::Relaxed)
     }
 
-    /// Whether every group has all its replicas, and none is on its way.
+    /// Whether every group has all its replicas, and none is being moved.
     #[must_use]
-    pub fn is_whole(&self) -> bool {
-        self.rows().groups.iter().all(|(group, rows)| is_whole(rows, *group))
+    pub fn is_fully_replicated(&self) -> bool {
+        self.rows()
+            .groups
+            .iter()
+            .all(|(group, rows)| is_complete_group(rows, *group))
     }
 
-    /// What is on its way, and whose place is vacant.
-    pub(super) fn in_motion(&self) -> Vec<Assignment> {
-        let all = self.rows();
-        let vacant = all.groups.iter().flat_map(|(group, rows)| vacancies(rows, *group));
-        let on_its_way = all.live().filter(|row| row.stage != Stage::Member);
-        vacant.chain(on_its_way.copied()).collect()
+    /// Returns the replicas that are being moved, and those that still lack a replacement.
+    pub(super) fn moving_replicas(&self) -> Vec<Assignment> {
+        let snapshot = self.rows();
+        let vacant = snapshot.groups.iter().flat_map(|(group, rows)| vacancies(rows, *group));
+        let joining = snapshot.live().filter(|row| row.stage != Stage::Member);
+        vacant.chain(joining.copied()).collect()
     }
 
-    /// The groups that take requests.
+    /// Returns the groups that accept requests.
     pub(super) fn open_groups(&self) -> Vec<GroupId> {
         let rows = self.rows();
         let (groups, forming) = (rows.groups.keys(), &rows.topology.seats.forming);
         groups.filter(|group| !forming.contains(group)).copied().collect()
     }
 
-    /// Lets intact replicas move, or stops that. Cancels every drain.
-    pub(super) fn let_intact_move(&self, may_move: bool) {
-        self.moves_intact.store(may_move, Ordering::Relaxed);
+    /// Enables or disables moves of intact replicas. Cancels every drain.
+    pub(super) fn allow_intact_moves(&self, may_move: bool) {
+        self.moves_intact_replicas.store(may_move, Ordering::Relaxed);
         self.drain_only(None);
     }
 
-    /// Drains a shelf of `group`, in place of the last one. Returns whether the group has another shelf to move to.
+    /// Drains a shelf of `group`, replacing the previous drain. Returns whether the group has another shelf to move to.
     pub(super) fn drain(&self, world: &World, group: GroupId) -> bool {
         let rows = self.rows();
         let members: Vec<_> = wanted_members(&rows.replicas, group).into_values().collect();
         let (place, _) = world.pick(&members);
-        let has_spare = rows.spots.len() > members.len();
+        let has_spare = rows.sites.len() > members.len();
         self.drain_only(has_spare.then_some(place.shelf));
         has_spare
     }
 
-    fn drain_only(&self, wanted: Option<ShelfId>) {
+    fn drain_only(&self, target_shelf: Option<ShelfId>) {
         for info in &self.rows().topology.shelves {
-            let (shelf, drained) = (info.id, Some(info.id) == wanted);
+            let (shelf, drained) = (info.id, Some(info.id) == target_shelf);
             if info.record.drained != drained {
-                self.enter(DrainShelf {
+                self.must_apply(DrainShelf {
                     shelf,
                     drained,
                     accept_risk: false,

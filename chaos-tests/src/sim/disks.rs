@@ -1,22 +1,22 @@
-//! Disks that fail calls, misread, or have no room, and what mends them: whoever starts their node again.
+//! Disks that fail calls, misread, or are full. Restarting their node repairs them.
 //!
-//! Invariant: nothing of this changes what is durable. What is damaged for good is up to [`super::forget`] and
-//! [`super::rules`], which see to it that a majority stays good.
+//! Invariant: these faults do not change durable data. Permanent damage is left to [`super::lost_tail`] and [`super::rules`],
+//! which ensure that a majority stays intact.
 
 use shelf::{ErrorClass, MemFaults};
 
 use super::nemesis;
 use super::world::{Machine, Running, World};
 
-/// Reads that go wrong in a row, at most; some of them are more than a shelf tries.
+/// Maximum consecutive bad reads. Some counts exceed the number of a shelf's retries.
 const MISREADS_MAX: u64 = 12;
 
-/// Spoils one disk of a machine, and says how.
-pub(super) fn spoil(world: &World, machine: &Machine) -> &'static str {
+/// Injects a fault into one disk of a machine, and returns the fault's name.
+pub(super) fn inject_fault(world: &World, machine: &Machine) -> &'static str {
     let (_, disk) = world.pick(&machine.disks);
     let mut faults = disk.faults();
     let class = *world.pick(&[ErrorClass::Link, ErrorClass::Medium]);
-    let what = match world.random(5) {
+    let fault_name = match world.random(5) {
         0 => {
             faults.fail_writes = Some(class);
             "failing writes"
@@ -39,20 +39,19 @@ pub(super) fn spoil(world: &World, machine: &Machine) -> &'static str {
         }
     };
     disk.set_faults(faults);
-    what
+    fault_name
 }
 
-/// Ends what runs of a machine of which a shelf has failed, as far as that is not over: a shelf is opened again with its node
-/// here.
-pub(super) fn end_failed(world: &World, machine: &Machine) {
+/// Stops a machine that is still running with a failed shelf. In the simulator, a shelf reopens only when its node restarts.
+pub(super) fn stop_if_shelf_failed(world: &World, machine: &Machine) {
     let has_failed = |running: Running| running.shelves.values().any(|shelf| shelf.failure().is_some());
     if machine.running().is_some_and(has_failed) {
-        world.crash(machine, nemesis::some_crash(world));
+        world.crash(machine, nemesis::random_crash(world));
     }
 }
 
-/// Mends the disks of a machine, but for those that hang or lie.
-pub(super) fn mend(machine: &Machine) {
+/// Clears the faults of a machine's disks, except hangs and lies.
+pub(super) fn clear_faults(machine: &Machine) {
     for (_, disk) in &machine.disks {
         let faults = disk.faults();
         disk.set_faults(MemFaults {

@@ -1,5 +1,5 @@
-//! Disks that hang, one at a time: no write on them is synced any more, and nothing says so. No group may wait for such a
-//! disk, whether it leads there or not (DESIGN P4).
+//! Hangs one disk at a time: its writes are never synced, and no error is reported. No group may wait for such a disk, even if
+//! its leader is on it (DESIGN P4).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -12,22 +12,22 @@ use super::oracle::Violation;
 use super::world::World;
 
 /// How long a disk hangs.
-const HANGS: Duration = Duration::from_secs(10);
+const HANG_DURATION: Duration = Duration::from_secs(10);
 /// How long a group may take for a write meanwhile.
-const GOES_ON_WITHIN: Duration = Duration::from_secs(1);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Lets every disk hang once.
+/// Hangs every disk once.
 ///
 /// # Errors
-/// When a write waits for it.
+/// When a write waits for the hanging disk.
 pub async fn hang_each(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
     let mut faults = BTreeMap::new();
     for (_, disk) in world.machines.iter().flat_map(|machine| &machine.disks) {
         let mut hanging = disk.faults();
         hanging.stalled = true;
         disk.set_faults(hanging.clone());
-        let end = simulation::elapsed() + HANGS;
-        while simulation::elapsed() < end {
+        let deadline = simulation::elapsed() + HANG_DURATION;
+        while simulation::elapsed() < deadline {
             write_everywhere(world).await?;
             simulation::sleep(Duration::from_millis(world.random(400))).await;
         }
@@ -46,8 +46,7 @@ pub(super) async fn write_everywhere(world: &Arc<World>) -> Result<(), Violation
         for plan in &world.groups {
             let group = plan.group;
             let value = world.oracle.begin(group, 0, true);
-            let appended =
-                simulation::timeout(GOES_ON_WITHIN, client::append(&replicator, group, 0, value, true)).await;
+            let appended = simulation::timeout(WRITE_TIMEOUT, client::append(&replicator, group, 0, value, true)).await;
             let what = match appended {
                 Some(Ok(position)) => {
                     world.oracle.acknowledged(value, position);
@@ -56,7 +55,7 @@ pub(super) async fn write_everywhere(world: &Arc<World>) -> Result<(), Violation
                 Some(Err(error)) => error.to_string(),
                 None => "a write waits".to_owned(),
             };
-            return Err(Violation::HeldUp { group, what });
+            return Err(Violation::BlockedByDisk { group, what });
         }
     }
     Ok(())

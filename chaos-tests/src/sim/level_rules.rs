@@ -1,5 +1,5 @@
-//! The rules of levels, each with a course of events that shows when it is not there, as in [`rules`]. On three nodes with one
-//! group: the first ones have the newer program, the others the older one.
+//! The rules of levels, each with a scenario that fails without the rule, as in [`rules`]. The scenarios use three nodes and one
+//! group. The first nodes run the newer release, and the others the older one.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -10,34 +10,34 @@ use replication::simulation;
 use replication::{Command, GroupClient};
 use shelf::Crash;
 
-use super::journal::{self, NEXT, Part};
+use super::journal::{self, NEXT_LEVEL, Part};
 use super::oracle::{self, Violation};
-use super::unfit::{SEEN_TO, set_unfit};
+use super::unfit::{HANDOVER_TIMEOUT, set_unfit};
 use super::world::{Machine, World};
-use super::{HEAL, Report, Shape, client, hang, nemesis, rules};
+use super::{HEAL_TIMEOUT, Report, Shape, client, hang, nemesis, rules};
 
-/// In so long every shelf has synced what it had been asked to.
-const SYNCED: Duration = Duration::from_millis(50);
+/// Enough time for every shelf to finish its pending syncs.
+const SYNC_WAIT: Duration = Duration::from_millis(50);
 
-/// What keeps programs of different ages from harming each other.
+/// A rule that lets different releases coexist safely.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LevelRule {
-    /// The cluster goes on to a level only when every node's program knows it.
+    /// The cluster advances to a level only when every node's release supports it.
     KnownToAll,
-    /// A group takes up a level only when most of its shelves have been marked with it.
+    /// A group adopts a level only when most of its shelves have been marked with it.
     MarkedBefore,
-    /// A leader refuses a command of a level that its group has not taken up.
+    /// A leader rejects a command of a level that its group has not adopted.
     NothingAboveGroup,
-    /// This follows the level of the group, and not what a program knows.
+    /// This part depends on the group's level, and not on the level that the release supports.
     Follows(Part),
-    /// A program takes nothing of a level that it does not know.
+    /// A release accepts nothing of a level that it does not support.
     NothingNewer,
-    /// A shelf says which level there may be on it, and an older program does not start there.
+    /// A shelf records the highest level that it may contain, and an older release does not start on that shelf.
     ShelfSaysLevel,
 }
 
 impl LevelRule {
-    /// All of them.
+    /// All rules.
     pub const ALL: &[Self] = &[
         Self::KnownToAll,
         Self::MarkedBefore,
@@ -50,8 +50,8 @@ impl LevelRule {
         Self::ShelfSaysLevel,
     ];
 
-    /// How many of the three machines have the newer program.
-    fn newer_programs(self) -> usize {
+    /// How many of the three machines have the newer release.
+    fn newer_release_count(self) -> usize {
         match self {
             Self::MarkedBefore | Self::ShelfSaysLevel => 3,
             Self::Follows(Part::Frames) => 1,
@@ -60,10 +60,10 @@ impl LevelRule {
     }
 }
 
-/// Runs the events that a rule is for.
+/// Runs the scenario of a rule.
 ///
 /// # Errors
-/// The first thing that did not hold: always, unless the rule is in force.
+/// The first violation. There is always one unless the rule is in force.
 pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Violation> {
     let shape = Shape {
         groups: 1,
@@ -72,70 +72,70 @@ pub fn run(seed: u64, rule: LevelRule, is_in_force: bool) -> Result<Report, Viol
     simulation::run(seed, async move {
         let world = Arc::new(World::new(seed, shape));
         if !is_in_force {
-            world.take_out(rule);
+            world.disable_rule(rule);
         }
-        for machine in &world.machines[..rule.newer_programs()] {
-            machine.install(NEXT);
+        for machine in &world.machines[..rule.newer_release_count()] {
+            machine.install(NEXT_LEVEL);
         }
         world.start_all().await?;
         nemesis::heal(&world).await?;
-        until(|| world.directory.levels.know_all()).await;
+        wait_until(|| world.directory.levels.all_announced()).await;
         match rule {
             LevelRule::KnownToAll => raise(&world, is_in_force),
-            LevelRule::MarkedBefore => go_back_before_it_is_taken_up(&world).await?,
-            LevelRule::NothingAboveGroup => take_group_for_newer(&world, is_in_force).await,
-            LevelRule::Follows(Part::Frames) => lead_from(&world, &world.machines[1..]).await,
+            LevelRule::MarkedBefore => downgrade_before_level_is_adopted(&world).await?,
+            LevelRule::NothingAboveGroup => propose_above_group_level(&world, is_in_force).await,
+            LevelRule::Follows(Part::Frames) => move_leaders_to(&world, &world.machines[1..]).await,
             LevelRule::Follows(_) => write_and_compare(&world).await?,
             LevelRule::NothingNewer => {
                 raise(&world, true);
                 write_and_compare(&world).await?;
             }
-            LevelRule::ShelfSaysLevel => go_back_after_it_is_taken_up(&world).await?,
+            LevelRule::ShelfSaysLevel => downgrade_after_level_is_adopted(&world).await?,
         }
         nemesis::heal(&world).await?;
         oracle::scan(&world).await
     })
 }
 
-/// Waits for something that happens in any case.
-async fn until(is_so: impl Fn() -> bool) {
-    let end = simulation::elapsed() + HEAL;
-    while !is_so() && simulation::elapsed() < end {
+/// Waits for a condition that is certain to become true.
+async fn wait_until(condition: impl Fn() -> bool) {
+    let deadline = simulation::elapsed() + HEAL_TIMEOUT;
+    while !condition() && simulation::elapsed() < deadline {
         simulation::sleep(Duration::from_millis(5)).await;
     }
 }
 
-/// Clients write, and after that the replicas have to have the same state.
+/// Lets clients write, and then checks that the replicas have the same state.
 async fn write_and_compare(world: &Arc<World>) -> Result<(), Violation> {
     rules::write_for_a_while(world).await;
     oracle::check_states(world, world.groups[0].group).await
 }
 
-/// Has the groups led from some machines, and not from the others.
-async fn lead_from(world: &World, leading: &[Machine]) {
+/// Moves the leadership of all groups to the `leading` machines.
+async fn move_leaders_to(world: &World, leading: &[Machine]) {
     for machine in &world.machines {
         let leads = leading.iter().any(|one| one.id == machine.id);
         let shelves = machine.disks.iter().map(|(shelf, _)| *shelf);
         set_unfit(machine, shelves.filter(|_| !leads).collect());
     }
-    simulation::sleep(SEEN_TO).await;
+    simulation::sleep(HANDOVER_TIMEOUT).await;
 }
 
-/// Somebody raises the level of the cluster, which one of the programs does not know.
-fn raise(world: &World, asks: bool) {
-    world.old_ones_stay.store(true, Ordering::Relaxed);
-    match asks {
-        // It may be refused.
+/// Tries to raise the cluster to a level that one of the releases does not support.
+fn raise(world: &World, checks_nodes: bool) {
+    world.keep_old_releases.store(true, Ordering::Relaxed);
+    match checks_nodes {
+        // The directory may refuse the raise.
         true => drop(world.directory.levels.raise()),
-        false => world.directory.levels.raise_blindly(),
+        false => world.directory.levels.raise_unchecked(),
     }
 }
 
-/// Installs the older program on some machines, of which `crash` leaves something, and starts them.
-async fn go_back(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Result<(), Violation> {
+/// Downgrades some machines to the older release and restarts them. `crash` determines which data survives.
+async fn downgrade(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Result<(), Violation> {
     for machine in machines {
         world.crash(machine, crash);
-        machine.install(Level::KNOWN);
+        machine.install(Level::MAX_SUPPORTED);
     }
     for machine in machines {
         world.start(machine).await?;
@@ -143,47 +143,46 @@ async fn go_back(world: &Arc<World>, machines: &[Machine], crash: Crash) -> Resu
     Ok(())
 }
 
-/// Two of three nodes get the older program back in the moment in which the level is raised. As long as they run, the group has to
-/// take writes.
-async fn go_back_before_it_is_taken_up(world: &Arc<World>) -> Result<(), Violation> {
+/// Two of three nodes are downgraded just as the level is raised. While they run, the group must accept writes.
+async fn downgrade_before_level_is_adopted(world: &Arc<World>) -> Result<(), Violation> {
     let (newer, older) = world.machines.split_at(1);
-    world.old_ones_stay.store(true, Ordering::Relaxed);
-    world.directory.levels.raise_blindly();
-    go_back(world, older, Crash::KeepAll).await?;
-    lead_from(world, newer).await;
+    world.keep_old_releases.store(true, Ordering::Relaxed);
+    world.directory.levels.raise_unchecked();
+    downgrade(world, older, Crash::KeepAll).await?;
+    move_leaders_to(world, newer).await;
     hang::write_everywhere(world).await?;
-    world.old_ones_stay.store(false, Ordering::Relaxed);
+    world.keep_old_releases.store(false, Ordering::Relaxed);
     Ok(())
 }
 
-/// A node takes the group to be at a level that it has not taken up, as after it went on from an old copy, and encodes for that.
-/// Without the rule the leader does not hear of which level the command is.
-async fn take_group_for_newer(world: &World, is_in_force: bool) {
+/// A node encodes a command for a level that its group has not adopted, as it could after continuing from an old copy. Without
+/// the rule, the leader does not learn the command's level.
+async fn propose_above_group_level(world: &World, is_in_force: bool) {
     let (group, machine) = (world.groups[0].group, &world.machines[0]);
     let Some((_, replicator)) = machine.replicator() else {
         return;
     };
     let value = world.oracle.begin(group, 0, false);
-    let command = journal::append(NEXT, 0, value);
+    let command = journal::append(NEXT_LEVEL, 0, value);
     let level = if is_in_force { command.level } else { Level::FIRST };
-    // What becomes of it is not known to anybody.
+    // The outcome is unknown.
     let _ = client::propose(&replicator, group, Command { level, ..command }).await;
 }
 
-/// A node gets the older program back after its group has taken up the level, of which its disk has the entry in its log and nothing
-/// in its rows.
-async fn go_back_after_it_is_taken_up(world: &Arc<World>) -> Result<(), Violation> {
+/// A node is downgraded after its group has adopted the level. Its disk has that entry in the log, but nothing of the level in
+/// its rows.
+async fn downgrade_after_level_is_adopted(world: &Arc<World>) -> Result<(), Violation> {
     let (group, machine) = (world.groups[0].group, &world.machines[2]);
-    world.directory.levels.raise_blindly();
-    let has_taken_up = |machine: &Machine| {
+    world.directory.levels.raise_unchecked();
+    let has_adopted_level = |machine: &Machine| {
         let replicator = machine.replicator();
-        replicator.is_some_and(|(_, replicator)| replicator.level(group) >= NEXT)
+        replicator.is_some_and(|(_, replicator)| replicator.level(group) >= NEXT_LEVEL)
     };
-    until(|| has_taken_up(machine)).await;
-    simulation::sleep(SYNCED).await;
-    world.old_ones_stay.store(true, Ordering::Relaxed);
-    go_back(world, std::slice::from_ref(machine), Crash::LoseUnsynced).await?;
+    wait_until(|| has_adopted_level(machine)).await;
+    simulation::sleep(SYNC_WAIT).await;
+    world.keep_old_releases.store(true, Ordering::Relaxed);
+    downgrade(world, std::slice::from_ref(machine), Crash::LoseUnsynced).await?;
     write_and_compare(world).await?;
-    world.old_ones_stay.store(false, Ordering::Relaxed);
+    world.keep_old_releases.store(false, Ordering::Relaxed);
     Ok(())
 }

@@ -1,10 +1,10 @@
-//! Machines whose programs know different levels, and the way of the cluster from one level to the next
-//! (`docs/developer/levels.md`). The simulator keeps what the cluster's directory has of levels, and every machine does about it
-//! what the product's nodes do (`node/src/boot/levels.rs`, `node/src/upkeep/levels.rs`), by the same functions.
+//! Simulates machines whose releases support different levels, and the cluster's upgrade from one level to the next
+//! (`docs/developer/levels.md`). The simulator holds the directory's level state. Every machine acts on that state with the same
+//! functions as the product's nodes (`node/src/boot/levels.rs`, `node/services/membership/src/upkeep/levels.rs`).
 //!
 //! Invariants
-//! - A program that is too old for one of its disks does not start.
-//! - One that is too old for the cluster ends when it hears of that, and somebody installs a newer one.
+//! - A release that is too old for one of the machine's disks does not start.
+//! - A release that is too old for the cluster exits when it learns that, and a newer one is installed.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
@@ -12,37 +12,37 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use futures::FutureExt;
-use mail_model::{GroupId, Level, LevelMark, NodeId, NotRaised, may_raise};
+use mail_model::{GroupId, Level, LevelMark, NodeId, RaiseLevelError, may_raise};
 use replication::Replicator;
 use replication::simulation::{self, SimTypes};
 use shelf::Crash;
 
-use super::journal::NEXT;
+use super::journal::NEXT_LEVEL;
 use super::oracle::Violation;
 use super::world::{Machine, Running, World};
 use super::{disks, nemesis};
 
-/// How long a machine waits for a group to take up a level before it looks after other things.
-const TAKEN_UP_WITHIN: Duration = Duration::from_secs(2);
+/// How long a machine waits for a group to adopt a level before it continues with other work.
+const ADOPT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What the directory has of levels.
+/// The directory's level state.
 pub struct Levels(Mutex<Rows>);
 
 struct Rows {
     cluster: Level,
-    /// The level that somebody tries to bring the cluster to, again and again.
-    wanted: Level,
-    /// All nodes, each with what its program has said to know.
+    /// The level to which the administrator repeatedly tries to raise the cluster.
+    target: Level,
+    /// All nodes, each with the highest level that its release has announced.
     nodes: BTreeMap<NodeId, Option<Level>>,
     groups: BTreeMap<GroupId, Level>,
 }
 
 impl Levels {
-    /// Of a cluster that was founded by the older program.
-    pub(super) fn of(nodes: impl Iterator<Item = NodeId>, groups: impl Iterator<Item = GroupId>) -> Self {
+    /// Creates the state of a cluster that the older release bootstrapped.
+    pub(super) fn bootstrapped(nodes: impl Iterator<Item = NodeId>, groups: impl Iterator<Item = GroupId>) -> Self {
         Self(Mutex::new(Rows {
-            cluster: Level::KNOWN,
-            wanted: Level::KNOWN,
+            cluster: Level::MAX_SUPPORTED,
+            target: Level::MAX_SUPPORTED,
             nodes: nodes.map(|node| (node, None)).collect(),
             groups: groups.map(|group| (group, Level::FIRST)).collect(),
         }))
@@ -58,110 +58,119 @@ impl Levels {
         self.rows().cluster
     }
 
-    /// The level that a group has taken up.
+    /// Returns the level that a group has adopted.
     pub(super) fn group(&self, group: GroupId) -> Level {
         self.rows().groups.get(&group).copied().unwrap_or_default()
     }
 
-    /// Whether it is known what every program knows.
-    pub(super) fn know_all(&self) -> bool {
+    /// Whether every node has announced the level that it supports.
+    pub(super) fn all_announced(&self) -> bool {
         self.rows().nodes.values().all(Option::is_some)
     }
 
-    /// Somebody lets the cluster go on to the next level.
-    pub(super) fn raise(&self) -> Result<(), NotRaised> {
+    /// Raises the cluster to the next level.
+    pub(super) fn raise(&self) -> Result<(), RaiseLevelError> {
         let mut rows = self.rows();
         let to = rows.cluster.next();
-        let nodes = rows.nodes.iter().map(|(node, knows)| (*node, *knows));
+        let nodes = rows.nodes.iter().map(|(node, max_level)| (*node, *max_level));
         let groups = rows.groups.iter().map(|(group, level)| (*group, *level));
         may_raise(rows.cluster, nodes, groups, to)?;
         rows.cluster = to;
         Ok(())
     }
 
-    /// The same, whatever stands in the way.
-    pub(super) fn raise_blindly(&self) {
+    /// Raises the level without any checks.
+    pub(super) fn raise_unchecked(&self) {
         let mut rows = self.rows();
         rows.cluster = rows.cluster.next();
     }
 
-    /// A program says what it knows, and the highest level that its shelves say. Returns the level of the cluster.
-    fn announce(&self, node: NodeId, knows: Level, seen: Level) -> Level {
+    /// Records the highest level that a node's release supports, and the highest that its shelves record. Returns the cluster's
+    /// level.
+    fn announce(&self, node: NodeId, max_level: Level, shelf_level: Level) -> Level {
         let mut rows = self.rows();
-        rows.nodes.insert(node, Some(knows));
-        rows.cluster = rows.cluster.max(seen);
+        rows.nodes.insert(node, Some(max_level));
+        rows.cluster = rows.cluster.max(shelf_level);
         rows.cluster
     }
 
-    /// A forming group is discarded.
+    /// Forgets the level of a group that was discarded while it was forming.
     pub(super) fn forget(&self, group: GroupId) {
         self.rows().groups.remove(&group);
     }
 
-    fn note(&self, group: GroupId, level: Level) {
+    fn record_group_level(&self, group: GroupId, level: Level) {
         let mut rows = self.rows();
-        let noted = rows.groups.entry(group).or_default();
-        *noted = level.max(*noted);
+        let recorded = rows.groups.entry(group).or_default();
+        *recorded = level.max(*recorded);
     }
 }
 
-/// Gives each machine one of the two programs, before it starts for the first time.
-pub(super) fn mix(world: &World) {
+/// Gives each machine one of the two releases, before the machine starts for the first time.
+pub(super) fn assign_mixed_releases(world: &World) {
     for machine in &world.machines {
-        machine.install(if world.random(4) == 0 { Level::KNOWN } else { NEXT });
+        machine.install(if world.random(4) == 0 {
+            Level::MAX_SUPPORTED
+        } else {
+            NEXT_LEVEL
+        });
     }
 }
 
-/// Has the directory know the program of a machine, and the program the level of the cluster. Returns whether it goes on.
+/// Announces a machine's supported level to the directory, and the cluster's level to the machine. Returns whether the machine
+/// keeps running.
 pub(super) fn announce(world: &World, machine: &Machine, running: &Running) -> bool {
     let Running { replicator, shelves } = running;
-    if world.network.reaches_most(machine.id, world.members().count()) {
-        let seen = shelves
+    if world.network.reaches_majority(machine.id, world.members().count()) {
+        let shelf_level = shelves
             .values()
             .map(|shelf| shelf.level().level)
             .max()
             .unwrap_or_default();
-        let cluster = world.directory.levels.announce(machine.id, world.takes(machine), seen);
-        replicator.hear_of_level(&LevelMark::of(cluster));
+        let cluster = world
+            .directory
+            .levels
+            .announce(machine.id, world.max_accepted_level(machine), shelf_level);
+        replicator.record_level(&LevelMark::of(cluster));
     }
-    let is_too_old = replicator.met_newer_level().now_or_never().is_some();
-    if !is_too_old || world.old_ones_stay.load(Ordering::Relaxed) {
+    let is_too_old = replicator.wait_for_unsupported_level().now_or_never().is_some();
+    if !is_too_old || world.keep_old_releases.load(Ordering::Relaxed) {
         return true;
     }
     world.crash(machine, Crash::KeepAll);
-    machine.install(NEXT);
+    machine.install(NEXT_LEVEL);
     false
 }
 
-/// Has a group that is led from a machine take up the next level, if the cluster is at a higher one.
-pub(super) async fn take_up(world: &World, replicator: &Replicator<SimTypes>, group: GroupId) {
+/// Makes a group that this machine leads adopt the next level, if the cluster is at a higher one.
+pub(super) async fn adopt_level(world: &World, replicator: &Replicator<SimTypes>, group: GroupId) {
     let levels = &world.directory.levels;
-    let (noted, allowed) = (levels.group(group), levels.cluster());
-    if noted >= allowed {
+    let (group_level, cluster_level) = (levels.group(group), levels.cluster());
+    if group_level >= cluster_level {
         return;
     }
     // Without a majority, the entry waits until there is one.
-    let taken_up = simulation::timeout(TAKEN_UP_WITHIN, replicator.take_up_level(group, allowed)).await;
-    if let Some(Ok(Some(level))) = taken_up {
-        levels.note(group, level);
+    let adopted = simulation::timeout(ADOPT_TIMEOUT, replicator.raise_level(group, cluster_level)).await;
+    if let Some(Ok(Some(level))) = adopted {
+        levels.record_group_level(group, level);
     }
 }
 
-/// Starts a machine with the other program, and says what came of it.
-pub(super) async fn change_program(world: &Arc<World>, machine: &Machine) -> Result<&'static str, Violation> {
-    let is_newer = machine.knows() < NEXT;
-    world.crash(machine, nemesis::some_crash(world));
-    machine.install(if is_newer { NEXT } else { Level::KNOWN });
-    disks::mend(machine);
+/// Restarts a machine with the other release, and returns the outcome.
+pub(super) async fn switch_release(world: &Arc<World>, machine: &Machine) -> Result<&'static str, Violation> {
+    let is_newer = machine.max_supported_level() < NEXT_LEVEL;
+    world.crash(machine, nemesis::random_crash(world));
+    machine.install(if is_newer { NEXT_LEVEL } else { Level::MAX_SUPPORTED });
+    disks::clear_faults(machine);
     world.start(machine).await?;
-    Ok(match (is_newer, machine.knows() < NEXT) {
+    Ok(match (is_newer, machine.max_supported_level() < NEXT_LEVEL) {
         (true, _) => "newer program",
         (false, true) => "older program",
         (false, false) => "older program refused",
     })
 }
 
-/// Somebody tries to raise the level of the cluster.
+/// Tries to raise the cluster's level.
 pub(super) fn try_to_raise(world: &World) -> &'static str {
     match world.directory.levels.raise() {
         Ok(()) => "level raised",
@@ -169,21 +178,25 @@ pub(super) fn try_to_raise(world: &World) -> &'static str {
     }
 }
 
-/// Somebody installs the newer program on every machine, and wants its level. The machines are down afterwards.
+/// Installs the newer release on every machine and requests its level. The machines are down afterwards.
 pub(super) fn upgrade(world: &World) {
-    for machine in world.machines.iter().filter(|machine| machine.knows() < NEXT) {
+    for machine in world
+        .machines
+        .iter()
+        .filter(|machine| machine.max_supported_level() < NEXT_LEVEL)
+    {
         world.crash(machine, Crash::KeepAll);
-        machine.install(NEXT);
+        machine.install(NEXT_LEVEL);
     }
-    world.directory.levels.rows().wanted = NEXT;
+    world.directory.levels.rows().target = NEXT_LEVEL;
 }
 
-/// Starts machines that have ended because their programs were too old. Whoever wants a level tries again.
-pub(super) async fn go_on(world: &Arc<World>) -> Result<(), Violation> {
+/// Restarts machines that exited because their releases were too old, and retries a pending level raise.
+pub(super) async fn resume_upgrade(world: &Arc<World>) -> Result<(), Violation> {
     let levels = &world.directory.levels;
-    let wanted = levels.rows().wanted;
-    if levels.cluster() < wanted {
-        // Not all programs are known yet, perhaps.
+    let target = levels.rows().target;
+    if levels.cluster() < target {
+        // Some nodes may not have announced their level yet.
         let _ = levels.raise();
     }
     for machine in world.machines.iter().filter(|machine| !machine.is_up()) {
@@ -192,13 +205,13 @@ pub(super) async fn go_on(world: &Arc<World>) -> Result<(), Violation> {
     Ok(())
 }
 
-/// What is not as it ends up when nothing goes wrong: the cluster at the level that is wanted, all groups at that of the cluster,
-/// and no program too old for it.
+/// Returns any deviation from the settled state: the cluster at the target level, all groups at the cluster's level, and no
+/// release too old for that level.
 pub(super) fn unsettled(world: &World) -> Option<Violation> {
     let rows = world.directory.levels.rows();
     let cluster = rows.cluster;
     let mut groups = rows.groups.iter().map(|(group, level)| (*group, *level));
-    if cluster < rows.wanted {
+    if cluster < rows.target {
         return Some(Violation::NotRaised(cluster));
     }
     if let Some((group, level)) = groups.find(|(_, level)| *level < cluster) {
@@ -207,7 +220,7 @@ pub(super) fn unsettled(world: &World) -> Option<Violation> {
     }
     let too_old = world
         .members()
-        .find(|machine| !machine.is_up() || world.takes(machine) < cluster)?;
+        .find(|machine| !machine.is_up() || world.max_accepted_level(machine) < cluster)?;
     let what = format!("{} is too old for level {cluster}", too_old.id);
     Some(Violation::DoesNotStart(what))
 }

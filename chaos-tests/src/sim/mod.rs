@@ -1,27 +1,27 @@
-//! The simulator: real replication on memory shelves and a memory network, in virtual time, everything random drawn
-//! from one seed.
+//! The simulator: real replication on in-memory shelves and an in-memory network, in virtual time. All randomness comes from one
+//! seed.
 //!
-//! A run has four parts: load under faults, healing, one more write to every group, and a scan of every replica. What
-//! must hold is in [`oracle`]; what may go wrong meanwhile in [`nemesis`]. Programs and levels change, too ([`levels`]). That the
-//! oracle sees what it has to is shown in [`rules`] and [`level_rules`], by taking safety rules out.
+//! A run has four phases: load under faults, healing, one more write to every group, and a scan of every replica. [`oracle`] has
+//! the invariants, and [`nemesis`] the faults. Releases and levels also change ([`levels`]). [`rules`] and [`level_rules`] test
+//! the oracle by disabling safety rules.
 
 pub mod client;
 pub mod clocks;
 pub mod directory;
 mod disks;
-pub mod forget;
 pub mod growth;
 pub mod hang;
 pub mod journal;
 pub mod level_rules;
 pub mod levels;
+pub mod lost_tail;
 pub mod nemesis;
 pub mod network;
 pub mod oracle;
 pub mod placement;
+mod redundancy;
 pub mod rules;
 pub mod seats;
-mod strength;
 pub mod unfit;
 pub mod world;
 
@@ -35,27 +35,27 @@ pub use oracle::Violation;
 pub use world::Shape;
 
 /// How long the faults go on, in virtual time.
-pub const FAULTS: Duration = Duration::from_secs(40);
+pub const FAULT_DURATION: Duration = Duration::from_secs(40);
 /// How long a healed cluster may take until every group accepts writes again, in virtual time.
-pub const HEAL: Duration = Duration::from_secs(20);
-/// How long a healed cluster may take until every group has all its replicas, in virtual time: comparing them may have begun
-/// while one of them could not answer.
-pub const WHOLE: Duration = Duration::from_secs(90);
+pub const HEAL_TIMEOUT: Duration = Duration::from_secs(20);
+/// How long a healed cluster may take until every group has all its replicas, in virtual time. It allows for a replica comparison
+/// that began while one replica could not answer.
+pub const REPLICATION_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// What a run did, to be sure that it did something.
+/// Statistics of a run, which show that it did real work.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
     /// Appends that were acknowledged.
     pub acknowledged: usize,
     /// Appends that were reported as not done.
     pub not_done: usize,
-    /// Appends whose outcome nobody knows.
+    /// Appends with an unknown outcome.
     pub unknown: usize,
     /// Reads that were answered.
     pub reads: usize,
     /// Faults by kind.
     pub faults: std::collections::BTreeMap<&'static str, usize>,
-    /// Successors that have taken the place of another replica.
+    /// Successors that have replaced another replica.
     pub successions: usize,
     /// The level of the cluster at the end.
     pub level: Level,
@@ -63,16 +63,16 @@ pub struct Report {
     pub digest: u64,
 }
 
-/// Runs one seed with wrong clocks alone, one at a time, on three nodes.
+/// Runs one seed on three nodes with only wrong clocks, one at a time.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run_clocks(seed: u64) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, Shape::THREE_NODES));
         world.start_all().await?;
         let load = client::start(&world);
-        let faults = clocks::rage(&world, FAULTS).await?;
+        let faults = clocks::inject_faults(&world, FAULT_DURATION).await?;
         load.stop().await;
         nemesis::heal(&world).await?;
         oracle::check_log_times(&world).await?;
@@ -85,7 +85,7 @@ pub fn run_clocks(seed: u64) -> Result<Report, Violation> {
 /// Runs one seed with disks that hang, one at a time.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run_hanging_disks(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));
@@ -99,17 +99,17 @@ pub fn run_hanging_disks(seed: u64, shape: Shape) -> Result<Report, Violation> {
     })
 }
 
-/// Runs one seed with shelves that had better not lead, under load.
+/// Runs one seed under load with shelves that are unfit to lead.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));
         world.start_all().await?;
         nemesis::heal(&world).await?;
         let load = client::start(&world);
-        let faults = unfit::each_and_all(&world).await?;
+        let faults = unfit::mark_each_then_all_unfit(&world).await?;
         load.stop().await;
         nemesis::heal(&world).await?;
         let mut report = oracle::scan(&world).await?;
@@ -118,17 +118,17 @@ pub fn run_unfit_shelves(seed: u64, shape: Shape) -> Result<Report, Violation> {
     })
 }
 
-/// Runs one seed, with programs that know different levels. By the seed, all of them are upgraded in the end.
+/// Runs one seed, with releases that support different levels. Depending on the seed, all machines are upgraded at the end.
 ///
 /// # Errors
-/// The first thing that did not hold.
+/// The first violation.
 pub fn run(seed: u64, shape: Shape) -> Result<Report, Violation> {
     simulation::run(seed, async move {
         let world = Arc::new(world::World::new(seed, shape));
-        levels::mix(&world);
+        levels::assign_mixed_releases(&world);
         world.start_all().await?;
         let load = client::start_with_lulls(&world);
-        let faults = nemesis::rage(&world, FAULTS).await?;
+        let faults = nemesis::inject_faults(&world, FAULT_DURATION).await?;
         load.stop().await;
         if world.random(2) == 0 {
             levels::upgrade(&world);

@@ -1,4 +1,4 @@
-//! What goes wrong, one thing after the other or on top of each other, and how it ends.
+//! Injects faults, in sequence or overlapping, and heals them.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -9,35 +9,35 @@ use shelf::{Crash, MemFaults};
 
 use super::client;
 use super::disks;
-use super::forget;
 use super::levels;
+use super::lost_tail;
 use super::oracle::Violation;
 use super::world::{Machine, World};
-use super::{HEAL, WHOLE};
+use super::{HEAL_TIMEOUT, REPLICATION_TIMEOUT};
 
-/// Lets things go wrong for `duration`. Returns how often each did.
+/// Injects faults for `duration`. Returns the count of each kind.
 ///
 /// # Errors
-/// When a node does not start again on what its disks hold.
-pub async fn rage(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
-    let end = simulation::elapsed() + duration;
+/// When a node fails to restart from its disks.
+pub async fn inject_faults(world: &Arc<World>, duration: Duration) -> Result<BTreeMap<&'static str, usize>, Violation> {
+    let deadline = simulation::elapsed() + duration;
     let mut faults = BTreeMap::new();
-    world.directory.let_intact_move(true);
-    while simulation::elapsed() < end {
+    world.directory.allow_intact_moves(true);
+    while simulation::elapsed() < deadline {
         simulation::sleep(Duration::from_millis(200 + world.random(2_500))).await;
-        let may_forget = world.directory.is_whole() && world.machines.len() > 1;
-        if may_forget && world.random(12) == 0 {
-            // Another one only when all replicas that were lost by it have successors.
-            forget::forget(world).await?;
+        let may_lose_synced_data = world.directory.is_fully_replicated() && world.machines.len() > 1;
+        if may_lose_synced_data && world.random(12) == 0 {
+            // Repeat this fault only after all replicas that it destroyed have successors.
+            lost_tail::lose_synced_data(world).await?;
             *faults.entry("forgotten tail").or_default() += 1;
         }
-        *faults.entry(strike(world).await?).or_default() += 1;
+        *faults.entry(inject_random_fault(world).await?).or_default() += 1;
     }
-    world.directory.let_intact_move(false);
+    world.directory.allow_intact_moves(false);
     Ok(faults)
 }
 
-pub(super) fn set_on_all(world: &World, change: impl Fn(&mut MemFaults)) {
+pub(super) fn update_all_disk_faults(world: &World, change: impl Fn(&mut MemFaults)) {
     for (_, disk) in world.machines.iter().flat_map(|machine| &machine.disks) {
         let mut faults = disk.faults();
         change(&mut faults);
@@ -45,7 +45,7 @@ pub(super) fn set_on_all(world: &World, change: impl Fn(&mut MemFaults)) {
     }
 }
 
-pub(crate) fn some_crash(world: &World) -> Crash {
+pub(crate) fn random_crash(world: &World) -> Crash {
     match world.random(3) {
         0 => Crash::LoseUnsynced,
         1 => Crash::KeepPrefix {
@@ -55,11 +55,11 @@ pub(crate) fn some_crash(world: &World) -> Crash {
     }
 }
 
-async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
+async fn inject_random_fault(world: &Arc<World>) -> Result<&'static str, Violation> {
     let machine = world.pick(&world.machines);
     Ok(match world.random(15) {
         0 | 1 => {
-            world.crash(machine, some_crash(world));
+            world.crash(machine, random_crash(world));
             "crash"
         }
         2 | 3 => {
@@ -68,14 +68,14 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
         }
         4 => {
             for machine in &world.machines {
-                world.crash(machine, some_crash(world));
+                world.crash(machine, random_crash(world));
             }
             simulation::sleep(Duration::from_millis(world.random(3_000))).await;
             restart_all(world).await?;
             "power cut"
         }
         5 => {
-            part(world, machine);
+            partition(world, machine);
             "partition"
         }
         6 => {
@@ -90,8 +90,8 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
             "wrong clock"
         }
         8 if world.directory.drain(world, world.pick(&world.groups).group) => "drain",
-        8..12 => disks::spoil(world, machine),
-        12 => levels::change_program(world, machine).await?,
+        8..12 => disks::inject_fault(world, machine),
+        12 => levels::switch_release(world, machine).await?,
         13 => levels::try_to_raise(world),
         _ => {
             let (_, disk) = world.pick(&machine.disks);
@@ -99,27 +99,31 @@ async fn strike(world: &Arc<World>) -> Result<&'static str, Violation> {
             faults.stalled = !faults.stalled;
             disk.set_faults(faults);
             if world.random(2) == 0 {
-                world.network.mend();
+                world.network.heal();
             }
             "stall"
         }
     })
 }
 
-/// Cuts a machine off: wholly, or in one direction, or from one other alone.
-pub(crate) fn part(world: &World, machine: &Machine) {
+/// Partitions a machine: completely, in one direction, or from only one other machine.
+pub(crate) fn partition(world: &World, machine: &Machine) {
     let others: Vec<_> = world.machines.iter().filter(|other| other.id != machine.id).collect();
     if others.is_empty() {
         return;
     }
-    let (hears, speaks) = [(false, false), (true, false), (false, true)][usize::try_from(world.random(3)).unwrap_or(0)];
-    let alone = world.random(2) == 0;
-    let one = *world.pick(&others);
-    for other in others.into_iter().filter(|other| alone || other.id == one.id) {
-        if !speaks {
+    let (can_receive, can_send) =
+        [(false, false), (true, false), (false, true)][usize::try_from(world.random(3)).unwrap_or(0)];
+    let is_cut_from_all = world.random(2) == 0;
+    let peer = *world.pick(&others);
+    for other in others
+        .into_iter()
+        .filter(|other| is_cut_from_all || other.id == peer.id)
+    {
+        if !can_send {
             world.network.cut(machine.id, other.id);
         }
-        if !hears {
+        if !can_receive {
             world.network.cut(other.id, machine.id);
         }
     }
@@ -127,53 +131,57 @@ pub(crate) fn part(world: &World, machine: &Machine) {
 
 pub(crate) async fn restart_all(world: &Arc<World>) -> Result<(), Violation> {
     for machine in &world.machines {
-        disks::end_failed(world, machine);
+        disks::stop_if_shelf_failed(world, machine);
         if !machine.is_up() {
-            disks::mend(machine);
+            disks::clear_faults(machine);
             world.start(machine).await?;
         }
     }
     Ok(())
 }
 
-/// Replicas that are on their way or given up, and those that have stopped, with the reason.
-pub(super) fn not_settled(world: &World) -> String {
+/// Describes the replicas that are being moved or were given up, and those that have stopped, with the reason.
+pub(super) fn describe_unsettled(world: &World) -> String {
     let stopped = world.statuses().into_iter().filter_map(|status| {
-        let why = status.stopped?;
+        let reason = status.stopped?;
         Some(format!(
-            "{} of group {} has stopped: {why}",
+            "{} of group {} has stopped: {reason}",
             status.replica, status.group
         ))
     });
-    let moving = world.directory.in_motion().into_iter().map(|row| format!("{row:?}"));
+    let moving = world
+        .directory
+        .moving_replicas()
+        .into_iter()
+        .map(|row| format!("{row:?}"));
     moving.chain(stopped).collect::<Vec<_>>().join("; ")
 }
 
-/// Mends everything, and waits until every group has all its replicas, is at the level of the cluster, and has taken a write from
-/// every node.
+/// Heals all faults. Waits until every group has all its replicas, is at the cluster's level, and has accepted a write from every
+/// node.
 ///
 /// # Errors
-/// When one does not, in good time.
+/// When a group does not reach that state in time.
 pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
-    world.network.mend();
-    set_on_all(world, |faults| *faults = MemFaults::default());
+    world.network.heal();
+    update_all_disk_faults(world, |faults| *faults = MemFaults::default());
     for machine in &world.machines {
         machine.skew(0);
     }
     restart_all(world).await?;
-    let end = simulation::elapsed() + WHOLE;
+    let deadline = simulation::elapsed() + REPLICATION_TIMEOUT;
     loop {
         let unsettled = levels::unsettled(world);
-        if unsettled.is_none() && world.directory.is_whole() {
+        if unsettled.is_none() && world.directory.is_fully_replicated() {
             break;
         }
-        if simulation::elapsed() > end {
-            return Err(unsettled.unwrap_or_else(|| Violation::NotWhole(not_settled(world))));
+        if simulation::elapsed() > deadline {
+            return Err(unsettled.unwrap_or_else(|| Violation::NotFullyReplicated(describe_unsettled(world))));
         }
         simulation::sleep(Duration::from_millis(100)).await;
-        levels::go_on(world).await?;
+        levels::resume_upgrade(world).await?;
     }
-    let end = simulation::elapsed() + HEAL;
+    let deadline = simulation::elapsed() + HEAL_TIMEOUT;
     for group in world.directory.open_groups() {
         for machine in &world.machines {
             let Some((_, replicator)) = machine.replicator() else {
@@ -186,7 +194,7 @@ pub async fn heal(world: &Arc<World>) -> Result<(), Violation> {
                         world.oracle.acknowledged(value, position);
                         break;
                     }
-                    Err(error) if simulation::elapsed() > end => {
+                    Err(error) if simulation::elapsed() > deadline => {
                         let what = format!("node {} says: {error}", machine.id);
                         return Err(Violation::NotHealed { group, what });
                     }

@@ -1,9 +1,10 @@
-//! A network in memory: delays, losses, cuts in either direction, and nodes that are not there.
+//! An in-memory network with delays, losses, one-way partitions, and absent nodes.
 //!
 //! Invariants
-//! - A node that was started again gets nothing that was meant for the one before, and the one before reaches nobody.
-//! - `Unreachable` is said only of a request that was not delivered.
-//! - What a node asks a group that it knows to be at [`NEXT`] has a form that only programs read which know that level.
+//! - A restarted node receives nothing meant for its previous incarnation, and that incarnation can reach no node.
+//! - `Unreachable` is returned only for a request that was not delivered.
+//! - A request to a group that the sender knows to be at [`NEXT_LEVEL`] has a format that only releases which support that level
+//!   can read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,34 +13,34 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{Level, NodeId};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
-use replication::simulation::{self, Question, SimTypes};
+use replication::simulation::{self, SafetyRequest, SimTypes};
 use replication::{BoxFuture, Class, GroupClient, Handler, Replicator, Transport, TransportError};
 use tokio::sync::oneshot;
 
-use super::journal::NEXT;
+use super::journal::NEXT_LEVEL;
 
 /// A node that answers.
 #[derive(Clone)]
-struct Up {
-    start: u64,
-    /// The highest level that its program knows.
-    knows: Level,
+struct ConnectedNode {
+    incarnation: u64,
+    /// The highest level that the node's release supports.
+    max_supported_level: Level,
     replicator: Replicator<SimTypes>,
 }
 
 struct State {
     rng: StdRng,
-    up: BTreeMap<NodeId, Up>,
-    /// Directed.
-    cut: BTreeSet<(NodeId, NodeId)>,
+    connected: BTreeMap<NodeId, ConnectedNode>,
+    /// The blocked links, each in one direction.
+    cut_links: BTreeSet<(NodeId, NodeId)>,
     lost_percent: u32,
     delay_us_max: u64,
-    /// Questions that never arrive at a node.
-    unheard: BTreeSet<(NodeId, Question)>,
-    /// Whether every shelf seems to say that it may get what is of a level; nobody asks them.
+    /// Safety requests that never arrive at a node.
+    dropped_requests: BTreeSet<(NodeId, SafetyRequest)>,
+    /// Whether the network answers yes for every shelf when asked if it admits a level, without asking the shelf.
     admits_all: bool,
-    /// Whether the form of a frame follows what the program knows that sends it, and not the level of the group.
-    has_wilful_frames: bool,
+    /// Whether a frame's format depends on the level that the sender's release supports instead of on the group's level.
+    frames_ignore_group_level: bool,
     /// Calls by class.
     calls: BTreeMap<Class, u64>,
 }
@@ -50,22 +51,22 @@ pub struct Network {
     state: Arc<Mutex<State>>,
 }
 
-/// Delays of a network that is well.
-const CALM_DELAY_US: u64 = 2_000;
+/// The delay of a healthy network.
+const HEALTHY_DELAY_US: u64 = 2_000;
 
 impl Network {
-    /// A network that is well.
+    /// Creates a healthy network.
     #[must_use]
     pub fn new(seed: u64) -> Self {
         let state = State {
             rng: StdRng::seed_from_u64(seed),
-            up: BTreeMap::new(),
-            cut: BTreeSet::new(),
+            connected: BTreeMap::new(),
+            cut_links: BTreeSet::new(),
             lost_percent: 0,
-            delay_us_max: CALM_DELAY_US,
-            unheard: BTreeSet::new(),
+            delay_us_max: HEALTHY_DELAY_US,
+            dropped_requests: BTreeSet::new(),
             admits_all: false,
-            has_wilful_frames: false,
+            frames_ignore_group_level: false,
             calls: BTreeMap::new(),
         };
         Self {
@@ -77,58 +78,58 @@ impl Network {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// A node's `start`-th start answers from now on, with a program that knows levels up to `knows`.
-    pub fn plug_in(&self, node: NodeId, start: u64, knows: Level, replicator: Replicator<SimTypes>) {
+    /// Connects one incarnation of a node, with a release that supports levels up to `max_level`.
+    pub fn plug_in(&self, node: NodeId, incarnation: u64, max_level: Level, replicator: Replicator<SimTypes>) {
         let port = Port {
             network: self.clone(),
             from: node,
-            start,
+            incarnation,
         };
         replicator.connect(Arc::new(port));
-        let up = Up {
-            start,
-            knows,
+        let connected_node = ConnectedNode {
+            incarnation,
+            max_supported_level: max_level,
             replicator,
         };
-        self.lock().up.insert(node, up);
+        self.lock().connected.insert(node, connected_node);
     }
 
-    /// The node is gone.
+    /// Disconnects a node.
     pub fn unplug(&self, node: NodeId) {
-        self.lock().up.remove(&node);
+        self.lock().connected.remove(&node);
     }
 
-    /// Nothing passes from one to the other.
+    /// Blocks traffic from one node to another.
     pub fn cut(&self, from: NodeId, to: NodeId) {
-        self.lock().cut.insert((from, to));
+        self.lock().cut_links.insert((from, to));
     }
 
-    /// Whether a node can talk with so many others that they are most of `nodes`.
+    /// Whether a node can reach enough others to form a majority of `nodes`.
     #[must_use]
-    pub fn reaches_most(&self, node: NodeId, nodes: usize) -> bool {
+    pub fn reaches_majority(&self, node: NodeId, nodes: usize) -> bool {
         let state = self.lock();
-        let is_cut = |other| state.cut.contains(&(node, other)) || state.cut.contains(&(other, node));
-        2 * state.up.keys().filter(|other| !is_cut(**other)).count() > nodes
+        let is_cut = |other| state.cut_links.contains(&(node, other)) || state.cut_links.contains(&(other, node));
+        2 * state.connected.keys().filter(|other| !is_cut(**other)).count() > nodes
     }
 
-    /// A node is never asked this again, also when all is well.
-    pub fn silence(&self, node: NodeId, question: Question) {
-        self.lock().unheard.insert((node, question));
+    /// Stops delivering this safety request to a node, even on a healthy network.
+    pub fn drop_requests(&self, node: NodeId, request: SafetyRequest) {
+        self.lock().dropped_requests.insert((node, request));
     }
 
-    /// Every question is asked again.
-    pub fn let_speak(&self) {
-        self.lock().unheard.clear();
+    /// Delivers all safety requests again.
+    pub fn stop_dropping_requests(&self) {
+        self.lock().dropped_requests.clear();
     }
 
-    /// From now on nobody is asked whether a shelf may get what is of a level, and the answer is yes.
+    /// From now on, answers yes when a shelf is asked if it admits a level, without asking the shelf.
     pub fn admit_all(&self) {
         self.lock().admits_all = true;
     }
 
-    /// From now on a program that knows [`NEXT`] writes its frames accordingly, whatever the level of the group.
-    pub fn write_frames_wilfully(&self) {
-        self.lock().has_wilful_frames = true;
+    /// From now on, a release that supports [`NEXT_LEVEL`] writes frames in that format, regardless of the group's level.
+    pub fn ignore_group_level_in_frames(&self) {
+        self.lock().frames_ignore_group_level = true;
     }
 
     /// How many calls of a class there were so far.
@@ -137,24 +138,24 @@ impl Network {
         self.lock().calls.get(&class).copied().unwrap_or(0)
     }
 
-    fn is_heard(&self, node: NodeId, request: &Bytes) -> bool {
-        let unheard = &self.lock().unheard;
-        unheard.is_empty() || simulation::question(request).is_none_or(|question| !unheard.contains(&(node, question)))
+    fn is_deliverable(&self, node: NodeId, request: &Bytes) -> bool {
+        let dropped = &self.lock().dropped_requests;
+        dropped.is_empty() || simulation::safety_request(request).is_none_or(|kind| !dropped.contains(&(node, kind)))
     }
 
-    /// Some of what is sent is lost, and the rest takes up to `delay`.
+    /// Drops a share of the frames, and delays the rest by up to `delay`.
     pub fn disturb(&self, lost_percent: u32, delay: Duration) {
         let mut state = self.lock();
         state.lost_percent = lost_percent;
         state.delay_us_max = u64::try_from(delay.as_micros()).unwrap_or(u64::MAX).max(1);
     }
 
-    /// All is well again.
-    pub fn mend(&self) {
+    /// Heals the network.
+    pub fn heal(&self) {
         let mut state = self.lock();
-        state.cut.clear();
+        state.cut_links.clear();
         state.lost_percent = 0;
-        state.delay_us_max = CALM_DELAY_US;
+        state.delay_us_max = HEALTHY_DELAY_US;
     }
 
     fn delay(&self) -> Duration {
@@ -163,72 +164,85 @@ impl Network {
         Duration::from_micros(state.rng.random_range(50..=max.max(50)))
     }
 
-    /// Whether what is sent now is lost on its way.
-    fn loses(&self, from: NodeId, to: NodeId) -> bool {
+    /// Whether a frame sent now is lost.
+    fn drops_frame(&self, from: NodeId, to: NodeId) -> bool {
         let mut state = self.lock();
         let percent = state.lost_percent;
-        state.cut.contains(&(from, to)) || state.rng.random_range(0..100) < percent
+        state.cut_links.contains(&(from, to)) || state.rng.random_range(0..100) < percent
     }
 
-    fn node(&self, node: NodeId) -> Option<Up> {
-        self.lock().up.get(&node).cloned()
+    fn node(&self, node: NodeId) -> Option<ConnectedNode> {
+        self.lock().connected.get(&node).cloned()
     }
 
-    fn is_up(&self, node: NodeId, start: u64) -> bool {
-        self.lock().up.get(&node).is_some_and(|up| up.start == start)
+    fn is_up(&self, node: NodeId, incarnation: u64) -> bool {
+        self.lock()
+            .connected
+            .get(&node)
+            .is_some_and(|up| up.incarnation == incarnation)
     }
 
-    /// Whether a node sends a request in the form that programs have from [`NEXT`] on.
-    fn has_next_form(&self, from: &Up, request: &Bytes) -> bool {
-        let group = (from.knows >= NEXT).then(|| simulation::group(request)).flatten();
-        group.is_some_and(|group| from.replicator.level(group) >= NEXT || self.lock().has_wilful_frames)
+    /// Whether a node sends a request in the [`NEXT_LEVEL`] format.
+    fn uses_next_format(&self, from: &ConnectedNode, request: &Bytes) -> bool {
+        let group = (from.max_supported_level >= NEXT_LEVEL)
+            .then(|| simulation::group(request))
+            .flatten();
+        group.is_some_and(|group| from.replicator.level(group) >= NEXT_LEVEL || self.lock().frames_ignore_group_level)
     }
 
-    /// Whether the answer is known without the one who is asked.
+    /// Whether the network answers this request itself.
     fn admits(&self, request: &Bytes) -> bool {
-        self.lock().admits_all && simulation::question(request) == Some(Question::Admit)
+        self.lock().admits_all && simulation::safety_request(request) == Some(SafetyRequest::Admit)
     }
 }
 
-/// One node's way into the network.
+/// One node's connection to the network.
 struct Port {
     network: Network,
     from: NodeId,
-    start: u64,
+    incarnation: u64,
 }
 
 impl Port {
-    async fn deliver(&self, to: NodeId, request: Bytes, replied: oneshot::Sender<Bytes>) -> Result<(), TransportError> {
+    async fn deliver(
+        &self,
+        to: NodeId,
+        request: Bytes,
+        reply_sender: oneshot::Sender<Bytes>,
+    ) -> Result<(), TransportError> {
         let network = self.network.clone();
-        let Some(sender) = network.node(self.from).filter(|sender| sender.start == self.start) else {
+        let Some(sender) = network
+            .node(self.from)
+            .filter(|sender| sender.incarnation == self.incarnation)
+        else {
             return Err(TransportError::Unreachable(to));
         };
         if network.admits(&request) {
             // The caller may have given up.
-            let _ = replied.send(simulation::admitted());
+            let _ = reply_sender.send(simulation::admitted());
             return Ok(());
         }
-        if network.loses(self.from, to) || !network.is_heard(to, &request) {
+        if network.drops_frame(self.from, to) || !network.is_deliverable(to, &request) {
             return Ok(());
         }
-        let has_next_form = network.has_next_form(&sender, &request);
+        let uses_next_format = network.uses_next_format(&sender, &request);
         drop(sender);
         simulation::sleep(network.delay()).await;
         let Some(receiver) = network.node(to) else {
             return Err(TransportError::Unreachable(to));
         };
-        let request = match has_next_form && receiver.knows < NEXT {
-            true => simulation::in_later_form(&request),
+        let request = match uses_next_format && receiver.max_supported_level < NEXT_LEVEL {
+            true => simulation::with_newer_version(&request),
             false => request,
         };
-        let (from, start) = (self.from, receiver.start);
-        // What arrived is worked on, whether or not the caller still waits.
+        let (from, start) = (self.from, receiver.incarnation);
+        // A delivered request is processed whether or not the caller still waits.
         simulation::spawn(async move {
             let reply = receiver.replicator.handle(from, request).await;
-            if network.is_up(to, start) && !network.loses(to, from) {
+            if network.is_up(to, start) && !network.drops_frame(to, from) {
                 simulation::sleep(network.delay()).await;
                 // The caller may have given up.
-                let _ = replied.send(reply);
+                let _ = reply_sender.send(reply);
             }
         });
         Ok(())
@@ -241,27 +255,27 @@ impl Transport for Port {
         to: NodeId,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         *self.network.lock().calls.entry(class).or_default() += 1;
         Box::pin(async move {
-            let (replied, mut reply) = oneshot::channel();
-            let late = || TransportError::NoReply(to, "no reply in time".to_owned());
+            let (reply_sender, mut reply) = oneshot::channel();
+            let timed_out = || TransportError::NoReply(to, "no reply in time".to_owned());
             let start = simulation::elapsed();
-            match simulation::timeout(within, self.deliver(to, request, replied)).await {
-                None => return Err(late()),
+            match simulation::timeout(timeout, self.deliver(to, request, reply_sender)).await {
+                None => return Err(timed_out()),
                 Some(delivered) => delivered?,
             }
-            let left = within.saturating_sub(simulation::elapsed().saturating_sub(start));
-            match simulation::timeout(left, &mut reply).await {
-                Some(Ok(reply)) if self.network.is_up(self.from, self.start) => Ok(reply),
-                // Lost on the way, which the caller learns by waiting.
+            let remaining = timeout.saturating_sub(simulation::elapsed().saturating_sub(start));
+            match simulation::timeout(remaining, &mut reply).await {
+                Some(Ok(reply)) if self.network.is_up(self.from, self.incarnation) => Ok(reply),
+                // The frame was lost, which the caller sees as a timeout.
                 Some(Err(_)) => {
-                    let left = within.saturating_sub(simulation::elapsed().saturating_sub(start));
-                    simulation::sleep(left).await;
-                    Err(late())
+                    let remaining = timeout.saturating_sub(simulation::elapsed().saturating_sub(start));
+                    simulation::sleep(remaining).await;
+                    Err(timed_out())
                 }
-                Some(Ok(_)) | None => Err(late()),
+                Some(Ok(_)) | None => Err(timed_out()),
             }
         })
     }

@@ -1,14 +1,14 @@
-//! What must hold, whatever happened.
+//! The invariants of a simulated run.
 //!
-//! Invariants that it checks
-//! - **Nothing acknowledged is lost**: every acknowledged value is in its list, at the position that was named.
-//! - **Nothing is doubled**: no value is in a list twice.
-//! - **What was said not to be done is not there.** An unanswered append may be there once, or not.
-//! - **Nothing is made up**: every value in a list was begun for it.
-//! - **Reads do not go back**: a read shows what was acknowledged before it began, and lists only grow at their end.
-//! - **Replicas are equal**, at the end and whenever they were compared before, and every blob is there, whole, at every node, also
-//!   at one whose own copy is damaged.
-//! - **It heals**: without faults, every group takes writes again.
+//! Checked invariants
+//! - **Nothing acknowledged is lost**: every acknowledged value is in its list, at the acknowledged position.
+//! - **Nothing is duplicated**: no value is in a list twice.
+//! - **A value reported as not done is absent.** An unanswered append may be present once, or absent.
+//! - **Nothing is invented**: every value in a list was submitted for that list.
+//! - **Reads are monotonic**: a read shows everything acknowledged before it began, and lists only grow at their end.
+//! - **Replicas are equal**, at the end and at every earlier comparison. Every blob can be read intact at every node, even at one
+//!   whose own copy is damaged.
+//! - **The cluster heals**: without faults, every group accepts writes again.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -22,40 +22,40 @@ use replication::{GroupClient, simulation};
 use super::client;
 use super::journal::{self, Item, KEYS};
 use super::world::{self, Machine, World};
-use super::{HEAL, Report, WHOLE};
+use super::{HEAL_TIMEOUT, REPLICATION_TIMEOUT, Report};
 
-/// Log time may be ahead by what a clock may be off.
+/// Log time may be ahead by the tolerated clock skew.
 const LOG_TIME_AHEAD_MS: i64 = 5_500;
-/// Log time may be behind by that, and by what healing takes.
+/// Log time may be behind by that skew plus the healing time.
 const LOG_TIME_BEHIND_MS: i64 = LOG_TIME_AHEAD_MS + 20_000;
-/// Looks at all blobs after which none is found damaged any more.
-const MENDING_TURNS: u32 = 3;
+/// The number of passes over all blobs after which none may still be damaged.
+const REPAIR_PASSES: u32 = 3;
 
-/// What did not hold.
+/// A violated invariant.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Violation {
-    /// An acknowledged value is not where it was said to be.
+    /// An acknowledged value is not at its acknowledged position.
     #[error("group {group} key {key}: acknowledged value {value} is not at position {position}")]
     Lost {
-        /// Its group.
+        /// The value's group.
         group: GroupId,
-        /// Its key.
+        /// The value's key.
         key: u8,
         /// The value.
         value: u64,
-        /// From 1, as the acknowledgement said.
+        /// The acknowledged position, counted from 1.
         position: u64,
     },
-    /// A value is there that should not be, or twice.
+    /// A value is present that should not be, or is present twice.
     #[error("group {group} key {key}: value {value} is there {what}")]
     Extra {
-        /// Its group.
+        /// The value's group.
         group: GroupId,
-        /// Its key.
+        /// The value's key.
         key: u8,
         /// The value.
         value: u64,
-        /// In what way.
+        /// Why the value should not be present.
         what: &'static str,
     },
     /// A read did not show what it had to.
@@ -65,20 +65,20 @@ pub enum Violation {
         group: GroupId,
         /// The key.
         key: u8,
-        /// What is wrong with it.
+        /// What is wrong with the read.
         what: &'static str,
     },
     /// Two nodes hold different lists.
     #[error("group {group} key {key}: replicas differ")]
-    Differ {
+    ListsDiffer {
         /// The group.
         group: GroupId,
         /// The key.
         key: u8,
     },
-    /// A replica had another state than most of its group at the same entry.
+    /// A replica's state differed from that of its group's majority at the same entry.
     #[error("replica {replica} of group {group} had another state than the others")]
-    Odd {
+    Diverged {
         /// The group.
         group: GroupId,
         /// The replica.
@@ -89,63 +89,63 @@ pub enum Violation {
     StatesDiffer {
         /// The group.
         group: GroupId,
-        /// What each of them has.
+        /// The digest of each replica.
         what: String,
     },
-    /// A blob cannot be had at a node, or has other bytes.
+    /// A blob is unreadable at a node, or has the wrong bytes.
     #[error("blob {blob} of value {value}: {what}")]
     Blob {
         /// The blob.
         blob: BlobId,
-        /// The value that it belongs to.
+        /// The value that the blob belongs to.
         value: u64,
-        /// What is wrong with it.
+        /// What is wrong with the blob.
         what: String,
     },
-    /// A damaged blob is still there after a good one had come from another replica.
-    #[error("a damaged blob was read, fetched, and not mended")]
-    NotMended,
+    /// A damaged blob was not repaired after a good copy was fetched from another replica.
+    #[error("a damaged blob was read, fetched, and not repaired")]
+    NotRepaired,
     /// A group waits for a disk that it does not need.
     #[error("group {group} is held up by one disk: {what}")]
-    HeldUp {
+    BlockedByDisk {
         /// The group.
         group: GroupId,
-        /// The last that was heard of it.
+        /// The last result seen from the group.
         what: String,
     },
-    /// A group does not take writes though nothing is wrong any more.
+    /// A group accepts no writes although all faults have ended.
     #[error("group {group} does not heal: {what}")]
     NotHealed {
         /// The group.
         group: GroupId,
-        /// The last that was heard of it.
+        /// The last result seen from the group.
         what: String,
     },
-    /// A group does not get back to all its replicas though nothing is wrong any more.
+    /// A group does not regain all its replicas although all faults have ended.
     #[error("a group lacks a replica, and gets none: {0}")]
-    NotWhole(String),
+    NotFullyReplicated(String),
     /// A group has voters that it should never have, or does not get those that it should.
     #[error("seats: {0}")]
     Seats(String),
-    /// A change of nodes or shelves has left a group with less than it had.
+    /// A change of nodes or shelves has reduced a group's redundancy.
     #[error("group {group} is weakened: {what}")]
     Weakened {
         /// The group.
         group: GroupId,
-        /// In what way.
+        /// How the group was weakened.
         what: String,
     },
-    /// A change of nodes or shelves does not come to its end.
+    /// A change of nodes or shelves does not finish.
     #[error("a change does not end: {0}")]
     Unfinished(String),
-    /// A replica that has lost what it acknowledged went on as if nothing had happened.
+    /// A replica that lost acknowledged entries continued undetected.
     #[error("replica {replica} came back with entry {now} after it had acknowledged {before}, and nobody noticed")]
-    NotNoticed {
+    LossUndetected {
         /// The replica.
         replica: ReplicaId,
-        /// The last entry that it had acknowledged.
+        /// The last entry that the replica had acknowledged.
         before: u64,
-        /// The last that it has now.
+        /// The last entry that the replica has now.
         now: u64,
     },
     /// A node whose clock is off the median leads.
@@ -153,22 +153,22 @@ pub enum Violation {
     WrongClockLeads {
         /// The group.
         group: GroupId,
-        /// By how much the node finds itself ahead.
+        /// How far ahead the node measures its own clock to be.
         ahead_ms: i64,
     },
-    /// A shelf that had better not lead does, although another could.
-    #[error("group {group} is led from a shelf that had better not lead, although another could")]
+    /// An unfit shelf leads although another one could.
+    #[error("group {group} is led from an unfit shelf, although another could")]
     UnfitLeads {
         /// The group.
         group: GroupId,
     },
-    /// A group changes its leader although nobody is fit to lead it.
+    /// A group changes its leader although no replica is fit to lead it.
     #[error("group {group} changes its leader although none is better than another")]
-    LeaderWanders {
+    NeedlessLeaderChange {
         /// The group.
         group: GroupId,
     },
-    /// Log time shows a clock that was wrong.
+    /// Log time reflects a wrong clock.
     #[error("group {group}: log time is {ahead_ms} ms ahead of the right time")]
     LogTime {
         /// The group.
@@ -176,10 +176,10 @@ pub enum Violation {
         /// Negative when behind.
         ahead_ms: i64,
     },
-    /// The cluster cannot go on to the next level although every program knows it.
-    #[error("the cluster stays at level {0} although every program knows the next one")]
+    /// The cluster cannot advance to the next level although every release supports it.
+    #[error("the cluster stays at level {0} although every release supports the next one")]
     NotRaised(Level),
-    /// A node does not start on what its disks hold.
+    /// A node fails to start from its disks.
     #[error("a node does not start: {0}")]
     DoesNotStart(String),
 }
@@ -191,28 +191,28 @@ impl Violation {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Fate {
+enum AppendOutcome {
     Unknown,
     NotDone,
     Acknowledged(u64),
 }
 
-struct Begun {
+struct AppendRecord {
     group: GroupId,
     key: u8,
     with_blob: bool,
-    fate: Fate,
+    outcome: AppendOutcome,
 }
 
 #[derive(Default)]
 struct State {
-    begun: Vec<Begun>,
-    longest: HashMap<(GroupId, u8), Vec<Item>>,
+    appends: Vec<AppendRecord>,
+    longest_lists: HashMap<(GroupId, u8), Vec<Item>>,
     reads: usize,
     violation: Option<Violation>,
 }
 
-/// Remembers what clients were told.
+/// Records the results that clients received.
 #[derive(Default)]
 pub struct Oracle {
     state: Mutex<State>,
@@ -223,68 +223,68 @@ impl Oracle {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Something did not hold. The first counts.
-    pub(super) fn found(&self, violation: Violation) {
+    /// Records a violation. Only the first one is reported.
+    pub(super) fn record_violation(&self, violation: Violation) {
         self.lock().violation.get_or_insert(violation);
     }
 
-    /// That a replica had another state was to be found.
-    pub(super) fn forgive_odd_ones(&self) {
+    /// Accepts that a replica with a diverged state was found, because the scenario expects it.
+    pub(super) fn allow_diverged_replicas(&self) {
         self.lock()
             .violation
-            .take_if(|violation| matches!(violation, Violation::Odd { .. }));
+            .take_if(|violation| matches!(violation, Violation::Diverged { .. }));
     }
 
-    /// A new value, whose fate is unknown.
+    /// Returns a new value, whose outcome is not known yet.
     pub fn begin(&self, group: GroupId, key: u8, with_blob: bool) -> u64 {
         let mut state = self.lock();
-        let fate = Fate::Unknown;
-        state.begun.push(Begun {
+        let outcome = AppendOutcome::Unknown;
+        state.appends.push(AppendRecord {
             group,
             key,
             with_blob,
-            fate,
+            outcome,
         });
-        state.begun.len() as u64
+        state.appends.len() as u64
     }
 
-    fn set(&self, value: u64, fate: Fate) {
-        let at = usize::try_from(value).expect("fits") - 1;
-        self.lock().begun[at].fate = fate;
+    fn set_outcome(&self, value: u64, outcome: AppendOutcome) {
+        let index = usize::try_from(value).expect("fits") - 1;
+        self.lock().appends[index].outcome = outcome;
     }
 
-    /// The client was told that it is at `position`, from 1.
+    /// Records that a value was acknowledged at `position`, counted from 1.
     pub fn acknowledged(&self, value: u64, position: u64) {
-        self.set(value, Fate::Acknowledged(position));
+        self.set_outcome(value, AppendOutcome::Acknowledged(position));
     }
 
-    /// The client was told that it is not there and will not be.
+    /// Records that a value was not appended and never will be.
     pub fn not_done(&self, value: u64) {
-        self.set(value, Fate::NotDone);
+        self.set_outcome(value, AppendOutcome::NotDone);
     }
 
-    /// The client was told nothing.
+    /// Records that the client got no answer.
     pub fn unknown(&self, value: u64) {
-        self.set(value, Fate::Unknown);
+        self.set_outcome(value, AppendOutcome::Unknown);
     }
 
-    /// What a read that begins now has to show.
+    /// Returns the values that a read which begins now must show.
     pub fn promised(&self, group: GroupId, key: u8) -> BTreeSet<u64> {
         let state = self.lock();
-        let values = (1..).zip(&state.begun);
-        let promised = values.filter(|(_, begun)| {
-            begun.group == group && begun.key == key && matches!(begun.fate, Fate::Acknowledged(_))
+        let values = (1..).zip(&state.appends);
+        let promised = values.filter(|(_, append)| {
+            append.group == group && append.key == key && matches!(append.outcome, AppendOutcome::Acknowledged(_))
         });
         promised.map(|(value, _)| value).collect()
     }
 
-    /// What a read showed.
-    pub fn saw(&self, group: GroupId, key: u8, promised: &BTreeSet<u64>, items: &[Item]) {
+    /// Checks the result of a read.
+    pub fn check_read(&self, group: GroupId, key: u8, promised: &BTreeSet<u64>, items: &[Item]) {
         let mut state = self.lock();
         state.reads += 1;
         let shown: BTreeSet<_> = items.iter().map(|item| item.value).collect();
         let what = if promised.is_subset(&shown) {
-            let longest = state.longest.entry((group, key)).or_default();
+            let longest = state.longest_lists.entry((group, key)).or_default();
             let common = longest.len().min(items.len());
             let agrees = longest[..common] == items[..common];
             if longest.len() < items.len() {
@@ -300,7 +300,7 @@ impl Oracle {
     }
 
     /// Checks a list at the end of a run against what was promised.
-    fn judge(&self, group: GroupId, key: u8, items: &[Item]) -> Result<(), Violation> {
+    fn check_final_list(&self, group: GroupId, key: u8, items: &[Item]) -> Result<(), Violation> {
         let state = self.lock();
         let mut seen = BTreeSet::new();
         for item in items {
@@ -313,31 +313,31 @@ impl Oracle {
                     what,
                 })
             };
-            let at = usize::try_from(value).expect("fits").wrapping_sub(1);
-            let Some(begun) = state
-                .begun
-                .get(at)
-                .filter(|begun| begun.group == group && begun.key == key)
+            let index = usize::try_from(value).expect("fits").wrapping_sub(1);
+            let Some(append) = state
+                .appends
+                .get(index)
+                .filter(|append| append.group == group && append.key == key)
             else {
                 return extra("though nobody put it there");
             };
-            if begun.fate == Fate::NotDone {
+            if append.outcome == AppendOutcome::NotDone {
                 return extra("though it was said not to be done");
             }
-            if begun.with_blob != (item.blob != 0) {
+            if append.with_blob != (item.blob != 0) {
                 return extra("with its blob missing, or with one too many");
             }
             if !seen.insert(value) {
                 return extra("twice");
             }
         }
-        for (value, begun) in (1..).zip(&state.begun) {
-            if let Fate::Acknowledged(position) = begun.fate
-                && begun.group == group
-                && begun.key == key
+        for (value, append) in (1..).zip(&state.appends) {
+            if let AppendOutcome::Acknowledged(position) = append.outcome
+                && append.group == group
+                && append.key == key
             {
-                let at = usize::try_from(position).expect("fits").wrapping_sub(1);
-                if items.get(at).is_none_or(|item| item.value != value) {
+                let index = usize::try_from(position).expect("fits").wrapping_sub(1);
+                if items.get(index).is_none_or(|item| item.value != value) {
                     return Err(Violation::Lost {
                         group,
                         key,
@@ -352,12 +352,14 @@ impl Oracle {
 
     fn report(&self) -> Report {
         let state = self.lock();
-        let count = |wanted: fn(&Fate) -> bool| state.begun.iter().filter(|begun| wanted(&begun.fate)).count();
+        let count = |predicate: fn(&AppendOutcome) -> bool| {
+            state.appends.iter().filter(|append| predicate(&append.outcome)).count()
+        };
         Report {
             successions: 0,
-            acknowledged: count(|fate| matches!(fate, Fate::Acknowledged(_))),
-            not_done: count(|fate| *fate == Fate::NotDone),
-            unknown: count(|fate| *fate == Fate::Unknown),
+            acknowledged: count(|outcome| matches!(outcome, AppendOutcome::Acknowledged(_))),
+            not_done: count(|outcome| *outcome == AppendOutcome::NotDone),
+            unknown: count(|outcome| *outcome == AppendOutcome::Unknown),
             reads: state.reads,
             faults: BTreeMap::new(),
             level: Level::FIRST,
@@ -366,10 +368,10 @@ impl Oracle {
     }
 }
 
-/// Looks at everything that is left of a run.
+/// Checks the final state of a run.
 ///
 /// # Errors
-/// The first thing that does not hold.
+/// The first violation.
 pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
     if let Some(violation) = world.oracle.lock().violation.clone() {
         return Err(violation);
@@ -379,32 +381,32 @@ pub async fn scan(world: &Arc<World>) -> Result<Report, Violation> {
     for group in world.directory.open_groups() {
         for key in 0..KEYS {
             let items = lists_at_all_nodes(world, group, key).await?;
-            world.oracle.judge(group, key, &items)?;
+            world.oracle.check_final_list(group, key, &items)?;
             check_blobs(world, group, &items).await?;
             (group, key, &items).hash(&mut digest);
             lists.push((group, items));
         }
         check_states(world, group).await?;
     }
-    // Whoever reads where a blob is damaged gets the bytes of another replica.
+    // A read at a node with a damaged blob must return the bytes of another replica.
     world.damage_blobs();
     for (group, items) in &lists {
         check_blobs(world, *group, items).await?;
     }
-    check_mended(world, &lists).await?;
+    check_blobs_repaired(world, &lists).await?;
     let mut report = world.oracle.report();
     report.digest = digest.finish();
     report.level = world.directory.levels.cluster();
     Ok(report)
 }
 
-/// All replicas of a group have the same state at the same entry.
+/// Checks that all replicas of a group have the same state at the same entry.
 pub(super) async fn check_states(world: &World, group: GroupId) -> Result<(), Violation> {
-    world.network.let_speak();
-    // One of them may still be waiting for a snapshot.
-    let end = simulation::elapsed() + WHOLE;
+    world.network.stop_dropping_requests();
+    // One of the replicas may still be waiting for a snapshot.
+    let deadline = simulation::elapsed() + REPLICATION_TIMEOUT;
     let mut what = "its replicas are not compared".to_owned();
-    while simulation::elapsed() < end {
+    while simulation::elapsed() < deadline {
         for (_, replicator) in world.machines.iter().filter_map(Machine::replicator) {
             let Ok(Some(comparison)) = replicator.compare(group).await else {
                 continue;
@@ -422,9 +424,10 @@ pub(super) async fn check_states(world: &World, group: GroupId) -> Result<(), Vi
     Err(Violation::NotHealed { group, what })
 }
 
-/// A good copy takes the place of a damaged one. What was still in memory is found damaged later, so there are a few turns.
-async fn check_mended(world: &Arc<World>, lists: &[(GroupId, Vec<Item>)]) -> Result<(), Violation> {
-    for _ in 0..MENDING_TURNS {
+/// Checks that good copies replace damaged blobs. It takes a few passes, because damage to a blob that is still in memory is
+/// found later.
+async fn check_blobs_repaired(world: &Arc<World>, lists: &[(GroupId, Vec<Item>)]) -> Result<(), Violation> {
+    for _ in 0..REPAIR_PASSES {
         let misreads = world.misreads();
         for (group, items) in lists {
             check_blobs(world, *group, items).await?;
@@ -433,7 +436,7 @@ async fn check_mended(world: &Arc<World>, lists: &[(GroupId, Vec<Item>)]) -> Res
             return Ok(());
         }
     }
-    Err(Violation::NotMended)
+    Err(Violation::NotRepaired)
 }
 
 async fn lists_at_all_nodes(world: &Arc<World>, group: GroupId, key: u8) -> Result<Vec<Item>, Violation> {
@@ -444,23 +447,25 @@ async fn lists_at_all_nodes(world: &Arc<World>, group: GroupId, key: u8) -> Resu
             continue;
         };
         let token = replicator
-            .read_index(group, HEAL)
+            .read_index(group, HEAL_TIMEOUT)
             .await
             .map_err(|error| not_healed(error.to_string()))?;
-        let answer = replicator.query(group, token, Bytes::from(vec![key]), HEAL).await;
+        let answer = replicator
+            .query(group, token, Bytes::from(vec![key]), HEAL_TIMEOUT)
+            .await;
         let answer = answer.map_err(|error| not_healed(error.to_string()))?;
         let items = world.journal(machine).items(&answer.reply);
         if first.get_or_insert_with(|| items.clone()) != &items {
-            return Err(Violation::Differ { group, key });
+            return Err(Violation::ListsDiffer { group, key });
         }
     }
     Ok(first.unwrap_or_default())
 }
 
-/// Log time must be close to the right time, which every group has just written at.
+/// Checks that log time is close to the correct time. Every group has just written an entry.
 ///
 /// # Errors
-/// When it is not, or a group cannot be read.
+/// When log time is too far from the correct time, or a group cannot be read.
 pub async fn check_log_times(world: &Arc<World>) -> Result<(), Violation> {
     for plan in &world.groups {
         let group = plan.group;
@@ -468,13 +473,13 @@ pub async fn check_log_times(world: &Arc<World>) -> Result<(), Violation> {
         let Some((_, replicator)) = world.machines.iter().find_map(|machine| machine.replicator()) else {
             continue;
         };
-        let token = replicator.read_index(group, HEAL).await;
+        let token = replicator.read_index(group, HEAL_TIMEOUT).await;
         let token = token.map_err(|error| not_healed(error.to_string()))?;
-        let request = Bytes::from_static(&[journal::LOG_TIME]);
-        let answer = replicator.query(group, token, request, HEAL).await;
+        let request = Bytes::from_static(&[journal::LOG_TIME_KEY]);
+        let answer = replicator.query(group, token, request, HEAL_TIMEOUT).await;
         let answer = answer.map_err(|error| not_healed(error.to_string()))?.reply;
         let log_time = answer.iter().fold(0_i64, |number, byte| number << 8 | i64::from(*byte));
-        let ahead_ms = log_time - world::right_time_ms();
+        let ahead_ms = log_time - world::correct_time_ms();
         if !(-LOG_TIME_BEHIND_MS..=LOG_TIME_AHEAD_MS).contains(&ahead_ms) {
             return Err(Violation::LogTime { group, ahead_ms });
         }
@@ -488,7 +493,7 @@ async fn check_blobs(world: &Arc<World>, group: GroupId, items: &[Item]) -> Resu
             group,
             index: LogIndex(item.blob),
         };
-        let wrong = |what: String| Violation::Blob {
+        let violation = |what: String| Violation::Blob {
             blob,
             value: item.value,
             what,
@@ -498,9 +503,9 @@ async fn check_blobs(world: &Arc<World>, group: GroupId, items: &[Item]) -> Resu
                 continue;
             };
             let read = replicator.read_blob(blob, Duration::from_secs(10)).await;
-            let (_, bytes) = read.map_err(|error| wrong(error.to_string()))?;
+            let (_, bytes) = read.map_err(|error| violation(error.to_string()))?;
             if bytes != client::body(item.value) {
-                return Err(wrong("other bytes".to_owned()));
+                return Err(violation("other bytes".to_owned()));
             }
         }
     }

@@ -1,20 +1,20 @@
-//! Groups get back to all their replicas: every machine does about the rows of the [directory](super::directory) what the
-//! product's nodes do (`node/src/upkeep`), by the same planner and steps (the crate `placement`).
+//! Restores groups to their full set of replicas. Every machine acts on the rows of the [directory](super::directory) as the
+//! product's nodes do (`node/services/membership/src/upkeep`), with the same planner and steps (the crate `placement`).
 //!
-//! Invariant: a step is taken only by a machine that runs, on its own disks or for groups that it leads.
+//! Invariant: only a running machine takes a step, and only on its own disks or for groups that it leads.
 
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-use directory::{ChangeSeats, ReplaceReplica, SteerRebalance};
+use cluster_directory::{ChangeSeats, ReplaceReplica, SteerRebalance};
 use mail_model::GroupId;
 use placement::{
-    Assignment, LocalStep, Move, OnShelf, Planner, SeatPlanner, SeatStep, Situation, Stage, Why, group_plan,
-    local_steps, wanted_members, wanted_votes,
+    Assignment, LocalStep, Move, MoveReason, Planner, PlannerInput, SeatPlanner, SeatStep, Stage, StoredReplica,
+    group_plan, local_steps, wanted_members, wanted_votes,
 };
 use replication::simulation::{self, SimTypes};
-use replication::{Health, Mending, ReplicaPlace, Replicator};
+use replication::{Health, MemberProgress, ReplicaPlace, Replicator};
 use shelf::{ReplicaState, Shelf, ShelfError};
 
 use super::directory::Directory;
@@ -23,100 +23,102 @@ use super::levels;
 use super::oracle::Violation;
 use super::world::{Machine, Running, World, wall_ms};
 
-/// Time between two looks.
-const LOOK: Duration = Duration::from_millis(300);
+/// The poll interval.
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
 
-/// In one of so many looks the replicas of a group are compared.
+/// The replicas of a group are compared in one of this many polls.
 const COMPARED_ONE_IN: u64 = 30;
 
-/// How long a shelf may be away before its replicas are made elsewhere: so short that it happens in many runs.
-const REPLACE_AFTER: Duration = Duration::from_secs(8);
+/// How long a shelf may be absent before its replicas are rebuilt elsewhere. It is short enough for that to happen in many runs.
+const REPLACE_DELAY: Duration = Duration::from_secs(8);
 
-/// Asks the planners of the machine that knows `health`, and enters their decisions.
+/// Runs the planners of the machine that has `health`, and applies their decisions.
 fn decide(directory: &Directory, (planner, seat_planner): &mut (Planner, SeatPlanner), health: &Health) {
     let (rows, now) = (directory.rows(), simulation::elapsed());
     let topology = &rows.topology;
-    let situation = Situation {
-        spots: &rows.spots,
+    let input = PlannerInput {
+        sites: &rows.sites,
         groups: &rows.groups,
-        shelves: health.conditions(&rows.spots, |shelf| topology.drain(shelf)),
+        shelves: health.conditions(&rows.sites, |shelf| topology.drain(shelf)),
     };
-    planner.follow(topology.rebalance.unwrap_or_default(), now);
-    seat_planner.note_long_away(planner.long_away(now));
-    let steps = seat_planner.plan(&situation, &topology.seats, topology.cluster.next_group, now, wall_ms());
-    let mut decisions = planner.plan(&situation, now, wall_ms());
+    planner.set_rebalance(topology.rebalance.unwrap_or_default(), now);
+    seat_planner.set_long_unavailable(planner.long_unavailable_shelves(now));
+    let steps = seat_planner.plan(&input, &topology.seats, topology.cluster.next_group, now, wall_ms());
+    let mut decisions = planner.plan(&input, now, wall_ms());
     for (group, step) in steps {
-        decisions.moves.retain(|found| found.from.group != group);
+        decisions.moves.retain(|planned_move| planned_move.from.group != group);
         if step == SeatStep::Discard {
             directory.levels.forget(group);
         }
-        directory.enter(ChangeSeats { group, step });
+        directory.must_apply(ChangeSeats { group, step });
     }
-    if !directory.moves_intact.load(Ordering::Relaxed) {
-        decisions.moves.retain(|found| found.why == Why::Lost);
-    } else if let Some(steer) = decisions.steer {
-        directory.enter(SteerRebalance { steer });
+    if !directory.moves_intact_replicas.load(Ordering::Relaxed) {
+        decisions
+            .moves
+            .retain(|planned_move| planned_move.reason == MoveReason::Lost);
+    } else if let Some(steer) = decisions.rebalance_command {
+        directory.must_apply(SteerRebalance { command: steer });
     }
     for (row, _) in decisions.abandoned {
-        // A step for seats may have dropped it.
+        // A seat step may have dropped the replica already.
         let _ = directory.give_up([row.replica]);
     }
     for Move { from, to: shelf, .. } in decisions.moves {
         let replica = from.replica;
-        directory.enter(ReplaceReplica { replica, shelf });
+        directory.must_apply(ReplaceReplica { replica, shelf });
     }
 }
 
-/// Runs the planners of all machines, until the world is gone. The simulator has no system group: the first machine that hears a
-/// majority plays its leader.
+/// Runs the planners of all machines until the world is dropped. The simulator has no system group, so the first machine that
+/// reaches a majority acts as its leader.
 pub(super) async fn plan(world: Weak<World>) {
     let mut planners = Vec::new();
     loop {
-        simulation::sleep(LOOK).await;
+        simulation::sleep(POLL_INTERVAL).await;
         let Some(world) = world.upgrade() else { return };
         let (nodes, now) = (world.directory.rows().nodes.clone(), simulation::elapsed());
-        let new = || (Planner::new(REPLACE_AFTER, now), SeatPlanner::default());
+        let new = || (Planner::new(REPLACE_DELAY, now), SeatPlanner::default());
         planners.resize_with(world.machines.len(), new);
-        let mut is_led = false;
+        let mut has_leader = false;
         for (machine, planner) in world.machines.iter().zip(&mut planners) {
             let health = machine.replicator().map(|(_, replicator)| {
                 replicator.set_nodes(nodes.clone());
                 replicator.health()
             });
             match health {
-                Some(health) if !is_led && health.dead.intersection(&nodes).count() * 2 < nodes.len() => {
-                    is_led = true;
+                Some(health) if !has_leader && health.dead.intersection(&nodes).count() * 2 < nodes.len() => {
+                    has_leader = true;
                     decide(&world.directory, planner, &health);
                 }
-                _ => planner.0.stand_down(now),
+                _ => planner.0.reset_timers(now),
             }
         }
     }
 }
 
-/// What one machine does about the places, until the world is gone.
-pub(super) async fn tend(world: Weak<World>, number: usize) {
+/// Runs one machine's placement steps until the world is dropped.
+pub(super) async fn run_placement(world: Weak<World>, number: usize) {
     loop {
-        simulation::sleep(LOOK).await;
+        simulation::sleep(POLL_INTERVAL).await;
         let Some(world) = world.upgrade() else { return };
         let machine = &world.machines[number];
-        world.follow_shelves(machine);
+        world.sync_shelves_with_directory(machine);
         if let Some(running) = machine.running() {
-            tend_machine(&world, machine, &running).await;
+            place_on_machine(&world, machine, &running).await;
         }
     }
 }
 
-async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) {
+async fn place_on_machine(world: &Arc<World>, machine: &Machine, running: &Running) {
     if !levels::announce(world, machine, running) {
         return;
     }
-    let (journal, takes) = (world.journal(machine), world.takes(machine));
-    let (replicator, said) = (&running.replicator, world.directory.rows());
-    let (rows, groups, topology) = (&said.replicas, &said.groups, &said.topology);
-    // One that is too old has not heard yet of levels that it does not know.
-    let level = |group| world.directory.levels.group(group).min(takes);
-    let (forming, gone) = (&topology.seats.forming, &topology.gone);
+    let (journal, max_level) = (world.journal(machine), world.max_accepted_level(machine));
+    let (replicator, snapshot) = (&running.replicator, world.directory.rows());
+    let (rows, groups, topology) = (&snapshot.replicas, &snapshot.groups, &snapshot.topology);
+    // A release that is too old has not yet learned of levels that it does not support.
+    let level = |group| world.directory.levels.group(group).min(max_level);
+    let (forming, gone) = (&topology.seats.forming, &topology.deleted_replicas);
     let open = groups.iter().filter(|(group, _)| !forming.contains(group));
     let plans = open.map(|(group, rows)| group_plan(rows, *group, level(*group)));
     replicator.set_placement(plans.collect(), topology.given_up());
@@ -126,12 +128,12 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) 
             shelf: *id,
         };
         replicator.restart_stopped(*id).await;
-        // A disk that has failed is for the next start.
+        // A failed disk waits for the next start.
         let Ok(on_shelf) = shelf.replicas() else { continue };
-        let on_shelf = on_shelf.into_iter().map(|info| OnShelf {
+        let on_shelf = on_shelf.into_iter().map(|info| StoredReplica {
             replica: info.id,
             group: info.group,
-            // A doubtful one is as good as lost until it is given up, and then it is to be retired.
+            // A doubtful replica is treated as lost until it is given up, and then it must be retired.
             retired: match info.state {
                 ReplicaState::Active => false,
                 ReplicaState::Retired => true,
@@ -145,17 +147,19 @@ async fn tend_machine(world: &Arc<World>, machine: &Machine, running: &Running) 
             .into_iter()
             .chain(gone.local_steps(&on_shelf))
         {
-            // What fails now is tried again.
-            let _ = take(world, step, replicator, shelf, place, journal).await;
+            // A failed step is retried later.
+            let _ = perform_step(world, step, replicator, shelf, place, journal).await;
         }
     }
-    let mending = groups.iter().map(|(group, rows)| mend(world, rows, *group, replicator));
-    futures::future::join_all(mending).await;
+    let repairs = groups
+        .iter()
+        .map(|(group, rows)| repair_group(world, rows, *group, replicator));
+    futures::future::join_all(repairs).await;
 }
 
-async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &Replicator<SimTypes>) {
-    levels::take_up(world, replicator, group).await;
-    let caught_up = replicator.caught_up(group);
+async fn repair_group(world: &World, rows: &[Assignment], group: GroupId, replicator: &Replicator<SimTypes>) {
+    levels::adopt_level(world, replicator, group).await;
+    let caught_up = replicator.caught_up_members(group);
     for row in rows
         .iter()
         .filter(|row| row.is_on_new_seat() && caught_up.contains(&row.replica))
@@ -164,15 +168,15 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
     }
     let is_current = async { world.directory.rows().groups.get(&group).is_some_and(|now| now == rows) };
     if let Some(wanted) = wanted_votes(rows, group) {
-        if let Ok(Mending::Voting(number, voters)) = replicator.change_votes(group, &wanted, is_current).await {
+        if let Ok(MemberProgress::Voting(number, voters)) = replicator.change_votes(group, &wanted, is_current).await {
             let step = SeatStep::End(number, voters);
-            // Another leader may have said so before.
+            // Another leader may have applied this already.
             let _ = world.directory.change(ChangeSeats { group, step });
         }
         return;
     }
     let wanted = wanted_members(rows, group);
-    if let Ok(Mending::Done) = replicator.mend_members(group, &wanted, is_current).await {
+    if let Ok(MemberProgress::Done) = replicator.reconcile_members(group, &wanted, is_current).await {
         for row in rows
             .iter()
             .filter(|row| wanted.contains_key(&row.replica) && !row.is_on_new_seat())
@@ -180,19 +184,22 @@ async fn mend(world: &World, rows: &[Assignment], group: GroupId, replicator: &R
             world.directory.advance(row.replica, Stage::Member);
         }
         if world.random(COMPARED_ONE_IN) == 0
-            && world.compares.load(Ordering::Relaxed)
+            && world.compares_replicas.load(Ordering::Relaxed)
             && let Ok(Some(comparison)) = replicator.compare(group).await
         {
-            for (odd, _) in comparison.odd_ones().unwrap_or_default() {
-                world.oracle.found(Violation::Odd { group, replica: odd });
-                // The run has failed, whether or not the group can do without it.
-                let _ = world.directory.give_up([odd]);
+            for (diverged, _) in comparison.divergent_replicas().unwrap_or_default() {
+                world.oracle.record_violation(Violation::Diverged {
+                    group,
+                    replica: diverged,
+                });
+                // The run has failed, whether or not the group can spare this replica.
+                let _ = world.directory.give_up([diverged]);
             }
         }
     }
 }
 
-async fn take(
+async fn perform_step(
     world: &World,
     step: LocalStep,
     replicator: &Replicator<SimTypes>,
@@ -203,7 +210,7 @@ async fn take(
     match step {
         LocalStep::Make(replica, group) => drop(shelf.create_replica(replica, group)?),
         LocalStep::Announce(replica) => {
-            let started = replicator.runs(replica)
+            let started = replicator.is_running(replica)
                 || replicator
                     .start_replica(shelf.replica(replica)?, place, Arc::new(journal))
                     .await
@@ -212,10 +219,10 @@ async fn take(
                 world.directory.advance(replica, Stage::Joining);
             }
         }
-        LocalStep::Found(replica) => drop(replicator.found_alone(replica).await),
+        LocalStep::Found(replica) => drop(replicator.bootstrap_alone(replica).await),
         LocalStep::GiveUp(replica) => drop(world.directory.give_up([replica])),
         LocalStep::Retire(replica) => {
-            replicator.end_replica(replica).await;
+            replicator.stop_replica(replica).await;
             shelf.retire_replica(replica)?;
         }
         LocalStep::Remove(replica) => shelf.remove_retired(replica)?,

@@ -1,5 +1,5 @@
-//! Shelves that are in use and had better not lead: what they lead goes to a voter that is fit, if there is one, and stays
-//! where it is otherwise (DESIGN D8, D11).
+//! Shelves that are in use but unfit to lead. Their groups move leadership to a fit voter if there is one, and otherwise keep
+//! their leader (DESIGN D8, D11).
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,38 +11,44 @@ use replication::simulation;
 use super::oracle::Violation;
 use super::world::{Machine, World};
 
-/// In so long a group is led from a shelf that is fit, also when the first campaign for it comes to nothing.
-pub(super) const SEEN_TO: Duration = Duration::from_secs(5);
-/// For so long leaders are watched that have nobody to hand over to.
-const NOTHING_BETTER: Duration = Duration::from_secs(6);
+/// Time within which a fit shelf leads the group, even if the first election fails.
+pub(super) const HANDOVER_TIMEOUT: Duration = Duration::from_secs(5);
+/// How long leaders are watched when there is no fit voter to hand over to.
+const STABILITY_PERIOD: Duration = Duration::from_secs(6);
 
-/// Who leads each group, in which term.
+/// The leader and term of each group.
 type Leaders = BTreeMap<GroupId, (ReplicaId, ShelfId, u64)>;
 
-/// Calls each shelf unfit in turn, then all of them.
+/// Marks each shelf as unfit in turn, then all of them.
 ///
 /// # Errors
-/// When an unfit shelf leads although a fit one could, or leadership wanders among unfit ones.
-pub async fn each_and_all(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
-    let mut moved = 0;
+/// When an unfit shelf leads although a fit one could, or leadership moves among unfit ones.
+pub async fn mark_each_then_all_unfit(world: &Arc<World>) -> Result<BTreeMap<&'static str, usize>, Violation> {
+    let mut moved_groups = 0;
     for machine in &world.machines {
         for (shelf, _) in &machine.disks {
-            let led_before = leaders(world).values().filter(|(_, at, _)| at == shelf).count();
+            let led_before = leaders(world)
+                .values()
+                .filter(|(_, leader_shelf, _)| leader_shelf == shelf)
+                .count();
             set_unfit(machine, vec![*shelf]);
-            simulation::sleep(SEEN_TO).await;
-            if let Some((group, _)) = leaders(world).into_iter().find(|(_, (_, at, _))| at == shelf) {
+            simulation::sleep(HANDOVER_TIMEOUT).await;
+            if let Some((group, _)) = leaders(world)
+                .into_iter()
+                .find(|(_, (_, leader_shelf, _))| leader_shelf == shelf)
+            {
                 return Err(Violation::UnfitLeads { group });
             }
-            moved += led_before;
+            moved_groups += led_before;
             set_unfit(machine, Vec::new());
         }
     }
     for machine in &world.machines {
         set_unfit(machine, machine.disks.iter().map(|(shelf, _)| *shelf).collect());
     }
-    simulation::sleep(SEEN_TO).await;
+    simulation::sleep(HANDOVER_TIMEOUT).await;
     let before = leaders(world);
-    simulation::sleep(NOTHING_BETTER).await;
+    simulation::sleep(STABILITY_PERIOD).await;
     let after = leaders(world);
     for machine in &world.machines {
         set_unfit(machine, Vec::new());
@@ -51,8 +57,8 @@ pub async fn each_and_all(world: &Arc<World>) -> Result<BTreeMap<&'static str, u
         .into_iter()
         .find(|(group, leader)| after.get(group) != Some(leader))
     {
-        Some((group, _)) => Err(Violation::LeaderWanders { group }),
-        None => Ok(BTreeMap::from([("groups led from elsewhere", moved)])),
+        Some((group, _)) => Err(Violation::NeedlessLeaderChange { group }),
+        None => Ok(BTreeMap::from([("groups led from elsewhere", moved_groups)])),
     }
 }
 

@@ -1,4 +1,4 @@
-//! The simulated cluster: nodes with memory disks, clocks that may be wrong, and starting and crashing them.
+//! The simulated cluster: starts and crashes nodes that have in-memory disks and skewable clocks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
@@ -9,26 +9,26 @@ use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use rand::{RngExt, SeedableRng, rngs::StdRng};
 use replication::simulation::{self, SimTypes};
 use replication::{
-    Clock, GroupPlan, Incarnation, ReplicaPlace, ReplicaStatus, Replicator, ReplicatorConfig, StartError, Starting,
+    Clock, GroupPlan, Incarnation, ReplicaPlace, ReplicaSpec, ReplicaStatus, Replicator, ReplicatorConfig, StartError,
     StateMachine,
 };
 use shelf::{Column, Crash, ErrorClass, MemDisk, ReplicaState, Shelf};
 
 use super::directory::Directory;
-use super::journal::{Journal, NEXT, Part};
+use super::journal::{Journal, NEXT_LEVEL, Part};
 use super::level_rules::LevelRule;
 use super::network::Network;
 use super::oracle::{Oracle, Violation};
 use super::placement;
 
-/// How big a cluster is simulated.
+/// The size of a simulated cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shape {
     /// Nodes.
     pub nodes: usize,
     /// Shelves of each.
     pub shelves: usize,
-    /// Groups, the system group not counted, which the simulator does without.
+    /// Groups, excluding the system group, which the simulator does not have.
     pub groups: u32,
     /// Voters of each group, at most one on a shelf.
     pub voters: usize,
@@ -58,78 +58,79 @@ impl Shape {
     };
 }
 
-/// Log kept by each replica: so little that who was away for a while needs a snapshot.
+/// Log retention of each replica: so small that a replica that was down for a while needs a snapshot.
 const LOG_KEEP_BYTES: u64 = 32 << 10;
 
-/// What runs of a node between two crashes.
+/// The running state of a node between two crashes.
 #[derive(Clone)]
 pub(super) struct Running {
     pub(super) replicator: Replicator<SimTypes>,
     pub(super) shelves: BTreeMap<ShelfId, Shelf>,
 }
 
-/// One machine: its disks outlive what runs on it.
+/// One machine. Its disks survive crashes of its node.
 pub struct Machine {
     /// The node.
     pub id: NodeId,
-    /// Its disks. It uses those that the directory lists.
+    /// The machine's disks. The machine uses those that the directory lists.
     pub disks: Vec<(ShelfId, MemDisk)>,
-    /// Those that are destroyed, and not replaced.
+    /// Disks that were destroyed and not replaced.
     destroyed: Mutex<BTreeSet<ShelfId>>,
     is_destroyed: AtomicBool,
     skew_ms: Arc<AtomicI64>,
-    /// The highest level that the installed program knows.
-    knows: Mutex<Level>,
-    starts: Mutex<u64>,
+    /// The highest level that the installed release supports.
+    max_supported_level: Mutex<Level>,
+    start_count: Mutex<u64>,
     running: Mutex<Option<Running>>,
 }
 
 impl Machine {
-    /// What answers for the node now, with the number of this start.
+    /// Returns the node's current replicator and the number of this start.
     #[must_use]
     pub fn replicator(&self) -> Option<(u64, Replicator<SimTypes>)> {
         let running = lock(&self.running);
         running
             .as_ref()
-            .map(|running| (*lock(&self.starts), running.replicator.clone()))
+            .map(|running| (*lock(&self.start_count), running.replicator.clone()))
     }
 
-    /// What runs of it now.
+    /// Returns the node's running state, if it is up.
     pub(super) fn running(&self) -> Option<Running> {
         lock(&self.running).clone()
     }
 
-    /// Whether anything runs.
+    /// Whether the node is running.
     #[must_use]
     pub fn is_up(&self) -> bool {
         lock(&self.running).is_some()
     }
 
-    /// Whether a replica runs on it.
+    /// Whether this replica runs on the machine.
     #[must_use]
-    pub fn runs(&self, replica: ReplicaId) -> bool {
+    pub fn runs_replica(&self, replica: ReplicaId) -> bool {
         let running = self.replicator().map(|(_, replicator)| replicator.status());
-        running.is_some_and(|all| all.iter().any(|status| status.replica == replica))
+        running.is_some_and(|statuses| statuses.iter().any(|status| status.replica == replica))
     }
 
-    /// The highest level that its program knows.
+    /// Returns the highest level that the installed release supports.
     #[must_use]
-    pub fn knows(&self) -> Level {
-        *lock(&self.knows)
+    pub fn max_supported_level(&self) -> Level {
+        *lock(&self.max_supported_level)
     }
 
-    /// From the next start on its program is one that knows levels up to `knows`. To be called while nothing runs.
-    pub fn install(&self, knows: Level) {
-        *lock(&self.knows) = knows;
+    /// Installs a release that supports levels up to `max_level`, effective from the next start. Call this only while the node is
+    /// down.
+    pub fn install(&self, max_level: Level) {
+        *lock(&self.max_supported_level) = max_level;
     }
 
-    /// Whether a disk may have something of a level that the program does not know.
+    /// Whether a disk may contain data of a level that the release does not support.
     fn is_too_old(&self) -> bool {
-        let knows = self.knows();
-        self.disks.iter().any(|(_, disk)| disk.level().level > knows)
+        let max_level = self.max_supported_level();
+        self.disks.iter().any(|(_, disk)| disk.level().level > max_level)
     }
 
-    /// Wipes a disk and takes it out. The node goes on with its others.
+    /// Wipes and removes a disk. The node continues with its other disks.
     pub(super) fn destroy_disk(&self, id: ShelfId) {
         lock(&self.destroyed).insert(id);
         let disks = self.disks.iter().filter(|(shelf, _)| *shelf == id);
@@ -139,16 +140,16 @@ impl Machine {
         {
             shelf.fail(ErrorClass::Link, "its disk is destroyed");
             let replicator = running.replicator.clone();
-            simulation::spawn(async move { replicator.end_replicas_on(id).await });
+            simulation::spawn(async move { replicator.stop_replicas_on(id).await });
         }
     }
 
-    /// Puts an empty disk in the place of a destroyed one.
+    /// Replaces a destroyed disk with an empty one.
     pub(super) fn replace_disk(&self, id: ShelfId) {
         lock(&self.destroyed).remove(&id);
     }
 
-    /// Sets its clock wrong by so much.
+    /// Skews the machine's clock by `ms`.
     pub fn skew(&self, ms: i64) {
         self.skew_ms.store(ms, Ordering::Relaxed);
     }
@@ -158,64 +159,64 @@ pub(crate) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A clock that is wrong by a settable amount; the year is 2026.
+/// A clock with a configurable skew. The year is 2026.
 struct SkewedClock(Arc<AtomicI64>);
 
 impl Clock for SkewedClock {
     fn now_ms(&self) -> u64 {
-        u64::try_from(right_time_ms() + self.0.load(Ordering::Relaxed)).unwrap_or(0)
+        u64::try_from(correct_time_ms() + self.0.load(Ordering::Relaxed)).unwrap_or(0)
     }
 }
 
-/// What a clock shows that is right.
+/// Returns the time of a correct clock.
 #[must_use]
-pub fn right_time_ms() -> i64 {
+pub fn correct_time_ms() -> i64 {
     const START_MS: i64 = 1_780_000_000_000;
     START_MS + i64::try_from(simulation::elapsed().as_millis()).unwrap_or(i64::MAX)
 }
 
-/// The same, as the directory and the planner want it.
+/// Returns the correct time in the form that the directory and the planner use.
 pub(super) fn wall_ms() -> u64 {
-    right_time_ms().unsigned_abs()
+    correct_time_ms().unsigned_abs()
 }
 
-/// Real time for a shelf to let go of its disk. That is done by a thread, and a run that went on meanwhile would be another
-/// one each time.
-pub(super) const CLOSED_WITHIN: Duration = Duration::from_secs(60);
+/// Real-time timeout for a shelf to release its disk. A thread does that, so a run that continued meanwhile would not be
+/// deterministic.
+pub(super) const CLOSE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Everything of a run.
+/// The complete state of a run.
 pub struct World {
-    /// The machines, also those that are no nodes of the cluster yet, or no longer.
+    /// The machines, including those that have not joined the cluster yet or have left it.
     pub machines: Vec<Machine>,
-    /// Between them.
+    /// The network between the machines.
     pub network: Network,
     /// The groups.
     pub groups: Vec<GroupPlan>,
-    /// Where their replicas are by now.
+    /// The current placement of the groups' replicas.
     pub directory: Directory,
-    /// Who remembers what was promised.
+    /// Records what clients were promised.
     pub oracle: Oracle,
-    /// Whether clients begin nothing for now.
-    pub is_left_alone: AtomicBool,
-    /// Leaders compare their replicas every few seconds, which ends a rest.
-    pub compares: AtomicBool,
-    /// Whether programs that are too old for the cluster go on for now.
-    pub(super) old_ones_stay: AtomicBool,
-    /// A rule that what is around the product breaks.
-    without: OnceLock<LevelRule>,
+    /// Whether clients are paused.
+    pub clients_paused: AtomicBool,
+    /// Whether leaders compare their replicas every few seconds, which wakes idle groups.
+    pub compares_replicas: AtomicBool,
+    /// Whether releases that are too old for the cluster keep running for now.
+    pub(super) keep_old_releases: AtomicBool,
+    /// A rule that the simulator breaks from outside the product.
+    disabled_rule: OnceLock<LevelRule>,
     /// What the groups run instead of the journal.
-    app: Option<Arc<dyn StateMachine>>,
+    state_machine: Option<Arc<dyn StateMachine>>,
     rng: Mutex<StdRng>,
 }
 
 impl World {
-    /// Empty machines.
+    /// Creates a world of empty machines.
     #[must_use]
     pub fn new(seed: u64, shape: Shape) -> Self {
         Self::with_spares(seed, shape, 0, 0)
     }
 
-    /// The same, with more machines and more disks in each than the cluster is founded on.
+    /// Like [`Self::new`], with spare machines and disks beyond those that the cluster is bootstrapped on.
     pub(super) fn with_spares(seed: u64, shape: Shape, machines: usize, disks: usize) -> Self {
         let byte = |number: usize| u8::try_from(number + 1).expect("a small cluster");
         let machines: Vec<_> = (0..shape.nodes + machines)
@@ -230,8 +231,8 @@ impl World {
                 destroyed: Mutex::default(),
                 is_destroyed: AtomicBool::new(false),
                 skew_ms: Arc::default(),
-                knows: Mutex::new(Level::KNOWN),
-                starts: Mutex::new(0),
+                max_supported_level: Mutex::new(Level::MAX_SUPPORTED),
+                start_count: Mutex::new(0),
                 running: Mutex::new(None),
             })
             .collect();
@@ -248,10 +249,10 @@ impl World {
                 group: GroupId(group),
                 voters: (0..shape.voters)
                     .map(|voter| {
-                        let at = (group as usize - 1) + voter;
+                        let place_index = (group as usize - 1) + voter;
                         (
                             ReplicaId(u64::from(group) * 100 + voter as u64),
-                            places[at % places.len()],
+                            places[place_index % places.len()],
                         )
                     })
                     .collect(),
@@ -260,25 +261,27 @@ impl World {
             })
             .collect();
         Self {
-            directory: Directory::of(&places, &groups),
+            directory: Directory::bootstrapped(&places, &groups),
             machines,
             network: Network::new(seed ^ 0xA5A5),
             groups,
             oracle: Oracle::default(),
-            is_left_alone: AtomicBool::new(false),
-            compares: AtomicBool::new(true),
-            old_ones_stay: AtomicBool::new(false),
-            without: OnceLock::new(),
-            app: None,
+            clients_paused: AtomicBool::new(false),
+            compares_replicas: AtomicBool::new(true),
+            keep_old_releases: AtomicBool::new(false),
+            disabled_rule: OnceLock::new(),
+            state_machine: None,
             rng: Mutex::new(StdRng::seed_from_u64(seed)),
         }
     }
 
-    /// The same world with another state machine than the journal, for [`Self::start_machines`]. The caller brings its groups to
-    /// the highest level.
-    pub(crate) fn running(mut self, app: Arc<dyn StateMachine>) -> Self {
-        self.groups.iter_mut().for_each(|plan| plan.level = Level::KNOWN);
-        self.app = Some(app);
+    /// Replaces the journal with another state machine, for [`Self::start_machines`]. The caller must raise the groups to the
+    /// highest level.
+    pub(crate) fn with_state_machine(mut self, state_machine: Arc<dyn StateMachine>) -> Self {
+        self.groups
+            .iter_mut()
+            .for_each(|plan| plan.level = Level::MAX_SUPPORTED);
+        self.state_machine = Some(state_machine);
         self
     }
 
@@ -287,10 +290,10 @@ impl World {
         lock(&self.rng).random_range(0..bound)
     }
 
-    /// One of `of`.
-    pub fn pick<'t, T>(&self, of: &'t [T]) -> &'t T {
-        let at = usize::try_from(self.random(of.len() as u64)).expect("fits");
-        &of[at]
+    /// Picks a random element of `items`.
+    pub fn pick<'t, T>(&self, items: &'t [T]) -> &'t T {
+        let index = usize::try_from(self.random(items.len() as u64)).expect("fits");
+        &items[index]
     }
 
     /// The machines that the directory lists.
@@ -305,46 +308,49 @@ impl World {
         machine.expect("a machine of this world")
     }
 
-    /// What every replica that runs says of itself.
+    /// Returns the status of every running replica.
     pub(super) fn statuses(&self) -> Vec<ReplicaStatus> {
         let running = self.machines.iter().filter_map(Machine::replicator);
         running.flat_map(|(_, replicator)| replicator.status()).collect()
     }
 
-    /// Takes a rule out, before anything starts.
-    pub(super) fn take_out(&self, rule: LevelRule) {
+    /// Disables a rule. Call this before anything starts.
+    pub(super) fn disable_rule(&self, rule: LevelRule) {
         match rule {
-            LevelRule::Follows(Part::Frames) => self.network.write_frames_wilfully(),
+            LevelRule::Follows(Part::Frames) => self.network.ignore_group_level_in_frames(),
             LevelRule::MarkedBefore => self.network.admit_all(),
             _ => {}
         }
-        // It is the only one.
-        let _ = self.without.set(rule);
+        // At most one rule is disabled.
+        let _ = self.disabled_rule.set(rule);
     }
 
-    fn lacks(&self, rule: LevelRule) -> bool {
-        self.without.get() == Some(&rule)
+    fn is_rule_disabled(&self, rule: LevelRule) -> bool {
+        self.disabled_rule.get() == Some(&rule)
     }
 
-    /// The state machine of a machine's program.
+    /// Returns the state machine of a machine's release.
     pub(super) fn journal(&self, machine: &Machine) -> Journal {
-        let wilful = match self.without.get() {
+        let rule_breaking_part = match self.disabled_rule.get() {
             Some(LevelRule::Follows(part)) => Some(*part),
             _ => None,
         };
-        let knows = machine.knows();
-        Journal { knows, wilful }
-    }
-
-    /// The highest level of which a machine's program takes anything: that which it knows.
-    pub(super) fn takes(&self, machine: &Machine) -> Level {
-        match self.lacks(LevelRule::NothingNewer) {
-            true => NEXT,
-            false => machine.knows(),
+        let max_level = machine.max_supported_level();
+        Journal {
+            max_supported_level: max_level,
+            ignores_group_level: rule_breaking_part,
         }
     }
 
-    /// Makes the replicas that a shelf was founded with, on an empty disk.
+    /// Returns the highest level that a machine's release accepts, which is normally the highest that it supports.
+    pub(super) fn max_accepted_level(&self, machine: &Machine) -> Level {
+        match self.is_rule_disabled(LevelRule::NothingNewer) {
+            true => NEXT_LEVEL,
+            false => machine.max_supported_level(),
+        }
+    }
+
+    /// Creates a shelf's initial replicas on an empty disk.
     pub(super) fn make_replicas(&self, shelf_id: ShelfId, disk: &MemDisk) -> Result<(), Violation> {
         let shelf = Shelf::simulated(disk.open()).map_err(Violation::from_shelf)?;
         for plan in &self.groups {
@@ -354,11 +360,11 @@ impl World {
                     .map_err(Violation::from_shelf)?;
             }
         }
-        let _closed = shelf.close(CLOSED_WITHIN);
+        let _closed = shelf.close(CLOSE_TIMEOUT);
         Ok(())
     }
 
-    /// Makes the replicas and starts every node.
+    /// Creates the replicas and starts every node.
     ///
     /// # Errors
     /// When a replica does not start.
@@ -366,12 +372,12 @@ impl World {
         self.start_machines().await?;
         simulation::spawn(placement::plan(Arc::downgrade(self)));
         for number in 0..self.machines.len() {
-            simulation::spawn(placement::tend(Arc::downgrade(self), number));
+            simulation::spawn(placement::run_placement(Arc::downgrade(self), number));
         }
         Ok(())
     }
 
-    /// The same without planners: replicas stay where they are.
+    /// Like [`Self::start_all`], but without planners, so replicas do not move.
     pub(crate) async fn start_machines(self: &Arc<Self>) -> Result<(), Violation> {
         for machine in &self.machines {
             for (shelf_id, disk) in &machine.disks {
@@ -384,21 +390,21 @@ impl World {
         Ok(())
     }
 
-    /// Starts a node on what its disks hold. If its program is too old for them, somebody installs the newer one first.
-    /// A machine stays down if it is destroyed, or the directory does not list it.
+    /// Starts a node from its disks. If its release is too old for them, the newer release is installed first. A machine stays
+    /// down if it is destroyed, or the directory does not list it.
     ///
     /// # Errors
-    /// When what they hold cannot be run.
+    /// When the node cannot run on the disks' contents.
     pub async fn start(self: &Arc<Self>, machine: &Machine) -> Result<(), Violation> {
         let rows = self.directory.rows();
         if machine.is_destroyed.load(Ordering::Relaxed) || !rows.nodes.contains(&machine.id) {
             return Ok(());
         }
-        if machine.is_too_old() && !self.lacks(LevelRule::ShelfSaysLevel) {
-            machine.install(NEXT);
+        if machine.is_too_old() && !self.is_rule_disabled(LevelRule::ShelfSaysLevel) {
+            machine.install(NEXT_LEVEL);
         }
         let start = {
-            let mut starts = lock(&machine.starts);
+            let mut starts = lock(&machine.start_count);
             *starts += 1;
             *starts
         };
@@ -412,15 +418,15 @@ impl World {
             groups: self.groups.clone(),
             shelves: BTreeSet::new(),
             clock,
-            knows: self.takes(machine),
+            max_level: self.max_accepted_level(machine),
         });
         replicator.set_nodes(rows.nodes.clone());
         self.network
-            .plug_in(machine.id, start, machine.knows(), replicator.clone());
+            .plug_in(machine.id, start, machine.max_supported_level(), replicator.clone());
         let (mut shelves, mut starting) = (BTreeMap::new(), Vec::new());
         for (shelf_id, disk) in machine.disks.iter().filter(|(id, _)| rows.has_shelf(*id)) {
             if lock(&machine.destroyed).contains(shelf_id) {
-                replicator.shelf_is_away(*shelf_id);
+                replicator.mark_shelf_unavailable(*shelf_id);
                 continue;
             }
             let shelf = self.open(*shelf_id, disk, &replicator)?;
@@ -430,60 +436,63 @@ impl World {
                     node: machine.id,
                     shelf: *shelf_id,
                 };
-                starting.push(Starting {
+                starting.push(ReplicaSpec {
                     store: shelf.replica(replica.id).map_err(Violation::from_shelf)?,
                     place,
-                    app: self.app.clone().unwrap_or_else(|| Arc::new(self.journal(machine))),
+                    app: self
+                        .state_machine
+                        .clone()
+                        .unwrap_or_else(|| Arc::new(self.journal(machine))),
                 });
             }
             shelves.insert(*shelf_id, shelf);
         }
         for started in replicator.start_replicas(starting).await {
             match started {
-                // Whether that is right, the nemesis knows.
+                // The nemesis checks whether that is correct.
                 Ok(())
-                | Err(StartError::Forgot { .. } | StartError::ShelfForgot { .. } | StartError::GivenUp { .. }) => {}
+                | Err(StartError::LostData { .. } | StartError::ShelfLostData { .. } | StartError::GivenUp { .. }) => {}
                 Err(error) => return Err(Violation::DoesNotStart(error.to_string())),
             }
         }
         replicator.watch_peers();
-        replicator.tend_logs(LOG_KEEP_BYTES);
-        replicator.found().await.map_err(Violation::DoesNotStart)?;
+        replicator.start_log_retention(LOG_KEEP_BYTES);
+        replicator.bootstrap().await.map_err(Violation::DoesNotStart)?;
         *lock(&machine.running) = Some(Running { replicator, shelves });
         Ok(())
     }
 
     fn open(self: &Arc<Self>, id: ShelfId, disk: &MemDisk, node: &Replicator<SimTypes>) -> Result<Shelf, Violation> {
         let shelf = Shelf::simulated(disk.open()).map_err(Violation::from_shelf)?;
-        simulation::spawn(pump(shelf.clone(), disk.clone(), self.clone()));
-        simulation::spawn(keep(shelf.clone(), id, node.clone()));
+        simulation::spawn(drive_disk(shelf.clone(), disk.clone(), self.clone()));
+        simulation::spawn(monitor_shelf(shelf.clone(), id, node.clone()));
         Ok(shelf)
     }
 
-    /// A node that runs opens the shelves that it has got since its start, which are empty. It forgets the removed ones.
-    pub(super) fn follow_shelves(self: &Arc<Self>, machine: &Machine) {
+    /// Makes a running node open the empty shelves that were added since its start, and forget the removed ones.
+    pub(super) fn sync_shelves_with_directory(self: &Arc<Self>, machine: &Machine) {
         let Some(Running { replicator, shelves }) = &mut *lock(&machine.running) else {
             return;
         };
         let rows = self.directory.rows();
         for (id, disk) in &machine.disks {
             if !rows.has_shelf(*id) {
-                replicator.shelf_is_back(*id);
+                replicator.mark_shelf_available(*id);
             } else if !shelves.contains_key(id) && !lock(&machine.destroyed).contains(id) {
                 shelves.insert(*id, self.open(*id, disk, replicator).expect("an empty disk opens"));
-                replicator.shelf_is_back(*id);
+                replicator.mark_shelf_available(*id);
             }
         }
     }
 
-    /// Ends a machine for good, with all that its disks hold.
+    /// Permanently destroys a machine and the contents of its disks.
     pub(super) fn destroy(&self, machine: &Machine) {
         machine.is_destroyed.store(true, Ordering::Relaxed);
         self.crash(machine, Crash::KeepAll);
         machine.disks.iter().for_each(|(id, _)| machine.destroy_disk(*id));
     }
 
-    /// Damages every blob on one disk of the cluster, the first one: reading them there is an error from now on.
+    /// Damages every blob on the cluster's first disk, so that reading them there fails from now on.
     pub fn damage_blobs(&self) {
         let (rows, mut disks) = (self.directory.rows(), self.members().flat_map(|machine| &machine.disks));
         let (_, disk) = disks.find(|(id, _)| rows.has_shelf(*id)).expect("a node has a shelf");
@@ -503,12 +512,12 @@ impl World {
         shelves.filter_map(|shelf| Some(shelf.incidents().last()?.number)).sum()
     }
 
-    /// Ends a node without warning; its disks keep what `crash` says.
+    /// Crashes a node. `crash` determines which data its disks keep.
     pub fn crash(&self, machine: &Machine, crash: Crash) {
         self.crash_each(machine, |_| crash);
     }
 
-    /// Ends a node without warning; each of its disks keeps what `crash` says.
+    /// Crashes a node. `crash` determines for each disk which data it keeps.
     pub fn crash_each(&self, machine: &Machine, crash: impl Fn(ShelfId) -> Crash) {
         let Some(running) = lock(&machine.running).take() else {
             return;
@@ -517,7 +526,7 @@ impl World {
         for (shelf, disk) in &machine.disks {
             disk.crash(crash(*shelf));
         }
-        // What is left of it can reach neither disk nor network any more; let it end.
+        // The remaining tasks can no longer reach a disk or the network. Let them finish.
         simulation::spawn(async move {
             running.replicator.stop().await;
             drop(running.shelves);
@@ -525,15 +534,15 @@ impl World {
     }
 }
 
-/// Tells the others that a shelf has failed, as a node does that watches its shelves.
-async fn keep(shelf: Shelf, id: ShelfId, replicator: Replicator<SimTypes>) {
+/// Notifies the other nodes when a shelf fails, as a real node that monitors its shelves does.
+async fn monitor_shelf(shelf: Shelf, id: ShelfId, replicator: Replicator<SimTypes>) {
     if shelf.failed().await.class() != ErrorClass::Closed {
-        replicator.shelf_is_away(id);
+        replicator.mark_shelf_unavailable(id);
     }
 }
 
-/// A disk at work: syncs take from a fifth of a millisecond to eight.
-async fn pump(shelf: Shelf, disk: MemDisk, world: Arc<World>) {
+/// Drives a simulated disk. Syncs take from 0.2 to 8 ms.
+async fn drive_disk(shelf: Shelf, disk: MemDisk, world: Arc<World>) {
     while shelf.failure().is_none() {
         simulation::sleep(Duration::from_micros(200 + world.random(8_000))).await;
         if !disk.faults().stalled {

@@ -1,4 +1,4 @@
-//! What a trace says about acknowledgements over SMTP and LMTP.
+//! Finds SMTP and LMTP acknowledgements in a trace, and checks their durability.
 
 use std::path::PathBuf;
 
@@ -7,7 +7,7 @@ use super::Call;
 /// The end of a message's data, and the reply to it.
 #[derive(Clone, Debug)]
 pub struct Acknowledgement<'a> {
-    /// The read that brought the dot on a line of its own.
+    /// The read that received the terminating dot.
     pub end_of_data: &'a Call,
     /// The write that carried the reply.
     pub reply: &'a Call,
@@ -35,11 +35,11 @@ pub fn acknowledgements(calls: &[Call], port: u16) -> Vec<Acknowledgement<'_>> {
         .collect()
 }
 
-/// Those of `shelves` that had the message durably when the reply went out: `marker`, which is in the message alone, was
-/// written to the shelf's write-ahead log after the end of data, and a sync of that log began after this write and had
-/// ended before the reply.
+/// Returns those of `shelves` on which the message was durable when the reply was sent. `marker` occurs only in this message. It
+/// must have been written to the shelf's write-ahead log after the end of data, and a sync of that log must have begun after the
+/// write and ended before the reply.
 #[must_use]
-pub fn shelves_with<'a>(
+pub fn shelves_with_durable_copy<'a>(
     calls: &[Call],
     acknowledgement: &Acknowledgement<'_>,
     marker: &str,
@@ -51,14 +51,14 @@ pub fn shelves_with<'a>(
             .iter()
             .filter(move |call| call.began_us >= from && call.ended_us <= until)
     };
-    let has = |shelf: &&PathBuf| {
+    let has_durable_copy = |shelf: &&PathBuf| {
         let writes =
             between().filter(|call| call.is_write() && call.is_on_log_of(shelf) && call.arguments.contains(marker));
         writes.into_iter().any(|write| {
             between().any(|call| call.is_sync() && call.target == write.target && call.began_us >= write.ended_us)
         })
     };
-    shelves.iter().filter(has).collect()
+    shelves.iter().filter(has_durable_copy).collect()
 }
 
 #[cfg(test)]
@@ -81,11 +81,11 @@ mod tests {
         let all = acknowledgements(&calls, 25);
         assert_eq!(all.len(), 1);
         let dirs = ["/d/n1/shelf1", "/d/n2/shelf1"].map(PathBuf::from);
-        shelves_with(&calls, &all[0], MARKER, &dirs).len()
+        shelves_with_durable_copy(&calls, &all[0], MARKER, &dirs).len()
     }
 
     #[test]
-    fn a_write_and_its_sync_between_data_and_reply_count() {
+    fn write_and_sync_between_data_and_reply_is_durable() {
         let found = shelves(&[
             r#"1.000200 write(3</d/n1/shelf1/db/1.log>, "x marker-1 x", 12) = 12 <0.000010>"#,
             "1.000300 fdatasync(3</d/n1/shelf1/db/1.log>) = 0 <0.000100>",
@@ -96,7 +96,7 @@ mod tests {
     }
 
     #[test]
-    fn what_does_not_make_this_message_durable_in_time_does_not_count() {
+    fn late_or_unrelated_syncs_do_not_count_as_durable() {
         let write = r#"1.000200 write(3</d/n1/shelf1/db/1.log>, "marker-1", 8) = 8 <0.000010>"#;
         for (what, lines) in [
             ("no sync", vec![write]),

@@ -1,5 +1,5 @@
-//! Mailboxes come back from an archive as they were at any second. A ledger says what was there while clients wrote, nodes were
-//! killed, an account was removed and made again, and the cluster was recovered from a node that had missed archived mail.
+//! Point-in-time restore of mailboxes from an archive, to any second. A ledger records the expected contents while clients write,
+//! nodes are killed, an account is removed and recreated, and the cluster is recovered from a node that missed archived mail.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::fs;
@@ -9,17 +9,17 @@ use std::sync::{Mutex, MutexGuard, RwLock, RwLockWriteGuard};
 use std::thread;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-use chaos_tests::process::client::{Imap, Trouble, patiently};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 
 const USERS: [&str; 2] = ["user1@demo.test", "user2@demo.test"];
-/// How far log time may be from the clock of the test, in milliseconds.
+/// Maximum difference between log time and the test's clock, in milliseconds.
 const TOLERANCE_MS: u64 = 100;
-/// Keeps mailboxes small enough to restore twenty of them.
+/// Pause between a client's changes. It keeps the mailboxes small enough to restore twenty of them.
 const PAUSE: Duration = Duration::from_millis(40);
 
 fn now_ms() -> u64 {
@@ -27,12 +27,12 @@ fn now_ms() -> u64 {
     since.as_millis().try_into().expect("not that late")
 }
 
-/// From when a change may have happened until it has for sure. Without an answer that is never.
+/// The interval in which a change happened. Without an answer, it has no end.
 type Change = Range<u64>;
 
-/// What became of one message.
+/// The history of one message.
 #[derive(Debug)]
-struct Life {
+struct MessageHistory {
     user: usize,
     appended: Change,
     expunged: Option<Change>,
@@ -41,35 +41,39 @@ struct Life {
 #[derive(Default)]
 struct Ledger {
     /// By the number in their subject.
-    lives: Vec<Life>,
-    /// The recovery at the end of this time has undone all that began in it.
+    histories: Vec<MessageHistory>,
+    /// The recovery at the end of this interval undid everything that began in it.
     undone: Range<u64>,
 }
 
 impl Ledger {
-    /// The messages that a user has to have at a moment, and those that the user may have.
-    fn at(&self, user: usize, moment_ms: u64) -> [BTreeSet<usize>; 2] {
-        let counts = |change: &&Change| moment_ms < self.undone.end || !self.undone.contains(&change.start);
-        let is_sure = |change: Option<&Change>| {
+    /// Returns the messages that a user must have at a moment, and those that the user may have.
+    fn expected_at(&self, user: usize, moment_ms: u64) -> [BTreeSet<usize>; 2] {
+        let is_in_effect = |change: &&Change| moment_ms < self.undone.end || !self.undone.contains(&change.start);
+        let has_certainly_happened = |change: Option<&Change>| {
             change
-                .filter(counts)
+                .filter(is_in_effect)
                 .is_some_and(|it| it.end < moment_ms - TOLERANCE_MS)
         };
-        let may_be = |change: Option<&Change>| {
+        let may_have_happened = |change: Option<&Change>| {
             change
-                .filter(counts)
+                .filter(is_in_effect)
                 .is_some_and(|it| it.start < moment_ms + TOLERANCE_MS)
         };
-        let those = |is: &dyn Fn(&Life) -> bool| {
-            let lives = self.lives.iter().enumerate();
-            lives
-                .filter(|(_, life)| life.user == user && is(life))
+        let numbers_where = |predicate: &dyn Fn(&MessageHistory) -> bool| {
+            let numbered_histories = self.histories.iter().enumerate();
+            numbered_histories
+                .filter(|(_, life)| life.user == user && predicate(life))
                 .map(|(number, _)| number)
                 .collect()
         };
         [
-            those(&|life| is_sure(Some(&life.appended)) && !may_be(life.expunged.as_ref())),
-            those(&|life| may_be(Some(&life.appended)) && !is_sure(life.expunged.as_ref())),
+            numbers_where(&|life| {
+                has_certainly_happened(Some(&life.appended)) && !may_have_happened(life.expunged.as_ref())
+            }),
+            numbers_where(&|life| {
+                may_have_happened(Some(&life.appended)) && !has_certainly_happened(life.expunged.as_ref())
+            }),
         ]
     }
 }
@@ -78,8 +82,8 @@ impl Ledger {
 struct Load {
     ports: Vec<u16>,
     ledger: Mutex<Ledger>,
-    /// Whoever holds it for writing pauses the clients. They forget their sessions and UIDs when the number changes.
-    era: RwLock<u32>,
+    /// Holding the write lock pauses the clients. They drop their sessions and UIDs when the number changes.
+    generation: RwLock<u32>,
     ends: AtomicBool,
 }
 
@@ -89,24 +93,28 @@ impl Load {
     }
 
     fn pause(&self) -> RwLockWriteGuard<'_, u32> {
-        let mut era = self.era.write().expect("no client has panicked");
-        *era += 1;
-        era
+        let mut generation = self.generation.write().expect("no client has panicked");
+        *generation += 1;
+        generation
     }
 
     fn run(&self, user: usize) {
-        let (mut session, mut own, mut known_era) = (None, VecDeque::new(), 0);
+        let (mut session, mut own_messages, mut known_generation) = (None, VecDeque::new(), 0);
         for port in self.ports.iter().cycle().skip(user) {
             loop {
                 thread::sleep(PAUSE);
-                let Ok(era) = self.era.read() else { return };
+                let Ok(generation) = self.generation.read() else { return };
                 if self.ends.load(Ordering::Relaxed) {
                     return;
                 }
-                if known_era != *era {
-                    (session, own, known_era) = (None, VecDeque::new(), *era);
+                if known_generation != *generation {
+                    (session, own_messages, known_generation) = (None, VecDeque::new(), *generation);
                 }
-                match self.change(user, session.take().map_or_else(|| inbox(*port, user), Ok), &mut own) {
+                match self.change(
+                    user,
+                    session.take().map_or_else(|| inbox(*port, user), Ok),
+                    &mut own_messages,
+                ) {
                     Ok(imap) => session = Some(imap),
                     Err(_) => break,
                 }
@@ -114,52 +122,53 @@ impl Load {
         }
     }
 
-    /// Appends a message. Of every second one it expunges an earlier one, too.
+    /// Appends a message. Every second time it also expunges an earlier one.
     fn change(
         &self,
         user: usize,
-        imap: Result<Imap, Trouble>,
+        imap: Result<Imap, ClientError>,
         own: &mut VecDeque<(usize, u32)>,
-    ) -> Result<Imap, Trouble> {
+    ) -> Result<Imap, ClientError> {
         let (mut imap, appended) = (imap?, now_ms()..u64::MAX);
         let number = {
             let mut ledger = self.ledger();
-            ledger.lives.push(Life {
+            ledger.histories.push(MessageHistory {
                 user,
                 appended,
                 expunged: None,
             });
-            ledger.lives.len() - 1
+            ledger.histories.len() - 1
         };
         let uid = imap.append("INBOX", "", message(number).as_bytes(), false)?.uid;
-        self.ledger().lives[number].appended.end = now_ms();
+        self.ledger().histories[number].appended.end = now_ms();
         if uid.is_multiple_of(2) {
             own.push_back((number, uid));
         }
         if let Some((number, uid)) = (own.len() > 5).then(|| own.pop_front()).flatten() {
             let began = now_ms();
-            self.ledger().lives[number].expunged = Some(began..u64::MAX);
+            self.ledger().histories[number].expunged = Some(began..u64::MAX);
             imap.expunge(uid)?;
-            self.ledger().lives[number].expunged = Some(began..now_ms());
+            self.ledger().histories[number].expunged = Some(began..now_ms());
         }
         Ok(imap)
     }
 
-    /// Lets the clients work until both have had an answer, and two whole seconds have begun since. Returns these seconds.
-    fn work(&self) -> Range<u64> {
-        let (began, deadline) = (now_ms(), Instant::now() + PATIENCE);
+    /// Runs the clients until both have had an answer, and two whole seconds have begun since. Returns these seconds.
+    fn run_clients(&self) -> Range<u64> {
+        let (began, deadline) = (now_ms(), Instant::now() + WAIT_TIMEOUT);
         let wait_for_answers_after = |after_ms: u64| loop {
-            let is_answered = |life: &Life| life.appended.start > after_ms && life.appended.end < u64::MAX;
+            let is_answered =
+                |history: &MessageHistory| history.appended.start > after_ms && history.appended.end < u64::MAX;
             if (0..USERS.len()).all(|user| {
                 self.ledger()
-                    .lives
+                    .histories
                     .iter()
-                    .any(|life| life.user == user && is_answered(life))
+                    .any(|history| history.user == user && is_answered(history))
             }) {
                 return now_ms() / 1_000 + 1;
             }
             assert!(Instant::now() < deadline, "the clients get no answer");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         };
         let first = wait_for_answers_after(began);
         wait_for_answers_after((first + 1) * 1_000 + TOLERANCE_MS);
@@ -167,10 +176,10 @@ impl Load {
     }
 }
 
-/// Ends the clients, also when the test fails.
-struct Ending<'l>(&'l Load);
+/// Stops the clients when dropped, even if the test fails.
+struct StopGuard<'l>(&'l Load);
 
-impl Drop for Ending<'_> {
+impl Drop for StopGuard<'_> {
     fn drop(&mut self) {
         self.0.ends.store(true, Ordering::Relaxed);
     }
@@ -183,56 +192,57 @@ fn message(number: usize) -> String {
     )
 }
 
-fn inbox(port: u16, user: usize) -> Result<Imap, Trouble> {
+fn inbox(port: u16, user: usize) -> Result<Imap, ClientError> {
     let mut imap = Imap::log_in_once(port, USERS[user], "demo")?;
     imap.select("INBOX")?;
     Ok(imap)
 }
 
-fn done(cluster: &Cluster, arguments: &[&str]) -> Vec<u8> {
-    let output = cluster.tool_reading("demo", arguments);
+fn tool_stdout(cluster: &Cluster, arguments: &[&str]) -> Vec<u8> {
+    let output = cluster.tool_with_stdin("demo", arguments);
     assert!(output.status.success(), "{arguments:?}: {output:?}");
     output.stdout
 }
 
-/// The history of the module. Returns the seconds of each part, and a moment at which the cluster had no majority.
-fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
-    let mut parts = vec![load.work()];
+/// Plays the scenario from the module documentation. Returns the seconds of each part, and a moment at which the cluster had no
+/// quorum.
+fn run_scenario(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
+    let mut parts = vec![load.run_clients()];
     for node in [1, 2] {
         let from = now_ms() / 1_000;
         cluster.kill(node);
-        parts.push(from..load.work().end);
+        parts.push(from..load.run_clients().end);
         cluster.start_node(node);
         cluster.wait_until_up(node);
-        cluster.wait_until_whole();
+        cluster.wait_until_fully_replicated();
     }
 
     let (paused, began) = (load.pause(), now_ms());
-    done(cluster, &["account", "remove", USERS[1]]);
-    done(cluster, &["account", "add", USERS[1], "--password-stdin"]);
-    for life in load.ledger().lives.iter_mut().filter(|life| life.user == 1) {
-        let from = life.expunged.as_ref().map_or(began, |expunged| expunged.start);
-        let until = life.expunged.as_ref().map_or(u64::MAX, |expunged| expunged.end);
-        life.expunged = Some(from..until.min(now_ms()));
+    tool_stdout(cluster, &["account", "remove", USERS[1]]);
+    tool_stdout(cluster, &["account", "add", USERS[1], "--password-stdin"]);
+    for history in load.ledger().histories.iter_mut().filter(|history| history.user == 1) {
+        let from = history.expunged.as_ref().map_or(began, |expunged| expunged.start);
+        let until = history.expunged.as_ref().map_or(u64::MAX, |expunged| expunged.end);
+        history.expunged = Some(from..until.min(now_ms()));
     }
     drop(paused);
-    parts.push(load.work());
+    parts.push(load.run_clients());
 
-    // n3 has all that came so far, and misses what comes next.
+    // n3 has everything so far, and misses what follows.
     let paused = load.pause();
     for user in 0..USERS.len() {
-        patiently(Trouble::is_temporary, || inbox(cluster.port(3, 143), user)).expect("n3 serves");
+        retry_while_temporary(ClientError::is_temporary, || inbox(cluster.port(3, 143), user)).expect("n3 serves");
     }
     cluster.stop_node(3);
     let missed_from = now_ms();
     drop(paused);
-    parts.push(load.work());
+    parts.push(load.run_clients());
     let paused = load.pause();
-    done(cluster, &["backup", "run"]);
+    tool_stdout(cluster, &["backup", "run"]);
     cluster.kill_all(&[1, 2]);
     let in_gap_ms = now_ms();
     cluster.start_node(3);
-    patiently(
+    retry_while_temporary(
         |_| true,
         || {
             let recovered = cluster.tool(&["group", "recover", "--accept-data-loss"]);
@@ -241,28 +251,28 @@ fn live(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
         },
     )
     .expect("the cluster goes on from n3");
-    cluster.wait_until_led();
+    cluster.wait_for_leaders();
     load.ledger().undone = missed_from..now_ms();
     drop(paused);
-    parts.push(load.work());
+    parts.push(load.run_clients());
     (parts, in_gap_ms)
 }
 
-/// A moment as the tool takes it.
-fn written(moment_ms: u64) -> String {
+/// Formats a moment for the tool.
+fn format_moment(moment_ms: u64) -> String {
     let moment = jiff::Timestamp::from_millisecond(moment_ms.cast_signed());
     moment.expect("of this age").to_string()
 }
 
-/// The numbers of the messages that a restore brings back of a user's INBOX.
-fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<usize> {
-    let at = written(moment_ms);
-    let told = done(
+/// Restores a user's INBOX and returns the numbers of its messages.
+fn restore_inbox(cluster: &Cluster, destination: &str, user: usize, moment_ms: u64) -> Vec<usize> {
+    let at = format_moment(moment_ms);
+    let report = tool_stdout(
         cluster,
         &[
             "backup",
             "restore",
-            place,
+            destination,
             "--account",
             USERS[user],
             "--at",
@@ -270,8 +280,8 @@ fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<
             "--json",
         ],
     );
-    let told: Value = serde_json::from_slice(&told).expect("JSON");
-    let folders = told["folders"].as_array().expect("a list");
+    let report: Value = serde_json::from_slice(&report).expect("JSON");
+    let folders = report["folders"].as_array().expect("a list");
     let Some(folder) = folders.iter().find(|folder| folder["name"] == "INBOX") else {
         return Vec::new();
     };
@@ -289,59 +299,59 @@ fn restored(cluster: &Cluster, place: &str, user: usize, moment_ms: u64) -> Vec<
 }
 
 #[test]
-fn i10_ten_random_seconds_come_back_as_the_ledger_has_them() {
+fn i10_restore_to_ten_random_seconds_matches_the_ledger() {
     let mut cluster = Cluster::start(Shape {
         nodes: 3,
         shelves: 1,
         groups: 2,
         accounts: 2,
     });
-    let place = cluster.dir().with_file_name("archive");
-    fs::create_dir(&place).expect("it can be made");
-    let place = place.to_str().expect("UTF-8");
-    done(&cluster, &["backup", "run", "--to", place]);
-    done(&cluster, &["backup", "schedule", "--log-every", "1"]);
+    let destination = cluster.dir().with_file_name("archive");
+    fs::create_dir(&destination).expect("it can be made");
+    let destination = destination.to_str().expect("UTF-8");
+    tool_stdout(&cluster, &["backup", "run", "--to", destination]);
+    tool_stdout(&cluster, &["backup", "schedule", "--log-every", "1"]);
     let load = Load {
         ports: cluster.nodes().map(|node| cluster.port(node, 143)).collect(),
         ledger: Mutex::default(),
-        era: RwLock::default(),
+        generation: RwLock::default(),
         ends: AtomicBool::default(),
     };
     let (parts, in_gap_ms) = thread::scope(|scope| {
-        let (load, _ending) = (&load, Ending(&load));
+        let (load, _ending) = (&load, StopGuard(&load));
         for user in 0..USERS.len() {
             scope.spawn(move || load.run(user));
         }
-        live(&mut cluster, load)
+        run_scenario(&mut cluster, load)
     });
-    done(&cluster, &["backup", "run"]);
-    done(&cluster, &["backup", "check", place, "--key"]);
+    tool_stdout(&cluster, &["backup", "run"]);
+    tool_stdout(&cluster, &["backup", "check", destination, "--key"]);
 
     // One second of each part, and more of any.
-    let (ledger, mut dice) = (load.ledger(), SmallRng::seed_from_u64(1));
-    let mut seconds = BTreeSet::from_iter(parts.iter().map(|part| dice.random_range(part.clone())));
+    let (ledger, mut rng) = (load.ledger(), SmallRng::seed_from_u64(1));
+    let mut seconds = BTreeSet::from_iter(parts.iter().map(|part| rng.random_range(part.clone())));
     let all: Vec<u64> = parts.into_iter().flatten().collect();
     while seconds.len() < 10 {
-        seconds.insert(all[dice.random_range(0..all.len())]);
+        seconds.insert(all[rng.random_range(0..all.len())]);
     }
-    let mut surely = 0;
+    let mut certain_count = 0;
     for (second, user) in seconds.into_iter().flat_map(|second| [(second, 0), (second, 1)]) {
-        let [sure, possible] = ledger.at(user, second * 1_000);
-        let found = restored(&cluster, place, user, second * 1_000);
-        let once = BTreeSet::from_iter(found.iter().copied());
-        assert_eq!(once.len(), found.len(), "doubles at {second}: {found:?}");
-        let wrong = sure.difference(&once).chain(once.difference(&possible));
-        let wrong: Vec<_> = wrong.map(|number| (number, &ledger.lives[*number])).collect();
+        let [certain, possible] = ledger.expected_at(user, second * 1_000);
+        let found = restore_inbox(&cluster, destination, user, second * 1_000);
+        let distinct = BTreeSet::from_iter(found.iter().copied());
+        assert_eq!(distinct.len(), found.len(), "doubles at {second}: {found:?}");
+        let wrong = certain.difference(&distinct).chain(distinct.difference(&possible));
+        let wrong: Vec<_> = wrong.map(|number| (number, &ledger.histories[*number])).collect();
         assert!(wrong.is_empty(), "at {second}, undone {:?}: {wrong:?}", ledger.undone);
-        surely += sure.len();
+        certain_count += certain.len();
     }
-    assert!(surely > 100, "next to nothing was written");
+    assert!(certain_count > 100, "next to nothing was written");
 
-    let at = written(in_gap_ms);
-    let refused = cluster.tool(&["backup", "restore", place, "--account", USERS[0], "--at", &at]);
-    let said = String::from_utf8_lossy(&refused.stderr);
+    let at = format_moment(in_gap_ms);
+    let refused = cluster.tool(&["backup", "restore", destination, "--account", USERS[0], "--at", &at]);
+    let stderr = String::from_utf8_lossy(&refused.stderr);
     assert!(
-        !refused.status.success() && said.contains("--accept-gap"),
+        !refused.status.success() && stderr.contains("--accept-gap"),
         "{refused:?}"
     );
 }

@@ -1,5 +1,5 @@
-//! The demo as people meet it: real processes on real disks. Mail goes in at one node and is read at another, a node is
-//! killed and started again by the command that the demo shows, and the next demo on the same directory finds all mail.
+//! The demo as users see it: real processes on real disks. Mail is delivered at one node and read at another. A node is killed
+//! and restarted with the command that the demo prints. The next demo on the same directory finds all mail.
 
 mod daily;
 
@@ -8,18 +8,18 @@ use std::process::{Child, Command, ExitStatus, Output};
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::client::{Dialect, Pop3, Smtp, Trouble, patiently};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::client::{ClientError, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::Signal;
 
 fn deliver(cluster: &Cluster, node: u16, to: &str, message: &str) {
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut session = Smtp::connect(cluster.port(node, 25), Dialect::Smtp)?;
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
+        let mut session = Smtp::connect(cluster.port(node, 25), SmtpProtocol::Smtp)?;
         let outcomes = session.deliver("sender@example.org", &[to.to_owned()], message.as_bytes());
         outcomes.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
     });
-    let session = taken.unwrap_or_else(|trouble| panic!("n{node} does not take mail: {trouble}"));
+    let session = delivery.unwrap_or_else(|error| panic!("n{node} does not take mail: {error}"));
     session.quit().expect("an orderly end");
 }
 
@@ -35,9 +35,9 @@ fn only_message(cluster: &Cluster, node: u16) -> (String, String) {
     (id.clone(), String::from_utf8(message).expect("ASCII"))
 }
 
-/// What the demo says to paste sends a message to one node and shows it at another. It is deleted then.
-fn paste(demo: &mut Cluster) {
-    let shown = ["printf ", "curl "].map(|start| {
+/// The commands that the demo prints for pasting send a message to one node and show it at another. The message is then deleted.
+fn run_printed_commands(demo: &mut Cluster) {
+    let outputs = ["printf ", "curl "].map(|start| {
         let command = demo.line(start);
         let pasted = Command::new("sh")
             .args(["-c", &command])
@@ -50,13 +50,13 @@ fn paste(demo: &mut Cluster) {
         );
         String::from_utf8(pasted.stdout).expect("ASCII")
     });
-    assert!(shown[1].contains("It works."), "{shown:?}");
+    assert!(outputs[1].contains("It works."), "{outputs:?}");
     let mut session = Pop3::log_in(demo.port(2, 110), "user1@demo.test", "demo").expect("it lets in");
     session.delete(1).expect("it is there");
     session.quit().expect("an orderly end");
 }
 
-/// The messages that `--screen` offers end where it says.
+/// The sample messages of `--screen` end up where the demo says.
 fn send_the_samples(demo: &Cluster) {
     for sender in [
         "ann@friend.test",
@@ -64,7 +64,7 @@ fn send_the_samples(demo: &Cluster) {
         "boss@bank.test",
         "offer@spam.test",
     ] {
-        let command = demo.said_with(sender);
+        let command = demo.output_line_containing(sender);
         let sent = Command::new("sh")
             .args(["-c", command])
             .output()
@@ -76,56 +76,60 @@ fn send_the_samples(demo: &Cluster) {
         );
     }
     let trace = String::from_utf8(demo.tool(&["trace", "user1@demo.test"]).stdout).unwrap();
-    for (sender, fate, found) in [
+    for (sender, fate, finding) in [
         ("ann@friend.test", "INBOX", "dmarc=pass"),
         ("news@paper.test", "INBOX", "dmarc=pass"),
         ("boss@bank.test", "Junk", "dmarc=fail"),
         ("offer@spam.test", "550 5.7.1", "listed in demo"),
     ] {
-        let is_it = |line: &str| [sender, fate, found].iter().all(|part| line.contains(part));
-        assert!(trace.lines().any(is_it), "{sender}: {trace}");
+        let is_expected_line = |line: &str| [sender, fate, finding].iter().all(|part| line.contains(part));
+        assert!(trace.lines().any(is_expected_line), "{sender}: {trace}");
     }
 }
 
-/// An account that was removed by mistake comes back with its mail. Then its mail is to go for good.
+/// An account that was removed by mistake is restored with its mail. Then its mail is erased permanently.
 fn remove_restore_and_erase(demo: &Cluster) {
     let name = "leaver@demo.test";
-    let done = |ended: Output| assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
-    done(demo.tool_reading("first", &["account", "add", name, "--password-stdin"]));
+    let assert_success =
+        |output: Output| assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    assert_success(demo.tool_with_stdin("first", &["account", "add", name, "--password-stdin"]));
     deliver(demo, 1, name, "Subject: missed\r\n\r\n");
-    done(demo.tool(&["account", "remove", name]));
-    done(demo.tool_reading("second", &["account", "restore", name, "--password-stdin"]));
+    assert_success(demo.tool(&["account", "remove", name]));
+    assert_success(demo.tool_with_stdin("second", &["account", "restore", name, "--password-stdin"]));
     let mut session = Pop3::log_in(demo.port(2, 110), name, "second").expect("it lets in");
     assert_eq!(session.uidl().expect("a list").len(), 1);
     session.quit().expect("an orderly end");
-    done(demo.tool(&["account", "remove", name]));
-    done(demo.tool(&["account", "erase", name]));
-    let late = demo.tool_reading("third", &["account", "restore", name, "--password-stdin"]);
-    assert_eq!(late.status.code(), Some(1), "nothing brings it back");
+    assert_success(demo.tool(&["account", "remove", name]));
+    assert_success(demo.tool(&["account", "erase", name]));
+    let late_restore = demo.tool_with_stdin("third", &["account", "restore", name, "--password-stdin"]);
+    assert_eq!(late_restore.status.code(), Some(1), "nothing brings it back");
 }
 
-/// The address of an account finds the mail that was written to its alias, also if there was no room for it.
+/// Tracing an account's address finds mail sent to its alias, even if there was no space for the mail.
 fn trace_through_an_alias(demo: &Cluster) {
     let (name, alias) = ("user2@demo.test", "info@demo.test");
-    let unusable = demo.tool(&["alias", "add", "büro@demo.test", name]);
-    assert!(String::from_utf8_lossy(&unusable.stderr).contains("SMTPUTF8"));
+    let unusable_alias = demo.tool(&["alias", "add", "büro@demo.test", name]);
+    assert!(String::from_utf8_lossy(&unusable_alias.stderr).contains("SMTPUTF8"));
     assert!(demo.tool(&["alias", "add", alias, name]).status.success());
     deliver(demo, 1, alias, "Subject: first\r\n\r\n");
     assert!(demo.tool(&["account", "quota", name, "1B"]).status.success());
-    let mut session = Smtp::connect(demo.port(1, 25), Dialect::Smtp).expect("it greets");
+    let mut session = Smtp::connect(demo.port(1, 25), SmtpProtocol::Smtp).expect("it greets");
     assert!(session.deliver("sender@example.org", &[alias.to_owned()], b"\r\n")[0].is_err());
     assert!(demo.tool(&["account", "quota", name, "default"]).status.success());
     let trace = |address| String::from_utf8(demo.tool(&["trace", address]).stdout).unwrap();
-    let found = trace(name);
+    let trace_output = trace(name);
     assert!(
-        found.contains("<info@demo.test>\taccepted\tuser2@demo.test INBOX uid 1"),
-        "{found}"
+        trace_output.contains("<info@demo.test>\taccepted\tuser2@demo.test INBOX uid 1"),
+        "{trace_output}"
     );
-    assert!(found.contains("<info@demo.test>\tdeferred\t452 4.2.2"), "{found}");
+    assert!(
+        trace_output.contains("<info@demo.test>\tdeferred\t452 4.2.2"),
+        "{trace_output}"
+    );
     assert!(!trace("user1@demo.test").contains(alias));
 }
 
-/// `holdfast events --follow`, as somebody has it open on a terminal.
+/// `holdfast events --follow`, running on a terminal.
 struct Follower {
     process: Child,
     shown: PathBuf,
@@ -138,75 +142,86 @@ impl Follower {
         Self { process, shown }
     }
 
-    /// Waits for an event of this kind. Each line until then is one of an event: its number, or a dash, or its evidence.
+    /// Waits for an event of this kind. Each earlier line must belong to an event: it starts with the event's number, a dash, or
+    /// the indentation of the evidence.
     fn assert_only_events_up_to(mut self, kind: &str) {
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + WAIT_TIMEOUT;
         let shown = loop {
             let shown = std::fs::read_to_string(&self.shown).unwrap_or_default();
             if shown.contains(kind) {
                 break shown;
             }
             assert!(Instant::now() < deadline, "no {kind} in {shown:?}");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         };
         self.process.kill().expect("it goes on until it is ended");
         self.process.wait().expect("it ends");
-        // The first line is that of `script`.
-        let (whole, _) = shown.rsplit_once('\n').expect("a line");
-        let odd = |line: &&str| !line.starts_with(|start: char| start.is_ascii_digit() || "- ".contains(start));
-        let odd: Vec<_> = whole.lines().skip(1).filter(odd).collect();
-        assert!(odd.is_empty(), "between the events: {odd:?}");
+        // `script` prints the first line.
+        let (complete_lines, _) = shown.rsplit_once('\n').expect("a line");
+        let unexpected = |line: &&str| !line.starts_with(|start: char| start.is_ascii_digit() || "- ".contains(start));
+        let unexpected: Vec<_> = complete_lines.lines().skip(1).filter(unexpected).collect();
+        assert!(unexpected.is_empty(), "between the events: {unexpected:?}");
     }
 }
 
 #[test]
-fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
+fn mail_survives_a_node_kill_and_a_demo_restart() {
     let mut demo = Cluster::start(Shape::SMALL);
-    demo.wait_until_whole();
+    demo.wait_until_fully_replicated();
     let (status, _) = demo.status();
     assert_eq!(status["survives_now"], "the loss of any one node with all its shelves");
 
-    // The system group keeps what certificates are issued with, and the recovery key opens it.
-    let (_, recovery_key) = demo.said("recovery key of this cluster").rsplit_once(' ').unwrap();
+    // The system group stores the material for issuing certificates, and the recovery key unlocks it.
+    let (_, recovery_key) = demo
+        .output_line_starting_with("recovery key of this cluster")
+        .rsplit_once(' ')
+        .unwrap();
     let out = demo.dir().join("new-n2");
     let arguments = ["ca", "issue", "--node", "n2", "--out", out.to_str().unwrap()];
-    let issued = demo.tool_reading(recovery_key, &arguments);
-    assert!(issued.status.success(), "{}", String::from_utf8_lossy(&issued.stderr));
+    let issue_output = demo.tool_with_stdin(recovery_key, &arguments);
+    assert!(
+        issue_output.status.success(),
+        "{}",
+        String::from_utf8_lossy(&issue_output.stderr)
+    );
     assert!(out.join("node.key").is_file());
 
-    paste(&mut demo);
-    daily::go_through(&demo);
+    run_printed_commands(&mut demo);
+    daily::run_daily_tasks(&demo);
     remove_restore_and_erase(&demo);
     trace_through_an_alias(&demo);
 
-    // In at one node, out at another, byte for byte.
+    // Deliver at one node and read at another, byte for byte.
     let text = "Subject: kept\r\nMessage-ID: <kept@example.org>\r\n\r\nHello.\r\n.. and a dot\r\n";
     deliver(&demo, 1, "user1@demo.test", text);
     let (uidl, message) = only_message(&demo, 2);
     assert!(message.ends_with(text), "{message}");
 
-    // The node where it came in is killed: it stays down, and the mail is there.
+    // Kill the node that received the mail. It stays down, and the mail is still available.
     let follower = Follower::start(&demo);
     demo.kill(1);
-    let again = only_message(&demo, 2);
-    assert_eq!(again, (uidl.clone(), message.clone()));
-    let down = demo.line("n1 is down; start it: ");
+    let after_kill = only_message(&demo, 2);
+    assert_eq!(after_kill, (uidl.clone(), message.clone()));
+    let down_line = demo.line("n1 is down; start it: ");
     let status = demo.wait_for_status(3);
     assert_eq!(status["nodes"][0]["state"], "down", "{status:#}");
     deliver(&demo, 3, "user2@demo.test", "Subject: meanwhile\r\n\r\n");
     follower.assert_only_events_up_to("node-silent");
 
-    // The command that the demo shows brings it back, with everything.
-    let (_, command) = down.split_once("start it: ").unwrap();
-    let mut by_hand = Command::new("sh")
+    // The command that the demo prints brings the node back with all its data.
+    let (_, command) = down_line.split_once("start it: ").unwrap();
+    let mut manual_start = Command::new("sh")
         .args(["-c", &format!("exec {command} 2>/dev/null")])
         .spawn()
         .unwrap();
     demo.line("n1 is up");
     assert_eq!(only_message(&demo, 1), (uidl.clone(), message.clone()));
     let check = demo.tool(&["check"]);
-    let checked = String::from_utf8(check.stdout).unwrap();
-    assert!(check.status.success() && checked.contains("group 3\tok"), "{checked}");
+    let check_output = String::from_utf8(check.stdout).unwrap();
+    assert!(
+        check.status.success() && check_output.contains("group 3\tok"),
+        "{check_output}"
+    );
     let trace = demo.tool(&["trace", "kept@example.org"]);
     let trace = String::from_utf8(trace.stdout).unwrap();
     assert!(
@@ -214,12 +229,12 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
         "{trace}"
     );
 
-    // The end is orderly, for the node that was started by hand, too.
+    // The shutdown is clean, including that of the manually started node.
     assert!(demo.stop().iter().all(|status| status.success()));
-    assert!(by_hand.wait().unwrap().success());
+    assert!(manual_start.wait().unwrap().success());
     assert!(demo.nodes().all(|node| !demo.node_dir(node).join("pid").exists()));
 
-    // Another demo on the same directory is the same cluster.
+    // A second demo on the same directory resumes the same cluster.
     let ready = demo.start_demo_with(&["--screen"]);
     assert!(
         ready.starts_with("ready: 3 nodes, 6 shelves, 4 groups, 2 accounts in "),
@@ -228,7 +243,7 @@ fn mail_outlives_the_kill_of_a_node_and_the_end_of_the_demo() {
     assert_eq!(only_message(&demo, 3), (uidl, message));
     send_the_samples(&demo);
 
-    // Whoever closes the terminal leaves no nodes behind.
+    // Closing the terminal leaves no nodes running.
     assert!(demo.stop_by(Signal::SIGHUP).iter().all(ExitStatus::success));
     assert!(demo.nodes().all(|node| !demo.is_running(node)));
 }

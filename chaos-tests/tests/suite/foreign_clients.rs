@@ -1,6 +1,6 @@
-//! Mail goes in and comes out through programs that were not written here: SMTP at one node, LMTP at the second, IMAP
-//! APPEND at the third, and IMAP and POP3 at all of them. Every message, odd and damaged ones among them, is found once
-//! and byte for byte as it was sent, or was refused with a reply that says why.
+//! Sends and reads mail with third-party clients: SMTP at one node, LMTP at the second, IMAP APPEND at the third, and IMAP and
+//! POP3 at all of them. Every message, including unusual and damaged ones, must be found once and byte for byte, or be rejected
+//! with a reply that says why.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -8,24 +8,24 @@ use std::path::Path;
 use std::thread;
 
 use chaos_tests::clients::{
-    Answer, Curl, Errand, Fetching, Fetchmail, Mbsync, Mutt, Place, Protocol, Python, Read, Sender, Submitter, Swaks,
-    address,
+    Curl, DeliveryOutcome, Endpoint, FetchMode, FetchedMessage, Fetchmail, Mbsync, Mutt, OutgoingMessage, Protocol,
+    Python, Sender, Submitter, Swaks, address,
 };
 use chaos_tests::mail::{self, Ledger, Message, Refusal, as_delivered, as_pop3_sends, smtp_refusal};
-use chaos_tests::process::client::patiently;
+use chaos_tests::process::client::retry_while_temporary;
 use chaos_tests::process::{Cluster, Shape};
 use tempfile::TempDir;
 
 const ACCOUNTS: u32 = 20;
-/// Decides the random messages.
+/// Seed for the random messages.
 const SEED: u64 = 1;
 const RANDOM_MESSAGES: usize = 200;
-/// Swaks reads a message line by line; a few large ones would take up its whole share.
+/// Maximum message size for swaks. It reads a message line by line, so a few large messages would use up its whole share.
 const SWAKS_BYTES_MAX: usize = 300_000;
-/// Faults that are shown.
-const FAULTS_SHOWN: usize = 30;
+/// Maximum number of faults that a failed test prints.
+const SHOWN_FAULTS_MAX: usize = 30;
 
-/// Where mail goes in, and by which node.
+/// The protocol and node through which a message is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Route {
     Smtp,
@@ -34,8 +34,8 @@ enum Route {
 }
 
 impl Route {
-    /// By turns, so that every account gets mail on every route.
-    fn of(id: usize) -> Self {
+    /// Assigns routes round-robin, so that every account gets mail on every route.
+    fn for_message(id: usize) -> Self {
         [Self::Smtp, Self::Lmtp, Self::Append][id / ACCOUNTS as usize % 3]
     }
 
@@ -48,64 +48,65 @@ impl Route {
     }
 }
 
-/// Counts up once every account has got a message on every route, so that programs take turns in all of them.
-fn turn(id: usize) -> usize {
+/// Increments once every account has got a message on every route, so that the client programs rotate through all routes and
+/// accounts.
+fn rotation(id: usize) -> usize {
     id / (3 * ACCOUNTS as usize)
 }
 
 /// The messages, and everything that happened to them.
 struct Exchange {
-    /// Of the messages.
+    /// The directory of the message files.
     dir: TempDir,
     /// The node of each route, with a directory of its own.
-    doors: [(Place, TempDir); 3],
+    endpoints: [(Endpoint, TempDir); 3],
     messages: Vec<Message>,
     ledger: Ledger,
-    /// Messages that each program has put in.
-    shares: BTreeMap<&'static str, usize>,
-    /// What SMTP did not take.
-    refused: Vec<Errand>,
+    /// The number of messages that each program has sent.
+    sent_by_program: BTreeMap<&'static str, usize>,
+    /// The messages that SMTP rejected.
+    refused: Vec<OutgoingMessage>,
     faults: Vec<String>,
 }
 
 impl Exchange {
     fn new(cluster: &Cluster) -> Self {
         let dir = tempfile::tempdir().expect("a directory");
-        let mut messages = mail::of_our_own(SEED, RANDOM_MESSAGES);
+        let mut messages = mail::generated(SEED, RANDOM_MESSAGES);
         messages.extend(mail::corpus());
         for (id, message) in messages.iter().enumerate() {
             fs::write(dir.path().join(id.to_string()), &message.bytes).expect("a file can be written");
         }
-        let door = |route: Route| {
+        let make_endpoint = |route: Route| {
             let dir = tempfile::tempdir().expect("a directory");
-            (Place::new(cluster, route.node(), dir.path()), dir)
+            (Endpoint::new(cluster, route.node(), dir.path()), dir)
         };
         Self {
             dir,
-            doors: [Route::Smtp, Route::Lmtp, Route::Append].map(door),
+            endpoints: [Route::Smtp, Route::Lmtp, Route::Append].map(make_endpoint),
             messages,
             ledger: Ledger::default(),
-            shares: BTreeMap::new(),
+            sent_by_program: BTreeMap::new(),
             refused: Vec::new(),
             faults: Vec::new(),
         }
     }
 
-    fn errand(&self, id: usize) -> Errand {
-        Errand {
+    fn outgoing(&self, id: usize) -> OutgoingMessage {
+        OutgoingMessage {
             id,
             account: 1 + u32::try_from(id).expect("few messages") % ACCOUNTS,
             file: self.dir.path().join(id.to_string()),
         }
     }
 
-    fn errands(&self, route: Route) -> impl Iterator<Item = Errand> {
-        let ids = (0..self.messages.len()).filter(move |id| Route::of(*id) == route);
-        ids.map(|id| self.errand(id))
+    fn outgoing_on_route(&self, route: Route) -> impl Iterator<Item = OutgoingMessage> {
+        let ids = (0..self.messages.len()).filter(move |id| Route::for_message(*id) == route);
+        ids.map(|id| self.outgoing(id))
     }
 
-    fn door(&self, route: Route) -> &Place {
-        &self.doors[usize::from(route.node()) - 1].0
+    fn endpoint(&self, route: Route) -> &Endpoint {
+        &self.endpoints[usize::from(route.node()) - 1].0
     }
 
     /// Sends everything, on the three routes at once.
@@ -126,7 +127,7 @@ impl Exchange {
         }
     }
 
-    fn deliver(&self, route: Route) -> Vec<(&'static str, Answer)> {
+    fn deliver(&self, route: Route) -> Vec<(&'static str, DeliveryOutcome)> {
         let (protocol, programs): (_, [&dyn Sender; 10]) = match route {
             Route::Smtp => (
                 Protocol::Smtp,
@@ -141,20 +142,20 @@ impl Exchange {
                 ],
             ),
         };
-        let mut shares: BTreeMap<&str, (&dyn Sender, Vec<Errand>)> = BTreeMap::new();
-        for errand in self.errands(route) {
-            let program = match programs[turn(errand.id) % programs.len()] {
-                program if self.suits(program, &errand) => program,
+        let mut shares: BTreeMap<&str, (&dyn Sender, Vec<OutgoingMessage>)> = BTreeMap::new();
+        for outgoing in self.outgoing_on_route(route) {
+            let program = match programs[rotation(outgoing.id) % programs.len()] {
+                program if self.can_send(program, &outgoing) => program,
                 _ => &Python,
             };
             let share = shares.entry(program.name()).or_insert((program, Vec::new()));
-            share.1.push(errand);
+            share.1.push(outgoing);
         }
-        let sent = shares.into_values().flat_map(|(program, errands)| {
-            let answers = program.deliver(self.door(route), protocol, &errands);
+        let sent = shares.into_values().flat_map(|(program, batch)| {
+            let answers = program.deliver(self.endpoint(route), protocol, &batch);
             assert_eq!(
                 answers.len(),
-                errands.len(),
+                batch.len(),
                 "{} has an answer for each message",
                 program.name()
             );
@@ -164,61 +165,65 @@ impl Exchange {
     }
 
     /// Whether a program can send a message at all, in reasonable time.
-    fn suits(&self, program: &dyn Sender, errand: &Errand) -> bool {
-        let size = self.messages[errand.id].bytes.len();
+    fn can_send(&self, program: &dyn Sender, outgoing: &OutgoingMessage) -> bool {
+        let size = self.messages[outgoing.id].bytes.len();
         match program.name() {
             "swaks" => size < SWAKS_BYTES_MAX,
-            // It uploads no empty files.
+            // curl does not upload empty files.
             "curl" => size > 0,
             _ => true,
         }
     }
 
-    fn append(&self) -> Vec<(&'static str, Answer)> {
-        let door = self.door(Route::Append);
-        let errands = self.errands(Route::Append);
+    fn append(&self) -> Vec<(&'static str, DeliveryOutcome)> {
+        let endpoint = self.endpoint(Route::Append);
+        let batch = self.outgoing_on_route(Route::Append);
         let (by_curl, by_python): (Vec<_>, Vec<_>) =
-            errands.partition(|errand| turn(errand.id).is_multiple_of(4) && self.suits(&Curl, errand));
-        let answers = Curl::append(door, &by_curl).into_iter().map(|answer| ("curl", answer));
+            batch.partition(|errand| rotation(errand.id).is_multiple_of(4) && self.can_send(&Curl, errand));
+        let answers = Curl::append(endpoint, &by_curl)
+            .into_iter()
+            .map(|answer| ("curl", answer));
         answers
             .chain(
-                Python::append(door, &by_python)
+                Python::append(endpoint, &by_python)
                     .into_iter()
                     .map(|answer| ("imaplib", answer)),
             )
             .collect()
     }
 
-    /// What SMTP and LMTP did not take goes by APPEND.
+    /// Uses APPEND to send the messages that SMTP and LMTP rejected.
     fn append_refused(&mut self) {
         let refused = std::mem::take(&mut self.refused);
-        for answer in Python::append(self.door(Route::Append), &refused) {
+        for answer in Python::append(self.endpoint(Route::Append), &refused) {
             self.check_append("imaplib", &answer);
         }
     }
 
-    fn check_delivery(&mut self, program: &'static str, answer: &Answer) {
-        let errand = self.errand(answer.id);
+    fn check_delivery(&mut self, program: &'static str, answer: &DeliveryOutcome) {
+        let outgoing = self.outgoing(answer.id);
         let message = &self.messages[answer.id];
-        let how = format!("{:?} ({program}, {:?})", message.name, Route::of(answer.id));
+        let description = format!("{:?} ({program}, {:?})", message.name, Route::for_message(answer.id));
         match smtp_refusal(&message.bytes) {
             None if answer.is_accepted && answer.reply.starts_with("250 2.0.0 delivered as ") => {
                 let bytes = as_delivered(&message.bytes);
                 self.ledger
-                    .delivered(errand.sender(), address(errand.account), how, bytes);
-                *self.shares.entry(program).or_default() += 1;
+                    .record_delivered(outgoing.sender(), address(outgoing.account), description, bytes);
+                *self.sent_by_program.entry(program).or_default() += 1;
             }
-            Some(refusal) if !answer.is_accepted && says(&answer.reply, refusal) => self.refused.push(errand),
+            Some(refusal) if !answer.is_accepted && reply_matches(&answer.reply, refusal) => {
+                self.refused.push(outgoing)
+            }
             wanted => self
                 .faults
-                .push(format!("{how}: wanted {wanted:?}, got {:?}", answer.reply)),
+                .push(format!("{description}: wanted {wanted:?}, got {:?}", answer.reply)),
         }
     }
 
-    fn check_append(&mut self, program: &'static str, answer: &Answer) {
-        let errand = self.errand(answer.id);
+    fn check_append(&mut self, program: &'static str, answer: &DeliveryOutcome) {
+        let outgoing = self.outgoing(answer.id);
         let message = &self.messages[answer.id];
-        let how = format!("{:?} ({program}, APPEND)", message.name);
+        let description = format!("{:?} ({program}, APPEND)", message.name);
         let refusal = match message.bytes.as_slice() {
             [] => Some("[CANNOT]"),
             bytes if bytes.contains(&0) => Some("a message has no NUL"),
@@ -227,49 +232,55 @@ impl Exchange {
         match refusal {
             None if answer.is_accepted && answer.reply.contains("[APPENDUID ") => {
                 self.ledger
-                    .appended(address(errand.account), how, message.bytes.clone());
-                *self.shares.entry(program).or_default() += 1;
+                    .record_appended(address(outgoing.account), description, message.bytes.clone());
+                *self.sent_by_program.entry(program).or_default() += 1;
             }
             Some(text) if !answer.is_accepted && answer.reply.contains(text) => {}
             wanted => self
                 .faults
-                .push(format!("{how}: refusal {wanted:?}, got {:?}", answer.reply)),
+                .push(format!("{description}: refusal {wanted:?}, got {:?}", answer.reply)),
         }
     }
 
-    /// Holds what was read against the ledger.
-    fn compare(&mut self, by: &str, read: &[Read], form: fn(&[u8]) -> Vec<u8>) {
+    /// Compares what was read with the ledger.
+    fn compare(&mut self, client_name: &str, read: &[FetchedMessage], normalize: fn(&[u8]) -> Vec<u8>) {
         for user in (1..=ACCOUNTS).map(address) {
             let found: Vec<_> = read.iter().filter(|message| message.user == user).collect();
             for message in found
                 .iter()
                 .filter(|message| message.size != message.bytes.len() as u64)
             {
-                let Read { id, size, bytes, .. } = message;
-                let fault = format!("{by}: {user} {id}: told to have {size} octets, has {}", bytes.len());
+                let FetchedMessage { id, size, bytes, .. } = message;
+                let fault = format!(
+                    "{client_name}: {user} {id}: told to have {size} octets, has {}",
+                    bytes.len()
+                );
                 self.faults.push(fault);
             }
             let bytes: Vec<Vec<u8>> = found.into_iter().map(|message| message.bytes.clone()).collect();
-            let faults = self.ledger.faults(&user, &bytes, form);
-            self.faults
-                .extend(faults.into_iter().map(|fault| format!("{by}: {user}: {fault}")));
+            let faults = self.ledger.differences(&user, &bytes, normalize);
+            self.faults.extend(
+                faults
+                    .into_iter()
+                    .map(|fault| format!("{client_name}: {user}: {fault}")),
+            );
         }
     }
 
-    fn ensure_sound(&self) {
-        let shown = self.faults.len().min(FAULTS_SHOWN);
+    fn assert_no_faults(&self) {
+        let shown = self.faults.len().min(SHOWN_FAULTS_MAX);
         let (count, faults) = (self.faults.len(), self.faults[..shown].join("\n  "));
         assert!(self.faults.is_empty(), "{count} faults:\n  {faults}");
     }
 }
 
-fn says(reply: &str, refusal: Refusal) -> bool {
+fn reply_matches(reply: &str, refusal: Refusal) -> bool {
     let (code, enhanced, text) = refusal.reply();
     reply.starts_with(&format!("{code} {enhanced} ")) && reply.contains(text)
 }
 
-/// UIDs of each user, in the order in which messages were told.
-fn uids(read: &[Read]) -> BTreeMap<&str, Vec<u32>> {
+/// Returns each user's UIDs, in the order in which the server reported the messages.
+fn uids(read: &[FetchedMessage]) -> BTreeMap<&str, Vec<u32>> {
     let mut uids: BTreeMap<&str, Vec<u32>> = BTreeMap::new();
     for message in read {
         uids.entry(&message.user)
@@ -280,7 +291,7 @@ fn uids(read: &[Read]) -> BTreeMap<&str, Vec<u32>> {
 }
 
 #[test]
-fn every_message_is_found_once_and_as_it_was_sent() {
+fn every_message_arrives_once_and_unchanged() {
     let cluster = Cluster::start(Shape {
         groups: 6,
         accounts: ACCOUNTS,
@@ -290,49 +301,53 @@ fn every_message_is_found_once_and_as_it_was_sent() {
     let mut exchange = Exchange::new(&cluster);
     exchange.send();
     exchange.append_refused();
-    exchange.ensure_sound();
+    exchange.assert_no_faults();
     for program in ["smtplib", "imaplib", "curl", "swaks"] {
-        assert!(exchange.shares[program] >= 10, "{:?}", exchange.shares);
+        assert!(
+            exchange.sent_by_program[program] >= 10,
+            "{:?}",
+            exchange.sent_by_program
+        );
     }
 
     let accounts: Vec<u32> = (1..=ACCOUNTS).collect();
-    let imap: Vec<Vec<Read>> = cluster
+    let imap: Vec<Vec<FetchedMessage>> = cluster
         .nodes()
-        .map(|node| Python::read_imap(&Place::new(&cluster, node, dir.path()), &accounts))
+        .map(|node| Python::read_imap(&Endpoint::new(&cluster, node, dir.path()), &accounts))
         .collect();
-    for (at, read) in imap.iter().enumerate() {
-        exchange.compare(&format!("IMAP at n{}", at + 1), read, <[u8]>::to_vec);
+    for (index, read) in imap.iter().enumerate() {
+        exchange.compare(&format!("IMAP at n{}", index + 1), read, <[u8]>::to_vec);
         for (user, uids) in uids(read) {
             assert!(uids.is_sorted_by(|one, next| one < next), "{user}: {uids:?}");
         }
-        assert!(*read == imap[0], "n{} tells other messages or UIDs than n1", at + 1);
+        assert!(*read == imap[0], "n{} tells other messages or UIDs than n1", index + 1);
     }
     for node in cluster.nodes() {
-        let read = Python::read_pop3(&Place::new(&cluster, node, dir.path()), &accounts);
+        let read = Python::read_pop3(&Endpoint::new(&cluster, node, dir.path()), &accounts);
         exchange.compare(&format!("POP3 at n{node}"), &read, as_pop3_sends);
         let unique: BTreeSet<_> = read.iter().map(|message| (&message.user, &message.id)).collect();
         assert_eq!(unique.len(), read.len(), "unique ids at n{node}");
     }
     read_with_curl(&cluster, &imap[0], dir.path());
-    exchange.ensure_sound();
-    eprintln!("messages that each program put in: {:?}", exchange.shares);
+    exchange.assert_no_faults();
+    eprintln!("messages that each program put in: {:?}", exchange.sent_by_program);
 
     let check = cluster.tool(&["check"]);
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
 }
 
-/// A sample of one account, through a third program that reads.
-fn read_with_curl(cluster: &Cluster, read: &[Read], dir: &Path) {
+/// Reads a sample of one account with a third client.
+fn read_with_curl(cluster: &Cluster, read: &[FetchedMessage], dir: &Path) {
     const ACCOUNT: u32 = 7;
     let messages: Vec<_> = read.iter().filter(|message| message.user == address(ACCOUNT)).collect();
-    for (at, message) in messages.iter().enumerate().step_by(5) {
-        let found = Curl::read_imap(&Place::new(cluster, 2, dir), ACCOUNT, &message.id);
+    for (index, message) in messages.iter().enumerate().step_by(5) {
+        let found = Curl::read_imap(&Endpoint::new(cluster, 2, dir), ACCOUNT, &message.id);
         assert!(
             found == message.bytes,
             "UID {}: curl reads other octets over IMAP than imaplib",
             message.id
         );
-        let found = Curl::read_pop3(&Place::new(cluster, 3, dir), ACCOUNT, at + 1);
+        let found = Curl::read_pop3(&Endpoint::new(cluster, 3, dir), ACCOUNT, index + 1);
         assert!(
             found == as_pop3_sends(&message.bytes),
             "curl reads other octets over POP3 of UID {}",
@@ -342,7 +357,7 @@ fn read_with_curl(cluster: &Cluster, read: &[Read], dir: &Path) {
 }
 
 #[test]
-fn messages_appended_together_are_there_together_or_not_at_all() {
+fn multiappend_is_atomic() {
     let cluster = Cluster::start(Shape {
         groups: 2,
         accounts: 1,
@@ -359,16 +374,21 @@ fn messages_appended_together_are_there_together_or_not_at_all() {
         .zip(b'a'..)
         .map(|(len, letter)| [b"Subject: x\r\n\r\n".as_slice(), &vec![letter; len]].concat())
         .collect();
-    let good: Vec<_> = (0..)
+    let valid_files: Vec<_> = (0..)
         .zip(&messages)
         .map(|(at, bytes)| file(&format!("good{at}"), bytes))
         .collect();
     let (empty, nul) = (file("empty", b""), file("nul", b"Subject: x\r\n\r\n\0"));
-    let with = |last: &Path| [&good[..3], &[last.to_owned()]].concat();
-    let answers = Python::append_together(
-        &Place::new(&cluster, 2, dir.path()),
+    let files_ending_with = |last: &Path| [&valid_files[..3], &[last.to_owned()]].concat();
+    let answers = Python::multiappend(
+        &Endpoint::new(&cluster, 2, dir.path()),
         1,
-        &[with(&empty), with(&nul), good.clone(), vec![good[0].clone()]],
+        &[
+            files_ending_with(&empty),
+            files_ending_with(&nul),
+            valid_files.clone(),
+            vec![valid_files[0].clone()],
+        ],
     );
     let replies: Vec<&str> = answers.iter().map(|(reply, _)| reply.as_str()).collect();
     assert!(replies[0].starts_with("NO [CANNOT] "), "{replies:?}");
@@ -381,16 +401,16 @@ fn messages_appended_together_are_there_together_or_not_at_all() {
         replies[3].starts_with("OK [APPENDUID ") && replies[3].contains(" 6] "),
         "{replies:?}"
     );
-    // The cancelled message is never asked for.
-    let asked: Vec<usize> = answers.iter().map(|(_, asked)| *asked).collect();
-    assert_eq!(asked, [3, 4, 5, 1]);
+    // The server never requests the cancelled message.
+    let requested: Vec<usize> = answers.iter().map(|(_, requested)| *requested).collect();
+    assert_eq!(requested, [3, 4, 5, 1]);
 
-    let mut wanted = messages;
-    wanted.push(wanted[0].clone());
+    let mut expected = messages;
+    expected.push(expected[0].clone());
     for node in cluster.nodes() {
-        let read = Python::read_imap(&Place::new(&cluster, node, dir.path()), &[1]);
+        let read = Python::read_imap(&Endpoint::new(&cluster, node, dir.path()), &[1]);
         let found: Vec<&Vec<u8>> = read.iter().map(|message| &message.bytes).collect();
-        assert!(found.iter().copied().eq(&wanted), "n{node}: {} messages", found.len());
+        assert!(found.iter().copied().eq(&expected), "n{node}: {} messages", found.len());
         let flags: Vec<Vec<&str>> = read
             .iter()
             .map(|message| message.flags.iter().map(String::as_str).collect())
@@ -420,15 +440,15 @@ fn every_client_sends_and_reads_with_its_default_settings() {
         let greeting = greeting.expect("a greeting").expect("it is text");
         greeting.contains("AUTH=SCRAM").then_some(()).ok_or(greeting)
     };
-    patiently(|_| true, offers_scram).expect("every account has keys for SCRAM");
-    let at = &Place::new(&cluster, 1, dir.path());
+    retry_while_temporary(|_| true, offers_scram).expect("every account has keys for SCRAM");
+    let endpoint = &Endpoint::new(&cluster, 1, dir.path());
 
     let [mutt, neomutt] = Mutt::ALL;
     let mut subjects = Vec::new();
     for client in [&mutt as &dyn Submitter, &neomutt, &Curl, &Swaks, &Python] {
         for port in [465, 587] {
             let subject = format!("from {client:?} at {port}");
-            let sent = client.submit(at, port, (1, 2), &subject);
+            let sent = client.submit(endpoint, port, (1, 2), &subject);
             assert!(sent.status.success(), "{subject}: {sent:?}");
             subjects.push(subject);
         }
@@ -443,28 +463,28 @@ fn every_client_sends_and_reads_with_its_default_settings() {
             "{reader}: {found:?}"
         );
     };
-    let by_imaplib = Python::read_imap(at, &[2]);
-    let bytes = |read: &[Read]| read.iter().map(|message| message.bytes.clone()).collect();
+    let by_imaplib = Python::read_imap(endpoint, &[2]);
+    let bytes = |read: &[FetchedMessage]| read.iter().map(|message| message.bytes.clone()).collect();
     check("imaplib", bytes(&by_imaplib));
-    check("poplib", bytes(&Python::read_pop3(at, &[2])));
+    check("poplib", bytes(&Python::read_pop3(endpoint, &[2])));
     check(
         "curl, IMAP",
         by_imaplib
             .iter()
-            .map(|message| Curl::read_imap(at, 2, &message.id))
+            .map(|message| Curl::read_imap(endpoint, 2, &message.id))
             .collect(),
     );
     check(
         "curl, POP3",
         (1..=subjects.len())
-            .map(|number| Curl::read_pop3(at, 2, number))
+            .map(|number| Curl::read_pop3(endpoint, 2, number))
             .collect(),
     );
     let (mbsync, fetchmail) = (
         Mbsync::new(dir.path(), 2),
-        Fetchmail::new(dir.path(), 2, Fetching::Keeping),
+        Fetchmail::new(dir.path(), 2, FetchMode::Keep),
     );
-    for output in [mbsync.run(at), fetchmail.run(at)] {
+    for output in [mbsync.run(endpoint), fetchmail.run(endpoint)] {
         assert!(output.status.success(), "{output:?}");
     }
     check(
@@ -476,7 +496,7 @@ fn every_client_sends_and_reads_with_its_default_settings() {
         for port in [993, 143, 995, 110] {
             check(
                 &format!("{mutt:?} at {port}"),
-                vec![mutt.read(at, port, 2).into_bytes()],
+                vec![mutt.read(endpoint, port, 2).into_bytes()],
             );
         }
     }

@@ -1,9 +1,9 @@
-//! A message of 50 MB goes in and out at any node of a cluster, by every way there is, and no node ever holds it: what a
-//! node's memory grows by stays below a third of it, and its heartbeats go on.
+//! Sends and reads a 50 MB message at every node of a cluster, over every protocol. No node may buffer it whole: a node's memory
+//! must grow by less than a third of the message size, and its heartbeats must continue.
 //!
-//! What counts is the anonymous memory of each process (`RssAnon`), looked at all the time, over its highest value during a
-//! warm-up with messages of less than one piece, so that large ones have nothing to hide behind. Write buffers and caches are not counted:
-//! the warm-up fills them, and what they grow by all the same is known from the node's metrics.
+//! The test continuously samples each process's anonymous memory (`RssAnon`). The baseline is its peak during a warm-up with
+//! messages smaller than one piece, so that the baseline cannot mask the cost of large ones. Write buffers and caches are
+//! excluded: the warm-up fills them, and the node's metrics show any further growth.
 
 mod message;
 mod watch;
@@ -11,18 +11,18 @@ mod watch;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 
-use chaos_tests::process::client::{Dialect, Imap, Pop3, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::{Cluster, Shape};
 use message::{LARGE_BYTES, SMALL_BYTES, message};
 use watch::Watch;
 
 const PASSWORD: &str = "demo";
-/// What a node may need for a message, of whatever size, beyond write buffers and caches.
+/// Maximum node memory for a message of any size, excluding write buffers and caches.
 const GROWTH_MAX: i64 = 16 << 20;
-/// Clients of the warm-up at a time, and the messages of each in one part of it.
+/// Concurrent clients of the warm-up, and the messages that each sends in one warm-up round.
 const CLIENTS: usize = 4;
 const SMALL_MESSAGES: u64 = 25;
-/// Parts of the warm-up after which write buffers have to have been full.
+/// Maximum number of warm-up rounds for the write buffers to fill.
 const WARM_UPS_MAX: u64 = 20;
 
 const SHAPE: Shape = Shape {
@@ -32,7 +32,7 @@ const SHAPE: Shape = Shape {
     accounts: 3,
 };
 
-/// Client sessions of one account at all nodes. They log in once: to check a password takes 19 MiB by itself.
+/// Client sessions of one account at all nodes. They log in only once, because a password check alone takes 19 MiB.
 struct Sessions {
     imap: Vec<Imap>,
     account: String,
@@ -51,11 +51,15 @@ impl Sessions {
     }
 
     /// Reads the newest message at every node, whole and in parts, and whole over POP3.
-    fn read_newest_everywhere(&mut self, cluster: &Cluster, sent: &str) {
+    fn read_newest_everywhere(&mut self, cluster: &Cluster, sent_text: &str) {
         for (imap, node) in self.imap.iter_mut().zip(cluster.nodes()) {
             let newest = imap.select("INBOX").expect("selects").uid_next - 1;
             let fetched = fetch(imap, newest, "BODY.PEEK[]");
-            assert!(fetched.ends_with(sent.as_bytes()), "n{node}: {} bytes", fetched.len());
+            assert!(
+                fetched.ends_with(sent_text.as_bytes()),
+                "n{node}: {} bytes",
+                fetched.len()
+            );
             for tenth in 0..10 {
                 let (from, len) = (fetched.len() / 10 * tenth, 300_000);
                 let part = fetch(imap, newest, &format!("BODY.PEEK[]<{from}.{len}>"));
@@ -84,27 +88,27 @@ fn append(imap: &mut Imap, text: &str) {
 }
 
 /// Delivers one message over SMTP or LMTP.
-fn deliver(port: u16, dialect: Dialect, to: &str, text: &str) {
-    let taken = patiently(Trouble::is_temporary, || {
+fn deliver(port: u16, dialect: SmtpProtocol, to: &str, text: &str) {
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
         let mut session = Smtp::connect(port, dialect)?;
-        let taken = session.deliver("sender@example.org", &[to.to_owned()], text.as_bytes());
-        taken.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
+        let delivery = session.deliver("sender@example.org", &[to.to_owned()], text.as_bytes());
+        delivery.into_iter().collect::<Result<Vec<_>, _>>().map(|_| session)
     });
-    let session = taken.expect("it is taken");
+    let session = delivery.expect("it is taken");
     session.quit().expect("an orderly end");
 }
 
-/// Fills write buffers and caches with small messages, over the same ways as large ones. As many come at a time as a large
-/// message has pieces on their way, so that write buffers fill up at the same pace.
+/// Fills write buffers and caches with small messages, over the same protocols as the large ones. The concurrency equals the
+/// number of pieces that a large message has in flight, so that write buffers fill at the same pace.
 fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
     let numbers = AtomicU64::new(0);
     let next = || message(numbers.fetch_add(1, Ordering::Relaxed), SMALL_BYTES);
     for part in 1.. {
-        for (of_account, node) in sessions.iter_mut().zip(cluster.nodes()) {
+        for (account_sessions, node) in sessions.iter_mut().zip(cluster.nodes()) {
             thread::scope(|scope| {
                 for client in 0..CLIENTS {
-                    let (account, next) = (&of_account.account, &next);
-                    let (port, dialect) = [(25, Dialect::Smtp), (24, Dialect::Lmtp)][client % 2];
+                    let (account, next) = (&account_sessions.account, &next);
+                    let (port, dialect) = [(25, SmtpProtocol::Smtp), (24, SmtpProtocol::Lmtp)][client % 2];
                     let port = cluster.port(node, port);
                     scope.spawn(move || {
                         (0..SMALL_MESSAGES).for_each(|_| deliver(port, dialect, account, &next()));
@@ -112,8 +116,8 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
                 }
             });
             let newest = next();
-            append(&mut of_account.imap[usize::from(node) - 1], &newest);
-            of_account.read_newest_everywhere(cluster, &newest);
+            append(&mut account_sessions.imap[usize::from(node) - 1], &newest);
+            account_sessions.read_newest_everywhere(cluster, &newest);
         }
         if watch.have_write_buffers_been_full() {
             return;
@@ -123,23 +127,33 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
 }
 
 #[test]
-fn a_message_of_50_mb_goes_in_and_out_at_any_node_in_little_memory() {
+fn message_of_50_mb_is_streamed_at_every_node_in_bounded_memory() {
     let cluster = Cluster::start(SHAPE);
     let mut sessions: Vec<_> = (1..=3).map(|account| Sessions::open(&cluster, account)).collect();
     let watch = Watch::start(&cluster);
     warm_up(&cluster, &watch, &mut sessions);
-    let leaders = watch.leaders_at_rest(&cluster);
+    let leaders = watch.stable_leaders(&cluster);
     watch.begin();
 
     for (step, node) in cluster.nodes().enumerate() {
         let text = message(1_000_000 + step as u64, LARGE_BYTES);
-        let of_account = &mut sessions[step];
+        let account_sessions = &mut sessions[step];
         match step {
-            0 => deliver(cluster.port(node, 25), Dialect::Smtp, &of_account.account, &text),
-            1 => deliver(cluster.port(node, 24), Dialect::Lmtp, &of_account.account, &text),
-            _ => append(&mut of_account.imap[step], &text),
+            0 => deliver(
+                cluster.port(node, 25),
+                SmtpProtocol::Smtp,
+                &account_sessions.account,
+                &text,
+            ),
+            1 => deliver(
+                cluster.port(node, 24),
+                SmtpProtocol::Lmtp,
+                &account_sessions.account,
+                &text,
+            ),
+            _ => append(&mut account_sessions.imap[step], &text),
         }
-        of_account.read_newest_everywhere(&cluster, &text);
+        account_sessions.read_newest_everywhere(&cluster, &text);
     }
 
     let growths = watch.growths();

@@ -1,8 +1,8 @@
-//! A shelf on a link that lies, opened meanwhile again and again: whatever an opening saw, everything acknowledged is there
-//! once the link is well, and what is wrong with it is told as it is.
+//! Repeatedly opens a shelf on a link that returns wrong data. Whatever data an attempt to open the shelf read, every
+//! acknowledged entry must be present once the link is healthy, and the fault must be diagnosed correctly.
 //!
-//! The process that serves the mount must not use it. So each test starts this program again as the process that uses the shelf;
-//! the environment then says what to do.
+//! The process that serves the mount must not use the mount. Each test therefore re-executes this program to access the shelf,
+//! and passes the task in the environment.
 
 use std::io::{BufRead, BufReader};
 use std::path::{Path, PathBuf};
@@ -15,46 +15,46 @@ use bytes::Bytes;
 use chaos_tests::fault_fs::{Calls, Fault, FileKind, Files, LinkError, Listing, Loss, Mount, may_mount};
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
 use shelf::{
-    LogEntry, Next, Opened, ReplicaStore, Scrubbed, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, Trial,
-    piece,
+    LogEntry, NextAction, OpenOutcome, RecoveryEvent, ReplicaStore, ScrubStep, SharedPool, Shelf, ShelfConfig,
+    ShelfError, ShelfIdentity, piece,
 };
 
-const TASK: &str = "LYING_LINKS_TASK";
-const DIR: &str = "LYING_LINKS_DIR";
-/// The first line of a process that uses the shelf. What stands before it is the test harness's.
-const BEGINS: &str = "begins";
-const SEEDS: u64 = 3;
+const TASK_ENV: &str = "LYING_LINKS_TASK";
+const DIR_ENV: &str = "LYING_LINKS_DIR";
+/// The first line that a child process prints. Anything before it comes from the test harness.
+const START_MARKER: &str = "begins";
+const SEED_COUNT: u64 = 3;
 /// Entries that are acknowledged before the power is cut.
-const ACKNOWLEDGED: u64 = 40;
-/// Bits that go bad in each damaged file: one alone may lie where nothing is.
-const ROTTEN_BITS: u64 = 8;
-/// Said before the verdict on a shelf that is used although bodies on it are damaged.
-const IN_USE: &str = "in use: ";
-/// The last that is said of a shelf whose link was bad, or on which nothing was found.
-const IT_WAS_THE_LINK: &str = "transient link: Use";
+const ACKNOWLEDGED_ENTRIES: u64 = 40;
+/// Bits flipped in each damaged file. A single flipped bit might hit unused space.
+const FLIPPED_BITS: u64 = 8;
+/// The prefix of the verdict on a shelf that is in use although it has damaged bodies.
+const IN_USE_PREFIX: &str = "in use: ";
+/// The final verdict on a shelf whose link was faulty, or on which no fault was found.
+const TRANSIENT_LINK_VERDICT: &str = "transient link: Use";
 const REPLICA: ReplicaId = ReplicaId(1);
 const GROUP: GroupId = GroupId(1);
-/// How long a fault lasts that is over before anybody gives up.
-const PASSING: Duration = Duration::from_millis(300);
-const PATIENCE: Duration = Duration::from_secs(120);
+/// Duration of a transient fault that ends before any timeout.
+const TRANSIENT_FAULT_DURATION: Duration = Duration::from_millis(300);
+const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Has a test run with each seed. `LYING_LINKS_SEEDS` asks for more than the suite has time for.
+/// Runs a test with each seed. `LYING_LINKS_SEEDS` requests more seeds than the suite has time for.
 fn for_each_seed(test: fn(u64)) {
-    if let Ok(task) = std::env::var(TASK) {
-        println!("\n{BEGINS}");
+    if let Ok(task) = std::env::var(TASK_ENV) {
+        println!("\n{START_MARKER}");
         use_shelf(
             &task,
-            &PathBuf::from(std::env::var_os(DIR).expect("given with the task")),
+            &PathBuf::from(std::env::var_os(DIR_ENV).expect("given with the task")),
         );
-        // What the test harness says at its end is no answer.
+        // Exit here, so that the test harness's summary is not mistaken for an answer.
         std::process::exit(0);
     }
     if !may_mount() {
         return;
     }
-    let wanted = std::env::var("LYING_LINKS_SEEDS").ok();
-    let wanted = wanted.map(|wanted| wanted.parse().expect("a number"));
-    (1..=wanted.unwrap_or(SEEDS)).for_each(test);
+    let seed_count = std::env::var("LYING_LINKS_SEEDS").ok();
+    let seed_count = seed_count.map(|seed_count| seed_count.parse().expect("a number"));
+    (1..=seed_count.unwrap_or(SEED_COUNT)).for_each(test);
 }
 
 // The processes that use the shelf.
@@ -68,7 +68,7 @@ fn config(root: &Path) -> ShelfConfig {
         state_dir: root.join("state"),
         siblings: Vec::new(),
         epoch: 1,
-        knows: mail_model::Level::KNOWN,
+        max_level: mail_model::Level::MAX_SUPPORTED,
     }
 }
 
@@ -84,38 +84,38 @@ fn use_shelf(task: &str, root: &Path) {
             shelf::init(&config.name, &config.dir, &identity, &pool).expect("made");
         }
         "write" => {
-            let Ok(Opened::Sound(shelf, _)) = shelf::open(&config, &pool) else {
+            let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&config, &pool) else {
                 panic!("not sound")
             };
-            write_for_ever(&shelf);
+            write_forever(&shelf);
         }
         "open" => println!("{}", open(&config, &pool)),
-        "judge" => judge(&config, &pool),
+        "judge" => examine_and_open(&config, &pool),
         _ => unreachable!("no such task"),
     }
 }
 
-fn write_for_ever(shelf: &Shelf) {
-    let known = shelf
+fn write_forever(shelf: &Shelf) {
+    let replica_exists = shelf
         .replicas()
         .expect("listed")
         .iter()
         .any(|replica| replica.id == REPLICA);
-    let store = if known {
+    let store = if replica_exists {
         shelf.replica(REPLICA)
     } else {
         shelf.create_replica(REPLICA, GROUP)
     };
     let store = store.expect("opens");
-    let first = count(&store).expect("the link is well");
+    let first = count_entries(&store).expect("the link is well");
     for index in first.. {
-        if index > first + 2 * ACKNOWLEDGED {
-            // From here on the test only waits for a mark, and more entries would only take time.
+        if index > first + 2 * ACKNOWLEDGED_ENTRIES {
+            // From here on the test only waits for a high-water mark, and more entries would only take time.
             thread::sleep(Duration::from_millis(100));
         }
         let (sender, receiver) = mpsc::channel();
         let text = index.to_string().repeat(500);
-        let blob = piece::encode(text.as_bytes(), piece::PiecePlace::Whole).expect("small");
+        let blob = piece::encode(text.as_bytes(), piece::PiecePosition::Whole).expect("small");
         let entry = LogEntry::new(LogIndex(index), Bytes::from(text), Some(blob.record));
         store.append(vec![entry], Box::new(move |result| drop(sender.send(result))));
         match receiver.recv().expect("called") {
@@ -125,77 +125,78 @@ fn write_for_ever(shelf: &Shelf) {
     }
 }
 
-/// Entries of the log, each of which is read with its blob.
-fn count(store: &ReplicaStore) -> Result<u64, String> {
-    let read = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
-    let read = read.map_err(|error| error.to_string())?;
-    for entry in &read {
+/// Counts the log's entries, reading each with its blob.
+fn count_entries(store: &ReplicaStore) -> Result<u64, String> {
+    let entries = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
+    let entries = entries.map_err(|error| error.to_string())?;
+    for entry in &entries {
         let blob = entry.blob.as_ref().ok_or("a blob cannot be read")?;
         piece::verify(blob).expect("no wrong bytes are handed out");
     }
-    Ok(read.len() as u64)
+    Ok(entries.len() as u64)
 }
 
-/// What an opening comes to, in one line.
+/// Opens the shelf and describes the result in one line.
 fn open(config: &ShelfConfig, pool: &SharedPool) -> String {
     match shelf::open(config, pool) {
-        Ok(Opened::Sound(shelf, _)) => {
-            let found = shelf.replica(REPLICA).map_err(|error| error.to_string());
-            let found = found.and_then(|store| count(&store));
-            let said = found.map_or_else(|error| format!("failed: {error}"), |count| format!("has {count}"));
-            assert!(shelf.close(PATIENCE));
-            said
+        Ok(OpenOutcome::Trusted(shelf, _)) => {
+            let entry_count = shelf.replica(REPLICA).map_err(|error| error.to_string());
+            let entry_count = entry_count.and_then(|store| count_entries(&store));
+            let summary = entry_count.map_or_else(|error| format!("failed: {error}"), |count| format!("has {count}"));
+            assert!(shelf.close(WAIT_TIMEOUT));
+            summary
         }
-        Ok(Opened::Doubtful(doubtful)) => {
-            let said = format!("doubtful: {}", doubtful.verdict());
-            assert!(doubtful.close(PATIENCE));
-            said
+        Ok(OpenOutcome::Doubtful(doubtful)) => {
+            let summary = format!("doubtful: {}", doubtful.verdict());
+            assert!(doubtful.close(WAIT_TIMEOUT));
+            summary
         }
         Err(error) => format!("refused: {error}"),
     }
 }
 
-/// Looks and opens as the verdicts say, until they come to an end. Whatever is opened is read whole, as nodes do once a week.
-fn judge(config: &ShelfConfig, pool: &SharedPool) {
+/// Examines and opens the shelf as the verdicts direct, until they are final. An opened shelf is read completely, as nodes do
+/// once a week.
+fn examine_and_open(config: &ShelfConfig, pool: &SharedPool) {
     let (mut incidents, mut trials) = (Vec::new(), Vec::new());
     loop {
         let judgement = shelf::judge(&incidents, &trials);
-        println!("{}: {:?}", judgement.verdict, judgement.next);
-        let trial = match judgement.next {
-            Next::Use | Next::GiveUp => return,
-            Next::Look => Trial::Looked(shelf::examine(config)),
-            Next::Open => match shelf::open(config, pool) {
-                Ok(Opened::Sound(shelf, verdict)) => {
-                    let read = read_all(&shelf);
+        println!("{}: {:?}", judgement.verdict, judgement.next_action);
+        let trial = match judgement.next_action {
+            NextAction::Use | NextAction::GiveUp => return,
+            NextAction::Examine => RecoveryEvent::Examined(shelf::examine(config)),
+            NextAction::Open => match shelf::open(config, pool) {
+                Ok(OpenOutcome::Trusted(shelf, verdict)) => {
+                    let scrub_result = read_all(&shelf);
                     incidents = shelf.incidents();
-                    // Or its threads would still be at work when the process ends.
-                    assert!(shelf.close(PATIENCE));
-                    match read {
-                        Ok(0) => Trial::Opened(verdict),
+                    // Otherwise the shelf's threads would still be running when the process exits.
+                    assert!(shelf.close(WAIT_TIMEOUT));
+                    match scrub_result {
+                        Ok(0) => RecoveryEvent::Opened(verdict),
                         Ok(_damaged) => {
-                            println!("{IN_USE}{}", shelf::judge(&incidents, &[]).verdict);
-                            Trial::Opened(verdict)
+                            println!("{IN_USE_PREFIX}{}", shelf::judge(&incidents, &[]).verdict);
+                            RecoveryEvent::Opened(verdict)
                         }
-                        Err(error) => Trial::Failed(error),
+                        Err(error) => RecoveryEvent::Failed(error),
                     }
                 }
-                Ok(Opened::Doubtful(doubtful)) => {
+                Ok(OpenOutcome::Doubtful(doubtful)) => {
                     let verdict = doubtful.verdict();
-                    assert!(doubtful.close(PATIENCE));
-                    Trial::Opened(verdict)
+                    assert!(doubtful.close(WAIT_TIMEOUT));
+                    RecoveryEvent::Opened(verdict)
                 }
-                Err(error) => Trial::NotOpened(error),
+                Err(error) => RecoveryEvent::OpenFailed(error),
             },
         };
         trials.push(trial);
     }
 }
 
-/// How many pieces of bodies are damaged, or what ended the opening: nothing else may be.
+/// Returns the number of damaged body pieces, or the error that made the open shelf fail. No other damage is allowed.
 fn read_all(shelf: &Shelf) -> Result<u64, ShelfError> {
     let mut scrub = shelf.scrub(u64::MAX)?;
     loop {
-        if let Scrubbed::Whole(report) = scrub.step()? {
+        if let ScrubStep::Finished(report) = scrub.step()? {
             return Ok(report.damaged);
         }
     }
@@ -226,21 +227,24 @@ impl Rig {
         let mut command = Command::new(program);
         // Any of the tests here would do.
         command.args(["--exact", "lying_links::openings_lose_nothing", "--nocapture"]);
-        command.env(TASK, task).env(DIR, self.dir.path()).stdout(Stdio::piped());
+        command
+            .env(TASK_ENV, task)
+            .env(DIR_ENV, self.dir.path())
+            .stdout(Stdio::piped());
         command.spawn().expect("it starts")
     }
 
-    /// The last line that a process says.
+    /// Runs a child process and returns its last line.
     fn run(&self, task: &str) -> String {
         let output = self.start(task).wait_with_output().expect("it ends");
         assert!(output.status.success(), "{task}: {output:?}");
-        let said = String::from_utf8(output.stdout).expect("text");
-        said.lines().last().unwrap_or_default().to_owned()
+        let stdout = String::from_utf8(output.stdout).expect("text");
+        stdout.lines().last().unwrap_or_default().to_owned()
     }
 
-    /// Has entries written until another disk knows that the first of them were acknowledged, and cuts the power. Nothing that
-    /// was not synced is left.
-    fn write_until_marked(&self) -> u64 {
+    /// Writes entries until a high-water mark on another disk records that the first entries were acknowledged, then cuts the
+    /// power. All unsynced data is lost.
+    fn write_until_high_water_mark(&self) -> u64 {
         let marks = || {
             let marks = std::fs::read_dir(self.dir.path().join("state/marks"))
                 .into_iter()
@@ -250,59 +254,59 @@ impl Rig {
         };
         let (mut last, mut changes) = (marks(), 0);
         self.write_while(Loss::Everything, |acknowledged| {
-            let now = marks();
-            // What the first one says may have been true before.
-            changes += u32::from(acknowledged >= ACKNOWLEDGED && now != last);
-            last = now;
+            let current_marks = marks();
+            // The first high-water mark may reflect an earlier state.
+            changes += u32::from(acknowledged >= ACKNOWLEDGED_ENTRIES && current_marks != last);
+            last = current_marks;
             changes < 2
         })
     }
 
-    /// Has entries written and cuts the power in the middle of it. Returns how many were acknowledged.
+    /// Writes entries and cuts the power in the middle. Returns how many were acknowledged.
     fn write_and_cut_power(&self, seed: u64) -> u64 {
-        self.write_while(Loss::Some { seed }, |acknowledged| acknowledged < ACKNOWLEDGED)
+        self.write_while(Loss::Some { seed }, |acknowledged| acknowledged < ACKNOWLEDGED_ENTRIES)
     }
 
-    /// Has entries written for as long as `goes_on`, which gets how many were acknowledged meanwhile, and cuts the power. Returns
-    /// the number of the last one that was.
-    fn write_while(&self, loss: Loss, mut goes_on: impl FnMut(u64) -> bool) -> u64 {
+    /// Writes entries while `should_continue` returns true for the number acknowledged so far, then cuts the power. Returns the
+    /// number of the last acknowledged entry.
+    fn write_while(&self, loss: Loss, mut should_continue: impl FnMut(u64) -> bool) -> u64 {
         let mut writer = self.start("write");
-        let mut said = BufReader::new(writer.stdout.take().expect("a pipe")).lines();
+        let mut output_lines = BufReader::new(writer.stdout.take().expect("a pipe")).lines();
         assert!(
-            said.any(|line| line.is_ok_and(|line| line == BEGINS)),
+            output_lines.any(|line| line.is_ok_and(|line| line == START_MARKER)),
             "it does not begin"
         );
         let (mut written, mut acknowledged) = (0, 0);
-        while goes_on(written) {
-            let line = said.next().expect("it writes").expect("text");
+        while should_continue(written) {
+            let line = output_lines.next().expect("it writes").expect("text");
             acknowledged = line.parse().expect("a number");
             written += 1;
         }
         writer.kill().expect("it runs");
-        self.mount.let_go();
+        self.mount.fail_blocked_calls();
         writer.wait().expect("it ends");
-        for line in said {
-            // What it said until it was killed counts.
+        for line in output_lines {
+            // Include everything that the process printed before it was killed.
             acknowledged = line.expect("text").parse().unwrap_or(acknowledged);
         }
         self.mount.lose_unsynced(loss).expect("it can be lost");
         acknowledged
     }
 
-    /// Flips so many bits in every file of a kind.
+    /// Flips `bits` bits in every file of a kind.
     fn damage(&self, kind: FileKind, bits: u64, seed: u64) {
         for bit in 1..=bits {
-            let rotten = self.mount.rot(Files::Of(kind), usize::MAX, seed * 100 + bit);
+            let corrupted = self.mount.rot(Files::Of(kind), usize::MAX, seed * 100 + bit);
             assert!(
-                !rotten.expect("files can be changed").is_empty(),
+                !corrupted.expect("files can be changed").is_empty(),
                 "there is no {kind:?}"
             );
         }
     }
 
-    /// What is said of a shelf whose files of a kind are damaged: before anybody looks, or while its link is bad, as when they
-    /// are written then.
-    fn judge_damaged(&self, kind: FileKind, bits: u64, seed: u64, is_in_flight: bool) -> String {
+    /// Returns the verdict on a shelf whose files of a kind are damaged. The damage happens either before the examination, or
+    /// while the link is faulty, as if the files had been written over the faulty link.
+    fn verdict_after_damage(&self, kind: FileKind, bits: u64, seed: u64, is_in_flight: bool) -> String {
         let (files, one_in) = (Files::All, 1);
         if is_in_flight {
             self.mount.inject(Fault::FlippedReads { files, one_in });
@@ -313,19 +317,19 @@ impl Rig {
         let lines = BufReader::new(judge.stdout.take().expect("a pipe")).lines();
         let mut lines = lines.map(|line| line.expect("text"));
         if is_in_flight {
-            assert!(lines.any(|line| line == "link down: Look"), "{kind:?}");
+            assert!(lines.any(|line| line == "link down: Examine"), "{kind:?}");
             self.damage(kind, bits, seed);
             self.mount.heal();
         }
-        let said: Vec<String> = lines.collect();
+        let output_lines: Vec<String> = lines.collect();
         assert!(judge.wait().expect("it ends").success());
-        said.join("\n")
+        output_lines.join("\n")
     }
 }
 
-/// Whether an opening found so many entries.
-fn has_all(said: &str, acknowledged: u64) -> bool {
-    let found = said.strip_prefix("has ").and_then(|count| count.parse::<u64>().ok());
+/// Whether the output of the `open` task reports all acknowledged entries.
+fn has_all_entries(output: &str, acknowledged: u64) -> bool {
+    let found = output.strip_prefix("has ").and_then(|count| count.parse::<u64>().ok());
     found.is_some_and(|found| found >= acknowledged)
 }
 
@@ -352,22 +356,26 @@ fn openings_lose_nothing() {
             let acknowledged = rig.write_and_cut_power(seed);
             rig.mount.inject(fault);
             for _ in 0..3 {
-                let said = rig.run("open");
-                let is_honest =
-                    has_all(&said, acknowledged) || said.starts_with("refused") || said.starts_with("failed");
-                assert!(is_honest, "seed {seed}, {fault:?}, {acknowledged} acknowledged: {said}");
+                let output = rig.run("open");
+                let is_honest = has_all_entries(&output, acknowledged)
+                    || output.starts_with("refused")
+                    || output.starts_with("failed");
+                assert!(
+                    is_honest,
+                    "seed {seed}, {fault:?}, {acknowledged} acknowledged: {output}"
+                );
             }
             rig.mount.heal();
-            let said = rig.run("open");
+            let output = rig.run("open");
             assert!(
-                has_all(&said, acknowledged),
-                "seed {seed}, after {fault:?}, {acknowledged} acknowledged: {said}"
+                has_all_entries(&output, acknowledged),
+                "seed {seed}, after {fault:?}, {acknowledged} acknowledged: {output}"
             );
         }
     });
 }
 
-/// What is wrong for as long as a shelf is judged is called by its name, and the shelf is used once that has ended.
+/// A fault that persists during the examination is diagnosed correctly, and the shelf is used again once it ends.
 #[test]
 fn verdicts_name_the_fault() {
     for_each_seed(|seed| {
@@ -395,23 +403,23 @@ fn verdicts_name_the_fault() {
         ] {
             rig.mount.inject(fault);
             let mut judge = rig.start("judge");
-            let mut said = BufReader::new(judge.stdout.take().expect("a pipe"))
+            let mut output_lines = BufReader::new(judge.stdout.take().expect("a pipe"))
                 .lines()
                 .map(|line| line.expect("text"));
-            let wanted = format!("{verdict}: Look");
-            assert!(said.any(|line| line == wanted), "seed {seed}, {fault:?}");
+            let expected = format!("{verdict}: Examine");
+            assert!(output_lines.any(|line| line == expected), "seed {seed}, {fault:?}");
             rig.mount.heal();
-            let last = said.last().unwrap_or_default();
-            let is_told = last == IT_WAS_THE_LINK || (verdict != "link down" && last.ends_with(": Use"));
-            assert!(is_told, "seed {seed}, after {fault:?}: {last}");
+            let last = output_lines.last().unwrap_or_default();
+            let is_diagnosed = last == TRANSIENT_LINK_VERDICT || (verdict != "link down" && last.ends_with(": Use"));
+            assert!(is_diagnosed, "seed {seed}, after {fault:?}: {last}");
             assert!(judge.wait().expect("it ends").success());
         }
     });
 }
 
-/// What only takes time is no fault of a shelf, and what comes and goes now and then never costs one.
+/// Slowness is not a fault of a shelf, and intermittent faults never cause a shelf to be given up.
 #[test]
-fn what_passes_costs_no_shelf() {
+fn transient_faults_never_cause_a_shelf_to_be_given_up() {
     for_each_seed(|seed| {
         let rig = Rig::new(seed);
         rig.write_and_cut_power(seed);
@@ -419,11 +427,11 @@ fn what_passes_costs_no_shelf() {
         for fault in [
             Fault::Hang {
                 calls,
-                lasting: Some(PASSING),
+                duration: Some(TRANSIENT_FAULT_DURATION),
             },
             Fault::Slow {
                 calls,
-                by: Duration::from_millis(5),
+                delay: Duration::from_millis(5),
             },
             Fault::Missing { one_in: 2 },
             Fault::ShortReads { one_in: 2 },
@@ -434,20 +442,20 @@ fn what_passes_costs_no_shelf() {
         ] {
             rig.mount.inject(fault);
             let judge = rig.start("judge");
-            thread::sleep(PASSING);
+            thread::sleep(TRANSIENT_FAULT_DURATION);
             rig.mount.heal();
             let output = judge.wait_with_output().expect("it ends");
-            let said = String::from_utf8_lossy(&output.stdout);
-            let last = said.lines().last().unwrap_or_default();
-            assert_eq!(last, IT_WAS_THE_LINK, "seed {seed}, after {fault:?}: {said}");
+            let stdout = String::from_utf8_lossy(&output.stdout);
+            let last = stdout.lines().last().unwrap_or_default();
+            assert_eq!(last, TRANSIENT_LINK_VERDICT, "seed {seed}, after {fault:?}: {stdout}");
         }
     });
 }
 
-/// What stays wrong costs a shelf what it has: it is the medium's, or was written while the link was bad. All kinds of files at
-/// once, since most of the time is waiting for marks.
+/// A shelf with persistent damage loses its contents. Such damage comes from the medium, or was written while the link was
+/// faulty. All kinds of files are tested concurrently, since most of the time is spent waiting for high-water marks.
 #[test]
-fn damage_is_told_from_a_bad_link() {
+fn damage_is_distinguished_from_a_faulty_link() {
     for_each_seed(|seed| {
         thread::scope(|scope| {
             for kind in [
@@ -458,40 +466,42 @@ fn damage_is_told_from_a_bad_link() {
                 FileKind::Current,
                 FileKind::Identity,
             ] {
-                scope.spawn(move || damage_to(kind, seed));
+                scope.spawn(move || assert_damage_is_diagnosed(kind, seed));
             }
         });
     });
 }
 
-/// A body that cannot be read costs that body alone, since others have it, and an identity has a second copy.
-fn damage_to(kind: FileKind, seed: u64) {
-    let bits = if kind == FileKind::Identity { 1 } else { ROTTEN_BITS };
+/// An unreadable body affects only that body, since other replicas have it. The identity file has a second copy.
+fn assert_damage_is_diagnosed(kind: FileKind, seed: u64) {
+    let bits = if kind == FileKind::Identity { 1 } else { FLIPPED_BITS };
     for (is_in_flight, verdict) in [(false, "media damage"), (true, "damaged in flight")] {
         let rig = Rig::new(seed);
-        let acknowledged = rig.write_until_marked();
+        let acknowledged = rig.write_until_high_water_mark();
         if kind != FileKind::Wal {
-            // What an opening finds in the log goes to files of their own.
-            assert!(has_all(&rig.run("open"), acknowledged));
+            // Opening the shelf flushes the log's contents to separate files.
+            assert!(has_all_entries(&rig.run("open"), acknowledged));
         }
-        let said = rig.judge_damaged(kind, bits, seed, is_in_flight);
-        let is_right = match kind {
-            FileKind::Blob => said.ends_with(&format!("{IN_USE}media damage\n{IT_WAS_THE_LINK}")),
-            FileKind::Identity => said.ends_with(IT_WAS_THE_LINK) && has_all(&rig.run("open"), acknowledged),
-            _ => said.ends_with(&format!("{verdict}: GiveUp")),
+        let output = rig.verdict_after_damage(kind, bits, seed, is_in_flight);
+        let is_expected = match kind {
+            FileKind::Blob => output.ends_with(&format!("{IN_USE_PREFIX}media damage\n{TRANSIENT_LINK_VERDICT}")),
+            FileKind::Identity => {
+                output.ends_with(TRANSIENT_LINK_VERDICT) && has_all_entries(&rig.run("open"), acknowledged)
+            }
+            _ => output.ends_with(&format!("{verdict}: GiveUp")),
         };
-        assert!(is_right, "seed {seed}, {kind:?}, {verdict}: {said}");
+        assert!(is_expected, "seed {seed}, {kind:?}, {verdict}: {output}");
     }
 }
 
-/// A disk that said to have synced what it had not has lost what was acknowledged, and no reading can tell.
+/// A disk that falsely reported syncs has lost acknowledged data, and reading the disk cannot reveal the loss.
 #[test]
-fn a_lie_about_syncs_comes_to_light() {
+fn falsely_reported_syncs_are_detected() {
     for_each_seed(|seed| {
         let rig = Rig::new(seed);
         rig.write_and_cut_power(seed);
         rig.mount.inject(Fault::LyingSyncs);
-        rig.write_until_marked();
+        rig.write_until_high_water_mark();
         rig.mount.heal();
         assert_eq!(rig.run("judge"), "media damage: GiveUp", "seed {seed}");
     });

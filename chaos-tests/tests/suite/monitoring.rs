@@ -1,5 +1,4 @@
-//! What is watched exists: each metric that the dashboard or an alert asks for is one that nodes show, and the guide has a
-//! word on every alert.
+//! Checks that nodes export every metric that the dashboard or an alert queries, and that the guide documents every alert.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -7,14 +6,14 @@ use std::process::Command;
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::client::{Dialect, Smtp, Trouble, patiently};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
-use chaos_tests::sending::relaying_to;
+use chaos_tests::sending::start_relaying_cluster;
 use serde_json::Value;
 
-/// How metrics of ours begin.
-const OURS: [&str; 2] = ["holdfast_", "shelf_"];
+/// The prefixes of our metrics.
+const METRIC_PREFIXES: [&str; 2] = ["holdfast_", "shelf_"];
 
 fn file(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(name)
@@ -24,29 +23,29 @@ fn read(name: &str) -> String {
     std::fs::read_to_string(file(name)).unwrap_or_else(|error| panic!("{name}: {error}"))
 }
 
-/// Names of metrics in a query: what is neither a label's name nor a string.
+/// Returns the metric names in a query, excluding label names and strings.
 fn metrics_in(query: &str) -> BTreeSet<String> {
-    // What stands in braces are labels, what stands in quotes are their values.
-    let mut outside = String::new();
+    // Braces contain labels, and quotes contain their values.
+    let mut unlabeled_query = String::new();
     let mut depth = 0_usize;
-    for letter in query.chars() {
-        match letter {
+    for character in query.chars() {
+        match character {
             '{' => depth += 1,
             '}' => depth = depth.saturating_sub(1),
-            _ if depth == 0 => outside.push(letter),
+            _ if depth == 0 => unlabeled_query.push(character),
             _ => {}
         }
     }
-    let words = outside.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+    let words = unlabeled_query.split(|character: char| !character.is_ascii_alphanumeric() && character != '_');
     words
-        .filter(|word| OURS.iter().any(|start| word.starts_with(start)))
+        .filter(|word| METRIC_PREFIXES.iter().any(|start| word.starts_with(start)))
         .map(str::to_owned)
         .collect()
 }
 
 /// The queries of the dashboard.
-fn dashboard_queries(of: &Value, queries: &mut Vec<String>) {
-    match of {
+fn dashboard_queries(dashboard: &Value, queries: &mut Vec<String>) {
+    match dashboard {
         Value::Object(fields) => {
             for (name, value) in fields {
                 match value {
@@ -84,8 +83,8 @@ fn alerts(rules: &str) -> Vec<&str> {
         .collect()
 }
 
-/// What all nodes show now.
-fn shown(cluster: &Cluster) -> BTreeSet<String> {
+/// Returns the metrics that the nodes currently export.
+fn exported_metrics(cluster: &Cluster) -> BTreeSet<String> {
     let page = |node: u16| {
         let url = format!("http://127.0.0.1:{}/metrics", cluster.port(node, 91));
         let output = Command::new("curl").args(["-sSf", "--max-time", "60", &url]).output();
@@ -105,50 +104,50 @@ fn shown(cluster: &Cluster) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_metric_that_the_dashboard_or_an_alert_asks_for_is_one_that_nodes_show() {
-    let mut queries = rule_queries(&read("packaging/holdfast.rules.yml"));
+fn nodes_export_every_metric_used_by_dashboard_and_alerts() {
+    let mut queries = rule_queries(&read("node/packaging/holdfast.rules.yml"));
     let dashboard: Value =
-        serde_json::from_str(&read("packaging/holdfast-dashboard.json")).expect("the dashboard is JSON");
+        serde_json::from_str(&read("node/packaging/holdfast-dashboard.json")).expect("the dashboard is JSON");
     dashboard_queries(&dashboard, &mut queries);
-    let wanted: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
-    assert!(queries.len() > 30 && wanted.len() > 20, "{wanted:?} in {queries:?}");
+    let queried: BTreeSet<String> = queries.iter().flat_map(|query| metrics_in(query)).collect();
+    assert!(queries.len() > 30 && queried.len() > 20, "{queried:?} in {queries:?}");
 
-    // Only a cluster that may send shows the metrics of sending. No mail goes to this port.
-    let cluster = relaying_to(Shape::SMALL, 9);
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut session = Smtp::connect(cluster.port(1, 25), Dialect::Smtp)?;
+    // Only a cluster with outbound mail enabled exports the outbound metrics. No mail goes to this port.
+    let cluster = start_relaying_cluster(Shape::SMALL, 9);
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
+        let mut session = Smtp::connect(cluster.port(1, 25), SmtpProtocol::Smtp)?;
         let to = ["user1@demo.test".to_owned()];
         session
             .deliver("sender@example.org", &to, b"Subject: a\r\n\r\na\r\n")
             .remove(0)
     });
-    taken.expect("it is taken");
-    let deadline = Instant::now() + PATIENCE;
+    delivery.expect("it is taken");
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
-        let there = shown(&cluster);
-        let missing: Vec<&String> = wanted.difference(&there).collect();
+        let exported = exported_metrics(&cluster);
+        let missing: Vec<&String> = queried.difference(&exported).collect();
         if missing.is_empty() {
             return;
         }
-        assert!(Instant::now() < deadline, "no node shows {missing:?}, but {there:?}");
-        thread::sleep(LOOK_EVERY);
+        assert!(Instant::now() < deadline, "no node shows {missing:?}, but {exported:?}");
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
 #[test]
-fn the_guide_has_a_word_on_every_alert() {
-    let rules = read("packaging/holdfast.rules.yml");
+fn guide_documents_every_alert() {
+    let rules = read("node/packaging/holdfast.rules.yml");
     let guide = read("docs/admin/monitoring.md");
     assert!(!alerts(&rules).is_empty());
-    let untold: Vec<&str> = alerts(&rules)
+    let undocumented: Vec<&str> = alerts(&rules)
         .into_iter()
         .filter(|alert| !guide.contains(&format!("`{alert}`")))
         .collect();
-    assert!(untold.is_empty(), "{untold:?}");
+    assert!(undocumented.is_empty(), "{undocumented:?}");
 }
 
 #[test]
-fn names_are_found_in_queries_and_nothing_else() {
+fn only_metric_names_are_extracted_from_queries() {
     let found =
         metrics_in(r#"sum by (shelf) (rate(shelf_sync_seconds_sum{a="holdfast_x"}[5m])) / max(holdfast_groups)"#);
     assert_eq!(

@@ -1,13 +1,14 @@
-//! One name on three machines made of namespaces (`chaos_tests::machines`), seen by `dig` and mbsync from outside.
+//! Tests one host name for three namespace-based machines (`chaos_tests::machines`), with `dig` and mbsync from outside.
 //!
-//! One unbound plays the site's name server, with the records that `holdfast dns show` prints. Another one is its resolver.
+//! One unbound instance acts as the site's name server, with the records that `holdfast dns show` prints. A second instance is
+//! the resolver.
 
-use chaos_tests::machines::{THREE, are_left_out, play};
+use chaos_tests::machines::{THREE_MACHINES, run_steps, should_skip};
 
 #[test]
-fn i15_i17_every_name_and_the_floating_addresses_leave_a_silent_machine() {
-    if !are_left_out() {
+fn i15_i17_dns_names_and_floating_addresses_fail_over_from_a_dead_node() {
+    if !should_skip() {
         let steps = "set_up\nall_is_well\na_machine_goes_silent\nthe_holder_stops";
-        print!("{}", play("names.sh", &THREE, steps));
+        print!("{}", run_steps("names.sh", &THREE_MACHINES, steps));
     }
 }

@@ -1,70 +1,72 @@
-//! A new administrator's evening and the days after it: every command of `docs/admin/quickstart.md`, and those of
-//! `docs/admin/operate.md` that say where they run, as written, on three machines.
+//! Runs on three machines, exactly as written, every command of `docs/admin/quickstart.md`, and those commands of
+//! `docs/admin/operate.md` that name their host.
 //!
-//! The machines are namespaces of this one (`chaos_tests::machines`), with loop devices for disks. These things are not
-//! what they are at the reader's, and nothing else:
-//! - What the page marks as not in the test: packages, the compiler and the clock.
-//! - The CA is `pebble`, outside. The cluster file gets its URL and its root in place of the public CA's URL.
-//! - The programs are those that cargo built for the tests: `make tarball` finds them by its variable `BUILT`.
-//! - Rspamd is played by `clients/rspamd.py`, and for Unbound no name exists. `chaos filters` runs the real one with the settings of the page.
-//! - DNS is `/etc/hosts`. `outside` is the other end of the wire, which no node's firewall knows.
-//! - `systemctl`, `journalctl`, `ssh` and `scp` are played by `chaos-tests/machines/bin`. The first of them runs the unit's
-//!   `ExecStart` as its user with its capabilities, limits and writable paths, waits for it to say that it is ready, and starts
-//!   it again as `Restart` says; a killed node it leaves alone.
+//! The machines are namespaces on this host (`chaos_tests::machines`), with loop devices for disks. These are the only
+//! differences from a real installation:
+//! - The steps that the page marks as not in the test are skipped: packages, the compiler and the clock.
+//! - The CA is `pebble`, on the outside host. The cluster file gets its URL and its root instead of the public CA's URL.
+//! - The programs are those that cargo built for the tests: `make tarball` finds them through its variable `BUILT`.
+//! - `clients/rspamd.py` stands in for Rspamd, and Unbound resolves no names. `chaos filters` runs the real Rspamd with the
+//!   page's settings.
+//! - DNS is `/etc/hosts`. `outside` is an external host that no node's firewall knows.
+//! - `chaos-tests/machines/bin` has stand-ins for `systemctl`, `journalctl`, `ssh` and `scp`. Its `systemctl` runs the unit's
+//!   `ExecStart` with the unit's user, capabilities, limits and writable paths, waits for the ready notification, and restarts it
+//!   as `Restart` says. It does not restart a killed node.
 
 use std::path::Path;
 
-use chaos_tests::machines::{Block, OUTSIDE, Shape, World, blocks, may_have_machines};
+use chaos_tests::machines::{Block, MachineSpec, OUTSIDE, World, blocks, check_host_support};
 use chaos_tests::process;
 use serde_json::Value;
 
 use crate::pebble::Pebble;
 
-/// Set on a machine that may make no namespaces, this leaves the test out.
-const EXCEPTION: &str = "HOLDFAST_WITHOUT_NAMESPACES";
-/// What the page gives its machines.
-const MACHINES: [Shape; 3] = [
-    Shape {
+/// Set this environment variable to skip the test on a machine that cannot create namespaces.
+const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+/// The machines that the page describes.
+const MACHINES: [MachineSpec; 3] = [
+    MachineSpec {
         name: "n1",
         address: "192.0.2.11",
         disks: 2,
     },
-    Shape {
+    MachineSpec {
         name: "n2",
         address: "192.0.2.12",
         disks: 2,
     },
-    Shape {
+    MachineSpec {
         name: "n3",
         address: "192.0.2.13",
         disks: 2,
     },
 ];
 const ACCOUNT: &str = "ann@example.org";
-/// As it is typed, and again.
+/// The password and its confirmation, as typed.
 const PASSWORD: &str = "all along the watchtower\nall along the watchtower\n";
-/// What may be left out: programs that need a package server, a time server, the world.
-const MAY_BE_LEFT_OUT: [&str; 5] = ["apt-get", "chronyc", "curl", ".", "git"];
-/// What is done on the machines, in this order.
+/// Commands that may be skipped: they need a package server, a time server or the internet.
+const SKIPPABLE_COMMANDS: [&str; 5] = ["apt-get", "chronyc", "curl", ".", "git"];
+/// The pages that are run on the machines, in this order.
 const PAGES: [&str; 3] = [
     "docs/admin/quickstart.md",
     "docs/admin/operate.md",
     "docs/admin/upgrade.md",
 ];
-/// A clone of the repository, as far as installing needs it.
-const CLONE: &str = "mkdir holdfast && cd /source && cp -r Makefile packaging docs *.md LICENSE ~/holdfast/";
-/// In place of the packages that filter.
-const FILTERING: &str = r#"
+/// A clone of the repository, with only the parts that the installation needs.
+const CLONE: &str =
+    "mkdir holdfast && cd /source && cp -r --parents Makefile node/packaging docs *.md LICENSE ~/holdfast/";
+/// Stands in for the filter packages.
+const FILTER_STUBS: &str = r#"
 printf '%s\n' server: 'chroot: ""' 'pidfile: ""' 'local-zone: "." static' >/etc/unbound/alone.conf
 /usr/sbin/unbound -c /etc/unbound/alone.conf </dev/null
 setsid -w python3 -B /source/chaos-tests/clients/rspamd.py </dev/null >/dev/null 2>&1
 "#;
 /// How the page names the public CA.
 const PUBLIC_CA: &str = "directory = \"https://acme-v02.api.letsencrypt.org/directory\"";
-/// Where the machines have the certificate that vouches for the URL of `pebble`.
+/// The path on the machines of the trust anchor for the URL of `pebble`.
 const PEBBLE_ROOT: &str = "/etc/pebble.pem";
-/// Only the port for servers, for submission and for IMAP over TLS answer to strangers.
-const LOOK_AT_PORTS: &str = r#"
+/// Checks that outside hosts can reach only the ports for server-to-server SMTP, submission and IMAP over TLS.
+const CHECK_PORTS: &str = r#"
 for port in 25 465 993; do
     timeout 60 bash -c "true </dev/tcp/192.0.2.11/$port"
 done
@@ -75,8 +77,8 @@ for port in 90 91 143; do
     fi
 done
 "#;
-/// What the unit leaves the node of its rights, and what it told of itself.
-const LOOK_AT_NODE: &str = r#"
+/// Shows the privileges that the unit leaves the node, and the node's status notifications.
+const INSPECT_NODE: &str = r#"
 pid=$(cat /var/lib/holdfast/pid)
 user=$(id -u holdfast)
 grep -q "^Uid:\s*$user\s$user\s$user\s$user$" /proc/$pid/status
@@ -89,55 +91,58 @@ cat /run/units/holdfast-node@$(hostname -s).service.said
 "#;
 
 #[test]
-fn the_quickstart_leads_from_bare_disks_to_mail_that_outlives_a_machine() {
-    if let Err(reason) = may_have_machines() {
+fn quickstart_builds_a_cluster_that_survives_the_loss_of_a_machine() {
+    if let Err(reason) = check_host_support() {
         assert!(
-            std::env::var_os(EXCEPTION).is_some(),
+            std::env::var_os(SKIP_ENV).is_some(),
             "there can be no machines here: {reason}\nNamespaces, mounts and loop devices take root. On a machine that \
-             forbids them, set {EXCEPTION}=1 to leave this test out."
+             forbids them, set {SKIP_ENV}=1 to leave this test out."
         );
-        eprintln!("left out, as {EXCEPTION} says: {reason}");
+        eprintln!("left out, as {SKIP_ENV} says: {reason}");
         return;
     }
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let pages = PAGES.map(|name| {
         let page = std::fs::read_to_string(source.join(name)).expect("the page is there");
-        let blocks = blocks(&page).unwrap_or_else(|wrong| panic!("{name}: {wrong}"));
+        let blocks = blocks(&page).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert!(!blocks.is_empty(), "{name} has no command that runs anywhere");
         (name, blocks)
     });
-    let evening = Evening::begin(&source);
-    let mut seen = String::new();
+    let installation = Installation::begin(&source);
+    let mut transcript = String::new();
     for (name, blocks) in &pages {
         for block in blocks {
             eprintln!("{name}, line {}", block.line);
-            seen.push_str(&evening.walk(block));
+            transcript.push_str(&installation.run_block(block));
         }
     }
-    for wanted in [
+    for expected in [
         "Recovery key",
         "survives now",
         "Subject: first light",
         "X-Holdfast-Filter: rspamd; pass",
     ] {
-        assert!(seen.contains(wanted), "nothing showed {wanted:?}:\n{seen}");
+        assert!(
+            transcript.contains(expected),
+            "nothing showed {expected:?}:\n{transcript}"
+        );
     }
-    evening.look_at_confinement();
-    evening.lose_a_machine();
+    installation.check_confinement();
+    installation.lose_a_machine();
 }
 
-/// The machines, with a public CA that everybody outside trusts.
-struct Evening {
+/// The machines, with a public CA that all outside clients trust.
+struct Installation {
     world: World,
     pebble: Pebble,
 }
 
-impl Evening {
+impl Installation {
     fn begin(source: &Path) -> Self {
         let world = World::start(&MACHINES, source, &process::directory());
-        world.must("n1", CLONE, "", &[]);
+        world.run_checked("n1", CLONE, "", &[]);
         let pebble = Pebble::new("192.0.2.1");
-        world.must(
+        world.run_checked(
             OUTSIDE,
             &format!("(trap '' HUP; {}) &\n{}", pebble.run(), pebble.fetch_issuer()),
             "",
@@ -145,8 +150,8 @@ impl Evening {
         );
         let root = std::fs::read_to_string(pebble.root()).expect("it was written");
         for machine in &MACHINES {
-            world.must(machine.name, FILTERING, "", &[]);
-            world.must(
+            world.run_checked(machine.name, FILTER_STUBS, "", &[]);
+            world.run_checked(
                 machine.name,
                 &format!("install -m 644 /dev/stdin {PEBBLE_ROOT} <<END\n{root}END"),
                 "",
@@ -156,61 +161,64 @@ impl Evening {
         Self { world, pebble }
     }
 
-    /// Does as a block says; gives what was shown.
-    fn walk(&self, block: &Block) -> String {
-        if let Some(reason) = &block.left_out {
-            let beyond = block.beyond(&MAY_BE_LEFT_OUT);
+    /// Runs a block and returns its output.
+    fn run_block(&self, block: &Block) -> String {
+        if let Some(reason) = &block.skip_reason {
+            let disallowed = block.disallowed_commands(&SKIPPABLE_COMMANDS);
             assert!(
-                beyond.is_empty(),
-                "line {}: {reason} is no reason for {beyond:?}",
+                disallowed.is_empty(),
+                "line {}: {reason} is no reason for {disallowed:?}",
                 block.line
             );
             return String::new();
         }
-        assert!(!block.places.is_empty(), "line {}: it runs nowhere", block.line);
-        let private = format!("directory = '{}'\nroot = '{PEBBLE_ROOT}'", self.pebble.directory());
-        let text = block.text.replace(PUBLIC_CA, &private);
+        assert!(!block.hosts.is_empty(), "line {}: it runs nowhere", block.line);
+        let private_ca = format!("directory = '{}'\nroot = '{PEBBLE_ROOT}'", self.pebble.directory());
+        let text = block.text.replace(PUBLIC_CA, &private_ca);
         assert!(
-            text.contains("[acme]") == text.contains(&private),
+            text.contains("[acme]") == text.contains(&private_ca),
             "line {}: another CA",
             block.line
         );
-        let shown = block.places.iter().map(|place| self.must(place, &text));
-        shown.collect()
+        let outputs = block.hosts.iter().map(|host| self.run_checked(host, &text));
+        outputs.collect()
     }
 
-    fn must(&self, place: &str, commands: &str) -> String {
-        let trusted = self.pebble.issuer().display().to_string();
-        let at_home = [("BUILT", "/built")];
-        let abroad = [
-            ("SSL_CERT_FILE", trusted.as_str()),
-            ("CURL_CA_BUNDLE", trusted.as_str()),
+    fn run_checked(&self, host: &str, commands: &str) -> String {
+        let issuer_path = self.pebble.issuer().display().to_string();
+        let node_env = [("BUILT", "/built")];
+        let outside_env = [
+            ("SSL_CERT_FILE", issuer_path.as_str()),
+            ("CURL_CA_BUNDLE", issuer_path.as_str()),
         ];
-        let variables: &[(&str, &str)] = if place == OUTSIDE { &abroad } else { &at_home };
-        self.world.must(place, commands, PASSWORD, variables)
+        let variables: &[(&str, &str)] = if host == OUTSIDE { &outside_env } else { &node_env };
+        self.world.run_checked(host, commands, PASSWORD, variables)
     }
 
-    fn look_at_confinement(&self) {
-        self.must(OUTSIDE, LOOK_AT_PORTS);
+    fn check_confinement(&self) {
+        self.run_checked(OUTSIDE, CHECK_PORTS);
         for machine in &MACHINES {
-            let said = self.must(machine.name, LOOK_AT_NODE);
-            assert!(said.contains("READY=1\n") && said.contains("WATCHDOG=1\n"), "{said}");
-            // Each was restarted by the upgrade.
-            assert!(said.contains("STOPPING=1\n"), "{said}");
+            let output = self.run_checked(machine.name, INSPECT_NODE);
+            assert!(
+                output.contains("READY=1\n") && output.contains("WATCHDOG=1\n"),
+                "{output}"
+            );
+            // The upgrade restarted each node.
+            assert!(output.contains("STOPPING=1\n"), "{output}");
         }
     }
 
-    /// A phone reads the same at another machine once one is gone, and mail still goes in.
+    /// After one machine is lost, a phone reads the same mail at another, and delivery still works.
     fn lose_a_machine(&self) {
         self.phone("192.0.2.11", "send before");
         let before = self.read("192.0.2.11");
         assert_eq!(subjects(&before), ["first light", "before"]);
-        self.must("n1", "kill -9 $(cat /var/lib/holdfast/pid)");
+        self.run_checked("n1", "kill -9 $(cat /var/lib/holdfast/pid)");
         assert_eq!(self.read("192.0.2.12"), before);
         self.phone("192.0.2.13", "send after");
         let swaks =
             format!("swaks --server n3.example.org --tls --from you@example.net --to {ACCOUNT} --h-Subject: again");
-        self.must(OUTSIDE, &swaks);
+        self.run_checked(OUTSIDE, &swaks);
         let after = self.read("192.0.2.12");
         assert_eq!(after[..before.len()], before);
         assert_eq!(subjects(&after[before.len()..]), ["after", "again"]);
@@ -224,12 +232,12 @@ impl Evening {
             .collect()
     }
 
-    fn phone(&self, address: &str, errand: &str) -> String {
+    fn phone(&self, address: &str, action: &str) -> String {
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("clients/phone.py");
         let script = script.display();
-        self.must(
+        self.run_checked(
             OUTSIDE,
-            &format!("python3 -B '{script}' {address} mail.example.org {ACCOUNT} {errand}"),
+            &format!("python3 -B '{script}' {address} mail.example.org {ACCOUNT} {action}"),
         )
     }
 }

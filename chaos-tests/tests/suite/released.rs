@@ -1,6 +1,6 @@
-//! This program opens whole what released programs have stored, and goes on with it, at the level of the release and at the highest
-//! one. `chaos-tests/released` has an archive
-//! of each release and, beside it, what people and their administrator could remember (`chaos-tests/clients/record.py`).
+//! Checks that this release fully reads the data that earlier releases stored, and continues to work with it, both at the earlier
+//! release's level and at the highest level. `chaos-tests/released` has an archive of each release, and next to each archive a
+//! record of what users and the administrator could see (`chaos-tests/clients/record.py`).
 
 mod backups;
 mod rebuilt;
@@ -12,14 +12,14 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Output};
 use std::thread;
 
-use chaos_tests::clients::{Place, Python};
+use chaos_tests::clients::{Endpoint, Python};
 use chaos_tests::process::Cluster;
-use chaos_tests::process::client::{Appended, Dialect, Imap, Pop3, Smtp, Trouble, patiently};
+use chaos_tests::process::client::{Appended, ClientError, Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
 use cluster_config::Inventory;
 use mail_model::Level;
 use serde_json::Value;
 
-use self::recorded::{Recorded, says};
+use self::recorded::{Recorded, contains_recorded};
 
 const PASSWORD: &str = "demo";
 
@@ -34,13 +34,14 @@ fn archives(dir: &Path) -> Vec<PathBuf> {
     archives
 }
 
-fn done(ended: &Output) {
-    assert!(ended.status.success(), "{}", String::from_utf8_lossy(&ended.stderr));
+fn assert_success(output: &Output) {
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
-/// Gives nodes and administrator new certificates. The archive outlives its own; its CA is valid for twenty years.
+/// Issues new certificates to the nodes and the administrator. The certificates in the archive expire, but the archive's CA is
+/// valid for twenty years.
 fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
-    let issue = |arguments: &[&str], places: &[PathBuf]| {
+    let issue = |arguments: &[&str], target_dirs: &[PathBuf]| {
         let new = tempfile::tempdir().expect("a directory can be made");
         let (out, from) = (new.path().to_str().expect("UTF-8"), cluster.node_dir(1));
         let arguments = [
@@ -48,83 +49,88 @@ fn renew_certificates(cluster: &Cluster, recovery_key: &str) {
             arguments,
         ]
         .concat();
-        done(&cluster.tool_reading(recovery_key, &arguments));
+        assert_success(&cluster.tool_with_stdin(recovery_key, &arguments));
         for file in fs::read_dir(new.path()).expect("it was made") {
             let file = file.expect("an entry of a directory");
-            for place in places {
-                fs::copy(file.path(), place.join(file.file_name())).expect("a certificate can be replaced");
+            for target_dir in target_dirs {
+                fs::copy(file.path(), target_dir.join(file.file_name())).expect("a certificate can be replaced");
             }
         }
     };
     let nodes: Vec<_> = cluster.nodes().map(|node| cluster.node_dir(node)).collect();
     issue(&["--service"], &nodes);
     issue(&["--admin", "founder"], &[cluster.dir().join("admin")]);
-    for (node, place) in cluster.nodes().zip(&nodes) {
-        issue(&["--node", &format!("n{node}")], std::slice::from_ref(place));
+    for (node, target_dir) in cluster.nodes().zip(&nodes) {
+        issue(&["--node", &format!("n{node}")], std::slice::from_ref(target_dir));
     }
 }
 
-/// The operator's tool tells every row that it told before, but for those of commands that begin with `changed`.
-fn assert_told(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) {
+/// Checks that the operator's tool still prints every recorded row, except those of commands that begin with `changed`.
+fn assert_tool_output(cluster: &Cluster, recorded: &Recorded, changed: &[&str]) {
     let mut commands: BTreeSet<_> = recorded.rows.iter().map(|(command, _)| command).collect();
     commands.retain(|command| !changed.contains(&command[0].as_str()));
     for command in commands {
-        let told = cluster.told(&command.iter().map(String::as_str).collect::<Vec<_>>());
-        let told = told.as_array().map_or_else(|| vec![told.clone()], Vec::clone);
+        let actual_rows = cluster.tool_json(&command.iter().map(String::as_str).collect::<Vec<_>>());
+        let actual_rows = actual_rows
+            .as_array()
+            .map_or_else(|| vec![actual_rows.clone()], Vec::clone);
         for row in recorded.rows_of(&command.join(" ")) {
             assert!(
-                told.iter().any(|now| says(now, row)),
-                "{command:?}: no {row} in {told:#?}"
+                actual_rows.iter().any(|now| contains_recorded(now, row)),
+                "{command:?}: no {row} in {actual_rows:#?}"
             );
         }
     }
 }
 
-/// Everybody finds all mail at every node.
-fn assert_remembered(cluster: &Cluster, people: &BTreeSet<&str>, facts: &BTreeSet<String>) {
-    let compare = |place: &Place| {
-        let found = Python::remember(place, people);
+/// Checks that every user finds all mail at every node.
+fn assert_mail_intact(cluster: &Cluster, accounts: &BTreeSet<&str>, facts: &BTreeSet<String>) {
+    let compare = |endpoint: &Endpoint| {
+        let found = Python::cacheable_facts(endpoint, accounts);
         let missing: Vec<_> = facts.difference(&found).collect();
         let new: Vec<_> = found.difference(facts).collect();
         assert!(
             missing.is_empty() && new.is_empty(),
-            "{place:?} lacks {missing:#?} and has {new:#?}"
+            "{endpoint:?} lacks {missing:#?} and has {new:#?}"
         );
     };
     thread::scope(|threads| {
         for node in cluster.nodes() {
-            let place = Place::new(cluster, node, cluster.dir());
-            threads.spawn(move || compare(&place));
+            let endpoint = Endpoint::new(cluster, node, cluster.dir());
+            threads.spawn(move || compare(&endpoint));
         }
     });
 }
 
-/// Whoever was locked out or removed is not let in, and then is.
-fn let_everybody_in(cluster: &Cluster, recorded: &Recorded) {
+/// Checks that disabled and removed accounts cannot log in, then reinstates them and checks that they can.
+fn reinstate_accounts(cluster: &Cluster, recorded: &Recorded) {
     let address = |row: &Value| row["addresses"][0].as_str().expect("an address").to_owned();
     let locked = recorded
         .rows_of("account list")
         .filter(|row| row["state"] == "disabled");
     let locked: Vec<_> = locked.map(address).collect();
     let removed: Vec<_> = recorded.rows_of("account list --removed").map(address).collect();
-    for person in locked.iter().chain(&removed) {
-        let refused = Imap::log_in(cluster.port(1, 143), person, PASSWORD).err();
-        assert!(matches!(refused, Some(Trouble::Refused(_))), "{person}: {refused:?}");
+    for account in locked.iter().chain(&removed) {
+        let login_error = Imap::log_in(cluster.port(1, 143), account, PASSWORD).err();
+        assert!(
+            matches!(login_error, Some(ClientError::Refused(_))),
+            "{account}: {login_error:?}"
+        );
     }
-    for person in &locked {
-        done(&cluster.tool(&["account", "enable", person]));
+    for account in &locked {
+        assert_success(&cluster.tool(&["account", "enable", account]));
     }
-    for person in &removed {
-        done(&cluster.tool_reading(PASSWORD, &["account", "restore", person, "--password-stdin"]));
+    for account in &removed {
+        assert_success(&cluster.tool_with_stdin(PASSWORD, &["account", "restore", account, "--password-stdin"]));
     }
 }
 
-/// A delivery that waited for room is waiting still. After five days it is given up, and the postmaster is told.
-fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
+/// Checks that a delivery that was waiting for space is still queued. After five days it expires, and the postmaster is notified.
+fn assert_still_queued(cluster: &Cluster, recorded: &Recorded) {
     let postmaster = recorded
         .rows_of("policy show")
         .find_map(|row| row["postmaster"].as_str());
-    let is_told_of = |message_id: &str| {
+    let has_notice_for = |message_id: &str| {
         let mut session =
             Pop3::log_in(cluster.port(1, 110), postmaster.expect("there is one"), PASSWORD).expect("it lets in");
         let messages = session.uidl().expect("a list");
@@ -137,14 +143,14 @@ fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
         })
     };
     for row in recorded.rows_of("queue") {
-        let found = patiently(
+        let found = retry_while_temporary(
             |_: &Vec<Value>| true,
             || {
-                let waiting = cluster.queued();
-                let is_there = waiting.iter().any(|now| says(now, row));
-                match is_there || is_told_of(row["message_id"].as_str().expect("an id")) {
+                let queued = cluster.queued();
+                let is_queued = queued.iter().any(|current_row| contains_recorded(current_row, row));
+                match is_queued || has_notice_for(row["message_id"].as_str().expect("an id")) {
                     true => Ok(()),
-                    false => Err(waiting),
+                    false => Err(queued),
                 }
             },
         );
@@ -152,13 +158,13 @@ fn assert_not_forgotten(cluster: &Cluster, recorded: &Recorded) {
     }
 }
 
-/// A new message in each mailbox gets the UID that was announced. A full account takes only drafts and sent mail.
+/// A new message in each mailbox gets the announced UID. A full account accepts only drafts and sent mail.
 fn append_everywhere(cluster: &Cluster, recorded: &Recorded) {
-    for person in recorded.people() {
-        let mut session = Imap::log_in(cluster.port(2, 143), person, PASSWORD).expect("it lets in");
-        let is_full = recorded.rows_of("queue").any(|row| row["recipient"] == person);
+    for account in recorded.accounts() {
+        let mut session = Imap::log_in(cluster.port(2, 143), account, PASSWORD).expect("it lets in");
+        let is_full = recorded.rows_of("queue").any(|row| row["recipient"] == account);
         for fact in &recorded.facts {
-            let Some(mailbox) = fact.strip_prefix(&format!("{person} mailbox UIDVALIDITY ")) else {
+            let Some(mailbox) = fact.strip_prefix(&format!("{account} mailbox UIDVALIDITY ")) else {
                 continue;
             };
             let (numbers, name) = mailbox.split_once(") ").expect("the name is behind the attributes");
@@ -193,7 +199,7 @@ fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
         false => address,
     });
     let domains = recorded.rows_of("domain list").map(|row| text(row, "domain"));
-    let mut session = Smtp::connect(cluster.port(3, 25), Dialect::Smtp).expect("the node listens");
+    let mut session = Smtp::connect(cluster.port(3, 25), SmtpProtocol::Smtp).expect("the node listens");
     for address in aliases.chain(domains.map(|domain| format!("postmaster@{domain}"))) {
         let message = format!("Subject: to {address}\r\n\r\n");
         let outcomes = session.deliver("sender@example.org", std::slice::from_ref(&address), message.as_bytes());
@@ -202,45 +208,46 @@ fn deliver_everywhere(cluster: &Cluster, recorded: &Recorded) {
     session.quit().expect("an orderly end");
 }
 
-/// Brings the highest level into force.
-fn raise(cluster: &Cluster) {
+/// Raises the cluster to the highest level.
+fn raise_level(cluster: &Cluster) {
     let keys = || {
-        let known = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
-        known.map_or(0, |known| known.keys.len())
+        let inventory = Inventory::load(&cluster.node_dir(1)).expect("it is whole");
+        inventory.map_or(0, |inventory| inventory.keys.len())
     };
-    let level = cluster.told(&["upgrade", "status"])["level"].as_u64();
+    let level = cluster.tool_json(&["upgrade", "status"])["level"].as_u64();
     assert_eq!(keys() == 0, level < Some(Level::NODE_KEYS.0.into()));
-    assert_eq!(cluster.finish_upgrade(), u64::from(Level::KNOWN.0));
-    let is_entered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
-    patiently(|()| true, is_entered).expect("each node enters its key");
+    assert_eq!(cluster.finish_upgrade(), u64::from(Level::MAX_SUPPORTED.0));
+    let are_keys_registered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
+    retry_while_temporary(|()| true, are_keys_registered).expect("each node enters its key");
 }
 
-/// Opens an archive, compares, raises the cluster and compares, uses everything, restarts, and compares again.
-fn assert_goes_on(archive: &Path) {
+/// Starts a cluster from an archive and compares it with the record. Then raises the level and compares, exercises all recorded
+/// objects, restarts, and compares again.
+fn assert_archive_usable(archive: &Path) {
     let name = archive.to_string_lossy();
     let recorded = Recorded::read(Path::new(&name.replace(".tar.zst", ".txt")));
-    let people = recorded.people();
+    let accounts = recorded.accounts();
     let mut cluster = Cluster::unpack(archive);
     renew_certificates(&cluster, &recorded.recovery_key);
     cluster.start_demo();
 
-    // What waits does not wait for ever.
-    assert_told(&cluster, &recorded, &["queue"]);
-    assert_not_forgotten(&cluster, &recorded);
-    let_everybody_in(&cluster, &recorded);
-    assert_remembered(&cluster, &people, &recorded.facts);
+    // Queued mail expires eventually.
+    assert_tool_output(&cluster, &recorded, &["queue"]);
+    assert_still_queued(&cluster, &recorded);
+    reinstate_accounts(&cluster, &recorded);
+    assert_mail_intact(&cluster, &accounts, &recorded.facts);
 
-    // `days.py` has left a shelf drained, and the cluster rises only when all is in order.
-    done(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
-    raise(&cluster);
+    // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
+    assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
+    raise_level(&cluster);
     // Accounts were enabled and restored.
-    assert_told(&cluster, &recorded, &["queue", "account"]);
-    assert_remembered(&cluster, &people, &recorded.facts);
+    assert_tool_output(&cluster, &recorded, &["queue", "account"]);
+    assert_mail_intact(&cluster, &accounts, &recorded.facts);
 
     append_everywhere(&cluster, &recorded);
     deliver_everywhere(&cluster, &recorded);
-    done(&cluster.tool(&["check"]));
-    let facts = Python::remember(&Place::new(&cluster, 1, cluster.dir()), &people);
+    assert_success(&cluster.tool(&["check"]));
+    let facts = Python::cacheable_facts(&Endpoint::new(&cluster, 1, cluster.dir()), &accounts);
     let lost: Vec<_> = recorded
         .facts
         .difference(&facts)
@@ -250,45 +257,48 @@ fn assert_goes_on(archive: &Path) {
 
     assert!(cluster.stop().iter().all(ExitStatus::success));
     cluster.start_demo();
-    assert_remembered(&cluster, &people, &facts);
+    assert_mail_intact(&cluster, &accounts, &facts);
 }
 
 #[test]
-fn what_each_release_has_stored_is_whole_and_goes_on() {
+fn data_of_each_release_is_intact_and_usable() {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("released");
-    archives(&dir).iter().for_each(|archive| assert_goes_on(archive));
+    archives(&dir).iter().for_each(|archive| assert_archive_usable(archive));
+    let larger = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/released");
+    if larger.is_dir() {
+        assert_described_archives_are_intact(&larger);
+    }
 }
 
-/// Larger archives, where somebody has put them beside the project, with a program that tells what is in them.
-#[test]
-fn what_is_kept_beside_the_project_is_whole() {
-    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/released");
-    if !dir.is_dir() {
-        return;
-    }
-    for archive in archives(&dir) {
+/// Compares each archive in `dir` with its expected description. The program `describe` in `dir` produces the descriptions.
+fn assert_described_archives_are_intact(dir: &Path) {
+    for archive in archives(dir) {
         let expected = fs::read_to_string(archive.to_string_lossy().replace(".tar.zst", ".expected.json"));
         let expected = expected.expect("it is beside the archive");
         let accounts = expected.matches("\"subscribed\": ").count().to_string();
         let mut cluster = Cluster::unpack(&archive);
         cluster.start_demo();
         let compare = |cluster: &Cluster| {
-            // One after the other: a maildrop is open in one session at a time.
+            // Run sequentially, because only one session at a time can open a maildrop.
             for node in cluster.nodes() {
                 let ports = [143, 110].map(|port| cluster.port(node, port).to_string());
-                let told = Command::new(dir.join("describe")).args(ports).arg(&accounts).output();
-                let told = told.expect("the program runs");
-                done(&told);
-                let told = String::from_utf8(told.stdout).expect("JSON");
-                let differs = told
+                let description = Command::new(dir.join("describe")).args(ports).arg(&accounts).output();
+                let description = description.expect("the program runs");
+                assert_success(&description);
+                let description = String::from_utf8(description.stdout).expect("JSON");
+                let first_difference = description
                     .lines()
                     .zip(expected.lines())
-                    .find(|(told, expected)| told != expected);
-                assert!(told == expected, "n{node}, of {}: {differs:?}", archive.display());
+                    .find(|(description, expected)| description != expected);
+                assert!(
+                    description == expected,
+                    "n{node}, of {}: {first_difference:?}",
+                    archive.display()
+                );
             }
         };
         compare(&cluster);
-        raise(&cluster);
+        raise_level(&cluster);
         compare(&cluster);
         rebuilt::on_one_node_with_the_backup_key(&mut cluster);
         compare(&cluster);

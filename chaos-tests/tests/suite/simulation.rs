@@ -1,12 +1,12 @@
-//! The short, seeded part of the simulation that every run of the suite includes; `make simulate` has the long one.
+//! The short, seeded simulation that every run of the suite includes. `make simulate` runs the long version.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use chaos_tests::sim::growth::{self, Change, Consent};
-use chaos_tests::sim::journal::NEXT;
+use chaos_tests::sim::growth::{self, AcceptedRisk, Change};
+use chaos_tests::sim::journal::NEXT_LEVEL;
 use chaos_tests::sim::level_rules::{self, LevelRule};
 use chaos_tests::sim::rules::{self, Rule};
 use chaos_tests::sim::world::{Machine, World};
@@ -16,7 +16,7 @@ use replication::limits::ELECTION_TIMEOUT_MS_MIN;
 use replication::{Class, GroupClient, ReplicaPlace, simulation};
 use shelf::Crash;
 
-fn holds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
+fn run_seeds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
     let run = |seed| match sim::run(seed, shape) {
         Ok(report) => {
             assert!(report.acknowledged > 20, "seed {seed} did next to nothing: {report:?}");
@@ -28,27 +28,27 @@ fn holds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
 }
 
 #[test]
-fn three_nodes_lose_and_double_nothing() {
-    let reports = holds(1..13, Shape::THREE_NODES);
-    for happened in ["newer program", "older program", "level raised"] {
+fn three_nodes_lose_and_duplicate_nothing() {
+    let reports = run_seeds(1..13, Shape::THREE_NODES);
+    for fault_name in ["newer program", "older program", "level raised"] {
         let mut faults = reports.iter().flat_map(|report| report.faults.keys());
-        assert!(faults.any(|fault| *fault == happened), "no {happened}");
+        assert!(faults.any(|fault| *fault == fault_name), "no {fault_name}");
     }
-    let at_next = reports.iter().filter(|report| report.level == NEXT).count();
+    let runs_at_next_level = reports.iter().filter(|report| report.level == NEXT_LEVEL).count();
     assert!(
-        (1..reports.len()).contains(&at_next),
-        "{at_next} clusters ended at the next level"
+        (1..reports.len()).contains(&runs_at_next_level),
+        "{runs_at_next_level} clusters ended at the next level"
     );
 }
 
 #[test]
-fn one_machine_with_three_shelves_loses_and_doubles_nothing() {
-    holds(100..108, Shape::ONE_NODE);
+fn one_node_with_three_shelves_loses_and_duplicates_nothing() {
+    run_seeds(100..108, Shape::ONE_NODE);
 }
 
 #[test]
-fn groups_of_three_among_five_nodes_lose_and_double_nothing() {
-    let reports = holds(200..206, Shape::FIVE_NODES);
+fn five_nodes_with_three_voters_lose_and_duplicate_nothing() {
+    let reports = run_seeds(200..206, Shape::FIVE_NODES);
     assert!(reports.iter().any(|report| report.faults.contains_key("drain")));
     let moved: usize = reports.iter().map(|report| report.successions).sum();
     assert!(moved >= reports.len(), "the planner moved only {moved} replicas");
@@ -56,42 +56,42 @@ fn groups_of_three_among_five_nodes_lose_and_double_nothing() {
 
 #[test]
 fn groups_are_added_and_resized_with_a_fault_at_each_step() {
-    let mut struck = BTreeMap::new();
+    let mut fault_counts = BTreeMap::new();
     for seed in 800..803 {
         let report = sim::seats::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
         assert!(report.acknowledged > 100, "seed {seed} did next to nothing: {report:?}");
-        struck.extend(report.faults);
+        fault_counts.extend(report.faults);
     }
     for what in sim::seats::MOMENTS.iter().chain(&["lost replica", "goal taken back"]) {
-        assert!(struck.contains_key(what), "no {what}: {struck:?}");
+        assert!(fault_counts.contains_key(what), "no {what}: {fault_counts:?}");
     }
 }
 
 #[test]
-fn nodes_and_shelves_are_added_drained_removed_and_replaced_with_a_fault_at_each_step() {
-    let mut struck = BTreeMap::new();
+fn node_and_shelf_changes_survive_a_fault_at_each_step() {
+    let mut fault_counts = BTreeMap::new();
     for seed in 900..902 {
         let report = growth::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
         assert!(
             report.acknowledged > 100 && report.successions >= 10,
             "seed {seed}: {report:?}"
         );
-        struck.extend(report.faults);
+        fault_counts.extend(report.faults);
     }
     for what in growth::MOMENTS.iter().chain(&["power cut", "lost disk"]) {
-        assert!(struck.contains_key(what), "no {what}: {struck:?}");
+        assert!(fault_counts.contains_key(what), "no {what}: {fault_counts:?}");
     }
 }
 
 #[test]
-fn a_change_that_takes_a_risk_is_seen_to_weaken_a_group() {
-    for (change, consent, seen) in [
-        (Change::ExchangeNode, Consent::RiskyDrain, "share a node"),
-        (Change::RemoveNode, Consent::RiskyRemoval, "is given up"),
+fn checker_detects_that_a_risky_change_weakens_a_group() {
+    for (change, consent, expected_text) in [
+        (Change::ExchangeNode, AcceptedRisk::RiskyDrain, "share a node"),
+        (Change::RemoveNode, AcceptedRisk::RiskyRemoval, "is given up"),
     ] {
         let outcome = growth::run_changes(902, &[change], consent);
-        let is_seen = matches!(&outcome, Err(Violation::Weakened { what, .. }) if what.contains(seen));
-        assert!(is_seen, "{change:?}: {outcome:?}");
+        let is_detected = matches!(&outcome, Err(Violation::Weakened { what, .. }) if what.contains(expected_text));
+        assert!(is_detected, "{change:?}: {outcome:?}");
     }
 }
 
@@ -106,7 +106,7 @@ fn wrong_clocks_do_not_lead_and_do_not_move_log_time() {
 }
 
 #[test]
-fn p4_a_disk_that_hangs_holds_up_no_group() {
+fn p4_hung_disk_blocks_no_group() {
     for (seed, shape) in (400..403).flat_map(|seed| [(seed, Shape::ONE_NODE), (seed, Shape::THREE_NODES)]) {
         match sim::run_hanging_disks(seed, shape) {
             Ok(report) => assert!(report.faults["hang"] >= 3 && report.acknowledged > 100, "{report:?}"),
@@ -116,7 +116,7 @@ fn p4_a_disk_that_hangs_holds_up_no_group() {
 }
 
 #[test]
-fn a_shelf_that_had_better_not_lead_hands_over_once_and_to_a_better_one() {
+fn unfit_shelf_transfers_leadership_once_to_a_fit_one() {
     for (seed, shape) in (500..503).flat_map(|seed| [(seed, Shape::ONE_NODE), (seed, Shape::THREE_NODES)]) {
         match sim::run_unfit_shelves(seed, shape) {
             Ok(report) => {
@@ -130,21 +130,21 @@ fn a_shelf_that_had_better_not_lead_hands_over_once_and_to_a_better_one() {
     }
 }
 
-/// Three nodes on which all is well, and has been for a while.
-async fn at_rest(seed: u64, groups: u32) -> Arc<World> {
+/// Starts three nodes and lets them run healthy for a while.
+async fn settled_world(seed: u64, groups: u32) -> Arc<World> {
     let shape = Shape {
         groups,
         ..Shape::THREE_NODES
     };
     let world = Arc::new(World::new(seed, shape));
-    world.compares.store(false, Ordering::Relaxed);
+    world.compares_replicas.store(false, Ordering::Relaxed);
     world.start_all().await.expect("it starts");
     nemesis::heal(&world).await.expect("every group takes writes");
     simulation::sleep(Duration::from_secs(40)).await;
     world
 }
 
-/// Who leads each group, by the latest term.
+/// Returns each group's leader in its latest term.
 fn leaders(world: &World) -> BTreeMap<GroupId, ReplicaId> {
     let running = world.machines.iter().filter_map(|machine| machine.replicator());
     let replicas = running.flat_map(|(_, replicator)| replicator.status());
@@ -155,29 +155,29 @@ fn leaders(world: &World) -> BTreeMap<GroupId, ReplicaId> {
 }
 
 #[test]
-fn groups_that_nobody_asks_anything_keep_their_leaders_and_share_frames() {
+fn idle_groups_keep_their_leaders_and_share_frames() {
     simulation::run(700, async {
-        let world = at_rest(700, 60).await;
-        let (led, calls) = (leaders(&world), world.network.calls(Class::Vote));
+        let world = settled_world(700, 60).await;
+        let (initial_leaders, calls) = (leaders(&world), world.network.calls(Class::Vote));
         simulation::sleep(Duration::from_secs(10)).await;
-        assert_eq!((led.len(), &led), (60, &leaders(&world)));
-        // Almost 600 are signs of life, and 120 are roll calls. They stand for 2,400 heartbeats.
+        assert_eq!((initial_leaders.len(), &initial_leaders), (60, &leaders(&world)));
+        // Almost 600 of the calls are liveness messages, and 120 are roll calls. Together they replace 2,400 heartbeats.
         let calls = world.network.calls(Class::Vote) - calls;
         assert!((600..800).contains(&calls), "{calls} calls in ten seconds");
     });
 }
 
-/// The machine that leads the first group, and the others.
-fn leading_first(world: &World) -> (&Machine, Vec<&Machine>) {
+/// Returns the machine that leads the first group, and the other machines.
+fn first_group_leader_and_others(world: &World) -> (&Machine, Vec<&Machine>) {
     let leader = leaders(world)[&world.groups[0].group];
-    let (leading, others): (Vec<_>, _) = world.machines.iter().partition(|machine| machine.runs(leader));
+    let (leading, others): (Vec<_>, _) = world.machines.iter().partition(|machine| machine.runs_replica(leader));
     (leading[0], others)
 }
 
 #[test]
-fn a_group_that_rests_takes_a_write_at_once() {
+fn idle_group_accepts_a_write_immediately() {
     simulation::run(704, async {
-        let world = at_rest(704, 1).await;
+        let world = settled_world(704, 1).await;
         let (_, replicator) = world.machines[0].replicator().expect("it runs");
         for value in 0..5 {
             simulation::sleep(Duration::from_millis(10_100)).await;
@@ -191,28 +191,29 @@ fn a_group_that_rests_takes_a_write_at_once() {
 #[test]
 fn a_follower_that_misses_the_roll_call_does_not_unseat_the_leader() {
     simulation::run(705, async {
-        let world = at_rest(705, 1).await;
-        let (led, (_, others)) = (leaders(&world), leading_first(&world));
-        // Short enough for its node not to count as dead. It starts without a leader, and would get the votes of those that rest.
+        let world = settled_world(705, 1).await;
+        let (initial_leaders, (_, others)) = (leaders(&world), first_group_leader_and_others(&world));
+        // The downtime is too short for the node to count as dead. The replica starts without a leader, and would get the votes
+        // of the idle replicas.
         world.crash(others[0], Crash::KeepAll);
         world.start(others[0]).await.expect("it starts");
         for _ in 0..100 {
             simulation::sleep(Duration::from_millis(100)).await;
-            assert_eq!(leaders(&world), led);
+            assert_eq!(leaders(&world), initial_leaders);
         }
     });
 }
 
 #[test]
-fn reads_of_all_groups_share_their_exchanges() {
+fn reads_of_all_groups_share_round_trips() {
     simulation::run(706, async {
-        let world = at_rest(706, 30).await;
+        let world = settled_world(706, 30).await;
         let (_, replicator) = world.machines[0].replicator().expect("it runs");
-        let (calls, within) = (world.network.calls(Class::Vote), Duration::from_secs(1));
+        let (calls, read_timeout) = (world.network.calls(Class::Vote), Duration::from_secs(1));
         let reads = world
             .groups
             .iter()
-            .map(|plan| replicator.read_index(plan.group, within));
+            .map(|plan| replicator.read_index(plan.group, read_timeout));
         assert!(futures::future::join_all(reads).await.iter().all(Result::is_ok));
         let calls = world.network.calls(Class::Vote) - calls;
         assert!((2..15).contains(&calls), "{calls} calls, signs of life included");
@@ -220,51 +221,69 @@ fn reads_of_all_groups_share_their_exchanges() {
 }
 
 #[test]
-fn d6_a_leader_that_was_replaced_unawares_confirms_no_read() {
+fn d6_deposed_leader_confirms_no_read() {
     for seed in 707..712 {
         simulation::run(seed, async move {
-            let world = at_rest(seed, 1).await;
-            let (group, (old, others)) = (world.groups[0].group, leading_first(&world));
-            let [at_old, at_other] = [old, others[0]].map(|machine| machine.replicator().expect("it runs").1);
-            // The others choose a new leader at once. The old one hears nothing of it, and still takes them for alive.
-            at_old.set_unfit_shelves(old.disks.iter().map(|(shelf, _)| *shelf).collect());
-            others.iter().for_each(|other| world.network.cut(other.id, old.id));
-            while !others.iter().any(|other| other.runs(leaders(&world)[&group])) {
+            let world = settled_world(seed, 1).await;
+            let (group, (old_leader, others)) = (world.groups[0].group, first_group_leader_and_others(&world));
+            let [old_replicator, other_replicator] =
+                [old_leader, others[0]].map(|machine| machine.replicator().expect("it runs").1);
+            // The other replicas elect a new leader at once. The old leader does not learn of the election, and still considers
+            // them alive.
+            old_replicator.set_unfit_shelves(old_leader.disks.iter().map(|(shelf, _)| *shelf).collect());
+            others
+                .iter()
+                .for_each(|other| world.network.cut(other.id, old_leader.id));
+            while !others.iter().any(|other| other.runs_replica(leaders(&world)[&group])) {
                 simulation::sleep(Duration::from_millis(1)).await;
             }
-            client::append(&at_other, group, 1, 1, false)
+            client::append(&other_replicator, group, 1, 1, false)
                 .await
                 .expect("two are left");
-            let within = Duration::from_secs(5);
-            let written = at_other.read_index(group, within).await.expect("two are left");
-            assert!(at_old.leads(group));
-            world.network.mend();
-            assert!(at_old.read_index(group, within).await.expect("all are back") >= written);
+            let read_timeout = Duration::from_secs(5);
+            let written = other_replicator
+                .read_index(group, read_timeout)
+                .await
+                .expect("two are left");
+            assert!(old_replicator.leads(group));
+            world.network.heal();
+            assert!(
+                old_replicator
+                    .read_index(group, read_timeout)
+                    .await
+                    .expect("all are back")
+                    >= written
+            );
         });
     }
 }
 
 #[test]
-fn a_leader_that_ends_without_a_word_is_missed() {
+fn silent_leader_exit_is_detected() {
     simulation::run(701, async {
-        let world = at_rest(701, 2).await;
-        let led = leaders(&world);
+        let world = settled_world(701, 2).await;
+        let initial_leaders = leaders(&world);
         for (_, replicator) in world.machines.iter().filter_map(|machine| machine.replicator()) {
-            for leader in led.values() {
-                replicator.end_replica(*leader).await;
+            for leader in initial_leaders.values() {
+                replicator.stop_replica(*leader).await;
             }
         }
         simulation::sleep(Duration::from_secs(10)).await;
-        let now = leaders(&world);
-        assert!(now.len() == led.len() && now.iter().all(|(group, leader)| led[group] != *leader));
+        let current_leaders = leaders(&world);
+        assert!(
+            current_leaders.len() == initial_leaders.len()
+                && current_leaders
+                    .iter()
+                    .all(|(group, leader)| initial_leaders[group] != *leader)
+        );
     });
 }
 
-/// At every moment of an election: with some votes, with all of them, and with the first entry on its way.
+/// Covers every stage of an election: with some votes, with all votes, and with the first entry in flight.
 #[test]
-fn a_node_that_dies_while_a_leader_is_elected_leaves_nobody_to_wait_for_a_timer() {
+fn node_crash_during_election_causes_no_wait_for_a_timeout() {
     simulation::run(703, async {
-        let world = at_rest(703, 1).await;
+        let world = settled_world(703, 1).await;
         let plan = &world.groups[0];
         for (ms, victim) in (0..40).flat_map(|ms| [(ms, 0_usize), (ms, 1)]) {
             let leader = leaders(&world)[&plan.group];
@@ -272,18 +291,18 @@ fn a_node_that_dies_while_a_leader_is_elected_leaves_nobody_to_wait_for_a_timer(
             let machine_of = |place: ReplicaPlace| world.machines.iter().find(|machine| machine.id == place.node);
             let place = leading[0].1;
             let (_, replicator) = machine_of(place).and_then(Machine::replicator).expect("it runs");
-            // One of the others is to lead.
+            // Make another replica the leader.
             replicator.set_unfit_shelves(vec![place.shelf]);
             simulation::sleep(Duration::from_millis(ms)).await;
             world.crash(machine_of(others[victim].1).expect("it is there"), Crash::KeepAll);
             replicator.set_unfit_shelves(Vec::new());
-            let died = simulation::elapsed();
+            let crashed_at = simulation::elapsed();
             let appended = client::append(&replicator, plan.group, 1, ms, false).await;
             appended.expect("two are left");
-            let took = simulation::elapsed() - died;
+            let elapsed = simulation::elapsed() - crashed_at;
             assert!(
-                took < Duration::from_millis(ELECTION_TIMEOUT_MS_MIN),
-                "{:?} died after {ms} ms, and no writes for {took:?}",
+                elapsed < Duration::from_millis(ELECTION_TIMEOUT_MS_MIN),
+                "{:?} died after {ms} ms, and no writes for {elapsed:?}",
                 others[victim].0
             );
             nemesis::heal(&world).await.expect("every group takes writes");
@@ -292,31 +311,31 @@ fn a_node_that_dies_while_a_leader_is_elected_leaves_nobody_to_wait_for_a_timer(
 }
 
 #[test]
-fn followers_hear_with_the_next_entry_what_is_committed() {
+fn commit_index_is_piggybacked_on_the_next_entry() {
     const WRITES: u64 = 300;
     simulation::run(702, async {
-        let world = at_rest(702, 1).await;
+        let world = settled_world(702, 1).await;
         let (_, replicator) = world.machines[0].replicator().expect("it runs");
         let calls = world.network.calls(Class::Vote);
         for value in 0..WRITES {
             let appended = client::append(&replicator, world.groups[0].group, 1, value, false).await;
             appended.expect("all is well");
         }
-        // Signs of life and heartbeats. To tell both followers after each write would take 600 more.
+        // Liveness messages and heartbeats. Notifying both followers after each write would take 600 more.
         let calls = world.network.calls(Class::Vote) - calls;
         assert!(calls < WRITES, "{calls} calls");
     });
 }
 
 #[test]
-fn a_seed_makes_a_run() {
-    let once = sim::run(7, Shape::THREE_NODES).expect("holds");
-    let again = sim::run(7, Shape::THREE_NODES).expect("holds");
-    assert_eq!(once, again);
-    assert_ne!(once.digest, sim::run(8, Shape::THREE_NODES).expect("holds").digest);
+fn same_seed_gives_the_same_run() {
+    let first_run = sim::run(7, Shape::THREE_NODES).expect("holds");
+    let second_run = sim::run(7, Shape::THREE_NODES).expect("holds");
+    assert_eq!(first_run, second_run);
+    assert_ne!(first_run.digest, sim::run(8, Shape::THREE_NODES).expect("holds").digest);
 }
 
-/// Seeds for rules that are taken out.
+/// Seeds for the runs with a disabled rule.
 const SEEDS: std::ops::Range<u64> = 600..602;
 
 fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) -> Result<Report, Violation>) {
@@ -325,20 +344,20 @@ fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) ->
             panic!("{rule:?} holds, and seed {seed} fails: {violation}");
         }
     }
-    let mut without = SEEDS.filter_map(|seed| run(seed, false).err());
-    let violation = without.next().unwrap_or_else(|| panic!("nobody misses {rule:?}"));
+    let mut violations = SEEDS.filter_map(|seed| run(seed, false).err());
+    let violation = violations.next().unwrap_or_else(|| panic!("nobody misses {rule:?}"));
     println!("without {rule:?}: {violation}");
 }
 
 #[test]
-fn each_safety_rule_is_missed_when_it_is_taken_out() {
+fn disabling_any_safety_rule_causes_a_violation() {
     for rule in Rule::ALL {
         assert_rule_is_needed(rule, |seed, is_in_force| rules::run(seed, *rule, is_in_force));
     }
 }
 
 #[test]
-fn each_rule_of_levels_is_missed_when_it_is_taken_out() {
+fn disabling_any_level_rule_causes_a_violation() {
     for rule in LevelRule::ALL {
         assert_rule_is_needed(rule, |seed, is_in_force| level_rules::run(seed, *rule, is_in_force));
     }

@@ -1,36 +1,36 @@
-//! An acknowledgement is durable on a majority: the calls to the kernel that lie between the end of a message and its
+//! Checks that an acknowledged message is durable on a majority. It traces the system calls between the end of a message and its
 //! `250`, over SMTP and LMTP.
 
 use std::path::PathBuf;
 
-use chaos_tests::process::client::{Dialect, Smtp};
+use chaos_tests::process::client::{Smtp, SmtpProtocol};
 use chaos_tests::process::{Cluster, Shape};
-use chaos_tests::trace::{Call, Tracer, acknowledgements, may_trace, shelves_with};
+use chaos_tests::trace::{Call, Tracer, acknowledgements, may_trace, shelves_with_durable_copy};
 
-/// Set on a machine on which no process may look at another, this leaves the test out.
-const EXCEPTION: &str = "HOLDFAST_WITHOUT_PTRACE";
+/// Set this environment variable to skip the test on a machine that does not allow ptrace.
+const SKIP_ENV: &str = "HOLDFAST_WITHOUT_PTRACE";
 /// A majority of three replicas.
-const SHELVES_AT_LEAST: usize = 2;
+const SYNCED_SHELVES_MIN: usize = 2;
 /// Messages of each protocol; the last one takes several pieces of 256 KiB.
 const MESSAGES: usize = 6;
 const LARGE_BYTES: usize = 600_000;
 
 #[test]
-fn a_message_is_synced_on_two_shelves_between_its_end_and_the_reply() {
+fn message_is_synced_on_two_shelves_before_the_reply() {
     if let Err(reason) = may_trace() {
         assert!(
-            std::env::var_os(EXCEPTION).is_some(),
-            "strace does not work here: {reason}\nOn a machine that forbids ptrace, set {EXCEPTION}=1 to leave this test out."
+            std::env::var_os(SKIP_ENV).is_some(),
+            "strace does not work here: {reason}\nOn a machine that forbids ptrace, set {SKIP_ENV}=1 to leave this test out."
         );
-        eprintln!("left out, as {EXCEPTION} says: {reason}");
+        eprintln!("left out, as {SKIP_ENV} says: {reason}");
         return;
     }
     let mut cluster = Cluster::start(Shape::SMALL);
     let tracer = Tracer::restart(&mut cluster);
-    // Whoever is told to try later is sent more replies than there are messages.
-    cluster.wait_until_whole();
-    let smtp = send(&cluster, Dialect::Smtp, 1, 25);
-    let lmtp = send(&cluster, Dialect::Lmtp, 2, 24);
+    // A temporary failure would cause more replies than there are messages.
+    cluster.wait_until_fully_replicated();
+    let smtp = send(&cluster, SmtpProtocol::Smtp, 1, 25);
+    let lmtp = send(&cluster, SmtpProtocol::Lmtp, 2, 24);
     assert!(cluster.stop().iter().all(|status| status.success()));
 
     let calls = tracer.calls();
@@ -39,8 +39,8 @@ fn a_message_is_synced_on_two_shelves_between_its_end_and_the_reply() {
     ensure_synced(&calls, cluster.port(2, 24), &lmtp, &shelves);
 }
 
-/// Delivers messages one after the other; gives what is in each of them and in nothing else.
-fn send(cluster: &Cluster, dialect: Dialect, node: u16, standard_port: u16) -> Vec<String> {
+/// Delivers messages sequentially. Returns the unique marker of each.
+fn send(cluster: &Cluster, dialect: SmtpProtocol, node: u16, standard_port: u16) -> Vec<String> {
     let mut session = Smtp::connect(cluster.port(node, standard_port), dialect).expect("the node listens");
     let markers: Vec<String> = (1..=MESSAGES)
         .map(|number| format!("marker-{dialect:?}-{number}-end"))
@@ -63,9 +63,9 @@ fn send(cluster: &Cluster, dialect: Dialect, node: u16, standard_port: u16) -> V
 
 /// Directories of all shelves, as the kernel names them.
 fn shelves(cluster: &Cluster) -> Vec<PathBuf> {
-    let of_node = |node: u16| (1..=Shape::SMALL.shelves).map(move |shelf| (node, shelf));
+    let shelves_of_node = |node: u16| (1..=Shape::SMALL.shelves).map(move |shelf| (node, shelf));
     let dir = |(node, shelf)| cluster.node_dir(node).join(format!("shelf{shelf}"));
-    let dirs = cluster.nodes().flat_map(of_node).map(dir);
+    let dirs = cluster.nodes().flat_map(shelves_of_node).map(dir);
     dirs.map(|dir| dir.canonicalize().expect("the shelf is there"))
         .collect()
 }
@@ -81,9 +81,9 @@ fn ensure_synced(calls: &[Call], port: u16, markers: &[String], shelves: &[PathB
         let reply = &acknowledgement.reply.arguments;
         assert!(reply.contains("\"250 2.0.0 "), "{marker}: {reply}");
         let took_us = acknowledgement.reply.began_us - acknowledgement.end_of_data.ended_us;
-        let synced = shelves_with(calls, acknowledgement, marker, shelves);
+        let synced = shelves_with_durable_copy(calls, acknowledgement, marker, shelves);
         assert!(
-            synced.len() >= SHELVES_AT_LEAST,
+            synced.len() >= SYNCED_SHELVES_MIN,
             "{marker} was acknowledged after {took_us} us, durable on {synced:?} alone"
         );
     }

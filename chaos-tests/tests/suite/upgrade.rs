@@ -1,18 +1,18 @@
-//! An upgrade as administrators do it, node by node under load, with a way back until it is finished. `make upgrade-test` does the
-//! same with programs of an older commit.
+//! A rolling upgrade under load, as administrators do it, with rollback possible until the upgrade is finished. `make
+//! upgrade-test` does the same with the binaries of an older commit.
 
 use chaos_tests::upgrade;
 
 #[test]
-fn nothing_acknowledged_is_lost_on_the_way_to_the_next_release_and_back() {
-    let older = upgrade::play_older();
+fn rolling_upgrade_and_rollback_lose_no_acknowledged_mail() {
+    let older = upgrade::simulate_older();
     let report = upgrade::run(older.path()).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
-    assert_eq!(report.older_knows.map(|level| level + 1), Some(report.level));
+    assert_eq!(report.older_max_level.map(|level| level + 1), Some(report.level));
     let counts = &report.counts;
-    let done = [counts.lmtp, counts.appended, counts.moved, counts.flagged];
+    let operation_counts = [counts.lmtp, counts.appended, counts.moved, counts.flagged];
     assert!(
-        done.iter().all(|count| *count > 10),
+        operation_counts.iter().all(|count| *count > 10),
         "next to nothing was done: {report}"
     );
 }

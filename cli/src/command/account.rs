@@ -2,7 +2,7 @@
 
 mod address;
 mod app_password;
-mod outward;
+mod outbound;
 mod password;
 pub(super) mod removed;
 mod send_as;
@@ -12,12 +12,12 @@ use std::process::ExitCode;
 
 use clap::Subcommand;
 use cluster_config::admin::{
-    AccountMade, AccountRow, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram, RemoveAccount,
+    AccountCreated, AccountRow, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram, RemoveAccount,
     SetAccountEnabled, SetPassword, SetQuota,
 };
 use serde::Serialize;
 
-use self::password::PasswordFrom;
+use self::password::PasswordSource;
 use super::size::{self, QuotaSize, Size};
 use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
@@ -30,16 +30,16 @@ use crate::output::{self, Cell, Rows, Tone};
     printf '%s\\n' \"$PASSWORD\" | holdfast account passwd ann@example.org --password-stdin"
 )]
 pub(super) enum Account {
-    /// Make an account, with INBOX, Drafts, Sent, Junk, Trash and Archive
+    /// Create an account, with INBOX, Drafts, Sent, Junk, Trash and Archive
     #[command(after_help = "Example:\n  holdfast account add ann@example.org --quota 5G")]
     Add {
-        /// Its address
+        /// The address of the account
         address: String,
-        /// How much it may hold, as in 500M or 5G; none for no limit [default: what holdfast policy show says]
+        /// The account's quota, such as 500M or 5G; none for no limit [default: see holdfast policy show]
         #[arg(long, value_name = "SIZE")]
         quota: Option<Size>,
         #[command(flatten)]
-        password: PasswordFrom,
+        password: PasswordSource,
     },
     /// List all accounts
     #[command(
@@ -47,59 +47,59 @@ pub(super) enum Account {
         holdfast account list --removed"
     )]
     List {
-        /// List removed accounts instead, with their numbers, as long as they have mail
+        /// List the removed accounts that still have mail instead, with their numbers
         #[arg(long)]
         removed: bool,
-        /// Show how much each account holds, the largest first; ends with status 3 if some groups do not answer
+        /// Show the size of each account, largest first; exits with status 3 if some groups do not answer
         #[arg(long, conflicts_with = "removed")]
         by_size: bool,
-        /// List only accounts without keys for SCRAM, which is not offered while one of them is active; each gets keys at its
-        /// next log-in with its password
+        /// List only accounts without SCRAM keys. SCRAM is not offered while any such account is active; each account gets keys
+        /// at its next password login
         #[arg(long, conflicts_with_all = ["removed", "by_size"])]
         without_scram: bool,
     },
-    /// Show one account: its addresses, its quota, and how much it holds
+    /// Show the addresses, quota and size of an account
     #[command(after_help = "Example:\n  holdfast account show ann@example.org\n\n\
         Sizes are what the quota counts: each message in full, even if others share its bytes on the disk.\n\
-        It ends with status 3 if the account's group does not answer. See also mailbox list and session list.")]
+        It exits with status 3 if the account's group does not answer. See also mailbox list and session list.")]
     Show {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Keep an account from logging in and getting mail; what it has stays
+    /// Block logins and delivery for an account; its mail is kept
     #[command(after_help = "Example:\n  holdfast account disable ann@example.org")]
     Disable {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Let a disabled account log in and get mail again
+    /// Allow logins and delivery for a disabled account again
     #[command(after_help = "Example:\n  holdfast account enable ann@example.org")]
     Enable {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Remove an account; restore brings it back with its mail, as long as that is kept
+    /// Remove an account; restore can bring it back while its mail is retained
     #[command(after_help = "Example:\n  holdfast account remove ann@example.org\n\n\
         Its addresses are free at once. Its mail is kept for removed_mail_days of the cluster file.")]
     Remove {
-        /// An address of it
+        /// An address of the account
         address: String,
     },
-    /// Bring back a removed account with its mail, and give it a new password
+    /// Restore a removed account with its mail, and set a new password
     #[command(after_help = "Example:\n  holdfast account restore ann@example.org")]
     Restore {
-        /// An address that it had, or its number, which account list --removed shows
+        /// A former address of the account, or its number from account list --removed
         account: String,
         #[command(flatten)]
-        password: PasswordFrom,
+        password: PasswordSource,
     },
-    /// Erase the mail of a removed account at once; nothing brings it back
+    /// Permanently erase the mail of a removed account now
     #[command(after_help = "Example:\n  holdfast account erase ann@example.org\n\n\
-        An account that is in use has to be removed first. The deleted mail that was kept for undelete goes, too.")]
+        An account that is in use has to be removed first. Deleted mail retained for undelete is erased, too.")]
     Erase {
-        /// An address that it had, or its number, which account list --removed shows
+        /// A former address of the account, or its number from account list --removed
         account: String,
-        /// Do not ask; without a terminal nothing is asked anyway
+        /// Do not ask for confirmation; implied without a terminal
         #[arg(long)]
         yes: bool,
     },
@@ -109,22 +109,22 @@ pub(super) enum Account {
     SendAs(send_as::SendAs),
     #[command(subcommand)]
     AppPassword(app_password::AppPassword),
-    Forward(outward::Forward),
-    Allowance(outward::Allow),
-    /// Set the password of an account; that ends its sessions and revokes its app passwords
+    Forward(outbound::Forward),
+    Allowance(outbound::AllowanceArgs),
+    /// Set the password of an account, end its sessions and revoke its app passwords
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org")]
     Passwd {
-        /// An address of it
+        /// An address of the account
         address: String,
         #[command(flatten)]
-        password: PasswordFrom,
+        password: PasswordSource,
     },
-    /// Set how much an account may hold
+    /// Set the quota of an account
     #[command(after_help = "Example:\n  holdfast account quota ann@example.org 5G")]
     Quota {
-        /// An address of it
+        /// An address of the account
         address: String,
-        /// As in 500M or 5G; none for no limit, default for what holdfast policy show says
+        /// Such as 500M or 5G; none for no limit, default for the value in holdfast policy show
         size: QuotaSize,
     },
 }
@@ -133,7 +133,7 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
     let config = global.cluster()?;
     let removed_mail_days = config.limits.removed_mail_days;
     let client = AdminClient::new(config)?;
-    let done = match account {
+    let result = match account {
         Account::Add {
             address,
             quota,
@@ -152,65 +152,65 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             let call = RemoveAccount {
                 address: address.clone(),
             };
-            ask(global, &client, &call)?;
+            call_for_account(global, &client, &call)?;
             let text = format!("is removed; holdfast account restore brings it back for {removed_mail_days} days");
-            changed(global, address, "removed", &text)
+            report_change(global, address, "removed", &text)
         }
         Account::Restore { account, password } => removed::restore(global, &client, account, password),
         Account::Erase { account, yes } => removed::erase(global, &client, account, *yes),
         Account::Address(change) => address::run(global, &client, change),
         Account::SendAs(command) => send_as::run(global, &client, command),
         Account::AppPassword(command) => app_password::run(global, &client, command),
-        Account::Forward(command) => outward::forward(global, &client, command),
-        Account::Allowance(command) => outward::allow(global, &client, command),
+        Account::Forward(command) => outbound::forward(global, &client, command),
+        Account::Allowance(command) => outbound::set_allowance(global, &client, command),
         Account::Passwd { address, password } => {
             let call = SetPassword {
                 address: address.clone(),
                 password: password.read(client.config(), address)?,
             };
-            ask(global, &client, &call)?;
-            changed(global, address, "password set", "has a new password")
+            call_for_account(global, &client, &call)?;
+            report_change(global, address, "password set", "has a new password")
         }
         Account::Quota { address, size } => {
-            size::explain(size.0);
+            size::warn_if_no_unit(size.0);
             let call = SetQuota {
                 address: address.clone(),
                 quota_bytes: size.0.map(Size::bytes),
             };
-            ask(global, &client, &call)?;
-            changed(
+            call_for_account(global, &client, &call)?;
+            report_change(
                 global,
                 address,
                 "quota set",
-                &format!("has quota {}", shown_quota(call.quota_bytes)),
+                &format!("has quota {}", format_quota(call.quota_bytes)),
             )
         }
     };
-    done.map(|()| ExitCode::SUCCESS)
+    result.map(|()| ExitCode::SUCCESS)
 }
 
-/// The account that has an address.
+/// Looks up the account that has this address.
 pub(super) fn find(global: &Global, client: &AdminClient, address: &str) -> anyhow::Result<AccountRow> {
     let address = address.to_owned();
-    ask(global, client, &FindAccount { address })
+    call_for_account(global, client, &FindAccount { address })
 }
 
-/// Asks about an account that should be there.
-pub(super) fn ask<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
-    let answer = global.block_on(client.anywhere(call))?;
-    answer.map_err(|error| error.advised("holdfast account list shows all accounts").into())
+/// Makes a call about an account that is expected to exist.
+pub(super) fn call_for_account<C: Call>(global: &Global, client: &AdminClient, call: &C) -> anyhow::Result<C::Reply> {
+    let answer = global.block_on(client.call_any(call))?;
+    answer.map_err(|error| error.with_advice("holdfast account list shows all accounts").into())
 }
 
-fn changed(global: &Global, address: &str, done: &str, text: &str) -> anyhow::Result<()> {
-    global.done(&format!("{address} {text}"), &Changed { what: address, done })
+fn report_change(global: &Global, address: &str, done: &str, text: &str) -> anyhow::Result<()> {
+    global.report_done(&format!("{address} {text}"), &Changed { what: address, done })
 }
 
 #[derive(Serialize)]
-struct Made<'a> {
+struct CreatedAccount<'a> {
     #[serde(flatten)]
     changed: Changed<'a>,
     #[serde(flatten)]
-    made: AccountMade,
+    made: AccountCreated,
 }
 
 fn add(
@@ -218,21 +218,21 @@ fn add(
     client: &AdminClient,
     address: &str,
     quota: Option<Size>,
-    password: &PasswordFrom,
+    password: &PasswordSource,
 ) -> anyhow::Result<()> {
-    // Before anybody types a password twice for an address that cannot be.
-    global.block_on(domain::expect(client, address))??;
-    size::explain(quota);
+    // Check the domain before prompting for the password.
+    global.block_on(domain::check_new_address(client, address))??;
+    size::warn_if_no_unit(quota);
     let call = AddAccount {
         address: address.to_owned(),
         password: password.read(client.config(), address)?,
         quota_bytes: quota.map(Size::bytes),
     };
-    let made = global.block_on(client.anywhere(&call))??;
-    let text = format!("{address} is account {} in group {}", made.account, made.group);
+    let created = global.block_on(client.call_any(&call))??;
+    let text = format!("{address} is account {} in group {}", created.account, created.group);
     let (what, done) = (address, "added");
     let changed = Changed { what, done };
-    global.done(&text, &Made { changed, made })
+    global.report_done(&text, &CreatedAccount { changed, made: created })
 }
 
 fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bool) -> anyhow::Result<()> {
@@ -240,74 +240,74 @@ fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bo
         address: address.to_owned(),
         enabled,
     };
-    ask(global, client, &call)?;
+    call_for_account(global, client, &call)?;
     let state = if enabled { "enabled" } else { "disabled" };
-    changed(global, address, state, &format!("is {state}"))
+    report_change(global, address, state, &format!("is {state}"))
 }
 
-/// All accounts, however many, by domain and address.
-pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
-    let mut all = Vec::new();
+/// Fetches all pages of accounts, sorted by domain and address.
+pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
+    let mut accounts = Vec::new();
     let mut after = None;
     loop {
-        let page = client.anywhere(&ListAccounts { after }).await?;
-        all.extend(page.rows);
-        match all.last() {
+        let page = client.call_any(&ListAccounts { after }).await?;
+        accounts.extend(page.rows);
+        match accounts.last() {
             Some(last) if page.more => after = Some(last.account),
             _ => break,
         }
     }
-    all.sort_by(|one, other| name_of(one).cmp(&name_of(other)));
-    Ok(all)
+    accounts.sort_by(|left, right| sort_key(left).cmp(&sort_key(right)));
+    Ok(accounts)
 }
 
-/// Domain and local part of its first address.
-fn name_of(account: &AccountRow) -> Option<(&str, &str)> {
+/// Returns the domain and local part of the account's first address.
+fn sort_key(account: &AccountRow) -> Option<(&str, &str)> {
     let (local, domain) = account.addresses.first()?.rsplit_once('@')?;
     Some((domain, local))
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(all(client))??;
-    show(
+    let all = global.block_on(fetch_all(client))??;
+    print_accounts(
         global,
         &all,
-        "there is no account yet: holdfast account add ADDRESS makes one",
+        "there is no account yet: holdfast account add ADDRESS creates one",
     )
 }
 
 fn list_without_scram(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let (mut all, mut after) = (Vec::new(), None);
+    let (mut accounts, mut after) = (Vec::new(), None);
     loop {
-        let page = global.block_on(client.anywhere(&ListWithoutScram { after }))??;
-        all.extend(page.rows);
+        let page = global.block_on(client.call_any(&ListWithoutScram { after }))??;
+        accounts.extend(page.rows);
         after = page.next;
         if after.is_none() {
             break;
         }
     }
-    all.sort_by(|one, other| name_of(one).cmp(&name_of(other)));
-    show(global, &all, "every account has keys for SCRAM")
+    accounts.sort_by(|one, other| sort_key(one).cmp(&sort_key(other)));
+    print_accounts(global, &accounts, "every account has keys for SCRAM")
 }
 
-fn show(global: &Global, all: &[AccountRow], none: &str) -> anyhow::Result<()> {
+fn print_accounts(global: &Global, accounts: &[AccountRow], empty_message: &str) -> anyhow::Result<()> {
     if global.json {
-        return output::json(&all);
+        return output::json(&accounts);
     }
-    for address in all.iter().flat_map(|account| &account.addresses) {
-        // Earlier releases took such addresses. In the table some of them look right.
+    for address in accounts.iter().flat_map(|account| &account.addresses) {
+        // Earlier releases accepted non-ASCII addresses. Some of those addresses look like ASCII in the table.
         if !address.is_ascii() {
-            let typed = address.as_bytes().escape_ascii();
+            let escaped = address.as_bytes().escape_ascii();
             note(&format!(
-                "only senders with SMTPUTF8 can write to $'{typed}', as bash spells it: holdfast account address replaces it"
+                "only senders with SMTPUTF8 can write to $'{escaped}', as bash spells it: holdfast account address replaces it"
             ));
         }
     }
     output::rows(&Rows {
         kind: None,
         header: &["ADDRESS", "STATE", "QUOTA", "ACCOUNT", "GROUP", "MORE ADDRESSES"],
-        rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none,
+        rows: &accounts.iter().map(row).collect::<Vec<_>>(),
+        empty_text: empty_message,
     })?;
     Ok(())
 }
@@ -321,14 +321,14 @@ fn row(account: &AccountRow) -> Vec<Cell> {
     vec![
         addresses.next().cloned().unwrap_or_default().into(),
         tone.cell(&account.state),
-        shown_quota(account.quota_bytes).into(),
+        format_quota(account.quota_bytes).into(),
         account.account.to_string().into(),
         account.group.to_string().into(),
         addresses.cloned().collect::<Vec<_>>().join(" ").into(),
     ]
 }
 
-fn shown_quota(quota: Option<u64>) -> String {
+fn format_quota(quota: Option<u64>) -> String {
     match quota {
         None => "default".to_owned(),
         Some(0) => "none".to_owned(),

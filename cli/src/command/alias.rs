@@ -1,4 +1,4 @@
-//! `holdfast alias`: addresses that stand for others. `@domain` is the address of whatever nobody else of it has.
+//! `holdfast alias`: aliases and catch-alls. `@domain` receives the mail for all otherwise unknown addresses of the domain.
 
 use anyhow::bail;
 use clap::Subcommand;
@@ -16,14 +16,14 @@ use crate::output::{self, Rows};
     holdfast alias add @example.org ann@example.org"
 )]
 pub(super) enum Alias {
-    /// Let an address stand for others; @DOMAIN for whatever nobody else has
+    /// Add an alias, or a catch-all with @DOMAIN
     ///
-    /// An alias that exists keeps its targets, and gets these too. A catch-all gets this target instead.
+    /// An existing alias keeps its targets and gains the given ones. For a catch-all, the given target replaces the old target.
     #[command(after_help = "Example:\n  holdfast alias add info@example.org ann@example.org bob@example.org")]
     Add {
         /// The alias, or @DOMAIN
         alias: String,
-        /// Addresses here or at other sites; for a catch-all one here
+        /// Local or external addresses; for a catch-all, one local address
         #[arg(required = true)]
         targets: Vec<String>,
     },
@@ -35,7 +35,7 @@ pub(super) enum Alias {
     Remove {
         /// The alias, or @DOMAIN
         alias: String,
-        /// What it shall not stand for any more [default: all]
+        /// The targets to remove [default: all]
         targets: Vec<String>,
     },
 }
@@ -45,15 +45,15 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
     match alias {
         Alias::Add { alias, targets } => {
             global.block_on(add(&client, alias, targets))??;
-            // The change is made, even if no node answers now.
+            // The change has been applied, even if no node answers now.
             let text = match global.block_on(targets_of(&client, alias))? {
-                Ok(Some(all)) => format!("{alias} stands for {}", all.join(" ")),
+                Ok(Some(all_targets)) => format!("{alias} stands for {}", all_targets.join(" ")),
                 _ => format!(
-                    "{alias} has got {}; holdfast alias list shows all its targets",
+                    "{alias} now includes {}; holdfast alias list shows all its targets",
                     targets.join(" ")
                 ),
             };
-            global.done(
+            global.report_done(
                 &text,
                 &Changed {
                     what: alias,
@@ -63,17 +63,20 @@ pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
         }
         Alias::List => list(global, &client),
         Alias::Remove { alias, targets } => {
-            let is_gone = global.block_on(remove(&client, alias, targets))??;
-            let (what, done) = match (targets.as_slice(), is_gone) {
+            let is_removed = global.block_on(remove(&client, alias, targets))??;
+            let (what, done) = match (targets.as_slice(), is_removed) {
                 ([], _) => ("anybody any more".to_owned(), "removed"),
-                (last, true) => (
-                    format!("{} any more, nor for anybody: it is removed", last.join(" ")),
+                (last_targets, true) => (
+                    format!(
+                        "{} any more; the alias has no targets left and was removed",
+                        last_targets.join(" ")
+                    ),
                     "removed",
                 ),
-                (some, false) => (format!("{} any more", some.join(" ")), "targets removed"),
+                (removed_targets, false) => (format!("{} any more", removed_targets.join(" ")), "targets removed"),
             };
             let text = format!("{alias} does not stand for {what}");
-            global.done(&text, &Changed { what: alias, done })
+            global.report_done(&text, &Changed { what: alias, done })
         }
     }
 }
@@ -82,19 +85,21 @@ async fn add(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::R
     match (alias.strip_prefix('@'), targets) {
         (Some(domain), [target]) => {
             let (domain, target) = (domain.to_owned(), Some(target.clone()));
-            client.anywhere(&SetCatchAll { domain, target }).await?;
+            client.call_any(&SetCatchAll { domain, target }).await?;
         }
-        (Some(_), _) => bail!("a catch-all has one target; make an alias for several, and name that"),
+        (Some(_), _) => bail!("a catch-all has one target; for several, create an alias and use it as the target"),
         (None, targets) => {
             let (address, targets) = (alias.to_owned(), targets.to_vec());
-            let answer = client.anywhere(&AddAlias { address, targets }).await;
-            answer.map_err(|error| error.advised("holdfast account list and alias list show what there is"))?;
+            let answer = client.call_any(&AddAlias { address, targets }).await;
+            answer.map_err(|error| {
+                error.with_advice("holdfast account list and alias list show the existing addresses")
+            })?;
         }
     }
     Ok(())
 }
 
-/// Returns whether the alias is gone: it goes with its last target.
+/// Returns whether the alias no longer exists. Removing the last target removes the alias.
 async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow::Result<bool> {
     match alias.strip_prefix('@') {
         Some(domain) => {
@@ -102,56 +107,59 @@ async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow
                 bail!("a catch-all has one target, and is removed as a whole");
             }
             let (domain, target) = (domain.to_owned(), None);
-            client.anywhere(&SetCatchAll { domain, target }).await?;
+            client.call_any(&SetCatchAll { domain, target }).await?;
         }
         None => {
             let (address, targets) = (alias.to_owned(), targets.to_vec());
-            let answer = client.anywhere(&RemoveAlias { address, targets }).await;
-            answer.map_err(|error| error.advised("holdfast alias list shows all aliases"))?;
+            let answer = client.call_any(&RemoveAlias { address, targets }).await;
+            answer.map_err(|error| error.with_advice("holdfast alias list shows all aliases"))?;
         }
     }
     if targets.is_empty() {
         return Ok(true);
     }
-    // What was asked for is done, whether that can be seen or not.
+    // The change has been applied, even if this lookup fails.
     Ok(matches!(targets_of(client, alias).await, Ok(None)))
 }
 
-/// All that an alias or catch-all stands for, if it exists.
+/// The targets of an alias or catch-all, if it exists.
 async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<Vec<String>>> {
-    let listed = match alias.strip_prefix('@') {
+    let normalized = match alias.strip_prefix('@') {
         Some(domain) => format!("@{}", Domain::new(domain)?),
         None => Address::new(alias)?.to_string(),
     };
-    let found = all(client).await?.into_iter().find(|row| row.address == listed);
+    let found = fetch_all(client)
+        .await?
+        .into_iter()
+        .find(|row| row.address == normalized);
     Ok(found.map(|row| row.targets))
 }
 
-/// All aliases and catch-alls, however many.
-pub(super) async fn all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
-    let mut all: Vec<AliasRow> = Vec::new();
+/// Fetches all pages of aliases, and all catch-alls.
+pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
+    let mut aliases: Vec<AliasRow> = Vec::new();
     let mut after = None;
     loop {
-        let page = client.anywhere(&ListAliases { after }).await?;
-        all.extend(page.rows);
-        match all.last() {
+        let page = client.call_any(&ListAliases { after }).await?;
+        aliases.extend(page.rows);
+        match aliases.last() {
             Some(last) if page.more => after = Some(last.address.clone()),
             _ => break,
         }
     }
-    let domains = domain::all(client).await?;
+    let domains = domain::fetch_all(client).await?;
     let catch_alls = domains.into_iter().filter_map(|row| {
         Some(AliasRow {
             address: format!("@{}", row.domain),
             targets: vec![row.catch_all?],
         })
     });
-    all.extend(catch_alls);
-    Ok(all)
+    aliases.extend(catch_alls);
+    Ok(aliases)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(all(client))??;
+    let all = global.block_on(fetch_all(client))??;
     if global.json {
         return output::json(&all);
     }
@@ -160,7 +168,7 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ALIAS", "STANDS FOR"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no alias yet: holdfast alias add ALIAS ADDRESS makes one",
+        empty_text: "there is no alias yet: holdfast alias add ALIAS ADDRESS creates one",
     })?;
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! `holdfast announce`: tells users something on the service page.
+//! `holdfast announce`: posts announcements on the service page.
 
 use cluster_config::admin::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 use serde_json::json;
@@ -7,10 +7,10 @@ use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Rows};
 
-/// Tell users something on the service page, or withdraw it
+/// Post an announcement on the service page, or withdraw one
 ///
-/// Everybody who can reach the page can read it. The newest announcement stands at the top for a week. The last 50 stay under
-/// "What happened" until you withdraw them.
+/// Everybody who can reach the page can read the announcement. The newest announcement is shown at the top for a week. The last
+/// 50 stay under "What happened" until you withdraw them.
 #[derive(clap::Args)]
 #[command(
     group = clap::ArgGroup::new("what").args(["text", "list", "withdraw"]).required(true),
@@ -23,7 +23,7 @@ pub(super) struct Announce {
     /// Show all announcements with their numbers
     #[arg(long)]
     list: bool,
-    /// Take this announcement off the page
+    /// Remove this announcement from the page
     #[arg(long, value_name = "NUMBER")]
     withdraw: Option<u64>,
 }
@@ -31,38 +31,38 @@ pub(super) struct Announce {
 pub(super) fn run(global: &Global, announce: &Announce) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
     let (number, done) = match (announce.text.clone(), announce.withdraw) {
-        (Some(text), _) => (global.block_on(client.anywhere(&AddAnnouncement { text }))??, "added"),
+        (Some(text), _) => (global.block_on(client.call_any(&AddAnnouncement { text }))??, "added"),
         (None, Some(number)) => {
-            let withdrawn = global.block_on(client.anywhere(&WithdrawAnnouncement { number }))?;
-            withdrawn.map_err(|error| error.advised("holdfast announce --list shows all"))?;
+            let result = global.block_on(client.call_any(&WithdrawAnnouncement { number }))?;
+            result.map_err(|error| error.with_advice("holdfast announce --list shows all announcements"))?;
             (number, "withdrawn")
         }
         (None, None) => return list(global, &client),
     };
     if client.config().page_origin().is_none() {
-        note("no node serves the page: write web = true into [service] of the cluster file");
+        note("no node serves the page: set web = true in [service] of the cluster file");
     }
     let what = format!("announcement {number}");
     let value = json!({ "what": what, "done": done, "number": number });
-    global.done(&format!("{what} {done}"), &value)
+    global.report_done(&format!("{what} {done}"), &value)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(client.anywhere(&ListAnnouncements {}))??;
+    let announcements = global.block_on(client.call_any(&ListAnnouncements {}))??;
     if global.json {
-        return output::json(&all);
+        return output::json(&announcements);
     }
-    let row = |one: AnnouncementRow| {
+    let row = |announcement: AnnouncementRow| {
         vec![
-            one.number.to_string().into(),
-            output::time(one.time_ms).into(),
-            one.text.into(),
+            announcement.number.to_string().into(),
+            output::time(announcement.time_ms).into(),
+            announcement.text.into(),
         ]
     };
     Ok(output::rows(&Rows {
         kind: None,
         header: &["NUMBER", "TIME (UTC)", "TEXT"],
-        rows: &Vec::from_iter(all.into_iter().map(row)),
-        none: "there is no announcement",
+        rows: &Vec::from_iter(announcements.into_iter().map(row)),
+        empty_text: "there is no announcement",
     })?)
 }

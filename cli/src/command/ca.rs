@@ -1,5 +1,5 @@
-//! `holdfast ca`: certificates of a cluster that exists. The key of its CA is kept by the cluster, sealed; the recovery
-//! key opens it here, on the administrator's machine, and goes nowhere else.
+//! `holdfast ca`: issues certificates for an existing cluster. The cluster stores its CA key encrypted. The recovery key decrypts
+//! the CA key on the administrator's machine, and never leaves that machine.
 
 use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
@@ -8,13 +8,14 @@ use std::time::SystemTime;
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Subcommand};
 use cluster_config::admin::GetAuthority;
-use cluster_config::{ClusterConfig, FoundingPlan, Inventory, Name, text, tls};
+use cluster_config::{BootstrapPlan, ClusterConfig, Inventory, Name, text, tls};
 use mail_model::{ClusterId, NodeId};
 use serde::Serialize;
 
 use super::Global;
 use crate::admin_client::AdminClient;
-use crate::found::{self, Authority, FoundError, Recipient, RecoveryKey};
+use crate::bootstrap;
+use crate::bootstrap::{Authority, BootstrapError, Recipient, RecoveryKey};
 
 /// Issue certificates of the cluster's own CA
 #[derive(Subcommand)]
@@ -22,7 +23,7 @@ use crate::found::{self, Authority, FoundError, Recipient, RecoveryKey};
 pub(super) enum Ca {
     /// Issue a certificate with a new key; the recovery key is read from standard input
     #[command(after_help = "\
-Certificates for mail clients are valid for 825 days, those of nodes and administrators for ten years. From level 5 on, all earlier keys of a node stop counting when it starts with the new certificate.
+Certificates for mail clients are valid for 825 days, those of nodes and administrators for ten years. From level 5 on, all earlier keys of a node become invalid when it starts with the new certificate.
 
 Examples:
   holdfast ca issue --node n2 --out new-n2 < recovery-key
@@ -34,36 +35,36 @@ Examples:
 #[derive(Args)]
 pub(super) struct Issue {
     #[command(flatten)]
-    recipient: To,
-    /// Write the files into this directory, over none that exist
+    recipient: RecipientArgs,
+    /// Write the files into this directory, without overwriting
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Take the CA from this directory, where no node answers any more: the state directory of a node, or a shelf
+    /// Read the CA from this directory if no node answers: the state directory of a node, or a shelf
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
 }
 
-/// Whom it is for.
+/// The recipient of the certificate.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
-struct To {
+struct RecipientArgs {
     /// For a node
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
-    /// For an administrator who is to be called so
+    /// For an administrator with this name
     #[arg(long, value_name = "NAME", value_parser = admin_name)]
     admin: Option<Name>,
-    /// For mail clients, at all nodes
+    /// For mail clients, on all nodes
     #[arg(long)]
     service: bool,
 }
 
-/// The files that were made.
+/// The files that were written.
 #[derive(Serialize)]
-struct Made {
+struct IssuedFiles {
     certificate: String,
     key: String,
-    /// What to do with them, for a human.
+    /// Human-readable instructions for installing the files.
     next: String,
 }
 
@@ -71,53 +72,60 @@ fn admin_name(text: &str) -> Result<Name, String> {
     text.parse().map_err(|error| format!("{error}; {}", Name::ADVICE))
 }
 
-/// What the cluster has that certificates are made from.
-pub(super) struct Kept {
+/// The cluster data needed to issue certificates.
+pub(super) struct AuthorityData {
     cluster: ClusterId,
-    /// That of the CA, PEM.
+    /// The CA certificate, in PEM.
     pub(super) certificate: String,
     sealed_key: String,
     pub(super) inventory: Inventory,
-    pub(super) plan: FoundingPlan,
+    pub(super) plan: BootstrapPlan,
 }
 
 pub(super) fn run(global: &Global, ca: &Ca) -> anyhow::Result<()> {
     let Ca::Issue(issue) = ca;
     let config = global.cluster()?;
-    let kept = Kept::find(global, &config, issue.from.as_deref())?;
-    let recipient = issue.recipient.find(&config, &kept)?;
-    let at = found::issue(&kept.authority()?, recipient, &issue.out, SystemTime::now())?;
-    let (certificate, key) = (at.chain.display().to_string(), at.key.display().to_string());
-    let next = next_step(&config, recipient);
-    let text = format!("{certificate} and {key} are made\n{next}");
-    global.done(&text, &Made { certificate, key, next })
+    let ca_data = AuthorityData::find(global, &config, issue.from.as_deref())?;
+    let recipient = issue.recipient.find(&config, &ca_data)?;
+    let paths = bootstrap::issue(&ca_data.authority()?, recipient, &issue.out, SystemTime::now())?;
+    let (certificate, key) = (paths.chain.display().to_string(), paths.key.display().to_string());
+    let instructions = next_step(&config, recipient);
+    let text = format!("{certificate} and {key} were created\n{instructions}");
+    global.report_done(
+        &text,
+        &IssuedFiles {
+            certificate,
+            key,
+            next: instructions,
+        },
+    )
 }
 
-impl Kept {
-    /// From a directory that has a plan, or else from a node that answers.
+impl AuthorityData {
+    /// Loads the data from `dir`, which must contain a plan. Without `dir`, loads it from any node that answers.
     pub(super) fn find(global: &Global, config: &ClusterConfig, dir: Option<&Path>) -> anyhow::Result<Self> {
         match dir {
-            Some(dir) => Self::in_dir(dir),
-            None => global.block_on(Self::in_cluster(config))?,
+            Some(dir) => Self::from_dir(dir),
+            None => global.block_on(Self::from_cluster(config))?,
         }
     }
 
-    async fn in_cluster(config: &ClusterConfig) -> anyhow::Result<Self> {
+    async fn from_cluster(config: &ClusterConfig) -> anyhow::Result<Self> {
         let client = AdminClient::new(config.clone())?;
-        let authority = client.anywhere(&GetAuthority {}).await?;
-        let id = |text: &str| anyhow!("a node told {text:?} for an id");
-        let plan = FoundingPlan::from_toml(&authority.founding_plan)?;
+        let authority = client.call_any(&GetAuthority {}).await?;
+        let invalid_id = |text: &str| anyhow!("a node sent the invalid id {text:?}");
+        let plan = BootstrapPlan::from_toml(&authority.founding_plan)?;
         Ok(Self {
-            cluster: authority.cluster.parse().map_err(|_| id(&authority.cluster))?,
+            cluster: authority.cluster.parse().map_err(|_| invalid_id(&authority.cluster))?,
             certificate: read(&config.admin_authority())?,
             sealed_key: authority.sealed_key,
-            inventory: authority.inventory.unwrap_or_else(|| Inventory::of(&plan)),
+            inventory: authority.inventory.unwrap_or_else(|| Inventory::from_plan(&plan)),
             plan,
         })
     }
 
-    fn in_dir(dir: &Path) -> anyhow::Result<Self> {
-        let plan = FoundingPlan::load(dir)?;
+    fn from_dir(dir: &Path) -> anyhow::Result<Self> {
+        let plan = BootstrapPlan::load(dir)?;
         Ok(Self {
             cluster: plan.cluster,
             certificate: read(&dir.join(tls::AUTHORITY_FILE))?,
@@ -128,14 +136,14 @@ impl Kept {
     }
 
     /// The id of a node that the cluster file names.
-    pub(super) fn node(&self, name: &str) -> Result<NodeId, FoundError> {
+    pub(super) fn node(&self, name: &str) -> Result<NodeId, BootstrapError> {
         self.inventory
             .node(name)
             .map(|node| node.id)
-            .ok_or_else(|| FoundError::AddedLater(name.to_owned()))
+            .ok_or_else(|| BootstrapError::NotInCluster(name.to_owned()))
     }
 
-    /// The CA itself, opened with the recovery key from standard input.
+    /// Decrypts the CA with the recovery key from standard input.
     pub(super) fn authority(&self) -> anyhow::Result<Authority> {
         let key = read_key()?.open(self.cluster, &self.sealed_key)?;
         Ok(Authority::restore(&self.certificate, &key)?)
@@ -146,38 +154,38 @@ fn read(file: &Path) -> anyhow::Result<String> {
     text::read_file(file).with_context(|| format!("read {}", file.display()))
 }
 
-impl To {
-    fn find<'a>(&'a self, config: &'a ClusterConfig, kept: &'a Kept) -> anyhow::Result<Recipient<'a>> {
+impl RecipientArgs {
+    fn find<'a>(&'a self, config: &'a ClusterConfig, ca_data: &'a AuthorityData) -> anyhow::Result<Recipient<'a>> {
         if let Some(name) = &self.admin {
             return Ok(Recipient::Admin(name));
         }
         let Some(name) = &self.node else {
             return Ok(Recipient::Service(config));
         };
-        let node = config.node(name).with_context(|| no_node(config, name))?;
-        let id = kept.node(name)?;
-        Ok(Recipient::Node(id, node, kept.inventory.key(id)))
+        let node = config.node(name).with_context(|| unknown_node_message(config, name))?;
+        let id = ca_data.node(name)?;
+        Ok(Recipient::Node(id, node, ca_data.inventory.key(id)))
     }
 }
 
-pub(super) fn no_node(config: &ClusterConfig, name: &str) -> String {
-    let known: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
+pub(super) fn unknown_node_message(config: &ClusterConfig, name: &str) -> String {
+    let node_names: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
     format!(
         "{} has no node {name}: it has {}",
         config.file.display(),
-        known.join(", ")
+        node_names.join(", ")
     )
 }
 
-/// One line; on a terminal it is asked for, and not shown.
+/// Reads one line. On a terminal, prompts without echo.
 fn read_key() -> anyhow::Result<RecoveryKey> {
     let line = if stdin().is_terminal() {
         rpassword::prompt_password("recovery key: ").context("read the recovery key")?
     } else {
-        text::read_filled_line(stdin().lock()).context("read the recovery key")?
+        text::read_nonblank_line(stdin().lock()).context("read the recovery key")?
     };
     if line.trim().is_empty() {
-        bail!("no recovery key came on standard input: it is what holdfast init showed once");
+        bail!("no recovery key on standard input: holdfast init showed it once");
     }
     Ok(line.parse()?)
 }
@@ -185,14 +193,14 @@ fn read_key() -> anyhow::Result<RecoveryKey> {
 fn next_step(config: &ClusterConfig, recipient: Recipient<'_>) -> String {
     match recipient {
         Recipient::Node(_, node, _) => format!(
-            "put both in place of those in {} of {}, with the same owner, then restart it",
+            "replace the certificate and key in {} of {} with these files, keeping the owner, then restart the node",
             node.state_dir.display(),
             node.name
         ),
         Recipient::Admin(name) => {
             format!("give {name} the directory, to be named as admin_dir in the cluster file there")
         }
-        Recipient::Service(config_of) if config_of.service.certificate.is_some() => {
+        Recipient::Service(service_config) if service_config.service.certificate.is_some() => {
             "the cluster file names another certificate for mail clients: put both in its place, or take it out, then \
              restart the nodes one after the other"
                 .to_owned()
@@ -203,7 +211,7 @@ fn next_step(config: &ClusterConfig, recipient: Recipient<'_>) -> String {
                 .iter()
                 .map(|node| format!("{} of {}", node.state_dir.display(), node.name));
             format!(
-                "put both in place of those in {}, with the same owner, then systemctl reload each node",
+                "replace the certificate and key in {} with these files, keeping the owner, then systemctl reload each node",
                 dirs.collect::<Vec<_>>().join(", ")
             )
         }

@@ -8,28 +8,28 @@ use tokio::time::{Instant, sleep};
 
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
-use crate::limits::{LOOK_EVERY, RENEWAL_WITHIN};
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::{POLL_INTERVAL, RENEWAL_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show and renew the certificates that the cluster orders by ACME
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast certificate list\n  holdfast certificate renew")]
 pub(super) enum Certificate {
-    /// Show each name, when its certificate ends, when the next order is due, and why the last one failed
+    /// Show each name, when its certificate expires, when the next order is due, and why the last order failed
     #[command(after_help = "Example:\n  holdfast certificate list\n\n\
-        Exit status: 0 every name is valid; 3 one is not; 1 the question could not be asked")]
+        Exit status: 0 every name is valid; 3 one is not; 1 the query failed")]
     List,
     /// Order new certificates now, and wait for them
     ///
-    /// The cluster renews by itself. Use this after you have removed the cause of a failure. A public CA issues only a few
-    /// certificates a week for the same names.
+    /// The cluster renews automatically. Use this after fixing the cause of a failure. A public CA issues only a few certificates
+    /// a week for the same names.
     #[command(
         after_help = "Examples:\n  holdfast certificate renew\n  holdfast certificate renew autoconfig.example.org\n\n\
-        Exit status: 0 each name has its new certificate; 3 an order has failed, or still goes on; 1 nothing was ordered"
+        Exit status: 0 each name has its new certificate; 3 an order has failed, or is still running; 1 nothing was ordered"
     )]
     Renew {
-        /// Which names [default: all names of the service]
+        /// The names to renew [default: all names of the service]
         #[arg(value_name = "NAME")]
         names: Vec<String>,
     },
@@ -38,13 +38,13 @@ pub(super) enum Certificate {
 pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let rows = match certificate {
-        Certificate::List => global.block_on(client.anywhere(&ListCertificates {}))??,
+        Certificate::List => global.block_on(client.call_any(&ListCertificates {}))??,
         Certificate::Renew { names } => {
             let names = names.clone();
-            let names = global.block_on(client.anywhere(&RenewCertificates { names }))??;
-            let Some(rows) = global.block_on(outcome(&client, &names))? else {
-                note("the order goes on, and no node tells how far it is: see holdfast certificate list");
-                return Ok(FOUND.into());
+            let names = global.block_on(client.call_any(&RenewCertificates { names }))??;
+            let Some(rows) = global.block_on(wait_for_orders(&client, &names))? else {
+                note("the order continues, but no node reports its progress: see holdfast certificate list");
+                return Ok(NEEDS_ATTENTION.into());
             };
             rows
         }
@@ -56,27 +56,32 @@ pub(super) fn run(global: &Global, certificate: &Certificate) -> anyhow::Result<
             kind: None,
             header: &["NAME", "STATE", "ENDS", "NEXT ORDER", "NOTE"],
             rows: &rows.iter().map(cells).collect::<Vec<_>>(),
-            none: "the cluster no longer has these names",
+            empty_text: "the cluster no longer has these names",
         })?;
     }
-    let is_well = !rows.is_empty() && rows.iter().all(|row| row.state == CertificateState::Valid);
-    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+    let all_valid = !rows.is_empty() && rows.iter().all(|row| row.state == CertificateState::Valid);
+    Ok(if all_valid {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    })
 }
 
-/// The rows of these names, once their orders have ended or time is up. The order outlasts a node that fails, and so does this.
-async fn outcome(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
-    let (deadline, mut last) = (Instant::now() + RENEWAL_WITHIN, None);
+/// Polls until the orders for these names end or time out, and returns their rows. Like the order itself, the polling survives
+/// the failure of a node.
+async fn wait_for_orders(client: &AdminClient, names: &[String]) -> Option<Vec<CertificateRow>> {
+    let (deadline, mut last_rows) = (Instant::now() + RENEWAL_TIMEOUT, None);
     while Instant::now() < deadline {
-        if let Ok(mut rows) = client.anywhere(&ListCertificates {}).await {
+        if let Ok(mut rows) = client.call_any(&ListCertificates {}).await {
             rows.retain(|row| names.contains(&row.name));
             if rows.iter().all(|row| row.state != CertificateState::Ordering) {
                 return Some(rows);
             }
-            last = Some(rows);
+            last_rows = Some(rows);
         }
-        sleep(LOOK_EVERY).await;
+        sleep(POLL_INTERVAL).await;
     }
-    last
+    last_rows
 }
 
 fn cells(row: &CertificateRow) -> Vec<Cell> {

@@ -1,4 +1,4 @@
-//! `holdfast completion`: what a shell needs to complete the command line of this tool.
+//! `holdfast completion`: shell completion scripts.
 
 mod names;
 
@@ -20,7 +20,7 @@ use super::Cli;
 pub(super) struct Completion {
     /// Which shell
     shell: Shell,
-    /// For the scripts: write the names that may follow these words of a command line
+    /// For the scripts: print the names that may follow these words of a command line
     #[arg(last = true, hide = true)]
     words: Vec<String>,
 }
@@ -28,8 +28,8 @@ pub(super) struct Completion {
 pub(super) fn run(completion: &Completion) -> anyhow::Result<()> {
     let text = match completion.words.as_slice() {
         [] => script(completion.shell),
-        // An error would land in the middle of the line that somebody is typing.
-        words => names::after(words)
+        // Ignore errors: they would be printed into the line that the user is typing.
+        words => names::candidates(words)
             .unwrap_or_default()
             .into_iter()
             .map(|name| name + "\n")
@@ -41,12 +41,14 @@ pub(super) fn run(completion: &Completion) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// clap's script for commands and options, with ours for names. clap's own way to complete values is not stable yet.
+/// Combines clap's script for commands and options with the project's script for names. clap's dynamic completion is not stable
+/// yet.
 fn script(shell: Shell) -> String {
     let mut script = Vec::new();
     generate(shell, &mut Cli::command(), "holdfast", &mut script);
     let script = String::from_utf8_lossy(&script).into_owned();
-    let wrapped = |ours: &str| script.replacen("_holdfast() {", &format!("{ours}\n_holdfast_syntax() {{"), 1);
+    let wrapped =
+        |names_script: &str| script.replacen("_holdfast() {", &format!("{names_script}\n_holdfast_syntax() {{"), 1);
     match shell {
         Shell::Bash => wrapped(include_str!("completion/names.bash")),
         Shell::Zsh => wrapped(include_str!("completion/names.zsh")),
@@ -60,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_shell_learns_every_command() {
+    fn completion_script_of_every_shell_has_every_command() {
         for shell in [Shell::Bash, Shell::Zsh, Shell::Fish] {
             let script = script(shell);
             assert!(

@@ -10,29 +10,30 @@ use cluster_config::sending::Signatures;
 use super::{Global, note};
 use crate::admin_client::AdminClient;
 use crate::dns::NO_KEYS;
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Show and replace the keys that sign outgoing mail
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast dkim show\n  holdfast dkim rotate")]
 pub(super) enum Dkim {
-    /// Show the keys, which of them sign for each domain, and what keeps the newest ones from it
+    /// Show the keys, which of them sign for each domain, and why the newest keys do not sign yet
     ///
-    /// A key signs for a domain once each of its name servers has the record that holdfast dns show prints. The cluster notices a
-    /// new record within five minutes. To sign although a name server is broken, list it in dkim_skip_name_servers of the
-    /// cluster file.
+    /// A key signs for a domain once all the domain's name servers have the record that holdfast dns show prints. The cluster
+    /// notices a new record within five minutes. To sign despite a broken name server, list that server in dkim_skip_name_servers
+    /// of the cluster file.
     #[command(after_help = "Example:\n  holdfast dkim show\n\n\
-        Exit status: 0 every domain signs with the newest keys; 3 one does not; 1 the question could not be asked")]
+        Exit status: 0 every domain signs with the newest keys; 3 one does not; 1 the query failed")]
     Show,
-    /// Have the cluster make new keys
+    /// Generate new keys
     ///
-    /// The present keys sign for a domain until it has the records of the new ones, and stay for seven days after that. There are
-    /// at most two pairs, so a second rotation waits for the first. With a zone the cluster rotates by itself, twice a year.
+    /// The current keys sign for a domain until the domain has the records of the new keys, and are kept for seven more days.
+    /// There are at most two pairs of keys, so a second rotation waits for the first. If the cluster serves a zone, it rotates
+    /// the keys automatically twice a year.
     #[command(after_help = "Examples:\n  holdfast dkim rotate\n  holdfast dkim rotate --revoke")]
     Rotate {
-        /// Drop the present keys at once, after a theft. Mail that waits loses its signature, and new mail has none until the new
-        /// records are there
+        /// Drop the current keys immediately, after a theft. Queued mail loses its signature, and new mail is unsigned until the
+        /// new records are published
         #[arg(long)]
         revoke: bool,
     },
@@ -44,28 +45,28 @@ pub(super) fn run(global: &Global, dkim: &Dkim) -> anyhow::Result<ExitCode> {
         client.config().outbound.is_some(),
         "no mail leaves this cluster, so it signs none: its cluster file has no [outbound]"
     );
-    let report = global.block_on(client.anywhere(&GetDkim {}))??;
+    let report = global.block_on(client.call_any(&GetDkim {}))??;
     let Dkim::Rotate { revoke } = *dkim else {
         return show(global, &report, client.config().signatures());
     };
-    global.block_on(client.anywhere(&RotateDkim { revoke }))??;
-    let is_needed = |is_newest| {
+    global.block_on(client.call_any(&RotateDkim { revoke }))??;
+    let is_signing = |is_newest| {
         report
             .keys
             .iter()
             .any(|key| key.is_newest == is_newest && key.domains > 0)
     };
     let has_former = report.keys.iter().any(|key| !key.is_newest);
-    let done = match revoke {
-        true => "the keys are revoked, and the cluster makes new ones",
-        false if has_former && is_needed(true) => "the cluster makes new keys once the former ones have gone",
-        false => "the cluster makes new keys",
+    let summary = match revoke {
+        true => "the keys are revoked, and the cluster generates new ones",
+        false if has_former && is_signing(true) => "the cluster generates new keys once the former ones are removed",
+        false => "the cluster generates new keys",
     };
-    let next = match client.config().service.zone {
+    let next_step = match client.config().service.zone {
         Some(_) => "holdfast dkim show says when they sign",
         None => "bring your DNS in line with holdfast dns show, and run holdfast dns check",
     };
-    global.done(&format!("{done}: {next}"), &RotateDkim { revoke })?;
+    global.report_done(&format!("{summary}: {next_step}"), &RotateDkim { revoke })?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -73,7 +74,7 @@ fn show(global: &Global, report: &DkimReport, signatures: Signatures) -> anyhow:
     if global.json {
         output::json(report)?;
     } else if signatures == Signatures::None {
-        note("no mail is signed: the cluster file says dkim = \"none\" for every way out");
+        note("no mail is signed: the cluster file says dkim = \"none\" for every outbound route");
     } else if report.keys.is_empty() {
         note(NO_KEYS);
     } else {
@@ -81,26 +82,30 @@ fn show(global: &Global, report: &DkimReport, signatures: Signatures) -> anyhow:
             kind: Some("key"),
             header: &["SELECTOR", "STATE", "MADE", "DOMAINS", "GOES"],
             rows: &Vec::from_iter(report.keys.iter().map(|key| key_cells(key, signatures))),
-            none: "",
+            empty_text: "",
         })?;
         output::gap()?;
         output::rows(&Rows {
             kind: Some("domain"),
             header: &["DOMAIN", "SIGNED BY", "NOTE"],
             rows: &Vec::from_iter(report.domains.iter().map(domain_cells)),
-            none: "the cluster has no domain",
+            empty_text: "the cluster has no domain",
         })?;
         if report.is_asked {
-            note("new keys were asked for: they come once no mail needs one of the two pairs");
+            note("new keys were requested: they are generated once no mail needs one of the two pairs");
         }
     }
-    let is_well = !report.keys.is_empty() && report.domains.iter().all(|row| row.lack.is_none());
-    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+    let is_healthy = !report.keys.is_empty() && report.domains.iter().all(|row| row.lack.is_none());
+    Ok(if is_healthy {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    })
 }
 
 fn key_cells(key: &DkimKeyRow, signatures: Signatures) -> Vec<Cell> {
     let state = match key.domains {
-        _ if !signatures.has(key.algorithm) => Tone::Plain.cell("unused"),
+        _ if !signatures.includes(key.algorithm) => Tone::Plain.cell("unused"),
         0 if key.is_newest => Tone::Warning.cell("waiting"),
         0 => Tone::Plain.cell("retired"),
         _ => Tone::Good.cell("signing"),
@@ -119,6 +124,6 @@ fn domain_cells(row: &DkimDomainRow) -> Vec<Cell> {
         true => Tone::Bad.cell("none"),
         false => Tone::Good.cell(row.selectors.join(",")),
     };
-    let lack = Tone::Warning.cell(row.lack.clone().unwrap_or_default());
-    vec![row.domain.as_str().into(), selectors, lack]
+    let problem = Tone::Warning.cell(row.lack.clone().unwrap_or_default());
+    vec![row.domain.as_str().into(), selectors, problem]
 }

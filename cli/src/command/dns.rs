@@ -1,4 +1,4 @@
-//! `holdfast dns`: what belongs into the site's own DNS, and what is wrong there.
+//! `holdfast dns`: prints and checks the records for the site's own DNS.
 
 use std::net::{IpAddr, SocketAddr};
 use std::process::ExitCode;
@@ -6,7 +6,7 @@ use std::process::ExitCode;
 use anyhow::ensure;
 use clap::{Args, Subcommand};
 use cluster_config::Listener;
-use cluster_config::admin::{GetDkim, GetPublic};
+use cluster_config::admin::{GetDkim, GetPublicAddresses};
 use mail_model::Domain;
 use serde::Serialize;
 
@@ -14,34 +14,35 @@ use super::{Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::dns::check::{self, Finding, Verdict};
 use crate::dns::resolver::Network;
-use crate::dns::{NO_KEYS, Sending, Site, records};
-use crate::exit::FOUND;
+use crate::dns::{NO_KEYS, OutboundSetup, Site, records};
+use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
 
-/// Show the records that belong into your DNS, and check them
+/// Show the records that your DNS needs, and check them
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns check")]
 pub(super) enum Dns {
     /// Print the records for your own zones, as lines of a zone file
     ///
-    /// They follow from the names, the zone, the floating addresses and the senders in the cluster file, and from the nodes,
-    /// domains and DKIM keys that the cluster has now.
+    /// The records are derived from the names, zone, floating addresses and senders in the cluster file, and from the cluster's
+    /// current nodes, domains and DKIM keys.
     #[command(after_help = "Examples:\n  holdfast dns show\n  holdfast dns show example.org --relay relay.example.org")]
     Show(Scope),
-    /// Ask the DNS as clients do, and say what is wrong and why that matters
+    /// Query the DNS as clients do, and explain what is wrong and why it matters
     ///
-    /// It checks the delegation, each node as a name server, and the names of the service. For each domain it checks MX, the SRV
-    /// records, autoconfig, autodiscover and MTA-STS. If mail leaves, it checks PTR and HELO name of each sender, and SPF, DKIM, DMARC and
-    /// their alignment for each domain. The resolver may have an old record in its cache.
+    /// The command checks the delegation, each node as a name server, and the names of the service. For each domain it checks MX,
+    /// the SRV records, autoconfig, autodiscover and MTA-STS. If the cluster sends outbound mail, the command also checks PTR and
+    /// HELO name of each sender, and SPF, DKIM, DMARC and their alignment for each domain. The resolver may have an old record in
+    /// its cache.
     #[command(
         after_help = "Examples:\n  holdfast dns check\n  holdfast dns check example.org --resolver 192.0.2.53\n\n\
-    Exit status: 0 nothing is wrong; 1 the cluster cannot be asked; 2 wrong usage; 3 something is wrong, or the DNS did not say"
+    Exit status: 0 nothing is wrong; 1 the cluster is unreachable; 2 wrong usage; 3 something is wrong, or the DNS gave no answer"
     )]
     Check {
         #[command(flatten)]
         scope: Scope,
-        /// The recursive resolver to ask, with or without a port [default: those of /etc/resolv.conf]
-        #[arg(long, value_name = "ADDRESS", value_parser = resolver)]
+        /// The recursive resolver to query, with or without a port [default: those of /etc/resolv.conf]
+        #[arg(long, value_name = "ADDRESS", value_parser = parse_resolver)]
         resolver: Option<SocketAddr>,
     },
 }
@@ -51,12 +52,12 @@ pub(super) struct Scope {
     /// Only these domains [default: all of the cluster]
     #[arg(value_name = "DOMAIN", value_parser = Domain::new)]
     domains: Vec<Domain>,
-    /// A host in front of the cluster that takes mail from other servers, repeated for several
+    /// A host in front of the cluster that accepts mail from other servers; repeatable
     #[arg(long = "relay", value_name = "HOST", value_parser = Domain::new)]
     relays: Vec<Domain>,
 }
 
-fn resolver(text: &str) -> Result<SocketAddr, &'static str> {
+fn parse_resolver(text: &str) -> Result<SocketAddr, &'static str> {
     let without_port = text
         .parse::<IpAddr>()
         .map(|address| (address, Listener::Dns.standard_port()).into());
@@ -66,9 +67,9 @@ fn resolver(text: &str) -> Result<SocketAddr, &'static str> {
 
 /// The records, as JSON.
 #[derive(Serialize)]
-struct Shown {
+struct RecordsReport {
     records: Vec<RecordRow>,
-    /// The node whose turn it is to hold the floating addresses.
+    /// The node that should currently hold the floating addresses.
     floating_holder: Option<String>,
 }
 
@@ -83,20 +84,20 @@ struct RecordRow {
 pub(super) fn run(global: &Global, dns: &Dns) -> anyhow::Result<ExitCode> {
     let (Dns::Show(scope) | Dns::Check { scope, .. }) = dns;
     let client = AdminClient::new(global.cluster()?)?;
-    let (site, holder) = global.block_on(site(&client, scope))??;
+    let (site, holder) = global.block_on(fetch_site(&client, scope))??;
     match dns {
         Dns::Show(_) => show(global, &site, holder).map(|()| ExitCode::SUCCESS),
         Dns::Check { resolver, .. } => {
             let findings = async { anyhow::Ok(check::findings(&site, &Network::new(*resolver)?).await) };
-            report(global, &global.block_on(findings)??)
+            report_findings(global, &global.block_on(findings)??)
         }
     }
 }
 
-/// The site, and the holder of its floating addresses.
-async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
-    let public = client.anywhere(&GetPublic {}).await?;
-    let rows = domain::all(client).await?;
+/// Fetches the description of the site, and the node that holds the floating addresses.
+async fn fetch_site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Option<String>)> {
+    let public_addresses = client.call_any(&GetPublicAddresses {}).await?;
+    let rows = domain::fetch_all(client).await?;
     let mut domains: Vec<Domain> = rows
         .iter()
         .map(|row| Domain::new(&row.domain))
@@ -108,33 +109,35 @@ async fn site(client: &AdminClient, scope: &Scope) -> anyhow::Result<(Site, Opti
         );
     }
     domains.retain(|name| scope.domains.is_empty() || scope.domains.contains(name));
-    let sending = match client.config().exits() {
-        Some(exits) => {
-            let dkim = client.anywhere(&GetDkim {}).await?;
-            Some(Sending { exits, dkim })
+    let sending = match client.config().outbound_routes() {
+        Some(routes) => {
+            let dkim = client.call_any(&GetDkim {}).await?;
+            Some(OutboundSetup { routes, dkim })
         }
         None => None,
     };
     let site = Site {
         service: client.config().service.clone(),
-        nodes: public.nodes,
+        nodes: public_addresses.nodes,
         domains,
         relays: scope.relays.clone(),
-        sending,
+        outbound: sending,
     };
-    let holder = public.holder.filter(|_| !site.service.floating_addresses.is_empty());
+    let holder = public_addresses
+        .holder
+        .filter(|_| !site.service.floating_addresses.is_empty());
     Ok((site, holder))
 }
 
 fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow::Result<()> {
     for node in site.nodes.iter().filter(|node| node.addresses.is_empty()) {
         note(&format!(
-            "node {} has entered no address, and is left out: start it, or set its public_addresses",
+            "node {} has registered no address, and is left out: start it, or set its public_addresses",
             node.name
         ));
     }
     if site
-        .sending
+        .outbound
         .as_ref()
         .is_some_and(|sending| sending.dkim.keys.is_empty())
     {
@@ -152,7 +155,7 @@ fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow
                 data: data.to_string(),
             });
         let records = records.collect();
-        return output::json(&Shown {
+        return output::json(&RecordsReport {
             records,
             floating_holder,
         });
@@ -162,9 +165,13 @@ fn show(global: &Global, site: &Site, floating_holder: Option<String>) -> anyhow
     Ok(output::line(&output::escaped(&paragraphs.join("\n\n")))?)
 }
 
-fn report(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
-    let is_well = findings.iter().all(|finding| finding.verdict <= Verdict::Note);
-    let status = if is_well { ExitCode::SUCCESS } else { FOUND.into() };
+fn report_findings(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
+    let is_healthy = findings.iter().all(|finding| finding.verdict <= Verdict::Note);
+    let status = if is_healthy {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    };
     if global.json {
         return output::json(findings).map(|()| status);
     }
@@ -193,10 +200,10 @@ fn report(global: &Global, findings: &[Finding]) -> anyhow::Result<ExitCode> {
         kind: None,
         header: &["", "CHECK", "NAME", "FOUND"],
         rows: &Vec::from_iter(findings.iter().map(row)),
-        none: "there is nothing to check: the service has no name in the DNS, and the cluster has no domain",
+        empty_text: "there is nothing to check: the service has no name in the DNS, and the cluster has no domain",
     })?;
-    if !is_well && !global.quiet {
-        note("holdfast dns show prints the records that belong there");
+    if !is_healthy && !global.quiet {
+        note("holdfast dns show prints the expected records");
     }
     Ok(status)
 }

@@ -1,33 +1,33 @@
-//! `holdfast domain`: the domains whose mail the cluster takes.
+//! `holdfast domain`: the domains for which the cluster accepts mail.
 
 use anyhow::{bail, ensure};
 use clap::Subcommand;
-use cluster_config::admin::{AddDomain, DomainRow, ListDomains, RemoveDomain, SetDetail};
+use cluster_config::admin::{AddDomain, DomainRow, ListDomains, RemoveDomain, SetSubaddressing};
 
 use super::{Changed, Global};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Rows};
 
-/// Add, list and remove domains; say whether their addresses may have details
+/// Add, list and remove domains; turn plus addressing on or off
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast domain add example.org")]
 pub(super) enum Domain {
-    /// Take mail for a domain
+    /// Accept mail for a domain
     #[command(after_help = "Example:\n  holdfast domain add example.net --alias-of example.org")]
     Add {
-        /// Its name
+        /// The domain name
         domain: String,
-        /// Let all its addresses stand for those of this domain
+        /// Make the new domain an alias of this existing domain, for all addresses
         #[arg(long, value_name = "DOMAIN")]
         alias_of: Option<String>,
     },
     /// List all domains
     #[command(after_help = "Example:\n  holdfast domain list")]
     List,
-    /// Say whether ann+anything reaches ann in a domain
+    /// Set whether ann+anything reaches ann in a domain (plus addressing)
     #[command(after_help = "Example:\n  holdfast domain detail example.org off")]
     Detail {
-        /// Its name
+        /// The domain name
         domain: String,
         /// on or off
         #[arg(value_parser = ["on", "off"])]
@@ -36,7 +36,7 @@ pub(super) enum Domain {
     /// Remove a domain that has no addresses any more, or an alias of a domain
     #[command(after_help = "Example:\n  holdfast domain remove example.net")]
     Remove {
-        /// Its name
+        /// The domain name
         domain: String,
     },
 }
@@ -49,9 +49,9 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
                 domain: domain.clone(),
                 alias_of: alias_of.clone(),
             };
-            let answer = global.block_on(client.anywhere(&call))?;
-            answer.map_err(|error| error.advised(ADVICE))?;
-            global.done(
+            let answer = global.block_on(client.call_any(&call))?;
+            answer.map_err(|error| error.with_advice(LIST_DOMAINS_HINT))?;
+            global.report_done(
                 &format!("{domain} is added"),
                 &Changed {
                     what: domain,
@@ -61,26 +61,26 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
         }
         Domain::List => list(global, &client),
         Domain::Detail { domain, is } => {
-            let call = SetDetail {
+            let call = SetSubaddressing {
                 domain: domain.clone(),
                 enabled: is == "on",
             };
-            let answer = global.block_on(client.anywhere(&call))?;
-            answer.map_err(|error| error.advised(ADVICE))?;
+            let answer = global.block_on(client.call_any(&call))?;
+            answer.map_err(|error| error.with_advice(LIST_DOMAINS_HINT))?;
             let (text, done) = match call.enabled {
-                true => ("reaches whoever is named before the +", "details on"),
-                false => ("reaches nobody but who has just that address", "details off"),
+                true => ("is delivered to the name before the +", "details on"),
+                false => ("is delivered only if exactly that address exists", "details off"),
             };
-            global.done(
+            global.report_done(
                 &format!("NAME+ANYTHING@{domain} {text}"),
                 &Changed { what: domain, done },
             )
         }
         Domain::Remove { domain } => {
             let call = RemoveDomain { domain: domain.clone() };
-            let answer = global.block_on(client.anywhere(&call))?;
-            answer.map_err(|error| error.advised(REMOVE_ADVICE))?;
-            global.done(
+            let answer = global.block_on(client.call_any(&call))?;
+            answer.map_err(|error| error.with_advice(REMOVE_DOMAIN_HINT))?;
+            global.report_done(
                 &format!("{domain} is removed"),
                 &Changed {
                     what: domain,
@@ -91,57 +91,62 @@ pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
     }
 }
 
-/// What to do when one is not there, or in the way.
-const ADVICE: &str = "holdfast domain list shows all domains";
-/// The same for one that is to go.
-const REMOVE_ADVICE: &str =
+/// The hint for a domain that is missing or already exists.
+const LIST_DOMAINS_HINT: &str = "holdfast domain list shows all domains";
+/// The hint for a domain that cannot be removed.
+const REMOVE_DOMAIN_HINT: &str =
     "holdfast domain list shows all domains, holdfast account list and alias list their addresses";
 
-/// Sees that senders could write to a new address, and that its domain is one of the cluster.
-pub(super) async fn expect(client: &AdminClient, address: &str) -> anyhow::Result<()> {
+/// Checks that senders can write to a new address, and that its domain belongs to the cluster.
+pub(super) async fn check_new_address(client: &AdminClient, address: &str) -> anyhow::Result<()> {
     if !address.contains('@') {
         bail!("{address} has no domain: write the whole address, as in {address}@example.org");
     }
     let address = cluster_config::new_address(address)?;
     let domain = address.domain().as_str();
-    let mut known = all(client).await?.into_iter();
+    let mut domains = fetch_all(client).await?.into_iter();
     ensure!(
-        known.any(|row| row.domain.eq_ignore_ascii_case(domain)),
-        "the domain {domain} is not one of this cluster: holdfast domain add {domain} adds it, {ADVICE}"
+        domains.any(|row| row.domain.eq_ignore_ascii_case(domain)),
+        "the domain {domain} is not one of this cluster: holdfast domain add {domain} adds it, {LIST_DOMAINS_HINT}"
     );
     Ok(())
 }
 
-/// All domains, however many.
-pub(crate) async fn all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> {
-    let mut all: Vec<DomainRow> = Vec::new();
+/// Fetches all pages of domains.
+pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> {
+    let mut domains: Vec<DomainRow> = Vec::new();
     let mut after = None;
     loop {
-        let page = client.anywhere(&ListDomains { after }).await?;
-        all.extend(page.rows);
-        match all.last() {
+        let page = client.call_any(&ListDomains { after }).await?;
+        domains.extend(page.rows);
+        match domains.last() {
             Some(last) if page.more => after = Some(last.domain.clone()),
-            _ => return Ok(all),
+            _ => return Ok(domains),
         }
     }
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let all = global.block_on(all(client))??;
+    let all = global.block_on(fetch_all(client))??;
     if global.json {
         return output::json(&all);
     }
     let row = |row: &DomainRow| {
-        let more = |text: &Option<String>| text.clone().unwrap_or_default().into();
+        let optional_cell = |text: &Option<String>| text.clone().unwrap_or_default().into();
         let detail = row.detail.map_or("", |is_on| if is_on { "on" } else { "off" });
         let domain = row.domain.clone().into();
-        vec![domain, more(&row.alias_of), more(&row.catch_all), detail.into()]
+        vec![
+            domain,
+            optional_cell(&row.alias_of),
+            optional_cell(&row.catch_all),
+            detail.into(),
+        ]
     };
     output::rows(&Rows {
         kind: None,
         header: &["DOMAIN", "ALIAS OF", "CATCH-ALL", "DETAIL"],
         rows: &all.iter().map(row).collect::<Vec<_>>(),
-        none: "there is no domain yet: holdfast domain add DOMAIN makes one",
+        empty_text: "there is no domain yet: holdfast domain add DOMAIN creates one",
     })?;
     Ok(())
 }

@@ -9,32 +9,34 @@ use anyhow::{Context, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::Subcommand;
-use cluster_config::admin::{FindingRow, Trial, TryMessage, VerdictRow};
-use cluster_config::limits::TRIED_BYTES_MAX;
+use cluster_config::admin::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
+use cluster_config::limits::FILTER_TEST_BYTES_MAX;
 
 use super::Global;
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Try what screens incoming mail
+/// Test the screening of incoming mail
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast filter test message.eml")]
 pub(super) enum Filter {
     /// Show what each step would do with a message, and its verdict for each recipient
     ///
-    /// A node asks the DNS, the lists and the filters as it does for a stranger's mail. It delivers nothing.
+    /// A node queries the DNS, the lists and the filters as it does for mail from an unauthenticated client. The message is not
+    /// delivered.
     #[command(after_help = "Examples:\n  holdfast filter test message.eml\n  \
         holdfast filter test message.eml --client 192.0.2.7 --helo out.example.net --to ann@example.org")]
     Test {
         /// The message with its header; - is standard input
         file: PathBuf,
-        /// The host that hands it over. Without it SPF, PTR, HELO and block lists are not checked, as behind a relay
+        /// The address of the sending host. Without this option, SPF, PTR, HELO and block lists are not checked, as behind a
+        /// relay
         #[arg(long, value_name = "ADDRESS")]
         client: Option<IpAddr>,
-        /// What that host calls itself
+        /// The HELO name of that host
         #[arg(long, value_name = "NAME", requires = "client")]
         helo: Option<String>,
-        /// The sender in MAIL FROM; '' is that of a bounce [default: Return-Path, else From]
+        /// The sender in MAIL FROM; '' for a bounce [default: Return-Path, else From]
         #[arg(long, value_name = "ADDRESS")]
         from: Option<String>,
         /// A recipient; may be repeated [default: the postmaster]
@@ -51,65 +53,65 @@ pub(super) fn run(global: &Global, filter: &Filter) -> anyhow::Result<()> {
         from,
         to,
     } = filter;
-    let message = read(file).with_context(|| format!("read the message in {}", file.display()))?;
-    let call = TryMessage {
+    let message = read_message(file).with_context(|| format!("read the message in {}", file.display()))?;
+    let call = TestScreening {
         message: STANDARD.encode(message),
         client: *client,
         hello: helo.clone(),
         sender: from.clone(),
         recipients: to.clone(),
     };
-    let trial = global.block_on(AdminClient::new(global.cluster()?)?.anywhere(&call))??;
+    let report = global.block_on(AdminClient::new(global.cluster()?)?.call_any(&call))??;
     match global.json {
-        true => output::json(&trial),
-        false => show(&trial),
+        true => output::json(&report),
+        false => show(&report),
     }
 }
 
-fn read(file: &Path) -> anyhow::Result<Vec<u8>> {
+fn read_message(file: &Path) -> anyhow::Result<Vec<u8>> {
     let input: Box<dyn Read> = match file == Path::new("-") {
         true => Box::new(std::io::stdin()),
         false => Box::new(File::open(file)?),
     };
     let mut bytes = Vec::new();
-    input.take(TRIED_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
-    let message = as_sent(&bytes);
-    ensure!(!message.is_empty(), "it is empty");
-    let mebibytes = TRIED_BYTES_MAX >> 20;
+    input.take(FILTER_TEST_BYTES_MAX as u64 + 1).read_to_end(&mut bytes)?;
+    let message = to_wire_format(&bytes);
+    ensure!(!message.is_empty(), "the message is empty");
+    let mebibytes = FILTER_TEST_BYTES_MAX >> 20;
     ensure!(
-        bytes.len().max(message.len()) <= TRIED_BYTES_MAX,
-        "it is larger than {mebibytes} MiB"
+        bytes.len().max(message.len()) <= FILTER_TEST_BYTES_MAX,
+        "the message is larger than {mebibytes} MiB"
     );
     Ok(message)
 }
 
-/// With the line ends of SMTP, and without the first line of an mbox.
-fn as_sent(saved: &[u8]) -> Vec<u8> {
-    let lines = saved.split_inclusive(|byte| *byte == b'\n');
-    let mut sent = Vec::with_capacity(saved.len());
-    for line in lines.skip(usize::from(saved.starts_with(b"From "))) {
+/// Converts line ends to CRLF, and drops the `From ` line of an mbox.
+fn to_wire_format(file_bytes: &[u8]) -> Vec<u8> {
+    let lines = file_bytes.split_inclusive(|byte| *byte == b'\n');
+    let mut wire_bytes = Vec::with_capacity(file_bytes.len());
+    for line in lines.skip(usize::from(file_bytes.starts_with(b"From "))) {
         let line = line.strip_suffix(b"\n").unwrap_or(line);
-        sent.extend_from_slice(line.strip_suffix(b"\r").unwrap_or(line));
-        sent.extend_from_slice(b"\r\n");
+        wire_bytes.extend_from_slice(line.strip_suffix(b"\r").unwrap_or(line));
+        wire_bytes.extend_from_slice(b"\r\n");
     }
-    sent
+    wire_bytes
 }
 
-fn show(trial: &Trial) -> anyhow::Result<()> {
+fn show(report: &ScreeningTestReport) -> anyhow::Result<()> {
     output::rows(&Rows {
         kind: Some("step"),
         header: &["STEP", "ACTION", "FOR", "REASON"],
-        rows: &Vec::from_iter(trial.findings.iter().map(finding_cells)),
-        none: "no step has anything to say",
+        rows: &Vec::from_iter(report.findings.iter().map(finding_cells)),
+        empty_text: "no step has a finding",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("recipient"),
         header: &["RECIPIENT", "VERDICT"],
-        rows: &Vec::from_iter(trial.verdicts.iter().map(verdict_cells)),
-        none: "",
+        rows: &Vec::from_iter(report.verdicts.iter().map(verdict_cells)),
+        empty_text: "",
     })?;
-    let fields = String::from_iter(trial.findings.iter().map(|finding| finding.fields.as_str()));
+    let fields = String::from_iter(report.findings.iter().map(|finding| finding.fields.as_str()));
     if output::is_terminal() && !fields.is_empty() {
         output::gap()?;
         output::line(fields.replace('\r', "").trim_end())?;
@@ -123,7 +125,12 @@ fn finding_cells(finding: &FindingRow) -> Vec<Cell> {
         false => finding.recipients.join(","),
     };
     let (step, reason) = (finding.step.as_str(), finding.reason.as_str());
-    vec![step.into(), toned(&finding.action), recipients.into(), reason.into()]
+    vec![
+        step.into(),
+        verdict_cell(&finding.action),
+        recipients.into(),
+        reason.into(),
+    ]
 }
 
 fn verdict_cells(row: &VerdictRow) -> Vec<Cell> {
@@ -131,14 +138,14 @@ fn verdict_cells(row: &VerdictRow) -> Vec<Cell> {
         true => format!("{} (forwarding)", row.recipient),
         false => row.recipient.clone(),
     };
-    vec![recipient.into(), toned(&row.verdict)]
+    vec![recipient.into(), verdict_cell(&row.verdict)]
 }
 
-fn toned(word: &str) -> Cell {
-    match word {
-        "allow" | "pass" | "inbox" => Tone::Good.cell(word),
-        "refuse" | "refused" => Tone::Bad.cell(word),
-        _ => Tone::Warning.cell(word),
+fn verdict_cell(verdict: &str) -> Cell {
+    match verdict {
+        "allow" | "pass" | "inbox" => Tone::Good.cell(verdict),
+        "refuse" | "refused" => Tone::Bad.cell(verdict),
+        _ => Tone::Warning.cell(verdict),
     }
 }
 
@@ -147,13 +154,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_saved_message_becomes_what_was_sent() {
+    fn saved_message_is_converted_to_wire_format() {
         for saved in [
             "From: a\r\n\r\nb \r\n",
             "From: a\n\nb ",
             "From a Thu Jan  1\nFrom: a\n\nb \n",
         ] {
-            assert_eq!(as_sent(saved.as_bytes()), b"From: a\r\n\r\nb \r\n");
+            assert_eq!(to_wire_format(saved.as_bytes()), b"From: a\r\n\r\nb \r\n");
         }
     }
 }

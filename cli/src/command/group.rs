@@ -1,4 +1,4 @@
-//! `holdfast group`: resizes groups, and recovers those that have lost most of their replicas for good.
+//! `holdfast group`: resizes groups, and recovers those that have permanently lost most of their replicas.
 
 mod resize;
 
@@ -6,34 +6,34 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 
 use clap::{Args, Subcommand};
-use cluster_config::admin::{FailureKind, GroupLeft, RecoverGroup};
+use cluster_config::admin::{FailureKind, GroupRecoveryReport, RecoverGroup};
 use futures::future::join_all;
 
 use super::{Global, note, status};
 use crate::admin_client::{AdminClient, CallError};
-use crate::exit::FOUND;
-use crate::limits::GROUPS_AT_ONCE;
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::GROUP_RECOVERY_CONCURRENCY;
 use crate::output::{self, Rows};
 
 /// Add groups, change their number of replicas, or recover them
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast group resize --replicas 3\n  holdfast group recover")]
 pub(super) enum Group {
-    /// Have groups without a majority go on from the replica that has most of what is left
+    /// Recover groups without a majority from their most complete surviving replica
     ///
-    /// Only for replicas that never come back: a node or shelf that returns loses nothing. Without --accept-data-loss nothing is
-    /// changed, and you read what would be lost. With it, the other replicas are given up for ever, and what was
-    /// acknowledged after the last write shown is lost.
+    /// Use this only if the lost replicas will never come back: a node or shelf that returns loses nothing. Without
+    /// --accept-data-loss the command changes nothing and shows what would be lost. With that option, the other replicas are
+    /// abandoned permanently, and writes acknowledged after the last write shown are lost.
     #[command(
         after_help = "Examples:\n  holdfast group recover\n  holdfast group recover --accept-data-loss\n\n\
         Exit status: 0 every group has a majority, or has one again; 3 some have none; 1 not done; \
-        2 wrong usage; 5 it may have taken effect or not"
+        2 wrong usage; 5 the outcome is unknown"
     )]
     Recover(Recover),
     /// Change the number of replicas, of directory voters, or of mail groups
     ///
-    /// The command returns at once, and the cluster serves mail while it gets there. New replicas vote only when they are complete
-    /// and compared. You can repeat the command, or name other numbers, at any time.
+    /// The command returns at once, and the cluster serves mail during the change. New replicas vote only when they are complete
+    /// and compared. You can repeat the command, or give other numbers, at any time.
     #[command(
         after_help = "Examples:\n  holdfast group resize --replicas 3\n  holdfast group resize --directory 5\n  \
         holdfast group resize --groups 64\n  holdfast group resize --replicas 1 --accept-risk"
@@ -43,7 +43,7 @@ pub(super) enum Group {
 
 #[derive(Args)]
 pub(super) struct Recover {
-    /// Do it
+    /// Perform the recovery, and accept the loss
     #[arg(long, visible_alias = "accept-risk")]
     accept_data_loss: bool,
 }
@@ -51,76 +51,82 @@ pub(super) struct Recover {
 pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
     let accept_data_loss = match group {
         Group::Recover(recover) => recover.accept_data_loss,
-        Group::Resize(asked) => return resize::run(global, asked),
+        Group::Resize(args) => return resize::run(global, args),
     };
     let client = AdminClient::new(global.cluster()?)?;
-    let (left, is_all) = global.block_on(recover(&client, accept_data_loss))??;
+    let (survivors, all_have_survivor) = global.block_on(recover(&client, accept_data_loss))??;
     if global.json {
-        output::json(&left)?;
-    } else if is_all || !left.is_empty() {
-        show(&left)?;
+        output::json(&survivors)?;
+    } else if all_have_survivor || !survivors.is_empty() {
+        show(&survivors)?;
     }
-    if left.is_empty() || accept_data_loss {
-        return Ok(if is_all { ExitCode::SUCCESS } else { FOUND.into() });
+    if survivors.is_empty() || accept_data_loss {
+        return Ok(if all_have_survivor {
+            ExitCode::SUCCESS
+        } else {
+            NEEDS_ATTENTION.into()
+        });
     }
     note(
         "nothing was changed. If any of the replicas that would be given up may come back, wait for them. \
          If not: holdfast group recover --accept-data-loss",
     );
-    Ok(FOUND.into())
+    Ok(NEEDS_ATTENTION.into())
 }
 
-/// What is left of each group that has no majority, and whether something is left of all of them. The system group comes first,
-/// since it knows of the others.
-async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupLeft>, bool)> {
-    let groups = status::gather(client).await.groups.into_iter();
+/// Returns a report on the surviving replica of each group without a majority, and whether every such group has a surviving
+/// replica. The system group is recovered first, because it tracks the other groups.
+async fn recover(client: &AdminClient, accept_data_loss: bool) -> anyhow::Result<(Vec<GroupRecoveryReport>, bool)> {
+    let groups = status::fetch_status(client).await.groups.into_iter();
     let groups = groups.filter(|group| group.leader.is_none());
     let (system, mail): (Vec<u32>, Vec<u32>) = groups.map(|group| group.group).partition(|group| *group == 0);
-    let (mut left, mut is_all) = (Vec::new(), true);
-    for some in [&system[..]].into_iter().chain(mail.chunks(GROUPS_AT_ONCE)) {
-        let asked = some.iter().map(|group| async {
+    let (mut survivors, mut all_have_survivor) = (Vec::new(), true);
+    for batch in [&system[..]].into_iter().chain(mail.chunks(GROUP_RECOVERY_CONCURRENCY)) {
+        let calls = batch.iter().map(|group| async {
             let call = RecoverGroup {
                 group: *group,
                 accept_data_loss,
             };
-            client.anywhere(&call).await
+            client.call_any(&call).await
         });
-        for outcome in join_all(asked).await {
+        for outcome in join_all(calls).await {
             match outcome {
-                Ok(row) => left.push(row),
-                // Such as that it is about to have a leader.
+                Ok(row) => survivors.push(row),
+                // For example, the group is about to elect a leader.
                 Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused => note(&failure.error),
-                // No replica of it is left, or none that answers: the others go on all the same.
-                Err(error @ CallError::Nobody(_)) if !some.contains(&0) => {
+                // No replica of this group remains or answers. Continue with the other groups.
+                Err(error @ CallError::AllNodesFailed(_)) if !batch.contains(&0) => {
                     note(&error.to_string());
-                    is_all = false;
+                    all_have_survivor = false;
                 }
                 Err(error) => return Err(error.into()),
             }
         }
     }
-    Ok((left, is_all))
+    Ok((survivors, all_have_survivor))
 }
 
-fn show(left: &[GroupLeft]) -> std::io::Result<()> {
-    let row = |left: &GroupLeft| {
-        let (group, written) = (left.group.to_string(), output::time(left.written_ms));
+fn show(survivors: &[GroupRecoveryReport]) -> std::io::Result<()> {
+    let row = |survivors: &GroupRecoveryReport| {
+        let (group, last_write) = (survivors.group.to_string(), output::time(survivors.written_ms));
         vec![
             group.into(),
-            left.from.as_str().into(),
-            written.into(),
-            left.given_up.join(" ").into(),
+            survivors.from.as_str().into(),
+            last_write.into(),
+            survivors.given_up.join(" ").into(),
         ]
     };
     output::rows(&Rows {
         kind: None,
         header: &["GROUP", "GOES ON FROM", "LAST WRITE (UTC)", "GIVEN UP FOR EVER"],
-        rows: &left.iter().map(row).collect::<Vec<_>>(),
-        none: "every group has a majority of its replicas",
+        rows: &survivors.iter().map(row).collect::<Vec<_>>(),
+        empty_text: "every group has a majority of its replicas",
     })?;
-    let lacking = left.iter().filter_map(|left| Some((&left.from, left.lacks.as_ref()?)));
-    for (shelf, lacks) in lacking.collect::<BTreeSet<_>>() {
-        note(&format!("shelf {shelf}: {lacks}"));
+    let missing_by_shelf = survivors
+        .iter()
+        .filter_map(|survivors| Some((&survivors.from, survivors.lacks.as_ref()?)));
+    for (shelf, missing_data) in missing_by_shelf.collect::<BTreeSet<_>>() {
+        note(&format!("shelf {shelf}: {missing_data}"));
     }
     Ok(())
 }

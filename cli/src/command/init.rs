@@ -1,5 +1,5 @@
-//! `holdfast init`: founds a cluster. Shows the recovery key before anything is written, so that no cluster exists
-//! whose key was never seen.
+//! `holdfast init`: bootstraps a cluster. Shows the recovery key before writing anything, so that no cluster exists whose key was
+//! never shown.
 
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -11,38 +11,39 @@ use serde::Serialize;
 use super::Global;
 use super::backup::rebuild::Summary;
 use super::size::{self, Size};
-use crate::found::{self, Founding, Places};
+use crate::bootstrap;
+use crate::bootstrap::{NodeLocations, PlannedCluster};
 use crate::output;
 
-/// Found a cluster: its CA, certificates, recovery key and plan
+/// Create a cluster: its CA, certificates, recovery key and plan
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast --config cluster.toml init --node n1\n  holdfast --config cluster.toml init --node n1 --bundles /media/stick"
 )]
 pub(super) struct Init {
-    /// A node on this machine, repeated for several; the files of all others go to --bundles. Without it, all are here
+    /// A node on this machine (repeatable); the files of all other nodes go to --bundles. By default all nodes are local
     #[arg(long, value_name = "NAME")]
     node: Vec<String>,
-    /// Where the files of nodes on other machines go, to be carried there [default: bundles, beside the cluster file]
+    /// Where to write the files to copy to nodes on other machines [default: bundles, beside the cluster file]
     #[arg(long, value_name = "DIR")]
     bundles: Option<PathBuf>,
-    /// How much accounts may hold that have no quota of their own; none for no limit
+    /// The quota of accounts that have none of their own; none for no limit
     #[arg(long, value_name = "SIZE", default_value = "10G")]
     default_quota: Size,
 }
 
-/// What a founding made, as JSON.
+/// The JSON summary of a new cluster.
 #[derive(Serialize)]
-struct Founded {
+struct BootstrapSummary {
     cluster: String,
     name: String,
-    /// Absent if it is that of the former cluster.
+    /// Absent if the key of the former cluster is reused.
     #[serde(skip_serializing_if = "Option::is_none")]
     recovery_key: Option<String>,
-    /// Where the administrator's certificate is.
+    /// The directory of the administrator's certificate.
     admin_dir: String,
-    /// Directories to carry to other machines.
-    carry: Vec<Carried>,
+    /// Directories to copy to other machines.
+    carry: Vec<BundleCopy>,
     #[serde(flatten)]
     policy: Option<PolicyPlan>,
     #[serde(flatten)]
@@ -50,7 +51,7 @@ struct Founded {
 }
 
 #[derive(Serialize)]
-struct Carried {
+struct BundleCopy {
     node: String,
     from: String,
     to: String,
@@ -61,44 +62,44 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
     let config = global.cluster()?;
     config.check_certificate(now)?;
     let bundles = bundles_dir(&config, init.bundles.as_deref())?;
-    let places = Places {
-        here: &init.node,
+    let locations = NodeLocations {
+        local_nodes: &init.node,
         bundles: &bundles,
     };
-    size::explain(Some(init.default_quota));
-    let founding =
-        found::prepare(&config, places, init.default_quota.limit(), now).context("the cluster was not founded")?;
-    complete(global, &config, (founding, None), true)
+    size::warn_if_no_unit(Some(init.default_quota));
+    let bootstrap = bootstrap::prepare(&config, locations, init.default_quota.limit(), now)
+        .context("the cluster was not created")?;
+    complete(global, &config, (bootstrap, None), true)
 }
 
-/// Where the files of nodes on other machines go.
-pub(super) fn bundles_dir(config: &ClusterConfig, given: Option<&Path>) -> std::io::Result<PathBuf> {
-    given.map_or_else(|| Ok(config.file.with_file_name("bundles")), std::path::absolute)
+/// The directory for the files of nodes on other machines.
+pub(super) fn bundles_dir(config: &ClusterConfig, explicit_dir: Option<&Path>) -> std::io::Result<PathBuf> {
+    explicit_dir.map_or_else(|| Ok(config.file.with_file_name("bundles")), std::path::absolute)
 }
 
-/// Shows the recovery key if it `is_new`, writes the files, and says how to go on.
+/// Shows the recovery key if `is_key_new`, writes the files, and prints the next steps.
 pub(super) fn complete(
     global: &Global,
     config: &ClusterConfig,
-    (founding, restored): (Founding, Option<Summary>),
-    is_new: bool,
+    (bootstrap, restored): (PlannedCluster, Option<Summary>),
+    is_key_new: bool,
 ) -> anyhow::Result<()> {
-    let founded = Founded::of(config, &founding, restored, is_new);
-    show_key(global, &founded).context("show the recovery key")?;
-    founding.write().context(match is_new {
-        true => "the cluster was not founded, and the recovery key above is void",
-        false => "the cluster was not founded",
+    let summary = BootstrapSummary::new(config, &bootstrap, restored, is_key_new);
+    show_key(global, &summary).context("show the recovery key")?;
+    bootstrap.write().context(match is_key_new {
+        true => "the cluster was not created, and the recovery key above is void",
+        false => "the cluster was not created",
     })?;
     if !(global.json || global.quiet) {
-        next_steps(config, &founded)?;
+        print_next_steps(config, &summary)?;
     }
     Ok(())
 }
 
-impl Founded {
-    fn of(config: &ClusterConfig, founding: &Founding, restored: Option<Summary>, shows_key: bool) -> Self {
-        let plan = founding.plan();
-        let carried = |(name, from): &(cluster_config::Name, PathBuf)| Carried {
+impl BootstrapSummary {
+    fn new(config: &ClusterConfig, bootstrap: &PlannedCluster, restored: Option<Summary>, shows_key: bool) -> Self {
+        let plan = bootstrap.plan();
+        let bundle_copy = |(name, from): &(cluster_config::Name, PathBuf)| BundleCopy {
             node: name.to_string(),
             from: from.display().to_string(),
             to: config
@@ -109,21 +110,21 @@ impl Founded {
         Self {
             cluster: plan.cluster.to_string(),
             name: plan.name.clone(),
-            recovery_key: shows_key.then(|| founding.recovery_key().to_string()),
+            recovery_key: shows_key.then(|| bootstrap.recovery_key().to_string()),
             admin_dir: config.admin_dir.display().to_string(),
-            carry: founding.bundles().iter().map(carried).collect(),
+            carry: bootstrap.bundles().iter().map(bundle_copy).collect(),
             policy: plan.policy.clone(),
             restored,
         }
     }
 }
 
-/// Before anything is written.
-fn show_key(global: &Global, founded: &Founded) -> anyhow::Result<()> {
+/// Prints the recovery key. Must be called before any file is written.
+fn show_key(global: &Global, summary: &BootstrapSummary) -> anyhow::Result<()> {
     if global.json {
-        return output::json(founded);
+        return output::json(summary);
     }
-    let Some(key) = &founded.recovery_key else {
+    let Some(key) = &summary.recovery_key else {
         return Ok(());
     };
     output::line(&format!("Recovery key, shown this once:\n\n    {key}\n"))?;
@@ -134,13 +135,13 @@ fn show_key(global: &Global, founded: &Founded) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn next_steps(config: &ClusterConfig, founded: &Founded) -> std::io::Result<()> {
-    output::line(&format!("cluster {} is founded as {}", founded.name, founded.cluster))?;
+fn print_next_steps(config: &ClusterConfig, summary: &BootstrapSummary) -> std::io::Result<()> {
+    output::line(&format!("cluster {} is founded as {}", summary.name, summary.cluster))?;
     output::line(&format!(
         "administrator's certificate: {}",
         config.admin_certificate().chain.display()
     ))?;
-    if let Some(policy) = &founded.policy {
+    if let Some(policy) = &summary.policy {
         output::line(&format!(
             "default quota: {}; time zone: {}; holdfast policy set changes both",
             policy.default_quota_bytes.map_or("none".to_owned(), output::bytes),
@@ -148,19 +149,19 @@ fn next_steps(config: &ClusterConfig, founded: &Founded) -> std::io::Result<()> 
         ))?;
     }
     let file = config.file.display();
-    for Carried { node, from, to } in &founded.carry {
+    for BundleCopy { node, from, to } in &summary.carry {
         output::line(&format!(
-            "carry {from} to the machine of {node}, as {to}, and delete it here"
+            "copy {from} to the machine of {node}, as {to}, and delete it here"
         ))?;
     }
-    if !founded.carry.is_empty() {
-        output::line(&format!("carry {file} to the same machines"))?;
+    if !summary.carry.is_empty() {
+        output::line(&format!("copy {file} to the same machines"))?;
     }
-    let (whom, name) = match config.nodes.as_slice() {
+    let (scope, name) = match config.nodes.as_slice() {
         [only] => ("", only.name.as_str()),
         _ => ("for each node on its machine, ", "NAME"),
     };
-    output::line(&format!("next, {whom}make the shelves, once, and then run the node:"))?;
+    output::line(&format!("next, {scope}make the shelves, once, and then run the node:"))?;
     output::line(&format!(
         "    holdfast-node --config {file} --node {name} --init-shelves"
     ))?;

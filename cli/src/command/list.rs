@@ -10,52 +10,52 @@ use serde_json::json;
 
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
-use crate::limits::STATUS_WITHIN;
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::STATUS_TIMEOUT;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Allow or deny mail by its sender, its network or its header
 ///
-/// A person's list decides before the site's, and that before subscribed lists. In one list an address decides before a domain,
-/// a domain before a network, and a network before a header field. A rule that matches everybody is refused.
+/// An account's list takes precedence over the site's list, and the site's list over subscribed lists. Within a list, the order
+/// of precedence is address, domain, network, header field. A rule that matches everybody is refused.
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast list deny spam.example\n  holdfast list show")]
 pub(super) enum List {
-    /// Let such mail pass as no spam; a virus stays a virus
+    /// Never treat matching mail as spam; virus checks still apply
     ///
     /// With [inbound] in the cluster file, an address or a domain matches only if SPF or DKIM confirms it.
     #[command(after_help = "Example:\n  holdfast list allow news@example.net --for ann@example.org")]
     Allow(Rule),
-    /// Put such mail into Junk
+    /// Put matching mail into Junk
     #[command(after_help = "Example:\n  holdfast list junk 'Subject: you have won'")]
     Junk(Rule),
-    /// Refuse such mail; it goes to Junk if the same SMTP transaction has recipients who take it
+    /// Refuse matching mail; the mail goes to Junk if other recipients of the same SMTP transaction accept it
     #[command(after_help = "Example:\n  holdfast list deny 192.0.2.0/24 --expires 7d --comment 'ticket 1234'")]
     Deny(Rule),
-    /// Take a rule away
+    /// Remove a rule
     #[command(after_help = "Example:\n  holdfast list remove 192.0.2.0/24")]
-    Remove(Which),
-    /// Show the rules of the site, with the messages that each has decided
+    Remove(RuleSelector),
+    /// Show the rules of the site, with their hit counts
     #[command(after_help = "Examples:\n  holdfast list show\n  holdfast list show --for ann@example.org")]
     Show {
         /// Show the rules of this account instead
         #[arg(long = "for", value_name = "ACCOUNT")]
         account: Option<String>,
-        /// Show those of all accounts, too
+        /// Also show the rules of all accounts
         #[arg(long, conflicts_with = "account")]
         all: bool,
     },
-    /// Show size and age of the subscribed lists at each node
+    /// Show the size and age of the subscribed lists on each node
     #[command(after_help = "Example:\n  holdfast list subscriptions\n\n\
         Exit status: 0 all are in order; 3 one is missing, empty or stale, or a node does not answer")]
     Subscriptions,
 }
 
 #[derive(Args)]
-pub(super) struct Which {
-    /// An address, a domain with all below it, a network, or 'Field: text' for a header field that contains the text
+pub(super) struct RuleSelector {
+    /// An address, a domain with its subdomains, a network, or 'Field: text' for a header field that contains the text
     pattern: String,
-    /// The account whose list it is [default: the list of the site]
+    /// Use the list of this account [default: the list of the site]
     #[arg(long = "for", value_name = "ACCOUNT")]
     account: Option<String>,
 }
@@ -63,16 +63,16 @@ pub(super) struct Which {
 #[derive(Args)]
 pub(super) struct Rule {
     #[command(flatten)]
-    which: Which,
-    /// Why the rule is there
+    which: RuleSelector,
+    /// The reason for the rule
     #[arg(long, value_name = "TEXT")]
     comment: Option<String>,
-    /// After this time it stops matching, such as 12h, 7d or 6mo [default: never]
-    #[arg(long, value_name = "TIME", value_parser = seconds)]
+    /// How long until the rule expires, such as 12h, 7d or 6mo [default: never]
+    #[arg(long, value_name = "TIME", value_parser = parse_seconds)]
     expires: Option<u64>,
 }
 
-fn seconds(text: &str) -> Result<u64, &'static str> {
+fn parse_seconds(text: &str) -> Result<u64, &'static str> {
     let now = Timestamp::now().to_zoned_datetime(TimeZone::UTC);
     let span = text.parse::<Span>().and_then(|span| span.to_duration(&now));
     let seconds = span.ok().and_then(|span| u64::try_from(span.as_secs()).ok());
@@ -84,21 +84,21 @@ fn seconds(text: &str) -> Result<u64, &'static str> {
 pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     match list {
-        List::Allow(rule) => set(global, &client, rule, Effect::Allow)?,
-        List::Junk(rule) => set(global, &client, rule, Effect::Junk)?,
-        List::Deny(rule) => set(global, &client, rule, Effect::Deny)?,
-        List::Remove(which) => remove(global, &client, which)?,
+        List::Allow(rule) => set_rule(global, &client, rule, Effect::Allow)?,
+        List::Junk(rule) => set_rule(global, &client, rule, Effect::Junk)?,
+        List::Deny(rule) => set_rule(global, &client, rule, Effect::Deny)?,
+        List::Remove(selector) => remove(global, &client, selector)?,
         List::Show { all: true, .. } => show(global, &client, &ListRules::All)?,
         List::Show { account, .. } => {
             let call = account.clone().map_or(ListRules::OfSite, ListRules::OfAccount);
             show(global, &client, &call)?;
         }
-        List::Subscriptions => return subscriptions(global, &client),
+        List::Subscriptions => return list_subscriptions(global, &client),
     }
     Ok(ExitCode::SUCCESS)
 }
 
-fn set(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> anyhow::Result<()> {
+fn set_rule(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> anyhow::Result<()> {
     let call = SetRule {
         account: rule.which.account.clone(),
         pattern: rule.which.pattern.clone(),
@@ -106,30 +106,30 @@ fn set(global: &Global, client: &AdminClient, rule: &Rule, effect: Effect) -> an
         comment: rule.comment.clone().unwrap_or_default(),
         lasts_s: rule.expires,
     };
-    let pattern = global.block_on(client.anywhere(&call))??;
-    done(global, &rule.which, &pattern, &format!("set to {effect}"))
+    let pattern = global.block_on(client.call_any(&call))??;
+    report_change(global, &rule.which, &pattern, &format!("set to {effect}"))
 }
 
-fn remove(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<()> {
+fn remove(global: &Global, client: &AdminClient, selector: &RuleSelector) -> anyhow::Result<()> {
     let call = RemoveRule {
-        account: which.account.clone(),
-        pattern: which.pattern.clone(),
+        account: selector.account.clone(),
+        pattern: selector.pattern.clone(),
     };
-    let removed = global.block_on(client.anywhere(&call))?;
-    let pattern = removed.map_err(|error| error.advised("holdfast list show --all shows all rules"))?;
-    done(global, which, &pattern, "removed")
+    let removed = global.block_on(client.call_any(&call))?;
+    let pattern = removed.map_err(|error| error.with_advice("holdfast list show --all shows all rules"))?;
+    report_change(global, selector, &pattern, "removed")
 }
 
-fn done(global: &Global, which: &Which, pattern: &str, done: &str) -> anyhow::Result<()> {
+fn report_change(global: &Global, selector: &RuleSelector, pattern: &str, done: &str) -> anyhow::Result<()> {
     let text = format!(
         "{pattern} {done} for {}",
-        which.account.as_deref().unwrap_or("the site")
+        selector.account.as_deref().unwrap_or("the site")
     );
-    global.done(&output::escaped(&text), &json!({ "what": pattern, "done": done }))
+    global.report_done(&output::escaped(&text), &json!({ "what": pattern, "done": done }))
 }
 
 fn show(global: &Global, client: &AdminClient, call: &ListRules) -> anyhow::Result<()> {
-    let rules = global.block_on(client.anywhere(call))??;
+    let rules = global.block_on(client.call_any(call))??;
     if global.json {
         return output::json(&rules);
     }
@@ -153,17 +153,17 @@ fn show(global: &Global, client: &AdminClient, call: &ListRules) -> anyhow::Resu
         kind: None,
         header: &["FOR", "RULE", "PATTERN", "HITS", "LAST HIT", "EXPIRES", "BY", "COMMENT"],
         rows: &Vec::from_iter(rules.into_iter().map(cells)),
-        none: "there is no rule",
+        empty_text: "there is no rule",
     })?)
 }
 
-fn subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
-    let (mut rows, mut is_whole) = (Vec::new(), true);
-    for (_, answer) in global.block_on(client.everywhere(&ListSubscriptions {}, STATUS_WITHIN))? {
-        is_whole &= answer.is_ok();
+fn list_subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {
+    let (mut rows, mut all_answered) = (Vec::new(), true);
+    for (_, answer) in global.block_on(client.call_all(&ListSubscriptions {}, STATUS_TIMEOUT))? {
+        all_answered &= answer.is_ok();
         rows.extend(answer.inspect_err(|error| note(&error.to_string())).unwrap_or_default());
     }
-    rows.sort_by(|one, other| one.name.cmp(&other.name));
+    rows.sort_by(|left, right| left.name.cmp(&right.name));
     if global.json {
         output::json(&rows)?;
     } else {
@@ -171,11 +171,15 @@ fn subscriptions(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCo
             kind: None,
             header: &["LIST", "NODE", "RULE", "ENTRIES", "AGE", "HITS", "NOTE"],
             rows: &Vec::from_iter(rows.iter().map(subscription_cells)),
-            none: "no node has a subscribed list",
+            empty_text: "no node has a subscribed list",
         })?;
     }
-    let is_well = is_whole && rows.iter().all(|row| row.warning.is_none());
-    Ok(if is_well { ExitCode::SUCCESS } else { FOUND.into() })
+    let is_healthy = all_answered && rows.iter().all(|row| row.warning.is_none());
+    Ok(if is_healthy {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    })
 }
 
 fn subscription_cells(row: &SubscriptionRow) -> Vec<Cell> {
@@ -198,15 +202,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_expiry_is_a_time_ahead_with_its_unit() {
+    fn expiry_must_be_a_positive_duration_with_a_unit() {
         assert_eq!(
-            ["12h", "7 days", "1w"].map(seconds),
+            ["12h", "7 days", "1w"].map(parse_seconds),
             [Ok(43_200), Ok(604_800), Ok(604_800)]
         );
         assert!(
             ["7", "0d", "-1d", "2027-01-01"]
                 .iter()
-                .all(|text| seconds(text).is_err())
+                .all(|text| parse_seconds(text).is_err())
         );
     }
 }

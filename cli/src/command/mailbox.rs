@@ -5,32 +5,32 @@ pub(super) mod deleted;
 use std::process::ExitCode;
 
 use clap::Subcommand;
-use cluster_config::admin::{ChooseUse, ListMailboxes, MailboxRow};
+use cluster_config::admin::{ListMailboxes, MailboxRow, SetSpecialUse};
 use mail_model::SpecialUse;
 
 use super::{Changed, Global, account};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows};
 
-/// Show the mailboxes (folders) of an account, choose their special uses, and bring deleted mail back
+/// Show the mailboxes (folders) of an account, set their special uses, and restore deleted mail
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast mailbox list ann@example.org")]
 pub(super) enum Mailbox {
     /// List the mailboxes of an account, with their sizes and numbers of messages
     #[command(after_help = "Example:\n  holdfast mailbox list ann@example.org\n\n\
-        Messages marked as deleted count for the quota until a mail program expunges them.\n\
-        Many mail programs hide a mailbox that is not subscribed.")]
+        Messages marked as deleted count for the quota until a mail client expunges them.\n\
+        Many mail clients hide a mailbox that is not subscribed.")]
     List {
         /// An address of the account
         address: String,
     },
-    /// Choose the mailbox in which mail programs keep drafts, sent mail, junk, deleted mail or the archive
+    /// Choose the mailbox in which mail clients keep drafts, sent mail, junk, deleted mail or the archive
     #[command(
         after_help = "Examples:\n  holdfast mailbox use ann@example.org sent 'Sent Items'\n  \
         holdfast mailbox use ann@example.org sent --by-name\n\n\
         Each use has one mailbox, and a mailbox may have several uses. No mailbox below Trash has one.\n\
         Without a choice the name decides: Sent, else a usual name such as Sent Items or Gesendet.\n\
-        No message is moved. Mail programs notice the change when they next list the mailboxes."
+        No message is moved. Mail clients notice the change when they next list the mailboxes."
     )]
     Use {
         /// An address of the account
@@ -41,7 +41,7 @@ pub(super) enum Mailbox {
         /// The name of the mailbox, as `mailbox list` shows it
         #[arg(required_unless_present = "by_name")]
         mailbox: Option<String>,
-        /// Forget the choice, and let the names of the mailboxes decide
+        /// Clear the choice, and select the mailbox by its name
         #[arg(long, conflicts_with = "mailbox")]
         by_name: bool,
     },
@@ -59,7 +59,7 @@ pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode
             special,
             mailbox,
             ..
-        } => choose(global, &client, address, special, mailbox.as_deref())?,
+        } => set_special_use(global, &client, address, special, mailbox.as_deref())?,
         Mailbox::Deleted(arguments) => deleted::list(global, &client, arguments)?,
         Mailbox::Undelete(arguments) => return deleted::undelete(global, &client, arguments),
         Mailbox::Forget(arguments) => return deleted::forget(global, &client, arguments),
@@ -67,25 +67,25 @@ pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode
     Ok(ExitCode::SUCCESS)
 }
 
-fn choose(
+fn set_special_use(
     global: &Global,
     client: &AdminClient,
     address: &str,
-    special: &str,
+    special_use: &str,
     mailbox: Option<&str>,
 ) -> anyhow::Result<()> {
-    let call = ChooseUse {
+    let call = SetSpecialUse {
         address: address.to_owned(),
-        special_use: format!("\\{special}"),
+        special_use: format!("\\{special_use}"),
         mailbox: mailbox.map(str::to_owned),
     };
-    let answer = global.block_on(client.anywhere(&call))?;
-    answer.map_err(|error| error.advised("holdfast mailbox list shows the mailboxes of an account"))?;
+    let answer = global.block_on(client.call_any(&call))?;
+    answer.map_err(|error| error.with_advice("holdfast mailbox list shows the mailboxes of an account"))?;
     let text = match mailbox {
-        Some(name) => format!("{address} uses {name} as the {special} mailbox"),
-        None => format!("{address} gets the {special} mailbox by its name"),
+        Some(name) => format!("{address} uses {name} as the {special_use} mailbox"),
+        None => format!("{address} gets the {special_use} mailbox by its name"),
     };
-    global.done(
+    global.report_done(
         &text,
         &Changed {
             what: address,
@@ -95,7 +95,7 @@ fn choose(
 }
 
 fn list(global: &Global, client: &AdminClient, address: String) -> anyhow::Result<()> {
-    let mut mailboxes = account::ask(global, client, &ListMailboxes { address })?;
+    let mut mailboxes = account::call_for_account(global, client, &ListMailboxes { address })?;
     for mailbox in mailboxes.iter_mut().filter(|mailbox| mailbox.special_uses.is_empty()) {
         mailbox.special_uses.extend(mailbox.special_use.clone());
     }
@@ -106,7 +106,7 @@ fn list(global: &Global, client: &AdminClient, address: String) -> anyhow::Resul
         kind: None,
         header: &["MAILBOX", "SIZE", "MESSAGES", "UNSEEN", "DELETED", "SUBSCRIBED", "USE"],
         rows: &mailboxes.iter().map(row).collect::<Vec<_>>(),
-        none: "the account has no mailbox",
+        empty_text: "the account has no mailbox",
     })?)
 }
 

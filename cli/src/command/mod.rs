@@ -1,4 +1,4 @@
-//! The subcommands of `holdfast`, one file each. A new one is a file, a variant of [`Command`] and a line in [`run`].
+//! The subcommands of `holdfast`, one file each. To add one, add a file, a variant of [`Command`] and a line in [`run`].
 
 pub(crate) mod account;
 mod alias;
@@ -23,7 +23,7 @@ mod mailbox;
 mod man;
 mod moment;
 mod node;
-mod parts;
+mod partial_results;
 mod plan;
 mod policy;
 mod queue;
@@ -48,13 +48,13 @@ use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand, Valu
 use cluster_config::ClusterConfig;
 use serde::Serialize;
 
-use crate::limits::PROGRESS_AFTER;
+use crate::limits::PROGRESS_DELAY;
 use crate::output;
 use crate::progress::Progress;
 
-/// The operator's tool of a Holdfast mail cluster.
+/// The administration tool of a Holdfast mail cluster.
 ///
-/// Finds the cluster, and the administrator's certificate, by its cluster file. Shows tables on a terminal, lines of
+/// Finds the cluster and the administrator's certificate through the cluster file. Shows tables on a terminal, lines of
 /// tab-separated columns in a pipe, and JSON with --json.
 #[derive(Parser)]
 #[command(
@@ -69,23 +69,23 @@ pub struct Cli {
     command: Command,
 }
 
-/// What every subcommand takes.
+/// Options shared by all subcommands.
 #[derive(clap::Args)]
 struct Global {
     /// The cluster file [default: cluster.toml here, else /etc/holdfast/cluster.toml]
-    #[arg(long, global = true, value_name = "FILE", help_heading = GLOBAL)]
+    #[arg(long, global = true, value_name = "FILE", help_heading = GLOBAL_OPTIONS_HEADING)]
     config: Option<PathBuf>,
-    /// The directory in which the cluster file is, as cluster.toml
-    #[arg(long, global = true, value_name = "DIR", conflicts_with = "config", help_heading = GLOBAL)]
+    /// The directory that contains cluster.toml
+    #[arg(long, global = true, value_name = "DIR", conflicts_with = "config", help_heading = GLOBAL_OPTIONS_HEADING)]
     dir: Option<PathBuf>,
     /// Write JSON
-    #[arg(long, global = true, help_heading = GLOBAL)]
+    #[arg(long, global = true, help_heading = GLOBAL_OPTIONS_HEADING)]
     json: bool,
-    /// Say nothing of what was done, and show no progress; what was asked for is shown all the same
-    #[arg(long, short, global = true, help_heading = GLOBAL)]
+    /// Suppress confirmations and progress; requested output is still shown
+    #[arg(long, short, global = true, help_heading = GLOBAL_OPTIONS_HEADING)]
     quiet: bool,
     /// When to use colors; auto means on a terminal, unless NO_COLOR is set
-    #[arg(long, global = true, value_name = "WHEN", default_value_t = ColorChoice::Auto, help_heading = GLOBAL)]
+    #[arg(long, global = true, value_name = "WHEN", default_value_t = ColorChoice::Auto, help_heading = GLOBAL_OPTIONS_HEADING)]
     color: ColorChoice,
 }
 
@@ -99,11 +99,11 @@ Exit status:
   0  done; for status and check: all is well
   1  not done, and nothing changed
   2  wrong usage
-  3  somebody has to look: something is down (status) or wrong (check), not found (trace), or done in part
-  4  status: a group has no leader; selftest: a service works at no node
-  5  a change may have taken effect or not: look, then ask again";
-const GLOBAL: &str = "Options of every command";
-/// Where the cluster file is when nothing is said and none is here.
+  3  needs attention: something is down (status) or wrong (check), not found (trace), or done in part
+  4  status: a group has no leader; selftest: a service is down on all nodes
+  5  a change may have taken effect or not: check before you retry";
+const GLOBAL_OPTIONS_HEADING: &str = "Options of every command";
+/// The cluster file to use if none is given and the current directory has none.
 const SYSTEM_FILE: &str = "/etc/holdfast/cluster.toml";
 
 #[derive(Subcommand)]
@@ -163,12 +163,12 @@ enum Command {
 }
 
 impl Cli {
-    /// Reads the command line of this process. Ends it where that is wrong, or asks for help.
+    /// Parses the command line of this process. Exits on a usage error or a request for help.
     #[must_use]
-    pub fn of_this_process() -> Self {
+    pub fn from_process_args() -> Self {
         let arguments: Vec<_> = std::env::args_os().collect();
-        // Help and errors about the command line have colors before it is read.
-        let color = color_of(&arguments);
+        // Help and usage errors need the color setting before the command line is parsed.
+        let color = color_choice_from_args(&arguments);
         output::set_colors(color);
         let mut command = Self::command().color(color);
         let matches = command.clone().get_matches_from(arguments);
@@ -176,8 +176,8 @@ impl Cli {
     }
 }
 
-/// What `--color` says, wherever it stands.
-fn color_of(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
+/// Finds the value of `--color` anywhere in the arguments.
+fn color_choice_from_args(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
     let mut texts = arguments
         .iter()
         .map(|argument| argument.as_ref().to_str().unwrap_or_default());
@@ -196,13 +196,13 @@ fn color_of(arguments: &[impl AsRef<OsStr>]) -> ColorChoice {
 }
 
 impl Global {
-    /// The cluster file that was named.
+    /// The path of the cluster file.
     fn cluster_file(&self) -> anyhow::Result<PathBuf> {
-        let here = Path::new("cluster.toml");
+        let local_file = Path::new("cluster.toml");
         match (&self.config, &self.dir) {
             (Some(file), _) => Ok(file.clone()),
-            (None, Some(dir)) => Ok(dir.join(here)),
-            (None, None) if here.is_file() => Ok(here.to_owned()),
+            (None, Some(dir)) => Ok(dir.join(local_file)),
+            (None, None) if local_file.is_file() => Ok(local_file.to_owned()),
             (None, None) if Path::new(SYSTEM_FILE).is_file() => Ok(SYSTEM_FILE.into()),
             (None, None) => bail!(
                 "there is no cluster.toml here and no {SYSTEM_FILE}: name one with --config FILE or --dir DIR, write one as \
@@ -212,13 +212,13 @@ impl Global {
         }
     }
 
-    /// What it says.
+    /// Loads the cluster file.
     fn cluster(&self) -> anyhow::Result<ClusterConfig> {
         Ok(ClusterConfig::load(&self.cluster_file()?)?)
     }
 
-    /// Says that something was done: `text` for a human, `value` for a program.
-    fn done<T: Serialize>(&self, text: &str, value: &T) -> anyhow::Result<()> {
+    /// Reports a completed change: `text` for humans, `value` as JSON.
+    fn report_done<T: Serialize>(&self, text: &str, value: &T) -> anyhow::Result<()> {
         match (self.json, self.quiet) {
             (true, _) => output::json(value),
             (false, true) => Ok(()),
@@ -226,23 +226,23 @@ impl Global {
         }
     }
 
-    /// What shows that a command goes on.
+    /// Creates the progress indicator of a command.
     fn progress(&self) -> Progress {
         Progress::new(!self.quiet)
     }
 
-    /// Runs a future that asks nodes to its end.
+    /// Runs a future that calls nodes, and blocks until the future completes.
     fn block_on<F: Future>(&self, future: F) -> anyhow::Result<F::Output> {
         block_on(&self.progress(), future)
     }
 }
 
-/// Runs a future that goes on until it is interrupted. What it shows as it comes is all that shows that it goes on.
-fn go_on<F: Future>(future: F) -> anyhow::Result<F::Output> {
+/// Runs a future that continues until it is interrupted, without a progress indicator.
+fn run_until_interrupted<F: Future>(future: F) -> anyhow::Result<F::Output> {
     Ok(runtime()?.block_on(future))
 }
 
-/// Runs a future that asks nodes to its end; shows that it goes on when it takes long.
+/// Runs a future that calls nodes, blocks until the future completes, and shows progress if it takes long.
 fn block_on<F: Future>(progress: &Progress, future: F) -> anyhow::Result<F::Output> {
     Ok(runtime()?.block_on(show_progress(progress, future)))
 }
@@ -252,7 +252,7 @@ async fn show_progress<F: Future>(progress: &Progress, future: F) -> F::Output {
     tokio::pin!(future);
     tokio::select! {
         output = &mut future => return output,
-        () = tokio::time::sleep(PROGRESS_AFTER) => progress.reveal(),
+        () = tokio::time::sleep(PROGRESS_DELAY) => progress.reveal(),
     }
     future.await
 }
@@ -262,12 +262,15 @@ fn runtime() -> std::io::Result<Runtime> {
     Ok(Runtime(Some(runtime)))
 }
 
-/// A runtime whose end waits for no thread: one may hang in a mount, or in a read of standard input.
+/// A runtime that does not wait for its threads on drop: a thread may hang on a mount, or on a read of standard input.
 struct Runtime(Option<tokio::runtime::Runtime>);
 
 impl Runtime {
     fn block_on<F: Future>(&self, future: F) -> F::Output {
-        self.0.as_ref().expect("only drop takes it").block_on(future)
+        self.0
+            .as_ref()
+            .expect("the runtime is only taken on drop")
+            .block_on(future)
     }
 }
 
@@ -279,24 +282,24 @@ impl Drop for Runtime {
     }
 }
 
-/// A change that was made, as JSON.
+/// The JSON report of a completed change.
 #[derive(Serialize)]
 struct Changed<'a> {
-    /// What was changed.
+    /// The object that was changed.
     what: &'a str,
-    /// What was done to it.
+    /// The action that was applied to the object.
     done: &'a str,
 }
 
-/// Says something beside the result, on standard error.
+/// Prints a note on standard error.
 fn note(text: &str) {
     anstream::eprintln!("holdfast: {text}");
 }
 
-/// Runs one subcommand to its end, and says what the process ends with.
+/// Runs one subcommand, and returns the exit status.
 ///
 /// # Errors
-/// Whatever kept it from its purpose, for the operator to read.
+/// When the command fails. The message is meant for the operator.
 pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
     let global = &cli.global;
     match &cli.command {
@@ -341,12 +344,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_colors_that_were_asked_for_are_found_wherever_they_stand() {
-        let found = |line: &str| color_of(&line.split(' ').collect::<Vec<_>>());
-        assert_eq!(found("holdfast status"), ColorChoice::Auto);
-        assert_eq!(found("holdfast status --color never"), ColorChoice::Never);
-        assert_eq!(found("holdfast --color=always status"), ColorChoice::Always);
-        assert_eq!(found("holdfast --color=plenty status"), ColorChoice::Auto);
-        assert_eq!(found("holdfast --colors never"), ColorChoice::Auto);
+    fn color_option_is_found_at_any_position() {
+        let choice_for = |line: &str| color_choice_from_args(&line.split(' ').collect::<Vec<_>>());
+        assert_eq!(choice_for("holdfast status"), ColorChoice::Auto);
+        assert_eq!(choice_for("holdfast status --color never"), ColorChoice::Never);
+        assert_eq!(choice_for("holdfast --color=always status"), ColorChoice::Always);
+        assert_eq!(choice_for("holdfast --color=plenty status"), ColorChoice::Auto);
+        assert_eq!(choice_for("holdfast --colors never"), ColorChoice::Auto);
     }
 }

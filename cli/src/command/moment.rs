@@ -1,35 +1,35 @@
-//! A time in the past as an administrator writes it. Dates are in UTC, as all times that the tool shows.
+//! Parses a time in the past from the command line. Dates are in UTC, like all times that the tool shows.
 
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 
-const ADVICE: &str = "write how long ago it was, such as 90m, 12h or 7d; or today, yesterday, 2026-03-01 or \
+const FORMAT_HINT: &str = "write how long ago it was, such as 90m, 12h or 7d; or today, yesterday, 2026-03-01 or \
     '2026-03-01 14:30', all in UTC; or with an offset, as in '2026-03-01 14:30+01:00'";
 
-/// Milliseconds since 1970.
+/// Returns milliseconds since the Unix epoch.
 pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
-    let moment = at(text.trim(), Timestamp::now());
+    let moment = parse_relative_to(text.trim(), Timestamp::now());
     let ms = moment.and_then(|moment| u64::try_from(moment.as_millisecond()).ok());
-    ms.ok_or(ADVICE)
+    ms.ok_or(FORMAT_HINT)
 }
 
-/// A text that [`parse`] reads as exactly this moment.
-pub(super) fn exactly(ms: u64) -> String {
+/// Formats a time so that [`parse`] returns exactly the same value.
+pub(super) fn format_exact(ms: u64) -> String {
     let moment = i64::try_from(ms)
         .ok()
         .and_then(|ms| Timestamp::from_millisecond(ms).ok());
     moment.unwrap_or(Timestamp::MAX).to_string()
 }
 
-/// Refuses a value of `--at` that has not come yet.
+/// Rejects a value of `--at` that is in the future.
 pub(super) fn ensure_past(at_ms: u64) -> anyhow::Result<()> {
     let is_past = i128::from(at_ms) <= i128::from(Timestamp::now().as_millisecond());
     anyhow::ensure!(is_past, "--at ({} UTC) lies in the future", crate::output::time(at_ms));
     Ok(())
 }
 
-fn at(text: &str, now: Timestamp) -> Option<Timestamp> {
+fn parse_relative_to(text: &str, now: Timestamp) -> Option<Timestamp> {
     let now = now.to_zoned_datetime(TimeZone::UTC);
     let lower = text.to_lowercase();
     let moment = match lower.as_str() {
@@ -38,7 +38,7 @@ fn at(text: &str, now: Timestamp) -> Option<Timestamp> {
         _ => match (text.parse::<Timestamp>(), lower.parse::<Span>()) {
             (Ok(moment), _) => return Some(moment),
             (_, Ok(span)) => now.checked_sub(span.abs()),
-            // A zone without an offset would be passed over.
+            // A time zone without an offset would be silently ignored.
             _ if text.contains('[') => return None,
             _ => text
                 .parse::<DateTime>()
@@ -53,9 +53,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_time_is_an_age_a_day_or_a_date() {
+    fn time_is_parsed_as_age_day_name_or_date() {
         let now = "2026-03-02T10:00:00Z".parse().unwrap();
-        for (text, meant) in [
+        for (text, expected) in [
             ("90m", "2026-03-02T08:30:00Z"),
             ("2 hours ago", "2026-03-02T08:00:00Z"),
             ("7D", "2026-02-23T10:00:00Z"),
@@ -66,7 +66,7 @@ mod tests {
             ("2026-03-01 14:30:05", "2026-03-01T14:30:05Z"),
             ("2026-03-01 14:30+01:00", "2026-03-01T13:30:00Z"),
         ] {
-            assert_eq!(at(text, now), meant.parse().ok(), "{text}");
+            assert_eq!(parse_relative_to(text, now), expected.parse().ok(), "{text}");
         }
         for text in [
             "",
@@ -76,7 +76,7 @@ mod tests {
             "1969-01-01",
             "2026-03-01T14:30[Asia/Tokyo]",
         ] {
-            assert_eq!(parse(text), Err(ADVICE), "{text}");
+            assert_eq!(parse(text), Err(FORMAT_HINT), "{text}");
         }
     }
 }

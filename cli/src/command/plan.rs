@@ -1,13 +1,13 @@
 //! `holdfast plan`: shows the moves of replicas, and pauses, resumes or stops a rebalance.
 
 use clap::Subcommand;
-use cluster_config::admin::{GetPlan, MoveRow, PlanReport, ShareRow, SteerPlan, StuckRow};
+use cluster_config::admin::{ControlRebalance, GetPlan, MoveRow, PlanReport, ShareRow, StuckRow};
 use placement::{Pace, RebalanceState};
 
 use super::Global;
 use super::config::counted;
 use crate::admin_client::AdminClient;
-use crate::limits::PLANNED_MOVES_SHOWN;
+use crate::limits::PLANNED_MOVE_ROWS_MAX;
 use crate::output::{self, Cell, Rows};
 
 /// Show which replicas move, and pause, resume or stop a rebalance
@@ -17,9 +17,9 @@ pub(super) enum Plan {
     /// Show each shelf's share, the next moves, the progress and the time left
     #[command(after_help = "Example:\n  holdfast plan show")]
     Show,
-    /// Begin no more moves for balance until you resume, not even automatic ones
+    /// Start no more balancing moves until you resume, not even automatic ones
     ///
-    /// Moves that have begun are completed. Repairs and drains go on.
+    /// Moves in progress are completed. Repairs and drains continue.
     #[command(after_help = "Example:\n  holdfast plan pause")]
     Pause,
     /// End a pause
@@ -27,59 +27,59 @@ pub(super) enum Plan {
     Resume,
     /// End the rebalance, or a pause
     ///
-    /// Moves that have begun are completed, and none is undone. After replace_after_s (15 minutes) the cluster balances by
-    /// itself again, at slow pace. To prevent that, pause instead.
+    /// Moves in progress are completed, and none is undone. After replace_after_s (15 minutes) the cluster resumes automatic
+    /// balancing, at slow pace. To prevent that, pause instead.
     #[command(after_help = "Example:\n  holdfast plan stop")]
     Stop,
 }
 
 pub(super) fn run(global: &Global, plan: &Plan) -> anyhow::Result<()> {
     match plan {
-        Plan::Show => show(global, PLANNED_MOVES_SHOWN),
-        Plan::Pause => steer(global, SteerPlan::Pause),
-        Plan::Resume => steer(global, SteerPlan::Resume),
-        Plan::Stop => steer(global, SteerPlan::Stop),
+        Plan::Show => show(global, PLANNED_MOVE_ROWS_MAX),
+        Plan::Pause => control_rebalance(global, ControlRebalance::Pause),
+        Plan::Resume => control_rebalance(global, ControlRebalance::Resume),
+        Plan::Stop => control_rebalance(global, ControlRebalance::Stop),
     }
 }
 
-pub(super) fn steer(global: &Global, call: SteerPlan) -> anyhow::Result<()> {
+pub(super) fn control_rebalance(global: &Global, call: ControlRebalance) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let report = global.block_on(client.anywhere(&call))??;
+    let report = global.block_on(client.call_any(&call))??;
     let mut lines = summary(&report);
     if report.state == RebalanceState::Running && !report.moves.is_empty() {
         lines.push("To follow it: holdfast plan show".to_owned());
     }
-    global.done(&lines.join("\n"), &report)
+    global.report_done(&lines.join("\n"), &report)
 }
 
-/// A terminal gets at most `planned_max` of the moves that have not begun.
+/// Prints the plan. On a terminal, shows at most `planned_max` of the moves that have not started.
 pub(super) fn show(global: &Global, planned_max: usize) -> anyhow::Result<()> {
     let client = AdminClient::new(global.cluster()?)?;
-    let report = global.block_on(client.anywhere(&GetPlan {}))??;
+    let report = global.block_on(client.call_any(&GetPlan {}))??;
     if global.json {
         return output::json(&report);
     }
-    let shown = if output::is_terminal() {
-        planned_max.saturating_add(under_way(&report))
+    let rows_max = if output::is_terminal() {
+        planned_max.saturating_add(moves_in_progress(&report))
     } else {
         usize::MAX
     };
     let header = ["SHELF", "WEIGHT", "REPLICAS", "PLANNED", "NOTE"];
-    table("shelf", &header, report.shelves.iter().map(share_row))?;
+    print_table("shelf", &header, report.shelves.iter().map(share_row))?;
     let header = ["GROUP", "FROM", "TO", "STATE", "REASON"];
-    table("move", &header, report.moves.iter().take(shown).map(move_row))?;
-    table("stuck", &["GROUP", "STUCK ON"], report.stuck.iter().map(stuck_row))?;
+    print_table("move", &header, report.moves.iter().take(rows_max).map(move_row))?;
+    print_table("stuck", &["GROUP", "STUCK ON"], report.stuck.iter().map(stuck_row))?;
     if !output::is_terminal() {
-        return Ok(table("plan", &[], [progress_row(&report)].into_iter())?);
+        return Ok(print_table("plan", &[], [progress_row(&report)].into_iter())?);
     }
     let mut lines = summary(&report);
-    if report.moves.len() > shown {
+    if report.moves.len() > rows_max {
         lines.push("To list all moves: holdfast rebalance --dry-run".to_owned());
     }
     Ok(output::line(&lines.join("\n"))?)
 }
 
-fn table(kind: &str, header: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> std::io::Result<()> {
+fn print_table(kind: &str, header: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> std::io::Result<()> {
     let rows: Vec<_> = rows.collect();
     if rows.is_empty() {
         return Ok(());
@@ -88,7 +88,7 @@ fn table(kind: &str, header: &[&str], rows: impl Iterator<Item = Vec<Cell>>) -> 
         kind: Some(kind),
         header,
         rows: &rows,
-        none: "",
+        empty_text: "",
     })?;
     output::gap()
 }
@@ -147,25 +147,27 @@ fn pace_name(pace: Pace) -> &'static str {
     }
 }
 
-fn under_way(report: &PlanReport) -> usize {
+fn moves_in_progress(report: &PlanReport) -> usize {
     report.moves.iter().filter(|row| row.under_way).count()
 }
 
-/// The state in sentences, with the command that changes it.
+/// Describes the state of the rebalance in sentences, with the command that changes that state.
 fn summary(report: &PlanReport) -> Vec<String> {
-    let (moved, left, moving) = (report.moved, report.moves.len(), under_way(report));
-    let all = counted(moved as usize + left, "move", "moves");
-    let progress = format!("{moved} of {all} done, {moving} under way");
-    let rest = format!("{} left, {moving} under way", counted(left, "move", "moves"));
+    let (moved, remaining, moving) = (report.moved, report.moves.len(), moves_in_progress(report));
+    let total = counted(moved as usize + remaining, "move", "moves");
+    let progress = format!("{moved} of {total} done, {moving} under way");
+    let remaining_text = format!("{} left, {moving} under way", counted(remaining, "move", "moves"));
     let mut lines = vec![match (report.state, report.pace) {
-        (RebalanceState::Paused, _) if left == 0 => "Balancing is paused. No move is left.".to_owned(),
+        (RebalanceState::Paused, _) if remaining == 0 => "Balancing is paused. No move is left.".to_owned(),
         (RebalanceState::Paused, _) => format!("Balancing is paused: {progress}."),
-        _ if left == 0 && (report.waits.is_some() || !report.stuck.is_empty()) => "Nothing can move now.".to_owned(),
-        _ if left == 0 => "Nothing to move: the shelves are as even as safety and room allow.".to_owned(),
+        _ if remaining == 0 && (report.waits.is_some() || !report.stuck.is_empty()) => {
+            "Nothing can move now.".to_owned()
+        }
+        _ if remaining == 0 => "Nothing to move: the shelves are as even as safety and free space allow.".to_owned(),
         (RebalanceState::Running, Some(pace)) => format!("Rebalancing at {} pace: {progress}.", pace_name(pace)),
         (RebalanceState::Running, None) => format!("The cluster balances by itself: {progress}."),
-        (RebalanceState::Stopped, _) => format!("The last rebalance was stopped: {rest}."),
-        (RebalanceState::Idle, _) => format!("No rebalance runs: {rest}."),
+        (RebalanceState::Stopped, _) => format!("The last rebalance was stopped: {remaining_text}."),
+        (RebalanceState::Idle, _) => format!("No rebalance runs: {remaining_text}."),
     }];
     if let (Some(rate), Some(left_s @ 1..)) = (report.moves_per_hour, report.left_s) {
         lines.push(format!(
@@ -177,7 +179,7 @@ fn summary(report: &PlanReport) -> Vec<String> {
         report
             .waits
             .iter()
-            .map(|why| format!("Moves for balance wait: {}.", output::escaped(why))),
+            .map(|reason| format!("Moves for balance wait: {}.", output::escaped(reason))),
     );
     if !report.stuck.is_empty() {
         let stuck = counted(
@@ -185,13 +187,15 @@ fn summary(report: &PlanReport) -> Vec<String> {
             "lost or drained replica",
             "lost or drained replicas",
         );
-        lines.push(format!("No shelf can take {stuck}: add a shelf, or make room."));
+        lines.push(format!("No shelf can take {stuck}: add a shelf, or free some space."));
     }
-    let is_ordered = report.state == RebalanceState::Running && report.pace.is_some();
+    let is_manual = report.state == RebalanceState::Running && report.pace.is_some();
     if report.state == RebalanceState::Paused {
         lines.push("Repairs and drains go on. To end the pause: holdfast plan resume".to_owned());
-    } else if !is_ordered && report.moves.iter().any(|row| row.reason.as_deref() == Some("balance")) {
-        lines.push("By itself the cluster moves one replica at a time, when all has been well for a while.".to_owned());
+    } else if !is_manual && report.moves.iter().any(|row| row.reason.as_deref() == Some("balance")) {
+        lines.push(
+            "The cluster automatically moves one replica at a time, once it has been healthy for a while.".to_owned(),
+        );
         lines.push("To balance now: holdfast rebalance. To hold it back: holdfast plan pause".to_owned());
     }
     lines
@@ -202,7 +206,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_running_rebalance_is_told_with_progress_rate_and_time_left() {
+    fn rebalance_summary_shows_progress_rate_and_time_left() {
         let row = |under_way| MoveRow {
             under_way,
             ..MoveRow::default()

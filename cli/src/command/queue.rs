@@ -1,4 +1,4 @@
-//! `holdfast queue`: mail that was taken and has not arrived yet, here or at another site.
+//! `holdfast queue`: mail that was accepted but not yet delivered, locally or to another site.
 
 mod change;
 mod list;
@@ -14,11 +14,11 @@ use mail_model::Domain;
 use super::Global;
 use crate::admin_client::AdminClient;
 
-/// Show the mail that waits for another site, a full mailbox, or a group out of reach; retry, hold, release or give it up
+/// Show mail queued for another site, a full mailbox or an unreachable group; retry, hold, release, bounce or remove it
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast queue\n  holdfast queue summary\n  holdfast queue retry --domain example.net\n\n\
-    Without a command it lists what waits. Undeliverable forwarded mail is selected only by its id, or by --reason undeliverable."
+    Without a command it lists the queue. Undeliverable forwarded mail is selected only by its id, or by --reason undeliverable."
 )]
 pub(super) struct Queue {
     #[command(subcommand)]
@@ -27,116 +27,117 @@ pub(super) struct Queue {
 
 #[derive(Subcommand)]
 enum Command {
-    /// List what waits, a line for each recipient
+    /// List queued mail, one line per recipient
     #[command(
         after_help = "Examples:\n  holdfast queue list --from ann@example.org\n  holdfast queue list --all --json"
     )]
     List {
         #[command(flatten)]
-        which: Which,
-        /// List all, however many [default: 1000 of each group, and 100 on a terminal]
+        which: FilterArgs,
+        /// List everything [default: 1000 per group, and 100 on a terminal]
         #[arg(long)]
         all: bool,
     },
-    /// Count what waits, by domain and reason, the most first
+    /// Count queued mail by domain and reason, largest first
     #[command(
         after_help = "Examples:\n  holdfast queue summary\n  holdfast queue summary --by-sender --reason allowance"
     )]
     Summary {
         #[command(flatten)]
-        which: Which,
+        which: FilterArgs,
         /// Count by sender instead of by domain
         #[arg(long)]
         by_sender: bool,
     },
-    /// Show all that the queue knows of one message, with the last words of the other sites
+    /// Show the details of a queued message, with the last replies of the other sites
     #[command(after_help = "Example:\n  holdfast queue show 5c1f0e7a9b3d4c62a8e1f07d2b946c35")]
     Show {
-        /// Its id, or its Message-ID
+        /// The id of the message, or its Message-ID
         id: String,
     },
-    /// Try now to deliver mail that waits and is not held: all of it, unless some is named
+    /// Immediately retry queued mail that is not held; all such mail, unless you give a filter
     #[command(
         after_help = "Examples:\n  holdfast queue retry\n  holdfast queue retry --to ann@example.org\n\n\
-        Mail for an account here that cannot be delivered keeps its schedule. The command then ends with status 3.\n\
+        Mail for an account here that cannot be delivered keeps its schedule. The command then exits with status 3.\n\
         Mail for other sites becomes due, and the command does not wait for it: holdfast trace shows the outcome."
     )]
-    Retry(Which),
-    /// Keep mail for other sites from being sent
+    Retry(FilterArgs),
+    /// Put mail for other sites on hold
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Example:\n  holdfast queue hold --from ann@example.org\n\n\
-        It holds what waits now. An attempt that has begun may still deliver the message."
+        It holds only mail that is queued now. An attempt that has begun may still deliver the message."
     )]
-    Hold(Which),
-    /// Let held mail go, or send undeliverable mail again
+    Hold(FilterArgs),
+    /// Release held mail, or resend undeliverable mail
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Examples:\n  holdfast queue release --from news@example.org\n  \
         holdfast queue release 5c1f0e7a9b3d4c62a8e1f07d2b946c35 --redirect ann@example.org"
     )]
     Release {
         #[command(flatten)]
-        which: Which,
-        /// Select only undeliverable mail, and send it to this address, here or at another site
+        which: FilterArgs,
+        /// Select only undeliverable mail, and send it to this local or external address
         #[arg(long, value_name = "ADDRESS")]
         redirect: Option<String>,
     },
-    /// Give up mail that waits; its sender gets a notice, or else the postmaster
+    /// Bounce queued mail to its sender, or else to the postmaster
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Example:\n  holdfast queue bounce --domain exmaple.net\n\n\
-        Nothing brings the message back. An attempt that has begun may still deliver it.\n\
-        Mail for an account here stays if its notice cannot be delivered. The command then ends with status 3."
+        This cannot be undone. An attempt that has begun may still deliver it.\n\
+        Mail for an account here stays if its bounce cannot be delivered. The command then exits with status 3."
     )]
-    Bounce(Which),
-    /// Give up mail that waits; about mail for other sites nobody gets a notice
+    Bounce(FilterArgs),
+    /// Delete queued mail; mail for other sites is not bounced
     #[command(
-        group(named()),
+        group(filter_required_group()),
         after_help = "Examples:\n  holdfast queue remove 5c1f0e7a9b3d4c62a8e1f07d2b946c35\n  \
         holdfast queue remove --from ann@example.org --reason allowance\n\n\
-        Nothing brings the message back, and trace shows the removal. An attempt that has begun may still deliver it.\n\
+        This cannot be undone, and trace shows the removal. An attempt that has begun may still deliver it.\n\
         Mail for an account here is bounced."
     )]
-    Remove(Which),
+    Remove(FilterArgs),
 }
 
 #[derive(Default, clap::Args)]
-struct Which {
+struct FilterArgs {
     /// Only the messages with these ids, as holdfast queue shows them, or with these Message-IDs
     #[arg(value_name = "ID")]
     ids: Vec<String>,
     /// Only deliveries to this recipient
     #[arg(long, value_name = "ADDRESS")]
     to: Option<String>,
-    /// Only mail from this sender; the first address of an account, or the IP address of a host, also finds all that it sent to
-    /// other sites, and via:ADDRESS what that address forwards
+    /// Only mail from this sender. The first address of an account, or the IP address of a host, also matches all mail that the
+    /// account or host sent to other sites; via:ADDRESS matches the mail that this address forwards
     #[arg(long, value_name = "SENDER")]
     from: Option<String>,
     /// Only deliveries to this domain
     #[arg(long, value_parser = Domain::new)]
     domain: Option<Domain>,
-    /// Only what waits for this reason: new, deferred, allowance, held, restored, undeliverable; for accounts here full or group
+    /// Only mail queued for this reason: new, deferred, allowance, held, restored, undeliverable; for local accounts full or
+    /// group
     #[arg(long)]
     reason: Option<QueueReason>,
-    /// Only deliveries whose last attempt ended with these words, such as 4.7.1
+    /// Only deliveries whose last attempt ended with this text, such as 4.7.1
     #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
     said: Option<String>,
 }
 
-/// What cannot be undone never means all mail.
-fn named() -> ArgGroup {
+/// Requires a filter, so that an irreversible command never affects all mail.
+fn filter_required_group() -> ArgGroup {
     let conditions = ["ids", "to", "from", "domain", "reason", "said"];
     ArgGroup::new("named").args(conditions).multiple(true).required(true)
 }
 
-impl Which {
+impl FilterArgs {
     fn filter(&self) -> QueueFilter {
-        let bare = |text: &String| text.trim_matches(['<', '>']).to_owned();
+        let strip_brackets = |text: &String| text.trim_matches(['<', '>']).to_owned();
         QueueFilter {
-            ids: self.ids.iter().map(bare).collect(),
-            recipient: self.to.as_ref().map(bare),
-            from: self.from.as_ref().map(bare),
+            ids: self.ids.iter().map(strip_brackets).collect(),
+            recipient: self.to.as_ref().map(strip_brackets),
+            from: self.from.as_ref().map(strip_brackets),
             domain: self.domain.as_ref().map(Domain::to_string),
             reason: self.reason,
             said: self.said.clone(),
@@ -149,41 +150,53 @@ const NO_SUCH_MAIL: &str =
 
 pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
     let client = &AdminClient::new(global.cluster()?)?;
-    let (action, which) = match &queue.command {
+    let (action, filter_args) = match &queue.command {
         None => return list::list(global, client, &QueueFilter::default(), false),
-        Some(Command::List { which, all }) => return list::list(global, client, &which.filter(), *all),
-        Some(Command::Summary { which, by_sender }) => {
-            return summary::run(global, client, &which.filter(), *by_sender);
+        Some(Command::List {
+            which: filter_args,
+            all,
+        }) => return list::list(global, client, &filter_args.filter(), *all),
+        Some(Command::Summary {
+            which: filter_args,
+            by_sender,
+        }) => {
+            return summary::run(global, client, &filter_args.filter(), *by_sender);
         }
         Some(Command::Show { id }) => {
             let ids = vec![id.clone()];
             return list::show(
                 global,
                 client,
-                &Which {
+                &FilterArgs {
                     ids,
-                    ..Which::default()
+                    ..FilterArgs::default()
                 }
                 .filter(),
             );
         }
-        Some(Command::Retry(which)) => (QueueAction::Retry, which),
-        Some(Command::Hold(which)) => (QueueAction::Hold, which),
-        Some(Command::Release { which, redirect: None }) => (QueueAction::Release, which),
-        Some(Command::Release { which, redirect }) => {
+        Some(Command::Retry(filter_args)) => (QueueAction::Retry, filter_args),
+        Some(Command::Hold(filter_args)) => (QueueAction::Hold, filter_args),
+        Some(Command::Release {
+            which: filter_args,
+            redirect: None,
+        }) => (QueueAction::Release, filter_args),
+        Some(Command::Release {
+            which: filter_args,
+            redirect,
+        }) => {
             let reason = Some(QueueReason::Undeliverable);
             ensure!(
-                which.reason.or(reason) == reason,
+                filter_args.reason.or(reason) == reason,
                 "only undeliverable mail can be redirected"
             );
             let filter = QueueFilter {
                 reason,
-                ..which.filter()
+                ..filter_args.filter()
             };
             return change::run(global, client, QueueAction::Release, &filter, redirect.as_deref());
         }
-        Some(Command::Bounce(which)) => (QueueAction::Bounce, which),
-        Some(Command::Remove(which)) => (QueueAction::Remove, which),
+        Some(Command::Bounce(filter_args)) => (QueueAction::Bounce, filter_args),
+        Some(Command::Remove(filter_args)) => (QueueAction::Remove, filter_args),
     };
-    change::run(global, client, action, &which.filter(), None)
+    change::run(global, client, action, &filter_args.filter(), None)
 }

@@ -6,14 +6,14 @@ use cluster_config::Inventory;
 use inspect::selftest::{Mode, Report, Row, Selftest as Client, State, Verdict};
 
 use super::Global;
-use crate::exit::{FOUND, NOT_SERVED};
+use crate::exit::{NEEDS_ATTENTION, SERVICE_DOWN};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Connect to every node as mail programs do, and show which services work
+/// Connect to every node as mail clients do, and show which services work
 ///
-/// It tries each port in clear, with STARTTLS and with TLS, verifies the certificates, and makes sure that ports which are
-/// switched off are closed. It does not log in. It needs only the cluster file and ca.pem in the administrator's directory, so it
-/// can run on a machine outside your firewall.
+/// The command tries each port in plain text, with STARTTLS and with TLS, verifies the certificates, and checks that disabled
+/// ports are closed. It does not log in. It needs only the cluster file and ca.pem in the administrator's directory, so it can
+/// run on a machine outside your firewall.
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast selftest\n  holdfast selftest --json\n\n\
     Exit status: 0 all is as the cluster file says; 3 something is not, but each service works at some node; 4 a service works \
@@ -21,10 +21,10 @@ use crate::output::{self, Cell, Rows, Tone};
 pub(super) struct Selftest {}
 
 pub(super) fn run(global: &Global, _: &Selftest) -> anyhow::Result<ExitCode> {
-    let written = global.cluster()?;
-    let client = Client::new(&written.admin_authority())?;
-    let config = Inventory::load(&written.admin_dir)?.map(|known| known.complete(&written));
-    let report = global.block_on(client.run(&config.unwrap_or(written)))?;
+    let file_config = global.cluster()?;
+    let client = Client::new(&file_config.admin_authority())?;
+    let config = Inventory::load(&file_config.admin_dir)?.map(|inventory| inventory.complete_config(&file_config));
+    let report = global.block_on(client.run(&config.unwrap_or(file_config)))?;
     if global.json {
         output::json(&report)?;
     } else {
@@ -32,8 +32,8 @@ pub(super) fn run(global: &Global, _: &Selftest) -> anyhow::Result<ExitCode> {
     }
     Ok(match report.verdict {
         Verdict::Ok => ExitCode::SUCCESS,
-        Verdict::Impaired => FOUND.into(),
-        Verdict::Down => NOT_SERVED.into(),
+        Verdict::Impaired => NEEDS_ATTENTION.into(),
+        Verdict::Down => SERVICE_DOWN.into(),
     })
 }
 
@@ -43,7 +43,7 @@ fn show(report: &Report) -> std::io::Result<()> {
         kind: Some("service"),
         header: &["SERVICE", &modes[0], &modes[1], &modes[2]],
         rows: &Vec::from_iter(report.rows.iter().map(row)),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     let findings = report.findings.iter().map(|finding| vec![Tone::Bad.cell(finding)]);
@@ -51,7 +51,7 @@ fn show(report: &Report) -> std::io::Result<()> {
         kind: Some("finding"),
         header: &["WHAT IS WRONG"],
         rows: &Vec::from_iter(findings),
-        none: "all is as the cluster file says",
+        empty_text: "all is as the cluster file says",
     })
 }
 

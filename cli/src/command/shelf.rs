@@ -1,4 +1,4 @@
-//! `holdfast shelf`: how the shelves of all nodes are, why, and what an administrator has done about it.
+//! `holdfast shelf`: shows and explains the state of shelves, and runs maintenance on them.
 
 mod change;
 
@@ -8,23 +8,23 @@ use anyhow::{Context, anyhow};
 use clap::Subcommand;
 use cluster_config::NodeConfig;
 use cluster_config::admin::{
-    Call, Done, DrainShelf, Drained, GetNode, GetShelf, LookAtShelf, ProbeRow, ProbeShelf, ReplaceShelf, ReplicaRow,
-    ScrubShelf, ShelfReport, ShelfRow, ShelfState, TrustShelf,
+    Call, Done, DrainReply, DrainShelf, GetNode, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf,
+    ReplicaRow, ScrubShelf, ShelfReport, ShelfRow, ShelfState, TrustShelf,
 };
 use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
 
 use super::{Changed, Global, note, status};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
-use crate::limits::STATUS_WITHIN;
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::STATUS_TIMEOUT;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Add and remove shelves, show how they are and why, and have them looked at
+/// Add and remove shelves, show and explain their state, and test them
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast shelf list\n  holdfast shelf explain n1/shelf2\n\n\
-    What happened to a shelf is in holdfast events --shelf."
+    holdfast events --shelf shows the history of a shelf."
 )]
 pub(super) enum Shelf {
     /// List the shelves of all nodes
@@ -32,99 +32,101 @@ pub(super) enum Shelf {
     List,
     /// Show a shelf, and the replicas that run on it
     #[command(after_help = "Example:\n  holdfast shelf show n1/shelf2")]
-    Show(Which),
-    /// Explain how a shelf is: why, what happens next by itself, and what is left to do
+    Show(ShelfArg),
+    /// Explain the state of a shelf: its cause, what happens next automatically, and what you need to do
     #[command(after_help = "Example:\n  holdfast shelf explain n1/shelf2")]
-    Explain(Which),
-    /// Try the disk of a shelf: read files of it twice, and write one and read it back
+    Explain(ShelfArg),
+    /// Test the disk of a shelf: read some of its files twice, and write a file and read it back
     ///
-    /// Of a shelf in use that is a file or two; of one that is not, all that it is opened by.
+    /// On a shelf in use, the probe reads a file or two. On a shelf that is not in use, the probe reads all files needed to open
+    /// the shelf.
     #[command(after_help = "Example:\n  holdfast shelf probe n1/shelf2\n\n\
-        Exit status: 0 every step was fine; 3 a step failed; 1 the disk could not be tried; 2 wrong usage")]
-    Probe(Which),
-    /// Have everything on a shelf read from its disk now, and what is damaged replaced by good copies
+        Exit status: 0 every step was fine; 3 a step failed; 1 the disk could not be tested; 2 wrong usage")]
+    Probe(ShelfArg),
+    /// Read everything on a shelf from disk now, and repair damaged data from good copies
     ///
-    /// Each shelf does so by itself every week, slowly, so that users feel nothing. holdfast events tells the end of it.
+    /// Each shelf does this automatically every week, slowly enough that users do not notice. holdfast events shows when the
+    /// scrub ends.
     #[command(after_help = "Example:\n  holdfast shelf scrub n1/shelf2")]
-    Scrub(Which),
-    /// Have a shelf that is not in use looked at now, and used again if it is sound
+    Scrub(ShelfArg),
+    /// Immediately check a shelf that is out of use, and put it back into use if it is sound
     ///
-    /// Nodes do so by themselves every few seconds where a disk may come back, and never where a shelf is damaged.
+    /// Nodes do this automatically every few seconds if the disk may come back, but never for a damaged shelf.
     #[command(after_help = "Example:\n  holdfast shelf reopen n1/shelf2")]
-    Reopen(Which),
+    Reopen(ShelfArg),
     /// End the probation of a suspect shelf, so that it may lead groups again
     ///
-    /// A shelf that was in trouble leads nothing until it has been well for a while. Use this once you have fixed the cause.
-    /// New trouble starts a new probation. A healthy shelf stays as it is, and one that is not in use is refused.
+    /// After a fault, a shelf leads no group until it has been healthy for a while. Use this once you have fixed the cause. A new
+    /// fault starts a new probation. The command leaves a healthy shelf unchanged, and refuses a shelf that is not in use.
     #[command(after_help = "Example:\n  holdfast shelf trust n1/shelf2")]
-    Trust(Which),
-    /// Have all replicas on a shelf moved to other shelves, such as before its disk is taken out
+    Trust(ShelfArg),
+    /// Move all replicas of a shelf to other shelves, for example before removing its disk
     ///
-    /// The shelf goes on serving its replicas until others have taken their places. holdfast events tells when it is empty.
-    /// A drain that would lower what the cluster survives is refused.
+    /// The shelf keeps serving its replicas until they are replaced. holdfast events shows when the shelf is empty. A drain that
+    /// would reduce the cluster's fault tolerance is refused.
     #[command(after_help = "Examples:\n  holdfast shelf drain n1/shelf2\n  holdfast shelf drain --cancel n1/shelf2")]
     Drain(Drain),
-    /// Have a new shelf made in the place of one whose disk is lost
+    /// Create a new shelf to replace one whose disk is lost
     ///
-    /// Mount an empty disk in its place first. The command changes nothing if the directory is not empty, if no disk is mounted
-    /// there, or if a group would be left without a majority of good replicas.
+    /// First mount an empty disk at the shelf's directory. The command changes nothing if the directory is not empty, if no disk
+    /// is mounted there, or if a group would be left without a majority of good replicas.
     #[command(after_help = "Example:\n  holdfast shelf replace n1/shelf2")]
     Replace(Replace),
-    /// Add a shelf to a running node, or take over new labels and a new weight of one
+    /// Add a shelf to a running node, or apply new labels and a new weight to an existing shelf
     ///
     /// First mount an empty disk, and write the shelf into the cluster file on the machine of that node.
     #[command(after_help = "Example:\n  holdfast shelf add n1/shelf3")]
     Add(Replace),
-    /// Remove a drained shelf for ever; its node closes it, and deletes nothing
+    /// Permanently remove a drained shelf; its node closes it, and deletes nothing
     #[command(after_help = "Example:\n  holdfast shelf remove n1/shelf2")]
     Remove(change::Remove),
 }
 
-/// Which shelf is to be empty, or no longer.
+/// Arguments of `shelf drain`.
 #[derive(clap::Args)]
 pub(super) struct Drain {
     #[command(flatten)]
-    which: Which,
-    /// Stop, and let the shelf take replicas again
+    which: ShelfArg,
+    /// Cancel the drain, and let the shelf accept replicas again
     #[arg(long)]
     cancel: bool,
-    /// Drain it even if the cluster survives less afterwards
+    /// Drain the shelf even if that reduces the cluster's fault tolerance
     #[arg(long, conflicts_with = "cancel")]
     accept_risk: bool,
 }
 
-/// Which shelf is to be made.
+/// Arguments of `shelf add` and `shelf replace`.
 #[derive(clap::Args)]
 pub(super) struct Replace {
     #[command(flatten)]
-    which: Which,
-    /// Make it even if no disk seems to be mounted there
+    which: ShelfArg,
+    /// Create the shelf even if no disk seems to be mounted at its directory
     #[arg(long)]
     accept_risk: bool,
 }
 
 /// One shelf of the cluster.
 #[derive(clap::Args)]
-pub(super) struct Which {
+pub(super) struct ShelfArg {
     /// The shelf, as holdfast shelf list names it
     #[arg(value_name = "NODE/SHELF")]
     shelf: String,
 }
 
-impl Which {
-    /// Its node, and what that calls it.
+impl ShelfArg {
+    /// Returns the shelf's node, and the shelf's name on that node.
     fn find<'c>(&'c self, client: &'c AdminClient) -> anyhow::Result<(&'c NodeConfig, &'c str)> {
         let unknown = || anyhow!("there is no shelf {}: holdfast shelf list shows all", self.shelf);
         let (node, shelf) = self.shelf.split_once('/').with_context(unknown)?;
         let config = client.config().node(node).with_context(unknown)?;
-        let is_there = config.shelves.iter().any(|dir| dir.name.as_str() == shelf);
-        is_there.then_some((config, shelf)).with_context(unknown)
+        let exists = config.shelves.iter().any(|dir| dir.name.as_str() == shelf);
+        exists.then_some((config, shelf)).with_context(unknown)
     }
 }
 
 /// A shelf with its node, as JSON.
 #[derive(Serialize)]
-struct Listed {
+struct NodeShelf {
     node: String,
     #[serde(flatten)]
     row: ShelfRow,
@@ -132,82 +134,103 @@ struct Listed {
 
 pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    let done = match shelf {
+    let result = match shelf {
         Shelf::List => list(global, &client),
-        Shelf::Show(which) => show(global, &ask(global, &client, which)?),
-        Shelf::Explain(which) => explain(global, &ask(global, &client, which)?),
-        Shelf::Probe(which) => return probe(global, &client, which),
-        Shelf::Scrub(which) => {
-            let then = "all that it has is being read; holdfast events tells when that is done";
-            order(
+        Shelf::Show(shelf_arg) => show(global, &fetch_report(global, &client, shelf_arg)?),
+        Shelf::Explain(shelf_arg) => explain(global, &fetch_report(global, &client, shelf_arg)?),
+        Shelf::Probe(shelf_arg) => return probe(global, &client, shelf_arg),
+        Shelf::Scrub(shelf_arg) => {
+            let detail = "all its data is being read; holdfast events shows when that is done";
+            send_shelf_command(
                 global,
                 &client,
-                which,
+                shelf_arg,
                 |shelf| ScrubShelf { shelf },
                 "being scrubbed",
-                then,
+                detail,
             )
         }
-        Shelf::Reopen(which) => {
-            let then = "it is being looked at; holdfast shelf explain says how it is";
-            order(global, &client, which, |shelf| LookAtShelf { shelf }, "looked at", then)
-        }
-        Shelf::Trust(which) => {
-            let then = "it is healthy, and not on probation";
-            order(global, &client, which, |shelf| TrustShelf { shelf }, "trusted", then)
-        }
-        Shelf::Add(Replace { which, accept_risk }) => change::add(global, client, which, *accept_risk),
-        Shelf::Remove(old) => change::remove(global, client, old),
-        Shelf::Drain(arguments) => drain(global, &client, arguments),
-        Shelf::Replace(Replace { which, accept_risk }) => {
-            let accept_risk = *accept_risk;
-            let then = "a new shelf is being made; holdfast events tells when its groups have all their replicas again";
-            order(
+        Shelf::Reopen(shelf_arg) => {
+            let detail = "it is being checked; holdfast shelf explain shows its state";
+            send_shelf_command(
                 global,
                 &client,
-                which,
+                shelf_arg,
+                |shelf| RecheckShelf { shelf },
+                "looked at",
+                detail,
+            )
+        }
+        Shelf::Trust(shelf_arg) => {
+            let detail = "it is healthy, and not on probation";
+            send_shelf_command(
+                global,
+                &client,
+                shelf_arg,
+                |shelf| TrustShelf { shelf },
+                "trusted",
+                detail,
+            )
+        }
+        Shelf::Add(Replace {
+            which: shelf_arg,
+            accept_risk,
+        }) => change::add(global, client, shelf_arg, *accept_risk),
+        Shelf::Remove(old) => change::remove(global, client, old),
+        Shelf::Drain(arguments) => drain(global, &client, arguments),
+        Shelf::Replace(Replace {
+            which: shelf_arg,
+            accept_risk,
+        }) => {
+            let accept_risk = *accept_risk;
+            let detail =
+                "a new shelf is being created; holdfast events shows when its groups have all their replicas again";
+            send_shelf_command(
+                global,
+                &client,
+                shelf_arg,
                 |shelf| ReplaceShelf { shelf, accept_risk },
                 "replaced",
-                then,
+                detail,
             )
         }
     };
-    done.map(|()| ExitCode::SUCCESS)
+    result.map(|()| ExitCode::SUCCESS)
 }
 
-/// A line for each shelf on probation, with the command that ends it.
+/// Returns a line for each shelf on probation, with the command that ends the probation.
 pub(super) fn probations(cluster: &ClusterStatus) -> Vec<String> {
     let mut lines = Vec::new();
     for node in &cluster.nodes {
         for shelf in node.shelves.iter().filter(|shelf| shelf.state == ShelfState::Suspect) {
-            let place = format!("{}/{}", node.name, shelf.name);
+            let shelf_name = format!("{}/{}", node.name, shelf.name);
             lines.push(format!(
-                "probation: {place} leads nothing until it has been well for a while; if the cause is fixed, \
-                 holdfast shelf trust {place} ends that now"
+                "probation: {shelf_name} leads nothing until it has been well for a while; if the cause is fixed, \
+                 holdfast shelf trust {shelf_name} ends that now"
             ));
         }
     }
     lines
 }
 
-/// Has a node do something with its shelf, and says what comes `then`.
-fn order<C: Call<Reply = Done>>(
+/// Sends a shelf command to the shelf's node, and prints `detail`.
+fn send_shelf_command<C: Call<Reply = Done>>(
     global: &Global,
     client: &AdminClient,
-    which: &Which,
+    shelf_arg: &ShelfArg,
     call: impl Fn(String) -> C,
     done: &str,
-    then: &str,
+    detail: &str,
 ) -> anyhow::Result<()> {
-    let (node, shelf) = which.find(client)?;
+    let (node, shelf) = shelf_arg.find(client)?;
     global.block_on(client.call(node, &call(shelf.to_owned())))??;
-    let what = &which.shelf;
-    global.done(&format!("{what}: {then}"), &Changed { what, done })
+    let shelf_name = &shelf_arg.shelf;
+    global.report_done(&format!("{shelf_name}: {detail}"), &Changed { what: shelf_name, done })
 }
 
 fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Result<()> {
-    let (which, drained, accept_risk) = (&arguments.which, !arguments.cancel, arguments.accept_risk);
-    let (node, shelf) = which.find(client)?;
+    let (shelf_arg, drained, accept_risk) = (&arguments.which, !arguments.cancel, arguments.accept_risk);
+    let (node, shelf) = shelf_arg.find(client)?;
     let (node, shelf) = (node.name.to_string(), shelf.to_owned());
     let call = DrainShelf {
         node,
@@ -215,27 +238,31 @@ fn drain(global: &Global, client: &AdminClient, arguments: &Drain) -> anyhow::Re
         drained,
         accept_risk,
     };
-    let Drained { copies } = global.block_on(client.anywhere(&call))??;
-    let what = &which.shelf;
-    let (done, then) = match (drained, copies) {
+    let DrainReply { copies } = global.block_on(client.call_any(&call))??;
+    let shelf_name = &shelf_arg.shelf;
+    let (done, detail) = match (drained, copies) {
         (true, 0) => ("drained", "it is empty".to_owned()),
         (true, copies) => (
             "being drained",
-            format!("its replicas of {copies} groups move to other shelves; holdfast events tells when it is empty"),
+            format!("its replicas of {copies} groups move to other shelves; holdfast events shows when it is empty"),
         ),
-        (false, _) => ("in use again", "it takes replicas again".to_owned()),
+        (false, _) => ("in use again", "it accepts replicas again".to_owned()),
     };
-    global.done(&format!("{what}: {then}"), &Changed { what, done })
+    global.report_done(&format!("{shelf_name}: {detail}"), &Changed { what: shelf_name, done })
 }
 
-fn probe(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<ExitCode> {
-    let (node, shelf) = which.find(client)?;
+fn probe(global: &Global, client: &AdminClient, shelf_arg: &ShelfArg) -> anyhow::Result<ExitCode> {
+    let (node, shelf) = shelf_arg.find(client)?;
     let shelf = shelf.to_owned();
-    let probed = global.block_on(client.call(node, &ProbeShelf { shelf }))??;
-    let is_fine = probed.steps.iter().all(|row| row.trouble.is_none());
-    let status = if is_fine { ExitCode::SUCCESS } else { FOUND.into() };
+    let report = global.block_on(client.call(node, &ProbeShelf { shelf }))??;
+    let all_passed = report.steps.iter().all(|row| row.trouble.is_none());
+    let status = if all_passed {
+        ExitCode::SUCCESS
+    } else {
+        NEEDS_ATTENTION.into()
+    };
     if global.json {
-        return output::json(&probed).map(|()| status);
+        return output::json(&report).map(|()| status);
     }
     let step = |row: &ProbeRow| {
         let outcome = row.trouble.as_deref();
@@ -245,26 +272,26 @@ fn probe(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result
     output::rows(&Rows {
         kind: None,
         header: &["TRIED", "OUTCOME"],
-        rows: &probed.steps.iter().map(step).collect::<Vec<_>>(),
-        none: "",
+        rows: &report.steps.iter().map(step).collect::<Vec<_>>(),
+        empty_text: "",
     })?;
     Ok(status)
 }
 
-fn ask(global: &Global, client: &AdminClient, which: &Which) -> anyhow::Result<ShelfReport> {
-    let (node, shelf) = which.find(client)?;
+fn fetch_report(global: &Global, client: &AdminClient, shelf_arg: &ShelfArg) -> anyhow::Result<ShelfReport> {
+    let (node, shelf) = shelf_arg.find(client)?;
     let shelf = shelf.to_owned();
     Ok(global.block_on(client.call(node, &GetShelf { shelf }))??)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
-    let mut all = Vec::new();
+    let answers = global.block_on(client.call_all(&GetNode {}, STATUS_TIMEOUT))?;
+    let mut shelves = Vec::new();
     for (config, answer) in answers {
         match answer {
             Ok(report) => {
                 let node = config.name.to_string();
-                all.extend(report.shelves.into_iter().map(|row| Listed {
+                shelves.extend(report.shelves.into_iter().map(|row| NodeShelf {
                     node: node.clone(),
                     row,
                 }));
@@ -273,24 +300,24 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         }
     }
     if global.json {
-        return output::json(&all);
+        return output::json(&shelves);
     }
     output::rows(&Rows {
         kind: None,
         header: &["SHELF", "STATE", "FREE", "OF", "SCRUBBED (UTC)", "NOTE"],
-        rows: &all.iter().map(list_row).collect::<Vec<_>>(),
-        none: "no node tells of its shelves",
+        rows: &shelves.iter().map(list_row).collect::<Vec<_>>(),
+        empty_text: "no node reports its shelves",
     })?;
     Ok(())
 }
 
-fn list_row(of: &Listed) -> Vec<Cell> {
-    let [name, state, free, total, note] = status::shelf_row(&of.node, &of.row);
-    vec![name, state, free, total, scrubbed(&of.row), note]
+fn list_row(shelf: &NodeShelf) -> Vec<Cell> {
+    let [name, state, free, total, note] = status::shelf_row(&shelf.node, &shelf.row);
+    vec![name, state, free, total, last_scrub_cell(&shelf.row), note]
 }
 
-/// When everything on a shelf had last been read from its disk.
-fn scrubbed(row: &ShelfRow) -> Cell {
+/// When the last full scrub of the shelf finished.
+fn last_scrub_cell(row: &ShelfRow) -> Cell {
     row.scrubbed_ms.map_or_else(|| "-".to_owned(), output::time).into()
 }
 
@@ -303,35 +330,43 @@ fn show(global: &Global, report: &ShelfReport) -> anyhow::Result<()> {
     output::rows(&Rows {
         kind: Some("shelf"),
         header: &["SHELF", "STATE", "SINCE (UTC)", "SCRUBBED (UTC)", "FREE", "OF", "NOTE"],
-        rows: &[vec![name, state, since, scrubbed(&report.row), free, total, note]],
-        none: "",
+        rows: &[vec![
+            name,
+            state,
+            since,
+            last_scrub_cell(&report.row),
+            free,
+            total,
+            note,
+        ]],
+        empty_text: "",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("replica"),
         header: &["REPLICA", "GROUP", "ROLE", "BEHIND"],
         rows: &report.replicas.iter().map(replica_row).collect::<Vec<_>>(),
-        none: "no replica runs on it",
+        empty_text: "no replica runs on it",
     })?;
     Ok(())
 }
 
 fn replica_row(replica: &ReplicaRow) -> Vec<Cell> {
-    let votes = replica
+    let is_voter = replica
         .members
         .iter()
         .any(|member| member.replica == replica.replica && member.votes);
-    let role = match (replica.leads, votes) {
+    let role = match (replica.leads, is_voter) {
         (true, _) => "leads",
         (false, true) => "follows",
         (false, false) => "learns",
     };
-    let behind = replica.committed_index.saturating_sub(replica.applied_index);
+    let apply_lag = replica.committed_index.saturating_sub(replica.applied_index);
     vec![
         replica.replica.to_string().into(),
         replica.group.to_string().into(),
         role.into(),
-        behind.to_string().into(),
+        apply_lag.to_string().into(),
     ]
 }
 
@@ -343,9 +378,9 @@ fn explain(global: &Global, report: &ShelfReport) -> anyhow::Result<()> {
     let since = output::time(report.since_ms);
     output::line(&format!("{} is {} since {since} UTC", name.text, state.painted()))?;
     output::line(&format!("  {}", report.means))?;
-    let why = report.row.reason.iter().chain(&report.evidence);
+    let reasons = report.row.reason.iter().chain(&report.evidence);
     let parts = [
-        ("Why", why.map(String::as_str).collect::<Vec<_>>()),
+        ("Why", reasons.map(String::as_str).collect::<Vec<_>>()),
         ("What happens next", vec![report.next.as_str()]),
         ("What to do", vec![report.advice.as_str()]),
     ];

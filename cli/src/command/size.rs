@@ -1,16 +1,16 @@
-//! Sizes as people write them: `5G`, `5 gb`, `1.5GiB`.
+//! Parses human-readable sizes: `5G`, `5 gb`, `1.5GiB`.
 //!
-//! Invariant: each unit is 1,024 of the one before, however it is spelled. A bare number counts bytes.
+//! Invariant: all units are powers of 1,024, however they are spelled. A bare number means bytes.
 
 use std::io::{IsTerminal, stderr};
 use std::str::FromStr;
 
-use cluster_config::limits::MESSAGE_BYTES_LOW;
+use cluster_config::limits::MESSAGE_SIZE_LIMIT_MIN_BYTES;
 use cluster_config::text::trimmed;
 
 use super::note;
 
-const ADVICE: &str = "write it as in 500M or 5G";
+const FORMAT_HINT: &str = "write it as in 500M or 5G";
 
 /// A quota.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -20,24 +20,24 @@ pub(super) struct Size {
 }
 
 impl Size {
-    /// 0 for no limit.
+    /// Returns the size in bytes, or 0 for no limit.
     pub(super) fn bytes(self) -> u64 {
         self.bytes
     }
 
-    /// In bytes, if there is one.
+    /// The limit in bytes, if there is one.
     pub(super) fn limit(self) -> Option<u64> {
         Some(self.bytes).filter(|bytes| *bytes > 0)
     }
 }
 
-/// Says what a bare number means: to a person, and to a script if hardly a message would fit.
-pub(super) fn explain(size: Option<Size>) {
+/// Warns that a bare number means bytes: always on a terminal, and in a script only if hardly any message would fit.
+pub(super) fn warn_if_no_unit(size: Option<Size>) {
     if let Some(Size { bytes, .. }) = size.filter(|size| size.is_bare_number)
-        && (bytes < MESSAGE_BYTES_LOW || stderr().is_terminal())
+        && (bytes < MESSAGE_SIZE_LIMIT_MIN_BYTES || stderr().is_terminal())
     {
         note(&format!(
-            "{bytes} without a unit means {bytes} bytes; if you meant more, {ADVICE}"
+            "{bytes} without a unit means {bytes} bytes; if you meant more, {FORMAT_HINT}"
         ));
     }
 }
@@ -61,7 +61,7 @@ impl FromStr for Size {
             "m" | "mb" | "mib" => 20,
             "g" | "gb" | "gib" => 30,
             "t" | "tb" | "tib" => 40,
-            _ => return Err(ADVICE),
+            _ => return Err(FORMAT_HINT),
         };
         let (whole, decimals) = number.split_once('.').unwrap_or((number, ""));
         // 1,500 and 1.500 each mean 1500 in one country and 1.5 in another.
@@ -69,11 +69,11 @@ impl FromStr for Size {
             return Err("write no comma and at most two decimals, as in 1500M or 1.5G");
         }
         if number.is_empty() {
-            return Err(ADVICE);
+            return Err(FORMAT_HINT);
         }
-        let hundredths: u128 = format!("{whole}{decimals:0<2}").parse().map_err(|_| ADVICE)?;
+        let hundredths: u128 = format!("{whole}{decimals:0<2}").parse().map_err(|_| FORMAT_HINT)?;
         match u64::try_from(hundredths.saturating_mul(1 << shift) / 100) {
-            Err(_) => Err("that is more than can be counted"),
+            Err(_) => Err("the size is too large"),
             Ok(0) => Err("write none for no limit"),
             Ok(bytes) => Ok(Self {
                 bytes,
@@ -83,7 +83,7 @@ impl FromStr for Size {
     }
 }
 
-/// A quota, or none of its own.
+/// An account's quota, or `None` for the default.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct QuotaSize(pub(super) Option<Size>);
 
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quotas_are_written_with_a_unit_or_as_words() {
+    fn quota_parses_units_and_keywords() {
         let bytes = |text: &str| text.parse().map(Size::bytes);
         for text in ["5G", "5g", "5GB", "5.0 GiB", "5\u{a0}gb\r", "5120M", "5368709120"] {
             assert_eq!(bytes(text), Ok(5 << 30), "{text:?}");
@@ -113,7 +113,7 @@ mod tests {
             [3 << 29, 1 << 38, 500, 0].map(Ok)
         );
         assert_eq!("default".parse(), Ok(QuotaSize(None)));
-        for wrong in [
+        for invalid in [
             "",
             "G",
             "5X",
@@ -125,7 +125,7 @@ mod tests {
             "1.5",
             "1 5G",
         ] {
-            assert!(bytes(wrong).is_err(), "{wrong:?}");
+            assert!(bytes(invalid).is_err(), "{invalid:?}");
         }
     }
 }

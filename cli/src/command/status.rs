@@ -1,4 +1,4 @@
-//! `holdfast status`: how nodes, shelves and groups are, and what the cluster would survive now.
+//! `holdfast status`: the state of nodes, shelves and groups, and the failures that the cluster would survive now.
 
 use std::process::ExitCode;
 
@@ -12,59 +12,67 @@ use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus,
 use tokio::time::{Instant, sleep};
 
 use super::Global;
-use crate::admin_client::{AdminClient, CallError, shown_at};
-use crate::exit::{FOUND, NOT_LED};
-use crate::limits::{HAND_OVER_LOOK_EVERY, HAND_OVER_WITHIN, STATUS_WITHIN};
+use crate::admin_client::{AdminClient, CallError, format_admin_address};
+use crate::exit::{NEEDS_ATTENTION, NO_LEADER};
+use crate::limits::{LEADER_TRANSFER_POLL_INTERVAL, LEADER_TRANSFER_TIMEOUT, STATUS_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show how nodes, shelves and groups are, and what would be survived now
+/// Show the state of nodes, shelves and groups, and which failures the cluster would survive now
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
     The last lines say which losses would be survived now: without a break in service, for which every group needs a \
     majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, fit for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate, a filter or the backup fails, an allowance holds mail, or the cluster survives less than it could (a \
-    warning); 4 a group takes no changes (critical); 1 the question could not be asked; 2 wrong usage")]
+    Exit status, suitable for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate, a filter or the backup fails, an allowance holds mail, or the cluster survives less than it could (a \
+    warning); 4 a group accepts no changes (critical); 1 the query failed; 2 wrong usage")]
 pub(super) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
-    let before = AdminClient::new(global.cluster()?)?;
+    let initial_client = AdminClient::new(global.cluster()?)?;
     let (mut answers, inventories) = global.block_on(futures::future::join(
-        before.everywhere(&GetNode {}, STATUS_WITHIN),
-        before.everywhere(&GetInventory { is_fresh: false }, STATUS_WITHIN),
+        initial_client.call_all(&GetNode {}, STATUS_TIMEOUT),
+        initial_client.call_all(&GetInventory { is_fresh: false }, STATUS_TIMEOUT),
     ))?;
-    let mut client = before.clone();
+    let mut client = initial_client.clone();
     let inventories = inventories
         .into_iter()
         .filter_map(|(node, answer)| Some((node.name.as_str(), answer.ok()?)));
-    if let Some(newest) = super::machines::newest(&Vec::from_iter(inventories)) {
-        super::machines::learn(&mut client, newest);
+    if let Some(newest) = super::machines::newest_inventory(&Vec::from_iter(inventories)) {
+        super::machines::update_inventory(&mut client, newest);
     }
-    if client.config().nodes != before.config().nodes {
-        answers = global.block_on(client.everywhere(&GetNode {}, STATUS_WITHIN))?;
+    if client.config().nodes != initial_client.config().nodes {
+        answers = global.block_on(client.call_all(&GetNode {}, STATUS_TIMEOUT))?;
     }
-    // An administrator whom they do not know any more hears so, and not that all are down.
-    let refused = answers.iter().position(|(_, answer)| is_refused(answer));
-    if let Some(refused) = refused.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {
-        answers.swap_remove(refused).1?;
+    // If the nodes reject this administrator, report the rejection instead of reporting all nodes as down.
+    let refusal_index = answers.iter().position(|(_, answer)| is_refused(answer));
+    if let Some(refusal_index) = refusal_index.filter(|_| answers.iter().all(|(_, answer)| answer.is_err())) {
+        answers.swap_remove(refusal_index).1?;
     }
-    // Then all may be well, and this tool is not one that could tell.
-    if answers
-        .iter()
-        .all(|(_, answer)| matches!(answer, Err(CallError::Unreachable { is_distrust: true, .. })))
-    {
+    // Certificate verification failed with every node. The cluster may be healthy, but this tool cannot tell.
+    if answers.iter().all(|(_, answer)| {
+        matches!(
+            answer,
+            Err(CallError::Unreachable {
+                is_certificate_rejected: true,
+                ..
+            })
+        )
+    }) {
         let errors = answers.into_iter().filter_map(|(_, answer)| answer.err());
-        return Err(CallError::Nobody(errors.collect()).into());
+        return Err(CallError::AllNodesFailed(errors.collect()).into());
     }
-    let is_silent =
+    let is_unreachable =
         |answer: &Result<_, _>| matches!(answer, Err(CallError::Unreachable { .. } | CallError::NoAnswer { .. }));
-    let is_alone = answers.iter().all(|(_, answer)| is_silent(answer));
-    let status = global.block_on(after_hand_overs(&client, of_answers(&client, answers)))?;
+    let all_unreachable = answers.iter().all(|(_, answer)| is_unreachable(answer));
+    let status = global.block_on(wait_for_leader_transfers(
+        &client,
+        status_from_replies(&client, answers),
+    ))?;
     if global.json {
         output::json(&status)?;
-    } else if !is_alone {
+    } else if !all_unreachable {
         show(&status)?;
     }
-    if is_alone {
+    if all_unreachable {
         let reason =
             |node: &NodeStatus| format!("\n  node {}: {}", node.name, node.reason.as_deref().unwrap_or("down"));
         let reasons: Vec<String> = status.nodes.iter().map(reason).collect();
@@ -73,23 +81,25 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
             reasons.concat()
         );
     }
-    Ok(match (status.is_well(), status.is_led()) {
-        (true, _) => ExitCode::SUCCESS,
-        (false, true) => FOUND.into(),
-        (false, false) => NOT_LED.into(),
-    })
+    Ok(
+        match (status.is_healthy_without_warnings(), status.all_groups_have_leader()) {
+            (true, _) => ExitCode::SUCCESS,
+            (false, true) => NEEDS_ATTENTION.into(),
+            (false, false) => NO_LEADER.into(),
+        },
+    )
 }
 
-/// Asks again while a group whose replicas all run has no leader. A planned hand-over takes a moment, and is no outage.
-async fn after_hand_overs(client: &AdminClient, mut status: ClusterStatus) -> ClusterStatus {
-    let hands_over = |group: &GroupStatus| {
+/// Polls again while a group has all replicas running but no leader. A planned leader transfer is brief and is not an outage.
+async fn wait_for_leader_transfers(client: &AdminClient, mut status: ClusterStatus) -> ClusterStatus {
+    let is_transferring = |group: &GroupStatus| {
         let mut states = group.replicas.iter().map(|replica| replica.state);
         group.leader.is_none() && !group.replicas.is_empty() && states.all(|state| state != ReplicaState::Down)
     };
-    let deadline = Instant::now() + HAND_OVER_WITHIN;
-    while status.groups.iter().any(hands_over) && Instant::now() < deadline {
-        sleep(HAND_OVER_LOOK_EVERY).await;
-        status = gather(client).await;
+    let deadline = Instant::now() + LEADER_TRANSFER_TIMEOUT;
+    while status.groups.iter().any(is_transferring) && Instant::now() < deadline {
+        sleep(LEADER_TRANSFER_POLL_INTERVAL).await;
+        status = fetch_status(client).await;
     }
     status
 }
@@ -98,27 +108,30 @@ fn is_refused<T>(answer: &Result<T, CallError>) -> bool {
     matches!(answer, Err(CallError::Failed { failure }) if failure.kind == FailureKind::Refused)
 }
 
-/// Asks every node.
-pub(crate) async fn gather(client: &AdminClient) -> ClusterStatus {
-    of_answers(client, client.everywhere(&GetNode {}, STATUS_WITHIN).await)
+/// Queries every node, and combines the replies into the cluster status.
+pub(crate) async fn fetch_status(client: &AdminClient) -> ClusterStatus {
+    status_from_replies(client, client.call_all(&GetNode {}, STATUS_TIMEOUT).await)
 }
 
-fn of_answers(client: &AdminClient, answers: Vec<(&NodeConfig, Result<NodeReport, CallError>)>) -> ClusterStatus {
+fn status_from_replies(
+    client: &AdminClient,
+    answers: Vec<(&NodeConfig, Result<NodeReport, CallError>)>,
+) -> ClusterStatus {
     let answers = answers.into_iter().map(|(node, answer)| {
         let name = node.name.to_string();
-        let answer = right_node(&name, &shown_at(node), answer);
+        let answer = verify_node_name(&name, &format_admin_address(node), answer);
         (name, answer)
     });
-    ClusterStatus::of(answers.collect(), client.config().groups)
+    ClusterStatus::from_reports(answers.collect(), client.config().groups)
 }
 
-/// On one host, the port that a node should have may be another's.
-fn right_node(name: &str, at: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
+/// Checks that the report comes from the expected node. When nodes share a host, another node may answer on the expected port.
+fn verify_node_name(name: &str, address: &str, answer: Result<NodeReport, CallError>) -> Result<NodeReport, String> {
     match answer {
         Ok(report) if report.node == name => Ok(report),
-        Ok(report) => Err(format!("node {} answers at {at} in its place", report.node)),
-        Err(CallError::Unreachable { what, .. }) => Err(format!("at {at} it {what}")),
-        Err(CallError::NoAnswer { detail, .. }) => Err(format!("no answer at {at}: {detail}")),
+        Ok(report) => Err(format!("node {} answers at {address} in its place", report.node)),
+        Err(CallError::Unreachable { reason: cause, .. }) => Err(format!("at {address} it {cause}")),
+        Err(CallError::NoAnswer { detail, .. }) => Err(format!("no answer at {address}: {detail}")),
         Err(error) => Err(error.to_string()),
     }
 }
@@ -132,43 +145,43 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         kind: Some("node"),
         header: &["NODE", "STATE", "LEADS", "REPLICAS", "UP FOR", "NOTE"],
         rows: &status.nodes.iter().map(node_row).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("shelf"),
         header: &["SHELF", "STATE", "FREE", "OF", "NOTE"],
         rows: &shelves.collect::<Vec<_>>(),
-        none: "no node tells of its shelves",
+        empty_text: "no node reports its shelves",
     })?;
     output::gap()?;
     output::rows(&Rows {
         kind: Some("group"),
         header: &["GROUP", "LEADER", "REPLICAS", "LAG"],
         rows: &status.groups.iter().map(group_row).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
-    filter_table(&status.filters)?;
+    print_filter_table(&status.filters)?;
     let certificates = status.certificates.iter().map(certificate_line);
-    let sending = status
+    let problems = status
         .sending
         .iter()
         .chain(&status.screening)
         .chain(&status.backup)
-        .map(|trouble| output::escaped(trouble).to_string());
+        .map(|problem| output::escaped(problem).to_string());
     let probations = super::shelf::probations(status).into_iter();
     let mut lines = survival_lines(status)
         .into_iter()
         .chain(probations.map(|line| Tone::Warning.paint(&output::escaped(&line)).into_owned()))
         .chain(certificates)
-        .chain(sending)
+        .chain(problems)
         .chain(status.held.iter().map(held_line))
         .chain(undeliverable_line(status.undeliverable));
     lines.try_for_each(|line| output::line(&line))
 }
 
-fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
+fn print_filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
     if rows.is_empty() {
         return Ok(());
     }
@@ -177,7 +190,7 @@ fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
             None => Tone::Good.cell("up"),
             Some(_) => Tone::Bad.cell("failing"),
         };
-        let note = row.note(rows).unwrap_or_default();
+        let note = row.describe_problem(rows).unwrap_or_default();
         vec![
             row.filter.as_str().into(),
             row.node.as_str().into(),
@@ -190,7 +203,7 @@ fn filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
         kind: Some("filter"),
         header: &["FILTER", "NODE", "HOST", "STATE", "NOTE"],
         rows: &rows.iter().map(cells).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()
 }
@@ -218,19 +231,19 @@ fn undeliverable_line(UndeliverableMail { messages, bytes }: UndeliverableMail) 
 }
 
 fn certificate_line(row: &CertificateRow) -> String {
-    let has = match row.end_ms {
+    let validity = match row.end_ms {
         Some(end_ms) => format!("has one until {}", output::time(end_ms)),
         None => "has none".to_owned(),
     };
     let failure = row.failure.as_deref().unwrap_or_default();
-    let line = format!("certificate: {} {has}, and gets no new one: {failure}", row.name);
+    let line = format!("certificate: {} {validity}, and gets no new one: {failure}", row.name);
     Tone::Warning.paint(&output::escaped(&line)).into_owned()
 }
 
-/// What would be survived, and what that means.
+/// Describes the failures that the cluster would survive, and any warnings.
 pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
     let (service, mail) = (&status.survival.service, &status.survival.mail);
-    let tone = match (status.is_led(), status.is_in_order()) {
+    let tone = match (status.all_groups_have_leader(), status.is_healthy()) {
         (true, true) => Tone::Good,
         (true, false) => Tone::Warning,
         (false, _) => Tone::Bad,
@@ -255,7 +268,7 @@ pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
     lines
 }
 
-/// Whether a node answers, in a word.
+/// The state of a node, as one word.
 pub(crate) fn state_cell(state: NodeState) -> Cell {
     match state {
         NodeState::Up => Tone::Good.cell("up"),
@@ -276,19 +289,19 @@ fn node_row(node: &NodeStatus) -> Vec<Cell> {
     ]
 }
 
-/// Name, state, free, size, note.
+/// Returns the cells for name, state, free space, size and note.
 pub(crate) fn shelf_row(node: &str, shelf: &ShelfRow) -> [Cell; 5] {
     let tone = match shelf.state {
         ShelfState::Healthy => Tone::Good,
         ShelfState::Suspect | ShelfState::Starting => Tone::Warning,
         _ => Tone::Bad,
     };
-    let shown = |bytes: Option<u64>| bytes.map_or_else(|| "?".to_owned(), output::bytes);
+    let format_size = |bytes: Option<u64>| bytes.map_or_else(|| "?".to_owned(), output::bytes);
     [
         format!("{node}/{}", shelf.name).into(),
         tone.cell(shelf.state.as_str()),
-        shown(shelf.free_bytes).into(),
-        shown(shelf.total_bytes).into(),
+        format_size(shelf.free_bytes).into(),
+        format_size(shelf.total_bytes).into(),
         Tone::Warning.cell(shelf.reason.clone().unwrap_or_default()),
     ]
 }
@@ -299,15 +312,15 @@ fn group_row(group: &GroupStatus) -> Vec<Cell> {
         number => number.to_string(),
     };
     let replicas = group.replicas.iter().map(|replica| {
-        let place = format!("{}/{}", replica.node, replica.shelf);
+        let shelf_name = format!("{}/{}", replica.node, replica.shelf);
         match replica.state {
-            ReplicaState::Leader | ReplicaState::Follower => place,
-            ReplicaState::Learner => format!("{place} (learner)"),
-            ReplicaState::Down => format!("{place} (down)"),
+            ReplicaState::Leader | ReplicaState::Follower => shelf_name,
+            ReplicaState::Learner => format!("{shelf_name} (learner)"),
+            ReplicaState::Down => format!("{shelf_name} (down)"),
         }
     });
     let replicas = replicas.collect::<Vec<_>>().join(" ");
-    let is_whole = group.replicas.iter().all(|replica| replica.state != ReplicaState::Down);
+    let all_running = group.replicas.iter().all(|replica| replica.state != ReplicaState::Down);
     let lag = group.replicas.iter().filter_map(|replica| replica.lag).max();
     vec![
         number.into(),
@@ -315,7 +328,7 @@ fn group_row(group: &GroupStatus) -> Vec<Cell> {
             Some(leader) => leader.as_str().into(),
             None => Tone::Bad.cell("none"),
         },
-        if is_whole {
+        if all_running {
             replicas.into()
         } else {
             Tone::Warning.cell(replicas)

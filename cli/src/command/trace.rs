@@ -1,4 +1,4 @@
-//! `holdfast trace`: what became of a message or of the mail of an address, from the delivery logs of all nodes.
+//! `holdfast trace`: searches the delivery logs of all nodes for a message or an address.
 
 use std::process::ExitCode;
 
@@ -8,13 +8,13 @@ use cluster_config::admin::{Trace as Call, TraceRow};
 
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::exit::FOUND;
-use crate::limits::{ANSWER_WITHIN, TRACE_RECORDS, TRACE_RECORDS_MAX};
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::{REPLY_TIMEOUT, TRACE_RECORDS_DEFAULT, TRACE_RECORDS_MAX};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show what became of a message, or of the mail from or to an address
+/// Show what happened to a message, or to the mail from or to an address
 ///
-/// The whole address of an account also finds its mail that came through aliases and its other addresses.
+/// The full address of an account also finds the account's mail that came through aliases and through its other addresses.
 #[derive(clap::Args)]
 #[command(
     after_help = "Examples:\n  holdfast trace ann@example.org\n  holdfast trace '<4711@example.net>'\n\n\
@@ -22,10 +22,10 @@ use crate::output::{self, Cell, Rows, Tone};
     2 wrong usage"
 )]
 pub(super) struct Trace {
-    /// The id that the sender was given in the 250 reply, a Message-ID, or a part of an address
+    /// The id from the 250 reply to the sender, a Message-ID, or a part of an address
     what: String,
     /// How many of the newest lines to show
-    #[arg(long, value_name = "NUMBER", default_value_t = TRACE_RECORDS as u64,
+    #[arg(long, value_name = "NUMBER", default_value_t = TRACE_RECORDS_DEFAULT as u64,
           value_parser = RangedU64ValueParser::<u64>::new().range(1..=TRACE_RECORDS_MAX as u64))]
     limit: u64,
 }
@@ -37,21 +37,21 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
         text: arguments.what.clone(),
         limit,
     };
-    let answers = global.block_on(client.everywhere(&call, ANSWER_WITHIN))?;
+    let answers = global.block_on(client.call_all(&call, REPLY_TIMEOUT))?;
     let mut records = Vec::new();
-    let mut silent = Vec::new();
-    let mut in_part = Vec::new();
+    let mut unreachable = Vec::new();
+    let mut partly_read = Vec::new();
     for (node, answer) in answers {
         match answer {
             Ok(reply) => {
                 if !reply.is_whole && reply.records.len() < limit {
-                    in_part.push(node.name.as_str());
+                    partly_read.push(node.name.as_str());
                 }
                 records.extend(reply.records);
             }
             Err(error) => {
                 note(&error.to_string());
-                silent.push(node.name.as_str());
+                unreachable.push(node.name.as_str());
             }
         }
     }
@@ -60,31 +60,31 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
     if global.json {
         output::json(&records)?;
     } else if output::is_terminal() && !records.is_empty() {
-        output::line(&by_message(&records, output::width().into()))?;
+        output::line(&format_by_message(&records, output::width().into()))?;
     } else {
         output::rows(&Rows {
             kind: None,
             header: &[],
             rows: &records.iter().map(row).collect::<Vec<_>>(),
-            none: "nothing was found",
+            empty_text: "nothing was found",
         })?;
     }
-    if !in_part.is_empty() {
+    if !partly_read.is_empty() {
         note(&format!(
-            "the logs of {} could be read in part only",
-            in_part.join(", ")
+            "the logs of {} could only be read in part",
+            partly_read.join(", ")
         ));
     }
-    if records.is_empty() && silent.is_empty() && in_part.is_empty() {
+    if records.is_empty() && unreachable.is_empty() && partly_read.is_empty() {
         note(
             "no node was offered such a message: it went elsewhere, a relay still has it, or it is larger than \
              message_bytes_max allows",
         );
     }
-    match (records.is_empty(), silent.is_empty()) {
+    match (records.is_empty(), unreachable.is_empty()) {
         (false, _) => Ok(ExitCode::SUCCESS),
-        (true, true) => Ok(FOUND.into()),
-        (true, false) => bail!("nothing was found, and {} could not be asked", silent.join(", ")),
+        (true, true) => Ok(NEEDS_ATTENTION.into()),
+        (true, false) => bail!("nothing was found, and {} could not be asked", unreachable.join(", ")),
     }
 }
 
@@ -96,13 +96,13 @@ fn row(record: &TraceRow) -> Vec<Cell> {
         record.id.clone().into(),
         format!("<{}>", record.sender).into(),
         format!("<{}>", record.recipient).into(),
-        outcome(record),
-        detail(record),
+        outcome_cell(record),
+        detail_cell(record),
         message_id.unwrap_or_default().into(),
     ]
 }
 
-fn detail(record: &TraceRow) -> Cell {
+fn detail_cell(record: &TraceRow) -> Cell {
     let detail = record.detail_by_name.as_deref().unwrap_or(&record.detail);
     match &record.screened {
         Some(screened) => format!("{detail} ({screened})").into(),
@@ -110,15 +110,16 @@ fn detail(record: &TraceRow) -> Cell {
     }
 }
 
-fn outcome(record: &TraceRow) -> Cell {
+fn outcome_cell(record: &TraceRow) -> Cell {
     match record.outcome.as_str() {
         "accepted" | "sent" => Tone::Good.cell(&record.outcome),
         _ => Tone::Warning.cell(&record.outcome),
     }
 }
 
-/// For a terminal: a heading for each message, and a line for each recipient. Ids and addresses are too long for a table.
-fn by_message(records: &[TraceRow], width: usize) -> String {
+/// Formats records for a terminal: a heading for each message, and a line for each recipient. Ids and addresses are too long for
+/// a table.
+fn format_by_message(records: &[TraceRow], width: usize) -> String {
     let heading = |record: &TraceRow| {
         let mut cells: Vec<Cell> = vec![
             format!("{} UTC", output::time(record.time_ms)).into(),
@@ -136,27 +137,31 @@ fn by_message(records: &[TraceRow], width: usize) -> String {
     };
     let mut lines = Vec::new();
     for message in records.chunk_by(|one, next| heading(one) == heading(next)) {
-        lines.push(flowed("", &heading(&message[0]), width));
+        lines.push(wrap_fields("", &heading(&message[0]), width));
         for record in message {
             let to = format!("to <{}>", record.recipient);
-            lines.push(flowed("  ", &[outcome(record), to.into(), detail(record)], width));
+            lines.push(wrap_fields(
+                "  ",
+                &[outcome_cell(record), to.into(), detail_cell(record)],
+                width,
+            ));
         }
     }
     lines.join("\n")
 }
 
-/// Fields side by side. One that does not fit begins a new line, so that it can be copied whole.
-fn flowed(indent: &str, cells: &[Cell], width: usize) -> String {
-    const CONTINUED: &str = "    ";
+/// Joins fields on a line. A field that does not fit starts a new line, so that the field can be copied whole.
+fn wrap_fields(indent: &str, cells: &[Cell], width: usize) -> String {
+    const CONTINUATION_INDENT: &str = "    ";
     let (mut text, mut column) = (String::new(), 0);
     for mut cell in cells.iter().cloned() {
-        // Strangers choose some of these texts, and a terminal obeys control characters.
+        // Remote senders control some of these texts, and a terminal interprets control characters.
         cell.text = cell.text.replace(char::is_control, " ");
         let columns = cell.text.chars().count();
         let mut gap = if text.is_empty() { indent } else { "  " };
         if column > 0 && column + gap.len() + columns > width {
             text.push('\n');
-            (gap, column) = (CONTINUED, 0);
+            (gap, column) = (CONTINUATION_INDENT, 0);
         }
         text += gap;
         text += &cell.painted();
@@ -170,7 +175,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_fits_100_columns_and_has_one_line_for_each_recipient() {
+    fn trace_output_fits_100_columns_with_one_line_per_recipient() {
         let record = |name: &str| TraceRow {
             time_ms: 0,
             id: "0123456789abcdef".repeat(2),
@@ -186,13 +191,13 @@ mod tests {
             detail_by_name: Some(format!("{name}@example.org INBOX uid 7")),
             screened: None,
         };
-        let shown = by_message(&[record("ann"), record("bob")], 100);
+        let formatted = format_by_message(&[record("ann"), record("bob")], 100);
         let lines = [
             "1970-01-01 00:00:00 UTC  n1  from <carol.miller@lists.example.net>",
             "    Message-ID <19700101.4711@mail.example.net>  id 0123456789abcdef0123456789abcdef",
             "  accepted  to <info@example.org>  ann@example.org INBOX uid 7",
             "  accepted  to <info@example.org>  bob@example.org INBOX uid 7",
         ];
-        assert_eq!(anstream::adapter::strip_str(&shown).to_string(), lines.join("\n"));
+        assert_eq!(anstream::adapter::strip_str(&formatted).to_string(), lines.join("\n"));
     }
 }

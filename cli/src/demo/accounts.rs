@@ -1,4 +1,4 @@
-//! The domain and the accounts of a demo, made where they are missing.
+//! Creates the domain and the accounts of a demo if they are missing.
 
 use std::collections::BTreeSet;
 
@@ -9,63 +9,62 @@ use tokio::time::{Instant, sleep};
 
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::{account, domain};
-use crate::limits::{DEMO_ACCOUNTS_AT_ONCE, DEMO_LOOK_EVERY, DEMO_READY_WITHIN};
+use crate::limits::{DEMO_ACCOUNT_CONCURRENCY, DEMO_POLL_INTERVAL, DEMO_READY_TIMEOUT};
 use crate::progress::Progress;
 
-/// The domain of a demo (RFC 2606 reserves its top level).
+/// The domain of a demo (RFC 2606 reserves its top-level domain).
 pub(crate) const DOMAIN: &str = "demo.test";
 /// The password of every account.
 pub(crate) const PASSWORD: &str = "demo";
 
-/// The address of an account, from 1.
+/// The address of an account; numbers start at 1.
 pub(crate) fn address(number: u32) -> String {
     format!("user{number}@{DOMAIN}")
 }
 
-/// Returns once the domain and the first `count` accounts are there. What fails is looked at anew and tried again,
-/// since each step may be repeated.
-pub(crate) async fn provide(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
-    let deadline = Instant::now() + DEMO_READY_WITHIN;
+/// Returns once the domain and the first `count` accounts exist. Retries after a failure, since every step is idempotent.
+pub(crate) async fn provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
+    let deadline = Instant::now() + DEMO_READY_TIMEOUT;
     loop {
-        let error = match provide_once(client, count, progress).await {
+        let error = match try_provision(client, count, progress).await {
             Ok(()) => return Ok(()),
             Err(error) => error,
         };
         if Instant::now() >= deadline {
             bail!("{error}");
         }
-        sleep(DEMO_LOOK_EVERY).await;
+        sleep(DEMO_POLL_INTERVAL).await;
     }
 }
 
-async fn provide_once(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
-    if domain::all(client).await?.iter().all(|row| row.domain != DOMAIN) {
+async fn try_provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
+    if domain::fetch_all(client).await?.iter().all(|row| row.domain != DOMAIN) {
         let domain = DOMAIN.to_owned();
-        client.anywhere(&AddDomain { domain, alias_of: None }).await?;
+        client.call_any(&AddDomain { domain, alias_of: None }).await?;
     }
-    let there = account::all(client)
+    let existing = account::fetch_all(client)
         .await?
         .into_iter()
         .filter(|row| row.state != "creating");
-    let there: BTreeSet<String> = there.flat_map(|row| row.addresses).collect();
-    let missing = (1..=count).map(address).filter(|address| !there.contains(address));
-    let mut making = stream::iter(missing)
-        .map(|address| make(client, address))
-        .buffer_unordered(DEMO_ACCOUNTS_AT_ONCE);
-    let mut done = there.len();
-    while let Some(made) = making.next().await {
-        made?;
+    let existing: BTreeSet<String> = existing.flat_map(|row| row.addresses).collect();
+    let missing = (1..=count).map(address).filter(|address| !existing.contains(address));
+    let mut creations = stream::iter(missing)
+        .map(|address| create_account(client, address))
+        .buffer_unordered(DEMO_ACCOUNT_CONCURRENCY);
+    let mut done = existing.len();
+    while let Some(result) = creations.next().await {
+        result?;
         done += 1;
-        progress.count("making accounts", done, count as usize);
+        progress.set_count("creating accounts", done, count as usize);
     }
     Ok(())
 }
 
-async fn make(client: &AdminClient, address: String) -> Result<(), CallError> {
+async fn create_account(client: &AdminClient, address: String) -> Result<(), CallError> {
     let call = AddAccount {
         address,
         password: Password(PASSWORD.to_owned()),
         quota_bytes: None,
     };
-    client.anywhere(&call).await.map(drop)
+    client.call_any(&call).await.map(drop)
 }

@@ -1,8 +1,8 @@
-//! The processes of a demo's nodes: started as an operator starts them, stopped by their pid files.
+//! The node processes of a demo: started as an operator would start them, and stopped through their pid files.
 //!
 //! Invariants
-//! - A node that runs already, from an earlier demo or by hand, is used as it is.
-//! - Whether a node runs is told by the lock on its state directory, so no pid of another process gets a signal.
+//! - A node that is already running, from an earlier demo or started by hand, is reused.
+//! - The lock on a node's state directory shows whether the node is running, so a stale pid never gets a signal.
 
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, bail};
-use cluster_config::{ClusterConfig, LOCK_FILE, NodeConfig, PID_FILE, SHELVES_MADE_FILE};
+use cluster_config::{ClusterConfig, LOCK_FILE, NodeConfig, PID_FILE, SHELVES_CREATED_FILE};
 use futures::future::try_join_all;
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
@@ -19,18 +19,18 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tokio::time::{Instant, sleep};
 
-use crate::limits::{DEMO_LOG_LINES, DEMO_LOOK_EVERY, DEMO_STOP_WITHIN};
+use crate::limits::{DEMO_LOG_LINES, DEMO_POLL_INTERVAL, DEMO_STOP_TIMEOUT};
 
 const LOG_FILE: &str = "log";
-/// The node's program, beside this one.
+/// The file name of the node binary, which is installed next to this binary.
 pub(crate) const NODE_PROGRAM: &str = "holdfast-node";
 
-/// Where the programs are.
+/// The paths of the two programs.
 #[derive(Clone)]
 pub(crate) struct Programs {
-    /// This one.
+    /// This binary.
     pub(crate) tool: PathBuf,
-    /// `holdfast-node`, beside it.
+    /// `holdfast-node`, in the same directory as this binary.
     pub(crate) node: PathBuf,
 }
 
@@ -49,12 +49,16 @@ impl Programs {
 
     /// The command that starts a node, to be pasted into a shell.
     pub(crate) fn start_command(&self, config: &ClusterConfig, node: &str) -> String {
-        format!("{} --config {} --node {node}", quoted(&self.node), quoted(&config.file))
+        format!(
+            "{} --config {} --node {node}",
+            shell_quote(&self.node),
+            shell_quote(&config.file)
+        )
     }
 }
 
-/// A path as a shell takes it.
-pub(crate) fn quoted(path: &Path) -> String {
+/// Quotes a path for a shell.
+pub(crate) fn shell_quote(path: &Path) -> String {
     let text = path.display().to_string();
     let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+,:@%".contains(&byte);
     if !text.is_empty() && text.bytes().all(is_plain) {
@@ -67,7 +71,7 @@ pub(crate) fn quoted(path: &Path) -> String {
 pub(crate) struct Nodes {
     config: ClusterConfig,
     programs: Programs,
-    /// Those that this demo has started, by the number of their node.
+    /// The processes that this demo started, with their node numbers.
     children: Vec<(usize, Child)>,
 }
 
@@ -96,31 +100,31 @@ impl Nodes {
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
-            // Ctrl-C is for the demo, which stops its nodes in order.
+            // Only the demo receives Ctrl-C; the demo then stops its nodes cleanly.
             .process_group(0);
         Ok(command)
     }
 
-    /// Has every node make its shelves that has none yet.
-    pub(crate) async fn make_shelves(&self) -> anyhow::Result<()> {
-        let without = self
+    /// Initializes the shelves of every node that has none yet.
+    pub(crate) async fn init_shelves(&self) -> anyhow::Result<()> {
+        let uninitialized = self
             .config
             .nodes
             .iter()
-            .filter(|node| !node.state_dir.join(SHELVES_MADE_FILE).exists());
-        let making = without.map(|node| async move {
+            .filter(|node| !node.state_dir.join(SHELVES_CREATED_FILE).exists());
+        let initializations = uninitialized.map(|node| async move {
             let mut command = self.command(node)?;
             command.arg("--init-shelves");
-            let ended = tokio::process::Command::from(command).status().await?;
-            if !ended.success() {
-                bail!("node {} could not make its shelves:\n{}", node.name, last_lines(node));
+            let exit_status = tokio::process::Command::from(command).status().await?;
+            if !exit_status.success() {
+                bail!("node {} failed to create its shelves:\n{}", node.name, log_tail(node));
             }
             Ok(())
         });
-        try_join_all(making).await.map(drop)
+        try_join_all(initializations).await.map(drop)
     }
 
-    /// Starts every node that does not run.
+    /// Starts every node that is not running.
     pub(crate) fn start(&mut self) -> anyhow::Result<()> {
         for (number, node) in self.config.nodes.iter().enumerate() {
             if is_running(node)? {
@@ -133,26 +137,26 @@ impl Nodes {
         Ok(())
     }
 
-    /// Fails when a node that this demo has started is gone.
+    /// Fails if a node that this demo started has exited.
     pub(crate) fn ensure_alive(&mut self) -> anyhow::Result<()> {
         for (number, child) in &mut self.children {
             if child.try_wait()?.is_some() {
                 let node = &self.config.nodes[*number];
-                bail!("node {} did not start:\n{}", node.name, last_lines(node));
+                bail!("node {} did not start:\n{}", node.name, log_tail(node));
             }
         }
         Ok(())
     }
 
-    /// Takes note of nodes that ended, so that no zombie stays.
+    /// Reaps nodes that have exited, to avoid zombies.
     pub(crate) fn reap(&mut self) {
         self.children
             .retain_mut(|(_, child)| matches!(child.try_wait(), Ok(None)));
     }
 
-    /// Stops every node that runs, whoever started it, and waits until it is gone.
+    /// Stops every running node, whoever started it, and waits for all nodes to exit.
     pub(crate) async fn stop(&mut self) -> anyhow::Result<()> {
-        let deadline = Instant::now() + DEMO_STOP_WITHIN;
+        let deadline = Instant::now() + DEMO_STOP_TIMEOUT;
         let mut signalled = vec![false; self.config.nodes.len()];
         loop {
             self.reap();
@@ -164,7 +168,7 @@ impl Nodes {
                 running.push(node.name.as_str());
                 // A node that has just started may not have written its pid yet.
                 if !signalled[number]
-                    && let Some(pid) = pid(node)
+                    && let Some(pid) = read_pid(node)
                 {
                     signalled[number] = kill(pid, Signal::SIGTERM).is_ok();
                 }
@@ -175,18 +179,18 @@ impl Nodes {
             if Instant::now() >= deadline {
                 bail!("these nodes did not stop: {}", running.join(", "));
             }
-            sleep(DEMO_LOOK_EVERY).await;
+            sleep(DEMO_POLL_INTERVAL).await;
         }
     }
 }
 
-fn pid(node: &NodeConfig) -> Option<Pid> {
+fn read_pid(node: &NodeConfig) -> Option<Pid> {
     let text = fs::read_to_string(node.state_dir.join(PID_FILE)).ok()?;
     let pid: i32 = text.trim().parse().ok()?;
     (pid > 1).then(|| Pid::from_raw(pid))
 }
 
-/// Whether a process has the state directory of `node`.
+/// Whether a process holds the lock on the state directory of `node`.
 fn is_running(node: &NodeConfig) -> anyhow::Result<bool> {
     let path = node.state_dir.join(LOCK_FILE);
     let file = match File::open(&path) {
@@ -202,7 +206,7 @@ fn is_running(node: &NodeConfig) -> anyhow::Result<bool> {
 }
 
 /// The end of a node's log.
-fn last_lines(node: &NodeConfig) -> String {
+fn log_tail(node: &NodeConfig) -> String {
     let path = node.state_dir.join(LOG_FILE);
     let text = fs::read(&path).unwrap_or_default();
     let text = String::from_utf8_lossy(&text);
@@ -217,8 +221,8 @@ mod tests {
 
     #[test]
     fn paths_are_quoted_where_a_shell_would_split_them() {
-        assert_eq!(quoted(Path::new("/srv/demo-1/n1")), "/srv/demo-1/n1");
-        assert_eq!(quoted(Path::new("/srv/my demo")), "'/srv/my demo'");
-        assert_eq!(quoted(Path::new("/srv/ann's")), r"'/srv/ann'\''s'");
+        assert_eq!(shell_quote(Path::new("/srv/demo-1/n1")), "/srv/demo-1/n1");
+        assert_eq!(shell_quote(Path::new("/srv/my demo")), "'/srv/my demo'");
+        assert_eq!(shell_quote(Path::new("/srv/ann's")), r"'/srv/ann'\''s'");
     }
 }

@@ -1,4 +1,4 @@
-//! What belongs into a site's own DNS (`records`), and what is wrong there (`check`). Only `resolver` has sockets.
+//! Generates the records for a site's own DNS (`records`), and checks them (`check`). Only `resolver` uses sockets.
 
 pub(crate) mod check;
 pub(crate) mod records;
@@ -13,38 +13,38 @@ use cluster_config::ServiceConfig;
 use cluster_config::admin::{DkimDomainRow, DkimReport};
 use cluster_config::dns::PublicNode;
 use cluster_config::mta_sts::Policy;
-use cluster_config::sending::Exits;
+use cluster_config::sending::OutboundRoutes;
 use hickory_resolver::proto::rr::Name;
 use mail_model::Domain;
 
-/// Why a cluster that is to send mail has no DKIM keys.
+/// Explains why a cluster that is configured to send mail has no DKIM keys.
 pub(crate) const NO_KEYS: &str =
-    "the cluster has no DKIM keys yet: it makes them from level 7 on, once its nodes run with [outbound]";
+    "the cluster has no DKIM keys yet: it generates them from level 7 on, once its nodes run with [outbound]";
 
-/// A cluster, as far as the DNS is concerned.
+/// The DNS-related facts about a cluster.
 pub(crate) struct Site {
     pub(crate) service: ServiceConfig,
     pub(crate) nodes: Vec<PublicNode>,
-    /// The mail domains that are asked about.
+    /// The mail domains to show or check.
     pub(crate) domains: Vec<Domain>,
-    /// Hosts in front of the cluster that take mail from other servers.
+    /// Hosts in front of the cluster that accept mail from other servers.
     pub(crate) relays: Vec<Domain>,
-    /// `None` if no mail leaves.
-    pub(crate) sending: Option<Sending>,
+    /// `None` if the cluster sends no outbound mail.
+    pub(crate) outbound: Option<OutboundSetup>,
 }
 
-/// How the mail of a cluster leaves, and is signed.
-pub(crate) struct Sending {
-    pub(crate) exits: Exits,
+/// How a cluster sends and signs outgoing mail.
+pub(crate) struct OutboundSetup {
+    pub(crate) routes: OutboundRoutes,
     pub(crate) dkim: DkimReport,
 }
 
-impl Sending {
+impl OutboundSetup {
     fn row(&self, domain: &Domain) -> Option<&DkimDomainRow> {
         self.dkim.domains.iter().find(|row| row.domain == domain.as_str())
     }
 
-    /// The keys that sign for a domain.
+    /// The selectors of the keys that sign for a domain.
     fn selectors(&self, domain: &Domain) -> &[String] {
         self.row(domain).map_or(&[], |row| &row.selectors)
     }
@@ -56,7 +56,7 @@ fn reverse_name(address: IpAddr) -> String {
 }
 
 impl Site {
-    /// The names of the service that the DNS can have. `localhost` is none.
+    /// The service names that can be in the DNS, which excludes `localhost`.
     fn names(&self) -> Vec<Domain> {
         let mut names = self.service.all_names();
         names.retain(|name| name.as_str().contains('.'));
@@ -68,19 +68,19 @@ impl Site {
         self.service
             .zone
             .as_ref()
-            .filter(|zone| cluster_config::dns::is_inside(name, zone))
+            .filter(|zone| cluster_config::dns::is_within_zone(name, zone))
     }
 
-    /// The MTA-STS policy of a domain, if the cluster file gives it one.
+    /// The MTA-STS policy of a domain, if the cluster file configures one for that domain.
     fn mta_sts(&self, domain: &Domain) -> Option<&Policy> {
         let policy = self.service.mta_sts.as_ref();
         policy.filter(|policy| policy.domains.contains(domain))
     }
 
-    /// Whether a name has other records beside its addresses, so that it cannot be an alias (RFC 1034 section 3.6.2).
+    /// Whether a name has other records besides its addresses, so that the name cannot be an alias (RFC 1034 section 3.6.2).
     fn has_other_records(&self, name: &Domain) -> bool {
-        let is_above = |zone: &Domain| cluster_config::dns::is_inside(zone.as_str(), name);
-        self.domains.contains(name) || self.service.zone.as_ref().is_some_and(is_above)
+        let is_ancestor_of = |zone: &Domain| cluster_config::dns::is_within_zone(zone.as_str(), name);
+        self.domains.contains(name) || self.service.zone.as_ref().is_some_and(is_ancestor_of)
     }
 }
 
@@ -92,11 +92,11 @@ pub(crate) enum Data {
     Ns(String),
     Soa(String),
     Ptr(String),
-    /// Its strings, joined.
+    /// The record's strings, concatenated.
     Txt(String),
     /// Preference and host.
     Mx(u16, String),
-    /// An empty target says that the service is not offered.
+    /// An empty target means that the service is not offered.
     Srv {
         priority: u16,
         port: u16,
@@ -105,7 +105,7 @@ pub(crate) enum Data {
 }
 
 impl Data {
-    /// Its type, as a zone file has it.
+    /// The record type, as written in a zone file.
     pub(crate) fn kind(&self) -> &'static str {
         match self {
             Self::Address(IpAddr::V4(_)) => "A",
@@ -140,7 +140,7 @@ impl fmt::Display for Data {
         match self {
             Self::Address(address) => write!(f, "{address}"),
             Self::Cname(name) | Self::Ns(name) | Self::Soa(name) | Self::Ptr(name) => write!(f, "{name}."),
-            // A string has at most 255 octets. Our own texts need no escapes.
+            // A TXT string has at most 255 octets. The texts that this tool generates need no escapes.
             Self::Txt(text) => {
                 let strings = text.as_bytes().chunks(u8::MAX.into()).map(String::from_utf8_lossy);
                 write!(f, "\"{}\"", Vec::from_iter(strings).join("\" \""))

@@ -1,28 +1,28 @@
-//! The records that belong into the site's own zones. Pure.
+//! Generates the records for the site's own zones. No I/O.
 //!
 //! Invariants
 //! - Nothing here depends on the health of a node.
-//! - An alias is the only record of its name, and no MX record names one.
+//! - An alias is the only record of its name, and no MX record names an alias.
 
 use std::fmt;
 
 use cluster_config::Listener;
-use cluster_config::dns::{self, MX_PREFERENCE, PublicNode, SERVICES, SETTINGS_HOSTS};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SRV_SERVICES};
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
 use cluster_config::sending::{DMARC, dkim_name};
 use mail_model::Domain;
 
-use super::{Data, Sending, Site, reverse_name};
+use super::{Data, OutboundSetup, Site, reverse_name};
 use crate::limits::{NODE_RECORD_TTL_S, RECORD_TTL_S};
 
-/// What plain records cannot do.
-pub(super) const PLAIN_LIMIT: &str = "Plain records know nothing of health. While a machine is silent, mail programs that try its \
+/// The limitation of plain address records.
+pub(super) const PLAIN_RECORDS_CAVEAT: &str = "Plain records do not follow the health of the nodes. While a machine is down, mail clients that try its \
     address first hang for up to two minutes. A zone or floating addresses in the cluster file avoid that.";
 
 /// Records that belong together.
 pub(crate) struct Section {
-    /// What they are for, in whole sentences.
-    pub(crate) about: String,
+    /// The purpose of the records, in whole sentences.
+    pub(crate) description: String,
     pub(crate) records: Vec<(String, Data)>,
 }
 
@@ -34,24 +34,28 @@ pub(crate) fn ttl_s(data: &Data) -> u32 {
     }
 }
 
-/// All of them.
+/// All sections of records for the site.
 pub(crate) fn sections(site: &Site) -> Vec<Section> {
-    let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation(site, zone)));
-    sections.push(names(site));
-    let outside = site.domains.iter().filter(|name| site.zone_of(name.as_str()).is_none());
-    for name in outside {
-        sections.push(domain(site, name));
-        sections.extend(mta_sts(site, name));
-        sections.extend(site.sending.as_ref().map(|sending| authors(site, sending, name)));
+    let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation_section(site, zone)));
+    sections.push(service_names_section(site));
+    let undelegated_domains = site.domains.iter().filter(|name| site.zone_of(name.as_str()).is_none());
+    for name in undelegated_domains {
+        sections.push(domain_section(site, name));
+        sections.extend(mta_sts_section(site, name));
+        sections.extend(
+            site.outbound
+                .as_ref()
+                .map(|sending| authentication_records(site, sending, name)),
+        );
     }
-    sections.extend(site.sending.iter().flat_map(|sending| senders(site, sending)));
+    sections.extend(site.outbound.iter().flat_map(|sending| sender_sections(site, sending)));
     sections.retain(|section| !section.records.is_empty());
     sections
 }
 
-fn delegation(site: &Site, zone: &Domain) -> Section {
+fn delegation_section(site: &Site, zone: &Domain) -> Section {
     let mut records = Vec::new();
-    for node in dns::offering(&site.nodes, &[Listener::Dns]) {
+    for node in dns::nodes_offering(&site.nodes, &[Listener::Dns]) {
         let host = dns::ns_name(node, zone);
         records.push((zone.to_string(), Data::Ns(host.clone())));
         records.extend(
@@ -60,17 +64,20 @@ fn delegation(site: &Site, zone: &Domain) -> Section {
                 .map(|address| (host.clone(), Data::Address(*address))),
         );
     }
-    let about = format!("The nodes answer for {zone}. Remove all other records at that name and below it.");
-    Section { about, records }
+    let text = format!("The nodes answer for {zone}. Remove all other records at that name and below it.");
+    Section {
+        description: text,
+        records,
+    }
 }
 
-fn names(site: &Site) -> Section {
+fn service_names_section(site: &Site) -> Section {
     let (service, mut records) = (&site.service, Vec::new());
     for name in site.names().iter().filter(|name| site.zone_of(name.as_str()).is_none()) {
         let data = match &service.zone {
             Some(zone) if !site.has_other_records(name) => vec![Data::Cname(zone.to_string())],
             _ if service.floating_addresses.is_empty() => {
-                let addresses = dns::addresses(&lasting(site, &service.listeners_of(name)));
+                let addresses = dns::addresses(&undrained_nodes(site, &service.listeners_of(name)));
                 addresses.into_iter().map(Data::Address).collect()
             }
             _ => service.floating_addresses.iter().copied().map(Data::Address).collect(),
@@ -78,28 +85,31 @@ fn names(site: &Site) -> Section {
         records.extend(data.into_iter().map(|data| (name.to_string(), data)));
     }
     let is_plain = service.floating_addresses.is_empty() && records.iter().any(|(_, data)| data.address().is_some());
-    let about = format!(
-        "The names that mail programs are given. {}",
-        if is_plain { PLAIN_LIMIT } else { "" }
+    let text = format!(
+        "The names that mail clients are given. {}",
+        if is_plain { PLAIN_RECORDS_CAVEAT } else { "" }
     );
-    let about = about.trim_end().to_owned();
-    Section { about, records }
+    let text = text.trim_end().to_owned();
+    Section {
+        description: text,
+        records,
+    }
 }
 
-fn domain(site: &Site, domain: &Domain) -> Section {
+fn domain_section(site: &Site, domain: &Domain) -> Section {
     let (service, zone) = (&site.service, site.service.zone.as_ref());
     let mut exchangers = Vec::from_iter(site.relays.iter().map(ToString::to_string));
-    if exchangers.is_empty() && !dns::offering(&site.nodes, &[Listener::Smtp]).is_empty() {
+    if exchangers.is_empty() && !dns::nodes_offering(&site.nodes, &[Listener::Smtp]).is_empty() {
         exchangers.push(service.mx_host());
     }
     let exchangers = exchangers.into_iter().map(|host| Data::Mx(MX_PREFERENCE, host));
     let mut records = Vec::from_iter(exchangers.map(|data| (domain.to_string(), data)));
-    for (label, listener, priority) in SERVICES {
+    for (label, listener, priority) in SRV_SERVICES {
         let srv = |port, target: &str| {
             let target = target.to_owned();
             Data::Srv { priority, port, target }
         };
-        let ports = dns::ports(&lasting(site, &[listener]), listener);
+        let ports = dns::ports(&undrained_nodes(site, &[listener]), listener);
         let data = match zone {
             Some(zone) => vec![Data::Cname(format!("{label}.{zone}"))],
             None if ports.is_empty() => vec![srv(0, "")],
@@ -111,21 +121,24 @@ fn domain(site: &Site, domain: &Domain) -> Section {
         };
         records.extend(data.into_iter().map(|data| (format!("{label}.{domain}"), data)));
     }
-    if !dns::offering(&site.nodes, &[Listener::Https]).is_empty() {
-        for host in SETTINGS_HOSTS {
+    if !dns::nodes_offering(&site.nodes, &[Listener::Https]).is_empty() {
+        for host in AUTOCONFIG_HOSTS {
             let target = zone.map_or_else(|| service.names[0].to_string(), |zone| format!("{host}.{zone}"));
             let name = format!("{host}.{domain}");
-            // As a name of the service, it has its records already.
+            // If this host is also a service name, it already has its records.
             if site.names().iter().all(|other| other.as_str() != name) {
                 records.push((name, Data::Cname(target)));
             }
         }
     }
-    let about = format!("Where mail for {domain} goes, and where mail programs find their settings.");
-    Section { about, records }
+    let text = format!("Where mail for {domain} goes, and where mail clients find their settings.");
+    Section {
+        description: text,
+        records,
+    }
 }
 
-fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
+fn mta_sts_section(site: &Site, domain: &Domain) -> Option<Section> {
     let (service, policy) = (&site.service, site.mta_sts(domain)?);
     let (target, record) = match &service.zone {
         Some(zone) => (
@@ -138,21 +151,24 @@ fn mta_sts(site: &Site, domain: &Domain) -> Option<Section> {
         format!("{HOST_LABEL}.{domain}"),
         vec![(format!("{RECORD_LABEL}.{domain}"), record)],
     );
-    // As a name of the service, it has its records already.
+    // If this host is also a service name, it already has its records.
     if site.names().iter().all(|name| name.as_str() != host) {
         records.push((host, Data::Cname(target)));
     }
-    let change = match service.zone {
+    let change_note = match service.zone {
         Some(_) => "",
         None => " The TXT record changes with the policy.",
     };
-    let about = format!("Where other servers find the MTA-STS policy of {domain}.{change}");
-    Some(Section { about, records })
+    let text = format!("Where other servers find the MTA-STS policy of {domain}.{change_note}");
+    Some(Section {
+        description: text,
+        records,
+    })
 }
 
-fn authors(site: &Site, sending: &Sending, domain: &Domain) -> Section {
-    let mut records = Vec::from_iter(sending.exits.spf().map(|spf| (domain.to_string(), Data::Txt(spf))));
-    for selector in sending.exits.signatures.selectors() {
+fn authentication_records(site: &Site, sending: &OutboundSetup, domain: &Domain) -> Section {
+    let mut records = Vec::from_iter(sending.routes.spf().map(|spf| (domain.to_string(), Data::Txt(spf))));
+    for selector in sending.routes.signatures.selectors() {
         let key = sending.dkim.keys.iter().find(|key| key.selector == selector);
         let data = match &site.service.zone {
             Some(zone) => Some(Data::Cname(dkim_name(&selector, zone))),
@@ -161,38 +177,41 @@ fn authors(site: &Site, sending: &Sending, domain: &Domain) -> Section {
         records.extend(data.map(|data| (dkim_name(&selector, domain), data)));
     }
     records.push((format!("_dmarc.{domain}"), Data::Txt(DMARC.to_owned())));
-    let smarthost = match sending.exits.has_smarthost {
+    let smarthost_note = match sending.routes.has_smarthost {
         true => " SPF needs a term for your smarthost: its provider says which.",
         false => "",
     };
-    let about = format!(
+    let text = format!(
         "What vouches for mail from {domain}: SPF, DKIM and DMARC. Keep a DMARC record that it has, and add to an SPF record \
-         that it has.{smarthost}"
+         that it has.{smarthost_note}"
     );
-    Section { about, records }
+    Section {
+        description: text,
+        records,
+    }
 }
 
-/// The records of the HELO names, and those of the addresses.
-fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
+/// The forward records of the HELO names, and the PTR records of the addresses.
+fn sender_sections(site: &Site, sending: &OutboundSetup) -> [Section; 2] {
     let (mut forward, mut reverse) = (Vec::new(), Vec::new());
     let add = |records: &mut Vec<_>, record| {
         if !records.contains(&record) {
             records.push(record);
         }
     };
-    for sender in &sending.exits.senders {
+    for sender in &sending.routes.senders {
         let helo = sender.helo.to_string();
         add(&mut reverse, (reverse_name(sender.public), Data::Ptr(helo.clone())));
         // A name of the service has its records already, and may be an alias.
         if site.zone_of(&helo).is_none() && !site.names().contains(&sender.helo) {
             add(&mut forward, (helo.clone(), Data::Address(sender.public)));
-            if let Some(spf) = sending.exits.spf().filter(|_| !site.domains.contains(&sender.helo)) {
+            if let Some(spf) = sending.routes.spf().filter(|_| !site.domains.contains(&sender.helo)) {
                 add(&mut forward, (helo, Data::Txt(spf)));
             }
         }
     }
-    let section = |about: &str, records| Section {
-        about: about.to_owned(),
+    let section = |text: &str, records| Section {
+        description: text.to_owned(),
         records,
     };
     [
@@ -204,19 +223,19 @@ fn senders(site: &Site, sending: &Sending) -> [Section; 2] {
     ]
 }
 
-/// The nodes for records that a person changes: those that are not drained, or else all.
-pub(super) fn lasting<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s PublicNode> {
-    let mut nodes = dns::offering(&site.nodes, listeners);
+/// The nodes to list in manually maintained records: those that are not drained, or all if every node is drained.
+pub(super) fn undrained_nodes<'s>(site: &'s Site, listeners: &[Listener]) -> Vec<&'s PublicNode> {
+    let mut nodes = dns::nodes_offering(&site.nodes, listeners);
     if nodes.iter().any(|node| !node.is_drained) {
         nodes.retain(|node| !node.is_drained);
     }
     nodes
 }
 
-/// As lines of a zone file.
+/// Formats the section as lines of a zone file.
 impl fmt::Display for Section {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "; {}", self.about.replace(". ", ".\n; "))?;
+        write!(f, "; {}", self.description.replace(". ", ".\n; "))?;
         let width = self.records.iter().map(|(name, _)| name.len() + 1).max().unwrap_or(0);
         for (name, data) in &self.records {
             write!(

@@ -1,4 +1,4 @@
-//! Asks the DNS, past this machine's hosts file and search list, and without a cache of its own.
+//! A DNS client that bypasses this machine's hosts file and search list, and has no cache.
 
 use std::net::SocketAddr;
 
@@ -10,39 +10,39 @@ use hickory_resolver::proto::rr::{Name, RData, Record, RecordType};
 use hickory_resolver::system_conf;
 
 use super::Data;
-use crate::limits::{DNS_ANSWER_WITHIN, DNS_RETRIES};
+use crate::limits::{DNS_QUERY_TIMEOUT, DNS_RETRIES};
 
-/// Whom a question goes to.
+/// Where a query is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Via {
-    /// The recursive resolver: it sees what clients see.
+    /// The recursive resolver, which gives the same answers as clients get.
     Resolver,
-    /// One name server, which is to answer from its own zones.
+    /// One name server, queried without recursion.
     Server(SocketAddr, Transport),
 }
 
-/// Names with their data: the aliases on the way, the records that were asked for, and the glue of a referral.
+/// Names with their data: the alias chain, the requested records, and the glue of a referral.
 pub(crate) type Answer = Vec<(String, Data)>;
 
-/// The DNS.
+/// A source of DNS answers.
 pub(crate) trait Dns: Sync {
-    /// An answer without records says that there are none. An error, in words, says that nobody knows.
-    fn ask(&self, via: Via, name: &str, kind: RecordType) -> impl Future<Output = Result<Answer, String>> + Send;
+    /// An empty answer means that no such records exist. An error means that the result is unknown.
+    fn query(&self, via: Via, name: &str, kind: RecordType) -> impl Future<Output = Result<Answer, String>> + Send;
 }
 
-/// The real one.
+/// Queries the real DNS.
 pub(crate) struct Network(Client);
 
 impl Network {
-    /// With this resolver, or those of `/etc/resolv.conf`.
+    /// Uses the given resolver, or else the resolvers of `/etc/resolv.conf`.
     pub(crate) fn new(resolver: Option<SocketAddr>) -> anyhow::Result<Self> {
         let servers = match resolver {
             Some(address) => vec![address],
             None => {
                 let system = system_conf::read_system_conf();
                 let (config, _) = system.context("read /etc/resolv.conf; name a resolver with --resolver")?;
-                let at_port = |address| SocketAddr::new(address, Listener::Dns.standard_port());
-                Vec::from_iter(config.name_servers.iter().map(|server| at_port(server.ip)))
+                let with_dns_port = |address| SocketAddr::new(address, Listener::Dns.standard_port());
+                Vec::from_iter(config.name_servers.iter().map(|server| with_dns_port(server.ip)))
             }
         };
         Ok(Self(client(servers, dns_client::Transport::Any, true)))
@@ -55,12 +55,12 @@ fn client(servers: Vec<SocketAddr>, transport: dns_client::Transport, is_recursi
         transport,
         is_recursive,
         wants_authentic_data: false,
-        timeout: DNS_ANSWER_WITHIN,
+        timeout: DNS_QUERY_TIMEOUT,
     })
 }
 
 impl Dns for Network {
-    async fn ask(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
+    async fn query(&self, via: Via, name: &str, kind: RecordType) -> Result<Answer, String> {
         let name = Name::from_labels(name.split('.').map(str::as_bytes));
         let query = Query::query(name.map_err(|error| format!("there is no answer: {error}"))?, kind);
         let client = match via {
@@ -68,24 +68,26 @@ impl Dns for Network {
             Via::Server(address, Transport::Udp) => client(vec![address], dns_client::Transport::Udp, false),
             Via::Server(address, Transport::Tcp) => client(vec![address], dns_client::Transport::Tcp, false),
         };
-        let mut response = client.ask(&query, false).await;
+        let mut response = client.query(&query, false).await;
         for _ in 0..DNS_RETRIES {
             if matches!(response, Err(Failure::Timeout | Failure::Transport(_))) {
-                response = client.ask(&query, false).await;
+                response = client.query(&query, false).await;
             }
         }
         let response = response.map_err(|failure| failure.to_string())?;
         let has_records = response.answers.iter().any(|record| record.record_type() == kind);
         Ok(match via {
-            Via::Resolver if has_records => response.answers.iter().filter_map(entry).collect(),
+            Via::Resolver if has_records => response.answers.iter().filter_map(convert_record).collect(),
             // A referral has its records in the other sections.
-            Via::Server(..) if response.contains_answer() => response.all_sections().filter_map(entry).collect(),
+            Via::Server(..) if response.contains_answer() => {
+                response.all_sections().filter_map(convert_record).collect()
+            }
             _ => Vec::new(),
         })
     }
 }
 
-fn entry(record: &Record) -> Option<(String, Data)> {
+fn convert_record(record: &Record) -> Option<(String, Data)> {
     let text = |name: &Name| name.to_lowercase().to_ascii().trim_end_matches('.').to_owned();
     let data = match &record.data {
         RData::CNAME(alias) => Data::Cname(text(alias)),

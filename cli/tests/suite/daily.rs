@@ -1,4 +1,4 @@
-//! Sizes, sessions, mailboxes and the queue against played nodes: some are down, some run an older program.
+//! Tests of sizes, sessions, mailboxes and the queue against mock nodes. Some nodes are down, and some run an older release.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -18,14 +18,15 @@ pub(super) fn run(site: &Site, line: &str) -> (i32, String, String) {
 
 #[track_caller]
 fn assert_json_is_documented(site: &Site, line: &str, row: &str) {
-    let (_, shown, said) = run(site, &format!("{line} --json"));
-    assert_documented(row, &serde_json::from_str::<Value>(&shown).expect(&said));
+    let (_, stdout, stderr) = run(site, &format!("{line} --json"));
+    assert_documented(row, &serde_json::from_str::<Value>(&stdout).expect(&stderr));
 }
 
-/// The first node replies by path, and says "not now" where it has no reply. The second one is down.
+/// Creates a mock cluster. The first node replies according to the request path, and fails as unavailable if `reply` returns
+/// `None`. The second node is down.
 pub(super) fn site(mut reply: impl FnMut(&str) -> Option<Value> + Send + 'static) -> Site {
     let mut site = Site::new();
-    site.play(0, move |path| match reply(path) {
+    site.mock_node(0, move |path| match reply(path) {
         Some(reply) => Some((200, reply.to_string())),
         None => Some((503, json!({"kind": "unavailable", "error": "no leader"}).to_string())),
     });
@@ -42,7 +43,7 @@ fn usage(id: u64, bytes: u64) -> Value {
 }
 
 #[test]
-fn an_older_node_is_named_or_passed_over_and_nothing_is_uncertain() {
+fn older_node_is_reported_or_skipped_without_uncertain_status() {
     let mut site = Site::new();
     site.node(0, Some((404, "")));
     site.node(1, Some((404, "")));
@@ -52,42 +53,42 @@ fn an_older_node_is_named_or_passed_over_and_nothing_is_uncertain() {
         "session list",
         "account disable a@b.c",
     ] {
-        let (status, _, said) = run(&site, line);
+        let (status, _, stderr) = run(&site, line);
         assert_eq!(
-            (status, said.matches("runs an older program").count()),
+            (status, stderr.matches("runs an older program").count()),
             (1, 2),
-            "{said}"
+            "{stderr}"
         );
     }
-    let mut mixed = Site::new();
-    mixed.node(0, Some((404, "")));
-    mixed.node(1, Some((200, "{}")));
-    assert_eq!(run(&mixed, "account disable a@b.c").0, 0);
+    let mut mixed_releases = Site::new();
+    mixed_releases.node(0, Some((404, "")));
+    mixed_releases.node(1, Some((200, "{}")));
+    assert_eq!(run(&mixed_releases, "account disable a@b.c").0, 0);
 }
 
 #[test]
-fn the_largest_account_comes_first_and_an_unknown_size_last() {
+fn accounts_are_sorted_by_size_with_unknown_sizes_last() {
     let mut replies = vec![json!([usage(2, 20), usage(3, 100)])];
     let site = site(move |path| match path {
         ListAccounts::PATH => Some(json!({"rows": [account(1, 1), account(2, 2), account(3, 2)], "more": false})),
         FindAccount::PATH => Some(account(1, 1)),
         _ => replies.pop(),
     });
-    let (status, shown, _) = run(&site, "account list --by-size");
+    let (status, stdout, _) = run(&site, "account list --by-size");
     let lines = "u3@a.org\t100 B\t1000 B\t10%\t1\tactive\t2\t-\nu2@a.org\t20 B\t1000 B\t2%\t1\tactive\t2\t-\n\
         u1@a.org\tunknown\tunknown\tunknown\tunknown\tactive\t1\t-\n";
-    assert_eq!((status, shown.as_str()), (3, lines));
-    let (status, shown, _) = run(&site, "account show u1@a.org");
-    assert!(status == 3 && shown.contains("used\tunknown\n"), "{status}: {shown}");
+    assert_eq!((status, stdout.as_str()), (3, lines));
+    let (status, stdout, _) = run(&site, "account show u1@a.org");
+    assert!(status == 3 && stdout.contains("used\tunknown\n"), "{status}: {stdout}");
 }
 
 #[test]
-fn the_sizes_of_thousands_of_accounts_take_a_few_calls() {
+fn account_sizes_are_fetched_in_batches() {
     let calls = Arc::new(AtomicUsize::new(0));
-    let counted = calls.clone();
+    let node_calls = calls.clone();
     let site = site(move |path| {
         if path == GetUsage::PATH {
-            counted.fetch_add(1, Ordering::Relaxed);
+            node_calls.fetch_add(1, Ordering::Relaxed);
             return Some(json!([usage(1, 1)]));
         }
         let rows: Vec<_> = (0..3_000).map(|id| account(id, 1 + id % 2)).collect();
@@ -105,17 +106,17 @@ fn all_pages_of_sessions_are_listed_and_a_node_that_is_down_is_named() {
         let row = json!({"number": number, "account": 1, "address": "a@b.c", "protocol": "imap", "peer": "::1", "since_ms": 0});
         Some(json!({"rows": [row], "more": number == 1}))
     });
-    let (status, shown, said) = run(&site, "session list");
+    let (status, stdout, stderr) = run(&site, "session list");
     let line = |number| format!("a@b.c\tn1/{number}\timap\t::1\t1970-01-01 00:00:00\n");
-    assert_eq!((status, shown), (3, line(1) + &line(2)));
-    assert!(said.contains("node n2"), "{said}");
+    assert_eq!((status, stdout), (3, line(1) + &line(2)));
+    assert!(stderr.contains("node n2"), "{stderr}");
     assert_json_is_documented(&site, "session list", "`session list`, `session end`");
 }
 
 #[test]
-fn sessions_may_have_ended_or_not_on_a_node_that_gives_no_answer() {
+fn session_end_is_uncertain_if_a_node_does_not_answer() {
     let mut site = Site::new();
-    site.play(0, |path| match path {
+    site.mock_node(0, |path| match path {
         FindAccount::PATH => Some((200, account(1, 1).to_string())),
         _ => Some((200, json!({"ended": 1}).to_string())),
     });
@@ -127,19 +128,19 @@ fn sessions_may_have_ended_or_not_on_a_node_that_gives_no_answer() {
 }
 
 #[test]
-fn a_name_cannot_steer_the_terminal() {
+fn control_characters_in_names_are_escaped() {
     let row = json!({"mailbox": 1, "name": "Büro\u{1b}[2J\u{9b}\u{202e}", "messages": 3, "unseen": 2, "deleted": 1,
         "bytes": 9, "is_subscribed": false});
     let site = site(move |_| Some(json!([row])));
-    let (_, shown, _) = run(&site, "mailbox list a@b.c");
-    assert_eq!(shown, "Büro\\u{1b}[2J\\u{9b}\\u{202e}\t9 B\t3\t2\t1\tno\t\n");
-    let (_, shown, _) = run(&site, "mailbox list a@b.c --json");
-    assert!(shown.contains(r"Büro\u001b[2J\u009b\u202e"), "{shown}");
+    let (_, stdout, _) = run(&site, "mailbox list a@b.c");
+    assert_eq!(stdout, "Büro\\u{1b}[2J\\u{9b}\\u{202e}\t9 B\t3\t2\t1\tno\t\n");
+    let (_, stdout, _) = run(&site, "mailbox list a@b.c --json");
+    assert!(stdout.contains(r"Büro\u001b[2J\u009b\u202e"), "{stdout}");
     assert_json_is_documented(&site, "mailbox list a@b.c", "`mailbox list`");
 }
 
 #[test]
-fn a_queue_that_is_listed_in_part_is_searched_and_what_stays_is_status_3() {
+fn truncated_queue_is_searched_and_remaining_mail_exits_3() {
     let replica = json!({"replica": 1, "group": 1, "leads": true, "term": 1, "committed_index": 1, "applied_index": 1,
         "members": []});
     let node = json!({"cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [],
@@ -150,8 +151,8 @@ fn a_queue_that_is_listed_in_part_is_searched_and_what_stays_is_status_3() {
         ChangeQueue::PATH => Some(json!({"delivered": 0, "removed": 1, "waiting": 1, "troubles": ["no notice"]})),
         _ => None,
     });
-    let (status, _, said) = run(&site, "queue remove abc");
-    assert_eq!((status, said.as_str()), (3, "holdfast: no notice\n"));
+    let (status, _, stderr) = run(&site, "queue remove abc");
+    assert_eq!((status, stderr.as_str()), (3, "holdfast: no notice\n"));
     assert_eq!(run(&site, "queue remove").0, 2, "it never means all");
     assert_json_is_documented(&site, "queue retry", "`queue`");
 }

@@ -1,4 +1,4 @@
-//! A cluster for the tool to talk to: its nodes are played by threads that answer as one would.
+//! A mock cluster for the tool: threads answer in place of the nodes.
 
 use std::fs;
 use std::io::{Read, Write};
@@ -8,15 +8,16 @@ use std::process::{Command, Output};
 use std::sync::Arc;
 use std::time::SystemTime;
 
-use cli::found::{self, Places};
+use cli::bootstrap;
+use cli::bootstrap::NodeLocations;
 use cluster_config::{ClusterConfig, demo, tls};
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
-/// A cluster of two nodes, founded, with its admin listeners on ports that nobody else has.
+/// A bootstrapped cluster of two nodes, with its admin listeners on reserved ports.
 pub(super) struct Site {
     dir: tempfile::TempDir,
     config: ClusterConfig,
-    /// Taken, and answered by nobody yet.
+    /// The admin listeners that are bound, but not served yet.
     ports: Vec<Option<TcpListener>>,
 }
 
@@ -42,11 +43,11 @@ impl Site {
         fs::write(&file, text).unwrap();
         let config = ClusterConfig::load(&file).unwrap();
         let bundles = dir.path().join("bundles");
-        let places = Places {
-            here: &[],
+        let locations = NodeLocations {
+            local_nodes: &[],
             bundles: &bundles,
         };
-        found::prepare(&config, places, None, SystemTime::now())
+        bootstrap::prepare(&config, locations, None, SystemTime::now())
             .unwrap()
             .write()
             .unwrap();
@@ -58,14 +59,14 @@ impl Site {
         self.dir.path().join(name)
     }
 
-    /// A node that answers every call alike: with this status and body, or, without, by closing the connection.
+    /// Starts a node that answers every call with this status and body. With `None`, the node closes the connection.
     pub(super) fn node(&mut self, number: usize, answer: Option<(u16, &str)>) {
         let answer = answer.map(|(status, body)| (status, body.to_owned()));
-        self.play(number, move |_| answer.clone());
+        self.mock_node(number, move |_| answer.clone());
     }
 
-    /// A node that answers each call by its path, in the same way.
-    pub(super) fn play(
+    /// Like `node`, but chooses the answer by the path of the call.
+    pub(super) fn mock_node(
         &mut self,
         number: usize,
         mut answer: impl FnMut(&str) -> Option<(u16, String)> + Send + 'static,
@@ -76,19 +77,19 @@ impl Site {
         let port = self.ports[number].take().expect("nobody answers there yet");
         std::thread::spawn(move || {
             for stream in port.incoming() {
-                // A tool that does not trust the node has gone already.
+                // A tool that does not trust the node has already disconnected.
                 let _ = answer_one(stream.unwrap(), &config, &mut answer);
             }
         });
     }
 
-    /// Nobody listens there any more.
+    /// Closes the listener of a node, and returns its port.
     pub(super) fn close(&mut self, number: usize) -> u16 {
         self.ports[number].take().unwrap().local_addr().unwrap().port()
     }
 
-    pub(super) fn run(&self, arguments: &[&str]) -> Failed {
-        Failed::of(self.output(arguments))
+    pub(super) fn run(&self, arguments: &[&str]) -> ToolOutput {
+        ToolOutput::from_output(self.output(arguments))
     }
 
     pub(super) fn output(&self, arguments: &[&str]) -> Output {
@@ -130,14 +131,14 @@ pub(super) fn tool() -> &'static str {
     env!("CARGO_BIN_EXE_holdfast")
 }
 
-/// What a run of the tool ended with.
-pub(super) struct Failed {
+/// The result of a run of the tool.
+pub(super) struct ToolOutput {
     pub(super) status: i32,
     pub(super) said: String,
 }
 
-impl Failed {
-    pub(super) fn of(output: Output) -> Self {
+impl ToolOutput {
+    pub(super) fn from_output(output: Output) -> Self {
         Self {
             status: output.status.code().expect("no signal"),
             said: String::from_utf8(output.stderr).unwrap(),
@@ -145,8 +146,11 @@ impl Failed {
     }
 
     #[track_caller]
-    pub(super) fn assert_is(&self, status: i32, words: &[&str]) {
-        let missing: Vec<_> = words.iter().filter(|word| !self.said.contains(**word)).collect();
+    pub(super) fn assert_result(&self, status: i32, expected_texts: &[&str]) {
+        let missing: Vec<_> = expected_texts
+            .iter()
+            .filter(|word| !self.said.contains(**word))
+            .collect();
         assert!(missing.is_empty(), "{missing:?} is not in: {}", self.said);
         assert_eq!(self.status, status, "{}", self.said);
         assert!(

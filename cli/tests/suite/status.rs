@@ -1,16 +1,16 @@
-//! What `holdfast status` makes of nodes whose answers change while it asks.
+//! Tests of `holdfast status` with nodes whose answers change between polls.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use cluster_config::admin::{Call, GetInventory, GetNode};
 use cluster_config::keys::KeyEntry;
-use cluster_config::{FoundingPlan, Inventory};
+use cluster_config::{BootstrapPlan, Inventory};
 use serde_json::{Value, json};
 
 use super::site::Site;
 
-/// What n1 says of itself. It has the only replica of the only group.
+/// The report of n1, which has the only replica of the only group.
 fn report(leads: bool) -> String {
     let report = json!({
         "cluster": "c", "node": "n1", "version": "1", "pid": 1, "uptime_s": 1, "shelves": [], "dead_nodes": [],
@@ -27,38 +27,38 @@ fn status(site: &Site) -> Value {
     serde_json::from_slice(&site.output(&["status", "--json"]).stdout).unwrap()
 }
 
-/// The leader that it shows for a group whose only replica leads after so many looks.
-fn leader_after(looks: usize) -> Value {
-    let (mut site, mut asked) = (Site::new(), 0);
+/// The leader that `status` shows for a group whose only replica leads after `polls` polls.
+fn leader_after(polls: usize) -> Value {
+    let (mut site, mut request_count) = (Site::new(), 0);
     site.close(1);
-    site.play(0, move |path| {
-        asked += usize::from(path == GetNode::PATH);
-        Some((200, report(asked > looks)))
+    site.mock_node(0, move |path| {
+        request_count += usize::from(path == GetNode::PATH);
+        Some((200, report(request_count > polls)))
     });
     status(&site)["groups"][0]["leader"].clone()
 }
 
 #[test]
-fn a_hand_over_is_no_outage_unless_it_lasts() {
+fn brief_leader_transfer_is_not_reported_as_an_outage() {
     assert_eq!(leader_after(1), "n1/a");
     assert_eq!(leader_after(usize::MAX), Value::Null);
 }
 
 #[test]
-fn a_node_is_told_nothing_from_the_moment_that_the_tool_hears_of_a_later_key() {
+fn node_with_a_superseded_key_gets_no_further_requests() {
     let (mut site, calls) = (Site::new(), Arc::new(AtomicUsize::new(0)));
-    let mut inventory = Inventory::of(&FoundingPlan::load(&site.path("n1")).unwrap());
+    let mut inventory = Inventory::from_plan(&BootstrapPlan::load(&site.path("n1")).unwrap());
     inventory.keys.push(KeyEntry {
         node: inventory.nodes[0].id,
         admission: u64::MAX / 2,
         renewals: 0,
         fingerprint: [7; 32],
     });
-    let (inventory, counted) = (json!(inventory).to_string(), calls.clone());
+    let (inventory, node_calls) = (json!(inventory).to_string(), calls.clone());
     site.close(1);
-    site.play(0, move |path| {
-        counted.fetch_add(1, Ordering::Relaxed);
-        // Without a leader, the same command asks again.
+    site.mock_node(0, move |path| {
+        node_calls.fetch_add(1, Ordering::Relaxed);
+        // Without a leader, the same command polls the nodes again.
         Some((
             200,
             if path == GetInventory::PATH {
@@ -69,27 +69,27 @@ fn a_node_is_told_nothing_from_the_moment_that_the_tool_hears_of_a_later_key() {
         ))
     });
     let reason = status(&site)["nodes"][0]["reason"].to_string();
-    assert!(reason.contains("a key that no longer counts"), "{reason}");
+    assert!(reason.contains("a key that is no longer valid"), "{reason}");
     site.run(&["shelf", "show", "n1/shelf1"])
-        .assert_is(1, &["a key that no longer counts"]);
+        .assert_result(1, &["a key that is no longer valid"]);
     assert_eq!(calls.load(Ordering::Relaxed), 2, "only the first two calls are sent");
 }
 
 #[test]
-fn what_waits_for_a_probation_names_the_command_that_ends_it() {
-    let (mut site, mut asked) = (Site::new(), 0);
+fn probation_notes_name_the_command_that_ends_it() {
+    let (mut site, mut request_count) = (Site::new(), 0);
     site.close(1);
-    site.play(0, move |path| {
-        asked += usize::from(path == GetNode::PATH);
+    site.mock_node(0, move |path| {
+        request_count += usize::from(path == GetNode::PATH);
         let mut report: Value = serde_json::from_str(&report(true)).unwrap();
         report["shelves"] = json!([{"name": "a", "state": "suspect"}]);
-        // A node without levels ends the wait of the restart.
-        report["knows"] = json!((asked <= 3).then_some(2));
+        // Reporting no level support makes the restart stop waiting.
+        report["knows"] = json!((request_count <= 3).then_some(2));
         Some((200, report.to_string()))
     });
     let advice = "holdfast shelf trust n1/a";
-    let shown = String::from_utf8(site.output(&["status"]).stdout).unwrap();
-    assert!(shown.contains(advice), "{shown}");
-    let said = site.run(&["node", "restart", "n1"]).said;
-    assert_eq!(said.matches(advice).count(), 1, "{said}");
+    let stdout = String::from_utf8(site.output(&["status"]).stdout).unwrap();
+    assert!(stdout.contains(advice), "{stdout}");
+    let restart_output = site.run(&["node", "restart", "n1"]).said;
+    assert_eq!(restart_output.matches(advice).count(), 1, "{restart_output}");
 }

@@ -1,10 +1,10 @@
-//! What administrators tell users on the service page.
+//! Announcements from administrators to users, shown on the service page.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Done};
 
-/// Adds an announcement. The reply is its number.
+/// Adds an announcement. The reply is the announcement's number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddAnnouncement {
     /// Plain text, which may have several lines.
@@ -12,15 +12,15 @@ pub struct AddAnnouncement {
 }
 call!(change AddAnnouncement, "announcement/add", u64);
 
-/// Takes an announcement away.
+/// Removes an announcement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WithdrawAnnouncement {
-    /// Which one.
+    /// The announcement's number.
     pub number: u64,
 }
 call!(change WithdrawAnnouncement, "announcement/withdraw", Done);
 
-/// All announcements, the oldest first.
+/// Lists all announcements, oldest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListAnnouncements {}
 call!(ListAnnouncements, "announcement/list", Vec<AnnouncementRow>);
@@ -28,10 +28,10 @@ call!(ListAnnouncements, "announcement/list", Vec<AnnouncementRow>);
 /// One announcement.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AnnouncementRow {
-    /// Its number.
+    /// The announcement's number.
     pub number: u64,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     pub time_ms: u64,
-    /// What it says.
+    /// The announcement's text.
     pub text: String,
 }

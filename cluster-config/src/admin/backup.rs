@@ -1,187 +1,188 @@
-//! The backup that the cluster writes. Times are in milliseconds since 1970. A run is named by the time at which it began.
+//! Calls about the cluster's backup. Times are in milliseconds since 1970. A run is identified by its start time.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Password};
 
-/// How is the backup, as far as one node knows?
+/// Gets the backup status known to one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetBackup {}
 call!(GetBackup, "backup/get", BackupReport);
 
-/// See [`GetBackup`].
+/// The reply to [`GetBackup`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupReport {
-    /// Where the cluster writes to; absent if it writes no backup.
+    /// The backup destination; absent if backup is off.
     pub place: Option<String>,
-    /// When it writes.
+    /// The schedule.
     pub schedule: BackupScheduleRow,
-    /// The latest run.
+    /// The start time of the latest run.
     pub run_ms: Option<u64>,
-    /// When the next one is due.
+    /// When the next run is due.
     pub next_run_ms: Option<u64>,
-    /// All groups; none without a place.
+    /// All groups; empty without a destination.
     pub groups: Vec<BackupGroupRow>,
-    /// What is wrong, a sentence each.
+    /// Problems, one sentence each.
     pub troubles: Vec<String>,
 }
 
-/// When the cluster writes.
+/// The backup schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupScheduleRow {
     /// When a run begins, in minutes after midnight.
     pub at_minute: u32,
-    /// The zone of that time.
+    /// The time zone of `at_minute`.
     pub time_zone: String,
     /// Days between two runs.
     pub every_days: u32,
-    /// Seconds between two segments of a group that changes.
+    /// Seconds between two log segments of a group that is being changed.
     pub log_every_s: u32,
 }
 
-/// What the archive has of one group.
+/// The archive's state for one group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupGroupRow {
-    /// Its number.
+    /// The group's number.
     pub group: u32,
-    /// The index of the entry at which the archived log goes on.
+    /// The index of the entry at which the archived log continues.
     pub archived_index: Option<u64>,
-    /// Its time.
+    /// The time of that entry.
     pub archived_ms: Option<u64>,
-    /// For how long later entries have waited, in seconds. A node without a replica says 0.
+    /// How long later entries have waited to be archived, in seconds. A node without a replica reports 0.
     pub behind_s: u64,
-    /// Its latest base.
+    /// The group's latest base snapshot.
     pub base: Option<BackupBaseRow>,
-    /// Its latest gap.
+    /// The group's latest gap.
     pub gap: Option<BackupGapRow>,
-    /// The base that a node writes now.
+    /// The base snapshot that a node is writing now.
     pub running: Option<BackupRunningRow>,
-    /// Why a node cannot archive it.
+    /// Why a node cannot archive the group.
     pub error: Option<BackupErrorRow>,
 }
 
-/// A whole state of a group in the archive.
+/// A base snapshot: the full state of a group in the archive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupBaseRow {
-    /// When it began.
+    /// When writing the snapshot began.
     pub began_ms: u64,
-    /// The latest run then.
+    /// The start time of the latest run when the snapshot began.
     pub run_ms: u64,
-    /// Bytes that it has added to the place.
+    /// Bytes that the snapshot added to the destination.
     pub added_bytes: u64,
-    /// Pieces of message bodies that it lacks, since no replica had them whole.
+    /// Pieces of message bodies that are missing because no replica had an intact copy.
     #[serde(default)]
     pub missing_pieces: u64,
-    /// Whether the node has not read it back from the archive yet, or has failed to. Then `missing_pieces` says nothing.
-    /// `None` from a node of release 0.11.0, which reads nothing back.
+    /// Whether the node has not yet read the base snapshot back from the archive, or has failed to. If so, `missing_pieces` is
+    /// meaningless. `None` from a node of release 0.11.0, which does not verify base snapshots.
     #[serde(default)]
     pub is_unverified: Option<bool>,
 }
 
-/// A time for which the archive has no log.
+/// A period for which the archive has no log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupGapRow {
-    /// The last state before it.
+    /// The time of the last archived state before the gap.
     pub after_ms: u64,
-    /// The base that ends it; absent until there is one.
+    /// The time of the base snapshot that ends the gap; absent while the gap is open.
     pub until_ms: Option<u64>,
 }
 
-/// A base in the making.
+/// A base snapshot that is being written.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupRunningRow {
-    /// Who writes it.
+    /// The node that writes the snapshot.
     pub node: String,
-    /// Bytes that it has added so far.
+    /// Bytes that the snapshot has added to the destination so far.
     pub added_bytes: u64,
 }
 
 /// A failure of one node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupErrorRow {
-    /// That node.
+    /// The node that failed.
     pub node: String,
-    /// The latest run when its attempt began.
+    /// The start time of the latest run when the failed attempt began.
     pub run_ms: u64,
     /// What failed.
     pub text: String,
 }
 
-/// The bytes of the credential for a place, in base 64.
+/// The credential for a backup destination, in base64.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct BackupAccess(pub Password);
 
-/// Which archive does this node find in a place? It is refused if the archive is this cluster's and the node cannot write to it.
+/// Gets the archive that this node finds at a destination. Fails if the archive belongs to this cluster and the node cannot write
+/// to the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReachArchive {
-    /// The address of the place.
+pub struct ProbeArchive {
+    /// The address of the destination.
     pub place: String,
-    /// Its credential.
+    /// The credential for the destination.
     pub secret: BackupAccess,
 }
-call!(ReachArchive, "backup/reach", Option<ArchiveRow>);
+call!(ProbeArchive, "backup/reach", Option<ArchiveRow>);
 
-/// See [`ReachArchive`].
+/// The reply to [`ProbeArchive`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ArchiveRow {
-    /// Whether it is of this cluster.
+    /// Whether the archive belongs to this cluster.
     pub is_ours: bool,
-    /// The fingerprint of its backup key.
+    /// The fingerprint of the archive's backup key.
     pub key: u64,
-    /// What tells it from every other archive, also from one with the same key.
+    /// The archive's unique id, which differs even between archives with the same key.
     pub mark: String,
-    /// Whether the place replaces files: it is an S3 server that ignores conditional writes.
+    /// Whether the destination overwrites files, as an S3 server does that ignores conditional writes.
     #[serde(default)]
     pub replaces_files: bool,
 }
 
-/// Makes an archive in an empty place.
+/// Creates an archive at an empty destination.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct MakeArchive {
-    /// The address of the place.
+pub struct CreateArchive {
+    /// The address of the destination.
     pub place: String,
-    /// Its credential.
+    /// The credential for the destination.
     pub secret: BackupAccess,
     /// The fingerprint of the backup key.
     pub key: u64,
-    /// That key, sealed to the cluster's CA, in base 64.
+    /// The backup key, sealed to the cluster's CA, in base64.
     pub secret_key: Password,
 }
-call!(change MakeArchive, "backup/make", ());
+call!(change CreateArchive, "backup/make", ());
 
-/// Has the cluster write to the archive in a place, and begins a run. The reply names that run.
+/// Sets the backup destination to an existing archive and starts a run. The reply identifies the run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SetBackupPlace {
-    /// The address of the place.
+pub struct SetBackupDestination {
+    /// The address of the destination.
     pub place: String,
-    /// Its credential.
+    /// The credential for the destination.
     pub secret: BackupAccess,
-    /// The key that adds to the archive, in base 64.
+    /// The key for appending to the archive, in base64.
     pub secret_key: Password,
-    /// The place that the cluster has written to so far, as the caller knows it.
+    /// The cluster's previous destination, as known to the caller.
     pub replaces: Option<String>,
 }
-call!(change SetBackupPlace, "backup/place", u64);
+call!(change SetBackupDestination, "backup/place", u64);
 
-/// Begins a run. The reply names it.
+/// Starts a run. The reply identifies the run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunBackup {}
 call!(change RunBackup, "backup/run", u64);
 
-/// Changes the fields of the [`BackupScheduleRow`] that it names.
+/// Changes the given fields of the [`BackupScheduleRow`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScheduleBackup {
-    /// Minutes after midnight.
+    /// When a run begins, in minutes after midnight.
     pub at_minute: Option<u32>,
     /// Days between two runs.
     pub every_days: Option<u32>,
-    /// Seconds between two segments.
+    /// Seconds between two log segments.
     pub log_every_s: Option<u32>,
 }
 call!(change ScheduleBackup, "backup/schedule", ());
 
-/// Ends the backup. The archive stays.
+/// Turns backup off. The archive is not deleted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StopBackup {}
 call!(change StopBackup, "backup/stop", ());

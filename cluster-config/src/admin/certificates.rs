@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Asks for the names of the service, and for every other name that has or lacks an ordered certificate.
+/// Lists the service's host names, and every other name with an issued or missing ACME certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListCertificates {}
 call!(ListCertificates, "certificate/list", Vec<CertificateRow>);
@@ -12,36 +12,36 @@ call!(ListCertificates, "certificate/list", Vec<CertificateRow>);
 /// The ordered certificate of one host name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CertificateRow {
-    /// The name.
+    /// The host name.
     pub name: String,
-    /// How it is.
+    /// The state of the name's certificate.
     pub state: CertificateState,
-    /// When its certificate ends, in milliseconds since 1970; absent without one.
+    /// Expiry of the certificate, in milliseconds since 1970; absent if the name has no certificate.
     pub end_ms: Option<u64>,
-    /// When its next order is due, in milliseconds since 1970; absent for now.
+    /// When the next order is due, in milliseconds since 1970; absent if the order is due now.
     pub next_ms: Option<u64>,
-    /// Why its last order has failed, if it has.
+    /// Why the last order failed; absent if it did not fail.
     pub failure: Option<String>,
 }
 
-/// See [`CertificateRow`].
+/// The state in a [`CertificateRow`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum CertificateState {
-    /// It has a certificate.
+    /// The name has a certificate.
     Valid,
-    /// It has none, and its order has not begun.
+    /// The name has no certificate, and its order has not begun.
     Waiting,
-    /// An order is under way, or an administrator has asked for one.
+    /// An order is under way, or an administrator has requested an order.
     Ordering,
-    /// Its last order has failed. An earlier certificate stays in use.
+    /// The last order for the name has failed. An earlier certificate stays in use.
     Failing,
 }
 
-/// Has the cluster order new certificates now. The reply has the names, as [`CertificateRow`] spells them.
+/// Orders new certificates now. The reply lists the names, spelled as in [`CertificateRow`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RenewCertificates {
-    /// For which names; none for all names of the service.
+    /// The host names; empty for all names of the service.
     pub names: Vec<String>,
 }
 call!(change RenewCertificates, "certificate/renew", Vec<String>);

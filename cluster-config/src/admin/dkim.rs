@@ -5,17 +5,17 @@ use serde::{Deserialize, Serialize};
 use super::Call;
 use crate::sending::Algorithm;
 
-/// Which keys has the cluster, and which of them sign for each domain?
+/// Gets the cluster's DKIM keys, and which of them sign for each domain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetDkim {}
 call!(GetDkim, "dkim/get", DkimReport);
 
-/// See [`GetDkim`]. Empty below level 7.
+/// The reply to [`GetDkim`]. Empty below level 7.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimReport {
-    /// The older ones first.
+    /// The keys, oldest first.
     pub keys: Vec<DkimKeyRow>,
-    /// Whether an administrator waits for new keys.
+    /// Whether an administrator's request for new keys is pending.
     pub is_asked: bool,
     /// All domains and domain aliases, by name.
     pub domains: Vec<DkimDomainRow>,
@@ -24,37 +24,38 @@ pub struct DkimReport {
 /// One key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimKeyRow {
-    /// What signatures call it.
+    /// The key's DKIM selector.
     pub selector: String,
-    /// How it signs.
+    /// The key's signing algorithm.
     pub algorithm: Algorithm,
-    /// The text of its TXT record.
+    /// The text of the key's TXT record.
     pub record: String,
-    /// Whether it is of the newest pair.
+    /// Whether the key belongs to the newest pair.
     pub is_newest: bool,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     pub made_ms: u64,
-    /// How many domains sign with it.
+    /// How many domains sign with the key.
     pub domains: u64,
-    /// When it goes, in milliseconds since 1970; absent for the newest pair, and while a domain signs with its pair.
+    /// When the key will be removed, in milliseconds since 1970; absent for the newest pair, and while a domain signs with the
+    /// key's pair.
     pub end_ms: Option<u64>,
 }
 
 /// How the mail of one domain is signed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimDomainRow {
-    /// Its name.
+    /// The domain name.
     pub domain: String,
-    /// The keys that sign.
+    /// The selectors of the keys that sign for the domain.
     pub selectors: Vec<String>,
-    /// Why a key of the newest pair does not sign, if one does not.
+    /// Why a key of the newest pair is not used for this domain; absent if the whole pair is used.
     pub lack: Option<String>,
 }
 
-/// Has the cluster make new keys.
+/// Generates new keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RotateDkim {
-    /// Whether all present keys go at once.
+    /// Whether to remove all current keys immediately.
     pub revoke: bool,
 }
 call!(change RotateDkim, "dkim/rotate", ());

@@ -1,4 +1,4 @@
-//! The call behind `holdfast dns`, and the one that nodes with floating addresses make among themselves.
+//! The calls for `holdfast dns` and for coordinating floating addresses between nodes.
 
 use std::net::SocketAddr;
 
@@ -7,30 +7,30 @@ use serde::{Deserialize, Serialize};
 use super::Call;
 use crate::dns::PublicNode;
 
-/// Where do clients reach the nodes?
+/// Gets the addresses at which clients reach the nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetPublic {}
-call!(GetPublic, "dns/public", PublicReport);
+pub struct GetPublicAddresses {}
+call!(GetPublicAddresses, "dns/public", PublicAddressReport);
 
-/// Where clients reach the nodes.
+/// The reply to [`GetPublicAddresses`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PublicReport {
+pub struct PublicAddressReport {
     /// All nodes, by name.
     pub nodes: Vec<PublicNode>,
-    /// The node whose turn it is to hold the floating addresses.
+    /// The node that should currently hold the floating addresses.
     pub holder: Option<String>,
 }
 
-/// Which connections to the floating addresses does this node have? Only another node may ask.
+/// Lists this node's connections to the floating addresses. Only another node may call it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListFloating {}
-call!(ListFloating, "floating/connections", Vec<FloatingConnection>);
+pub struct ListFloatingConnections {}
+call!(ListFloatingConnections, "floating/connections", Vec<FloatingConnection>);
 
 /// A TCP connection to a floating address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FloatingConnection {
     /// The floating address, and the port of a listener.
     pub server: SocketAddr,
-    /// The other end.
+    /// The client's address and port.
     pub client: SocketAddr,
 }

@@ -1,4 +1,4 @@
-//! How the filters are, as each node reaches them.
+//! The status of the mail filters, as seen from each node.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,13 +9,13 @@ pub struct FilterRow {
     pub node: String,
     /// Name of the filter.
     pub filter: String,
-    /// Whether it looks for viruses, and not for spam.
+    /// Whether the filter is a virus scanner rather than a spam filter.
     pub is_scanner: bool,
-    /// Whether mail is deferred while none of its hosts answers. If not, mail is delivered unchecked.
+    /// Whether mail is deferred while none of the filter's hosts answers. If not, mail is delivered unchecked.
     pub defers: bool,
     /// Address and port, or the path of a socket.
     pub host: String,
-    /// Why the host gives no verdicts; absent while it does.
+    /// Why the host gives no verdicts; absent while the host works.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub trouble: Option<String>,
 }
@@ -23,21 +23,21 @@ pub struct FilterRow {
 impl FilterRow {
     /// Whether none of the hosts among `rows` answers for this filter and node.
     #[must_use]
-    pub fn is_absent(&self, rows: &[Self]) -> bool {
+    pub fn all_hosts_down(&self, rows: &[Self]) -> bool {
         let mut hosts = rows
             .iter()
             .filter(|row| row.node == self.node && row.filter == self.filter);
         hosts.all(|row| row.trouble.is_some())
     }
 
-    /// The trouble of this host, and what that does to mail. `rows` has the other hosts.
+    /// Describes this host's problem and its effect on mail. `rows` contains the other hosts.
     #[must_use]
-    pub fn note(&self, rows: &[Self]) -> Option<String> {
-        let then = match (self.is_absent(rows), self.defers) {
+    pub fn describe_problem(&self, rows: &[Self]) -> Option<String> {
+        let effect = match (self.all_hosts_down(rows), self.defers) {
             (false, _) => "another host is asked",
             (true, false) => "mail is delivered unchecked",
             (true, true) => "mail is deferred",
         };
-        Some(format!("{}; {then}", self.trouble.as_ref()?))
+        Some(format!("{}; {effect}", self.trouble.as_ref()?))
     }
 }

@@ -1,4 +1,4 @@
-//! The allow and deny lists: the rules of the site and of its people, and the lists that it subscribes to.
+//! The allow and deny lists: site rules, per-account rules and subscribed lists.
 
 use std::fmt;
 
@@ -10,11 +10,11 @@ use super::Call;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Effect {
-    /// It does not count as spam.
+    /// The message is not treated as spam.
     Allow,
-    /// It goes to Junk.
+    /// The message is delivered to Junk.
     Junk,
-    /// It is refused.
+    /// The message is rejected.
     Deny,
 }
 
@@ -28,23 +28,23 @@ impl fmt::Display for Effect {
     }
 }
 
-/// Adds a rule, or replaces the one with this pattern. The reply is the pattern as the list writes it.
+/// Adds a rule, or replaces the rule with the same pattern. The reply is the normalized pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetRule {
-    /// An address of the account whose list it is; `None` for the list of the site.
+    /// An address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
     /// An address, a domain, a network, or `Field: text`.
     pub pattern: String,
-    /// What it does.
+    /// The rule's effect.
     pub effect: Effect,
-    /// Why it is there; may be empty.
+    /// The reason for the rule; may be empty.
     pub comment: String,
-    /// For how many seconds from now it matches; `None` for ever.
+    /// The rule's lifetime in seconds from now; `None` if the rule never expires.
     pub lasts_s: Option<u64>,
 }
 call!(change SetRule, "list/set", String);
 
-/// Takes a rule away. The reply is the pattern as the list wrote it.
+/// Removes a rule. The reply is the normalized pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveRule {
     /// As in [`SetRule`].
@@ -54,15 +54,15 @@ pub struct RemoveRule {
 }
 call!(change RemoveRule, "list/remove", String);
 
-/// Rules, by account and pattern.
+/// Lists rules, sorted by account and pattern.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ListRules {
-    /// Those of the site.
+    /// The site's rules.
     OfSite,
-    /// Those of the account with this address.
+    /// The rules of the account with this address.
     OfAccount(String),
-    /// Those of the site, and then those of all accounts that are not removed.
+    /// The site's rules, followed by those of all accounts that are not removed.
     All,
 }
 call!(ListRules, "list/rules", Vec<RuleRow>);
@@ -70,29 +70,29 @@ call!(ListRules, "list/rules", Vec<RuleRow>);
 /// One rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleRow {
-    /// The first address of the account whose list it is in; `None` for that of the site.
+    /// The first address of the account that owns the list; `None` for the site's list.
     pub account: Option<String>,
-    /// What it matches.
+    /// The rule's pattern.
     pub pattern: String,
-    /// What it does.
+    /// The rule's effect.
     pub effect: Effect,
-    /// Why it is there.
+    /// The reason for the rule.
     pub comment: String,
-    /// The administrator who set it.
+    /// The administrator who set the rule.
     pub author: String,
-    /// When it got its effect, in milliseconds since 1970.
+    /// When the rule's effect was set, in milliseconds since 1970.
     pub made_ms: u64,
-    /// When it stops matching, in milliseconds since 1970.
+    /// When the rule expires, in milliseconds since 1970.
     pub expires_ms: Option<u64>,
-    /// Whether that time has come.
+    /// Whether the rule has expired.
     pub is_expired: bool,
-    /// Messages that it has decided, at all nodes together.
+    /// Messages whose verdict this rule decided, summed over all nodes.
     pub hits: u64,
-    /// When a node last reported one, in milliseconds since 1970.
+    /// When a node last reported a hit, in milliseconds since 1970.
     pub last_hit_ms: Option<u64>,
 }
 
-/// The subscribed lists, as the node that is asked has them.
+/// Lists the subscribed lists on the called node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSubscriptions {}
 call!(ListSubscriptions, "list/subscriptions", Vec<SubscriptionRow>);
@@ -102,18 +102,18 @@ call!(ListSubscriptions, "list/subscriptions", Vec<SubscriptionRow>);
 pub struct SubscriptionRow {
     /// The name of the node.
     pub node: String,
-    /// Its name in the cluster file.
+    /// The list's name in the cluster file.
     pub name: String,
-    /// What its entries do.
+    /// The effect of the list's entries.
     pub effect: Effect,
     /// How many entries are in use.
     pub entries: u64,
-    /// Seconds since its publisher changed it; `None` if the node has never read it.
+    /// Seconds since the publisher changed the list; `None` if the node has never read the list.
     pub age_s: Option<u64>,
-    /// Messages that it has decided since the node started.
+    /// Messages whose verdict this list decided since the node started.
     pub hits: u64,
-    /// How many lines were left out, and what is wrong with the first of them.
+    /// How many lines were skipped, and the error in the first skipped line.
     pub skipped: Option<String>,
-    /// Why somebody has to look at it.
+    /// A problem that needs an administrator's attention.
     pub warning: Option<String>,
 }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{AccountRow, Call, Done};
 
-/// The app passwords of an account, the oldest first.
+/// Lists the app passwords of an account, oldest first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListAppPasswords {
     /// An address of the account.
@@ -15,36 +15,37 @@ call!(ListAppPasswords, "app-password/list", Vec<AppPasswordRow>);
 /// One app password.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AppPasswordRow {
-    /// What its owner calls it.
+    /// The name that the owner gave the app password.
     pub name: String,
-    /// When it was made, in milliseconds since 1970.
+    /// Creation time, in milliseconds since 1970.
     pub made_ms: u64,
-    /// The first log-in on the last day on which it was used, in milliseconds since 1970; absent if there was none.
+    /// The time of the first login on the last day on which the app password was used, in milliseconds since 1970; absent if it
+    /// was never used.
     pub used_ms: Option<u64>,
 }
 
-/// Takes back app passwords, which ends their sessions.
+/// Revokes app passwords, which ends their sessions.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RevokeAppPasswords {
     /// An address of the account.
     pub address: String,
-    /// The name of one; absent for all.
+    /// The name of the app password to revoke; absent to revoke all.
     pub name: Option<String>,
 }
 call!(change RevokeAppPasswords, "app-password/revoke", Done);
 
-/// Looks at one page of accounts for passwords without keys for SCRAM.
+/// Scans one page of accounts for passwords without SCRAM keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListWithoutScram {
-    /// [`WithoutScram::next`] of the page before.
+    /// [`WithoutScramPage::next`] of the previous page.
     pub after: Option<u64>,
 }
-call!(ListWithoutScram, "account/without-scram", WithoutScram);
+call!(ListWithoutScram, "account/without-scram", WithoutScramPage);
 
-/// See [`ListWithoutScram`].
+/// The reply to [`ListWithoutScram`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WithoutScram {
-    /// The accounts of this page that lack keys, maybe none.
+pub struct WithoutScramPage {
+    /// The accounts of this page that lack keys; may be empty.
     pub rows: Vec<AccountRow>,
     /// The id of the account after which the next page begins; absent after the last page.
     pub next: Option<u64>,

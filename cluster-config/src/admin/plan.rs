@@ -1,49 +1,49 @@
-//! The moves of replicas that the planner makes, and the rebalance that an administrator steers.
+//! The planner's replica moves, and the calls that control a rebalance.
 
 use placement::{Pace, RebalanceState};
 use serde::{Deserialize, Serialize};
 
 use super::Call;
 
-/// Asks which replicas move and will move.
+/// Gets the current and planned replica moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetPlan {}
 call!(GetPlan, "plan", PlanReport);
 
-/// Changes the state of the rebalance. An action that does not fit the state changes nothing.
+/// Changes the state of the rebalance. An action that does not apply in the current state has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "action", rename_all = "lowercase")]
-pub enum SteerPlan {
-    /// Starts it, or lets it go on.
+pub enum ControlRebalance {
+    /// Starts or continues the rebalance.
     Start {
-        /// Absent: the pace that it has, else normal.
+        /// The pace. If absent, the current pace is kept, or else the normal pace is used.
         pace: Option<Pace>,
     },
-    /// Holds back all moves for balance.
+    /// Suspends all balancing moves.
     Pause,
     /// Ends a pause.
     Resume,
-    /// Ends it.
+    /// Ends the rebalance.
     Stop,
 }
-call!(change SteerPlan, "plan/steer", PlanReport);
+call!(change ControlRebalance, "plan/steer", PlanReport);
 
-/// See [`GetPlan`].
+/// The reply to [`GetPlan`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PlanReport {
     /// State of the present or last rebalance.
     pub state: RebalanceState,
-    /// The pace that an administrator has set for it.
+    /// The pace that an administrator has set for the rebalance.
     pub pace: Option<Pace>,
-    /// Moves that were completed while it ran.
+    /// Moves that were completed while the rebalance ran.
     pub moved: u64,
-    /// How long it has run, without pauses.
+    /// How long the rebalance has run, excluding pauses.
     pub running_s: u64,
-    /// Its average rate, from the first complete move on.
+    /// The average rate of the rebalance, measured from the first complete move.
     pub moves_per_hour: Option<f64>,
-    /// The time that the remaining moves take at this rate, while it runs and does not wait.
+    /// Estimated time for the remaining moves at this rate; present only while the rebalance runs and is not waiting.
     pub left_s: Option<u64>,
-    /// Why no move for balance can begin now.
+    /// Why no balancing move can start now.
     pub waits: Option<String>,
     /// The remaining moves, those under way first.
     pub moves: Vec<MoveRow>,
@@ -60,34 +60,34 @@ pub struct MoveRow {
     pub group: u32,
     /// The shelf that the replica leaves; absent for an additional replica.
     pub from: Option<String>,
-    /// The shelf that gets it.
+    /// The shelf that receives the replica.
     pub to: String,
-    /// Whether it has begun.
+    /// Whether the move has begun.
     pub under_way: bool,
-    /// Why it is planned; absent once it has begun.
+    /// Why the move is planned; absent once the move has begun.
     pub reason: Option<String>,
 }
 
 /// A replica that has to move and cannot.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StuckRow {
-    /// The group.
+    /// The replica's group.
     pub group: u32,
-    /// Its shelf.
+    /// The replica's shelf.
     pub shelf: String,
 }
 
-/// What a shelf has and will have.
+/// The current and planned replica counts of a shelf.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShareRow {
     /// The shelf.
     pub shelf: String,
-    /// Its weight.
+    /// The shelf's weight.
     pub weight: u32,
-    /// Its complete replicas now.
+    /// The number of complete replicas on the shelf now.
     pub replicas: usize,
-    /// Its replicas after all moves.
+    /// The number of replicas on the shelf after all moves.
     pub planned: usize,
-    /// Why it takes no replicas.
+    /// Why the shelf accepts no new replicas.
     pub closed: Option<String>,
 }

@@ -1,145 +1,146 @@
-//! Mail that comes back from an archive. One node does the work as a job, and the tool asks it how far it is.
+//! Restoring mail from an archive. One node runs the restore as a job, and the tool polls its progress.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Password, StillThereRow};
+use super::{Call, Password, RemainingCopiesRow};
 
-/// Asks for the label of an archive. A node that answers can reach the place.
+/// Gets the label of an archive. A reply shows that the node can reach the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetLabel {
-    /// Where the archive is, as the node sees it.
+    /// The location of the archive, as the node sees it.
     pub place: String,
-    /// The credential for that as JSON. Without it the node uses that of the place to which the cluster writes.
+    /// The credential for that location as JSON. If absent, the node uses the credential of the cluster's backup destination.
     pub place_password: Option<Password>,
 }
 call!(GetLabel, "backup/label", LabelRow);
 
-/// The fields of `archive::Label`.
+/// The fields of `backup_archive::Label`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LabelRow {
     /// The id of the cluster that writes the archive.
     pub cluster: [u8; 16],
     /// The id of the backup key.
     pub key: u64,
-    /// That key, sealed to the CA.
+    /// The backup key, sealed to the CA.
     pub sealed_key: Vec<u8>,
     /// The key of the CA, sealed under the recovery key.
     pub sealed_authority_key: String,
 }
 
-/// Starts a restore, and answers the number of its job. The node ends a job after which nobody asks.
+/// Starts a restore and returns its job number. The node cancels a job that nobody polls.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StartRestore {
     /// The archive.
     #[serde(flatten)]
     pub archive: GetLabel,
-    /// The backup key. The node keeps it in memory until the job ends.
+    /// The backup key. The node keeps the key in memory until the job ends.
     pub key_password: Password,
-    /// What comes back.
+    /// What to restore.
     #[serde(flatten)]
-    pub order: RestoreOrder,
+    pub order: RestoreSpec,
 }
 call!(change StartRestore, "backup/restore", u64);
 
-/// Which mail comes back, and where to.
+/// Selects the mail to restore, and its destination.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RestoreOrder {
-    /// Addresses of accounts; `None` for all that there were.
+pub struct RestoreSpec {
+    /// Account addresses; `None` for all accounts in the archived state.
     pub accounts: Option<Vec<String>>,
-    /// These folders and those below them; all if it is empty.
+    /// These folders and their subfolders; empty for all.
     pub folders: Vec<String>,
-    /// A part of the From field, in any case.
+    /// A case-insensitive substring of the From field.
     pub from: Option<String>,
-    /// A part of the Subject field, in any case.
+    /// A case-insensitive substring of the Subject field.
     pub subject: Option<String>,
-    /// The moment, in milliseconds since 1970; `None` for the latest archived state.
+    /// The point in time, in milliseconds since 1970; `None` for the latest archived state.
     pub at_ms: Option<u64>,
-    /// A moment in a gap means the last state before it.
+    /// If the point in time is in a gap, uses the last state before the gap.
     pub accept_gap: bool,
-    /// An address of the account that gets the mail, if that is another one.
+    /// An address of the destination account, if the mail is not restored into the original account.
     pub to: Option<String>,
-    /// The mail goes into its own folders.
+    /// Restores the mail into its original folders.
     pub in_place: bool,
-    /// In place, messages of which another folder has a copy, too.
+    /// With `in_place`: includes messages that have a copy in another folder.
     pub copies: bool,
-    /// In place, also if that takes an account over its quota.
+    /// With `in_place`: restores even if an account then exceeds its quota.
     pub over_quota: bool,
-    /// Beside, for how many days the folders stay.
+    /// Without `in_place`: the days until the restored folders expire.
     pub keep_days: u32,
-    /// Beside, whether wildcards find them.
+    /// Without `in_place`: whether mail clients can list the restored folders with wildcards.
     pub show: bool,
-    /// Nothing is changed.
+    /// If set, the job only reports what it would restore.
     pub dry_run: bool,
 }
 
-/// Asks how far a job is.
+/// Gets the progress of a job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetRestore {
-    /// Its number.
+    /// The job's number.
     pub job: u64,
-    /// How many of its accounts the caller has got. The node forgets them.
+    /// How many of the job's account results the caller has received. The node discards those results.
     pub known: usize,
 }
 call!(GetRestore, "backup/restore/progress", RestoreReport);
 
-/// See [`GetRestore`].
+/// The reply to [`GetRestore`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoreReport {
-    /// What it does now, for a human.
+    /// A human-readable description of the current step.
     pub doing: String,
-    /// The next accounts that it has finished.
+    /// The results of the next accounts that the job has finished.
     pub accounts: Vec<RestoredAccount>,
-    /// It has ended, and the caller now has all its accounts.
+    /// Whether the job has ended and the caller has received the results of all accounts.
     pub is_over: bool,
-    /// Why it has ended early.
+    /// Why the job ended early.
     pub trouble: Option<String>,
 }
 
-/// What a restore has done for one account, or would do.
+/// The result of a restore or dry run for one account.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredAccount {
-    /// Its address.
+    /// The account's address.
     pub address: String,
     /// The address of the account that gets the mail.
     pub to: Option<String>,
-    /// Log time of the last archived entry of its group up to the moment, in milliseconds since 1970.
+    /// The timestamp of the last archived log entry of the account's group up to the restore point, in milliseconds since 1970.
     pub state_ms: Option<u64>,
     /// The selected folders.
     pub folders: Vec<RestoredFolder>,
     /// The other folders to which selected messages have moved.
-    pub still_there: Vec<StillThereRow>,
-    /// How many messages were passed over, since the backup lacks their bodies.
+    pub still_there: Vec<RemainingCopiesRow>,
+    /// How many messages were skipped because the backup lacks their bodies.
     pub lacking: u64,
-    /// The first of those.
-    pub lacking_first: Vec<LackingRow>,
-    /// Bytes that the restore needs on each shelf of the account's group, at most.
+    /// The first few of the skipped messages.
+    pub lacking_first: Vec<MissingBodyRow>,
+    /// An upper bound on the bytes that the restore needs on each shelf of the account's group.
     #[serde(default)]
     pub needed_bytes: Option<u64>,
-    /// Bytes that the fullest of those shelves could take before groups drop deleted mail, if its node has said so.
+    /// Bytes that the fullest of those shelves can take before groups purge deleted mail early, if that shelf's node has reported
+    /// its free space.
     #[serde(default)]
     pub room_bytes: Option<u64>,
-    /// Metadata entries that came back.
+    /// Metadata entries restored.
     #[serde(default)]
     pub metadata_entries: u64,
-    /// Those for which the limits of the account had no room.
+    /// Metadata entries skipped because of the account's limits.
     #[serde(default)]
     pub metadata_left_out: u64,
     /// Whether the account may have changed.
     pub has_changed: bool,
-    /// Why it was not done, or only in part.
+    /// Why the restore failed or was incomplete.
     pub trouble: Option<String>,
 }
 
-/// One folder of the past.
+/// One folder of the archived state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestoredFolder {
-    /// Its name then.
+    /// The folder's name in the archive.
     pub name: String,
-    /// The exact name of the folder that has its mail now.
+    /// The exact name of the folder that the mail is restored into.
     pub into: String,
-    /// Messages that came back.
+    /// Messages restored.
     pub messages: u64,
-    /// Their bytes.
+    /// The total size of the restored messages, in bytes.
     pub bytes: u64,
     /// Selected messages that the account had already.
     pub present: u64,
@@ -147,33 +148,33 @@ pub struct RestoredFolder {
 
 /// A message whose body the backup lacks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LackingRow {
-    /// Its folder then.
+pub struct MissingBodyRow {
+    /// The message's folder in the archive.
     pub folder: String,
-    /// Its UID there.
+    /// The message's UID in that folder.
     pub uid: u32,
-    /// The From field, decoded. Long text is cut.
+    /// The From field, decoded. Long text is truncated.
     pub from: String,
-    /// The Subject field, in the same way.
+    /// The Subject field, decoded and truncated likewise.
     pub subject: String,
 }
 
-/// What `holdfast-node --check-backup` reads from standard input.
+/// The standard input of `holdfast-node --check-backup`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReplayOrder {
+pub struct BackupCheckInput {
     /// The archive.
     pub archive: GetLabel,
     /// The backup key.
     pub key_password: Password,
 }
 
-/// What it writes to standard output.
+/// The standard output of `holdfast-node --check-backup`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Replayed {
-    /// The accounts of the latest state.
+pub struct BackupCheckOutput {
+    /// The number of accounts in the latest state.
     pub accounts: u64,
-    /// Their messages.
+    /// The number of messages in those accounts.
     pub messages: u64,
-    /// What is wrong with that state, in words.
+    /// Descriptions of the problems found in that state.
     pub findings: Vec<String>,
 }

@@ -1,22 +1,22 @@
-//! Send-as rights, and the accounts that send without one.
+//! Send-as rights, and the accounts that send as other addresses without such a right.
 
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Done};
 
-/// Gives an account a send-as right, or takes it away.
+/// Grants or revokes a send-as right.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetSendAs {
     /// An address of the account.
     pub account: String,
     /// An address, or `@` and a domain.
     pub from: String,
-    /// Whether the account may send as that.
+    /// Whether the account may send as `from`.
     pub allowed: bool,
 }
 call!(change SetSendAs, "send-as/set", Done);
 
-/// All send-as rights.
+/// Lists all send-as rights.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSendAs {}
 call!(ListSendAs, "send-as/list", Vec<SendAsRow>);
@@ -30,20 +30,20 @@ pub struct SendAsRow {
     pub from: String,
 }
 
-/// The From fields that accounts have submitted and still have no right to.
+/// Lists the From fields that accounts have submitted and still have no right to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListForeignFrom {}
 call!(ListForeignFrom, "send-as/missing", Vec<ForeignFromRow>);
 
-/// One such field.
+/// One row of [`ListForeignFrom`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ForeignFromRow {
     /// The first address of the account.
     pub address: String,
-    /// The address in the field, or the text of a field without one.
+    /// The address in the From field, or the text of the field if it contains no address.
     pub from: String,
     /// The IP address of the client.
     pub peer: String,
-    /// When it was seen, in milliseconds since 1970; renewed at most once a day.
+    /// When the field was seen, in milliseconds since 1970; updated at most once a day.
     pub seen_ms: u64,
 }

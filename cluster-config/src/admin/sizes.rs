@@ -1,4 +1,4 @@
-//! What accounts hold: bytes, messages and mailboxes.
+//! Account usage: bytes, messages and mailboxes.
 
 use serde::{Deserialize, Serialize};
 
@@ -7,12 +7,12 @@ use super::{AccountRow, Call, Done};
 /// Looks an account up by any of its addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindAccount {
-    /// An address of it.
+    /// Any address of the account.
     pub address: String,
 }
 call!(FindAccount, "account/find", AccountRow);
 
-/// Asks what some accounts of one group hold. The reply leaves out those that the group does not have.
+/// Gets the usage of some accounts of one group. The reply omits accounts that are not in the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetUsage {
     /// The mail group.
@@ -22,24 +22,24 @@ pub struct GetUsage {
 }
 call!(GetUsage, "account/usage", Vec<(u64, UsageRow)>);
 
-/// What one account holds.
+/// The usage of one account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UsageRow {
-    /// Bytes of its messages, as the quota counts them.
+    /// Bytes of the account's messages, as the quota counts them.
     pub used_bytes: u64,
-    /// Messages in all its mailboxes.
+    /// Messages in all the account's mailboxes.
     pub messages: u64,
-    /// The quota in force, its own or the policy's; `None` for no limit.
+    /// The effective quota, either the account's own or the policy's default; `None` for no limit.
     pub limit_bytes: Option<u64>,
-    /// Bytes of the deleted messages that undelete keeps, apart from the quota; absent below level 9.
+    /// Bytes of deleted messages retained for undelete, which the quota does not count; absent below level 9.
     #[serde(default)]
     pub deleted_bytes: Option<u64>,
-    /// How many messages that are.
+    /// The number of those messages.
     #[serde(default)]
     pub deleted_messages: Option<u64>,
 }
 
-/// All mailboxes of an account by name, INBOX first.
+/// Lists all mailboxes of an account by name, INBOX first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListMailboxes {
     /// An address of the account.
@@ -47,41 +47,41 @@ pub struct ListMailboxes {
 }
 call!(ListMailboxes, "mailbox/list", Vec<MailboxRow>);
 
-/// Chooses the mailbox of a special use (RFC 6154).
+/// Assigns a special use (RFC 6154) to a mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ChooseUse {
+pub struct SetSpecialUse {
     /// An address of the account.
     pub address: String,
     /// The use, as in `\Sent`.
     pub special_use: String,
-    /// The whole name of the mailbox; `None` lets the names decide.
+    /// The full name of the mailbox; `None` selects the mailbox automatically by its name.
     pub mailbox: Option<String>,
 }
-call!(change ChooseUse, "mailbox/use", Done);
+call!(change SetSpecialUse, "mailbox/use", Done);
 
 /// One mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MailboxRow {
-    /// Its id in the account.
+    /// The mailbox's id in the account.
     pub mailbox: u64,
-    /// Its whole name, with `/` between levels.
+    /// The mailbox's full name, with `/` between levels.
     pub name: String,
-    /// Its first special use (RFC 6154), as in `\Sent`.
+    /// The mailbox's first special use (RFC 6154), as in `\Sent`.
     pub special_use: Option<String>,
-    /// All its special uses. Older nodes leave this out.
+    /// All special uses of the mailbox. Absent from an older node.
     #[serde(default)]
     pub special_uses: Vec<String>,
-    /// Messages in it.
+    /// The number of messages in the mailbox.
     pub messages: u32,
     /// Messages without `\Seen`.
     pub unseen: u32,
     /// Messages with `\Deleted`. They count for the quota until they are expunged.
     pub deleted: u32,
-    /// Bytes of its messages.
+    /// The total size of the mailbox's messages, in bytes.
     pub bytes: u64,
-    /// Whether the account subscribes to it. Many mail programs hide the others.
+    /// Whether the account subscribes to the mailbox. Many mail clients hide unsubscribed mailboxes.
     pub is_subscribed: bool,
-    /// When it goes by itself, in milliseconds since 1970, if a restore has put it beside the others.
+    /// When the mailbox expires, in milliseconds since 1970, if a restore created it as a separate folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expires_ms: Option<u64>,
 }

@@ -1,26 +1,26 @@
-//! Levels, by which a cluster goes from one release to the next, and the restart that has a node run the program that is
-//! installed. Every release knows all levels from 0 up to its own last one.
+//! Calls for upgrades: the levels that take a cluster from one release to the next, and the restart that makes a node run the
+//! installed release. Every release supports all levels from 0 up to its own highest level.
 
 use mail_model::{Level, LevelMark};
 use serde::{Deserialize, Serialize};
 
 use super::{Call, Done};
 
-/// Asks the directory which level the cluster may use, which ones its nodes know, and how far its groups are.
+/// Gets the allowed level, the level that each node supports, and each group's current level from the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetUpgrade {}
 call!(GetUpgrade, "upgrade", UpgradeReport);
 
-/// See [`GetUpgrade`].
+/// The reply to [`GetUpgrade`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UpgradeReport {
-    /// The level that groups may take up. Only [`RaiseLevel`] raises it, and nothing lowers it.
+    /// The level that groups may adopt. Only [`RaiseLevel`] raises this level, and nothing lowers it.
     pub allowed: LevelRow,
-    /// Every node, as it announced itself when it last started.
-    pub nodes: Vec<AnnouncedRow>,
+    /// Every node, with the version and level that it reported at its last start.
+    pub nodes: Vec<NodeVersionRow>,
     /// Every group, the system group first.
     pub groups: Vec<GroupLevelRow>,
-    /// The level after the allowed one, if the program that answers knows it.
+    /// The level after the allowed level, if the responding node supports it.
     #[serde(default)]
     pub next: Option<NextLevelRow>,
 }
@@ -28,9 +28,9 @@ pub struct UpgradeReport {
 /// A level with the release that it needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LevelRow {
-    /// Its number.
+    /// The level's number.
     pub level: u32,
-    /// The first release that knows it; absent for level 0.
+    /// The first release that supports the level; absent for level 0.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub program: Option<String>,
 }
@@ -39,66 +39,66 @@ impl From<LevelMark> for LevelRow {
     fn from(mark: LevelMark) -> Self {
         Self {
             level: mark.level.0,
-            program: Some(mark.program).filter(|program| !program.is_empty()),
+            program: Some(mark.release).filter(|program| !program.is_empty()),
         }
     }
 }
 
-/// What a node announced.
+/// The version and level that a node reported.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct AnnouncedRow {
+pub struct NodeVersionRow {
     /// Name of the node.
     pub node: String,
-    /// The highest level that it knows; absent for a node that has not announced any.
+    /// The highest level that the node supports; absent if the node has not reported a level.
     #[serde(default)]
     pub knows: Option<u32>,
-    /// Version of its program; absent like `knows`.
+    /// The release that the node runs; absent whenever `knows` is absent.
     #[serde(default)]
     pub program: Option<String>,
 }
 
-/// The level that a group has taken up.
+/// The current level of a group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GroupLevelRow {
     /// The group.
     pub group: u32,
-    /// Its level.
+    /// The level that the group has adopted.
     pub level: u32,
 }
 
 /// A level that the cluster may not use yet.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NextLevelRow {
-    /// Its number.
+    /// The level's number.
     pub level: u32,
-    /// The first release that knows it.
+    /// The first release that supports the level.
     pub program: String,
-    /// What it changes: the end of a sentence that begins with "it brings".
+    /// What the level changes, phrased as the end of a sentence that begins with "it brings".
     pub brings: String,
 }
 
 impl NextLevelRow {
-    /// What this program can say of a level; `None` for one that is newer than it.
+    /// Describes a level. Returns `None` if the level is newer than this release.
     #[must_use]
-    pub fn of(level: Level) -> Option<Self> {
+    pub fn for_level(level: Level) -> Option<Self> {
         let info = level.info()?;
         Some(Self {
             level: level.0,
-            program: info.program.to_owned(),
-            brings: info.brings.to_owned(),
+            program: info.release.to_owned(),
+            brings: info.summary.to_owned(),
         })
     }
 }
 
-/// Lets the groups of the cluster take up the next level. Older programs cannot run in the cluster after that.
+/// Allows the groups to adopt the next level. Older releases cannot run in the cluster after that.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RaiseLevel {
-    /// The level after the allowed one.
+    /// The level to allow, which follows the currently allowed level.
     pub to: u32,
 }
 call!(change RaiseLevel, "upgrade/raise", Done);
 
-/// Has the node that is asked stop in order. systemd then starts the program that is installed.
+/// Shuts the called node down gracefully. systemd then starts the installed release.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RestartNode {}
 call!(change RestartNode, "node/restart", Done);

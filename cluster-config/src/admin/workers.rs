@@ -1,28 +1,28 @@
-//! How the background workers of a node are.
+//! The status of a node's background workers.
 
 use serde::{Deserialize, Serialize};
 
 /// One background worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkerRow {
-    /// What it does, such as `queue`.
+    /// The worker's name, such as `queue`.
     pub name: String,
-    /// How it is.
+    /// The worker's state.
     pub state: WorkerState,
-    /// How often it has panicked since the node started.
+    /// How often the worker has panicked since the node started.
     pub panics: u64,
     /// The message of the last panic.
     pub last_panic: Option<String>,
 }
 
-/// How a worker is.
+/// The state of a worker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum WorkerState {
-    /// It works, or waits for work.
+    /// The worker is working or idle.
     Running,
-    /// It has panicked within the last minutes.
+    /// The worker has panicked in the last few minutes.
     Failing,
-    /// Its work is done for good.
+    /// The worker has finished and will not run again.
     Done,
 }

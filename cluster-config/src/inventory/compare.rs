@@ -2,21 +2,21 @@
 
 use std::path::PathBuf;
 
-use super::{Inventory, NodeEntry, Reach, ShelfEntry};
-use crate::{ClusterConfig, ListenAt, Listener, NodeConfig, ShelfDir};
+use super::{Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
+use crate::{ClusterConfig, Listener, ListenerBinding, NodeConfig, ShelfDir};
 
 impl Inventory {
-    /// Where a cluster file differs, one line each, with what to do.
+    /// Lists the differences from a cluster file, one line each, with the fix.
     #[must_use]
     pub fn differences(&self, config: &ClusterConfig) -> Vec<String> {
         let mut lines = Vec::new();
         for node in &config.nodes {
             let name = node.name.as_str();
-            match (self.node(name), self.former(name)) {
+            match (self.node(name), self.removed_node(name)) {
                 (Some(entry), _) => lines.extend(entry.differences(node)),
                 (None, Some(former)) => {
-                    let how = if former.is_refused { "refused" } else { "removed" };
-                    lines.push(format!("node {name} was {how}: take it out of the file, or run holdfast node add {name} for a new machine"));
+                    let verb = if former.is_refused { "refused" } else { "removed" };
+                    lines.push(format!("node {name} was {verb}: take it out of the file, or run holdfast node add {name} for a new machine"));
                 }
                 (None, None) => lines.push(format!(
                     "node {name} is only in the file: holdfast node add {name} adds it"
@@ -24,27 +24,32 @@ impl Inventory {
             }
         }
         for NodeEntry { name, reach, .. } in self.nodes.iter().filter(|node| config.node(&node.name).is_none()) {
-            let at = reach.as_ref().map(|reach| format!(" at {reach}")).unwrap_or_default();
+            let location = reach.as_ref().map(|reach| format!(" at {reach}")).unwrap_or_default();
             lines.push(format!(
-                "node {name}{at} is only in the cluster: write it into the file"
+                "node {name}{location} is missing from the cluster file: add it there"
             ));
         }
         lines
     }
 
-    /// The cluster file without removed nodes, and with the nodes and shelves that it lacks. These have no paths: the result is
-    /// only good for calling nodes.
+    /// Returns the cluster file without removed nodes, and with the nodes and shelves that the file lacks. The added nodes and
+    /// shelves have no paths, so the result can only be used for calling nodes.
     #[must_use]
-    pub fn complete(&self, config: &ClusterConfig) -> ClusterConfig {
+    pub fn complete_config(&self, config: &ClusterConfig) -> ClusterConfig {
         let mut config = config.clone();
-        config.nodes.retain(|node| self.former(node.name.as_str()).is_none());
+        config
+            .nodes
+            .retain(|node| self.removed_node(node.name.as_str()).is_none());
         for entry in &self.nodes {
             if config.node(&entry.name).is_none() {
                 config.nodes.extend(entry.as_config());
             }
             if let Some(node) = config.nodes.iter_mut().find(|node| node.name.as_str() == entry.name) {
-                let lacking: Vec<_> = entry.lacking_in(node).filter_map(ShelfEntry::as_config).collect();
-                node.shelves.extend(lacking);
+                let missing: Vec<_> = entry
+                    .shelves_missing_from(node)
+                    .filter_map(ShelfEntry::as_config)
+                    .collect();
+                node.shelves.extend(missing);
             }
         }
         config
@@ -52,64 +57,64 @@ impl Inventory {
 }
 
 impl NodeEntry {
-    /// Where the node's table in a cluster file differs, one line each.
+    /// Lists the differences from the node's table in a cluster file, one line each.
     #[must_use]
     pub fn differences(&self, config: &NodeConfig) -> Vec<String> {
-        let (name, written, mut lines) = (&self.name, Reach::of(config), Vec::new());
+        let (name, configured, mut lines) = (&self.name, NodeEndpoint::from_config(config), Vec::new());
         if config.id.is_some_and(|id| id != self.id) {
             lines.push(format!("node {name} has the id {} in the cluster", self.id));
         }
-        if let Some(reach) = self.reach.as_ref().filter(|reach| **reach != written) {
+        if let Some(reach) = self.reach.as_ref().filter(|reach| **reach != configured) {
             lines.push(format!(
-                "node {name} is at {reach} in the cluster, and at {written} in the file"
+                "node {name} is at {reach} in the cluster, and at {configured} in the file"
             ));
         }
         for dir in &config.shelves {
-            let place = format!("{name}/{}", dir.name);
+            let shelf_name = format!("{name}/{}", dir.name);
             let Some(shelf) = self.shelf(dir.name.as_str()) else {
                 lines.push(format!(
-                    "shelf {place} is only in the file: take it out, or run holdfast shelf add {place}"
+                    "shelf {shelf_name} is only in the file: take it out, or run holdfast shelf add {shelf_name}"
                 ));
                 continue;
             };
-            let mut written = ShelfEntry::of(shelf.id, dir);
+            let mut configured = ShelfEntry::from_config(shelf.id, dir);
             if self.reach.is_none() {
-                // A founding plan has no weights. The node enters them together with its address.
-                written.weight = shelf.weight;
+                // A bootstrap plan has no weights. The node registers its weights together with its address.
+                configured.weight = shelf.weight;
             }
-            if written != *shelf {
-                lines.push(format!("shelf {place} has {} in the cluster, and {} in the file: holdfast shelf add {place} takes that over", shelf.traits(), written.traits()));
+            if configured != *shelf {
+                lines.push(format!("shelf {shelf_name} has {} in the cluster, and {} in the file: holdfast shelf add {shelf_name} applies the file's values", shelf.describe_attributes(), configured.describe_attributes()));
             }
         }
-        for shelf in self.lacking_in(config) {
+        for shelf in self.shelves_missing_from(config) {
             lines.push(format!(
-                "shelf {name}/{} is only in the cluster: write it into the file",
+                "shelf {name}/{} is missing from the cluster file: add it there",
                 shelf.name
             ));
         }
         lines
     }
 
-    fn lacking_in(&self, config: &NodeConfig) -> impl Iterator<Item = &ShelfEntry> {
+    fn shelves_missing_from(&self, config: &NodeConfig) -> impl Iterator<Item = &ShelfEntry> {
         self.shelves
             .iter()
             .filter(|shelf| config.shelves.iter().all(|dir| dir.name.as_str() != shelf.name))
     }
 
     fn as_config(&self) -> Option<NodeConfig> {
-        let reach = self.reach.as_ref()?;
-        let admin = reach
+        let endpoint = self.reach.as_ref()?;
+        let admin = endpoint
             .admin_port
-            .map(|port| (Listener::Admin, ListenAt { bind: Vec::new(), port }));
+            .map(|port| (Listener::Admin, ListenerBinding { bind: Vec::new(), port }));
         Some(NodeConfig {
             name: self.name.parse().ok()?,
             id: Some(self.id),
-            host: reach.host.clone(),
+            host: endpoint.host.clone(),
             public_addresses: Vec::new(),
             sender: None,
             state_dir: PathBuf::new(),
             lmtp_socket: None,
-            base_port: reach
+            base_port: endpoint
                 .admin_port
                 .map_or(0, |port| port.saturating_sub(Listener::Admin.standard_port())),
             listeners: admin.into_iter().collect(),
@@ -119,9 +124,9 @@ impl NodeEntry {
 }
 
 impl ShelfEntry {
-    /// Its weight and labels, in words.
+    /// Formats the shelf's weight and labels.
     #[must_use]
-    pub fn traits(&self) -> String {
+    pub fn describe_attributes(&self) -> String {
         let labels = [
             ("rack", &self.labels.rack),
             ("enclosure", &self.labels.enclosure),

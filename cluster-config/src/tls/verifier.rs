@@ -1,9 +1,10 @@
-//! Verifies the certificates of a node: the CA has signed the first, and each key the next.
+//! Verifies a node's certificate chain: the CA signed the first certificate, and each key signed the next.
 //!
-//! Invariant: dates count only for an admission that the cluster has not seen. So neither a long pause nor a wrong clock
-//! separates nodes that know each other.
+//! Invariant: validity dates are checked only for an admission (a CA-issued node certificate) that the cluster has not seen yet.
+//! Neither long downtime nor a wrong clock can therefore partition nodes that know each other.
 //!
-//! A former key passes here, so that its holder can be told why it is refused. [`KnownKeys::counts`] follows each handshake.
+//! A superseded key passes this check, so that the node can tell the key's holder why the key is rejected. [`KnownKeys::accepts`]
+//! is called after each handshake.
 
 use std::slice::from_ref;
 use std::sync::Arc;
@@ -16,37 +17,38 @@ use rustls::{CertificateError, DigitallySignedStruct, DistinguishedName, Error, 
 
 use crate::keys::{KnownKeys, Lineage};
 
-/// Follows a lineage back, and leaves the rest to the verifier of the CA.
+/// Verifies a node's chain of renewed keys (its lineage), and delegates everything else to the CA's verifier.
 #[derive(Debug)]
 pub(super) struct Verifier<V: ?Sized> {
-    pub(super) known: KnownKeys,
+    pub(super) known_keys: KnownKeys,
     pub(super) authority: Arc<V>,
 }
 
 impl<V: ?Sized> Verifier<V> {
-    /// `by_authority` verifies the certificate of the CA for a time. It comes first, since a stranger can make a long lineage.
+    /// `verify_with_ca` verifies the CA-issued certificate at a given time. It runs first, because an unauthenticated client can
+    /// send a long lineage.
     fn verify<T>(
         &self,
         chain: &[CertificateDer<'_>],
         now: UnixTime,
-        by_authority: impl FnOnce(&CertificateDer<'_>, UnixTime) -> Result<T, Error>,
+        verify_with_ca: impl FnOnce(&CertificateDer<'_>, UnixTime) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let Some(lineage) = Lineage::of(chain) else {
-            return by_authority(chain.first().ok_or(Error::NoCertificatesPresented)?, now);
+        let Some(lineage) = Lineage::from_chain(chain) else {
+            return verify_with_ca(chain.first().ok_or(Error::NoCertificatesPresented)?, now);
         };
-        let at = match self.known.has_admitted(&lineage) {
+        let validation_time = match self.known_keys.has_admitted(&lineage) {
             true => UnixTime::since_unix_epoch(Duration::from_secs(lineage.admitted_s())),
             false => now,
         };
-        let verified = by_authority(&chain[lineage.renewals() as usize], at)?;
-        if !lineage.is_unbroken() {
+        let verified = verify_with_ca(&chain[lineage.renewals() as usize], validation_time)?;
+        if !lineage.has_valid_signatures() {
             return Err(CertificateError::BadSignature.into());
         }
         Ok(verified)
     }
 }
 
-/// The methods that both directions leave to the verifier of the CA.
+/// The methods that the client and server verifiers both delegate to the CA's verifier.
 macro_rules! signatures_as_usual {
     () => {
         fn verify_tls12_signature(
@@ -78,15 +80,20 @@ macro_rules! signatures_as_usual {
 impl ServerCertVerifier for Verifier<dyn ServerCertVerifier> {
     fn verify_server_cert(
         &self,
-        first: &CertificateDer<'_>,
-        rest: &[CertificateDer<'_>],
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
         name: &ServerName<'_>,
         _ocsp: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        self.verify(&[from_ref(first), rest].concat(), now, |admission, at| {
-            self.authority.verify_server_cert(admission, &[], name, &[], at)
-        })
+        self.verify(
+            &[from_ref(end_entity), intermediates].concat(),
+            now,
+            |admission, validation_time| {
+                self.authority
+                    .verify_server_cert(admission, &[], name, &[], validation_time)
+            },
+        )
     }
 
     signatures_as_usual!();
@@ -99,13 +106,15 @@ impl ClientCertVerifier for Verifier<dyn ClientCertVerifier> {
 
     fn verify_client_cert(
         &self,
-        first: &CertificateDer<'_>,
-        rest: &[CertificateDer<'_>],
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<ClientCertVerified, Error> {
-        self.verify(&[from_ref(first), rest].concat(), now, |admission, at| {
-            self.authority.verify_client_cert(admission, &[], at)
-        })
+        self.verify(
+            &[from_ref(end_entity), intermediates].concat(),
+            now,
+            |admission, validation_time| self.authority.verify_client_cert(admission, &[], validation_time),
+        )
     }
 
     signatures_as_usual!();

@@ -1,4 +1,4 @@
-//! The checks of how clients find the nodes: the zone, public addresses and floating addresses.
+//! Checks how clients find the nodes: the zone, public addresses and floating addresses.
 
 use std::net::IpAddr;
 
@@ -7,7 +7,7 @@ use toml::Spanned;
 
 use super::{Report, service_name};
 use crate::config::{NodeConfig, ServiceConfig};
-use crate::dns::is_inside;
+use crate::dns::is_within_zone;
 use crate::file::{NodeTable, ServiceTable};
 use crate::limits::{PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX};
 use crate::listener::Listener;
@@ -27,7 +27,7 @@ pub(super) fn zone(report: &mut Report<'_>, table: &ServiceTable) -> Option<Doma
     Some(zone)
 }
 
-/// A list of addresses that clients connect to.
+/// Validates a list of addresses that clients connect to.
 pub(super) fn addresses(
     report: &mut Report<'_>,
     key: &str,
@@ -41,7 +41,7 @@ pub(super) fn addresses(
         };
         let address = address.to_canonical();
         let what = if address.is_unspecified() || address.is_multicast() {
-            format!("nobody can connect to {address}")
+            format!("clients cannot connect to {address}")
         } else if addresses.contains(&address) {
             format!("{address} is listed twice")
         } else if addresses.len() == PUBLIC_ADDRESSES_MAX {
@@ -55,11 +55,11 @@ pub(super) fn addresses(
     addresses
 }
 
-/// Checks a node against the service. Without a zone, the node has no listener for the DNS.
+/// Checks a node against the service settings. Removes the node's DNS listener if the service has no zone.
 pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &NodeTable, node: &mut NodeConfig) {
-    let key = |rest: &str| format!("node {}: {rest}", table.name.get_ref());
+    let key = |suffix: &str| format!("node {}: {suffix}", table.name.get_ref());
     match &service.zone {
-        Some(zone) if is_inside(&node.host, zone) => {
+        Some(zone) if is_within_zone(&node.host, zone) => {
             let what =
                 format!("it is inside the zone {zone}, which answers only after the nodes have found each other");
             let advice = "use a name outside that zone, or an address";
@@ -67,10 +67,15 @@ pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &No
         }
         Some(_) => {}
         None => {
-            let written = table.listeners.get(Listener::Dns.name());
-            if let (Some(_), Some(written)) = (node.listeners.remove(&Listener::Dns), written) {
+            let dns_table = table.listeners.get(Listener::Dns.name());
+            if let (Some(_), Some(dns_table)) = (node.listeners.remove(&Listener::Dns), dns_table) {
                 let advice = "add zone to [service], or leave this out";
-                report.add(Some(written.span()), &key("listeners: dns"), "there is no zone", advice);
+                report.add(
+                    Some(dns_table.span()),
+                    &key("listeners: dns"),
+                    "there is no zone",
+                    advice,
+                );
             }
         }
     }
@@ -86,14 +91,21 @@ pub(super) fn check(report: &mut Report<'_>, service: &ServiceConfig, table: &No
         }
         let covers = |bound: &IpAddr| bound.is_unspecified() && bound.is_ipv4() == floating.is_ipv4();
         let mut listeners = node.listeners.iter();
-        let deaf = listeners.find(|(listener, at)| MailRole::of(**listener).is_some() && !at.bind.iter().any(covers));
-        if let Some((listener, _)) = deaf {
+        let not_listening = listeners.find(|(listener, binding)| {
+            MailRole::for_listener(**listener).is_some() && !binding.bind.iter().any(covers)
+        });
+        if let Some((listener, _)) = not_listening {
             let what = format!(
                 "{} would not listen at the floating address {floating}",
                 listener.name()
             );
-            let all = if floating.is_ipv4() { "0.0.0.0" } else { "::" };
-            report.add(Some(table.name.span()), &key("bind"), what, format!("add \"{all}\""));
+            let wildcard = if floating.is_ipv4() { "0.0.0.0" } else { "::" };
+            report.add(
+                Some(table.name.span()),
+                &key("bind"),
+                what,
+                format!("add \"{wildcard}\""),
+            );
         }
     }
 }

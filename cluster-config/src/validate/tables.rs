@@ -1,6 +1,7 @@
-//! From the text of a cluster file to its tables: syntax, unknown and missing keys, and values of the wrong type.
+//! Parses the text of a cluster file into tables. Reports syntax errors, unknown and missing keys, and values of the wrong type.
 //!
-//! serde stops at the first wrong key. To find the others, this takes that key out and reads the rest again.
+//! serde stops at the first invalid key. To find further invalid keys, this module removes that key and deserializes the
+//! remaining document again.
 
 use std::ops::Range;
 
@@ -10,68 +11,71 @@ use toml::de::{DeTable, DeValue, Deserializer, Error};
 
 use super::Report;
 use crate::file::ClusterFile;
-use crate::limits::WRONG_KEYS_MAX;
+use crate::limits::INVALID_KEYS_MAX;
 use crate::settings::line_of;
-use crate::text::lookalike;
+use crate::text::describe_lookalike;
 
 type Span = Range<usize>;
 
-/// The tables, unless something is reported.
+/// Returns the tables, or `None` if a problem was reported.
 pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     let parsed = DeTable::parse(report.text);
-    let mut root = parsed.inspect_err(|error| syntax(report, error)).ok()?;
-    // Tables that something was taken out of. A key that they lack was misspelled or wrong, and is reported already.
-    let mut reduced = Vec::new();
-    for _ in 0..WRONG_KEYS_MAX {
+    let mut root = parsed.inspect_err(|error| report_syntax_error(report, error)).ok()?;
+    // Spans of the tables from which an entry was removed. A key missing from such a table was misspelled or invalid, and has
+    // already been reported.
+    let mut reduced_tables = Vec::new();
+    for _ in 0..INVALID_KEYS_MAX {
         let error = match ClusterFile::deserialize(Deserializer::from(root.clone())) {
-            Ok(tables) => return reduced.is_empty().then_some(tables),
+            Ok(tables) => return reduced_tables.is_empty().then_some(tables),
             Err(error) => error,
         };
-        let whole = root.span();
-        let wrong = error.span().unwrap_or(whole.clone());
-        if !(reduced.contains(&wrong) && error.message().starts_with("missing field")) {
-            add(report, &error);
+        let root_span = root.span();
+        let invalid = error.span().unwrap_or(root_span.clone());
+        if !(reduced_tables.contains(&invalid) && error.message().starts_with("missing field")) {
+            report_parse_error(report, &error);
         }
-        reduced.push(take_from_table(root.get_mut(), whole, &wrong)?);
+        reduced_tables.push(remove_from_table(root.get_mut(), root_span, &invalid)?);
     }
     None
 }
 
-/// Takes out the innermost key or value at `wrong`. Returns the place of the table or array that had it.
-fn take_from_table(table: &mut DeTable<'_>, own: Span, wrong: &Span) -> Option<Span> {
-    let inner = table.iter_mut().find_map(|(_, value)| take_from_value(value, wrong));
+/// Removes the innermost key or value at the span `invalid`. Returns the span of the table or array that contained it.
+fn remove_from_table(table: &mut DeTable<'_>, table_span: Span, invalid: &Span) -> Option<Span> {
+    let inner = table
+        .iter_mut()
+        .find_map(|(_, value)| remove_from_value(value, invalid));
     inner.or_else(|| {
         let mut entries = table.iter();
-        let (key, _) = entries.find(|(key, value)| key.span() == *wrong || value.span() == *wrong)?;
+        let (key, _) = entries.find(|(key, value)| key.span() == *invalid || value.span() == *invalid)?;
         let key = key.clone();
-        table.remove(&key).map(|_| own)
+        table.remove(&key).map(|_| table_span)
     })
 }
 
-fn take_from_value(value: &mut Spanned<DeValue<'_>>, wrong: &Span) -> Option<Span> {
-    let own = value.span();
+fn remove_from_value(value: &mut Spanned<DeValue<'_>>, invalid: &Span) -> Option<Span> {
+    let value_span = value.span();
     match value.get_mut() {
-        DeValue::Table(table) => take_from_table(table, own, wrong),
+        DeValue::Table(table) => remove_from_table(table, value_span, invalid),
         DeValue::Array(items) => {
-            let inner = items.iter_mut().find_map(|item| take_from_value(item, wrong));
+            let inner = items.iter_mut().find_map(|item| remove_from_value(item, invalid));
             inner.or_else(|| {
-                let before = items.len();
-                *items = items.iter().filter(|item| item.span() != *wrong).cloned().collect();
-                (items.len() < before).then_some(own)
+                let original_len = items.len();
+                *items = items.iter().filter(|item| item.span() != *invalid).cloned().collect();
+                (items.len() < original_len).then_some(value_span)
             })
         }
         _ => None,
     }
 }
 
-/// Reports a text that is no TOML. If a word processor or a web page has changed characters, that is the cause to name.
-fn syntax(report: &mut Report<'_>, error: &Error) {
-    let at = error.span().map(|span| line_of(report.text, span.start));
+/// Reports a TOML syntax error. If a word processor or a web page has replaced characters, names that as the cause.
+fn report_syntax_error(report: &mut Report<'_>, error: &Error) {
+    let error_line = error.span().map(|span| line_of(report.text, span.start));
     let lines = report.text.lines().zip(1..);
-    let odd = lines.filter_map(|(line, number)| Some((number, lookalike(line.split('#').next()?)?)));
-    let (here, others): (Vec<_>, Vec<_>) = odd.partition(|(number, _)| Some(*number) == at);
-    let Some((_, name)) = here.first() else {
-        return add(report, error);
+    let lookalikes = lines.filter_map(|(line, number)| Some((number, describe_lookalike(line.split('#').next()?)?)));
+    let (on_error_line, others): (Vec<_>, Vec<_>) = lookalikes.partition(|(number, _)| Some(*number) == error_line);
+    let Some((_, name)) = on_error_line.first() else {
+        return report_parse_error(report, error);
     };
     let mut advice = "type it again with plain spaces, hyphens and quotation marks (\")".to_owned();
     if !others.is_empty() {
@@ -81,16 +85,16 @@ fn syntax(report: &mut Report<'_>, error: &Error) {
     report.add(error.span(), "", format!("this line has {name}"), advice);
 }
 
-fn add(report: &mut Report<'_>, error: &Error) {
+fn report_parse_error(report: &mut Report<'_>, error: &Error) {
     let advice = format!("{} has every key", crate::page("docs/admin/cluster-file.md"));
     let key = error
         .span()
         .map(|span| key_at(report.text, span.start))
         .unwrap_or_default();
-    report.add(error.span(), &key, in_words(error.message().trim_end()), advice);
+    report.add(error.span(), &key, simplify_message(error.message().trim_end()), advice);
 }
 
-/// The table and key that stand at a byte of a file that cannot be read as a whole.
+/// Finds the table and key at a byte offset of a file that cannot be parsed.
 fn key_at(text: &str, byte: usize) -> String {
     let mut table = "";
     for (number, line) in text.lines().enumerate() {
@@ -112,14 +116,14 @@ fn key_at(text: &str, byte: usize) -> String {
     String::new()
 }
 
-/// What the reader of TOML says, without the names of our types.
-fn in_words(message: &str) -> String {
+/// Rewrites the TOML parser's message without the names of our types.
+fn simplify_message(message: &str) -> String {
     let numbers = ["expected u16", "expected u32", "expected u64", "expected usize"];
-    let words = numbers.iter().fold(message.to_owned(), |text, number| {
+    let simplified = numbers.iter().fold(message.to_owned(), |text, number| {
         text.replace(number, "expected a whole number")
     });
-    let words = words.replace("expected struct ", "expected the table ");
+    let simplified = simplified.replace("expected struct ", "expected the table ");
     ["Table", "File"]
         .iter()
-        .fold(words, |text, ours| text.replace(ours, ""))
+        .fold(simplified, |text, type_suffix| text.replace(type_suffix, ""))
 }

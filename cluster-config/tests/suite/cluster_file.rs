@@ -1,8 +1,10 @@
-//! The cluster file: what a right one means, and what each wrong one is told.
+//! Tests of the cluster file: the meaning of valid files, and the errors for invalid ones.
 
 use std::path::Path;
 
-use cluster_config::limits::{DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_BYTES_LOW};
+use cluster_config::limits::{
+    DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_SIZE_LIMIT_MIN_BYTES,
+};
 use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, MailRole, Problem};
 use mail_model::limits::MESSAGE_BYTES_MAX;
 
@@ -56,7 +58,7 @@ pub(crate) fn problems(text: &str) -> Vec<Problem> {
 }
 
 #[test]
-fn a_right_file_means_what_it_says() {
+fn valid_file_is_parsed_with_expected_values() {
     let config = parse(TWO_NODES).unwrap();
     assert_eq!((config.groups, config.replication), (GROUPS_DEFAULT, 3));
     assert_eq!(config.limits.message_bytes_max, MESSAGE_BYTES_DEFAULT);
@@ -79,9 +81,11 @@ fn a_right_file_means_what_it_says() {
 
     let n1 = config.node("n1").unwrap();
     assert_eq!(n1.shelves[0].labels.enclosure.as_deref(), Some("sun"));
-    let off = Listener::ALL.into_iter().filter(|one| !n1.listeners.contains_key(one));
+    let disabled = Listener::ALL
+        .into_iter()
+        .filter(|listener| !n1.listeners.contains_key(listener));
     assert!(
-        off.eq([Listener::Http, Listener::Https, Listener::Dns]),
+        disabled.eq([Listener::Http, Listener::Https, Listener::Dns]),
         "an old file opens no new port"
     );
     let lmtp = &n1.listeners[&Listener::Lmtp];
@@ -111,10 +115,10 @@ fn a_right_file_means_what_it_says() {
 }
 
 #[test]
-fn a_role_is_announced_under_its_own_name_or_else_under_the_first() {
-    let with = |lines: &str| TWO_NODES.replacen("[service]", &format!("[service]\n{lines}"), 1);
+fn role_name_falls_back_to_the_first_service_name() {
+    let file_with = |lines: &str| TWO_NODES.replacen("[service]", &format!("[service]\n{lines}"), 1);
     let roles = "smtp_names = [\"SMTP.example.org.\", \"old.example.org\"]\npop_names = [\"old.example.org\"]";
-    let service = parse(&with(roles)).unwrap().service;
+    let service = parse(&file_with(roles)).unwrap().service;
     let announced = MailRole::ALL.map(|role| service.name_for(role).as_str());
     assert_eq!(announced, ["smtp.example.org", "mail.example.org", "old.example.org"]);
     let all = Vec::from_iter(service.all_names().iter().map(ToString::to_string));
@@ -123,17 +127,23 @@ fn a_role_is_announced_under_its_own_name_or_else_under_the_first() {
         ["mail", "imap", "smtp", "old"].map(|name| format!("{name}.example.org"))
     );
 
-    let wrong = problems(&with("imap_names = [\"Imap.example.org\"]\npop_names = [\"p op\"]"));
-    let wrong = Vec::from_iter(wrong.iter().map(|problem| format!("{}: {}", problem.key, problem.what)));
+    let errors = problems(&file_with(
+        "imap_names = [\"Imap.example.org\"]\npop_names = [\"p op\"]",
+    ));
+    let errors = Vec::from_iter(
+        errors
+            .iter()
+            .map(|problem| format!("{}: {}", problem.key, problem.description)),
+    );
     let expected = [
         "service: imap_names: imap.example.org is listed twice",
         "service: pop_names: \"p op\" is not a host name",
     ];
-    assert_eq!(wrong, expected);
+    assert_eq!(errors, expected);
 }
 
 #[test]
-fn only_a_zone_opens_the_port_of_the_dns() {
+fn dns_listener_requires_a_zone() {
     let port = |text: &str| {
         parse(text).unwrap().nodes[0]
             .listeners
@@ -148,7 +158,7 @@ fn only_a_zone_opens_the_port_of_the_dns() {
 }
 
 #[test]
-fn a_zone_or_an_address_that_cannot_work_is_refused() {
+fn invalid_zones_and_public_addresses_are_rejected() {
     let cases = [
         ("[service]", "zone = \"org\"", "org cannot be delegated"),
         (
@@ -177,7 +187,11 @@ fn a_zone_or_an_address_that_cannot_work_is_refused() {
             "floating_addresses = [\"192.0.2.9/24\"]",
             "invalid IP address",
         ),
-        ("[[node]]", "public_addresses = [\"::\"]", "nobody can connect to ::"),
+        (
+            "[[node]]",
+            "public_addresses = [\"::\"]",
+            "clients cannot connect to ::",
+        ),
         (
             "[[node]]",
             "public_addresses = [\"192.0.2.1\", \"::ffff:192.0.2.1\"]",
@@ -185,28 +199,28 @@ fn a_zone_or_an_address_that_cannot_work_is_refused() {
         ),
     ];
     for (table, line, expected) in cases {
-        let found = problems(&TWO_NODES.replacen(table, &format!("{table}\n{line}"), 1));
+        let errors = problems(&TWO_NODES.replacen(table, &format!("{table}\n{line}"), 1));
         assert!(
-            found.iter().any(|problem| problem.what.contains(expected)),
-            "{line}: {found:?}"
+            errors.iter().any(|problem| problem.description.contains(expected)),
+            "{line}: {errors:?}"
         );
     }
 }
 
 #[test]
-fn the_largest_message_that_may_be_allowed_is_the_largest_that_can_be_stored() {
+fn message_size_limit_is_capped_at_the_storage_maximum() {
     let allow = |bytes: u64| parse(&format!("{TWO_NODES}\n[limits]\nmessage_bytes_max = {bytes}\n"));
     let config = allow(MESSAGE_BYTES_MAX).unwrap();
     assert_eq!(config.limits.message_bytes_max, MESSAGE_BYTES_MAX);
     assert!(allow(MESSAGE_BYTES_MAX + 1).is_err());
     let page = include_str!("../../../docs/admin/cluster-file.md");
-    let (low, high) = (MESSAGE_BYTES_LOW >> 20, MESSAGE_BYTES_MAX >> 20);
+    let (low, high) = (MESSAGE_SIZE_LIMIT_MIN_BYTES >> 20, MESSAGE_BYTES_MAX >> 20);
     assert!(page.contains(&format!("largest message, in bytes, {low} MiB to {high} MiB")));
 }
 
 #[test]
-fn every_mistake_is_found_where_it_is() {
-    // (in the file, instead of it, line, part of the message)
+fn each_error_is_reported_at_its_line() {
+    // (original text, replacement, line, part of the message)
     let cases: &[(&str, &str, usize, &str)] = &[
         (
             "name = \"example\"",
@@ -236,7 +250,7 @@ fn every_mistake_is_found_where_it_is() {
             "name = \"example\"",
             "name = \"a\"\nreplication = 5",
             3,
-            "5 replicas are not offered; choose 1 or 3",
+            "5 replicas are not supported; choose 1 or 3",
         ),
         (
             "name = \"example\"",
@@ -262,7 +276,7 @@ fn every_mistake_is_found_where_it_is() {
             "\"mail.example.org\", ",
             "\"x.node.holdfast\", ",
             5,
-            "names that end with .holdfast are those of nodes",
+            "names that end with .holdfast are reserved for nodes",
         ),
         (
             "\"mail.example.org\", ",
@@ -292,13 +306,13 @@ fn every_mistake_is_found_where_it_is() {
             "names =",
             "lmtp_from = [\"0.0.0.0/0\"]\nnames =",
             5,
-            "match everyone; name the networks that you mean",
+            "match everyone; list only the networks that need access",
         ),
         (
             "names =",
             "proxy_from = [\"0.0.0.0/0\"]\nnames =",
             5,
-            "match everyone; name the networks that you mean",
+            "match everyone; list only the networks that need access",
         ),
         (
             "names =",
@@ -360,7 +374,7 @@ fn every_mistake_is_found_where_it_is() {
             "host = \"n1.example.org\"",
             "host = \"0.0.0.0\"",
             9,
-            "nobody can reach 0.0.0.0",
+            "0.0.0.0 is not a reachable address",
         ),
         (
             "host = \"n1.example.org\"",
@@ -396,7 +410,7 @@ fn every_mistake_is_found_where_it_is() {
             "pop3 =",
             "pop4 =",
             29,
-            "there is no listener pop4; known are smtp, lmtp",
+            "there is no listener pop4; valid listeners are smtp, lmtp",
         ),
         (
             "{ port = 2525 }",
@@ -408,7 +422,7 @@ fn every_mistake_is_found_where_it_is() {
             "{ port = 2525 }",
             "{ port = 587 }",
             22,
-            "port 587 is also that of smtp on node n2",
+            "port 587 is also used by smtp on node n2",
         ),
         ("{ port = 2525 }", "{ prot = 587 }", 30, "unknown field `prot`"),
         (
@@ -436,7 +450,7 @@ fn every_mistake_is_found_where_it_is() {
             "path = \"/srv/sun1\"",
             "path = \"/srv/sun0\"",
             19,
-            "/srv/sun0 is also that of node n1: shelf sun0: path",
+            "/srv/sun0 is also used by node n1: shelf sun0: path",
         ),
         (
             "path = \"/srv/sun1\"",
@@ -473,7 +487,7 @@ fn every_mistake_is_found_where_it_is() {
             "host = \"n1.example.org\"",
             "host = \"a.node.holdfast\"",
             9,
-            "are in certificates only",
+            "are reserved for certificates",
         ),
         (
             "name = \"example\"",
@@ -494,19 +508,19 @@ fn every_mistake_is_found_where_it_is() {
             "/etc/holdfast/state belongs to n2",
         ),
     ];
-    for (there, instead, line, message) in cases {
-        assert!(TWO_NODES.contains(there), "{there:?} is not in the file");
-        let text = TWO_NODES.replacen(there, instead, 1);
-        let found = problems(&text);
-        let shown = found
+    for (original, replacement, line, message) in cases {
+        assert!(TWO_NODES.contains(original), "{original:?} is not in the file");
+        let text = TWO_NODES.replacen(original, replacement, 1);
+        let errors = problems(&text);
+        let shown = errors
             .iter()
             .map(|problem| format!("{:?} {problem}", problem.line))
             .collect::<Vec<_>>();
         assert!(
-            found
+            errors
                 .iter()
                 .any(|problem| problem.line == Some(*line) && problem.to_string().contains(message)),
-            "{instead:?} should give line {line}, {message:?}, but gives {shown:#?}"
+            "{replacement:?} should give line {line}, {message:?}, but gives {shown:#?}"
         );
     }
 }
@@ -516,7 +530,7 @@ fn long_socket() -> String {
 }
 
 #[test]
-fn a_shelf_may_lie_in_the_state_directory_and_machines_may_look_alike() {
+fn shelf_in_state_dir_and_same_layout_on_other_hosts_are_valid() {
     let inside = TWO_NODES
         .replace("../shelves/./a", "state/shelf1")
         .replace("state_dir = \"state\"", "state_dir = \"/var/lib/holdfast\"");
@@ -524,73 +538,76 @@ fn a_shelf_may_lie_in_the_state_directory_and_machines_may_look_alike() {
 }
 
 #[test]
-fn nodes_on_one_host_share_neither_ports_nor_paths_nor_ids() {
+fn nodes_on_one_host_must_not_share_ports_paths_or_ids() {
     let id = "id = \"00112233-4455-6677-8899-aabbccddeeff\"\nhost = \"192.0.2.2\"";
     let same = TWO_NODES.replace("host = \"n1.example.org\"", id).replace(
         "host = \"192.0.2.2\"\nstate_dir = \"state\"",
         &format!("{id}\nstate_dir = \"/var/lib/holdfast\""),
     );
-    let found: Vec<String> = problems(&same).iter().map(ToString::to_string).collect();
-    assert_eq!(found.len(), 2, "{found:#?}");
+    let errors: Vec<String> = problems(&same).iter().map(ToString::to_string).collect();
+    assert_eq!(errors.len(), 2, "{errors:#?}");
     assert!(
-        found[0].starts_with("node n2: id: node n1 has the same id"),
-        "{found:#?}"
+        errors[0].starts_with("node n2: id: node n1 has the same id"),
+        "{errors:#?}"
     );
     let one_cause = "node n2: host: node n1 is on 192.0.2.2 too, and uses the same 9 ports, /var/lib/holdfast; ";
-    assert!(found[1].starts_with(one_cause), "{found:#?}");
+    assert!(errors[1].starts_with(one_cause), "{errors:#?}");
     let apart = same.replacen("host = \"192.0.2.2\"\n", "host = \"192.0.2.2\"\nbase_port = 2500\n", 1);
-    let found: Vec<String> = problems(&apart).into_iter().map(|problem| problem.what).collect();
+    let errors: Vec<String> = problems(&apart)
+        .into_iter()
+        .map(|problem| problem.description)
+        .collect();
     assert_eq!(
-        found[1..],
+        errors[1..],
         [
-            "/var/lib/holdfast is also that of node n1: state_dir",
-            "port 2525 is also that of smtp on node n1"
+            "/var/lib/holdfast is also used by node n1: state_dir",
+            "port 2525 is also used by smtp on node n1"
         ]
     );
 }
 
 #[test]
-fn all_wrong_keys_are_told_in_one_run_and_each_once() {
+fn all_invalid_keys_are_reported_once_in_one_run() {
     let text = TWO_NODES
         .replace("name = \"example\"", "name = 7")
         .replace("host =", "hots =")
         .replace("rack", "rak")
         .replace("path = \"/srv/sun1\"", "")
         .replace("port =", "prot =");
-    let found = problems(&format!("{text}[limit]\na = 1\n"));
-    let lines: Vec<usize> = found.iter().filter_map(|problem| problem.line).collect();
-    assert_eq!(lines, [2, 9, 15, 17, 23, 30, 36], "{found:#?}");
+    let errors = problems(&format!("{text}[limit]\na = 1\n"));
+    let lines: Vec<usize> = errors.iter().filter_map(|problem| problem.line).collect();
+    assert_eq!(lines, [2, 9, 15, 17, 23, 30, 36], "{errors:#?}");
 }
 
 #[test]
-fn characters_of_word_processors_are_named_where_they_break_the_file() {
+fn syntax_errors_identify_typographic_characters() {
     for (plain, pasted, line, name) in [
         ("\"n1\"", "\u{201c}n1\u{201d}", 8, "a curly quotation mark (U+201C)"),
         ("host = ", "host\u{a0}= ", 9, "a no-break space (U+00A0)"),
     ] {
-        let found = problems(&TWO_NODES.replace(plain, pasted));
-        let found: Vec<_> = found.into_iter().map(|problem| (problem.line, problem.what)).collect();
-        assert_eq!(found, [(Some(line), format!("this line has {name}"))]);
+        let errors = problems(&TWO_NODES.replace(plain, pasted));
+        let errors: Vec<_> = errors
+            .into_iter()
+            .map(|problem| (problem.line, problem.description))
+            .collect();
+        assert_eq!(errors, [(Some(line), format!("this line has {name}"))]);
     }
     parse(&format!("# \u{201c}ours\u{201d}\n{TWO_NODES}")).unwrap();
 }
 
 #[test]
-fn all_problems_are_told_at_once_in_the_order_of_the_file() {
+fn all_problems_are_reported_in_file_order() {
     let text = TWO_NODES
         .replace("\"example\"", "\"\"")
         .replace("n1.example.org", "")
         .replace("/srv/sun1", "/srv/sun0")
         .replace("2525", "0");
     let lines: Vec<Option<usize>> = problems(&text).iter().map(|problem| problem.line).collect();
-    // The host is wrong, so its node is not compared with others; the rest still is.
+    // The host is invalid, so its node is not compared with other nodes. The other problems are still reported.
     assert_eq!(lines, [Some(2), Some(9), Some(30)]);
     let shown = parse(&text).unwrap_err().to_string();
     assert_eq!(shown.lines().count(), 4);
-    assert!(
-        shown.starts_with("3 things are wrong in the cluster file:\n"),
-        "{shown}"
-    );
+    assert!(shown.starts_with("3 problems in the cluster file:\n"), "{shown}");
     assert!(
         shown
             .lines()
@@ -601,31 +618,31 @@ fn all_problems_are_told_at_once_in_the_order_of_the_file() {
 }
 
 #[test]
-fn a_cluster_without_nodes_or_shelves_is_none() {
+fn cluster_without_nodes_or_shelves_is_rejected() {
     let (head, _) = TWO_NODES.split_once("[[node]]").unwrap();
     assert!(
         problems(head)[0]
             .to_string()
             .contains("node: the cluster has 0 nodes; write one [[node]] table")
     );
-    let (bare, _) = TWO_NODES.split_once("[[node.shelf]]").unwrap();
+    let (without_shelves, _) = TWO_NODES.split_once("[[node.shelf]]").unwrap();
     assert!(
-        problems(bare)[0]
+        problems(without_shelves)[0]
             .to_string()
             .contains("the node has 0 shelves; write one [[node.shelf]] table")
     );
-    let (one, _) = TWO_NODES.split_once("[[node.shelf]]\nname = \"sun1\"").unwrap();
-    assert_eq!(parse(one).unwrap().replication, 1);
-    let three = one.replace("name = \"example\"", "name = \"example\"\nreplication = 3");
+    let (one_shelf, _) = TWO_NODES.split_once("[[node.shelf]]\nname = \"sun1\"").unwrap();
+    assert_eq!(parse(one_shelf).unwrap().replication, 1);
+    let three_replicas = one_shelf.replace("name = \"example\"", "name = \"example\"\nreplication = 3");
     assert!(
-        problems(&three)[0]
+        problems(&three_replicas)[0]
             .to_string()
             .contains("3 replicas need 3 shelves, there are 1")
     );
 }
 
 #[test]
-fn a_file_that_cannot_be_read_is_named() {
+fn read_error_names_the_file() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("cluster.toml");
     let error = ClusterConfig::load(&file).unwrap_err();

@@ -1,4 +1,4 @@
-//! The table `[mta_sts]`: the policy that it gives, and the names that certificates then need.
+//! Tests of the table `[mta_sts]`: the resulting policy, and the names that certificates must then cover.
 
 use cluster_config::ServiceConfig;
 use mail_model::Domain;
@@ -18,12 +18,12 @@ fn service(service: &str, table: &str) -> ServiceConfig {
     parse(&text).unwrap().service
 }
 
-fn listed(names: Vec<Domain>) -> String {
+fn join_names(names: Vec<Domain>) -> String {
     Vec::from_iter(names.iter().map(Domain::as_str)).join(" ")
 }
 
 #[test]
-fn without_the_table_there_is_no_policy_and_no_further_name() {
+fn no_table_means_no_policy_and_no_extra_certificate_names() {
     let text = TWO_NODES.replacen("[service]", "[service]\nzone = 'mail.example.org'", 1);
     let service = parse(&text).unwrap().service;
     assert_eq!(service.certificate_names(), service.all_names());
@@ -31,7 +31,7 @@ fn without_the_table_there_is_no_policy_and_no_further_name() {
 }
 
 #[test]
-fn by_default_the_policy_is_tested_and_names_only_hosts_that_the_certificate_covers() {
+fn default_policy_is_testing_mode_with_only_certified_hosts() {
     let service = service("zone = 'mail.example.org'", "");
     assert_eq!(
         service.mta_sts.as_ref().unwrap().text(),
@@ -39,14 +39,14 @@ fn by_default_the_policy_is_tested_and_names_only_hosts_that_the_certificate_cov
          max_age: 604800\r\n"
     );
     assert_eq!(
-        listed(service.certificate_names()),
+        join_names(service.certificate_names()),
         "mail.example.org imap.example.org mx.mail.example.org"
     );
-    assert_eq!(listed(service.policy_hosts()), "mta-sts.example.org");
+    assert_eq!(join_names(service.policy_hosts()), "mta-sts.example.org");
 }
 
 #[test]
-fn a_policy_for_a_gateway_allows_only_that() {
+fn gateway_policy_allows_only_the_gateway() {
     let service = service("zone = 'mail.example.org'", "mx = ['*.Gateway.example.']");
     assert_eq!(service.certificate_names(), service.all_names());
     let allows = |host| service.mta_sts.as_ref().unwrap().allows(host);
@@ -60,7 +60,7 @@ fn a_policy_for_a_gateway_allows_only_that() {
 }
 
 #[test]
-fn the_id_changes_exactly_when_the_policy_does() {
+fn policy_id_changes_exactly_when_the_policy_changes() {
     let id = |table| service("", table).mta_sts.unwrap().id();
     assert_eq!(id(""), id("mode = 'testing'"));
     assert!(id("").len() == 16 && id("").bytes().all(|byte| byte.is_ascii_alphanumeric()));
@@ -70,7 +70,7 @@ fn the_id_changes_exactly_when_the_policy_does() {
 }
 
 #[test]
-fn a_policy_that_cannot_work_is_refused() {
+fn invalid_policy_is_rejected() {
     for (service, table, expected) in [
         ("", "domains = ['a.org']", "no node has the listener https"),
         ("web = true", "", "missing field `domains`"),
@@ -91,7 +91,7 @@ fn a_policy_that_cannot_work_is_refused() {
     ] {
         let problems = problems(&file(service, table));
         assert!(
-            matches!(&problems[..], [problem] if problem.what.contains(expected)),
+            matches!(&problems[..], [problem] if problem.description.contains(expected)),
             "{table}: {problems:?}"
         );
     }

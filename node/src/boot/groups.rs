@@ -1,30 +1,31 @@
-//! The groups as this node takes part in them: the transport to the other nodes, and the founding of a new cluster.
+//! This node's part in the groups: the transport to the other nodes, and the bootstrap of a new cluster.
 
 use std::sync::Arc;
 
 use anyhow::anyhow;
+use async_trait::async_trait;
 use cluster_config::{Listener, Role, tls};
-use directory::{Directory, FirstPolicy, Found, NewNode, NewReplica, NewShelf, Read};
+use cluster_directory::{BootstrapCluster, Directory, InitialPolicy, NewNode, NewReplica, NewShelf, Read};
 use mail_model::LevelMark;
-use replication::limits::LOG_KEEP_BYTES;
-use replication::quic::{QuicConfig, QuicTransport, Waits};
+use membership::machines::PeerAddresses;
+use node_base::clock::now_ms;
+use node_base::replicator::NodeReplicator;
+use node_base::worker::{Supervisor, Worker};
+use replication::limits::LOG_RETENTION_BYTES;
+use replication::quic::{QuicConfig, QuicTimeouts, QuicTransport};
 use replication::{Incarnation, Replicator, ReplicatorConfig, SystemClock};
 use rustls::pki_types::PrivateKeyDer;
 use tokio::time::{sleep, timeout};
 
 use super::setup::{Setup, node_socket};
-use crate::clock::now_ms;
-use crate::limits::{FOUND_EVERY, PEERS_WITHIN};
-use crate::machines::PeerAddresses;
-use crate::replicator::NodeReplicator;
-use crate::worker::{Supervisor, Worker};
+use crate::limits::{BOOTSTRAP_RETRY_INTERVAL, PEER_LOOKUP_TIMEOUT};
 
-/// The version of a cluster that this program founds (DESIGN D21).
+/// The version of a cluster that this release bootstraps (DESIGN D21).
 const CLUSTER_VERSION: u32 = 1;
-/// What the key of stateless resets is derived for.
+/// The key derivation context for QUIC stateless resets.
 const RESET_KEY_CONTEXT: &str = "holdfast 2026-11 quic stateless reset";
 
-/// Knows the groups, runs nothing yet.
+/// Creates the replicator with its groups, but starts nothing yet.
 pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
     let replicator = Replicator::new(ReplicatorConfig {
         node: setup.id(),
@@ -35,26 +36,26 @@ pub(crate) fn replicator(setup: &Setup) -> NodeReplicator {
         groups: setup.groups(),
         shelves: setup.shelves().iter().map(|shelf| shelf.id).collect(),
         clock: Arc::new(SystemClock),
-        knows: setup.knows,
+        max_level: setup.supported_level,
     });
-    replicator.set_nodes(setup.machines.now().nodes.iter().map(|node| node.id).collect());
+    replicator.set_nodes(setup.machines.current().nodes.iter().map(|node| node.id).collect());
     replicator
 }
 
-/// Opens the port to the other nodes, and keeps their addresses up to date. `None` on a cluster of one node.
+/// Opens the port to the other nodes, and keeps their addresses up to date. Returns `None` on a cluster of one node.
 pub(crate) async fn connect(
     setup: &Arc<Setup>,
     replicator: &NodeReplicator,
     workers: &Supervisor,
 ) -> anyhow::Result<Option<Arc<QuicTransport>>> {
-    let Some(at) = setup.node.listeners.get(&Listener::Quic) else {
+    let Some(binding) = setup.node.listeners.get(&Listener::Quic) else {
         return Ok(None);
     };
     let addresses = PeerAddresses {
         machines: setup.machines.clone(),
-        written: setup.config.peers_of(&setup.node.name).collect(),
+        configured: setup.config.peers_of(&setup.node.name).collect(),
     };
-    if timeout(PEERS_WITHIN, addresses.find_all()).await.is_err() {
+    if timeout(PEER_LOOKUP_TIMEOUT, addresses.resolve_all()).await.is_err() {
         tracing::warn!("the addresses of some nodes are still being looked up");
     }
     let mut server = tls::node_server_config(&setup.credentials)?;
@@ -63,12 +64,12 @@ pub(crate) async fn connect(
     client.client_auth_cert_resolver = setup.key.clone();
     let config = QuicConfig {
         node: setup.id(),
-        bind: node_socket(at),
+        bind: node_socket(binding),
         peers: setup.machines.peers.clone(),
         server,
         client,
         reset_key: reset_key(setup)?,
-        waits: Waits::default(),
+        timeouts: QuicTimeouts::default(),
     };
     let transport = Arc::new(QuicTransport::bind(config, Arc::new(replicator.clone()))?);
     replicator.connect(transport.clone());
@@ -85,18 +86,24 @@ fn reset_key(setup: &Setup) -> anyhow::Result<[u8; 32]> {
     Ok(blake3::derive_key(RESET_KEY_CONTEXT, secret))
 }
 
-/// Lets the groups look after themselves, and founds the directory.
-pub(crate) fn tend(setup: &Arc<Setup>, replicator: &NodeReplicator, directory: &Directory, workers: &Supervisor) {
+/// Starts the background maintenance of the groups, and bootstraps the directory.
+pub(crate) fn start_maintenance(
+    setup: &Arc<Setup>,
+    replicator: &NodeReplicator,
+    directory: &Directory,
+    workers: &Supervisor,
+) {
     replicator.watch_peers();
-    replicator.tend_logs(LOG_KEEP_BYTES);
-    workers.start(Founder(setup.clone(), directory.clone()));
+    replicator.start_log_retention(LOG_RETENTION_BYTES);
+    workers.start(Bootstrapper(setup.clone(), directory.clone()));
 }
 
-/// Enters nodes, shelves and groups into a new directory. Every node does this: a repetition changes nothing, and the node that
-/// founded the system group may be gone.
-struct Founder(Arc<Setup>, Directory);
+/// Registers nodes, shelves and groups in a new directory. Every node does this, because the command is idempotent and the node
+/// that bootstrapped the system group may be gone.
+struct Bootstrapper(Arc<Setup>, Directory);
 
-impl Worker for Founder {
+#[async_trait]
+impl Worker for Bootstrapper {
     const NAME: &'static str = "founder";
 
     async fn work(&self) {
@@ -105,22 +112,22 @@ impl Worker for Founder {
             let outcome = match directory.topology(Read::Local).await {
                 Ok(Some(_)) => return,
                 Ok(None) => directory
-                    .change(founding(setup))
+                    .change(bootstrap_command(setup))
                     .await
                     .map(drop)
                     .map_err(|error| anyhow!(error)),
                 Err(error) => Err(error.into()),
             };
             match outcome {
-                Ok(()) => return tracing::info!("the directory is founded"),
-                Err(error) => tracing::debug!(%error, "the directory is not founded yet"),
+                Ok(()) => return tracing::info!("the directory is bootstrapped"),
+                Err(error) => tracing::debug!(%error, "the directory is not bootstrapped yet"),
             }
-            sleep(FOUND_EVERY).await;
+            sleep(BOOTSTRAP_RETRY_INTERVAL).await;
         }
     }
 }
 
-pub(super) fn founding(setup: &Setup) -> Found {
+pub(super) fn bootstrap_command(setup: &Setup) -> BootstrapCluster {
     let plan = &setup.plan;
     let node = |node: &cluster_config::NodePlan| NewNode {
         id: node.id,
@@ -141,7 +148,7 @@ pub(super) fn founding(setup: &Setup) -> Found {
             learner: replica.role == Role::Learner,
         })
     });
-    Found {
+    BootstrapCluster {
         cluster: plan.cluster,
         version: CLUSTER_VERSION,
         nodes: plan.nodes.iter().map(node).collect(),
@@ -149,8 +156,8 @@ pub(super) fn founding(setup: &Setup) -> Found {
         groups: plan.groups.iter().map(|group| group.id).collect(),
         replicas: replicas.collect(),
         sealed_authority_key: Some(plan.sealed_authority_key.clone()),
-        level: LevelMark::of(setup.knows),
-        policy: plan.policy.clone().map(|policy| FirstPolicy {
+        level: LevelMark::of(setup.supported_level),
+        policy: plan.policy.clone().map(|policy| InitialPolicy {
             default_quota_bytes: policy.default_quota_bytes,
             time_zone: policy.time_zone,
             refuses_foreign_from: true,

@@ -1,4 +1,4 @@
-//! Whether this program knows the levels of what its node has stored. An older one ends before it changes anything.
+//! Checks that this release supports the levels of the stored data. An older release exits before it changes anything.
 
 use anyhow::bail;
 use futures::future::join_all;
@@ -8,30 +8,33 @@ use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
 use super::setup::Setup;
-use crate::limits::SHELVES_SAY_WITHIN;
+use crate::limits::SHELF_METADATA_TIMEOUT;
 
-/// Reads which levels the shelves may hold.
+/// Checks that this release supports every level that the shelves may hold.
 ///
 /// # Errors
-/// When one may hold what this program does not know: names the release that does.
-pub(super) async fn ensure_shelves_are_known(setup: &Setup) -> anyhow::Result<()> {
-    let read = setup.shelves().into_iter().map(|shelf| async move {
+/// If a shelf may hold a level that this release does not support. The error names the release that supports it.
+pub(super) async fn ensure_shelf_levels_supported(setup: &Setup) -> anyhow::Result<()> {
+    let level_checks = setup.shelves().into_iter().map(|shelf| async move {
         let (name, dir) = (shelf.config.name, shelf.config.dir);
         let label = ShelfLabel::new(&name, 0);
-        let reading = spawn_blocking(move || read_level(&label, &dir));
-        // What is wrong with a shelf is for its keeper.
-        let mark = timeout(SHELVES_SAY_WITHIN, reading).await.ok()?.ok()?.ok()?;
-        (mark.level > setup.knows).then_some((name, mark))
+        let read_task = spawn_blocking(move || read_level(&label, &dir));
+        // Other shelf errors are left to the shelf's supervisor.
+        let level_mark = timeout(SHELF_METADATA_TIMEOUT, read_task).await.ok()?.ok()?.ok()?;
+        (level_mark.level > setup.supported_level).then_some((name, level_mark))
     });
-    if let Some((name, mark)) = join_all(read).await.into_iter().flatten().next() {
-        let what = format!("{name} of node {}", setup.node.name);
-        bail!("{}. Nothing was changed", too_old(&what, &mark, setup.knows));
+    if let Some((name, level_mark)) = join_all(level_checks).await.into_iter().flatten().next() {
+        let subject = format!("{name} of node {}", setup.node.name);
+        bail!(
+            "{}. Nothing was changed",
+            unsupported_level_message(&subject, &level_mark, setup.supported_level)
+        );
     }
     Ok(())
 }
 
-/// That this program does not know the level of something, and what does.
-pub(super) fn too_old(what: &str, mark: &LevelMark, knows: Level) -> String {
+/// Returns the error message for an unsupported level, which names the release that supports it.
+pub(super) fn unsupported_level_message(subject: &str, mark: &LevelMark, max_supported_level: Level) -> String {
     let version = env!("CARGO_PKG_VERSION");
-    format!("{what} is at {mark}: this is holdfast {version}, which knows levels up to {knows}")
+    format!("{subject} is at {mark}: this is holdfast {version}, which knows levels up to {max_supported_level}")
 }

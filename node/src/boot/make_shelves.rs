@@ -1,9 +1,11 @@
-//! `--init-shelves`: makes the shelves of this node with the replicas that the cluster was founded with, once.
+//! `--init-shelves`: creates this node's shelves and their initial replicas, once.
 //!
 //! Invariants
-//! - A node whose shelves were made never gets new ones by this: an empty directory then is a disk that is not mounted.
-//! - A shelf that was in use is no new one: replicas with the ids that the others would get may have voted.
-//! - What is there is not overwritten. An earlier attempt that was interrupted between two shelves is finished.
+//! - This command never creates shelves for a node that already had shelves, because an empty directory then means an unmounted
+//!   disk.
+//! - If any shelf has been used, no shelf is created. The replicas that the new shelves would get have fixed ids, and replicas
+//!   with those ids may already have voted.
+//! - Nothing is overwritten. An earlier attempt that was interrupted between two shelves is completed.
 
 use std::fs::{self, DirBuilder};
 use std::io::ErrorKind;
@@ -11,14 +13,14 @@ use std::os::unix::fs::DirBuilderExt;
 
 use anyhow::{Context, bail};
 use cluster_config::{PLAN_FILE, ShelfDir};
-use shelf::{ErrorClass, Opened, ReplicaStore, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
+use membership::limits::{NEW_SHELVES_CACHE_BYTES, SHELF_CLOSE_TIMEOUT};
+use shelf::{ErrorClass, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfIdentity, ShelfLabel};
 
-use super::VIEWS_DIR;
 use super::setup::Setup;
 use super::state_dir::StateDir;
-use crate::limits::{NEW_SHELVES_CACHE_BYTES, SHELF_END_WITHIN};
+use super::wiring::VIEWS_DIR;
 
-/// Makes all shelves of the node. Blocks.
+/// Creates all shelves of the node. Blocks.
 pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
     let state = StateDir::lock(&setup.node.state_dir)?;
     if state.has_shelves() {
@@ -28,75 +30,79 @@ pub(crate) fn make_shelves(setup: &Setup) -> anyhow::Result<()> {
             setup.node.name
         );
     }
-    // Each shelf in use has a copy of the plan.
-    if let Some(used) = setup.node.shelves.iter().find(|dir| dir.path.join(PLAN_FILE).exists()) {
+    // Every shelf that has been in use holds a copy of the bootstrap plan.
+    if let Some(used_shelf) = setup.node.shelves.iter().find(|dir| dir.path.join(PLAN_FILE).exists()) {
         bail!(
-            "{} has a shelf that node {} has used: holdfast node restore brings back a node that lost the rest",
-            used.path.display(),
+            "{} has a shelf that node {} has used: holdfast node restore brings back a node that lost its state directory",
+            used_shelf.path.display(),
             setup.node.name
         );
     }
-    // Those of a cluster that was here before would be taken for this one's: ids begin anew.
+    // Remove the cached mailbox views. Views of an earlier cluster would be mistaken for views of this cluster, because ids start
+    // over.
     match fs::remove_dir_all(setup.node.state_dir.join(VIEWS_DIR)) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error).context("remove old views"),
         _ => {}
     }
     let pool = SharedPool::new(setup.node.shelves.len(), NEW_SHELVES_CACHE_BYTES)?;
-    let failed = |dir: &ShelfDir| format!("make shelf {} in {}", dir.name, dir.path.display());
+    let error_context = |dir: &ShelfDir| format!("make shelf {} in {}", dir.name, dir.path.display());
     for dir in &setup.node.shelves {
-        make(setup, dir, &pool).with_context(|| failed(dir))?;
+        create_shelf(setup, dir, &pool).with_context(|| error_context(dir))?;
     }
-    // A shelf keeps its marks on the others, too, so that they have to be there when the first is opened.
+    // A shelf also stores its high-water marks on the other shelves, so all shelves must exist before the first is opened.
     let (mut shelves, mut stores) = (Vec::new(), Vec::new());
     for dir in &setup.node.shelves {
-        let shelf = open(setup, dir, &pool).with_context(|| failed(dir))?;
-        stores.extend(add_replicas(setup, &shelf, identity(setup, dir)?).with_context(|| failed(dir))?);
+        let shelf = open(setup, dir, &pool).with_context(|| error_context(dir))?;
+        stores.extend(add_replicas(setup, &shelf, identity(setup, dir)?).with_context(|| error_context(dir))?);
         shelves.push((dir, shelf));
     }
-    let filled = match &setup.plan.restored {
-        Some(restored) => super::restored::fill(setup, restored, stores),
+    let seed_result = match &setup.plan.restored {
+        Some(restored) => super::restored::seed_replicas(setup, restored, stores),
         None => {
             drop(stores);
             Ok(())
         }
     };
     for (dir, shelf) in shelves {
-        let within = SHELF_END_WITHIN.as_secs();
-        if !shelf.close(SHELF_END_WITHIN) && filled.is_ok() {
-            bail!("{}: the shelf did not close within {within} s", failed(dir));
+        let timeout_secs = SHELF_CLOSE_TIMEOUT.as_secs();
+        if !shelf.close(SHELF_CLOSE_TIMEOUT) && seed_result.is_ok() {
+            bail!(
+                "{}: the shelf did not close within {timeout_secs} s",
+                error_context(dir)
+            );
         }
-        if filled.is_ok() {
+        if seed_result.is_ok() {
             tracing::info!(shelf = %dir.name, path = %dir.path.display(), "shelf made");
         }
     }
-    filled?;
-    state.note_shelves()
+    seed_result?;
+    state.mark_shelves_created()
 }
 
-/// What the plan says that a shelf is.
+/// Returns the identity of a shelf according to the bootstrap plan.
 fn identity(setup: &Setup, dir: &ShelfDir) -> anyhow::Result<ShelfIdentity> {
-    let Some(planned) = setup.shelf(dir.name.as_str()) else {
+    let Some(shelf_entry) = setup.shelf(dir.name.as_str()) else {
         bail!(
-            "the cluster does not have this shelf: take it out of the file until the node runs, then use holdfast shelf add"
+            "the cluster does not have this shelf: remove it from the cluster file until the node runs, then use holdfast shelf add"
         );
     };
     Ok(ShelfIdentity {
         cluster: setup.plan.cluster,
         node: setup.id(),
-        shelf: planned.id,
+        shelf: shelf_entry.id,
     })
 }
 
-/// The shelf without replicas.
-fn make(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> {
+/// Creates the shelf without replicas.
+fn create_shelf(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> {
     let identity = identity(setup, dir)?;
     if !dir.path.exists() {
         DirBuilder::new().recursive(true).mode(0o700).create(&dir.path)?;
     }
-    // The id is in this node's plan alone, so a shelf that has it was left by an attempt at just this.
+    // Only this node's plan contains the shelf id, so an existing shelf with that id is left over from an earlier attempt.
     let label = ShelfLabel::new(dir.name.as_str(), 0);
     match shelf::read_identity(&label, &dir.path) {
-        Ok(found) if found == identity => tracing::info!(shelf = %dir.name, "going on with an earlier attempt"),
+        Ok(existing) if existing == identity => tracing::info!(shelf = %dir.name, "resuming an earlier attempt"),
         Err(error) if error.class() == ErrorClass::Newer => return Err(error.into()),
         _ => shelf::init(dir.name.as_str(), &dir.path, &identity, pool)?,
     }
@@ -105,18 +111,18 @@ fn make(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<()> 
 
 fn open(setup: &Setup, dir: &ShelfDir, pool: &SharedPool) -> anyhow::Result<Shelf> {
     match shelf::open(&setup.shelf_config(dir), pool)? {
-        Opened::Sound(shelf, _) => Ok(shelf),
-        Opened::Doubtful(_) => bail!(
+        OpenOutcome::Trusted(shelf, _) => Ok(shelf),
+        OpenOutcome::Doubtful(_) => bail!(
             "an earlier attempt was cut off in the middle of this shelf: remove {} and try again",
             dir.path.display()
         ),
     }
 }
 
-/// The replicas that it was founded with.
+/// Creates the shelf's initial replicas.
 fn add_replicas(setup: &Setup, shelf: &Shelf, identity: ShelfIdentity) -> anyhow::Result<Vec<ReplicaStore>> {
-    let there = shelf.replicas()?;
-    let store = |(replica, group)| match there.iter().any(|info| info.id == replica) {
+    let existing = shelf.replicas()?;
+    let store = |(replica, group)| match existing.iter().any(|info| info.id == replica) {
         true => shelf.replica(replica),
         false => shelf.create_replica(replica, group),
     };

@@ -1,35 +1,53 @@
-//! From the command line to a node that serves, and back: boot and shutdown, each in order on one page.
+//! Startup and shutdown of a node. Each is one function that performs its steps in order.
 //!
 //! Invariants
-//! - Ports are taken before shelves are opened, so that a mistake is told at once; nobody is let in before everything
-//!   below is there.
-//! - At the stop, sessions end before groups, groups before shelves; whatever hangs, the process ends in time.
+//! - Ports are bound before shelves are opened, so that a mistake is reported at once. No client is accepted before all lower
+//!   layers are ready.
+//! - At shutdown, sessions end before groups, and groups before shelves. The process exits in time even if something hangs.
 //!
-//! Must not know: protocols, what commands of groups mean.
+//! Must not know: protocols, and the meaning of the groups' commands.
 
 mod groups;
 mod levels;
 mod make_shelves;
-mod others;
 mod own_shelves;
+mod peer_watch;
 mod reload;
 mod restored;
 mod setup;
 mod state_dir;
+mod wiring;
 mod workers;
 
 use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, anyhow, bail};
-use cluster_config::{NodeConfig, certificate_end, tls};
-use directory::{Directory, Subject};
+use admin::{AdminApi, HeldMail};
+use anyhow::{anyhow, bail};
+use cluster_config::{NodeConfig, certificate_file_expiry, tls};
+use cluster_directory::{Directory, Subject};
+use delivery::DeliveryContext;
+use ingress::acme::Acme;
+use ingress::dns::NameServer;
+use ingress::floating::{Floating, Kernel};
 use mail_model::Level;
-use mailstore::Mailstore;
 use mailstore::front::DeliveryCloser;
+use membership::context::NodeContext;
+use membership::key_rotation::KeyRotator;
+use membership::keys::{self, Tickets};
+use membership::node_calls::NodeCalls;
+use membership::shelves::{self, Shelves};
+use membership::upkeep::retire_shelf;
+use net::admission::{Admission, AdmissionLimits};
+use net::certificate::ServiceCertificate;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
-use replication::GroupClient;
+use node_base::events::{AllowedLevel, EventKind, Journal};
+use node_base::limits::{BLOCK_CACHE_BYTES, SESSION_SHUTDOWN_TIMEOUT};
+use node_base::replicator::NodeReplicator;
+use node_base::systemd;
+use node_base::worker::Supervisor;
+use outbound::Fitness;
 use replication::quic::{QuicTransport, Refusal};
 use shelf::SharedPool;
 use tokio::signal::unix::{SignalKind, signal};
@@ -40,61 +58,34 @@ use tokio_util::task::TaskTracker;
 
 use self::setup::Setup;
 use self::state_dir::StateDir;
-use crate::acme::Acme;
-use crate::admin::{AdminApi, Held};
-use crate::auth::{Access, Authenticator};
-use crate::budget::Budgets;
-use crate::certificate::ServiceCertificate;
-use crate::delivery::WayOut;
-use crate::delivery_log::DeliveryLog;
-use crate::dkim::Dkim;
-use crate::dns::NameServer;
-use crate::events::{AllowedLevel, EventKind, Journal};
-use crate::floating::{Floating, Kernel};
-use crate::keys::{self, KeyKeeper, Tickets};
+use self::wiring::Wiring;
 use crate::limits::{
-    BLOCK_CACHE_BYTES, DELIVERIES_END_WITHIN, EVENTS_END_WITHIN, GROUPS_END_WITHIN, SESSIONS_END_WITHIN,
-    SHELVES_AWAITED, STOP_WITHIN, TRANSPORT_END_WITHIN, descriptors_wanted,
+    DELIVERIES_SHUTDOWN_TIMEOUT, EVENTS_SHUTDOWN_TIMEOUT, GROUPS_SHUTDOWN_TIMEOUT, SHELF_STARTUP_TIMEOUT,
+    SHUTDOWN_TIMEOUT, TRANSPORT_SHUTDOWN_TIMEOUT, descriptors_needed,
 };
-use crate::listener::{Admission, AdmissionLimits, Listeners, MailTls};
+use crate::listener::{Listeners, MailTls};
 use crate::metrics::Metrics;
-use crate::node_calls::NodeCalls;
-use crate::outbound::Fitness;
-use crate::refusals::Refusals;
-use crate::replicator::NodeReplicator;
-use crate::screening::Screening;
-use crate::screening::senders::Senders;
-use crate::services::{Services, Settings, SharedServices};
-use crate::shelves::{self, Shelves};
-use crate::systemd;
-use crate::time_zone::ClusterZone;
-use crate::upkeep::retire_shelf;
-use crate::view::NodeView;
-use crate::web;
-use crate::worker::Supervisor;
+use crate::status::NodeStatus;
 
-/// Where a node keeps views of large mailboxes, in its state directory.
-const VIEWS_DIR: &str = "views";
-
-/// Makes the shelves of node `name`, once in its life. Blocks.
+/// Creates the shelves of node `name`. This is done only once per node. Blocks.
 ///
 /// # Errors
-/// When they were made before, or something is in the way.
+/// If the shelves were already created, or something prevents their creation.
 pub fn make_shelves(file: &Path, name: &str) -> anyhow::Result<()> {
-    make_shelves::make_shelves(&Setup::load(file, name, Level::KNOWN)?)
+    make_shelves::make_shelves(&Setup::load(file, name, Level::MAX_SUPPORTED)?)
 }
 
-/// Why a node ended in order.
+/// Why a node shut down cleanly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
-    /// It was told to stop.
+pub enum ExitReason {
+    /// A stop was requested.
     Stop,
-    /// It is to be started again, with the program that is installed by then.
+    /// A restart was requested. The node restarts with whichever release is installed by then.
     Restart,
 }
 
-impl Ending {
-    /// What the process ends with. Whoever watches over it has to take a restart for a failure: only then it is started again.
+impl ExitReason {
+    /// The exit status. A restart must look like a failure, because the service manager restarts the process only then.
     #[must_use]
     pub fn status(self) -> u8 {
         match self {
@@ -105,77 +96,82 @@ impl Ending {
     }
 }
 
-/// The cluster has removed this node, or no longer takes its key.
+/// The cluster has removed this node, or no longer accepts its key.
 #[derive(Debug, thiserror::Error)]
-pub enum Removed {
-    /// The directory has said so of the node with this name.
+pub enum RemovedError {
+    /// The directory confirms the removal of the node with this name.
     #[error(
         "node {0} was removed from the cluster. Its data is not deleted. To use this machine again, empty its state \
          directory and shelves, and run holdfast node add"
     )]
-    Certainly(String),
-    /// Only a peer says so, and it may be in the wrong hands.
+    Confirmed(String),
+    /// Only a peer reports the removal, and that peer may be compromised.
     #[error(
         "node {name} was removed from the cluster, says node {peer}, and no other node answers it. Its data is not \
          deleted. If no administrator has removed, replaced or refused {name}, start it again"
     )]
-    Reportedly {
-        /// This node.
+    ReportedByPeer {
+        /// The name of this node.
         name: String,
-        /// That peer.
+        /// The name of the reporting peer.
         peer: String,
     },
-    /// A peer knows a later key of this node.
+    /// A peer knows a newer key of this node.
     #[error(
         "the key of node {name} no longer counts, says node {peer}, and no other node answers it. This state directory is \
          an old copy, or the node has got a new certificate. Its data is not deleted. If no other machine runs as {name}, \
          {remedy}"
     )]
     FormerKey {
-        /// This node.
+        /// The name of this node.
         name: String,
-        /// That peer.
+        /// The name of the reporting peer.
         peer: String,
-        /// How it gets a key that counts.
+        /// How to get a valid key.
         remedy: String,
     },
 }
 
-impl Removed {
-    /// What the process ends with, so that systemd does not start it again: `EX_CONFIG` of sysexits.h.
+impl RemovedError {
+    /// The exit status that stops systemd from restarting the node: `EX_CONFIG` of sysexits.h.
     pub const STATUS: u8 = 78;
 
     fn new(node: &NodeConfig, peer: Option<(String, Refusal)>) -> Self {
         let name = node.name.to_string();
         match peer {
-            Some((peer, Refusal::Removed)) => Self::Reportedly { name, peer },
+            Some((peer, Refusal::Removed)) => Self::ReportedByPeer { name, peer },
             Some((peer, Refusal::FormerKey)) => {
-                let remedy = keys::remedy(&name, &node.state_dir);
+                let remedy = keys::reissue_instructions(&name, &node.state_dir);
                 Self::FormerKey { name, peer, remedy }
             }
-            None => Self::Certainly(name),
+            None => Self::Confirmed(name),
         }
     }
 }
 
-/// Runs node `name` until it is told to stop by SIGTERM or SIGINT, or to restart by an administrator, as a program that knows levels
-/// up to `knows`. Its key counts as older by `key_ahead`.
+/// Runs node `name` until SIGTERM, SIGINT or an administrator's restart request. The node supports levels up to
+/// `max_supported_level`, and treats its key as older by `key_age_offset`.
 ///
 /// # Errors
-/// When it cannot start, is [`Removed`], or meets a level that it does not know.
-pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> anyhow::Result<Ending> {
-    // First of all: without a handler this signal ends the process.
+/// If the node cannot start, has been removed ([`RemovedError`]), or encounters a level that it does not support.
+pub async fn run(
+    file: &Path,
+    name: &str,
+    max_supported_level: Level,
+    key_age_offset: Duration,
+) -> anyhow::Result<ExitReason> {
+    // Install the SIGHUP handler first: without a handler, SIGHUP terminates the process.
     let hangup = signal(SignalKind::hangup())?;
-    let setup = Arc::new(Setup::load(file, name, knows)?);
+    let setup = Arc::new(Setup::load(file, name, max_supported_level)?);
     let mut state = StateDir::lock(&setup.node.state_dir)?;
     state.write_pid();
     anyhow::ensure!(
         state.has_shelves(),
         "the shelves of node {name} were never made: run this once with --init-shelves"
     );
-    levels::ensure_shelves_are_known(&setup).await?;
+    levels::ensure_shelf_levels_supported(&setup).await?;
     own_shelves::ensure_not_foreign(&setup).await?;
-    raise_descriptors(setup.config.limits.connections_max);
+    raise_open_file_limit(setup.config.limits.connections_max);
     let mut stop_signals = (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
     let metrics = Metrics::install()?;
     let journal = Journal::open(&setup.node.state_dir, setup.id());
@@ -188,106 +184,123 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
         setup.config.service.certificate_names(),
         setup.config.acme.is_some(),
     )?;
-    let mut mail_tls = certificate.tls()?;
+    let mut mail_tls = certificate.tls_config()?;
     let tickets = Tickets::new(mail_tls.ticketer);
     mail_tls.ticketer = tickets.clone();
-    let node_certificate_end = certificate_end(&setup.node.node_certificate())?;
+    let node_certificate_expiry = certificate_file_expiry(&setup.node.node_certificate())?;
     let mut admin_tls = tls::admin_server_config(&setup.credentials)?;
     admin_tls.cert_resolver = setup.key.clone();
 
     let pool = SharedPool::new(1, BLOCK_CACHE_BYTES)?;
     let replicator = groups::replicator(&setup);
-    // Until the worker for the backup has read how far the groups are archived.
+    // Retain all logs until the backup worker has read how far the groups are archived.
     replicator.hold_all_logs();
-    // Before its replicas run, a node asks the others what they saw from them.
+    // Connect first: before its replicas run, a node asks the other nodes which writes they have seen from those replicas.
     let transport = groups::connect(&setup, &replicator, &supervisor).await?;
-    let shelves = keep_shelves(&setup, &pool, &replicator, &journal).await?;
+    let shelves = start_shelves(&setup, &pool, &replicator, &journal).await?;
 
     let (stop, stopping) = watch::channel(false);
-    let services = services(&setup, &replicator, stopping.clone())?;
-    groups::tend(&setup, &replicator, &services.directory, &supervisor);
-    let restart = Arc::new(Notify::new());
-    let view = Arc::new(NodeView {
+    let wiring = Wiring::new(&setup, &replicator, stopping.clone())?;
+    let (delivery, directory) = (&wiring.delivery, &wiring.delivery.directory);
+    groups::start_maintenance(&setup, &replicator, directory, &supervisor);
+    let node_context = Arc::new(NodeContext {
         plan: setup.plan.clone(),
         id: setup.id(),
-        node: setup.node.name.to_string(),
+        name: setup.node.name.to_string(),
         config: setup.config.clone(),
         started: Instant::now(),
         names: setup.machines.names.clone(),
         machines: setup.machines.clone(),
         shelves: shelves.clone(),
         pool,
-        certificate,
-        acme: Acme::default(),
-        dkim: services.dkim.clone(),
-        screening: services.screening.clone(),
-        fitness: Fitness::default(),
-        node_certificate_end,
         key: setup.key.clone(),
         replicator: replicator.clone(),
         journal: journal.clone(),
-        held: Held::default(),
-        undeliverable: Default::default(),
-        backup: watch::Sender::default(),
-        knows,
-        allowed: AllowedLevel::default(),
-        workers: supervisor,
-        known: watch::Sender::default(),
-        filled: watch::Sender::default(),
-        restart: restart.clone(),
+        max_known_level: max_supported_level,
+        allowed_level: AllowedLevel::default(),
+        directory_view: watch::Sender::default(),
+        nearly_full_shelves: watch::Sender::default(),
         stopping,
     });
-    let keys = KeyKeeper::new(view.clone(), &services, tickets, key_ahead)?;
-    let mut background = workers::start(&services, &view, &metrics, &setup.node.state_dir, hangup, keys);
+    let status = Arc::new(NodeStatus {
+        node: node_context.clone(),
+        certificate,
+        node_certificate_expiry,
+        acme: Acme::default(),
+        dkim: delivery.dkim.clone(),
+        screening: delivery.screening.clone(),
+        fitness: Fitness::default(),
+        held_mail: HeldMail::default(),
+        undeliverable: watch::Sender::default(),
+        backup: watch::Sender::default(),
+        workers: supervisor,
+    });
+    let relay_policy = delivery.relay_policy.clone();
+    let srs_keys = Box::new(move |secret: &[u8], made_ms| relay_policy.set_srs_keys(secret, made_ms));
+    let keys = KeyRotator::new(
+        node_context.clone(),
+        directory.clone(),
+        srs_keys,
+        tickets,
+        key_age_offset,
+    )?;
+    let mut background = workers::start(&wiring, &status, &metrics, &setup.node.state_dir, hangup, keys);
     let sessions = TaskTracker::new();
-    background.extend(workers::start_sending(&services, &view, &setup.node, &sessions));
-    let name_server = NameServer::new(&view, &services.directory, view.acme.texts());
-    let calls = NodeCalls::new(&setup.credentials, &view)?;
-    let floating = kernel.map(|kernel| Floating::new(kernel, &view, &services.directory, calls.clone()));
-    background.extend(name_server.clone().map(|server| view.workers.start(server)));
-    background.extend(floating.clone().map(|floating| view.workers.start(floating)));
-    let restores = crate::backup::Restores::new(view.clone(), calls, setup.node.state_dir.clone());
-    let admin = AdminApi::new(services.clone(), view.clone(), restores);
-    let admission = Admission::new(AdmissionLimits::of(&setup.config));
-    let web = web::server(&services, &view, (&setup.node, &setup.credentials), mail_tls.clone())?;
+    background.extend(workers::start_sending(delivery, &status, &setup.node, &sessions));
+    let name_server = NameServer::new(&node_context, directory, status.acme.texts());
+    let calls = NodeCalls::new(&setup.credentials, &node_context)?;
+    let floating = kernel.map(|kernel| Floating::new(kernel, &node_context, directory, calls.clone()));
+    background.extend(name_server.clone().map(|server| status.workers.start(server)));
+    background.extend(floating.clone().map(|floating| status.workers.start(floating)));
+    let restores = backup::Restores::new(node_context.clone(), calls, setup.node.state_dir.clone());
+    let restart = Arc::new(Notify::new());
+    let admin = AdminApi::new(wiring.admin(&status, restores, restart.clone()));
+    let admission = Admission::new(AdmissionLimits::from_config(&setup.config));
+    let web = web::server(
+        &wiring.web(),
+        (&node_context, status.report_fn()),
+        (&status.acme, status.certificate.clone()),
+        (&setup.node, &setup.credentials),
+        mail_tls.clone(),
+    )?;
     listeners.serve(
-        &services,
+        (&wiring.session, wiring.mail_servers()),
         (MailTls::new(mail_tls), admission),
         (admin, admin_tls),
-        (metrics, view),
+        (metrics, status),
         (web, name_server),
         &sessions,
     )?;
     let version = env!("CARGO_PKG_VERSION");
-    let this = Subject::Node(setup.id());
-    journal.note(
+    let subject = Subject::Node(setup.id());
+    journal.record(
         EventKind::NodeStarted,
-        this,
+        subject,
         format!("node {name} serves, version {version}"),
     );
-    systemd::tell_ready(name);
+    systemd::notify_ready(name);
 
-    let ending = tokio::select! {
-        _ = stop_signals.0.recv() => Ok(Ending::Stop),
-        _ = stop_signals.1.recv() => Ok(Ending::Stop),
-        () = restart.notified() => Ok(Ending::Restart),
-        mark = replicator.met_newer_level() => Err(anyhow!(levels::too_old("the cluster", &mark, knows))),
-        peer = setup.machines.removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(Removed::new(&setup.node, peer))),
+    let exit_reason = tokio::select! {
+        _ = stop_signals.0.recv() => Ok(ExitReason::Stop),
+        _ = stop_signals.1.recv() => Ok(ExitReason::Stop),
+        () = restart.notified() => Ok(ExitReason::Restart),
+        mark = replicator.wait_for_unsupported_level() => Err(anyhow!(levels::unsupported_level_message("the cluster", &mark, max_supported_level))),
+        peer = setup.machines.wait_until_removed(|node| replicator.health().dead.contains(&node)) => Err(anyhow!(RemovedError::new(&setup.node, peer))),
     };
-    let text = match &ending {
-        Ok(Ending::Stop) => format!("node {name} was told to stop"),
-        Ok(Ending::Restart) => format!("node {name} was told to restart"),
+    let text = match &exit_reason {
+        Ok(ExitReason::Stop) => format!("node {name} was told to stop"),
+        Ok(ExitReason::Restart) => format!("node {name} was told to restart"),
         Err(reason) => format!("node {name} stops: {reason}"),
     };
-    journal.note(EventKind::NodeStops, this, text);
-    systemd::tell_stopping();
-    end_in_time();
+    journal.record(EventKind::NodeStops, subject, text);
+    systemd::notify_stopping();
+    start_exit_deadline();
     stop.send_replace(true);
     background.iter().for_each(AbortHandle::abort);
     shut_down(
         &sessions,
         floating,
-        &services,
+        delivery,
         &journal,
         &replicator,
         transport,
@@ -295,22 +308,23 @@ pub async fn run(file: &Path, name: &str, knows: Level, key_ahead: Duration) -> 
     )
     .await;
     tracing::info!("node has stopped");
-    ending
+    exit_reason
 }
 
-/// Begins to keep the shelves, and waits a while until they are in use. A node without any serves what the others hold.
-async fn keep_shelves(
+/// Starts managing the shelves, and waits a limited time for them to come into use. A node without a usable shelf serves data
+/// from the other nodes.
+async fn start_shelves(
     setup: &Setup,
     pool: &SharedPool,
     replicator: &NodeReplicator,
     journal: &Journal,
 ) -> anyhow::Result<Arc<Shelves>> {
     let directory = Directory::new(Arc::new(replicator.clone()));
-    let retire: shelves::Retire = Arc::new(move |shelf| {
+    let retire: shelves::RetireFn = Arc::new(move |shelf| {
         let directory = directory.clone();
         Box::pin(async move { retire_shelf(&directory, shelf).await.map_err(|error| error.to_string()) })
     });
-    let common = shelves::Common {
+    let shelf_context = shelves::ShelfContext {
         node: setup.id(),
         node_name: setup.node.name.to_string(),
         pool: pool.clone(),
@@ -319,17 +333,20 @@ async fn keep_shelves(
         retire,
         full_percent: setup.config.limits.shelf_full_percent,
         probation: Duration::from_secs(setup.config.limits.shelf_probation_s.into()),
-        copies: setup.copies()?,
+        copies: setup.state_file_copies()?,
     };
-    let kept = Arc::new(Shelves::new(common));
-    setup.shelves().into_iter().for_each(|shelf| kept.keep(shelf));
-    shelves::looked_at(&kept, SHELVES_AWAITED).await;
-    let is_alone = setup.machines.now().nodes.len() == 1;
-    // After a misread the next opening succeeds.
-    if is_alone && kept.iter().all(|shelf| shelf.is_out_of_use()) && !shelves::any_opens(&kept, SHELVES_AWAITED).await {
-        let reasons = kept
+    let managed = Arc::new(Shelves::new(shelf_context));
+    setup.shelves().into_iter().for_each(|shelf| managed.add(shelf));
+    shelves::await_first_open(&managed, SHELF_STARTUP_TIMEOUT).await;
+    let is_single_node = setup.machines.current().nodes.len() == 1;
+    // Wait once more before giving up: after a transient read error, the next attempt to open a shelf succeeds.
+    if is_single_node
+        && managed.iter().all(|shelf| shelf.is_out_of_use())
+        && !shelves::wait_for_any_in_use(&managed, SHELF_STARTUP_TIMEOUT).await
+    {
+        let reasons = managed
             .iter()
-            .map(|shelf| format!("\n  {}: {}", shelf.name, shelf.picture().reason));
+            .map(|shelf| format!("\n  {}: {}", shelf.name, shelf.snapshot().reason));
         let reasons: String = reasons.collect();
         let advice = "if a file is damaged, see \"The only shelf is damaged\" in troubleshoot.md: repair or put back that file, \
                       or run holdfast backup restore --cluster";
@@ -338,127 +355,83 @@ async fn keep_shelves(
             setup.node.name
         );
     }
-    Ok(kept)
+    Ok(managed)
 }
 
-/// Lets go of everything, top down, each step within its own time.
+/// Shuts all layers down from the top, each with its own timeout.
 async fn shut_down(
     sessions: &TaskTracker,
     floating: Option<Arc<Floating>>,
-    services: &SharedServices,
+    delivery: &DeliveryContext,
     journal: &Journal,
     replicator: &NodeReplicator,
     transport: Option<Arc<QuicTransport>>,
     shelves: &Shelves,
 ) {
     sessions.close();
-    if timeout(SESSIONS_END_WITHIN, sessions.wait()).await.is_err() {
+    if timeout(SESSION_SHUTDOWN_TIMEOUT, sessions.wait()).await.is_err() {
         tracing::warn!(
             sessions = sessions.len(),
-            "some sessions did not end in time and are cut off"
+            "some sessions did not end in time, aborting them"
         );
     }
     if let Some(floating) = floating {
         floating.leave().await;
     }
-    // What sessions have said at last: an open delivery would swallow the next message that is like it.
-    let closer = DeliveryCloser::new(services.store.clone());
-    let hits = timeout(
-        DELIVERIES_END_WITHIN,
-        services.screening.lists().rules.report_hits(&services.directory),
+    // Close the sessions' last deliveries: an open delivery would make the next identical message look like a duplicate.
+    let closer = DeliveryCloser::new(delivery.store.clone());
+    let report_hits = timeout(
+        DELIVERIES_SHUTDOWN_TIMEOUT,
+        delivery.screening.lists().rules.report_hits(&delivery.directory),
     );
-    let (closed, _) = tokio::join!(timeout(DELIVERIES_END_WITHIN, closer.turn()), hits);
-    if closed.is_err() {
-        tracing::warn!("some deliveries stay open");
+    let (close_result, _) = tokio::join!(timeout(DELIVERIES_SHUTDOWN_TIMEOUT, closer.run_once()), report_hits);
+    if close_result.is_err() {
+        tracing::warn!("timed out closing deliveries, some stay open");
     }
-    services.delivery_log.flush().await;
-    // What is left after that is told at the next start.
-    let _ = timeout(EVENTS_END_WITHIN, journal.told()).await;
-    if timeout(GROUPS_END_WITHIN, replicator.stop()).await.is_err() {
-        tracing::warn!("some groups did not end in time");
+    delivery.delivery_log.flush().await;
+    // Any remaining events are submitted at the next start.
+    let _ = timeout(EVENTS_SHUTDOWN_TIMEOUT, journal.flushed()).await;
+    if timeout(GROUPS_SHUTDOWN_TIMEOUT, replicator.stop()).await.is_err() {
+        tracing::warn!("timed out stopping some groups");
     }
     if let Some(transport) = transport {
-        transport.close(TRANSPORT_END_WITHIN).await;
+        transport.close(TRANSPORT_SHUTDOWN_TIMEOUT).await;
     }
     shelves::close(shelves).await;
 }
 
-/// What sessions use.
-fn services(
-    setup: &Setup,
-    replicator: &NodeReplicator,
-    stopping: watch::Receiver<bool>,
-) -> anyhow::Result<SharedServices> {
-    let client: Arc<dyn GroupClient> = Arc::new(replicator.clone());
-    let directory = Directory::new(client.clone());
-    let service = &setup.config.service;
-    let limits = setup.config.limits;
-    let settings = Settings {
-        node: setup.node.name.to_string(),
-        host: service.names.first().context("the service has no name")?.clone(),
-        message_bytes_max: limits.message_bytes_max,
-        plaintext_passwords_from: service.plaintext_passwords_from.clone(),
-        lmtp_from: service.lmtp_from.clone(),
-        proxy_from: service.proxy_from.clone(),
-        trusted_from: service.trusted_from.clone(),
-    };
-    let inbound = &setup.config.inbound;
-    let senders = inbound.as_ref().map(|it| Senders::new(it, settings.host.clone()));
-    let delivery_log = DeliveryLog::open(&setup.node.state_dir, limits.delivery_log_days);
-    let mut auth = Authenticator::new(directory.clone())?;
-    auth.trust(setup.config.oauth.clone());
-    Ok(Arc::new(Services {
-        zone: ClusterZone::default(),
-        dkim: setup
-            .config
-            .outbound
-            .as_ref()
-            .map_or_else(Dkim::default, |_| Dkim::awaited()),
-        way_out: WayOut::new(
-            setup.config.outbound.clone(),
-            service.proxy_from.clone(),
-            setup.id(),
-            setup.node.sender.is_some(),
-        ),
-        screening: Screening::new(inbound.clone(), senders, setup.node.state_dir.clone()),
-        store: Mailstore::with_views_in(setup.node.state_dir.join(VIEWS_DIR), client),
-        auth,
-        access: Access::new(directory.clone()),
-        directory,
-        delivery_log: delivery_log.context("open the delivery log")?,
-        refusals: Refusals::default(),
-        budgets: Budgets::default(),
-        settings,
-        stopping,
-    }))
-}
-
-/// From now on the process has this long; what hangs is left behind.
-fn end_in_time() {
-    let wait = move || {
-        std::thread::sleep(STOP_WITHIN);
-        tracing::error!("node did not stop in time, and ends as if it were killed");
+/// Starts the shutdown deadline, after which the process exits even if something hangs.
+fn start_exit_deadline() {
+    let exit_after_timeout = move || {
+        std::thread::sleep(SHUTDOWN_TIMEOUT);
+        tracing::error!("shutdown timed out, exiting without cleanup");
         std::process::exit(1);
     };
-    // Without the thread, whoever sent the signal has to end it.
-    let _ = std::thread::Builder::new().name("stop-deadline".to_owned()).spawn(wait);
+    // If the thread cannot be spawned, the sender of the signal has to kill the process.
+    let _ = std::thread::Builder::new()
+        .name("stop-deadline".to_owned())
+        .spawn(exit_after_timeout);
 }
 
-/// Connections and database files are all descriptors; the limit of a log-in shell is far too low for a node.
-fn raise_descriptors(connections_max: u32) {
-    let needed = descriptors_wanted(connections_max);
-    let raised = getrlimit(Resource::RLIMIT_NOFILE).and_then(|(soft, hard)| {
+/// Raises the open file limit. Connections and database files need far more descriptors than a login shell allows.
+fn raise_open_file_limit(connections_max: u32) {
+    let needed = descriptors_needed(connections_max);
+    let new_limit = getrlimit(Resource::RLIMIT_NOFILE).and_then(|(soft, hard)| {
         let wanted = needed.min(hard);
         if soft < wanted {
             setrlimit(Resource::RLIMIT_NOFILE, wanted, hard)?;
         }
         Ok(soft.max(wanted))
     });
-    match raised {
+    match new_limit {
         Ok(limit) if limit < needed => {
-            tracing::warn!(limit, wanted = needed, "few open files are allowed; raise LimitNOFILE");
+            tracing::warn!(
+                limit,
+                wanted = needed,
+                "the open file limit is too low; raise LimitNOFILE"
+            );
         }
         Ok(_) => {}
-        Err(error) => tracing::warn!(%error, "the limit of open files cannot be raised"),
+        Err(error) => tracing::warn!(%error, "failed to raise the open file limit"),
     }
 }

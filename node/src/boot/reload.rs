@@ -1,30 +1,38 @@
-//! Answers SIGHUP: the node reads its certificate for mail programs again.
+//! Handles SIGHUP: the node reloads its certificate for mail clients.
 
 use std::sync::Arc;
 
-use directory::Subject;
+use async_trait::async_trait;
+use cluster_directory::Subject;
+use membership::context::NodeContext;
+use net::certificate::ServiceCertificate;
+use node_base::events::EventKind;
+use node_base::worker::Worker;
 use tokio::signal::unix::Signal;
 use tokio::sync::Mutex;
 use tokio::task::spawn_blocking;
 
-use crate::events::EventKind;
-use crate::view::NodeView;
-use crate::worker::Worker;
-
-/// See the module.
+/// The worker that reloads the certificate on SIGHUP.
 pub(super) struct Reload {
-    pub(super) view: Arc<NodeView>,
+    pub(super) node: Arc<NodeContext>,
+    pub(super) certificate: Arc<ServiceCertificate>,
     pub(super) hangup: Mutex<Signal>,
 }
 
+#[async_trait]
 impl Worker for Reload {
     const NAME: &'static str = "reload";
 
     async fn work(&self) {
-        let NodeView { node, id, journal, .. } = &*self.view;
+        let NodeContext {
+            name: node,
+            id,
+            journal,
+            ..
+        } = &*self.node;
         let mut hangup = self.hangup.lock().await;
         while hangup.recv().await.is_some() {
-            let certificate = self.view.certificate.clone();
+            let certificate = self.certificate.clone();
             let reloaded = async { spawn_blocking(move || certificate.reload()).await? };
             let (kind, text) = match reloaded.await {
                 Ok(()) => (
@@ -36,7 +44,7 @@ impl Worker for Reload {
                     format!("node {node} keeps its old certificate: {error:#}"),
                 ),
             };
-            journal.note(kind, Subject::Node(*id), text);
+            journal.record(kind, Subject::Node(*id), text);
         }
     }
 }

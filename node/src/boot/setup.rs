@@ -1,4 +1,4 @@
-//! What a node is started with: the cluster file, its own part of it, the founding plan and the inventory.
+//! The inputs that a node starts with: the cluster file, the node's section of that file, the bootstrap plan and the inventory.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -7,101 +7,114 @@ use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail};
 use cluster_config::{
-    ClusterConfig, FoundingPlan, Inventory, ListenAt, NodeConfig, NodeEntry, PLAN_FILE, Role, ShelfDir, ShelfEntry, tls,
+    BootstrapPlan, ClusterConfig, Inventory, ListenerBinding, NodeConfig, NodeEntry, PLAN_FILE, Role, ShelfDir,
+    ShelfEntry, tls,
 };
 use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use membership::keys::OwnKey;
+use membership::machines::Machines;
+use membership::shelves::{ShelfSpec, StateFileCopies};
 use nix::unistd::{Uid, User};
 use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
-use super::Removed;
-use crate::keys::OwnKey;
-use crate::machines::Machines;
-use crate::shelves::{Copies, ToKeep};
+use super::RemovedError;
 
-/// See the module.
+/// The configuration and identity that a node starts with.
 pub(crate) struct Setup {
     pub(crate) config: ClusterConfig,
     pub(crate) node: NodeConfig,
-    pub(crate) plan: FoundingPlan,
-    /// This node in the inventory, at the start.
-    planned: NodeEntry,
+    pub(crate) plan: BootstrapPlan,
+    /// This node's entry in the inventory, as read at startup.
+    inventory_entry: NodeEntry,
     pub(crate) credentials: tls::Credentials,
-    /// What the node shows in place of the certificate in `credentials`.
+    /// The key that the node presents instead of the certificate in `credentials`.
     pub(crate) key: Arc<OwnKey>,
     pub(crate) machines: Arc<Machines>,
-    /// The highest level that this program knows.
-    pub(crate) knows: Level,
+    /// The highest level that this binary supports.
+    pub(crate) supported_level: Level,
 }
 
 impl Setup {
-    /// Reads everything that node `name` needs to start with a program that knows levels up to `knows`.
-    pub(crate) fn load(file: &Path, name: &str, knows: Level) -> anyhow::Result<Self> {
+    /// Reads everything that node `name` needs to start, for a binary that supports levels up to `max_supported_level`.
+    pub(crate) fn load(file: &Path, name: &str, max_supported_level: Level) -> anyhow::Result<Self> {
         let config = ClusterConfig::load(file)?;
         let Some(node) = config.node(name).cloned() else {
-            let known: Vec<_> = config.nodes.iter().map(|node| node.name.as_str()).collect();
-            bail!("{} has no node {name}, it has {}", file.display(), known.join(", "));
+            let node_names: Vec<_> = config.nodes.iter().map(|node| node.name.as_str()).collect();
+            bail!(
+                "{} has no node {name}, it has {}",
+                file.display(),
+                node_names.join(", ")
+            );
         };
-        let plan = FoundingPlan::load(&node.state_dir)
-            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
+        let plan = BootstrapPlan::load(&node.state_dir)
+            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &current_user())))?;
         let inventory = Inventory::load_or(&node.state_dir, &plan)?;
         for line in plan.differences(&config) {
-            tracing::warn!("the cluster file says otherwise than the founding, which counts: {line}");
+            tracing::warn!("the cluster file differs from the bootstrap plan, which takes precedence: {line}");
         }
         let credentials = tls::Credentials::load(&node.node_certificate(), &node.authority())
-            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &user())))?;
-        let certified = credentials.node()?;
-        if inventory.has_removed(certified) {
-            bail!(Removed::Certainly(name.to_owned()));
+            .map_err(|error| anyhow!("{error}{}", advice(error.read_kind(), &node, &current_user())))?;
+        let certificate_node_id = credentials.node()?;
+        if inventory.has_removed(certificate_node_id) {
+            bail!(RemovedError::Confirmed(name.to_owned()));
         }
         // After a recovery of the directory, another node may have the same name.
-        let own = inventory
+        let matching_entry = inventory
             .nodes
             .iter()
-            .find(|entry| entry.id == certified && entry.name == name);
-        let Some(planned) = own.or_else(|| inventory.node(name)).cloned() else {
+            .find(|entry| entry.id == certificate_node_id && entry.name == name);
+        let Some(node_entry) = matching_entry.or_else(|| inventory.node(name)).cloned() else {
             bail!("the cluster has no node {name}: holdfast node add {name} makes its state directory");
         };
-        if certified != planned.id {
+        if certificate_node_id != node_entry.id {
             bail!(
-                "the certificate of node {name} is for node {certified}, the plan says {}",
-                planned.id
+                "the certificate of node {name} is for node {certificate_node_id}, the plan says {}",
+                node_entry.id
             );
         }
-        let (key, known) = (OwnKey::load(name, &node.state_dir)?, credentials.known_keys().clone());
-        let machines = Arc::new(Machines::new(planned.id, node.clone(), knows, &plan, inventory, known));
+        let (key, node_names) = (OwnKey::load(name, &node.state_dir)?, credentials.known_keys().clone());
+        let machines = Arc::new(Machines::new(
+            node_entry.id,
+            node.clone(),
+            max_supported_level,
+            &plan,
+            inventory,
+            node_names,
+        ));
         Ok(Self {
             config,
             node,
             plan,
-            planned,
+            inventory_entry: node_entry,
             credentials,
             key,
             machines,
-            knows,
+            supported_level: max_supported_level,
         })
     }
 
-    /// This node.
+    /// Returns the id of this node.
     pub(crate) fn id(&self) -> NodeId {
-        self.planned.id
+        self.inventory_entry.id
     }
 
-    /// A shelf of this node in the inventory.
+    /// Returns the inventory entry of a shelf of this node.
     pub(crate) fn shelf(&self, name: &str) -> Option<&ShelfEntry> {
-        self.planned.shelf(name)
+        self.inventory_entry.shelf(name)
     }
 
-    /// How a shelf of this node is to be opened.
+    /// Returns the settings for opening a shelf of this node.
     pub(crate) fn shelf_config(&self, dir: &ShelfDir) -> ShelfConfig {
         self.machines.shelf_config(&self.node, dir)
     }
 
-    /// Files of the state directory of which each shelf keeps a copy: what `holdfast node restore` makes a lost one from.
+    /// Returns the files of the state directory that each shelf keeps a copy of. `holdfast node restore` rebuilds a lost state
+    /// directory from these copies.
     ///
     /// # Errors
-    /// When one cannot be read.
-    pub(crate) fn copies(&self) -> anyhow::Result<Copies> {
+    /// When a file cannot be read.
+    pub(crate) fn state_file_copies(&self) -> anyhow::Result<StateFileCopies> {
         let copy = |name| {
             let path = self.node.state_dir.join(name);
             let bytes = std::fs::read(&path).with_context(|| format!("read {}", path.display()))?;
@@ -110,28 +123,28 @@ impl Setup {
         [PLAN_FILE, tls::AUTHORITY_FILE].into_iter().map(copy).collect()
     }
 
-    /// The shelves to keep: those that both the inventory and the cluster file name.
-    pub(crate) fn shelves(&self) -> Vec<ToKeep> {
-        let to_keep = |dir: &ShelfDir| {
-            Some(ToKeep {
+    /// Returns the shelves to manage: those that are in both the inventory and the cluster file.
+    pub(crate) fn shelves(&self) -> Vec<ShelfSpec> {
+        let to_spec = |dir: &ShelfDir| {
+            Some(ShelfSpec {
                 id: self.shelf(dir.name.as_str())?.id,
                 config: self.shelf_config(dir),
             })
         };
-        self.node.shelves.iter().filter_map(to_keep).collect()
+        self.node.shelves.iter().filter_map(to_spec).collect()
     }
 
-    /// The replicas that a shelf was founded with.
+    /// Returns the initial replicas of a shelf.
     pub(crate) fn replicas_on(&self, shelf: ShelfId) -> impl Iterator<Item = (ReplicaId, GroupId)> {
         self.plan.groups.iter().flat_map(move |group| {
-            let here = group.replicas.iter().filter(move |replica| replica.shelf == shelf);
-            here.map(|replica| (replica.id, group.id))
+            let on_shelf = group.replicas.iter().filter(move |replica| replica.shelf == shelf);
+            on_shelf.map(|replica| (replica.id, group.id))
         })
     }
 
-    /// The groups as replication wants them.
+    /// Returns the groups in the form that `replication` expects.
     pub(crate) fn groups(&self) -> Vec<GroupPlan> {
-        let of_role = |group: &cluster_config::FoundedGroup, role| {
+        let replicas_with_role = |group: &cluster_config::BootstrapGroup, role| {
             let replicas = group.replicas.iter().filter(|replica| replica.role == role);
             let place = |replica: &cluster_config::ReplicaPlan| ReplicaPlace {
                 node: replica.node,
@@ -139,51 +152,51 @@ impl Setup {
             };
             replicas.map(|replica| (replica.id, place(replica))).collect()
         };
-        let plan = |group: &cluster_config::FoundedGroup| GroupPlan {
+        let plan = |group: &cluster_config::BootstrapGroup| GroupPlan {
             group: group.id,
-            voters: of_role(group, Role::Voter),
-            learners: of_role(group, Role::Learner),
+            voters: replicas_with_role(group, Role::Voter),
+            learners: replicas_with_role(group, Role::Learner),
             level: Level::FIRST,
         };
         self.plan.groups.iter().map(plan).collect()
     }
 }
 
-/// What to do about a file of the state directory that the founding made and this process, which runs as `user`, cannot
-/// read. Founding again is never it: that would be a second cluster.
+/// Returns advice for a bootstrap file in the state directory that this process, running as `user`, cannot read. The advice never
+/// suggests bootstrapping again, which would create a second cluster.
 fn advice(kind: Option<io::ErrorKind>, node: &NodeConfig, user: &str) -> String {
     let (name, dir) = (&node.name, node.state_dir.display());
     match kind {
         Some(io::ErrorKind::NotFound) => format!(
-            "; copy into {dir} what the founding made for {name}, which is in bundles/{name} on the machine where the \
+            "; copy into {dir} the files that the bootstrap created for {name}, which is in bundles/{name} on the machine where the \
              cluster was founded (step 6 of the quickstart); if it is lost, holdfast node restore {name} makes it anew; \
              a new node gets it from holdfast node add {name}"
         ),
         Some(io::ErrorKind::PermissionDenied) => {
             format!(
-                "; this node runs as {user}, who has to own all that is in its state directory: chown -R {user}: {dir}"
+                "; this node runs as {user}, who must own every file in the state directory: chown -R {user}: {dir}"
             )
         }
         _ => String::new(),
     }
 }
 
-/// The user that this process runs as.
-fn user() -> String {
+/// Returns the name of the user that this process runs as.
+fn current_user() -> String {
     let id = Uid::effective();
     let user = User::from_uid(id).ok().flatten();
     user.map_or_else(|| id.to_string(), |user| user.name)
 }
 
-/// Where the transport between nodes binds: it has one socket, from which it also calls. With several addresses the
-/// socket takes all of IPv6 and IPv4, or all of IPv4 when nothing else is asked for.
-pub(crate) fn node_socket(at: &ListenAt) -> SocketAddr {
-    let address = match at.bind.as_slice() {
+/// Returns the bind address of the node transport, which uses one socket for incoming and outgoing traffic. With several
+/// configured addresses, this is the dual-stack wildcard, or the IPv4 wildcard if all of them are IPv4.
+pub(crate) fn node_socket(binding: &ListenerBinding) -> SocketAddr {
+    let address = match binding.bind.as_slice() {
         [only] => *only,
         several if several.iter().all(IpAddr::is_ipv4) => Ipv4Addr::UNSPECIFIED.into(),
         _ => Ipv6Addr::UNSPECIFIED.into(),
     };
-    SocketAddr::new(address, at.port)
+    SocketAddr::new(address, binding.port)
 }
 
 #[cfg(test)]
@@ -193,10 +206,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_socket_between_nodes_covers_every_address_that_was_asked_for() {
+    fn node_socket_covers_every_configured_address() {
         let socket = |bind: &[&str]| {
             let bind = bind.iter().map(|text| text.parse().unwrap()).collect();
-            node_socket(&ListenAt { bind, port: 900 }).to_string()
+            node_socket(&ListenerBinding { bind, port: 900 }).to_string()
         };
         assert_eq!(socket(&["192.0.2.1"]), "192.0.2.1:900");
         assert_eq!(socket(&["192.0.2.1", "192.0.2.2"]), "0.0.0.0:900");
@@ -205,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_bundle_that_was_left_behind_and_a_forgotten_chown_have_each_its_remedy_and_no_second_founding() {
+    fn missing_bundle_and_wrong_owner_get_advice_without_rebootstrap() {
         let dir = tempfile::tempdir().unwrap();
         let shape = demo::DemoShape {
             nodes: 3,
@@ -215,7 +228,10 @@ mod tests {
         };
         let file = dir.path().join("cluster.toml");
         std::fs::write(&file, demo::cluster_file(&shape).unwrap()).unwrap();
-        let error = Setup::load(&file, "n2", Level::KNOWN).err().unwrap().to_string();
+        let error = Setup::load(&file, "n2", Level::MAX_SUPPORTED)
+            .err()
+            .unwrap()
+            .to_string();
         for part in [
             "n2/founding.toml: No such file",
             "bundles/n2",

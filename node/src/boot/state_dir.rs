@@ -1,9 +1,9 @@
-//! The state directory of a node as its process holds it: one process at a time, its pid, and the note that its shelves
-//! were made. The one place of the node that syncs files.
+//! The state directory of a node: its lock, the pid file, and the marker that the shelves were created. This is the only place in
+//! the node that syncs files.
 //!
 //! Invariants
-//! - Whoever holds a [`StateDir`] is the only process of this node.
-//! - The note is durable before the first start: from then on a shelf that is missing is lost, never new.
+//! - The process that holds a [`StateDir`] is the only process of this node.
+//! - The marker is durable before the first start. From then on, a missing shelf is treated as lost, never as new.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::Write;
@@ -11,13 +11,13 @@ use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use cluster_config::{LOCK_FILE, PID_FILE, SHELVES_MADE_FILE, SHELVES_MADE_NOTE};
+use cluster_config::{LOCK_FILE, PID_FILE, SHELVES_CREATED_FILE, SHELVES_CREATED_NOTE};
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 
-const MODE: u32 = 0o600;
+const FILE_MODE: u32 = 0o600;
 
-/// A state directory in use by this process, until dropped.
+/// A state directory that this process has locked. Dropping it releases the lock.
 pub(crate) struct StateDir {
     dir: PathBuf,
     wrote_pid: bool,
@@ -25,14 +25,14 @@ pub(crate) struct StateDir {
 }
 
 impl StateDir {
-    /// Takes the directory for this process.
+    /// Locks the directory for this process.
     pub(crate) fn lock(dir: &Path) -> anyhow::Result<Self> {
         let path = dir.join(LOCK_FILE);
         let file = OpenOptions::new()
             .write(true)
             .create(true)
             .truncate(false)
-            .mode(MODE)
+            .mode(FILE_MODE)
             .open(&path)
             .with_context(|| format!("open {}", path.display()))?;
         match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
@@ -49,29 +49,33 @@ impl StateDir {
         }
     }
 
-    /// Writes the pid file. It goes with this value. Without it the node serves all the same: a full system disk is no
-    /// reason to leave good shelves unused.
+    /// Writes the pid file, which is removed on drop. A failure is not fatal: a full system disk is no reason to leave good
+    /// shelves unused.
     pub(crate) fn write_pid(&mut self) {
         let path = self.dir.join(PID_FILE);
         self.wrote_pid = true;
         if let Err(error) = fs::write(&path, format!("{}\n", std::process::id())) {
-            tracing::warn!(path = %path.display(), %error, "the node serves without a pid file");
-            // Better none than that of an earlier process, or half of one.
+            tracing::warn!(path = %path.display(), %error, "failed to write the pid file, continuing without it");
+            // A missing pid file is better than a stale or partial one.
             let _ = fs::remove_file(&path);
         }
     }
 
-    /// Whether the shelves of this node were made.
+    /// Whether the shelves of this node were created.
     pub(crate) fn has_shelves(&self) -> bool {
-        self.dir.join(SHELVES_MADE_FILE).exists()
+        self.dir.join(SHELVES_CREATED_FILE).exists()
     }
 
-    /// Notes, durably, that they were.
-    pub(crate) fn note_shelves(&self) -> anyhow::Result<()> {
-        let path = self.dir.join(SHELVES_MADE_FILE);
+    /// Durably records that the shelves were created.
+    pub(crate) fn mark_shelves_created(&self) -> anyhow::Result<()> {
+        let path = self.dir.join(SHELVES_CREATED_FILE);
         let write = || {
-            let mut file = OpenOptions::new().write(true).create_new(true).mode(MODE).open(&path)?;
-            file.write_all(SHELVES_MADE_NOTE.as_bytes())?;
+            let mut file = OpenOptions::new()
+                .write(true)
+                .create_new(true)
+                .mode(FILE_MODE)
+                .open(&path)?;
+            file.write_all(SHELVES_CREATED_NOTE.as_bytes())?;
             file.sync_all()?;
             File::open(&self.dir)?.sync_all()
         };
@@ -82,7 +86,7 @@ impl StateDir {
 impl Drop for StateDir {
     fn drop(&mut self) {
         if self.wrote_pid {
-            // A leftover pid file misleads nobody: whether a node runs is told by the lock.
+            // A leftover pid file is harmless: the lock shows whether a node is running.
             let _ = fs::remove_file(self.dir.join(PID_FILE));
         }
     }
@@ -93,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_second_process_of_a_node_is_refused_and_told_of_the_first() {
+    fn second_process_is_refused_with_the_pid_of_the_first() {
         let dir = tempfile::tempdir().unwrap();
         let mut first = StateDir::lock(dir.path()).unwrap();
         first.write_pid();
@@ -105,11 +109,11 @@ mod tests {
     }
 
     #[test]
-    fn shelves_are_noted_once() {
+    fn shelves_marker_is_written_once() {
         let dir = tempfile::tempdir().unwrap();
         let state = StateDir::lock(dir.path()).unwrap();
         assert!(!state.has_shelves());
-        state.note_shelves().unwrap();
-        assert!(state.has_shelves() && state.note_shelves().is_err());
+        state.mark_shelves_created().unwrap();
+        assert!(state.has_shelves() && state.mark_shelves_created().is_err());
     }
 }

@@ -1,195 +1,235 @@
-//! Starts the background work of a node that serves.
+//! Starts the background workers of a running node.
 
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use accounts::{DeletedMailWorker, Eraser};
+use admin::HeldMailMonitor;
+use async_trait::async_trait;
+use auth::{IssuerWatch, LoginRecorder, ScramWatch};
+use backup::{BackupScheduler, BackupWorker};
 use cluster_config::NodeConfig;
-use directory::Directory;
-use mailstore::front::{DeliveryCloser, Sweeper};
+use cluster_directory::Directory;
+use delivery::undeliverable::UndeliverableExpiry;
+use delivery::{CloseWorker, DeliveryContext, QueueWorker};
+use dkim::{DkimFollower, DkimRotator};
+use ingress::acme::{CertificateFollower, Orderer};
+use ingress::dns::Publisher;
+use mailstore::front::Sweeper;
+use membership::key_rotation::KeyRotator;
+use membership::machines::{InventoryFollower, NodeRegistrar};
+use membership::upkeep::Upkeep;
+use net::resolver::Resolver;
+use node_base::events::Journal;
+use node_base::time_zone::ZoneFollower;
+use node_base::worker::Worker;
+use outbound::smtp_client::SmtpClient;
+use outbound::{SenderCheck, dispatcher};
+use screening::filters::FilterWatch;
+use screening::learning::FilterTrainer;
+use screening::lists::{RuleFollower, Subscriber};
 use tokio::signal::unix::Signal;
 use tokio::task::AbortHandle;
 use tokio_util::task::TaskTracker;
 
-use super::others::Others;
+use super::peer_watch::PeerWatch;
 use super::reload::Reload;
-use crate::accounts::{DeletedKeeper, Eraser};
-use crate::acme::{CertificateFollower, Orderer};
-use crate::admin::HeldWatch;
-use crate::auth::{IssuerWatch, LoginNotes, ScramWatch};
-use crate::backup::{BackupKeeper, BackupScheduler};
-use crate::budget::DiskWatch;
-use crate::delivery::QueueWorker;
-use crate::delivery::undeliverable::UndeliverableExpiry;
-use crate::dkim::{DkimFollower, DkimKeeper};
-use crate::dns::Publisher;
-use crate::events::Journal;
-use crate::keys::KeyKeeper;
-use crate::machines::{Follower, Introducer};
+use super::wiring::Wiring;
+use crate::disk_watch::DiskWatch;
 use crate::metrics::Metrics;
-use crate::outbound::courier::Courier;
-use crate::outbound::{SenderCheck, dispatcher};
-use crate::resolver::Resolver;
-use crate::screening::filters::FilterWatch;
-use crate::screening::learning::Teacher;
-use crate::screening::lists::{RuleFollower, Subscriber};
-use crate::services::{Services, SharedServices};
-use crate::time_zone::ZoneFollower;
-use crate::upkeep::Upkeep;
-use crate::view::NodeView;
-use crate::worker::Worker;
+use crate::status::NodeStatus;
 
-/// Starts the workers. Returns those that have to end before the node shuts down; the others end with the process.
+/// Starts the workers. Returns the handles of the workers that must end before the node shuts down; the other workers end with
+/// the process.
 pub(super) fn start(
-    services: &SharedServices,
-    view: &Arc<NodeView>,
+    wiring: &Wiring,
+    status: &Arc<NodeStatus>,
     metrics: &Metrics,
     state_dir: &Path,
     hangup: Signal,
-    keys: KeyKeeper,
+    keys: KeyRotator,
 ) -> Vec<AbortHandle> {
-    let Services { store, directory, .. } = &**services;
-    let (workers, limits) = (&view.workers, &view.config.limits);
-    workers.start(Reporter(view.journal.clone(), directory.clone()));
-    workers.start(metrics.gauges(view.clone()));
+    let (delivery, auth, local) = (&wiring.delivery, &wiring.session.auth, &status.node);
+    let DeliveryContext {
+        store,
+        directory,
+        screening,
+        ..
+    } = &**delivery;
+    let (workers, limits) = (&status.workers, &local.config.limits);
+    workers.start(JournalWorker(local.journal.clone(), directory.clone()));
+    workers.start(metrics.gauges(status.clone()));
     let upkeep = Upkeep {
-        node: view.id,
-        knows: view.knows,
-        names: view.names.clone(),
-        machines: view.machines.clone(),
+        node: local.id,
+        supported_level: local.max_known_level,
+        names: local.names.clone(),
+        machines: local.machines.clone(),
         directory: directory.clone(),
-        replicator: view.replicator.clone(),
-        shelves: view.shelves.clone(),
-        journal: view.journal.clone(),
-        known: view.known.clone(),
-        filled: view.filled.clone(),
-        allowed: view.allowed.clone(),
+        replicator: local.replicator.clone(),
+        shelves: local.shelves.clone(),
+        journal: local.journal.clone(),
+        view: local.directory_view.clone(),
+        nearly_full: local.nearly_full_shelves.clone(),
+        allowed_level: local.allowed_level.clone(),
         replace_after: Duration::from_secs(limits.replace_after_s.into()),
     };
-    let mut started = vec![
+    let mut abort_handles = vec![
         workers.start(upkeep),
         workers.start(Reload {
-            view: view.clone(),
+            node: local.clone(),
+            certificate: status.certificate.clone(),
             hangup: hangup.into(),
         }),
-        workers.start(Others(view.clone())),
-        workers.start(Introducer(view.machines.clone(), directory.clone())),
-        workers.start(Publisher(view.clone(), directory.clone())),
+        workers.start(PeerWatch(local.clone())),
+        workers.start(NodeRegistrar(local.machines.clone(), directory.clone())),
+        workers.start(Publisher(local.clone(), directory.clone())),
         workers.start(keys),
-        workers.start(Follower {
-            machines: view.machines.clone(),
-            shelves: view.shelves.clone(),
-            file: view.config.file.clone(),
+        workers.start(InventoryFollower {
+            machines: local.machines.clone(),
+            shelves: local.shelves.clone(),
+            file: local.config.file.clone(),
         }),
-        workers.start(LoginNotes::open(
-            services.clone(),
-            view.journal.clone(),
-            view.id,
+        workers.start(LoginRecorder::open(
+            auth.clone(),
+            local.journal.clone(),
+            local.id,
             state_dir,
         )),
-        workers.start(DiskWatch(services.budgets.uploads.clone(), view.clone())),
-        workers.start(services.access.clone()),
-        workers.start(ScramWatch(services.clone())),
-        workers.start(QueueWorker::new(services)),
-        workers.start(HeldWatch {
-            services: services.clone(),
-            journal: view.journal.clone(),
-            held: view.held.clone(),
+        workers.start(DiskWatch(wiring.budgets.uploads.clone(), local.clone())),
+        workers.start(wiring.session.access.clone()),
+        workers.start(ScramWatch(auth.clone(), directory.clone())),
+        workers.start(QueueWorker::new(delivery)),
+        workers.start(HeldMailMonitor {
+            context: delivery.clone(),
+            journal: local.journal.clone(),
+            held: status.held_mail.clone(),
         }),
-        workers.start(UndeliverableExpiry(services.clone(), view.clone())),
-        workers.start(DeliveryCloser::new(store.clone())),
+        workers.start(UndeliverableExpiry {
+            context: delivery.clone(),
+            node: local.id,
+            journal: local.journal.clone(),
+            total: status.undeliverable.clone(),
+        }),
+        workers.start(CloseWorker::new(store.clone())),
         workers.start(ZoneFollower {
-            zone: services.zone.clone(),
+            zone: delivery.zone.clone(),
             directory: directory.clone(),
-            journal: view.journal.clone(),
-            node: view.id,
+            journal: local.journal.clone(),
+            node: local.id,
         }),
-        workers.start(RuleFollower(services.clone(), view.clone())),
-        workers.start(Sweeper::new(store.clone())),
-        workers.start(BackupKeeper(view.clone(), directory.clone())),
-        workers.start(BackupScheduler(view.clone(), services.clone())),
-        workers.start(DeletedKeeper {
+        workers.start(RuleFollower(
+            screening.clone(),
+            directory.clone(),
+            local.replicator.clone(),
+        )),
+        workers.start(SweepWorker(Sweeper::new(store.clone()))),
+        workers.start(BackupWorker(local.clone(), directory.clone(), status.backup.clone())),
+        workers.start(BackupScheduler {
+            local: local.clone(),
+            directory: directory.clone(),
+            zone: delivery.zone.clone(),
+            status: status.backup.clone(),
+        }),
+        workers.start(DeletedMailWorker {
             store: store.clone(),
             directory: directory.clone(),
-            view: view.clone(),
+            local: local.clone(),
         }),
         workers.start(Eraser::new(
             store.clone(),
             directory.clone(),
-            limits.removed_mail_kept(),
+            limits.removed_mail_retention(),
         )),
     ];
-    if view.config.inbound.iter().any(|inbound| !inbound.filters.is_empty()) {
-        started.push(workers.start(FilterWatch {
-            screening: services.screening.clone(),
-            journal: view.journal.clone(),
-            node: view.id,
-            name: view.node.clone(),
+    if local.config.inbound.iter().any(|inbound| !inbound.filters.is_empty()) {
+        abort_handles.push(workers.start(FilterWatch {
+            screening: screening.clone(),
+            journal: local.journal.clone(),
+            node: local.id,
+            node_name: local.name.clone(),
         }));
     }
-    if view
+    if local
         .config
         .inbound
         .iter()
         .any(|inbound| !inbound.subscriptions.is_empty())
     {
-        started.push(workers.start(Subscriber(services.clone())));
+        abort_handles.push(workers.start(Subscriber(screening.clone())));
     }
-    started.extend(services.screening.block_list_probe().map(|probe| workers.start(probe)));
-    if view.config.oauth.is_some() {
-        started.push(workers.start(IssuerWatch(services.clone())));
+    abort_handles.extend(screening.block_list_probe().map(|probe| workers.start(probe)));
+    if local.config.oauth.is_some() {
+        abort_handles.push(workers.start(IssuerWatch(auth.clone())));
     }
-    if services.screening.filters().can_learn() {
-        started.push(workers.start(Teacher(services.clone())));
+    if screening.filters().can_learn() {
+        abort_handles.push(workers.start(FilterTrainer(screening.clone(), directory.clone())));
     }
-    if let Some(config) = view.config.acme.clone() {
-        let (view, directory) = (view.clone(), directory.clone());
-        let follower = CertificateFollower::new(view.clone(), directory.clone(), state_dir.to_owned());
-        started.extend([
+    if let Some(config) = local.config.acme.clone() {
+        let (local, directory) = (local.clone(), directory.clone());
+        let follower = CertificateFollower::new(
+            local.clone(),
+            status.acme.clone(),
+            status.certificate.clone(),
+            directory.clone(),
+            state_dir.to_owned(),
+        );
+        abort_handles.extend([
             workers.start(follower),
             workers.start(Orderer {
-                view,
+                local,
                 directory,
+                acme: status.acme.clone(),
                 config,
             }),
         ]);
     }
-    started
+    abort_handles
 }
 
-/// Starts the workers for mail to other sites, if any leaves. Returns those that have to end before the node shuts down. Blocks.
+/// Starts the workers for outbound mail, if outbound mail is configured. Returns the handles of the workers that must end before
+/// the node shuts down. Blocks.
 pub(super) fn start_sending(
-    services: &Services,
-    view: &Arc<NodeView>,
+    delivery: &DeliveryContext,
+    status: &Arc<NodeStatus>,
     node: &NodeConfig,
     sessions: &TaskTracker,
 ) -> Vec<AbortHandle> {
-    let Some(outbound) = &view.config.outbound else {
+    let local = &status.node;
+    let Some(outbound) = &local.config.outbound else {
         return Vec::new();
     };
-    let (workers, directory, resolver) = (&view.workers, &services.directory, Resolver::new(&outbound.resolvers));
-    if let Some(courier) = Courier::new(&view.config, node, resolver.clone(), view.fitness.clone()) {
-        workers.start(courier.clone());
-        workers.start(dispatcher(services, view.clone(), courier, sessions.token()));
+    let (workers, directory, resolver) = (&status.workers, &delivery.directory, Resolver::new(&outbound.resolvers));
+    if let Some(smtp_client) = SmtpClient::new(&local.config, node, resolver.clone(), status.fitness.clone()) {
+        workers.start(smtp_client.clone());
+        workers.start(dispatcher(
+            delivery,
+            local.clone(),
+            (smtp_client, status.fitness.clone()),
+            sessions.token(),
+        ));
     }
     vec![
-        workers.start(DkimFollower(view.clone(), directory.clone())),
-        workers.start(DkimKeeper {
-            view: view.clone(),
+        workers.start(DkimFollower(local.clone(), directory.clone(), delivery.dkim.clone())),
+        workers.start(DkimRotator {
+            dkim: delivery.dkim.clone(),
+            local: local.clone(),
             directory: directory.clone(),
             resolver: resolver.clone(),
         }),
         workers.start(SenderCheck {
-            view: view.clone(),
+            fitness: status.fitness.clone(),
+            node: local.clone(),
             resolver,
         }),
     ]
 }
 
 /// Writes the events of this node into the directory.
-struct Reporter(Journal, Directory);
+struct JournalWorker(Journal, Directory);
 
-impl Worker for Reporter {
+#[async_trait]
+impl Worker for JournalWorker {
     const NAME: &'static str = "journal";
 
     async fn work(&self) {
@@ -198,18 +238,14 @@ impl Worker for Reporter {
     }
 }
 
-impl Worker for Sweeper {
+/// Runs a [`Sweeper`].
+struct SweepWorker(Sweeper);
+
+#[async_trait]
+impl Worker for SweepWorker {
     const NAME: &'static str = "sweeper";
 
     async fn work(&self) {
-        self.run().await;
-    }
-}
-
-impl Worker for DeliveryCloser {
-    const NAME: &'static str = "delivery-closer";
-
-    async fn work(&self) {
-        self.run().await;
+        self.0.run().await;
     }
 }

@@ -1,24 +1,25 @@
-//! Taking ports and sockets, with errors that say what to do.
+//! Binds ports and sockets, with errors that say what to do.
 
 use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use cluster_config::{ListenAt, Listener};
+use cluster_config::{Listener, ListenerBinding};
+use ingress::dns::DnsUdpSocket;
+use net::limits::BACKLOG;
 use nix::sys::socket::{setsockopt, sockopt};
 use tokio::net::{TcpListener, TcpSocket};
 
-use crate::dns::Datagrams;
-use crate::limits::{BACKLOG, KEEPALIVE_AFTER, KEEPALIVE_EVERY, KEEPALIVE_PROBES};
+use crate::limits::{KEEPALIVE_IDLE_TIME, KEEPALIVE_INTERVAL, KEEPALIVE_PROBES};
 
-/// A port that is taken and not open yet.
-pub(crate) struct Bound {
+/// A port that is bound but not listening yet.
+pub(crate) struct BoundPort {
     pub(crate) listener: Listener,
     address: SocketAddr,
     socket: TcpSocket,
 }
 
-/// Why a port cannot be had.
+/// Why a port cannot be bound.
 #[derive(Debug, thiserror::Error)]
 #[error("take the {} port {address}: {error}{}", listener.name(), advice(error))]
 pub(crate) struct BindError {
@@ -36,16 +37,16 @@ fn advice(error: &io::Error) -> &'static str {
     }
 }
 
-impl Bound {
-    /// Takes a port.
-    pub(crate) fn take(listener: Listener, address: SocketAddr) -> Result<Self, BindError> {
-        let failed = |error| BindError {
+impl BoundPort {
+    /// Binds a port.
+    pub(crate) fn bind(listener: Listener, address: SocketAddr) -> Result<Self, BindError> {
+        let bind_error = |error| BindError {
             listener,
             address,
             error,
         };
-        let socket = socket(address).map_err(failed)?;
-        socket.bind(address).map_err(failed)?;
+        let socket = socket(address).map_err(bind_error)?;
+        socket.bind(address).map_err(bind_error)?;
         Ok(Self {
             listener,
             address,
@@ -53,7 +54,7 @@ impl Bound {
         })
     }
 
-    /// Opens it.
+    /// Starts listening.
     pub(crate) fn listen(self) -> Result<TcpListener, BindError> {
         let Self {
             listener,
@@ -68,16 +69,20 @@ impl Bound {
     }
 }
 
-/// Takes the UDP ports of the listener `dns`.
-pub(super) fn datagrams(at: &ListenAt) -> Result<Vec<Datagrams>, BindError> {
-    let take = |address| {
-        Datagrams::bind(address).map_err(|error| BindError {
+/// Binds the UDP ports of the listener `dns`.
+pub(super) fn dns_udp_sockets(binding: &ListenerBinding) -> Result<Vec<DnsUdpSocket>, BindError> {
+    let bind_udp = |address| {
+        DnsUdpSocket::bind(address).map_err(|error| BindError {
             listener: Listener::Dns,
             address,
             error,
         })
     };
-    at.bind.iter().map(|address| take((*address, at.port).into())).collect()
+    binding
+        .bind
+        .iter()
+        .map(|address| bind_udp((*address, binding.port).into()))
+        .collect()
 }
 
 fn socket(address: SocketAddr) -> io::Result<TcpSocket> {
@@ -88,18 +93,18 @@ fn socket(address: SocketAddr) -> io::Result<TcpSocket> {
     };
     socket.set_reuseaddr(true)?;
     if address.is_ipv6() {
-        // `::` is all of IPv6; IPv4 is asked for by 0.0.0.0.
+        // `::` means IPv6 only; IPv4 needs 0.0.0.0.
         setsockopt(&socket, sockopt::Ipv6V6Only, &true)?;
     }
-    // Each connection has this from its port. Who left without a word would hold on to what it had, such as a maildrop.
+    // Connections inherit these options. Without keepalive, a vanished client would keep holding its resources, such as a
+    // maildrop lock.
     setsockopt(&socket, sockopt::KeepAlive, &true)?;
-    setsockopt(&socket, sockopt::TcpKeepIdle, &seconds(KEEPALIVE_AFTER))?;
-    setsockopt(&socket, sockopt::TcpKeepInterval, &seconds(KEEPALIVE_EVERY))?;
+    setsockopt(&socket, sockopt::TcpKeepIdle, &seconds(KEEPALIVE_IDLE_TIME))?;
+    setsockopt(&socket, sockopt::TcpKeepInterval, &seconds(KEEPALIVE_INTERVAL))?;
     setsockopt(&socket, sockopt::TcpKeepCount, &KEEPALIVE_PROBES)?;
-    // The same for who left while something was on its way there, which keepalive does not see: the kernel would try for a quarter
-    // of an hour.
-    let gone_after = KEEPALIVE_AFTER + KEEPALIVE_EVERY * KEEPALIVE_PROBES;
-    setsockopt(&socket, sockopt::TcpUserTimeout, &(seconds(gone_after) * 1_000))?;
+    // Keepalive does not detect a client that vanishes with data in flight: the kernel would retransmit for 15 minutes.
+    let user_timeout = KEEPALIVE_IDLE_TIME + KEEPALIVE_INTERVAL * KEEPALIVE_PROBES;
+    setsockopt(&socket, sockopt::TcpUserTimeout, &(seconds(user_timeout) * 1_000))?;
     Ok(socket)
 }
 
@@ -114,26 +119,26 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_port_that_is_taken_is_told_with_its_listener() {
+    async fn port_in_use_error_names_the_listener() {
         let other = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         let address = other.local_addr().unwrap();
-        let error = Bound::take(Listener::Imap, address).and_then(|bound| bound.listen().map(drop));
+        let error = BoundPort::bind(Listener::Imap, address).and_then(|bound| bound.listen().map(drop));
         let text = error.unwrap_err().to_string();
         assert!(text.starts_with(&format!("take the imap port {address}: ")), "{text}");
         assert!(text.contains("another port"), "{text}");
     }
 
     #[tokio::test]
-    async fn a_port_that_is_taken_only_is_not_open() {
-        let bound = Bound::take(Listener::Imap, "127.0.0.1:0".parse().unwrap()).unwrap();
+    async fn bound_port_accepts_no_connections_before_listen() {
+        let bound = BoundPort::bind(Listener::Imap, "127.0.0.1:0".parse().unwrap()).unwrap();
         let address = bound.socket.local_addr().unwrap();
         assert!(tokio::net::TcpStream::connect(address).await.is_err());
-        let open = bound.listen().unwrap();
+        let listening = bound.listen().unwrap();
         let _client = tokio::net::TcpStream::connect(address).await.unwrap();
-        let (taken, _) = open.accept().await.unwrap();
-        assert!(getsockopt(&taken, sockopt::KeepAlive).unwrap());
-        let idle = getsockopt(&taken, sockopt::TcpKeepIdle).unwrap();
-        assert_eq!(idle, seconds(KEEPALIVE_AFTER));
-        assert_eq!(getsockopt(&taken, sockopt::TcpUserTimeout).unwrap(), 180_000);
+        let (accepted, _) = listening.accept().await.unwrap();
+        assert!(getsockopt(&accepted, sockopt::KeepAlive).unwrap());
+        let idle = getsockopt(&accepted, sockopt::TcpKeepIdle).unwrap();
+        assert_eq!(idle, seconds(KEEPALIVE_IDLE_TIME));
+        assert_eq!(getsockopt(&accepted, sockopt::TcpUserTimeout).unwrap(), 180_000);
     }
 }

@@ -1,156 +1,165 @@
-//! The ports for mail: admission, whom a balancer connects for, TLS where it comes first, one task per session.
+//! The mail ports: admission, the PROXY protocol, implicit TLS, and one task per session.
 //!
 //! Invariants
-//! - A session that panics ends by itself; its ticket goes back like any other.
-//! - Behind a balancer, whatever counts or judges the client sees the address in the header, and never the balancer's.
+//! - A panic ends only its own session, and its ticket is released as usual.
+//! - Behind a load balancer, all limits and checks see the client address from the PROXY header, never the balancer's.
 
 use std::sync::Arc;
 
+use mail_session::SessionContext;
+use net::accept::{Acceptor, Stream};
+use net::admission::{Admission, Ticket};
+use net::connection::Connection;
+use net::limits::HANDSHAKE_TIMEOUT;
+use net::peer::Peer;
+use net::proxy::{self, ProxyError};
+use net::refusals::RefusalKind;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
-use super::MailTls;
-use super::accept::{Acceptor, Stream};
-use super::admission::{Admission, Ticket};
-use super::proxy::{self, ProxyError};
 use super::service::MailService;
-use crate::connection::{Connection, Peer};
-use crate::limits::HANDSHAKE_WITHIN;
-use crate::refusals::Refused;
-use crate::services::SharedServices;
+use super::{MailServers, MailTls};
 
-const NOT_FOR_YOU: &str = "421 4.7.0 this service is not for your network\r\n";
+const NETWORK_NOT_ALLOWED_REPLY: &str = "421 4.7.0 this service is not for your network\r\n";
 
-/// What all ports for mail share.
+/// The state that all mail ports share.
 pub(crate) struct MailPorts {
-    pub(crate) services: SharedServices,
+    pub(crate) context: Arc<SessionContext>,
+    pub(crate) servers: Arc<MailServers>,
     pub(crate) tls: MailTls,
     pub(crate) admission: Admission,
     pub(crate) sessions: TaskTracker,
 }
 
-/// One of them.
+/// One mail port.
 #[derive(Clone, Copy)]
 struct Port {
-    /// What it is called in traces and metrics.
+    /// The name of the port in logs and metrics.
     name: &'static str,
     service: MailService,
 }
 
 impl Port {
-    /// Says why, where the client can read it.
-    fn turn_away(self, stream: Stream, line: &str) {
-        stream.turn_away(if self.service.is_secure { "" } else { line });
+    /// Rejects a connection. Sends `line` as the reason, unless the port uses implicit TLS.
+    fn reject_with(self, stream: Stream, line: &str) {
+        stream.reject_with(if self.service.is_implicit_tls { "" } else { line });
     }
 }
 
 impl MailPorts {
-    /// Takes connections until the node stops.
+    /// Accepts connections until the node stops.
     pub(crate) async fn run(self: Arc<Self>, service: MailService, mut acceptor: Acceptor) {
         let name = acceptor.name();
         let port = Port { name, service };
-        for refused in [
+        for counter_name in [
             "holdfast_connections_refused_total",
             "holdfast_proxy_headers_refused_total",
         ] {
-            metrics::counter!(refused, "listener" => name).increment(0);
+            metrics::counter!(counter_name, "listener" => name).increment(0);
         }
         while let Some((stream, peer)) = acceptor.next().await {
             if self.is_balancer(peer) {
-                match self.admission.admit_unnamed() {
-                    Some(ticket) => drop(self.sessions.spawn(self.clone().proxied(port, stream, peer, ticket))),
-                    None => self.refuse_for_want_of_room(port, stream, peer),
+                match self.admission.admit_unassigned() {
+                    Some(ticket) => drop(
+                        self.sessions
+                            .spawn(self.clone().serve_proxied(port, stream, peer, ticket)),
+                    ),
+                    None => self.refuse_at_limit(port, stream, peer),
                 }
-            } else if !self.may_come(service, peer) {
-                stream.turn_away(NOT_FOR_YOU);
+            } else if !self.is_allowed(service, peer) {
+                stream.reject_with(NETWORK_NOT_ALLOWED_REPLY);
             } else {
                 match self.admission.admit(peer) {
-                    Some(ticket) => drop(self.sessions.spawn(self.clone().session(port, stream, peer, ticket))),
-                    None => self.refuse_for_want_of_room(port, stream, peer),
+                    Some(ticket) => drop(
+                        self.sessions
+                            .spawn(self.clone().serve_session(port, stream, peer, ticket)),
+                    ),
+                    None => self.refuse_at_limit(port, stream, peer),
                 }
             }
         }
     }
 
-    fn refuse_for_want_of_room(&self, port: Port, stream: Stream, peer: Peer) {
+    fn refuse_at_limit(&self, port: Port, stream: Stream, peer: Peer) {
         metrics::counter!("holdfast_connections_refused_total", "listener" => port.name).increment(1);
-        if let Some(untold) = self.services.refusals.count(Refused::Connection, peer.ip()) {
+        if let Some(untold) = self.context.refusals.count(RefusalKind::Connection, peer.ip()) {
             tracing::warn!(client = %peer.ip(), listener = port.name, untold, "no room for a connection");
         }
-        port.turn_away(stream, port.service.busy());
+        port.reject_with(stream, port.service.busy_reply());
     }
 
     fn is_balancer(&self, peer: Peer) -> bool {
-        matches!(peer, Peer::Ip(ip) if self.services.settings.proxy_from.contains(ip))
+        matches!(peer, Peer::Ip(ip) if self.context.settings.proxy_from.contains(ip))
     }
 
-    fn may_come(&self, service: MailService, peer: Peer) -> bool {
+    fn is_allowed(&self, service: MailService, peer: Peer) -> bool {
         match peer {
-            Peer::Ip(ip) if service.is_for_named_networks() => self.services.settings.lmtp_from.contains(ip),
+            Peer::Ip(ip) if service.is_network_restricted() => self.context.settings.lmtp_from.contains(ip),
             Peer::Ip(_) | Peer::Local => true,
         }
     }
 
-    /// A connection that a balancer made: from its header on it is that of the client.
-    async fn proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
-        let found = match &mut stream {
-            Stream::Tcp(stream) => proxy::client(stream, balancer.ip()).await,
+    /// Handles a connection from a load balancer. After the PROXY header, the connection is counted for the client that the
+    /// header names.
+    async fn serve_proxied(self: Arc<Self>, port: Port, mut stream: Stream, balancer: Peer, ticket: Ticket) {
+        let client_address = match &mut stream {
+            Stream::Tcp(stream) => proxy::read_client_address(stream, balancer.ip()).await,
             Stream::Unix(_) => Ok(balancer.ip()),
         };
-        let client = match found {
+        let client = match client_address {
             Ok(client) => Peer::Ip(client),
-            Err(ProxyError::Nothing) => return,
+            Err(ProxyError::ClosedWithoutHeader) => return,
             Err(error) => {
                 metrics::counter!("holdfast_proxy_headers_refused_total", "listener" => port.name).increment(1);
-                tracing::warn!(listener = port.name, balancer = %balancer.ip(), %error, "a balancer is turned away");
-                return port.turn_away(stream, port.service.wants_header());
+                tracing::warn!(listener = port.name, balancer = %balancer.ip(), %error, "rejected a connection: invalid PROXY header");
+                return port.reject_with(stream, port.service.missing_header_reply());
             }
         };
-        if !self.may_come(port.service, client) {
-            return stream.turn_away(NOT_FOR_YOU);
+        if !self.is_allowed(port.service, client) {
+            return stream.reject_with(NETWORK_NOT_ALLOWED_REPLY);
         }
-        if !ticket.name(client) {
-            return self.refuse_for_want_of_room(port, stream, client);
+        if !ticket.try_assign_client(client) {
+            return self.refuse_at_limit(port, stream, client);
         }
-        Box::pin(self.session(port, stream, client, ticket)).await;
+        Box::pin(self.serve_session(port, stream, client, ticket)).await;
     }
 
-    async fn session(self: Arc<Self>, port: Port, stream: Stream, peer: Peer, ticket: Ticket) {
+    async fn serve_session(self: Arc<Self>, port: Port, stream: Stream, peer: Peer, ticket: Ticket) {
         let Port {
             name: listener,
             service,
         } = port;
         metrics::counter!("holdfast_connections_total", "listener" => listener).increment(1);
-        let open = metrics::gauge!("holdfast_connections", "listener" => listener);
-        open.increment(1.0);
-        let _closed = OnDrop(move || open.decrement(1.0));
-        if service.is_for_named_networks() {
-            ticket.vouch();
+        let open_connections = metrics::gauge!("holdfast_connections", "listener" => listener);
+        open_connections.increment(1.0);
+        let _gauge_guard = OnDrop(move || open_connections.decrement(1.0));
+        if service.is_network_restricted() {
+            ticket.mark_authenticated();
         }
         let connection = match stream {
             Stream::Unix(stream) => Connection::plain(stream, peer, None),
-            Stream::Tcp(stream) if !service.is_secure => {
+            Stream::Tcp(stream) if !service.is_implicit_tls => {
                 Connection::plain(ticket.guard(stream), peer, Some(self.tls.0.clone()))
             }
             Stream::Tcp(stream) => {
-                // Nobody waits for a turn: what costs is done at one go by the thread that has the client's hello, and the
-                // rest is waiting for the client, which must not hold up another one.
+                // Handshakes need no permit. The CPU-intensive part runs in one step on the thread that reads the ClientHello.
+                // The remainder of a handshake is waiting for the client, which must not block other clients.
                 let stream = ticket.guard(stream);
-                let secured = timeout(HANDSHAKE_WITHIN, Connection::secure(stream, peer, self.tls.0.clone()));
-                match secured.await {
+                let handshake = timeout(HANDSHAKE_TIMEOUT, Connection::secure(stream, peer, self.tls.0.clone()));
+                match handshake.await {
                     Ok(Ok(connection)) => connection,
                     Ok(Err(error)) => return tracing::debug!(listener, %error, "TLS handshake failed"),
-                    Err(_) => return tracing::debug!(listener, "TLS handshake took too long"),
+                    Err(_) => return tracing::debug!(listener, "TLS handshake timed out"),
                 }
             }
         };
-        let services = self.services.clone();
+        let servers = self.servers.clone();
         drop(self);
-        service.serve(connection.with_ticket(ticket), services).await;
+        service.serve(connection.with_ticket(ticket), &servers).await;
     }
 }
 
-/// Runs a closure at the end, also of a panic.
+/// Runs a closure on drop, including during a panic.
 struct OnDrop<F: FnMut()>(F);
 
 impl<F: FnMut()> Drop for OnDrop<F> {
@@ -167,34 +176,34 @@ mod tests {
     use cluster_config::{Listener, LmtpSocket, Networks};
     use mail_model::Secret;
     use mailstore::front::Freshness;
+    use net::admission::AdmissionLimits;
+    use net::unix::BoundUnix;
+    use node_testing::{PASSWORD, TestNode, node_with_accounts};
     use rustls::ServerConfig;
     use rustls::pki_types::PrivatePkcs8KeyDer;
     use tokio::io::AsyncWriteExt;
     use tokio::net::{TcpListener, TcpStream};
     use tokio::process::Command;
 
-    use super::super::admission::AdmissionLimits;
-    use super::super::unix::BoundUnix;
     use super::*;
-    use crate::testing::{PASSWORD, TestNode, node_with_accounts};
 
-    /// Delivers a message to one who is there, and is refused another.
-    const DELIVER: &str = r#"
+    /// A script that delivers a message to an existing recipient, and expects a refusal for an unknown one.
+    const DELIVER_SCRIPT: &str = r#"
 import smtplib, sys
 with smtplib.LMTP(sys.argv[1]) as client:
     message = b"Subject: over a socket\r\n\r\nx\r\n"
     refused = client.sendmail("ann@example.org", ["user1@demo.test", "nobody@demo.test"], message)
     assert list(refused) == ["nobody@demo.test"] and refused["nobody@demo.test"][0] == 550, refused
 "#;
-    /// Is greeted under TLS.
-    const BE_GREETED: &str = r#"
+    /// A script that expects a greeting over TLS.
+    const GREETING_SCRIPT: &str = r#"
 import socket, ssl, sys
 context = ssl._create_unverified_context()
 with context.wrap_socket(socket.create_connection(("127.0.0.1", int(sys.argv[1])))) as client:
     assert client.recv(4) == b"* OK"
 "#;
-    /// A balancer on 127.0.0.1 in front of the ports for SMTP, LMTP, IMAP and IMAP over TLS.
-    const BALANCE: &str = r#"
+    /// A script that acts as a load balancer on 127.0.0.1 in front of the ports for SMTP, LMTP, IMAP and IMAP over TLS.
+    const BALANCER_SCRIPT: &str = r#"
 import imaplib, smtplib, socket, ssl, struct, sys
 SMTP_PORT, LMTP_PORT, IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])
 CLIENT = "198.51.100.7"
@@ -257,8 +266,8 @@ with connect(SMTP_PORT, named(CLIENT), own="127.0.0.2") as connection:
     lines = connection.makefile("rb")
     assert lines.readline().startswith(b"220 ") and lines.readline().startswith(b"500 ")
 "#;
-    /// Fills three places, and goes on connecting.
-    const DISPLACE: &str = r#"
+    /// A script that fills three connection slots, and keeps connecting.
+    const DISPLACE_SCRIPT: &str = r#"
 import socket, ssl, sys
 IMAP_PORT, IMAPS_PORT = map(int, sys.argv[1:])
 
@@ -282,24 +291,25 @@ assert [one.readline() for one in strangers] == [b"", b""]
 for one in [user] + newcomers:
     run(one, b"NOOP")
 "#;
-    /// Time for that, and for the socket to go.
-    const PATIENCE: Duration = Duration::from_secs(60);
+    /// Timeout for a script, and for the socket file to be removed.
+    const SCRIPT_TIMEOUT: Duration = Duration::from_secs(60);
 
     fn ports(node: &TestNode) -> Arc<MailPorts> {
         ports_for(node, Admission::new(AdmissionLimits::total(200)))
     }
 
     fn ports_for(node: &TestNode, admission: Admission) -> Arc<MailPorts> {
-        let made = rcgen::generate_simple_self_signed(["mail.demo.test".to_owned()]).expect("makes a certificate");
-        let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
+        let generated = rcgen::generate_simple_self_signed(["mail.demo.test".to_owned()]).expect("makes a certificate");
+        let key = PrivatePkcs8KeyDer::from(generated.signing_key.serialize_der());
         let tls = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()))
             .with_safe_default_protocol_versions()
             .expect("versions")
             .with_no_client_auth()
-            .with_single_cert(vec![made.cert.der().clone()], key.into())
+            .with_single_cert(vec![generated.cert.der().clone()], key.into())
             .expect("a certificate");
         Arc::new(MailPorts {
-            services: node.services.clone(),
+            context: node.services.session.clone(),
+            servers: Arc::new(crate::testing::mail_servers(&node.services)),
             tls: MailTls::new(tls),
             admission,
             sessions: TaskTracker::new(),
@@ -312,24 +322,24 @@ for one in [user] + newcomers:
         for &listener in listeners {
             let socket = TcpListener::bind("127.0.0.1:0").await.expect("a port");
             numbers.push(socket.local_addr().expect("an address").port().to_string());
-            let acceptor = Acceptor::tcp(listener.name(), socket, ports.services.stopping.clone());
-            let service = MailService::of(listener).expect("a service");
+            let acceptor = Acceptor::tcp(listener.name(), socket, ports.context.stopping.clone());
+            let service = MailService::for_listener(listener).expect("a service");
             tokio::spawn(ports.clone().run(service, acceptor));
         }
         numbers
     }
 
-    /// Runs a script to its end.
-    async fn python(script: &str, arguments: &[String]) {
+    /// Runs a Python script to completion.
+    async fn run_python(script: &str, arguments: &[String]) {
         let mut python = Command::new("python3");
         python.args(["-c", script]).args(arguments).kill_on_drop(true);
-        let output = timeout(PATIENCE, python.output()).await.expect("ends in time");
+        let output = timeout(SCRIPT_TIMEOUT, python.output()).await.expect("ends in time");
         let output = output.expect("python3 is there, as .ci/packages wants it");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     }
 
     #[tokio::test]
-    async fn pythons_smtplib_delivers_over_the_unix_socket_which_goes_with_the_node() {
+    async fn smtplib_delivers_over_unix_socket_which_is_removed_on_stop() {
         let node = node_with_accounts(1).await;
         let dir = tempfile::tempdir().expect("a directory");
         let path = dir.path().join("lmtp");
@@ -337,22 +347,22 @@ for one in [user] + newcomers:
             path: path.clone(),
             group: None,
         };
-        let open = BoundUnix::take(&socket).and_then(BoundUnix::listen).expect("opens");
-        let acceptor = Acceptor::unix("lmtp", open, node.services.stopping.clone());
+        let open = BoundUnix::bind(&socket).and_then(BoundUnix::listen).expect("opens");
+        let acceptor = Acceptor::unix("lmtp", open, node.services.session.stopping.clone());
         let serving = tokio::spawn(ports(&node).run(MailService::LMTP, acceptor));
-        python(DELIVER, &[path.display().to_string()]).await;
-        let (password, here) = (Secret::new(PASSWORD.to_owned()), IpAddr::from([127, 0, 0, 1]));
+        run_python(DELIVER_SCRIPT, &[path.display().to_string()]).await;
+        let (password, localhost) = (Secret::new(PASSWORD.to_owned()), IpAddr::from([127, 0, 0, 1]));
         let user = node
             .services
             .auth
-            .log_in("user1", &password, here)
+            .log_in("user1", &password, localhost)
             .await
             .expect("lets in");
         let account = node.services.store.account(user.account, user.group);
         let quota = account.quota(Freshness::Latest).await.expect("reads");
         assert_eq!(quota.messages, 1);
         node.stop.send_replace(true);
-        timeout(PATIENCE, serving)
+        timeout(SCRIPT_TIMEOUT, serving)
             .await
             .expect("ends in time")
             .expect("does not panic");
@@ -360,45 +370,46 @@ for one in [user] + newcomers:
     }
 
     #[tokio::test]
-    async fn clients_that_begin_tls_and_say_no_more_hold_up_no_other_one() {
+    async fn stalled_tls_handshakes_do_not_block_other_clients() {
         let node = node_with_accounts(1).await;
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a free port");
         let port = listener.local_addr().expect("it is bound").port();
-        let acceptor = Acceptor::tcp("imaps", listener, node.services.stopping.clone());
-        let service = MailService::of(Listener::Imaps).expect("it is for mail");
+        let acceptor = Acceptor::tcp("imaps", listener, node.services.session.stopping.clone());
+        let service = MailService::for_listener(Listener::Imaps).expect("it is for mail");
         let serving = tokio::spawn(ports(&node).run(service, acceptor));
-        let mut silent = Vec::new();
+        let mut stalled_clients = Vec::new();
         for _ in 0..100 {
             let mut client = TcpStream::connect(("127.0.0.1", port)).await.expect("it listens");
             client.write_all(b"\x16\x03\x01").await.expect("it is taken");
-            silent.push(client);
+            stalled_clients.push(client);
         }
-        python(BE_GREETED, &[port.to_string()]).await;
-        // Not because those were given up before.
-        for client in &silent {
+        run_python(GREETING_SCRIPT, &[port.to_string()]).await;
+        // Check that the stalled clients were not simply dropped earlier.
+        for client in &stalled_clients {
             let read = client.try_read(&mut [0]).map_err(|error| error.kind());
             assert_eq!(read, Err(std::io::ErrorKind::WouldBlock));
         }
         node.stop.send_replace(true);
-        timeout(PATIENCE, serving)
+        timeout(SCRIPT_TIMEOUT, serving)
             .await
             .expect("ends in time")
             .expect("does not panic");
     }
 
     #[tokio::test]
-    async fn a_full_node_hangs_up_on_strangers_and_keeps_who_has_logged_in() {
+    async fn full_node_drops_unauthenticated_clients_and_keeps_logged_in() {
         let node = node_with_accounts(1).await;
         let ports = ports_for(&node, Admission::new(AdmissionLimits::total(3)));
-        python(DISPLACE, &open(&ports, &[Listener::Imap, Listener::Imaps]).await).await;
+        run_python(DISPLACE_SCRIPT, &open(&ports, &[Listener::Imap, Listener::Imaps]).await).await;
     }
 
     #[tokio::test]
-    async fn behind_a_balancer_the_client_is_who_the_header_says_and_nobody_else_may_say_so() {
+    async fn proxy_header_sets_the_client_only_from_a_configured_balancer() {
         let mut node = node_with_accounts(1).await;
         let balancer = Networks::new(vec!["127.0.0.1".parse().expect("a network")]).expect("leaves others out");
         let services = Arc::get_mut(&mut node.services).expect("nobody else has them yet");
-        services.settings.proxy_from = balancer;
+        let session = Arc::get_mut(&mut services.session).expect("nobody else has it yet");
+        session.settings.proxy_from = balancer;
         let limits = AdmissionLimits {
             client_max: 2,
             ..AdmissionLimits::total(100)
@@ -409,6 +420,6 @@ for one in [user] + newcomers:
             &[Listener::Smtp, Listener::Lmtp, Listener::Imap, Listener::Imaps],
         )
         .await;
-        python(BALANCE, &numbers).await;
+        run_python(BALANCER_SCRIPT, &numbers).await;
     }
 }

@@ -1,47 +1,42 @@
-//! The ports of a node: taken at the start, opened when everything behind them is there, and the connections that come
-//! in by them.
+//! The ports of a node and their incoming connections. Ports are bound at startup, and listen once their services are ready.
 //!
 //! Invariants
-//! - A port is opened only by what really serves it; one that is taken is a clear error before anything else starts.
-//! - Connections are bounded in total, per network and per account, handshakes in time; accepting never spins.
-//! - When the node stops, nothing is accepted any more.
+//! - A port starts listening only when its service is ready. A port that is in use causes a clear error before anything else
+//!   starts.
+//! - Connections are limited in total, per network and per account. Handshakes have a timeout. The accept loop never spins.
+//! - A stopping node accepts no more connections.
 //!
-//! Must not know: what is said on a connection.
+//! Must not know: the protocols on a connection.
 
-mod accept;
-mod admission;
 mod bind;
-mod cut;
 mod mail;
-mod proxy;
 mod service;
-mod unix;
 mod web;
 
 use std::sync::Arc;
 
+use ::web::WebServer;
+use admin::AdminApi;
 use cluster_config::{Listener, NodeConfig, Transport};
+use ingress::dns::limits::{DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX};
+use ingress::dns::{DnsUdpSocket, NameServer};
+use mail_session::SessionContext;
+use net::accept::Acceptor;
+use net::admission::{Admission, AdmissionLimits};
+use net::unix::BoundUnix;
 use rustls::ServerConfig;
 use tokio_util::task::TaskTracker;
 
-use self::bind::Bound;
+use self::bind::BoundPort;
 use self::mail::MailPorts;
+pub(crate) use self::service::MailServers;
 use self::service::MailService;
-use self::unix::BoundUnix;
 use self::web::WebPorts;
-use crate::admin::AdminApi;
-use crate::dns::limits::{DNS_CONNECTIONS_MAX, DNS_CONNECTIONS_PER_CLIENT_MAX};
-use crate::dns::{Datagrams, NameServer};
 use crate::limits::METRICS_CONNECTIONS_MAX;
 use crate::metrics::Metrics;
-use crate::services::SharedServices;
-use crate::view::NodeView;
-use crate::web::WebServer;
+use crate::status::NodeStatus;
 
-pub(crate) use self::accept::{Acceptor, Stream};
-pub(crate) use self::admission::{Admission, AdmissionLimits, Ticket};
-
-/// TLS as mail clients are met with.
+/// The TLS configuration for mail clients.
 #[derive(Clone)]
 pub(crate) struct MailTls(Arc<ServerConfig>);
 
@@ -51,58 +46,59 @@ impl MailTls {
     }
 }
 
-/// The ports of this node, except that for other nodes, and the socket for LMTP, taken and not open yet.
+/// This node's ports (except the one for other nodes) and the LMTP socket, bound but not listening yet.
 pub(crate) struct Listeners {
-    bound: Vec<Bound>,
+    tcp_ports: Vec<BoundPort>,
     /// The UDP ports of the listener `dns`.
-    datagrams: Vec<Datagrams>,
+    dns_udp_sockets: Vec<DnsUdpSocket>,
     lmtp_socket: Option<BoundUnix>,
 }
 
 impl Listeners {
-    /// Takes them.
+    /// Binds all ports.
     pub(crate) fn bind(node: &NodeConfig) -> anyhow::Result<Self> {
         let over_tcp = node
             .listeners
             .iter()
             .filter(|(listener, _)| listener.uses(Transport::Tcp));
         let mut bound = Vec::new();
-        for (listener, at) in over_tcp {
-            for address in &at.bind {
-                bound.push(Bound::take(*listener, (*address, at.port).into())?);
+        for (listener, binding) in over_tcp {
+            for address in &binding.bind {
+                bound.push(BoundPort::bind(*listener, (*address, binding.port).into())?);
             }
         }
         Ok(Self {
-            bound,
-            datagrams: node
+            tcp_ports: bound,
+            dns_udp_sockets: node
                 .listeners
                 .get(&Listener::Dns)
-                .map_or(Ok(Vec::new()), bind::datagrams)?,
-            lmtp_socket: node.lmtp_socket.as_ref().map(BoundUnix::take).transpose()?,
+                .map_or(Ok(Vec::new()), bind::dns_udp_sockets)?,
+            lmtp_socket: node.lmtp_socket.as_ref().map(BoundUnix::bind).transpose()?,
         })
     }
 
-    /// Opens them. Sessions run under `sessions`.
+    /// Starts listening on all ports. Sessions run under `sessions`.
     pub(crate) fn serve(
         self,
-        services: &SharedServices,
+        (context, servers): (&Arc<SessionContext>, MailServers),
         (tls, admission): (MailTls, Admission),
         (admin, admin_tls): (AdminApi, ServerConfig),
-        (metrics, view): (Metrics, Arc<NodeView>),
+        (metrics, status): (Metrics, Arc<NodeStatus>),
         (web, name_server): (WebServer, Option<NameServer>),
         sessions: &TaskTracker,
     ) -> anyhow::Result<()> {
-        let stopping = &services.stopping;
+        let stopping = &context.stopping;
         let mail = Arc::new(MailPorts {
-            services: services.clone(),
+            context: context.clone(),
+            servers: Arc::new(servers),
             tls,
             admission,
             sessions: sessions.clone(),
         });
         let web = Arc::new(WebPorts {
             server: web,
-            admission: Admission::new(AdmissionLimits::web(&view.config)),
-            balancers: services.settings.proxy_from.clone(),
+            admission: Admission::new(web::admission_limits(&status.node.config)),
+            balancers: context.settings.proxy_from.clone(),
         });
         let admin = Arc::new(admin);
         let admin_tls = Arc::new(admin_tls);
@@ -111,10 +107,10 @@ impl Listeners {
         let metrics_admission = Admission::new(AdmissionLimits::total(METRICS_CONNECTIONS_MAX));
         let dns_admission =
             Admission::new(AdmissionLimits::total(DNS_CONNECTIONS_MAX).with_client_max(DNS_CONNECTIONS_PER_CLIENT_MAX));
-        for bound in self.bound {
+        for bound in self.tcp_ports {
             let listener = bound.listener;
             let acceptor = Acceptor::tcp(listener.name(), bound.listen()?, stopping.clone());
-            match (listener, MailService::of(listener)) {
+            match (listener, MailService::for_listener(listener)) {
                 (_, Some(service)) => drop(tokio::spawn(mail.clone().run(service, acceptor))),
                 (Listener::Http | Listener::Https, _) => drop(tokio::spawn(web.clone().run(listener, acceptor))),
                 (Listener::Admin, _) => {
@@ -122,17 +118,17 @@ impl Listeners {
                     drop(tokio::spawn(run));
                 }
                 (Listener::Metrics, _) => {
-                    let run = metrics.clone().run(view.clone(), metrics_admission.clone(), acceptor);
+                    let run = metrics.clone().run(status.clone(), metrics_admission.clone(), acceptor);
                     drop(tokio::spawn(run));
                 }
                 (Listener::Dns, _) if let Some(server) = &name_server => {
                     drop(tokio::spawn(server.clone().run_tcp(dns_admission.clone(), acceptor)));
                 }
-                // Nothing else is carried by TCP.
+                // No other listener uses TCP.
                 _ => {}
             }
         }
-        for (port, server) in self.datagrams.into_iter().zip(name_server.iter().cycle()) {
+        for (port, server) in self.dns_udp_sockets.into_iter().zip(name_server.iter().cycle()) {
             drop(tokio::spawn(server.clone().run_udp(port)));
         }
         if let Some(bound) = self.lmtp_socket {

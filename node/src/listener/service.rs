@@ -1,11 +1,13 @@
-//! What is spoken on the ports for mail.
+//! The protocols of the mail ports.
+
+use std::sync::Arc;
 
 use cluster_config::Listener;
+use imap_server::ImapContext;
+use net::connection::Connection;
+use pop3_server::Pop3Context;
+use smtp_server::SmtpContext;
 use smtp_wire::Profile;
-
-use crate::connection::Connection;
-use crate::services::SharedServices;
-use crate::session;
 
 /// A protocol of mail clients and servers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -15,51 +17,57 @@ enum Protocol {
     Pop3,
 }
 
-/// What is spoken on one port.
+/// The protocol of one port.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct MailService {
     protocol: Protocol,
-    /// Whether TLS comes first.
-    pub(crate) is_secure: bool,
+    /// Whether the port uses implicit TLS.
+    pub(crate) is_implicit_tls: bool,
 }
 
 impl MailService {
-    /// LMTP, as a unix socket has it.
-    pub(crate) const LMTP: Self = Self::clear(Protocol::Smtp(Profile::Lmtp));
+    /// LMTP, as served on a Unix socket.
+    pub(crate) const LMTP: Self = Self::plaintext(Protocol::Smtp(Profile::Lmtp));
 
-    const fn clear(protocol: Protocol) -> Self {
+    const fn plaintext(protocol: Protocol) -> Self {
         let is_secure = false;
-        Self { protocol, is_secure }
+        Self {
+            protocol,
+            is_implicit_tls: is_secure,
+        }
     }
 
     const fn secure(protocol: Protocol) -> Self {
         let is_secure = true;
-        Self { protocol, is_secure }
+        Self {
+            protocol,
+            is_implicit_tls: is_secure,
+        }
     }
 
-    /// What a listener for mail speaks; `None` for the others.
-    pub(crate) fn of(listener: Listener) -> Option<Self> {
+    /// Returns the service of a mail listener, or `None` for other listeners.
+    pub(crate) fn for_listener(listener: Listener) -> Option<Self> {
         Some(match listener {
-            Listener::Smtp => Self::clear(Protocol::Smtp(Profile::Smtp)),
+            Listener::Smtp => Self::plaintext(Protocol::Smtp(Profile::Smtp)),
             Listener::Lmtp => Self::LMTP,
-            Listener::Submission => Self::clear(Protocol::Smtp(Profile::Submission)),
+            Listener::Submission => Self::plaintext(Protocol::Smtp(Profile::Submission)),
             Listener::Submissions => Self::secure(Protocol::Smtp(Profile::Submission)),
-            Listener::Imap => Self::clear(Protocol::Imap),
+            Listener::Imap => Self::plaintext(Protocol::Imap),
             Listener::Imaps => Self::secure(Protocol::Imap),
-            Listener::Pop3 => Self::clear(Protocol::Pop3),
+            Listener::Pop3 => Self::plaintext(Protocol::Pop3),
             Listener::Pop3s => Self::secure(Protocol::Pop3),
             Listener::Http | Listener::Https => return None,
             Listener::Dns | Listener::Quic | Listener::Admin | Listener::Metrics => return None,
         })
     }
 
-    /// Whether only clients that the operator named may come.
-    pub(crate) fn is_for_named_networks(self) -> bool {
+    /// Whether only clients from configured networks may connect.
+    pub(crate) fn is_network_restricted(self) -> bool {
         self.protocol == Protocol::Smtp(Profile::Lmtp)
     }
 
-    /// What a client is told that finds no room, in clear.
-    pub(crate) fn busy(self) -> &'static str {
+    /// Returns the plaintext reply for when the connection limit is reached.
+    pub(crate) fn busy_reply(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.3.2 too many connections, try again later\r\n",
             Protocol::Imap => "* BYE [UNAVAILABLE] too many connections, try again later\r\n",
@@ -67,8 +75,8 @@ impl MailService {
         }
     }
 
-    /// What a balancer is told that does not name its client, in clear.
-    pub(crate) fn wants_header(self) -> &'static str {
+    /// Returns the plaintext reply to a load balancer that sends no valid PROXY header.
+    pub(crate) fn missing_header_reply(self) -> &'static str {
         match self.protocol {
             Protocol::Smtp(_) => "421 4.7.0 this network has to send a PROXY header of version 2\r\n",
             Protocol::Imap => "* BYE this network has to send a PROXY header of version 2\r\n",
@@ -76,12 +84,19 @@ impl MailService {
         }
     }
 
-    /// Runs one session to its end.
-    pub(crate) async fn serve(self, connection: Connection, services: SharedServices) {
+    /// Runs one session until it ends.
+    pub(crate) async fn serve(self, connection: Connection, servers: &MailServers) {
         match self.protocol {
-            Protocol::Smtp(profile) => Box::pin(session::smtp::serve(connection, services, profile)).await,
-            Protocol::Imap => Box::pin(session::imap::serve(connection, services)).await,
-            Protocol::Pop3 => Box::pin(session::pop3::serve(connection, services)).await,
+            Protocol::Smtp(profile) => smtp_server::serve(connection, servers.smtp.clone(), profile).await,
+            Protocol::Imap => imap_server::serve(connection, servers.imap.clone()).await,
+            Protocol::Pop3 => pop3_server::serve(connection, servers.pop3.clone()).await,
         }
     }
+}
+
+/// The context of each mail protocol.
+pub(crate) struct MailServers {
+    pub(crate) imap: Arc<ImapContext>,
+    pub(crate) pop3: Arc<Pop3Context>,
+    pub(crate) smtp: Arc<SmtpContext>,
 }

@@ -1,17 +1,17 @@
-//! The ports for HTTP and HTTPS: admission, whom a balancer connects for, one task per connection.
+//! The HTTP and HTTPS ports: admission, the PROXY protocol, and one task per connection.
 
 use std::sync::Arc;
 
-use cluster_config::{Listener, Networks};
+use cluster_config::{ClusterConfig, Listener, Networks};
+use net::accept::{Acceptor, Stream};
+use net::admission::{Admission, AdmissionLimits, Ticket};
+use net::peer::Peer;
+use net::proxy::{self, ProxyError};
 use tokio::net::TcpStream;
+use web::WebServer;
+use web::limits::{WEB_CONNECTION_INTERVAL, WEB_CONNECTIONS_MAX, WEB_CONNECTIONS_PER_CLIENT_MAX};
 
-use super::accept::{Acceptor, Stream};
-use super::admission::{Admission, Ticket};
-use super::proxy::{self, ProxyError};
-use crate::connection::Peer;
-use crate::web::WebServer;
-
-/// What both ports share.
+/// The state that the HTTP and HTTPS ports share.
 pub(super) struct WebPorts {
     pub(super) server: WebServer,
     pub(super) admission: Admission,
@@ -19,29 +19,31 @@ pub(super) struct WebPorts {
 }
 
 impl WebPorts {
-    /// Takes connections until the node stops.
+    /// Accepts connections until the node stops.
     pub(super) async fn run(self: Arc<Self>, listener: Listener, mut acceptor: Acceptor) {
         while let Some((Stream::Tcp(stream), peer)) = acceptor.next().await {
-            match self.admission.admit_unnamed() {
-                Some(ticket) => drop(tokio::spawn(self.clone().connection(listener, stream, peer, ticket))),
+            match self.admission.admit_unassigned() {
+                Some(ticket) => drop(tokio::spawn(
+                    self.clone().serve_connection(listener, stream, peer, ticket),
+                )),
                 None => count("holdfast_connections_refused_total", listener),
             }
         }
     }
 
-    async fn connection(self: Arc<Self>, listener: Listener, mut stream: TcpStream, peer: Peer, ticket: Ticket) {
+    async fn serve_connection(self: Arc<Self>, listener: Listener, mut stream: TcpStream, peer: Peer, ticket: Ticket) {
         let mut client = peer.ip();
         if self.balancers.contains(client) {
-            client = match proxy::client(&mut stream, client).await {
-                Ok(named) => named,
-                Err(ProxyError::Nothing) => return,
+            client = match proxy::read_client_address(&mut stream, client).await {
+                Ok(client_address) => client_address,
+                Err(ProxyError::ClosedWithoutHeader) => return,
                 Err(error) => {
-                    tracing::warn!(listener = listener.name(), balancer = %client, %error, "a balancer is turned away");
+                    tracing::warn!(listener = listener.name(), balancer = %client, %error, "rejected a connection: invalid PROXY header");
                     return count("holdfast_proxy_headers_refused_total", listener);
                 }
             };
         }
-        if !ticket.name(Peer::Ip(client)) {
+        if !ticket.try_assign_client(Peer::Ip(client)) {
             return count("holdfast_connections_refused_total", listener);
         }
         count("holdfast_connections_total", listener);
@@ -52,4 +54,13 @@ impl WebPorts {
 
 fn count(counter: &'static str, listener: Listener) {
     metrics::counter!(counter, "listener" => listener.name()).increment(1);
+}
+
+/// Returns the connection limits of the web ports.
+pub(super) fn admission_limits(config: &ClusterConfig) -> AdmissionLimits {
+    AdmissionLimits {
+        client_interval: WEB_CONNECTION_INTERVAL,
+        trusted: config.service.trusted_from.clone(),
+        ..AdmissionLimits::total(WEB_CONNECTIONS_MAX).with_client_max(WEB_CONNECTIONS_PER_CLIENT_MAX)
+    }
 }

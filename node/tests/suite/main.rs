@@ -1,5 +1,6 @@
-//! Three nodes in one process, the unit file, and the rules of the house.
+//! Integration tests: three nodes in one process, the systemd unit file, and the repository's conventions.
 
+mod cycles;
 mod three_nodes;
 mod tidy;
 mod unit_file;

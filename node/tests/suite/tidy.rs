@@ -1,5 +1,5 @@
-//! The rules of the house that no compiler knows: arrows between crates, what each may depend on, licences, and how
-//! files look. What it says about a rule is in ARCHITECTURE.md; the list of licences is in deny.toml.
+//! Checks conventions that the compiler cannot: dependencies between crates and on third parties, licences, and file layout.
+//! ARCHITECTURE.md explains the rules; deny.toml lists the licences.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -8,8 +8,8 @@ use std::process::Command;
 
 use serde_json::Value;
 
-/// Crates of ours that each crate may name. Those that are not listed are above all others and may name any.
-const ARROWS: &[(&str, &[&str])] = &[
+/// The workspace crates that each crate may depend on. Unlisted crates are above all others and may depend on any.
+const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("mail-model", &[]),
     ("mail-message", &["mail-model"]),
     ("line-wire", &["mail-model"]),
@@ -21,15 +21,15 @@ const ARROWS: &[(&str, &[&str])] = &[
     ("shelf", &["mail-model"]),
     ("placement", &["mail-model"]),
     ("replication", &["mail-model", "placement", "shelf"]),
-    ("directory", &["mail-model", "placement", "replication"]),
+    ("cluster-directory", &["mail-model", "placement", "replication"]),
     ("mailstore", &["mail-message", "mail-model", "replication"]),
     ("cluster-config", &["mail-model", "placement"]),
     ("inspect", &["cluster-config", "mail-model", "placement"]),
-    ("archive", &["mail-model"]),
+    ("backup-archive", &["mail-model"]),
     (
         "cli",
         &[
-            "archive",
+            "backup-archive",
             "cluster-config",
             "dns-client",
             "inspect",
@@ -40,38 +40,95 @@ const ARROWS: &[(&str, &[&str])] = &[
     ),
 ];
 
-/// Dependencies that one part of the house has to itself, and which crates that is.
-const KEPT: &[(&str, &[&str])] = &[
+/// The services and protocol grammars that each service may depend on. It may depend on any other crate below the services.
+const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
+    ("node-base", &[]),
+    ("net", &["node-base"]),
+    ("membership", &["node-base"]),
+    ("auth", &["net", "node-base"]),
+    ("accounts", &["auth", "membership", "node-base"]),
+    ("mail-session", &["auth", "net", "node-base"]),
+    ("dkim", &["membership", "net", "node-base"]),
+    ("screening", &["dkim", "net", "node-base"]),
+    ("delivery", &["dkim", "net", "node-base", "screening"]),
+    ("mailbox", &["net", "node-base", "screening"]),
+    (
+        "outbound",
+        &["delivery", "dkim", "membership", "net", "node-base", "smtp-wire"],
+    ),
+    ("ingress", &["dkim", "membership", "net", "node-base"]),
+    ("backup", &["membership", "node-base"]),
+    (
+        "node-testing",
+        &[
+            "accounts",
+            "auth",
+            "delivery",
+            "dkim",
+            "mail-session",
+            "net",
+            "node-base",
+            "screening",
+        ],
+    ),
+    (
+        "imap-server",
+        &["auth", "imap-wire", "mail-session", "mailbox", "net", "node-base"],
+    ),
+    ("pop3-server", &["auth", "mail-session", "net", "pop3-wire"]),
+    (
+        "smtp-server",
+        &["auth", "delivery", "mail-session", "net", "screening", "smtp-wire"],
+    ),
+    (
+        "admin",
+        &[
+            "accounts",
+            "auth",
+            "backup",
+            "delivery",
+            "dkim",
+            "ingress",
+            "membership",
+            "net",
+            "node-base",
+            "screening",
+        ],
+    ),
+    (
+        "web",
+        &[
+            "admin",
+            "auth",
+            "ingress",
+            "membership",
+            "net",
+            "node-base",
+            "screening",
+        ],
+    ),
+];
+
+/// Dependencies that only certain crates may use, each with the list of those crates.
+const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("openraft", &["replication"]),
     ("openraft-rt-sim", &["replication", "chaos-tests"]),
     ("quinn", &["replication"]),
     ("rocksdb", &["shelf"]),
-    ("object_store", &["archive"]),
+    ("object_store", &["backup-archive"]),
     ("mail-parser", &["mail-message"]),
     ("smtp-proto", &["smtp-wire"]),
 ];
 
-/// Rooms of a crate, each with what its sources do not name outside of tests. In the node, protocols hand mail to deliveries, and
-/// these to the mail store; `replication/src/lib.rs` draws the rooms of that crate.
-const ROOMS: &[(&str, &[&str])] = &[
+/// Modules, each with the names that its sources must not mention outside of tests. `replication/src/lib.rs` has a diagram of the
+/// modules of that crate.
+const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
     ("node/src/", &["crate::boot"]),
     (
-        "node/src/events/",
-        &["crate::admin", "crate::shelves", "crate::upkeep", "crate::view"],
+        "node/services/membership/src/shelves/",
+        &["crate::upkeep", "crate::context"],
     ),
-    ("node/src/shelves/", &["crate::admin", "crate::upkeep", "crate::view"]),
-    ("node/src/upkeep/", &["crate::admin", "crate::view"]),
-    ("node/src/session/smtp/", &["mailstore"]),
-    (
-        "node/src/delivery/",
-        &[
-            "smtp_wire",
-            "imap_wire",
-            "pop3_wire",
-            "crate::session",
-            "crate::listener",
-        ],
-    ),
+    ("node/services/membership/src/upkeep/", &["crate::context"]),
     (
         "node/crates/replication/src/members/",
         &["node::Node", "node::Replicator"],
@@ -118,7 +175,7 @@ const ROOMS: &[(&str, &[&str])] = &[
 ];
 
 /// Crates that do no I/O and have no clock.
-const PURE: &[&str] = &[
+const PURE_CRATES: &[&str] = &[
     "mail-model",
     "mail-message",
     "line-wire",
@@ -129,10 +186,10 @@ const PURE: &[&str] = &[
     "placement",
     "cluster-config",
 ];
-const IMPURE: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];
+const IMPURE_DEPENDENCIES: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];
 
-/// Dependencies of which a second version would mean a second C build, or types that do not meet.
-const SINGLE: &[&str] = &[
+/// Dependencies of which a second version would mean a second C build or incompatible types.
+const SINGLE_VERSION: &[&str] = &[
     "aws-lc-rs",
     "aws-lc-sys",
     "bytes",
@@ -158,18 +215,18 @@ const BANNED: &[&str] = &[
     "milter",
 ];
 
-/// Lines of a file above its unit tests.
+/// The maximum number of lines of a file above its unit tests.
 const PRODUCTION_LINES_MAX: usize = 800;
-/// What ARCHITECTURE.md may take on a screen of 130 columns and 50 lines: two of them.
-const MAP_COLUMNS: usize = 130;
-const MAP_LINES_MAX: usize = 100;
+/// The size limit of ARCHITECTURE.md: two screens of 130 columns and 50 lines.
+const ARCHITECTURE_COLUMNS: usize = 130;
+const ARCHITECTURE_LINES_MAX: usize = 100;
 
 fn root() -> PathBuf {
     let node = Path::new(env!("CARGO_MANIFEST_DIR"));
     node.parent().expect("the node crate is in the workspace").to_owned()
 }
 
-/// What cargo prints for the workspace, without asking anybody.
+/// Runs cargo offline on the workspace, and returns its output.
 fn cargo(arguments: &[&str]) -> String {
     let mut command = Command::new(env!("CARGO"));
     let output = command
@@ -182,7 +239,7 @@ fn cargo(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// A crate of ours, with what it depends on outside its tests.
+/// A workspace crate, with its dependencies outside of tests.
 struct Member {
     name: String,
     uses: BTreeSet<String>,
@@ -204,8 +261,8 @@ fn members() -> Vec<Member> {
     metadata["packages"].as_array().unwrap().iter().map(member).collect()
 }
 
-/// (name, version, licence) of everything that is built here, tests and build scripts included.
-fn built() -> BTreeSet<(String, String, String)> {
+/// Returns (name, version, licence) of every package that is built, including those for tests and build scripts.
+fn built_packages() -> BTreeSet<(String, String, String)> {
     let tree = [
         "tree",
         "--workspace",
@@ -229,20 +286,20 @@ fn built() -> BTreeSet<(String, String, String)> {
         .collect()
 }
 
-/// Files of the project: below the root, but for what tools leave there.
+/// All files below the project root, except tool output.
 fn files() -> Vec<PathBuf> {
-    let (mut files, mut left) = (Vec::new(), vec![root()]);
-    while let Some(dir) = left.pop() {
+    let (mut files, mut pending_dirs) = (Vec::new(), vec![root()]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(dir).unwrap() {
             let path = entry.unwrap().path();
             let name = path.file_name().unwrap().to_string_lossy().into_owned();
-            // In a work tree of its own, git has a file there.
+            // In a git worktree, `.git` is a file.
             if name == ".git" {
                 continue;
             }
             if path.is_dir() {
                 if name != "target" {
-                    left.push(path);
+                    pending_dirs.push(path);
                 }
             } else if !name.ends_with(".swp") && name != "rocksdb.toml" {
                 files.push(path);
@@ -262,44 +319,70 @@ fn texts() -> impl Iterator<Item = (String, String)> {
     })
 }
 
-fn sources() -> impl Iterator<Item = (String, String)> {
+pub(crate) fn sources() -> impl Iterator<Item = (String, String)> {
     texts().filter(|(path, _)| path.ends_with(".rs"))
 }
 
 /// Fails with all findings at once.
-fn none(rule: &str, findings: Vec<String>) {
+pub(crate) fn assert_no_findings(rule: &str, findings: Vec<String>) {
     assert!(findings.is_empty(), "{rule}:\n  {}", findings.join("\n  "));
 }
 
 #[test]
-fn arrows_between_crates_point_down() {
+fn crate_dependencies_follow_the_layering() {
     let members = members();
-    let ours: BTreeSet<&String> = members.iter().map(|member| &member.name).collect();
+    let workspace_crates: BTreeSet<&String> = members.iter().map(|member| &member.name).collect();
     let mut findings = Vec::new();
-    for (name, _) in ARROWS {
-        assert!(ours.contains(&(*name).to_owned()), "there is no crate {name}");
+    for (name, _) in CRATE_DEPENDENCIES {
+        assert!(
+            workspace_crates.contains(&(*name).to_owned()),
+            "there is no crate {name}"
+        );
     }
     for member in &members {
-        let Some((_, may)) = ARROWS.iter().find(|(name, _)| *name == member.name) else {
+        let Some((_, allowed)) = CRATE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name) else {
             continue;
         };
-        let named = member
+        let forbidden = member
             .uses
             .iter()
-            .filter(|name| ours.contains(name) && !may.contains(&name.as_str()));
-        findings.extend(named.map(|name| format!("{} -> {name}", member.name)));
+            .filter(|name| workspace_crates.contains(name) && !allowed.contains(&name.as_str()));
+        findings.extend(forbidden.map(|name| format!("{} -> {name}", member.name)));
     }
-    none("these crates name what they must not know", findings);
+    assert_no_findings("these crates name what they must not know", findings);
 }
 
 #[test]
-fn arrows_between_rooms_point_down() {
-    for (room, names) in ROOMS {
-        let of_room = |(path, _): &(String, String)| path.starts_with(room) && !path.contains("tests");
-        let files: Vec<_> = sources().filter(of_room).collect();
-        assert!(!files.is_empty(), "there is no room {room}");
+fn service_dependencies_follow_the_layering() {
+    let members = members();
+    let is_service = |name: &str| root().join("node/services").join(name).exists();
+    let is_guarded = |name: &str| is_service(name) || ["node", "imap-wire", "pop3-wire", "smtp-wire"].contains(&name);
+    let mut findings = Vec::new();
+    for member in members.iter().filter(|member| is_service(&member.name)) {
+        let listed = SERVICE_DEPENDENCIES.iter().find(|(name, _)| *name == member.name);
+        let (_, allowed) = listed.unwrap_or_else(|| panic!("SERVICE_DEPENDENCIES lacks {}", member.name));
+        let forbidden = member
+            .uses
+            .iter()
+            .filter(|name| is_guarded(name) && !allowed.contains(&name.as_str()));
+        findings.extend(forbidden.map(|name| format!("{} -> {name}", member.name)));
+    }
+    assert_no_findings("these services name what they must not know", findings);
+    let smtp = members.iter().find(|member| member.name == "smtp-server").unwrap();
+    assert!(
+        !smtp.uses.contains("mailstore"),
+        "only `delivery` hands mail to the store"
+    );
+}
+
+#[test]
+fn module_dependencies_follow_the_layering() {
+    for (module_path, names) in MODULE_RESTRICTIONS {
+        let is_in_module = |(path, _): &(String, String)| path.starts_with(module_path) && !path.contains("tests");
+        let files: Vec<_> = sources().filter(is_in_module).collect();
+        assert!(!files.is_empty(), "there is no room {module_path}");
         let names: Vec<_> = names.iter().map(|name| (*name).to_owned()).collect();
-        none(
+        assert_no_findings(
             "these lines name what their room must not know",
             lines_with(files.into_iter(), &names),
         );
@@ -307,10 +390,10 @@ fn arrows_between_rooms_point_down() {
 }
 
 #[test]
-fn dependencies_stay_where_they_belong() {
+fn reserved_dependencies_are_used_only_by_their_crates() {
     let mut findings = Vec::new();
     for member in members() {
-        for (dependency, crates) in KEPT {
+        for (dependency, crates) in RESERVED_DEPENDENCIES {
             if member.uses.contains(*dependency) && !crates.contains(&member.name.as_str()) {
                 findings.push(format!(
                     "{} uses {dependency}, which belongs to {}",
@@ -319,74 +402,98 @@ fn dependencies_stay_where_they_belong() {
                 ));
             }
         }
-        if PURE.contains(&member.name.as_str()) {
-            let impure = IMPURE.iter().filter(|dependency| member.uses.contains(**dependency));
+        if PURE_CRATES.contains(&member.name.as_str()) {
+            let impure = IMPURE_DEPENDENCIES
+                .iter()
+                .filter(|dependency| member.uses.contains(**dependency));
             findings.extend(impure.map(|dependency| format!("{} does no I/O, but uses {dependency}", member.name)));
         }
     }
-    none("dependencies out of place", findings);
+    assert_no_findings("dependencies out of place", findings);
 }
 
 #[test]
-fn every_dependency_has_a_licence_that_fits() {
+fn the_shipped_programs_have_no_features_for_tests() {
+    let tree = cargo(&[
+        "tree", "-p", "node", "-p", "cli", "--edges", "normal", "--prefix", "none", "--format", "{p}|{f}",
+    ]);
+    assert!(tree.contains("\nmailstore "), "{tree}");
+    let has_test_feature = |line: &&str| {
+        let (_, features) = line.trim_end_matches(" (*)").split_once('|').unwrap_or_default();
+        features
+            .split(',')
+            .any(|feature| ["testing", "simulation", "test-util", "fuzzing"].contains(&feature))
+    };
+    assert_no_findings(
+        "crates with features for tests",
+        tree.lines().filter(has_test_feature).map(str::to_owned).collect(),
+    );
+}
+
+#[test]
+fn every_dependency_has_an_allowed_licence() {
     let deny = fs::read_to_string(root().join("deny.toml")).unwrap();
     let (_, list) = deny.split_once("allow = [").unwrap();
     let (list, _) = list.split_once(']').unwrap();
     let allowed: BTreeSet<&str> = list.split('"').skip(1).step_by(2).collect();
     assert!(allowed.contains("MIT") && !allowed.contains("GPL-3.0-only"));
-    let unfit = built().into_iter().filter(|(_, _, licence)| !fits(licence, &allowed));
-    none(
+    let disallowed = built_packages()
+        .into_iter()
+        .filter(|(_, _, licence)| !satisfies_licence(licence, &allowed));
+    assert_no_findings(
         "licences that deny.toml does not allow",
-        unfit.map(|(name, _, licence)| format!("{name}: {licence}")).collect(),
+        disallowed
+            .map(|(name, _, licence)| format!("{name}: {licence}"))
+            .collect(),
     );
 }
 
-/// Whether an SPDX expression can be met with `allowed`; a slash is the old way to write OR. What cannot be read, cannot.
-fn fits(expression: &str, allowed: &BTreeSet<&str>) -> bool {
+/// Whether `allowed` satisfies an SPDX expression. A slash is the legacy spelling of OR. An unparsable expression fails.
+fn satisfies_licence(expression: &str, allowed: &BTreeSet<&str>) -> bool {
     let spaced = expression.replace('/', " OR ").replace('(', " ( ").replace(')', " ) ");
     let words: Vec<&str> = spaced.split_whitespace().collect();
-    let mut at = 0;
-    any_of(&words, &mut at, allowed) == Some(true) && at == words.len()
+    let mut position = 0;
+    any_of(&words, &mut position, allowed) == Some(true) && position == words.len()
 }
 
-fn any_of(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
-    let mut met = all_of(words, at, allowed)?;
-    while words.get(*at) == Some(&"OR") {
-        *at += 1;
-        met |= all_of(words, at, allowed)?;
+fn any_of(words: &[&str], position: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
+    let mut is_satisfied = all_of(words, position, allowed)?;
+    while words.get(*position) == Some(&"OR") {
+        *position += 1;
+        is_satisfied |= all_of(words, position, allowed)?;
     }
-    Some(met)
+    Some(is_satisfied)
 }
 
-fn all_of(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
-    let mut met = one(words, at, allowed)?;
-    while words.get(*at) == Some(&"AND") {
-        *at += 1;
-        met &= one(words, at, allowed)?;
+fn all_of(words: &[&str], position: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
+    let mut is_satisfied = single_term(words, position, allowed)?;
+    while words.get(*position) == Some(&"AND") {
+        *position += 1;
+        is_satisfied &= single_term(words, position, allowed)?;
     }
-    Some(met)
+    Some(is_satisfied)
 }
 
-fn one(words: &[&str], at: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
-    let word = *words.get(*at)?;
-    *at += 1;
+fn single_term(words: &[&str], position: &mut usize, allowed: &BTreeSet<&str>) -> Option<bool> {
+    let word = *words.get(*position)?;
+    *position += 1;
     if word == "(" {
-        let met = any_of(words, at, allowed)?;
-        *at += 1;
-        return (words.get(*at - 1) == Some(&")")).then_some(met);
+        let is_satisfied = any_of(words, position, allowed)?;
+        *position += 1;
+        return (words.get(*position - 1) == Some(&")")).then_some(is_satisfied);
     }
-    if words.get(*at) == Some(&"WITH") {
-        let exception = words.get(*at + 1)?;
-        *at += 2;
+    if words.get(*position) == Some(&"WITH") {
+        let exception = words.get(*position + 1)?;
+        *position += 2;
         return Some(allowed.contains(format!("{word} WITH {exception}").as_str()));
     }
     Some(allowed.contains(word))
 }
 
 #[test]
-fn licence_expressions_mean_what_they_say() {
+fn spdx_expressions_are_evaluated_correctly() {
     let allowed = BTreeSet::from(["MIT", "ISC", "Apache-2.0 WITH LLVM-exception"]);
-    for fit in [
+    for accepted in [
         "MIT",
         "GPL/MIT",
         "GPL OR MIT",
@@ -394,9 +501,9 @@ fn licence_expressions_mean_what_they_say() {
         "(GPL OR MIT) AND ISC",
         "Apache-2.0 WITH LLVM-exception OR GPL",
     ] {
-        assert!(fits(fit, &allowed), "{fit}");
+        assert!(satisfies_licence(accepted, &allowed), "{accepted}");
     }
-    for unfit in [
+    for rejected in [
         "",
         "GPL",
         "MIT AND GPL",
@@ -407,24 +514,24 @@ fn licence_expressions_mean_what_they_say() {
         "(MIT ISC",
         "MIT MIT",
     ] {
-        assert!(!fits(unfit, &allowed), "{unfit}");
+        assert!(!satisfies_licence(rejected, &allowed), "{rejected}");
     }
 }
 
 #[test]
-fn what_must_be_single_is_and_what_is_banned_is_not_there() {
+fn no_duplicate_versions_or_banned_dependencies() {
     let mut versions: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
-    for (name, version, _) in built() {
+    for (name, version, _) in built_packages() {
         versions.entry(name).or_default().insert(version);
     }
     assert!(versions.contains_key("rustls") && versions.contains_key("rocksdb"));
-    let many = SINGLE.iter().filter_map(|name| {
+    let duplicated = SINGLE_VERSION.iter().filter_map(|name| {
         versions
             .get(*name)
             .filter(|found| found.len() > 1)
             .map(|found| (name, found))
     });
-    let mut findings: Vec<String> = many.map(|(name, found)| format!("{name} in {found:?}")).collect();
+    let mut findings: Vec<String> = duplicated.map(|(name, found)| format!("{name} in {found:?}")).collect();
     findings.extend(
         BANNED
             .iter()
@@ -432,96 +539,119 @@ fn what_must_be_single_is_and_what_is_banned_is_not_there() {
             .map(|name| format!("{name} is banned")),
     );
     let deny = fs::read_to_string(root().join("deny.toml")).unwrap();
-    let unsaid = BANNED.iter().filter(|name| !deny.contains(&format!("\"{name}\"")));
-    findings.extend(unsaid.map(|name| format!("deny.toml does not ban {name}")));
-    none("dependencies", findings);
+    let missing_from_deny = BANNED.iter().filter(|name| !deny.contains(&format!("\"{name}\"")));
+    findings.extend(missing_from_deny.map(|name| format!("deny.toml does not ban {name}")));
+    assert_no_findings("dependencies", findings);
 }
 
-/// The constants of a `limits.rs` that others can see, and those that its table names.
-fn bounds_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
+/// Returns the public constants of a `limits.rs`, and the constants that its table lists.
+fn limits_of(text: &str) -> (BTreeSet<&str>, BTreeSet<&str>) {
     let declared = text.lines().filter(|line| line.starts_with("pub"));
     let declared = declared.filter_map(|line| Some(line.split_once("const ")?.1.split_once(':')?.0));
     let table = text.rsplit_once("limits_table!(").map_or("", |(_, table)| table);
     let (_, names) = table.split_once(':').unwrap_or_default();
     let (names, _) = names.split_once(");").unwrap_or_default();
-    // The name of the part may have a colon of its own.
+    // The title of the table may itself contain a colon.
     let names = names.rsplit_once(':').map_or(names, |(_, names)| names);
-    let named = names.split(',').map(str::trim).filter(|name| !name.is_empty());
-    (declared.filter(|name| !name.contains(' ')).collect(), named.collect())
+    let listed = names.split(',').filter_map(|entry| entry.split_whitespace().next());
+    (declared.filter(|name| !name.contains(' ')).collect(), listed.collect())
 }
 
 #[test]
-fn every_bound_is_shown_to_the_administrator() {
-    let all = node::every_limit();
+fn every_limit_is_shown_to_the_administrator() {
+    let limits = node::every_limit();
     let mut findings = Vec::new();
     let mut files = 0;
     for (path, text) in sources() {
-        let is_of_tests =
+        let is_test_file =
             ["benches/", "chaos-tests/"].iter().any(|dir| path.starts_with(dir)) || path.contains("tests/");
-        if !path.ends_with("limits.rs") || is_of_tests {
+        if !path.ends_with("limits.rs") || is_test_file {
             continue;
         }
         files += 1;
-        let (declared, named) = bounds_of(&text);
-        let missing = declared.symmetric_difference(&named);
+        let (declared, listed) = limits_of(&text);
+        let missing = declared.symmetric_difference(&listed);
         findings
             .extend(missing.map(|name| format!("{path}: {name} stands above or in limits_table!, and not in both")));
-        // The tool shows its own by itself: the node does not know the tool.
-        let shown = |name: &str| all.iter().any(|limit| limit.name.split('.').next() == Some(name));
+        // The tool lists its own limits, because the node does not depend on it.
+        let is_shown = |name: &str| limits.iter().any(|limit| limit.constant == name);
         let unshown = declared
             .iter()
-            .filter(|name| path != "cli/src/limits.rs" && !shown(name));
+            .filter(|name| path != "cli/src/limits.rs" && !is_shown(name));
         findings.extend(unshown.map(|name| format!("{path}: every_limit of the node does not show {name}")));
     }
     assert!(files >= 16, "{files} files");
-    let silent = all.iter().filter(|limit| limit.protects.is_empty());
-    findings.extend(silent.map(|limit| format!("{} {}: nothing says what it is for", limit.part, limit.name)));
-    none("bounds that no administrator sees", findings);
+    let undocumented = limits.iter().filter(|limit| limit.protects.is_empty());
+    findings.extend(undocumented.map(|limit| format!("{} {}: nothing says what it is for", limit.part, limit.name)));
+    assert_no_findings("bounds that no administrator sees", findings);
 }
 
 #[test]
-fn a_bound_that_its_table_leaves_out_is_found() {
+fn limit_missing_from_its_table_is_detected() {
     let text = "pub const A: u8 = 1;\npub(crate) const B: u8 = 2;\nconst C: u8 = 3;\npub const fn d() {}\n\
                 mail_model::limits_table!(\"x: y\": A,\n    E);\n";
-    let (declared, named) = bounds_of(text);
+    let (declared, listed) = limits_of(text);
     assert_eq!(
-        (declared, named),
+        (declared, listed),
         (BTreeSet::from(["A", "B"]), BTreeSet::from(["A", "E"]))
     );
 }
 
-/// Words in the names of bounds.
-const BOUND_WORDS: &[&str] = &[
-    "AFTER", "BYTES", "EVERY", "KEPT", "MAX", "MIN", "ONCE", "PER", "ROWS", "TRIED", "WITHIN",
+/// Words that mark a constant's name as a limit.
+const LIMIT_WORDS: &[&str] = &[
+    "AFTER",
+    "BYTES",
+    "CONCURRENCY",
+    "DELAY",
+    "EVERY",
+    "INTERVAL",
+    "KEPT",
+    "MAX",
+    "MIN",
+    "ONCE",
+    "PER",
+    "ROWS",
+    "TIMEOUT",
+    "TRIED",
+    "TTL",
+    "WITHIN",
 ];
-/// Numbers with such names that are none: formats and units lay them down, or other numbers do.
-const NO_BOUNDS: &[(&str, &[&str])] = &[
-    ("cli/src/found/pki.rs", &["BACKDATED", "DAY"]),
-    ("cli/src/found/recovery.rs", &["KEY_BYTES"]),
+/// Constants that are named like limits but are fixed by formats, units or other constants.
+const NOT_LIMITS: &[(&str, &[&str])] = &[
+    ("cli/src/bootstrap/mod.rs", &["SHOWN_PATHS_MAX"]),
+    ("cli/src/bootstrap/pki.rs", &["BACKDATE_PERIOD", "DAY"]),
+    ("cli/src/bootstrap/recovery.rs", &["KEY_BYTES"]),
+    ("node/crates/backup-archive/src/base.rs", &["LIST_ENTRY_BYTES"]),
+    ("node/crates/backup-archive/src/frame.rs", &["HASH_BYTES"]),
     (
-        "node/crates/imap-wire/src/syntax/date.rs",
-        &["DAYS_PER_ERA", "SECONDS_PER_DAY"],
+        "node/crates/backup-archive/src/key.rs",
+        &["P256_POINT_BYTES", "X25519_POINT_BYTES"],
     ),
+    ("node/crates/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
+    ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
     ("node/crates/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
     ("node/crates/mail-message/src/write/trace.rs", &["FOLD_BYTES"]),
+    ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),
     (
         "node/crates/mailstore/src/front/saved_views.rs",
-        &["HASH_BYTES", "HEAD_BYTES"],
+        &["HASH_BYTES", "HEADER_BYTES"],
     ),
     ("node/crates/mailstore/src/query/hot_page.rs", &["PACKED_ROW_BYTES"]),
     (
         "node/crates/mailstore/src/record/message.rs",
         &["HOT_ROW_BYTES_MAX", "HOT_ROW_BYTES_MIN"],
     ),
-    ("node/crates/replication/src/record.rs", &["ROW_BYTES"]),
-    ("node/crates/replication/src/raft/snapshot/gather.rs", &["VALUE_BYTES"]),
+    ("node/crates/replication/src/raft/snapshot/receive.rs", &["HASH_BYTES"]),
+    ("node/crates/replication/src/record.rs", &["ROW_CAPACITY_BYTES"]),
     ("node/crates/shelf/src/encode.rs", &["OP_BYTES"]),
     ("node/crates/shelf/src/engine.rs", &["OP_OVERHEAD_BYTES"]),
     ("node/crates/shelf/src/high_water.rs", &["CHECKED_BYTES", "SLOT_BYTES"]),
-    ("node/crates/shelf/src/incident.rs", &["DAY"]),
+    ("node/crates/shelf/src/incident.rs", &["REPAIR_COUNT_WINDOW"]),
     ("node/crates/shelf/src/key.rs", &["PREFIX_BYTES"]),
+    ("node/crates/shelf/src/log_damage.rs", &["DISK_SECTOR_BYTES"]),
     ("node/crates/shelf/src/log_records.rs", &["BLOCK_BYTES", "HEADER_BYTES"]),
-    ("node/crates/shelf/src/mem_engine.rs", &["SYNCED_KEPT"]),
+    ("node/crates/shelf/src/manifest.rs", &["BLOB_FILE_OVERHEAD_BYTES"]),
+    ("node/crates/shelf/src/mem_engine.rs", &["UNDOABLE_BATCHES_MAX"]),
     ("node/crates/shelf/src/piece.rs", &["HEADER_BYTES"]),
     ("node/crates/shelf/src/record.rs", &["HEADER_BYTES"]),
     ("node/crates/shelf/src/state_cache.rs", &["ROW_OVERHEAD_BYTES"]),
@@ -529,13 +659,13 @@ const NO_BOUNDS: &[(&str, &[&str])] = &[
         "node/crates/smtp-wire/src/reply.rs",
         &["LINE_OVERHEAD_BYTES", "TEXT_BYTES_MAX"],
     ),
-    ("node/src/auth/argon2id.rs", &["HASH_BYTES"]),
-    ("node/src/auth/scram.rs", &["KEY_BYTES"]),
-    ("node/src/listener/proxy.rs", &["HEAD_BYTES"]),
+    ("node/services/auth/src/argon2id.rs", &["HASH_BYTES"]),
+    ("node/services/auth/src/scram.rs", &["KEY_BYTES"]),
+    ("node/services/net/src/proxy.rs", &["FIXED_HEADER_BYTES"]),
 ];
 
-/// Constants that are bounds by their type or name, above the tests of a file.
-fn stray_bounds(text: &str) -> BTreeSet<&str> {
+/// Returns the constants above the tests of a file that are limits by their type or name.
+fn stray_limits(text: &str) -> BTreeSet<&str> {
     let (production, _) = text.split_once("#[cfg(test)]\nmod tests").unwrap_or((text, ""));
     let constants = production
         .lines()
@@ -544,71 +674,74 @@ fn stray_bounds(text: &str) -> BTreeSet<&str> {
         let is_number = ["u16", "u32", "u64", "usize", "i32", "i64"]
             .iter()
             .any(|kind| rest.starts_with(kind));
-        let has_word = name.split('_').any(|word| BOUND_WORDS.contains(&word));
+        let has_word = name.split('_').any(|word| LIMIT_WORDS.contains(&word));
         rest.starts_with("Duration") || is_number && has_word
     };
     constants.filter(is_bound).map(|(name, _)| name).collect()
 }
 
 #[test]
-fn bounds_stand_with_the_other_bounds() {
+fn limits_are_defined_in_limits_files() {
     let mut findings = Vec::new();
     for (path, text) in sources() {
-        let is_of_tests = path.contains("tests") || path.ends_with("/testing.rs") || path.ends_with("/transcript.rs");
-        let is_of_product = ["archive/", "cli/", "cluster-config/", "inspect/", "node/"]
+        let is_test_file = path.contains("tests")
+            || path.ends_with("/testing.rs")
+            || path.ends_with("/transcript.rs")
+            || path.contains("/node-testing/");
+        let is_product_file = ["cli/", "cluster-config/", "node/"]
             .iter()
             .any(|dir| path.starts_with(dir));
-        if path.ends_with("limits.rs") || is_of_tests || !is_of_product {
+        if path.ends_with("limits.rs") || is_test_file || !is_product_file {
             continue;
         }
-        let known = NO_BOUNDS.iter().find(|(file, _)| *file == path);
-        let known: BTreeSet<&str> = known.into_iter().flat_map(|(_, names)| *names).copied().collect();
-        let found = stray_bounds(&text);
+        let exempt = NOT_LIMITS.iter().find(|(file, _)| *file == path);
+        let exempt: BTreeSet<&str> = exempt.into_iter().flat_map(|(_, names)| *names).copied().collect();
+        let found = stray_limits(&text);
         findings.extend(
             found
-                .difference(&known)
+                .difference(&exempt)
                 .map(|name| format!("{path}: {name} belongs to a limits.rs")),
         );
         findings.extend(
-            known
+            exempt
                 .difference(&found)
                 .map(|name| format!("{path}: there is no {name} any more")),
         );
     }
-    none("bounds that no administrator sees", findings);
+    assert_no_findings("bounds that no administrator sees", findings);
 }
 
 #[test]
-fn a_bound_is_known_by_its_type_and_name() {
+fn limit_is_recognized_by_type_and_name() {
     let text = "const GRACE: Duration = Duration::ZERO;\npub(crate) const ROWS_MAX: usize = 1;\nconst KIND: u8 = 1;\n\
                 const TEXT_MAX: &str = \"\";\nconst fn a(b: u8) {}\n#[cfg(test)]\nmod tests {\nconst TESTS_MAX: u64 = 1;\n";
-    assert_eq!(stray_bounds(text), BTreeSet::from(["GRACE", "ROWS_MAX"]));
+    assert_eq!(stray_limits(text), BTreeSet::from(["GRACE", "ROWS_MAX"]));
 }
 
 #[test]
-fn every_source_file_says_first_what_it_is_for() {
-    let silent = sources().filter(|(_, text)| !text.starts_with("//! ") && !text.starts_with("#!["));
-    none(
+fn every_source_file_starts_with_a_module_doc() {
+    let undocumented = sources().filter(|(_, text)| !text.starts_with("//! ") && !text.starts_with("#!["));
+    assert_no_findings(
         "files that do not begin with //!",
-        silent.map(|(path, _)| path).collect(),
+        undocumented.map(|(path, _)| path).collect(),
     );
 }
 
 #[test]
-fn no_source_file_is_longer_than_a_reader_can_hold() {
+fn no_source_file_exceeds_the_line_limit() {
     let lines = |text: &str| {
         text.lines()
             .take_while(|line| !line.starts_with("#[cfg(test)]"))
             .count()
     };
     let long = sources().filter(|(path, text)| path.contains("src/") && lines(text) > PRODUCTION_LINES_MAX);
-    none(
+    assert_no_findings(
         "files with more than 800 lines above their tests",
         long.map(|(path, _)| path).collect(),
     );
 }
 
-/// Needles that this file must not contain in one piece, since it is searched too.
+/// Joins search strings from two halves. This file is searched too, so it must not contain them in one piece.
 fn needles(halves: &[(&str, &str)]) -> Vec<String> {
     halves.iter().map(|(front, back)| format!("{front}{back}")).collect()
 }
@@ -626,20 +759,20 @@ fn lines_with(files: impl Iterator<Item = (String, String)>, needles: &[String])
 }
 
 #[test]
-fn nothing_is_left_undone_and_no_test_is_skipped() {
-    let undone = needles(&[
+fn no_unfinished_markers_or_skipped_tests() {
+    let markers = needles(&[
         ("todo", "!("),
         ("unimplemented", "!("),
         ("#[ig", "nore"),
         ("TO", "DO"),
         ("FIX", "ME"),
     ]);
-    none("unfinished", lines_with(sources(), &undone));
+    assert_no_findings("unfinished", lines_with(sources(), &markers));
 }
 
 #[test]
 fn no_file_names_a_machine_of_ours_or_a_registry() {
-    let places = needles(&[
+    let host_names = needles(&[
         ("/ro", "ot/"),
         ("/ho", "me/"),
         ("/wo", "rk/"),
@@ -648,33 +781,36 @@ fn no_file_names_a_machine_of_ours_or_a_registry() {
         ("pypi", ".org"),
         ("npmjs", ".com"),
     ]);
-    // Cargo writes there where each package is from.
-    let written = texts().filter(|(path, _)| !path.ends_with("Cargo.lock"));
-    none("places that only one machine has", lines_with(written, &places));
+    // Skip `Cargo.lock`, in which Cargo records the source of each package.
+    let checked_files = texts().filter(|(path, _)| !path.ends_with("Cargo.lock"));
+    assert_no_findings(
+        "places that only one machine has",
+        lines_with(checked_files, &host_names),
+    );
 }
 
-/// The points that a text names, as in "DESIGN P1, D2".
+/// Returns the design points that a text cites, as in "DESIGN P1, D2".
 fn points_in(text: &str) -> impl Iterator<Item = &str> {
     let is_point = |word: &&str| {
         let number = word.strip_prefix(['P', 'D', 'M']);
         number.is_some_and(|number| !number.is_empty() && number.bytes().all(|digit| digit.is_ascii_digit()))
     };
-    let named = text.split("DESIGN ").skip(1);
-    named.flat_map(move |rest| {
+    let citations = text.split("DESIGN ").skip(1);
+    citations.flat_map(move |rest| {
         let words = rest.split(|letter: char| !letter.is_ascii_alphanumeric());
         words.filter(|word| !word.is_empty()).take_while(is_point)
     })
 }
 
 #[test]
-fn what_comments_cite_can_be_looked_up() {
+fn every_cited_design_point_exists() {
     assert!(points_in("(DESIGN P1, D12) DESIGN M3: P4").eq(["P1", "D12", "M3", "P4"]));
     let design = fs::read_to_string(root().join("docs/developer/promises.md")).unwrap();
     let unknown = texts().flat_map(|(path, text)| {
         let unknown = points_in(&text).filter(|point| !design.contains(&format!("\n| {point} |")));
         unknown.map(|point| format!("{path}: {point}")).collect::<Vec<_>>()
     });
-    none(
+    assert_no_findings(
         "points that docs/developer/promises.md does not have",
         unknown.collect(),
     );
@@ -685,14 +821,14 @@ fn every_cited_incident_can_be_looked_up() {
     let page = &pages()["docs/developer/testing.md"];
     let mut findings = Vec::new();
     for (path, text) in texts() {
-        // An incident's id can also be the name of a type, so the words around it decide.
+        // An incident's id can also be the name of a type, so only ids after `fn` or `incident` count.
         let text = text.to_lowercase();
         let cited = text.split("fn i").skip(1).chain(text.split("incident i").skip(1));
         let numbers = cited.filter_map(|rest| rest.get(..2)?.parse::<u8>().ok());
         let unknown = numbers.filter(|number| !page.contains(&format!("\n| i{number:02} |")));
         findings.extend(unknown.map(|number| format!("{path}: i{number:02}")));
     }
-    none("incidents that docs/developer/testing.md does not have", findings);
+    assert_no_findings("incidents that docs/developer/testing.md does not have", findings);
 }
 
 fn pages() -> BTreeMap<String, String> {
@@ -701,23 +837,23 @@ fn pages() -> BTreeMap<String, String> {
     pages
 }
 
-/// Where the links of a page lead, without those to the web: a path, or none for the page itself, and a heading.
+/// The link targets of a page, excluding web links: a path (empty for the page itself) and a heading.
 fn links_in(page: &str) -> impl Iterator<Item = (&str, Option<&str>)> {
     let targets = page
         .split("](")
         .skip(1)
         .filter_map(|rest| Some(rest.split_once(')')?.0));
-    let ours = targets.filter(|target| !target.contains("://"));
-    ours.map(|target| {
+    let local_targets = targets.filter(|target| !target.contains("://"));
+    local_targets.map(|target| {
         target
             .split_once('#')
             .map_or((target, None), |(path, heading)| (path, Some(heading)))
     })
 }
 
-/// The headings of a page, as links name them.
+/// Returns the anchors of a page's headings.
 fn headings_of(page: &str) -> BTreeSet<String> {
-    // In a block of code a line with # is a comment.
+    // In a code block, a line that starts with `#` is a comment and not a heading.
     let mut is_code = false;
     let titles = page.lines().filter(|line| {
         let is_fence = line.trim_start().starts_with("```");
@@ -734,8 +870,8 @@ fn headings_of(page: &str) -> BTreeSet<String> {
     titles.map(name).collect()
 }
 
-/// The path that `link` means on the page `from`.
-fn linked(from: &str, link: &str) -> String {
+/// Resolves `link` relative to the page `from`.
+fn resolve_link(from: &str, link: &str) -> String {
     if link.is_empty() {
         return from.to_owned();
     }
@@ -752,23 +888,23 @@ fn linked(from: &str, link: &str) -> String {
 }
 
 #[test]
-fn every_link_between_pages_leads_somewhere() {
+fn every_link_between_pages_resolves() {
     let pages = pages();
     let mut findings = Vec::new();
     for (path, page) in &pages {
         for (link, heading) in links_in(page) {
-            let target = linked(path, link);
-            let is_there = match (pages.get(&target), heading) {
+            let target = resolve_link(path, link);
+            let exists = match (pages.get(&target), heading) {
                 (Some(page), Some(heading)) => headings_of(page).contains(heading),
                 (found, None) => found.is_some() || root().join(&target).exists(),
                 (None, Some(_)) => false,
             };
-            if !is_there {
+            if !exists {
                 findings.push(format!("{path}: {link}#{}", heading.unwrap_or_default()));
             }
         }
     }
-    none("links that lead nowhere", findings);
+    assert_no_findings("links that lead nowhere", findings);
 }
 
 #[test]
@@ -779,30 +915,30 @@ fn links_and_headings_are_found_as_a_browser_finds_them() {
         headings_of(page),
         BTreeSet::from(["a-b-c-ds".to_owned(), "1-u".to_owned()])
     );
-    assert_eq!(linked("docs/admin/a.md", "../../README.md"), "README.md");
-    assert_eq!(linked("docs/a.md", "b.md"), "docs/b.md");
-    assert_eq!(linked("docs/a.md", ""), "docs/a.md");
+    assert_eq!(resolve_link("docs/admin/a.md", "../../README.md"), "README.md");
+    assert_eq!(resolve_link("docs/a.md", "b.md"), "docs/b.md");
+    assert_eq!(resolve_link("docs/a.md", ""), "docs/a.md");
 }
 
 #[test]
 fn the_readme_names_every_page() {
     let pages = pages();
-    let named: BTreeSet<&str> = links_in(&pages["README.md"]).map(|(path, _)| path).collect();
+    let linked: BTreeSet<&str> = links_in(&pages["README.md"]).map(|(path, _)| path).collect();
     let missing = pages
         .keys()
-        .filter(|page| page.starts_with("docs/") && !named.contains(page.as_str()));
-    none("pages that README.md does not have", missing.cloned().collect());
+        .filter(|page| page.starts_with("docs/") && !linked.contains(page.as_str()));
+    assert_no_findings("pages that README.md does not have", missing.cloned().collect());
 }
 
 #[test]
-fn the_map_of_the_code_fits_on_two_screens() {
-    let map = &pages()["ARCHITECTURE.md"];
-    let shown = map
+fn architecture_doc_fits_on_two_screens() {
+    let architecture = &pages()["ARCHITECTURE.md"];
+    let wrapped_lines = architecture
         .lines()
-        .map(|line| line.chars().count().div_ceil(MAP_COLUMNS).max(1));
-    let lines: usize = shown.sum();
+        .map(|line| line.chars().count().div_ceil(ARCHITECTURE_COLUMNS).max(1));
+    let lines: usize = wrapped_lines.sum();
     assert!(
-        lines <= MAP_LINES_MAX,
-        "ARCHITECTURE.md takes {lines} lines of {MAP_COLUMNS} columns"
+        lines <= ARCHITECTURE_LINES_MAX,
+        "ARCHITECTURE.md takes {lines} lines of {ARCHITECTURE_COLUMNS} columns"
     );
 }

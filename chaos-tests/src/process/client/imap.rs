@@ -1,19 +1,19 @@
-//! IMAP4rev1 (RFC 3501), as far as tests need it: literals whole, data items found by their names.
+//! A minimal IMAP4rev1 (RFC 3501) client for tests. It reads literals whole and finds data items by name.
 
-use super::{Trouble, Wire, patiently};
+use super::{ClientError, LineConnection, retry_while_temporary};
 
 /// A session that has logged in.
 pub struct Imap {
-    wire: Wire,
+    wire: LineConnection,
     tag: u32,
-    /// Data that nobody has asked for, since it was last looked at.
-    news: Vec<Response>,
+    /// Unsolicited responses received since the last check.
+    unsolicited: Vec<Response>,
 }
 
 /// A mailbox that was selected (RFC 3501 section 6.3.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Selected {
-    /// Messages in it.
+    /// The number of messages in the mailbox.
     pub exists: u32,
     /// See RFC 3501 section 2.3.1.1.
     pub uid_validity: u32,
@@ -24,24 +24,24 @@ pub struct Selected {
 /// Where a message was put (RFC 4315 section 3).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Appended {
-    /// Of the mailbox.
+    /// The UIDVALIDITY of the destination mailbox.
     pub uid_validity: u32,
-    /// Of the message there.
+    /// The UID of the message in that mailbox.
     pub uid: u32,
 }
 
 /// What FETCH says of a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fetched {
-    /// Its unique id.
+    /// The message's UID.
     pub uid: u32,
-    /// Its flags, sorted.
+    /// The message's flags, sorted.
     pub flags: Vec<String>,
-    /// The section.
+    /// The fetched body section.
     pub octets: Vec<u8>,
 }
 
-/// A response with its literals taken out; their sizes still stand in the text.
+/// A response with its literals extracted. Their sizes remain in the text.
 #[derive(Clone, Debug)]
 struct Response {
     text: String,
@@ -49,34 +49,34 @@ struct Response {
 }
 
 impl Imap {
-    /// Logs in, and tries again for as long as the server says that it cannot look at passwords for now.
+    /// Logs in, and retries while the server reports that authentication is temporarily unavailable.
     ///
     /// # Errors
-    /// When the server is not there, or does not let us in.
-    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
-        patiently(Trouble::is_temporary, || Self::log_in_once(port, user, password))
+    /// When the server is unreachable or rejects the login.
+    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
+        retry_while_temporary(ClientError::is_temporary, || Self::log_in_once(port, user, password))
     }
 
-    /// Logs in at the first attempt.
+    /// Logs in without retrying.
     ///
     /// # Errors
-    /// When the server is not there, or does not let us in.
-    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
+    /// When the server is unreachable or rejects the login.
+    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
         let mut session = Self {
-            wire: Wire::connect(port)?,
+            wire: LineConnection::connect(port)?,
             tag: 0,
-            news: Vec::new(),
+            unsolicited: Vec::new(),
         };
         let greeting = session.response()?.text;
         if !greeting.starts_with("* OK") {
-            return Err(Trouble::Nonsense(greeting));
+            return Err(ClientError::Nonsense(greeting));
         }
         session.command(&format!("LOGIN {user} {password}"))?;
         Ok(session)
     }
 
     /// One response with all its literals.
-    fn response(&mut self) -> Result<Response, Trouble> {
+    fn response(&mut self) -> Result<Response, ClientError> {
         let mut response = Response {
             text: String::new(),
             literals: Vec::new(),
@@ -91,7 +91,7 @@ impl Imap {
             response.literals.push(self.wire.octets(size)?);
         }
         match response.text.strip_prefix("* BYE") {
-            Some(_) => Err(Trouble::Bye(response.text)),
+            Some(_) => Err(ClientError::Bye(response.text)),
             None => Ok(response),
         }
     }
@@ -101,14 +101,14 @@ impl Imap {
         format!("t{}", self.tag)
     }
 
-    /// Sends a command; its untagged data, and the words of its `OK`.
-    fn command(&mut self, command: &str) -> Result<(Vec<Response>, String), Trouble> {
+    /// Sends a command. Returns its untagged responses and the text of its `OK`.
+    fn command(&mut self, command: &str) -> Result<(Vec<Response>, String), ClientError> {
         let tag = self.next_tag();
         self.wire.send(format!("{tag} {command}\r\n").as_bytes())?;
-        self.ended(&tag)
+        self.read_until_tagged(&tag)
     }
 
-    fn ended(&mut self, tag: &str) -> Result<(Vec<Response>, String), Trouble> {
+    fn read_until_tagged(&mut self, tag: &str) -> Result<(Vec<Response>, String), ClientError> {
         let mut data = Vec::new();
         loop {
             let response = self.response()?;
@@ -117,11 +117,11 @@ impl Imap {
                 continue;
             }
             let Some(rest) = response.text.strip_prefix(tag).and_then(|rest| rest.strip_prefix(' ')) else {
-                return Err(Trouble::Nonsense(response.text));
+                return Err(ClientError::Nonsense(response.text));
             };
             return match rest.strip_prefix("OK ") {
-                Some(words) => Ok((data, words.to_owned())),
-                None => Err(Trouble::Refused(rest.to_owned())),
+                Some(text) => Ok((data, text.to_owned())),
+                None => Err(ClientError::Refused(rest.to_owned())),
             };
         }
     }
@@ -129,27 +129,27 @@ impl Imap {
     /// Sends any command, and returns the text of its untagged responses.
     ///
     /// # Errors
-    /// When it does not end with `OK`.
-    pub fn untagged(&mut self, command: &str) -> Result<String, Trouble> {
+    /// When the command does not end with `OK`.
+    pub fn untagged(&mut self, command: &str) -> Result<String, ClientError> {
         let (responses, _) = self.command(command)?;
         Ok(responses.into_iter().map(|response| response.text + "\n").collect())
     }
 
-    /// Does nothing.
+    /// Sends NOOP.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn noop(&mut self) -> Result<(), Trouble> {
+    /// When the command fails.
+    pub fn noop(&mut self) -> Result<(), ClientError> {
         self.command("NOOP").map(drop)
     }
 
     /// Opens a mailbox.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn select(&mut self, mailbox: &str) -> Result<Selected, Trouble> {
+    /// When the command fails.
+    pub fn select(&mut self, mailbox: &str) -> Result<Selected, ClientError> {
         let (data, _) = self.command(&format!("SELECT {mailbox}"))?;
-        let find = |what: &dyn Fn(&str) -> Option<u32>| data.iter().find_map(|response| what(&response.text));
+        let find = |extract: &dyn Fn(&str) -> Option<u32>| data.iter().find_map(|response| extract(&response.text));
         let code = |name: &str| find(&|text| number_after(text, name));
         let selected = || {
             Some(Selected {
@@ -158,60 +158,66 @@ impl Imap {
                 uid_next: code("[UIDNEXT ")?,
             })
         };
-        selected().ok_or_else(|| Trouble::Nonsense(format!("SELECT: {data:?}")))
+        selected().ok_or_else(|| ClientError::Nonsense(format!("SELECT: {data:?}")))
     }
 
-    /// Appends a message, with a literal that waits for the server's consent or with one that does not (RFC 7888).
+    /// Appends a message, with a synchronizing literal if `is_synchronizing`, and a non-synchronizing one otherwise (RFC 7888).
     ///
     /// # Errors
-    /// As of each command.
-    pub fn append(&mut self, mailbox: &str, flags: &str, message: &[u8], waits: bool) -> Result<Appended, Trouble> {
+    /// When the command fails.
+    pub fn append(
+        &mut self,
+        mailbox: &str,
+        flags: &str,
+        message: &[u8],
+        is_synchronizing: bool,
+    ) -> Result<Appended, ClientError> {
         let tag = self.next_tag();
-        let plus = if waits { "" } else { "+" };
+        let plus = if is_synchronizing { "" } else { "+" };
         let size = message.len();
         self.wire
             .send(format!("{tag} APPEND {mailbox} ({flags}) {{{size}{plus}}}\r\n").as_bytes())?;
-        if waits {
+        if is_synchronizing {
             loop {
                 let response = self.response()?;
                 match response.text.as_bytes() {
                     [b'+', ..] => break,
                     [b'*', ..] => {}
-                    _ => return Err(Trouble::Refused(response.text)),
+                    _ => return Err(ClientError::Refused(response.text)),
                 }
             }
         }
         self.wire.send(message)?;
         self.wire.send(b"\r\n")?;
-        let (_, words) = self.ended(&tag)?;
-        put(&words, "[APPENDUID ").ok_or(Trouble::Nonsense(words))
+        let (_, reply_text) = self.read_until_tagged(&tag)?;
+        parse_uid_code(&reply_text, "[APPENDUID ").ok_or(ClientError::Nonsense(reply_text))
     }
 
     /// Fetches UID, FLAGS and a body section, such as `BODY.PEEK[]`, of messages by their UIDs.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn fetch(&mut self, uids: &str, section: &str) -> Result<Vec<Fetched>, Trouble> {
+    /// When the command fails.
+    pub fn fetch(&mut self, uids: &str, section: &str) -> Result<Vec<Fetched>, ClientError> {
         let (data, _) = self.command(&format!("UID FETCH {uids} (UID FLAGS {section})"))?;
-        // News of flags has no literal.
-        let is_asked = |response: &Response| response.text.contains(" FETCH (") && !response.literals.is_empty();
-        let rows = data.into_iter().filter(is_asked);
+        // An unsolicited flag update has no literal.
+        let is_requested = |response: &Response| response.text.contains(" FETCH (") && !response.literals.is_empty();
+        let rows = data.into_iter().filter(is_requested);
         rows.map(Response::fetched).collect()
     }
 
     /// Changes flags of a message: `change` is `+FLAGS (\Seen)`, for instance.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn store(&mut self, uid: u32, change: &str) -> Result<(), Trouble> {
+    /// When the command fails.
+    pub fn store(&mut self, uid: u32, change: &str) -> Result<(), ClientError> {
         self.command(&format!("UID STORE {uid} {change}")).map(drop)
     }
 
-    /// Moves a message (RFC 6851); says where it is then.
+    /// Moves a message (RFC 6851) and returns its new location.
     ///
     /// # Errors
-    /// As of each command; [`Trouble::Nonsense`] when the server moved nothing.
-    pub fn move_to(&mut self, uid: u32, mailbox: &str) -> Result<Appended, Trouble> {
+    /// When the command fails; [`ClientError::Nonsense`] when the server moved nothing.
+    pub fn move_to(&mut self, uid: u32, mailbox: &str) -> Result<Appended, ClientError> {
         let (data, words) = self.command(&format!("UID MOVE {uid} {mailbox}"))?;
         let texts = data
             .iter()
@@ -226,79 +232,83 @@ impl Imap {
             let uid = words.next()?.parse().ok()?;
             Some(Appended { uid_validity, uid })
         });
-        copied.ok_or_else(|| Trouble::Nonsense(format!("UID MOVE {uid}: {:?}", texts.collect::<Vec<_>>())))
+        copied.ok_or_else(|| ClientError::Nonsense(format!("UID MOVE {uid}: {:?}", texts.collect::<Vec<_>>())))
     }
 
     /// Removes a message (RFC 4315).
     ///
     /// # Errors
-    /// As of each command.
-    pub fn expunge(&mut self, uid: u32) -> Result<(), Trouble> {
+    /// When the command fails.
+    pub fn expunge(&mut self, uid: u32) -> Result<(), ClientError> {
         self.store(uid, "+FLAGS.SILENT (\\Deleted)")?;
         self.command(&format!("UID EXPUNGE {uid}")).map(drop)
     }
 
-    /// Begins to idle (RFC 2177).
+    /// Enters IDLE (RFC 2177).
     ///
     /// # Errors
-    /// As of each command.
-    pub fn idle(&mut self) -> Result<(), Trouble> {
+    /// When the command fails.
+    pub fn idle(&mut self) -> Result<(), ClientError> {
         let tag = self.next_tag();
         self.wire.send(format!("{tag} IDLE\r\n").as_bytes())?;
         loop {
             let response = self.response()?;
             match response.text.as_bytes() {
                 [b'+', ..] => return Ok(()),
-                [b'*', ..] => self.news.push(response),
-                _ => return Err(Trouble::Refused(response.text)),
+                [b'*', ..] => self.unsolicited.push(response),
+                _ => return Err(ClientError::Refused(response.text)),
             }
         }
     }
 
-    /// Waits, while it idles, until it is told that the mailbox has at least so many messages.
+    /// Waits in IDLE until the server reports at least `at_least` messages.
     ///
     /// # Errors
-    /// [`Trouble::Gone`] when nothing is said for too long.
-    pub fn wait_for_exists(&mut self, at_least: u32) -> Result<(), Trouble> {
-        let is_told = |response: &Response| exists(&response.text).is_some_and(|exists| exists >= at_least);
-        if self.news.drain(..).any(|response| is_told(&response)) {
+    /// [`ClientError::Gone`] on a timeout.
+    pub fn wait_for_exists(&mut self, at_least: u32) -> Result<(), ClientError> {
+        let has_enough_messages = |response: &Response| exists(&response.text).is_some_and(|exists| exists >= at_least);
+        if self
+            .unsolicited
+            .drain(..)
+            .any(|response| has_enough_messages(&response))
+        {
             return Ok(());
         }
-        while !is_told(&self.response()?) {}
+        while !has_enough_messages(&self.response()?) {}
         Ok(())
     }
 
-    /// Ends idling.
+    /// Leaves IDLE.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn done(&mut self) -> Result<(), Trouble> {
-        self.news.clear();
+    /// When the command fails.
+    pub fn done(&mut self) -> Result<(), ClientError> {
+        self.unsolicited.clear();
         self.wire.send(b"DONE\r\n")?;
         let tag = format!("t{}", self.tag);
-        self.ended(&tag).map(drop)
+        self.read_until_tagged(&tag).map(drop)
     }
 
-    /// Takes leave.
+    /// Logs out.
     ///
     /// # Errors
-    /// When the server does not.
-    pub fn log_out(mut self) -> Result<(), Trouble> {
+    /// When the server does not confirm the logout.
+    pub fn log_out(mut self) -> Result<(), ClientError> {
         match self.command("LOGOUT") {
-            Err(Trouble::Bye(_)) => Ok(()),
+            Err(ClientError::Bye(_)) => Ok(()),
             outcome => outcome.map(drop),
         }
     }
 }
 
 impl Response {
-    fn fetched(self) -> Result<Fetched, Trouble> {
+    fn fetched(self) -> Result<Fetched, ClientError> {
         let flags = self
             .text
             .split_once("FLAGS (")
             .and_then(|(_, rest)| rest.split_once(')'));
         let (Some(uid), Some((flags, _))) = (number_after(&self.text, "UID "), flags) else {
-            return Err(Trouble::Nonsense(self.text));
+            return Err(ClientError::Nonsense(self.text));
         };
         let mut flags: Vec<String> = flags.split_whitespace().map(str::to_owned).collect();
         flags.sort();
@@ -319,7 +329,7 @@ fn exists(text: &str) -> Option<u32> {
 }
 
 /// UIDVALIDITY and one UID of a response code.
-fn put(text: &str, name: &str) -> Option<Appended> {
+fn parse_uid_code(text: &str, name: &str) -> Option<Appended> {
     let (_, code) = text.split_once(name)?;
     let (code, _) = code.split_once(']')?;
     let (uid_validity, uid) = code.split_once(' ')?;
@@ -342,7 +352,7 @@ mod tests {
             uid_validity: 3,
             uid: 9,
         };
-        assert_eq!(put("[APPENDUID 3 9] done", "[APPENDUID "), Some(appended));
-        assert_eq!(put("[APPENDUID 3 9:10] done", "[APPENDUID "), None);
+        assert_eq!(parse_uid_code("[APPENDUID 3 9] done", "[APPENDUID "), Some(appended));
+        assert_eq!(parse_uid_code("[APPENDUID 3 9:10] done", "[APPENDUID "), None);
     }
 }

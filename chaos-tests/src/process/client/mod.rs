@@ -1,8 +1,8 @@
-//! Small mail clients over std sockets, for tests that have to know exactly what a server has answered and what it has
-//! not. Other people's clients hide that.
+//! Small mail clients over std sockets, for tests that must know exactly what a server has and has not answered. Third-party
+//! clients hide that.
 //!
-//! Invariant: a connection that ended, a reply that did not come, and a refusal are kept apart: after the first two a
-//! command may have taken effect.
+//! Invariant: the clients distinguish a closed connection, a missing reply and a rejection. After the first two, the command may
+//! have taken effect.
 
 mod imap;
 mod pop3;
@@ -15,28 +15,28 @@ use std::time::Instant;
 
 pub use imap::{Appended, Fetched, Imap, Selected};
 pub use pop3::Pop3;
-pub use smtp::{Dialect, Smtp, Taken};
+pub use smtp::{RecipientOutcome, Smtp, SmtpProtocol};
 
-use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, LOOK_EVERY, PATIENCE, REPLY_WITHIN};
+use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, POLL_INTERVAL, REPLY_TIMEOUT, WAIT_TIMEOUT};
 
-/// Why a command has no good end.
+/// Why a command failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
+pub enum ClientError {
     /// The connection ended, or no reply came in time.
     #[error("the connection ended: {0}")]
     Gone(String),
-    /// The server said good-bye.
+    /// The server announced that it is closing the session.
     #[error("the server said {0:?}")]
     Bye(String),
-    /// The server refused, in these words.
+    /// The server rejected the command with this text.
     #[error("refused: {0:?}")]
     Refused(String),
-    /// No client could make sense of it.
+    /// The server's reply is invalid.
     #[error("nonsense from the server: {0:?}")]
     Nonsense(String),
 }
 
-impl Trouble {
+impl ClientError {
     /// Whether the server asks to try again later: SMTP 4xx (RFC 5321), IMAP and POP3 by their response codes (RFC 5530,
     /// RFC 2449, RFC 3206).
     #[must_use]
@@ -47,65 +47,68 @@ impl Trouble {
     }
 }
 
-impl From<std::io::Error> for Trouble {
+impl From<std::io::Error> for ClientError {
     fn from(error: std::io::Error) -> Self {
         Self::Gone(error.to_string())
     }
 }
 
-/// Tries again for as long as what went wrong `is_for_now`, as people do whom a busy server asks to: that it takes so long is
-/// up to the machine.
+/// Retries while `is_temporary` classifies the error as temporary, as users of a busy server do. How long that lasts depends on
+/// the machine.
 ///
 /// # Errors
-/// What went wrong for good, or last when patience ended.
-pub fn patiently<T, E>(is_for_now: impl Fn(&E) -> bool, mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
-    let deadline = Instant::now() + PATIENCE;
+/// A permanent error, or the last temporary one at the timeout.
+pub fn retry_while_temporary<T, E>(
+    is_temporary: impl Fn(&E) -> bool,
+    mut attempt: impl FnMut() -> Result<T, E>,
+) -> Result<T, E> {
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         match attempt() {
-            Err(error) if is_for_now(&error) && Instant::now() < deadline => thread::sleep(LOOK_EVERY),
+            Err(error) if is_temporary(&error) && Instant::now() < deadline => thread::sleep(POLL_INTERVAL),
             outcome => return outcome,
         }
     }
 }
 
-/// Lines in, lines out.
-struct Wire {
+/// A line-oriented connection.
+struct LineConnection {
     stream: BufReader<TcpStream>,
 }
 
-impl Wire {
-    fn connect(port: u16) -> Result<Self, Trouble> {
+impl LineConnection {
+    fn connect(port: u16) -> Result<Self, ClientError> {
         let stream = TcpStream::connect(("127.0.0.1", port))?;
         stream.set_nodelay(true)?;
-        stream.set_read_timeout(Some(REPLY_WITHIN))?;
-        stream.set_write_timeout(Some(REPLY_WITHIN))?;
+        stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
+        stream.set_write_timeout(Some(REPLY_TIMEOUT))?;
         Ok(Self {
             stream: BufReader::new(stream),
         })
     }
 
-    fn send(&mut self, bytes: &[u8]) -> Result<(), Trouble> {
+    fn send(&mut self, bytes: &[u8]) -> Result<(), ClientError> {
         Ok(self.stream.get_mut().write_all(bytes)?)
     }
 
-    /// A line without its end.
-    fn line_bytes(&mut self) -> Result<Vec<u8>, Trouble> {
+    /// Reads a line, without its line ending.
+    fn line_bytes(&mut self) -> Result<Vec<u8>, ClientError> {
         let mut line = Vec::new();
         self.stream.by_ref().take(LINE_BYTES_MAX).read_until(b'\n', &mut line)?;
         if !line.ends_with(b"\r\n") {
-            return Err(Trouble::Gone(format!("after {:?}", String::from_utf8_lossy(&line))));
+            return Err(ClientError::Gone(format!("after {:?}", String::from_utf8_lossy(&line))));
         }
         line.truncate(line.len() - 2);
         Ok(line)
     }
 
-    fn line(&mut self) -> Result<String, Trouble> {
+    fn line(&mut self) -> Result<String, ClientError> {
         Ok(String::from_utf8_lossy(&self.line_bytes()?).into_owned())
     }
 
-    fn octets(&mut self, count: usize) -> Result<Vec<u8>, Trouble> {
+    fn octets(&mut self, count: usize) -> Result<Vec<u8>, ClientError> {
         if count > LITERAL_BYTES_MAX {
-            return Err(Trouble::Nonsense(format!("{count} octets")));
+            return Err(ClientError::Nonsense(format!("{count} octets")));
         }
         let mut octets = vec![0; count];
         self.stream.read_exact(&mut octets)?;
@@ -113,8 +116,8 @@ impl Wire {
     }
 }
 
-/// With a dot more before each that begins a line, and the line that ends it all (RFC 5321 section 4.5.2).
-fn dotted(message: &[u8]) -> Vec<u8> {
+/// Dot-stuffs a message and appends the terminating line (RFC 5321 section 4.5.2).
+fn dot_stuff(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len() + message.len() / 32 + 3);
     for line in message.split_inclusive(|byte| *byte == b'\n') {
         if line.starts_with(b".") {
@@ -131,28 +134,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dots_that_begin_a_line_are_doubled() {
-        assert_eq!(dotted(b".\r\na.\r\n..b\r\n"), b"..\r\na.\r\n...b\r\n.\r\n");
+    fn leading_dots_are_stuffed() {
+        assert_eq!(dot_stuff(b".\r\na.\r\n..b\r\n"), b"..\r\na.\r\n...b\r\n.\r\n");
     }
 
     #[test]
-    fn only_what_says_so_is_temporary() {
-        let refused = |text: &str| Trouble::Refused(text.to_owned()).is_temporary();
+    fn only_temporary_reply_codes_are_temporary() {
+        let refused = |text: &str| ClientError::Refused(text.to_owned()).is_temporary();
         assert!(refused("451 4.3.0 later") && refused("NO [UNAVAILABLE] later") && refused("-ERR [IN-USE] other"));
         assert!(!refused("550 5.1.1 nobody") && !refused("NO [CANNOT] never"));
-        assert!(!Trouble::Gone(String::new()).is_temporary());
+        assert!(!ClientError::Gone(String::new()).is_temporary());
     }
 
     #[test]
-    fn only_what_is_temporary_is_tried_again() {
+    fn only_temporary_errors_are_retried() {
         let mut attempts = 0;
-        let outcome = patiently(Trouble::is_temporary, || {
+        let outcome = retry_while_temporary(ClientError::is_temporary, || {
             attempts += 1;
             match attempts {
-                1 => Err(Trouble::Refused("NO [UNAVAILABLE] later".to_owned())),
-                _ => Err::<(), _>(Trouble::Bye("* BYE".to_owned())),
+                1 => Err(ClientError::Refused("NO [UNAVAILABLE] later".to_owned())),
+                _ => Err::<(), _>(ClientError::Bye("* BYE".to_owned())),
             }
         });
-        assert_eq!((outcome, attempts), (Err(Trouble::Bye("* BYE".to_owned())), 2));
+        assert_eq!((outcome, attempts), (Err(ClientError::Bye("* BYE".to_owned())), 2));
     }
 }

@@ -1,50 +1,50 @@
 //! POP3 (RFC 1939).
 
-use super::{Trouble, Wire, patiently};
+use super::{ClientError, LineConnection, retry_while_temporary};
 
 /// A session that has logged in.
-pub struct Pop3(Wire);
+pub struct Pop3(LineConnection);
 
 impl Pop3 {
-    /// Logs in, and tries again for as long as the server says that it cannot for now, or says nothing: without an answer
-    /// of the maildrop's group it closes.
+    /// Logs in, and retries while the server reports a temporary failure or does not reply. The server closes the connection if
+    /// the maildrop's group does not answer.
     ///
     /// # Errors
-    /// When the server does not let us in, or is not there in the end.
-    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
-        let is_for_now = |trouble: &Trouble| trouble.is_temporary() || matches!(trouble, Trouble::Gone(_));
-        patiently(is_for_now, || Self::log_in_once(port, user, password))
+    /// When the server rejects the login, or stays unreachable.
+    pub fn log_in(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
+        let is_retryable = |error: &ClientError| error.is_temporary() || matches!(error, ClientError::Gone(_));
+        retry_while_temporary(is_retryable, || Self::log_in_once(port, user, password))
     }
 
-    /// Logs in at the first attempt.
+    /// Logs in without retrying.
     ///
     /// # Errors
-    /// When the server is not there, or does not let us in.
-    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, Trouble> {
-        let mut session = Self(Wire::connect(port)?);
+    /// When the server is unreachable or rejects the login.
+    pub fn log_in_once(port: u16, user: &str, password: &str) -> Result<Self, ClientError> {
+        let mut session = Self(LineConnection::connect(port)?);
         session.reply()?;
-        session.ask(&format!("USER {user}"))?;
-        session.ask(&format!("PASS {password}"))?;
+        session.command(&format!("USER {user}"))?;
+        session.command(&format!("PASS {password}"))?;
         Ok(session)
     }
 
-    fn reply(&mut self) -> Result<String, Trouble> {
+    fn reply(&mut self) -> Result<String, ClientError> {
         let line = self.0.line()?;
         match line.strip_prefix("+OK") {
             Some(rest) => Ok(rest.trim_start().to_owned()),
-            None if line.starts_with("-ERR") => Err(Trouble::Refused(line)),
-            None => Err(Trouble::Nonsense(line)),
+            None if line.starts_with("-ERR") => Err(ClientError::Refused(line)),
+            None => Err(ClientError::Nonsense(line)),
         }
     }
 
-    fn ask(&mut self, command: &str) -> Result<String, Trouble> {
+    fn command(&mut self, command: &str) -> Result<String, ClientError> {
         self.0.send(format!("{command}\r\n").as_bytes())?;
         self.reply()
     }
 
-    /// The lines after a good reply, up to the dot, as they are without the dots that stand for dots.
-    fn lines(&mut self, command: &str) -> Result<Vec<Vec<u8>>, Trouble> {
-        self.ask(command)?;
+    /// Returns the lines of a successful multi-line reply, with dot-stuffing removed.
+    fn lines(&mut self, command: &str) -> Result<Vec<Vec<u8>>, ClientError> {
+        self.command(command)?;
         let mut lines = Vec::new();
         loop {
             let line = self.0.line_bytes()?;
@@ -59,8 +59,8 @@ impl Pop3 {
     /// The unique id of every message, by its number.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn uidl(&mut self) -> Result<Vec<(u32, String)>, Trouble> {
+    /// When the command fails.
+    pub fn uidl(&mut self) -> Result<Vec<(u32, String)>, ClientError> {
         let row = |line: &Vec<u8>| {
             let line = String::from_utf8_lossy(line);
             let (number, id) = line.split_once(' ')?;
@@ -68,43 +68,43 @@ impl Pop3 {
         };
         let lines = self.lines("UIDL")?;
         let rows = lines.iter().map(row).collect::<Option<_>>();
-        rows.ok_or_else(|| Trouble::Nonsense(format!("{lines:?}")))
+        rows.ok_or_else(|| ClientError::Nonsense(format!("{lines:?}")))
     }
 
     /// A whole message.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn retrieve(&mut self, number: u32) -> Result<Vec<u8>, Trouble> {
+    /// When the command fails.
+    pub fn retrieve(&mut self, number: u32) -> Result<Vec<u8>, ClientError> {
         Ok(joined(&self.lines(&format!("RETR {number}"))?))
     }
 
     /// The header of a message.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn header(&mut self, number: u32) -> Result<Vec<u8>, Trouble> {
+    /// When the command fails.
+    pub fn header(&mut self, number: u32) -> Result<Vec<u8>, ClientError> {
         Ok(joined(&self.lines(&format!("TOP {number} 0"))?))
     }
 
     /// Marks a message to be deleted.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn delete(&mut self, number: u32) -> Result<(), Trouble> {
-        self.ask(&format!("DELE {number}")).map(drop)
+    /// When the command fails.
+    pub fn delete(&mut self, number: u32) -> Result<(), ClientError> {
+        self.command(&format!("DELE {number}")).map(drop)
     }
 
-    /// Ends the session: what was marked is deleted once this is `Ok`.
+    /// Ends the session. The marked messages are deleted once this returns `Ok`.
     ///
     /// # Errors
-    /// As of each command.
-    pub fn quit(mut self) -> Result<(), Trouble> {
-        self.ask("QUIT").map(drop)
+    /// When the command fails.
+    pub fn quit(mut self) -> Result<(), ClientError> {
+        self.command("QUIT").map(drop)
     }
 }
 
 fn joined(lines: &[Vec<u8>]) -> Vec<u8> {
-    let ended = lines.iter().flat_map(|line| [line.as_slice(), b"\r\n"]);
-    ended.collect::<Vec<_>>().concat()
+    let terminated_lines = lines.iter().flat_map(|line| [line.as_slice(), b"\r\n"]);
+    terminated_lines.collect::<Vec<_>>().concat()
 }

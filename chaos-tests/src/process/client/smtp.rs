@@ -1,62 +1,62 @@
 //! SMTP and LMTP (RFC 5321, RFC 2033): one message after the other, each recipient with its own outcome.
 
-use super::{Trouble, Wire, dotted};
+use super::{ClientError, LineConnection, dot_stuff};
 
-/// Which of the two.
+/// The protocol: SMTP or LMTP.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Dialect {
+pub enum SmtpProtocol {
     /// One reply for a message.
     Smtp,
     /// A reply for each recipient of a message.
     Lmtp,
 }
 
-/// What became of a message for one recipient: the server's words after `250`, or why there are none.
-pub type Taken = Result<String, Trouble>;
+/// The outcome for one recipient: the reply text after `250`, or the error.
+pub type RecipientOutcome = Result<String, ClientError>;
 
-/// A session that has said hello.
+/// A session after EHLO or LHLO.
 pub struct Smtp {
-    wire: Wire,
-    dialect: Dialect,
+    wire: LineConnection,
+    protocol: SmtpProtocol,
 }
 
 impl Smtp {
-    /// Connects and says hello.
+    /// Connects and sends EHLO or LHLO.
     ///
     /// # Errors
-    /// When the server is not there, or not willing.
-    pub fn connect(port: u16, dialect: Dialect) -> Result<Self, Trouble> {
-        let mut wire = Wire::connect(port)?;
+    /// When the server is unreachable or rejects the session.
+    pub fn connect(port: u16, protocol: SmtpProtocol) -> Result<Self, ClientError> {
+        let mut wire = LineConnection::connect(port)?;
         reply(&mut wire, "220")?;
-        wire.send(match dialect {
-            Dialect::Smtp => b"EHLO client.example\r\n",
-            Dialect::Lmtp => b"LHLO client.example\r\n",
+        wire.send(match protocol {
+            SmtpProtocol::Smtp => b"EHLO client.example\r\n",
+            SmtpProtocol::Lmtp => b"LHLO client.example\r\n",
         })?;
         reply(&mut wire, "250")?;
-        Ok(Self { wire, dialect })
+        Ok(Self { wire, protocol })
     }
 
     /// Logs in with the base64 text of AUTH PLAIN.
     ///
     /// # Errors
-    /// When the server refuses.
-    pub fn log_in(&mut self, plain: &str) -> Result<(), Trouble> {
+    /// When the server rejects the login.
+    pub fn log_in(&mut self, plain: &str) -> Result<(), ClientError> {
         self.wire.send(format!("AUTH PLAIN {plain}\r\n").as_bytes())?;
         reply(&mut self.wire, "235").map(drop)
     }
 
-    /// Sends a message, whose lines end with CR LF. One outcome for each recipient, in their order; they are one and the
-    /// same over SMTP.
-    pub fn deliver(&mut self, from: &str, to: &[String], message: &[u8]) -> Vec<Taken> {
-        if let Err(trouble) = self.envelope(from, to) {
-            return vec![Err(trouble); to.len()];
+    /// Sends a message with CR LF line endings. Returns one outcome for each recipient, in order. Over SMTP all outcomes are the
+    /// same.
+    pub fn deliver(&mut self, from: &str, to: &[String], message: &[u8]) -> Vec<RecipientOutcome> {
+        if let Err(error) = self.envelope(from, to) {
+            return vec![Err(error); to.len()];
         }
-        let sent = self.wire.send(&dotted(message));
-        let mut outcomes: Vec<Taken> = Vec::new();
+        let sent = self.wire.send(&dot_stuff(message));
+        let mut outcomes: Vec<RecipientOutcome> = Vec::new();
         for _ in to {
             let outcome = match outcomes.last() {
-                Some(only) if self.dialect == Dialect::Smtp => only.clone(),
-                Some(Err(gone @ Trouble::Gone(_))) => Err(gone.clone()),
+                Some(only) if self.protocol == SmtpProtocol::Smtp => only.clone(),
+                Some(Err(gone @ ClientError::Gone(_))) => Err(gone.clone()),
                 _ => sent.clone().and_then(|()| reply(&mut self.wire, "250")),
             };
             outcomes.push(outcome);
@@ -64,45 +64,45 @@ impl Smtp {
         outcomes
     }
 
-    /// Everything up to the data. A recipient that is refused is a message that is refused.
-    fn envelope(&mut self, from: &str, to: &[String]) -> Result<(), Trouble> {
-        let mut ask = |command: String, code: &str| {
+    /// Sends everything before the message data. One rejected recipient fails the whole message.
+    fn envelope(&mut self, from: &str, to: &[String]) -> Result<(), ClientError> {
+        let mut exchange = |command: String, code: &str| {
             self.wire.send(command.as_bytes())?;
             reply(&mut self.wire, code)
         };
-        let mut open = || {
-            ask(format!("MAIL FROM:<{from}>\r\n"), "250")?;
+        let mut send_envelope = || {
+            exchange(format!("MAIL FROM:<{from}>\r\n"), "250")?;
             to.iter()
-                .try_for_each(|to| ask(format!("RCPT TO:<{to}>\r\n"), "250").map(drop))?;
-            ask("DATA\r\n".to_owned(), "354")
+                .try_for_each(|to| exchange(format!("RCPT TO:<{to}>\r\n"), "250").map(drop))?;
+            exchange("DATA\r\n".to_owned(), "354")
         };
-        let Err(trouble) = open() else { return Ok(()) };
-        if let Trouble::Refused(_) = trouble {
-            ask("RSET\r\n".to_owned(), "250")?;
+        let Err(error) = send_envelope() else { return Ok(()) };
+        if let ClientError::Refused(_) = error {
+            exchange("RSET\r\n".to_owned(), "250")?;
         }
-        Err(trouble)
+        Err(error)
     }
 
-    /// Takes leave.
+    /// Sends QUIT.
     ///
     /// # Errors
-    /// When the server does not.
-    pub fn quit(mut self) -> Result<(), Trouble> {
+    /// When the server does not confirm it.
+    pub fn quit(mut self) -> Result<(), ClientError> {
         self.wire.send(b"QUIT\r\n")?;
         reply(&mut self.wire, "221").map(drop)
     }
 }
 
-/// A reply, all its lines; the text of the last one if it has the code.
-fn reply(wire: &mut Wire, code: &str) -> Result<String, Trouble> {
+/// Reads a whole reply. Returns the text of its last line if it has the expected code.
+fn reply(wire: &mut LineConnection, code: &str) -> Result<String, ClientError> {
     loop {
         let line = wire.line()?;
         match line.as_bytes().get(3) {
             Some(b'-') => {}
             Some(b' ') if line.starts_with(code) => return Ok(line[4..].to_owned()),
-            Some(b' ') if line.starts_with("421") => return Err(Trouble::Bye(line)),
-            Some(b' ') if line.starts_with(['4', '5']) => return Err(Trouble::Refused(line)),
-            _ => return Err(Trouble::Nonsense(line)),
+            Some(b' ') if line.starts_with("421") => return Err(ClientError::Bye(line)),
+            Some(b' ') if line.starts_with(['4', '5']) => return Err(ClientError::Refused(line)),
+            _ => return Err(ClientError::Nonsense(line)),
         }
     }
 }

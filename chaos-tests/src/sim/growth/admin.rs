@@ -1,45 +1,45 @@
-//! An administrator who changes nodes and shelves, by the commands that the product's tool has the directory apply.
+//! A simulated administrator that changes nodes and shelves with the directory commands that the product's tool uses.
 //!
-//! This one is impatient: it asks for a removal until the directory takes it, and wipes the disks in the same moment.
+//! The administrator is impatient: it retries a removal until the directory accepts it, and wipes the disks immediately.
 
-use directory::{
-    AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfTraits,
+use cluster_directory::{
+    AddNode, AddShelf, AddedShelf, DrainNode, DrainShelf, NodeAddress, RemoveNode, RemoveShelf, ShelfAttributes,
     SteerRebalance,
 };
 use mail_model::{NodeId, ShelfId};
-use placement::{Assignment, Labels, Pace, RebalanceState, ReplicaPlace, Steer};
+use placement::{Assignment, Labels, Pace, RebalanceCommand, RebalanceState, ReplicaPlace};
 
-use super::{Change, Consent, SHAPE};
+use super::{AcceptedRisk, Change, SHAPE};
 use crate::sim::directory::Rows;
 use crate::sim::world::{Machine, World};
 
 /// One step of a [`Change`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step {
-    /// A machine becomes a node, in the place of another one if that is named.
+    /// Adds a machine as a node, optionally replacing another one.
     AddNode(NodeId, Option<NodeId>),
     AddShelf(ReplicaPlace),
     Rebalance,
-    /// Waits until the rebalance is over and has brought a replica there.
-    AwaitShare(Part),
-    Drain(Part),
-    /// Leaves the planner alone for a while, without a fault.
-    Watch,
-    Remove(Part),
-    /// An accident.
-    Lose(Part),
+    /// Waits until the rebalance is over and has moved a replica to this node or shelf.
+    AwaitShare(StepTarget),
+    Drain(StepTarget),
+    /// Lets the planner run for a while without a fault.
+    LetPlannerRun,
+    Remove(StepTarget),
+    /// Destroys a node or shelf by accident.
+    Lose(StepTarget),
     ReplaceShelf(ReplicaPlace),
 }
 
-/// What a step is about.
+/// The target of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Part {
+pub(super) enum StepTarget {
     Node(NodeId),
     Shelf(ReplicaPlace),
 }
 
-impl Part {
-    /// Its replicas that are not retired.
+impl StepTarget {
+    /// Returns the target's replicas that are not retired.
     pub(super) fn replicas(self, rows: &Rows) -> impl Iterator<Item = &Assignment> {
         rows.live().filter(move |row| match self {
             Self::Node(node) => row.place.node == node,
@@ -60,24 +60,28 @@ impl Change {
     pub(super) fn steps(self, world: &World) -> Vec<Step> {
         let rows = world.directory.rows();
         let places = Vec::from_iter(rows.live().map(|row| row.place));
-        let used = *world.pick(&places);
-        let (node, shelf) = (Part::Node(used.node), Part::Shelf(used));
+        let used_place = *world.pick(&places);
+        let (node, shelf) = (StepTarget::Node(used_place.node), StepTarget::Shelf(used_place));
         match self {
             Self::AddNode => {
                 let new = unused_machine(world, &rows).id;
                 vec![
                     Step::AddNode(new, None),
                     Step::Rebalance,
-                    Step::AwaitShare(Part::Node(new)),
+                    Step::AwaitShare(StepTarget::Node(new)),
                 ]
             }
             Self::AddShelf => {
                 // The fullest shelf has a replica to spare for a neighbour.
-                let load = |place: &&ReplicaPlace| Part::Shelf(**place).replicas(&rows).count();
+                let load = |place: &&ReplicaPlace| StepTarget::Shelf(**place).replicas(&rows).count();
                 let node = places.iter().max_by_key(load).expect("there are replicas").node;
                 let (shelf, _) = world.machine(node).disks[SHAPE.shelves];
                 let new = ReplicaPlace { node, shelf };
-                vec![Step::AddShelf(new), Step::Rebalance, Step::AwaitShare(Part::Shelf(new))]
+                vec![
+                    Step::AddShelf(new),
+                    Step::Rebalance,
+                    Step::AwaitShare(StepTarget::Shelf(new)),
+                ]
             }
             Self::RemoveNode => vec![Step::Drain(node), Step::Remove(node)],
             Self::RemoveShelf => vec![Step::Drain(shelf), Step::Remove(shelf)],
@@ -85,16 +89,16 @@ impl Change {
                 let new = unused_machine(world, &rows).id;
                 vec![
                     Step::Drain(node),
-                    Step::Watch,
+                    Step::LetPlannerRun,
                     Step::AddNode(new, None),
                     Step::Remove(node),
                 ]
             }
             Self::ReplaceNode => {
                 let new = unused_machine(world, &rows).id;
-                vec![Step::Lose(node), Step::AddNode(new, Some(used.node))]
+                vec![Step::Lose(node), Step::AddNode(new, Some(used_place.node))]
             }
-            Self::ReplaceShelf => vec![Step::Lose(shelf), Step::ReplaceShelf(used)],
+            Self::ReplaceShelf => vec![Step::Lose(shelf), Step::ReplaceShelf(used_place)],
         }
     }
 }
@@ -104,46 +108,46 @@ fn unused_machine<'w>(world: &'w World, rows: &Rows) -> &'w Machine {
     &world.machines[rows.nodes.len() + removed]
 }
 
-fn described(id: ShelfId) -> AddedShelf {
+fn added_shelf(id: ShelfId) -> AddedShelf {
     let (labels, weight) = (Labels::default(), 1);
-    let (name, traits) = (id.to_string(), ShelfTraits { labels, weight });
-    AddedShelf { id, name, traits }
+    let (name, attributes) = (id.to_string(), ShelfAttributes { labels, weight });
+    AddedShelf { id, name, attributes }
 }
 
 impl Step {
-    /// Takes the step. Returns `false` if it is too early for that.
-    pub(super) fn take(self, world: &World, consent: Consent) -> bool {
+    /// Performs the step. Returns `false` if it is too early.
+    pub(super) fn perform(self, world: &World, accepted_risk: AcceptedRisk) -> bool {
         let (directory, rows) = (&world.directory, world.directory.rows());
-        let (drained, accept_risk) = (true, consent == Consent::RiskyDrain);
+        let (drained, accept_risk) = (true, accepted_risk == AcceptedRisk::RiskyDrain);
         match self {
-            Self::AddNode(node, replaces) => directory.enter(add_node(world.machine(node), replaces)),
+            Self::AddNode(node, replaces) => directory.must_apply(add_node(world.machine(node), replaces)),
             Self::AddShelf(ReplicaPlace { node, shelf }) => {
-                let shelf = described(shelf);
-                directory.enter(AddShelf { node, shelf });
+                let shelf = added_shelf(shelf);
+                directory.must_apply(AddShelf { node, shelf });
             }
             Self::Rebalance => {
-                let steer = Steer::Start(Some(*world.pick(&[Pace::Slow, Pace::Normal, Pace::Fast])));
-                directory.enter(SteerRebalance { steer });
+                let steer = RebalanceCommand::Start(Some(*world.pick(&[Pace::Slow, Pace::Normal, Pace::Fast])));
+                directory.must_apply(SteerRebalance { command: steer });
             }
             Self::AwaitShare(part) => {
                 let is_over = rows.topology.rebalance.unwrap_or_default().state == RebalanceState::Idle;
                 return is_over && part.replicas(&rows).next().is_some();
             }
-            Self::Drain(Part::Node(node)) => directory.enter(DrainNode {
+            Self::Drain(StepTarget::Node(node)) => directory.must_apply(DrainNode {
                 node,
                 drained,
                 accept_risk,
             }),
-            Self::Drain(Part::Shelf(ReplicaPlace { shelf, .. })) => directory.enter(DrainShelf {
+            Self::Drain(StepTarget::Shelf(ReplicaPlace { shelf, .. })) => directory.must_apply(DrainShelf {
                 shelf,
                 drained,
                 accept_risk,
             }),
-            Self::Watch => {}
-            Self::Remove(part) => return remove(world, part, consent == Consent::RiskyRemoval),
+            Self::LetPlannerRun => {}
+            Self::Remove(part) => return remove(world, part, accepted_risk == AcceptedRisk::RiskyRemoval),
             Self::Lose(part) => part.destroy(world),
             Self::ReplaceShelf(place) => {
-                let lost = Part::Shelf(place).replicas(&rows).map(|row| row.replica);
+                let lost = StepTarget::Shelf(place).replicas(&rows).map(|row| row.replica);
                 assert_eq!(directory.give_up(lost), Ok(()), "one loss leaves every majority");
                 world.machine(place.node).replace_disk(place.shelf);
             }
@@ -162,19 +166,19 @@ fn add_node(machine: &Machine, replaces: Option<NodeId>) -> AddNode {
             node_port: None,
             admin_port: None,
         },
-        shelves: disks.iter().map(|(id, _)| described(*id)).collect(),
+        shelves: disks.iter().map(|(id, _)| added_shelf(*id)).collect(),
         replaces,
     }
 }
 
-fn remove(world: &World, part: Part, give_up: bool) -> bool {
-    let taken = match part {
-        Part::Node(node) => world.directory.change(RemoveNode {
+fn remove(world: &World, part: StepTarget, give_up: bool) -> bool {
+    let result = match part {
+        StepTarget::Node(node) => world.directory.change(RemoveNode {
             node,
             give_up,
             is_refused: false,
         }),
-        Part::Shelf(ReplicaPlace { shelf, .. }) => world.directory.change(RemoveShelf { shelf, give_up }),
+        StepTarget::Shelf(ReplicaPlace { shelf, .. }) => world.directory.change(RemoveShelf { shelf, give_up }),
     };
-    taken.inspect(|()| part.destroy(world)).is_ok()
+    result.inspect(|()| part.destroy(world)).is_ok()
 }

@@ -1,4 +1,5 @@
-//! A mount, and other processes that use it: this one must not. And a client of a cluster, to see that it serves.
+//! Helpers: a mount, child processes that use the mount because this process must not, and a client that checks that a cluster
+//! serves.
 
 use std::io::{BufRead, BufReader, Write};
 use std::path::Path;
@@ -8,55 +9,55 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::fault_fs::Mount;
-use chaos_tests::process::client::{Dialect, Imap, Smtp, Trouble, patiently};
-use chaos_tests::process::limits::{LOOK_EVERY, PATIENCE};
+use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
+use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
 /// Three nodes with one shelf each.
-pub(crate) const THREE: Shape = Shape {
+pub(crate) const THREE_NODES: Shape = Shape {
     nodes: 3,
     shelves: 1,
     groups: 2,
     accounts: 3,
 };
 
-/// Delivers a message at a node, and sees there that it and the `delivered` ones before it are there once. The node may put its
-/// clients off for a while, as it does when the machine is busy; it may not break off.
+/// Delivers a message at a node, and checks at that node that the new message and the `delivered` earlier ones each exist once.
+/// The node may return temporary failures for a while, as happens on a busy machine. The node must not drop the connection.
 pub(crate) fn assert_serves(cluster: &Cluster, node: u16, delivered: &mut u32) {
     assert_serves_with(cluster, node, delivered, "x");
 }
 
-/// The same with another body than the shortest.
+/// Like [`assert_serves`], with the given body.
 pub(crate) fn assert_serves_with(cluster: &Cluster, node: u16, delivered: &mut u32, body: &str) {
     *delivered += 1;
-    // The same twice would be taken for one that was sent again.
+    // An identical message would be treated as a retry.
     let message = format!("Subject: {delivered}\r\n\r\n{body}\r\n");
     let to = ["user1@demo.test".to_owned()];
-    let taken = patiently(Trouble::is_temporary, || {
-        let mut lmtp = Smtp::connect(cluster.port(node, 24), Dialect::Lmtp)?;
+    let delivery = retry_while_temporary(ClientError::is_temporary, || {
+        let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
         lmtp.deliver("a@client.example", &to, message.as_bytes()).remove(0)
     });
-    taken.unwrap_or_else(|trouble| panic!("n{node} does not take mail: {trouble}"));
-    let selected = patiently(Trouble::is_temporary, || {
+    delivery.unwrap_or_else(|error| panic!("n{node} does not take mail: {error}"));
+    let selected = retry_while_temporary(ClientError::is_temporary, || {
         Imap::log_in(cluster.port(node, 143), &to[0], "demo")?.select("INBOX")
     });
-    let selected = selected.unwrap_or_else(|trouble| panic!("n{node} does not show mail: {trouble}"));
+    let selected = selected.unwrap_or_else(|error| panic!("n{node} does not show mail: {error}"));
     assert_eq!(selected.exists, *delivered, "at n{node}");
 }
 
-/// Letters to one account, each known by its number: they are there once, in their order and byte for byte, at whatever node.
+/// Numbered messages to one account. Every node must have each once, in order, and byte for byte.
 #[derive(Default)]
-pub(crate) struct Letters {
+pub(crate) struct DeliveredMessages {
     delivered: u32,
 }
 
-impl Letters {
-    const TO: &str = "user2@demo.test";
+impl DeliveredMessages {
+    const RECIPIENT: &str = "user2@demo.test";
 
-    /// Up to some 30 kB, so that reading them all reads a disk in many places.
-    fn letter(number: u32) -> String {
+    /// Generates a message of up to about 30 kB, so that reading all of them touches many places on the disk.
+    fn message(number: u32) -> String {
         let line = format!("this is a line of letter {number}, and there are more\r\n");
         format!(
             "Subject: letter {number}\r\n\r\n{}",
@@ -64,34 +65,34 @@ impl Letters {
         )
     }
 
-    /// Delivers some more at a node.
+    /// Delivers `count` more messages at a node.
     pub(crate) fn deliver(&mut self, cluster: &Cluster, node: u16, count: u32) {
         for _ in 0..count {
             self.delivered += 1;
-            let letter = Self::letter(self.delivered);
-            let taken = patiently(Trouble::is_temporary, || {
-                let mut lmtp = Smtp::connect(cluster.port(node, 24), Dialect::Lmtp)?;
-                lmtp.deliver("a@client.example", &[Self::TO.to_owned()], letter.as_bytes())
+            let letter = Self::message(self.delivered);
+            let delivery = retry_while_temporary(ClientError::is_temporary, || {
+                let mut lmtp = Smtp::connect(cluster.port(node, 24), SmtpProtocol::Lmtp)?;
+                lmtp.deliver("a@client.example", &[Self::RECIPIENT.to_owned()], letter.as_bytes())
                     .remove(0)
             });
-            taken.unwrap_or_else(|trouble| panic!("n{node} does not take letter {}: {trouble}", self.delivered));
+            delivery.unwrap_or_else(|trouble| panic!("n{node} does not take letter {}: {trouble}", self.delivered));
         }
     }
 
-    /// Reads all of them at every node.
+    /// Reads and verifies all messages at every node.
     pub(crate) fn assert_intact(&self, cluster: &Cluster) {
         for node in cluster.nodes() {
-            let read = patiently(Trouble::is_temporary, || {
-                let mut imap = Imap::log_in(cluster.port(node, 143), Self::TO, "demo")?;
+            let read = retry_while_temporary(ClientError::is_temporary, || {
+                let mut imap = Imap::log_in(cluster.port(node, 143), Self::RECIPIENT, "demo")?;
                 imap.select("INBOX")?;
                 imap.fetch("1:*", "BODY.PEEK[]")
             });
-            let read = read.unwrap_or_else(|trouble| panic!("n{node} does not show the letters: {trouble}"));
+            let read = read.unwrap_or_else(|error| panic!("n{node} does not show the letters: {error}"));
             assert_eq!(read.len(), self.delivered as usize, "at n{node}");
             for (number, letter) in (1..).zip(read) {
-                let is_right = letter.octets.ends_with(Self::letter(number).as_bytes());
+                let is_intact = letter.octets.ends_with(Self::message(number).as_bytes());
                 assert!(
-                    is_right,
+                    is_intact,
                     "letter {number} at n{node}: {:?}",
                     String::from_utf8_lossy(&letter.octets)
                 );
@@ -102,8 +103,8 @@ impl Letters {
 
 /// Ids of the replicas that run on the first shelf of a node.
 pub(crate) fn replicas(cluster: &Cluster, node: u16) -> Vec<Value> {
-    let shown = cluster.told(&["shelf", "show", &format!("n{node}/shelf1")]);
-    let replicas = shown["replicas"].as_array().expect("a list").iter();
+    let shelf_info = cluster.tool_json(&["shelf", "show", &format!("n{node}/shelf1")]);
+    let replicas = shelf_info["replicas"].as_array().expect("a list").iter();
     replicas.map(|replica| replica["replica"].clone()).collect()
 }
 
@@ -122,23 +123,23 @@ impl Rig {
         Self { mount, _dir: dir }
     }
 
-    /// What a file holds past all faults.
-    pub(crate) fn behind(&self, path: &str) -> String {
-        std::fs::read_to_string(self.mount.files().join(path)).unwrap_or_else(|error| error.kind().to_string())
+    /// Returns a file's contents from the backing directory, bypassing all faults.
+    pub(crate) fn read_backing_file(&self, path: &str) -> String {
+        std::fs::read_to_string(self.mount.backing_dir().join(path)).unwrap_or_else(|error| error.kind().to_string())
     }
 
     /// Waits until a call hangs.
-    pub(crate) fn wait_until_held_up(&self) {
-        let deadline = Instant::now() + PATIENCE;
-        while self.mount.held_up() == 0 {
+    pub(crate) fn wait_until_blocked(&self) {
+        let deadline = Instant::now() + WAIT_TIMEOUT;
+        while self.mount.blocked_calls() == 0 {
             assert!(Instant::now() < deadline, "no call hangs");
-            thread::sleep(LOOK_EVERY);
+            thread::sleep(POLL_INTERVAL);
         }
     }
 
     /// A process that uses the mount.
     pub(crate) fn user(&self) -> User {
-        User::start(self.mount.at())
+        User::start(self.mount.mount_point())
     }
 }
 
@@ -165,7 +166,7 @@ impl User {
         thread::spawn(move || {
             for line in said.lines().map_while(Result::ok) {
                 let answer = serde_json::from_str(&line).expect("it answers in JSON");
-                // The other end goes with the test.
+                // The receiver is dropped when the test ends.
                 let _ = sender.send(answer);
             }
         });
@@ -178,47 +179,47 @@ impl User {
         writeln!(self.told, "{operation}").expect("it reads");
     }
 
-    /// What the operation came to that was begun.
+    /// Waits for the result of the pending operation.
     pub(crate) fn end(&mut self) -> Result<Value, String> {
-        let mut answer = self.answers.recv_timeout(PATIENCE).expect("an answer");
+        let mut answer = self.answers.recv_timeout(WAIT_TIMEOUT).expect("an answer");
         match answer["failed"].take() {
             Value::String(errno) => Err(errno),
             _ => Ok(answer["ok"].take()),
         }
     }
 
-    /// Whether the operation that was begun is under way.
+    /// Whether the operation is still pending.
     pub(crate) fn is_waiting(&self) -> bool {
         self.answers.try_recv().is_err()
     }
 
-    pub(crate) fn ask(&mut self, operation: &Value) -> Result<Value, String> {
+    pub(crate) fn perform(&mut self, operation: &Value) -> Result<Value, String> {
         self.begin(operation);
         self.end()
     }
 
-    /// Does what has to work.
-    pub(crate) fn does(&mut self, operation: Value) -> Value {
-        let outcome = self.ask(&operation);
+    /// Performs an operation that must succeed.
+    pub(crate) fn must_perform(&mut self, operation: Value) -> Value {
+        let outcome = self.perform(&operation);
         outcome.unwrap_or_else(|errno| panic!("{operation}: {errno}"))
     }
 
-    /// Makes a file, durable with its name, and leaves it open under `label`.
-    pub(crate) fn put(&mut self, label: &str, path: &str, text: &str) {
-        self.does(json!(["open", label, path, "c"]));
-        self.does(json!(["write", label, 0, text]));
-        self.does(json!(["sync", label]));
+    /// Creates a file, makes it and its name durable, and leaves it open under `label`.
+    pub(crate) fn create_durable(&mut self, label: &str, path: &str, text: &str) {
+        self.must_perform(json!(["open", label, path, "c"]));
+        self.must_perform(json!(["write", label, 0, text]));
+        self.must_perform(json!(["sync", label]));
         let parent = Path::new(path)
             .parent()
             .and_then(Path::to_str)
             .filter(|parent| !parent.is_empty());
-        self.does(json!(["sync-directory", parent.unwrap_or(".")]));
+        self.must_perform(json!(["sync-directory", parent.unwrap_or(".")]));
     }
 
-    /// Kills it, as the harness kills nodes.
+    /// Kills the process, in the same way as the harness kills nodes.
     pub(crate) fn kill(mut self, mount: &Mount) {
         self.process.kill().expect("it runs");
-        mount.let_go();
+        mount.fail_blocked_calls();
         self.process.wait().expect("it ends");
     }
 }
@@ -226,7 +227,7 @@ impl User {
 impl Drop for User {
     fn drop(&mut self) {
         let _ = self.process.kill();
-        // Where it hangs for ever, the mount ends that when it goes.
+        // If the process hangs forever, dropping the mount unblocks the process.
         let _ = self.process.try_wait();
     }
 }

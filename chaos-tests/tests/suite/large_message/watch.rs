@@ -1,4 +1,4 @@
-//! Looks at the memory of all nodes all the time, and at how long they hear nothing of each other.
+//! Continuously samples each node's memory, and how long it has not heard from the other nodes.
 
 use std::fmt;
 use std::fs;
@@ -10,53 +10,54 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use chaos_tests::process::Cluster;
-use chaos_tests::process::limits::PATIENCE;
+use chaos_tests::process::limits::WAIT_TIMEOUT;
 use nix::unistd::Pid;
 
-/// Time between looks at the memory of the processes.
-const LOOK_EVERY: Duration = Duration::from_millis(5);
-/// Looks at their memory for each look at their metrics.
-const LOOKS_PER_METRICS: u32 = 16;
-/// Write buffers hold so much of bodies before they are written out, in bytes.
-const BUFFERS_FULL: i64 = 64 << 20;
-/// How long metrics may take; one look is left out when they do not come.
-const METRICS_WITHIN: Duration = Duration::from_secs(5);
+/// Interval between memory samples.
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
+/// Memory samples per metrics scrape.
+const SAMPLES_PER_SCRAPE: u32 = 16;
+/// Bytes of bodies that write buffers hold before they are flushed.
+const FLUSH_THRESHOLD_BYTES: i64 = 64 << 20;
+/// Timeout for a metrics scrape, after which the sample is skipped.
+const SCRAPE_TIMEOUT: Duration = Duration::from_secs(5);
 /// Silence after which a node counts as dead (`docs/developer/replication.md`).
-const DEAD_AFTER: Duration = Duration::from_millis(800);
-/// Leaders that have not moved for so long do so no more while all is well: nodes look every three seconds.
-const AT_REST: Duration = Duration::from_secs(10);
-/// Silence that only a message can be the reason for, and no busy machine.
-const HELD_UP: Duration = Duration::from_secs(3);
-/// The metric of it.
-const SILENCE: &str = "holdfast_node_silence_seconds";
+const DEAD_NODE_TIMEOUT: Duration = Duration::from_millis(800);
+/// Leaders that have not moved for this long count as stable while the cluster is healthy, because nodes check leader placement
+/// every three seconds.
+const STABLE_LEADER_PERIOD: Duration = Duration::from_secs(10);
+/// A silence this long can only be caused by a message, not by a busy machine.
+const STALL_THRESHOLD: Duration = Duration::from_secs(3);
+/// The metric for the time since another node was last heard from.
+const SILENCE_METRIC: &str = "holdfast_node_silence_seconds";
 
 /// Highest values of one node, in bytes.
 #[derive(Clone, Copy, Default)]
-struct Highest {
+struct Peaks {
     memory: i64,
     buffers: i64,
 }
 
 #[derive(Clone, Default)]
-struct NodeSeen {
-    /// Before [`Watch::begin`] and since.
-    before: Highest,
-    since: Highest,
-    /// Buffers at the last look, and how often they fell by a lot.
+struct NodeSamples {
+    /// The peaks before and after the call of [`Watch::begin`].
+    baseline: Peaks,
+    since: Peaks,
+    /// The buffer size at the last sample, and how often it dropped sharply.
     buffers: i64,
     written_out: u32,
-    /// The longest that it heard nothing of another node, in seconds, since the watch was started.
+    /// The longest silence of another node since the watch started, in seconds.
     silence: f64,
 }
 
 #[derive(Default)]
-struct Seen {
-    nodes: Vec<NodeSeen>,
+struct Samples {
+    nodes: Vec<NodeSamples>,
     has_begun: bool,
 }
 
 pub(crate) struct Watch {
-    seen: Arc<Mutex<Seen>>,
+    seen: Arc<Mutex<Samples>>,
     stop: Arc<AtomicBool>,
     thread: Option<JoinHandle<()>>,
 }
@@ -67,13 +68,13 @@ impl Watch {
             .nodes()
             .map(|node| (cluster.pid(node), cluster.port(node, 91)))
             .collect();
-        let seen = Arc::new(Mutex::new(Seen {
-            nodes: vec![NodeSeen::default(); nodes.len()],
-            ..Seen::default()
+        let seen = Arc::new(Mutex::new(Samples {
+            nodes: vec![NodeSamples::default(); nodes.len()],
+            ..Samples::default()
         }));
         let stop = Arc::new(AtomicBool::new(false));
-        let of_thread = (seen.clone(), stop.clone());
-        let thread = thread::spawn(move || look(&nodes, &of_thread.0, &of_thread.1));
+        let thread_state = (seen.clone(), stop.clone());
+        let thread = thread::spawn(move || sample_loop(&nodes, &thread_state.0, &thread_state.1));
         Self {
             seen,
             stop,
@@ -81,33 +82,33 @@ impl Watch {
         }
     }
 
-    fn seen(&self) -> MutexGuard<'_, Seen> {
-        guard(&self.seen)
+    fn samples(&self) -> MutexGuard<'_, Samples> {
+        lock_samples(&self.seen)
     }
 
-    /// Whether every node has written out full write buffers, more than once: what is freed is used again from then on.
+    /// Whether every node has flushed full write buffers more than once. From then on, freed memory is reused.
     pub(crate) fn have_write_buffers_been_full(&self) -> bool {
-        self.seen().nodes.iter().all(|node| node.written_out > 1)
+        self.samples().nodes.iter().all(|node| node.written_out > 1)
     }
 
-    /// From now on it counts.
+    /// Starts the measurement.
     pub(crate) fn begin(&self) {
-        self.seen().has_begun = true;
+        self.samples().has_begun = true;
     }
 
-    /// What each node's memory has grown by, write buffers and caches aside.
+    /// Returns each node's memory growth, excluding write buffers and caches.
     pub(crate) fn growths(&self) -> Vec<i64> {
-        self.seen().nodes.iter().map(NodeSeen::growth).collect()
+        self.samples().nodes.iter().map(NodeSamples::growth).collect()
     }
 
-    /// Where each group's leader is, once they have all come to their places.
-    pub(crate) fn leaders_at_rest(&self, cluster: &Cluster) -> Vec<(u64, Option<String>)> {
+    /// Returns the location of each group's leader once the leaders are stable.
+    pub(crate) fn stable_leaders(&self, cluster: &Cluster) -> Vec<(u64, Option<String>)> {
         let (mut leaders, mut since) = (self.leaders(cluster), Instant::now());
-        while since.elapsed() < AT_REST {
-            thread::sleep(AT_REST / 20);
-            let now = self.leaders(cluster);
-            if now != leaders {
-                (leaders, since) = (now, Instant::now());
+        while since.elapsed() < STABLE_LEADER_PERIOD {
+            thread::sleep(STABLE_LEADER_PERIOD / 20);
+            let current_leaders = self.leaders(cluster);
+            if current_leaders != leaders {
+                (leaders, since) = (current_leaders, Instant::now());
             }
         }
         leaders
@@ -124,52 +125,54 @@ impl Watch {
         groups.iter().map(leader).collect()
     }
 
-    /// Nodes have heard of each other in time, but for moments in which the machine may have kept one of them from running.
-    /// Where there was none, and no disk was slow, every group is led from where it was.
+    /// Asserts that heartbeats arrived in time, except where the machine may have stalled a node. If there was no such stall and
+    /// no slow disk, also asserts that no leader moved.
     pub(crate) fn assert_heartbeats_were_on_time(&self, cluster: &Cluster, leaders: &[(u64, Option<String>)]) {
         for node in cluster.nodes() {
             let metrics = wait_for_metrics(cluster.port(node, 91));
-            let silence = most(&metrics, SILENCE, "quantile=\"0.95\"");
+            let silence = max_metric_value(&metrics, SILENCE_METRIC, "quantile=\"0.95\"");
             assert!(silence > 0.0, "n{node} does not tell how long the others were silent");
             assert!(
-                silence < HELD_UP.as_secs_f64(),
+                silence < STALL_THRESHOLD.as_secs_f64(),
                 "n{node} heard nothing for {silence} s, more than once in twenty times: {self}"
             );
         }
         let was_silent = self
-            .seen()
+            .samples()
             .nodes
             .iter()
-            .any(|node| node.silence >= DEAD_AFTER.as_secs_f64());
-        let now = self.leaders(cluster);
-        // Told by now, if that was why.
+            .any(|node| node.silence >= DEAD_NODE_TIMEOUT.as_secs_f64());
+        let current_leaders = self.leaders(cluster);
+        // If a slow disk was the cause, it has been reported by now.
         let was_slow = cluster.events(&[]).iter().any(|kind| kind == "shelf-suspect");
         if !was_silent && !was_slow {
-            assert_eq!(now, leaders, "leaders have changed: {self}");
+            assert_eq!(current_leaders, leaders, "leaders have changed: {self}");
         }
     }
 }
 
-impl NodeSeen {
+impl NodeSamples {
     fn highest_memory(&self) -> i64 {
-        self.before.memory.max(self.since.memory)
+        self.baseline.memory.max(self.since.memory)
     }
 
     fn growth(&self) -> i64 {
-        let buffers = (self.since.buffers - self.before.buffers).max(0);
-        self.since.memory - self.before.memory - buffers
+        let buffers = (self.since.buffers - self.baseline.buffers).max(0);
+        self.since.memory - self.baseline.memory - buffers
     }
 
     fn add(&mut self, has_begun: bool, memory: Option<i64>, metrics: Option<&str>) {
-        let buffers = metrics.map(buffers);
+        let buffers = metrics.map(buffer_bytes);
         if let Some(metrics) = metrics {
-            self.silence = self.silence.max(most(metrics, SILENCE, "quantile=\"1\""));
+            self.silence = self
+                .silence
+                .max(max_metric_value(metrics, SILENCE_METRIC, "quantile=\"1\""));
         }
         if let Some(buffers) = buffers {
-            self.written_out += u32::from(buffers < self.buffers / 2 && self.buffers > BUFFERS_FULL / 2);
+            self.written_out += u32::from(buffers < self.buffers / 2 && self.buffers > FLUSH_THRESHOLD_BYTES / 2);
             self.buffers = buffers;
         }
-        let highest = if has_begun { &mut self.since } else { &mut self.before };
+        let highest = if has_begun { &mut self.since } else { &mut self.baseline };
         highest.memory = highest.memory.max(memory.unwrap_or(0));
         highest.buffers = highest.buffers.max(buffers.unwrap_or(0));
     }
@@ -177,15 +180,15 @@ impl NodeSeen {
 
 impl fmt::Display for Watch {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let seen = self.seen();
+        let samples = self.samples();
         let mib = |bytes: i64| bytes >> 20;
-        for (number, node) in (1..).zip(&seen.nodes) {
+        for (number, node) in (1..).zip(&samples.nodes) {
             writeln!(
                 f,
                 "n{number}: {} MiB (buffers {}) in the warm-up, {} MiB (buffers {}) since, grown by {} KiB; heard nothing \
                  for {} s at most",
-                mib(node.before.memory),
-                mib(node.before.buffers),
+                mib(node.baseline.memory),
+                mib(node.baseline.buffers),
                 mib(node.since.memory),
                 mib(node.since.buffers),
                 node.growth() >> 10,
@@ -200,36 +203,40 @@ impl Drop for Watch {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::Relaxed);
         if let Some(thread) = self.thread.take() {
-            // Its panic is that of a test that fails already.
+            // If the thread panicked, the test is already failing.
             let _ = thread.join();
         }
     }
 }
 
-fn guard(seen: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
-    seen.lock().expect("nobody panics with it")
+fn lock_samples(samples: &Mutex<Samples>) -> MutexGuard<'_, Samples> {
+    samples.lock().expect("nobody panics with it")
 }
 
-fn look(nodes: &[(Pid, u16)], seen: &Mutex<Seen>, stop: &AtomicBool) {
+fn sample_loop(nodes: &[(Pid, u16)], samples: &Mutex<Samples>, stop: &AtomicBool) {
     for round in 0_u32.. {
         if stop.load(Ordering::Relaxed) {
             return;
         }
-        let highest: Vec<i64> = guard(seen).nodes.iter().map(NodeSeen::highest_memory).collect();
-        let found: Vec<_> = nodes
+        let highest: Vec<i64> = lock_samples(samples)
+            .nodes
+            .iter()
+            .map(NodeSamples::highest_memory)
+            .collect();
+        let readings: Vec<_> = nodes
             .iter()
             .zip(highest)
             .map(|((pid, port), highest)| {
                 let memory = anonymous_bytes(*pid);
-                // What it is made of can only be known while it is the highest.
-                let is_due = round.is_multiple_of(LOOKS_PER_METRICS) || memory.is_some_and(|bytes| bytes > highest);
+                // The breakdown of the peak can only be read while memory is at its peak.
+                let is_due = round.is_multiple_of(SAMPLES_PER_SCRAPE) || memory.is_some_and(|bytes| bytes > highest);
                 (memory, is_due.then(|| metrics(*port)).flatten())
             })
             .collect();
-        thread::sleep(LOOK_EVERY);
-        let mut seen = guard(seen);
-        let has_begun = seen.has_begun;
-        for (node, (memory, metrics)) in seen.nodes.iter_mut().zip(found) {
+        thread::sleep(SAMPLE_INTERVAL);
+        let mut samples = lock_samples(samples);
+        let has_begun = samples.has_begun;
+        for (node, (memory, metrics)) in samples.nodes.iter_mut().zip(readings) {
             node.add(has_begun, memory, metrics.as_deref());
         }
     }
@@ -245,13 +252,16 @@ fn anonymous_bytes(pid: Pid) -> Option<i64> {
 
 /// Write buffers and block cache of a node, in bytes.
 #[expect(clippy::cast_possible_truncation, reason = "whole bytes, as a metric shows them")]
-fn buffers(metrics: &str) -> i64 {
+fn buffer_bytes(metrics: &str) -> i64 {
     let names = ["holdfast_shelf_write_buffer_bytes", "holdfast_block_cache_bytes"];
-    names.map(|name| most(metrics, name, "")).iter().sum::<f64>() as i64
+    names
+        .map(|name| max_metric_value(metrics, name, ""))
+        .iter()
+        .sum::<f64>() as i64
 }
 
 /// The highest value among the lines of a metric that carry this label.
-fn most(metrics: &str, name: &str, label: &str) -> f64 {
+fn max_metric_value(metrics: &str, name: &str, label: &str) -> f64 {
     let lines = metrics
         .lines()
         .filter(|line| line.starts_with(name) && line.contains(label));
@@ -259,9 +269,9 @@ fn most(metrics: &str, name: &str, label: &str) -> f64 {
     values.fold(0.0, f64::max)
 }
 
-/// The metrics of a node that may be busy.
+/// Waits for the metrics of a node that may be busy.
 fn wait_for_metrics(port: u16) -> String {
-    let deadline = Instant::now() + PATIENCE;
+    let deadline = Instant::now() + WAIT_TIMEOUT;
     loop {
         if let Some(metrics) = metrics(port) {
             return metrics;
@@ -272,7 +282,7 @@ fn wait_for_metrics(port: u16) -> String {
 
 fn metrics(port: u16) -> Option<String> {
     let mut stream = TcpStream::connect(("127.0.0.1", port)).ok()?;
-    stream.set_read_timeout(Some(METRICS_WITHIN)).ok()?;
+    stream.set_read_timeout(Some(SCRAPE_TIMEOUT)).ok()?;
     stream
         .write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n")
         .ok()?;

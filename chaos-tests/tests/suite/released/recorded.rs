@@ -1,4 +1,4 @@
-//! The text beside the archive of a release: what has to be found in it, one fact a line, as `record.py` writes it.
+//! Parses the record beside a release's archive: the expected contents, one fact per line, as `record.py` writes them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -6,12 +6,12 @@ use std::path::Path;
 
 use serde_json::Value;
 
-/// What the text beside an archive says.
+/// The record beside an archive.
 pub(super) struct Recorded {
     pub(super) recovery_key: String,
-    /// Rows that the operator's tool told, each with the words of the command.
+    /// Rows that the operator's tool printed, each with the command's arguments.
     pub(super) rows: Vec<(Vec<String>, Value)>,
-    /// Facts of `remember.py`.
+    /// The facts that `remember.py` collected.
     pub(super) facts: BTreeSet<String>,
 }
 
@@ -40,23 +40,26 @@ impl Recorded {
 
     /// The rows of a command.
     pub(super) fn rows_of<'a>(&'a self, command: &'a str) -> impl Iterator<Item = &'a Value> {
-        let rows = self.rows.iter().filter(move |(words, _)| words.join(" ") == command);
+        let rows = self
+            .rows
+            .iter()
+            .filter(move |(arguments, _)| arguments.join(" ") == command);
         rows.map(|(_, row)| row)
     }
 
     /// Accounts whose mail was recorded.
-    pub(super) fn people(&self) -> BTreeSet<&str> {
+    pub(super) fn accounts(&self) -> BTreeSet<&str> {
         let facts = self.facts.iter();
         facts.filter_map(|fact| Some(fact.split_once(' ')?.0)).collect()
     }
 }
 
-/// Whether `row` says all that `recorded` says. Later releases may say more.
-pub(super) fn says(row: &Value, recorded: &Value) -> bool {
+/// Whether `row` contains everything in `recorded`. Later releases may add more.
+pub(super) fn contains_recorded(row: &Value, recorded: &Value) -> bool {
     match (row, recorded) {
         (Value::Object(row), Value::Object(recorded)) => recorded
             .iter()
-            .all(|(key, value)| row.get(key).is_some_and(|now| says(now, value))),
+            .all(|(key, value)| row.get(key).is_some_and(|now| contains_recorded(now, value))),
         _ => row == recorded,
     }
 }

@@ -1,30 +1,30 @@
-//! `holdfast account address`: an account may have several, and change them.
+//! `holdfast account address`: adds and removes the addresses of an account.
 
 use clap::Subcommand;
 use cluster_config::admin::{AddAddress, RemoveAddress};
 
-use super::{ask, changed};
+use super::{call_for_account, report_change};
 use crate::admin_client::AdminClient;
 use crate::command::{Global, domain};
 
-/// Give an account more addresses, or take one from it
+/// Add or remove addresses of an account
 ///
-/// An account gets mail, sends and logs in by each of its addresses. To rename one, add the new address and remove the old one.
+/// An account can receive, send and log in with each of its addresses. To rename it, add the new address and remove the old one.
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast account address add ann@example.org ann.smith@example.org\n  \
     holdfast account address remove ann@example.org"
 )]
 pub(in crate::command) enum Address {
-    /// Give an account one more address
+    /// Add an address to an account
     #[command(after_help = "Example:\n  holdfast account address add ann@example.org ann.smith@example.org")]
     Add {
-        /// An address that it has
+        /// An existing address of the account
         account: String,
-        /// The new one
+        /// The new address
         address: String,
     },
-    /// Take an address from the account that has it, unless it is its only one
+    /// Remove an address from its account, unless it is the account's only address
     #[command(after_help = "Example:\n  holdfast account address remove ann@example.org")]
     Remove {
         /// The address
@@ -35,23 +35,23 @@ pub(in crate::command) enum Address {
 pub(super) fn run(global: &Global, client: &AdminClient, change: &Address) -> anyhow::Result<()> {
     match change {
         Address::Add { account, address } => {
-            global.block_on(domain::expect(client, address))??;
+            global.block_on(domain::check_new_address(client, address))??;
             let call = AddAddress {
                 account: account.clone(),
                 address: address.clone(),
             };
-            ask(global, client, &call)?;
-            changed(global, address, "added", &format!("is an address of {account} now"))
+            call_for_account(global, client, &call)?;
+            report_change(global, address, "added", &format!("is an address of {account} now"))
         }
         Address::Remove { address } => {
-            ask(
+            call_for_account(
                 global,
                 client,
                 &RemoveAddress {
                     address: address.clone(),
                 },
             )?;
-            changed(global, address, "removed", "is nobody's address any more")
+            report_change(global, address, "removed", "no longer belongs to an account")
         }
     }
 }

@@ -1,23 +1,23 @@
-//! Reads a new password, and says if it is easy to guess.
+//! Reads a new password, and warns if it is weak.
 
 use std::io::{Read, stdin};
 
 use anyhow::{Context, bail};
 use cluster_config::admin::Password;
-use cluster_config::{ClusterConfig, text, weakness};
+use cluster_config::{ClusterConfig, password_weakness, text};
 
 use crate::command::note;
 use crate::limits::PASSWORD_BYTES_MAX;
 
 /// Where a password comes from.
 #[derive(clap::Args)]
-pub(crate) struct PasswordFrom {
-    /// Read the password as one line from standard input; without it, it is asked for on the terminal
+pub(crate) struct PasswordSource {
+    /// Read the password as one line from standard input instead of prompting on the terminal
     #[arg(long)]
     password_stdin: bool,
 }
 
-impl PasswordFrom {
+impl PasswordSource {
     /// Reads the password for the account with this address.
     pub(super) fn read(&self, config: &ClusterConfig, address: &str) -> anyhow::Result<Password> {
         let password = if self.password_stdin {
@@ -25,14 +25,14 @@ impl PasswordFrom {
             let line = line.context("read the password from standard input")?;
             if text::trimmed(&line) != line {
                 note("the password begins or ends with a blank or an invisible character, which is part of it");
-            } else if let Some(odd) = text::lookalike(&line) {
-                note(&format!("the password has {odd}, which is part of it"));
+            } else if let Some(lookalike) = text::describe_lookalike(&line) {
+                note(&format!("the password has {lookalike}, which is part of it"));
             }
             line
         } else {
-            // From the terminal itself: standard input may be a list of accounts that a loop reads.
-            let asked = rpassword::prompt_password("Password: ");
-            let password = asked.context(
+            // Read from the terminal itself: standard input may be a list of accounts that a shell loop reads.
+            let prompt_result = rpassword::prompt_password("Password: ");
+            let password = prompt_result.context(
                 "there is no terminal to ask for the password, and nothing was changed: \
                 give it as one line with --password-stdin",
             )?;
@@ -46,11 +46,11 @@ impl PasswordFrom {
                 "the password is empty, and nothing was changed: give one on the terminal, or as one line with --password-stdin"
             );
         }
-        match weakness(&password, address) {
-            Some(why) if config.refuse_weak_passwords => {
-                bail!("the password of {address} {why}, and nothing was changed: try some unrelated words")
+        match password_weakness(&password, address) {
+            Some(weakness) if config.refuse_weak_passwords => {
+                bail!("the password of {address} {weakness}, and nothing was changed: try some unrelated words")
             }
-            Some(why) => note(&format!("the password of {address} {why}")),
+            Some(weakness) => note(&format!("the password of {address} {weakness}")),
             None => {}
         }
         Ok(Password(password))

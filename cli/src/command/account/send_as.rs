@@ -1,16 +1,16 @@
-//! `holdfast account send-as`: who may send as somebody else, and who does so without a right.
+//! `holdfast account send-as`: manages send-as rights, and lists accounts that sent without one.
 
 use clap::{Args, Subcommand};
 use cluster_config::admin::{ListForeignFrom, ListSendAs, SetSendAs};
 
-use super::changed;
+use super::report_change;
 use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::output::{self, Rows};
 
 /// Let an account send as other addresses, and see who lacks such a right
 ///
-/// An account needs no right for its own addresses, or for aliases that lead to it alone.
+/// An account needs no right for its own addresses, or for aliases whose only target is that account.
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast account send-as add ann@example.org info@example.org\n  \
@@ -20,15 +20,15 @@ pub(in crate::command) enum SendAs {
     /// Let an account send as an address, or as anybody in a domain
     #[command(after_help = "Example:\n  holdfast account send-as add tickets@example.org @example.org")]
     Add(Right),
-    /// Take such a right away
+    /// Remove a send-as right
     #[command(after_help = "Example:\n  holdfast account send-as remove ann@example.org info@example.org")]
     Remove(Right),
     /// List all rights
     #[command(after_help = "Example:\n  holdfast account send-as list")]
     List,
-    /// List who has used a From address without a right: policy set --foreign-from refuse refuses such mail
+    /// List accounts that used a From address without a right; policy set --foreign-from refuse rejects such mail
     #[command(after_help = "Example:\n  holdfast account send-as missing\n\n\
-        It shows up to 20 addresses for each account. Client and time are renewed once a day.")]
+        It shows up to 20 addresses for each account. Client and time are updated once a day.")]
     Missing,
 }
 
@@ -36,7 +36,7 @@ pub(in crate::command) enum SendAs {
 pub(in crate::command) struct Right {
     /// An address of the account
     account: String,
-    /// The address that it sends as, or @DOMAIN
+    /// The address that the account sends as, or @DOMAIN
     from: String,
 }
 
@@ -45,17 +45,17 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &SendAs) -> an
         SendAs::Add(right) => (right, true),
         SendAs::Remove(right) => (right, false),
         SendAs::List => return list(global, client),
-        SendAs::Missing => return missing(global, client),
+        SendAs::Missing => return list_missing_rights(global, client),
     };
     let call = SetSendAs {
         account: account.clone(),
         from: from.clone(),
         allowed,
     };
-    global.block_on(client.anywhere(&call))??;
+    global.block_on(client.call_any(&call))??;
     match allowed {
-        true => changed(global, account, "right added", &format!("may send as {from}")),
-        false => changed(
+        true => report_change(global, account, "right added", &format!("may send as {from}")),
+        false => report_change(
             global,
             account,
             "right removed",
@@ -65,7 +65,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &SendAs) -> an
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let rights = global.block_on(client.anywhere(&ListSendAs {}))??;
+    let rights = global.block_on(client.call_any(&ListSendAs {}))??;
     if global.json {
         return output::json(&rights);
     }
@@ -74,16 +74,16 @@ fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ACCOUNT", "MAY SEND AS"],
         rows: &rows.collect::<Vec<_>>(),
-        none: "no account has a send-as right",
+        empty_text: "no account has a send-as right",
     })?)
 }
 
-fn missing(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let notes = global.block_on(client.anywhere(&ListForeignFrom {}))??;
+fn list_missing_rights(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
+    let violations = global.block_on(client.call_any(&ListForeignFrom {}))??;
     if global.json {
-        return output::json(&notes);
+        return output::json(&violations);
     }
-    let rows = notes.into_iter().map(|row| {
+    let rows = violations.into_iter().map(|row| {
         vec![
             row.address.into(),
             row.from.into(),
@@ -95,6 +95,6 @@ fn missing(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         kind: None,
         header: &["ACCOUNT", "FROM", "CLIENT", "SEEN"],
         rows: &rows.collect::<Vec<_>>(),
-        none: "no account has used a From address without a right",
+        empty_text: "no account has used a From address without a right",
     })?)
 }

@@ -1,30 +1,30 @@
-//! `holdfast backup check`: reads all of an archive, names each fault, and says what to do about it.
+//! `holdfast backup check`: reads a whole archive, and reports each fault with advice.
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use archive::place::Address;
-use archive::{Checked, Fault, Flaw};
+use backup_archive::destination::Address;
+use backup_archive::{CheckReport, Fault, FaultKind};
 use clap::Args;
-use cluster_config::admin::Replayed;
+use cluster_config::admin::BackupCheckOutput;
 use serde::Serialize;
 
-use super::access::{KeyOption, PlaceOptions};
+use super::access::{KeyOption, LocationOptions};
+use super::archived::ArchivedPositions;
 use super::list::{GapRow, show_gaps};
 use super::replay;
-use super::written::Written;
 use crate::command::config::counted;
 use crate::command::{Global, note, runtime, show_progress};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
 
-/// Read every byte of an archive, and name what is damaged or missing
+/// Read every byte of an archive, and report damaged or missing data
 #[derive(Args)]
 #[command(after_help = "\
-Without --key it needs no node and no backup key, and proves that every file is whole, that every backup has all its pieces and \
-message bodies, and that the log of no group ends early. It shows where each group ends. With --key it also decrypts everything, \
-and has holdfast-node replay and check the latest state of all accounts; that takes room in $TMPDIR for the rows and the newest \
-log of one group. A gap that the cluster itself left is shown, and is no fault.
+Without --key it needs no node and no backup key, and verifies that every file is intact, that every backup has all its pieces and \
+message bodies, and that no group's log ends early. It shows where each group ends. With --key it also decrypts everything, \
+and has holdfast-node replay and check the latest state of all accounts; that needs free space in $TMPDIR for the rows and the newest \
+log of one group. A gap that the cluster itself left is shown, but is not a fault.
 
 Examples:
   holdfast backup check /mnt/backup
@@ -32,12 +32,12 @@ Examples:
 
 Exit status: 0 the archive is whole; 1 it could not be read; 3 it has faults, lacks bodies, or a log ends early.")]
 pub(in crate::command) struct Check {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
     #[command(flatten)]
     key: KeyOption,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 #[derive(Serialize)]
@@ -50,10 +50,10 @@ struct Report {
     faults: Vec<FaultRow>,
     gaps: Vec<GapRow>,
     groups: Vec<EndRow>,
-    replayed: Option<Replayed>,
+    replayed: Option<BackupCheckOutput>,
 }
 
-/// The latest state of a group that can be restored.
+/// The latest restorable state of a group.
 #[derive(Serialize)]
 struct EndRow {
     group: u32,
@@ -69,34 +69,37 @@ struct FaultRow {
 }
 
 pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
-    // One runtime for both steps: the connection to the place lives in it.
+    // Both steps share one runtime, which owns the connection to the archive.
     let runtime = runtime()?;
-    let reading = || {
+    let start_progress = || {
         let progress = global.progress();
-        progress.say("reading the archive");
+        progress.set_message("reading the archive");
         progress
     };
-    let archive = runtime.block_on(show_progress(&reading(), check.options.open(&check.place)))?;
-    let key = check.key.is_given().then(|| check.key.key(global, archive.label()));
+    let archive = runtime.block_on(show_progress(&start_progress(), check.options.open(&check.place)))?;
+    let key = check.key.is_specified().then(|| check.key.key(global, archive.label()));
     let key = key.transpose()?;
 
-    let written = runtime.block_on(Written::ask(global, &check.place));
-    let (progress, read) = (reading(), AtomicU64::new(0));
-    let count = |bytes: u64| {
-        let read = read.fetch_add(bytes, Ordering::Relaxed) + bytes;
-        progress.say(format!("checking: {} read", output::bytes(read)));
+    let archived_positions = runtime.block_on(ArchivedPositions::fetch(global, &check.place));
+    let (progress, bytes_read) = (start_progress(), AtomicU64::new(0));
+    let on_bytes_read = |bytes: u64| {
+        let bytes_read = bytes_read.fetch_add(bytes, Ordering::Relaxed) + bytes;
+        progress.set_message(format!("checking: {} read", output::bytes(bytes_read)));
     };
-    let mut checked = runtime.block_on(show_progress(&progress, archive::check(&archive, key.as_ref(), &count)))?;
-    written.compare(&mut checked);
-    let mut report = Report::of(&checked, key.is_some());
+    let mut check_report = runtime.block_on(show_progress(
+        &progress,
+        backup_archive::check(&archive, key.as_ref(), &on_bytes_read),
+    ))?;
+    archived_positions.compare(&mut check_report);
+    let mut report = Report::new(&check_report, key.is_some());
     if let Some(key) = &key {
-        progress.say("replaying the latest state");
+        progress.set_message("replaying the latest state");
         progress.reveal();
-        let credential = check.options.own_credential(&check.place)?;
+        let credential = check.options.local_credential(&check.place)?;
         match replay::check(&check.place, &credential, key) {
             Ok(replayed) => report.replayed = Some(replayed),
             Err(error) if report.faults.is_empty() => return Err(error),
-            Err(error) => progress.aside(|| note(&format!("{error:#}"))),
+            Err(error) => progress.suspend(|| note(&format!("{error:#}"))),
         }
     }
     drop(progress);
@@ -107,24 +110,24 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
     }
     Ok(match report.faults.is_empty() && report.findings().is_empty() {
         true => ExitCode::SUCCESS,
-        false => FOUND.into(),
+        false => NEEDS_ATTENTION.into(),
     })
 }
 
 impl Report {
-    fn of(checked: &Checked, is_decrypted: bool) -> Self {
-        let gaps = checked.gaps.iter().map(|(group, gap)| GapRow::new(*group, *gap));
-        let ends = checked.latest.iter().map(|(group, latest)| EndRow {
+    fn new(check_report: &CheckReport, is_decrypted: bool) -> Self {
+        let gaps = check_report.gaps.iter().map(|(group, gap)| GapRow::new(*group, *gap));
+        let ends = check_report.latest.iter().map(|(group, latest)| EndRow {
             group: group.0,
             latest_ms: latest.time_ms,
         });
         Self {
-            files: checked.files,
-            bytes: checked.bytes,
+            files: check_report.files,
+            bytes: check_report.bytes,
             is_decrypted,
-            latest_ms: checked.latest.values().map(|latest| latest.time_ms).max(),
-            lost_bodies: checked.lost_blobs,
-            faults: checked.faults.iter().map(FaultRow::of).collect(),
+            latest_ms: check_report.latest.values().map(|latest| latest.time_ms).max(),
+            lost_bodies: check_report.lost_blobs,
+            faults: check_report.faults.iter().map(FaultRow::from_fault).collect(),
             gaps: gaps.collect(),
             groups: ends.collect(),
             replayed: None,
@@ -137,21 +140,21 @@ impl Report {
 }
 
 impl FaultRow {
-    fn of(fault: &Fault) -> Self {
-        let flaw = match fault.flaw {
-            Flaw::Missing => "missing",
-            Flaw::CutOff(_) => "cut-off",
-            Flaw::Damaged => "damaged",
-            Flaw::Forged => "forged",
-            Flaw::LacksPieces { .. } => "lacks-pieces",
-            Flaw::LacksEntries { .. } => "lacks-entries",
-            Flaw::EndsEarly(_) => "ends-early",
-            Flaw::LacksBodies(_) => "lacks-bodies",
+    fn from_fault(fault: &Fault) -> Self {
+        let flaw = match fault.kind {
+            FaultKind::Missing => "missing",
+            FaultKind::CutOff(_) => "cut-off",
+            FaultKind::Damaged => "damaged",
+            FaultKind::Forged => "forged",
+            FaultKind::LacksPieces { .. } => "lacks-pieces",
+            FaultKind::LacksEntries { .. } => "lacks-entries",
+            FaultKind::EndsEarly(_) => "ends-early",
+            FaultKind::LacksBodies(_) => "lacks-bodies",
         };
         Self {
             file: fault.file.clone(),
             flaw,
-            text: fault.flaw.to_string(),
+            text: fault.kind.to_string(),
             advice: advice(fault),
         }
     }
@@ -165,26 +168,26 @@ fn advice(fault: &Fault) -> &'static str {
     } else {
         parts.get(2)
     };
-    match (folder.copied(), &fault.flaw) {
+    match (folder.copied(), &fault.kind) {
         (None, _) => "the other copy is enough: delete this one, and holdfast backup run --to PLACE writes it again",
-        (_, Flaw::Forged) => "find out who else writes to this place, then delete the file",
-        (Some("receipts"), Flaw::Missing) => "holdfast backup run writes it again",
+        (_, FaultKind::Forged) => "find out who else writes to this location, then delete the file",
+        (Some("receipts"), FaultKind::Missing) => "holdfast backup run writes it again",
         (Some("receipts"), _) => "delete the file, and holdfast backup run writes it again",
-        (_, Flaw::EndsEarly(_)) => "holdfast backup status says why; the log catches up once that is repaired",
-        (_, Flaw::LacksBodies(_)) => {
+        (_, FaultKind::EndsEarly(_)) => "holdfast backup status says why; the log catches up once that is repaired",
+        (_, FaultKind::LacksBodies(_)) => {
             "holdfast check --mail names the messages: restore or delete them, then holdfast backup run"
         }
-        (Some("bases"), Flaw::Missing) if parts.len() > 3 => {
+        (Some("bases"), FaultKind::Missing) if parts.len() > 3 => {
             "holdfast backup run writes a new base; this fault stays until prune, or until you delete its receipt"
         }
-        (Some("bases"), Flaw::Damaged | Flaw::CutOff(_)) => {
+        (Some("bases"), FaultKind::Damaged | FaultKind::CutOff(_)) => {
             "delete the file and its receipt, and holdfast backup run writes a new base"
         }
         (Some("log"), _) => {
             "the log cannot be written again: holdfast backup run ends the gap, and prune removes it in time"
         }
-        (_, Flaw::Missing) => "holdfast backup run writes it again",
-        (_, Flaw::LacksPieces { .. }) => {
+        (_, FaultKind::Missing) => "holdfast backup run writes it again",
+        (_, FaultKind::LacksPieces { .. }) => {
             "holdfast backup run writes the pieces that the cluster still has; if this fault stays, delete the file"
         }
         _ => {
@@ -203,13 +206,13 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
     };
     let mut rows: Vec<_> = report.faults.iter().map(row).collect();
     let advice = "holdfast check shows whether the cluster has this too; if not, holdfast backup run";
-    let found = |text: &String| vec!["the latest state".into(), Tone::Bad.cell(text), advice.into()];
-    rows.extend(report.findings().iter().map(found));
+    let finding_row = |text: &String| vec!["the latest state".into(), Tone::Bad.cell(text), advice.into()];
+    rows.extend(report.findings().iter().map(finding_row));
     output::rows(&Rows {
         kind: Some("fault"),
         header: &["file", "fault", "what to do"],
         rows: &rows,
-        none: "the archive is whole",
+        empty_text: "the archive is whole",
     })?;
     show_gaps(&report.gaps)?;
     if !global.quiet {
@@ -219,7 +222,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
             kind: Some("group"),
             header: &["group", "latest change"],
             rows: &Vec::from_iter(report.groups.iter().map(end)),
-            none: "no group can be restored",
+            empty_text: "no group can be restored",
         })?;
         note(&format!(
             "{} {} files ({}) and found {}",
@@ -228,7 +231,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
             output::bytes(report.bytes),
             counted(rows.len(), "fault", "faults")
         ));
-        if let Some(Replayed { accounts, messages, .. }) = &report.replayed {
+        if let Some(BackupCheckOutput { accounts, messages, .. }) = &report.replayed {
             note(&format!(
                 "replayed the latest state (accounts: {accounts}, messages: {messages})"
             ));

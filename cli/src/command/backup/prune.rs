@@ -1,28 +1,28 @@
-//! `holdfast backup prune`: deletes what the last days do not need.
+//! `holdfast backup prune`: deletes data older than the retention period.
 //!
-//! Invariant: a fault of one group does not keep the others from being pruned.
+//! Invariant: a fault in one group does not prevent pruning the others.
 
 use std::process::ExitCode;
 
-use archive::place::Address;
-use archive::{Archive, ArchiveError, PlaceErrorKind, Pruned};
+use backup_archive::destination::Address;
+use backup_archive::{Archive, ArchiveError, DestinationErrorKind, PruneReport};
 use clap::Args;
 use mail_model::{GroupId, LogPosition};
 use serde::Serialize;
 
 use super::DAY_MS;
-use super::access::PlaceOptions;
+use super::access::LocationOptions;
 use crate::command::{Global, block_on, note};
-use crate::exit::FOUND;
+use crate::exit::NEEDS_ATTENTION;
 use crate::output;
 use crate::progress::Progress;
 
-/// Delete from an archive what no moment of the last days needs
+/// Delete archive data that is not needed to restore the last N days
 #[derive(Args)]
 #[command(after_help = "\
-It needs no node and no backup key, but a credential that may write and delete. The cluster may write meanwhile. The latest whole backup of \
-each group stays, however old it is. Erased mail leaves the archive with the last backup that has it. A backup is as old as its \
-file, so keep the times of files when you copy an archive.
+It needs no node and no backup key, but a credential that may write and delete. The cluster may write meanwhile. The latest complete backup of \
+each group stays, however old it is. Erased mail leaves the archive with the last backup that has it. The age of a backup is that of its \
+file, so preserve file times when you copy an archive.
 
 Examples:
   holdfast backup prune /mnt/backup --keep-days 30 --dry-run
@@ -30,16 +30,16 @@ Examples:
 
 Exit status: 0 done; 1 nothing was deleted; 3 some groups were not pruned.")]
 pub(in crate::command) struct Prune {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
-    /// Keep every moment of so many days before now
+    /// Keep every point in time within this many days restorable
     #[arg(long, value_name = "N")]
     keep_days: u32,
     /// Delete nothing, and show what would be deleted
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 #[derive(Default, Serialize)]
@@ -50,23 +50,23 @@ struct Report {
     log_files: u64,
     packs: u64,
     freed_bytes: u64,
-    troubles: Vec<Trouble>,
+    troubles: Vec<PruneFailure>,
 }
 
 /// Why a group was not pruned.
 #[derive(Serialize)]
-struct Trouble {
+struct PruneFailure {
     group: u32,
     text: String,
 }
 
 pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
     let progress = global.progress();
-    progress.say("reading the archive");
-    let report = block_on(&progress, all_groups(prune, &progress))??;
+    progress.set_message("reading the archive");
+    let report = block_on(&progress, prune_all_groups(prune, &progress))??;
     drop(progress);
     let text = format!(
-        "{} {} (backups of groups: {}, files of the log: {}, packs: {}); no moment after {} UTC is lost",
+        "{} {} (backups of groups: {}, files of the log: {}, packs: {}); every time after {} UTC stays restorable",
         if prune.dry_run { "would free" } else { "freed" },
         output::bytes(report.freed_bytes),
         report.backups,
@@ -74,17 +74,17 @@ pub(super) fn run(global: &Global, prune: &Prune) -> anyhow::Result<ExitCode> {
         report.packs,
         output::time(report.kept_from_ms)
     );
-    global.done(&text, &report)?;
-    for Trouble { group, text } in &report.troubles {
-        note(&format!("group {group} is not pruned: {text}"));
+    global.report_done(&text, &report)?;
+    for PruneFailure { group, text } in &report.troubles {
+        note(&format!("group {group} was not pruned: {text}"));
     }
     Ok(match report.troubles.is_empty() {
         true => ExitCode::SUCCESS,
-        false => FOUND.into(),
+        false => NEEDS_ATTENTION.into(),
     })
 }
 
-async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report> {
+async fn prune_all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report> {
     let now_ms = u64::try_from(jiff::Timestamp::now().as_millisecond())?;
     let mut report = Report {
         is_dry_run: prune.dry_run,
@@ -94,30 +94,31 @@ async fn all_groups(prune: &Prune, progress: &Progress) -> anyhow::Result<Report
     let archive = prune.options.open(&prune.place).await?;
     let groups = archive.groups().await?;
     for (number, group) in groups.iter().enumerate() {
-        progress.count("pruning groups", number, groups.len());
-        let oldest = match report.is_blank() {
+        progress.set_count("pruning groups", number, groups.len());
+        let oldest = match report.is_untouched() {
             true => Some(oldest_backup(&archive, *group).await?),
             false => None,
         };
-        match archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
+        match backup_archive::prune(&archive, *group, report.kept_from_ms, prune.dry_run).await {
             Ok(pruned) => report.add(pruned),
-            // A credential may also be good for deleting and not for copying. Backups go first, so they show whether anything went.
+            // A credential may allow deleting but not copying. Backups are deleted first, so an unchanged oldest backup shows
+            // that nothing was deleted.
             Err(ArchiveError::Place(error))
-                if error.kind == PlaceErrorKind::Denied
+                if error.kind == DestinationErrorKind::Denied
                     && oldest.is_some()
                     && oldest == oldest_backup(&archive, *group).await.ok() =>
             {
                 return Err(error.into());
             }
-            // Each further group would wait as long for the place, and fail.
+            // The location is unreachable: every further group would wait just as long and fail.
             Err(ArchiveError::Place(error)) if archive.groups().await.is_err() => {
-                report.fail(group.0, format!("{error}; nor are the groups after it"));
+                report.record_failure(group.0, format!("{error}; the remaining groups were skipped"));
                 break;
             }
             Err(ArchiveError::Fault(fault)) => {
-                report.fail(group.0, format!("{fault}; holdfast backup check says what to do"));
+                report.record_failure(group.0, format!("{fault}; holdfast backup check says what to do"));
             }
-            Err(error) => report.fail(group.0, error.to_string()),
+            Err(error) => report.record_failure(group.0, error.to_string()),
         }
     }
     Ok(report)
@@ -128,19 +129,19 @@ async fn oldest_backup(archive: &Archive, group: GroupId) -> Result<Option<LogPo
 }
 
 impl Report {
-    fn add(&mut self, pruned: Pruned) {
+    fn add(&mut self, pruned: PruneReport) {
         self.backups += pruned.bases;
         self.log_files += pruned.segments;
         self.packs += pruned.packs;
         self.freed_bytes += pruned.freed_bytes;
     }
 
-    fn fail(&mut self, group: u32, text: String) {
-        self.troubles.push(Trouble { group, text });
+    fn record_failure(&mut self, group: u32, text: String) {
+        self.troubles.push(PruneFailure { group, text });
     }
 
-    /// Whether nothing has happened yet.
-    fn is_blank(&self) -> bool {
+    /// Whether nothing has been deleted and nothing has failed yet.
+    fn is_untouched(&self) -> bool {
         self.backups + self.log_files + self.packs == 0 && self.troubles.is_empty()
     }
 }

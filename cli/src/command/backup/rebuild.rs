@@ -1,70 +1,70 @@
-//! `holdfast backup restore --cluster`: founds a cluster as `holdfast init` does, with the groups of a backup.
+//! `holdfast backup restore --cluster`: bootstraps a cluster like `holdfast init`, with the groups of a backup.
 //!
-//! The node's program reads the backup, since the tool cannot replay a log. It gets the keys on standard input.
+//! The node binary reads the backup, because this tool cannot replay a log. The node binary receives the keys on standard input.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::SystemTime;
 
 use anyhow::{Context, bail, ensure};
-use archive::place::Address;
+use backup_archive::destination::Address;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::ClusterConfig;
-use cluster_config::restored::{BackupSource, Survey, SurveyRequest};
+use cluster_config::restored::{BackupSource, BackupSurvey, SurveyRequest};
 use serde::Serialize;
 
-use super::access::{GivenKey, KeyOption, PlaceOptions};
-use super::replay::ask_program;
+use super::access::{ArchiveKey, KeyOption, LocationOptions};
+use super::replay::run_node_binary;
+use crate::bootstrap::{ClusterDraft, NodeLocations, PlannedCluster, RecoveryKey};
 use crate::command::mailbox::deleted::counted;
 use crate::command::{Global, init, moment, note};
-use crate::exit::FOUND;
-use crate::found::{Draft, Founding, Places, RecoveryKey};
+use crate::exit::NEEDS_ATTENTION;
 use crate::output;
 
-const HEADING: &str = "Options for a whole cluster";
+const HELP_HEADING: &str = "Options for a whole cluster";
 
-/// What only a whole cluster takes.
+/// Options that apply only to restoring a whole cluster.
 #[derive(clap::Args)]
 #[group(skip)]
 pub(super) struct Options {
-    /// Found the cluster of the cluster file with all that the backup has, in place of holdfast init
-    #[arg(long, help_heading = HEADING)]
+    /// Create the cluster of the cluster file from the backup, instead of holdfast init
+    #[arg(long, help_heading = HELP_HEADING)]
     pub(super) cluster: bool,
-    /// A node on this machine, repeated for several; the files of all others go to --bundles. Without it, all are here
-    #[arg(long, value_name = "NAME", conflicts_with_all = ["account", "all_accounts"], help_heading = HEADING)]
+    /// A node on this machine (repeatable); the files of all other nodes go to --bundles. By default all nodes are local
+    #[arg(long, value_name = "NAME", conflicts_with_all = ["account", "all_accounts"], help_heading = HELP_HEADING)]
     node: Vec<String>,
-    /// Where the files of nodes on other machines go, to be carried there [default: bundles, beside the cluster file]
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["account", "all_accounts"], help_heading = HEADING)]
+    /// Where to write the files to copy to nodes on other machines [default: bundles, beside the cluster file]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["account", "all_accounts"], help_heading = HELP_HEADING)]
     bundles: Option<PathBuf>,
 }
 
-/// A backup, and which of its states is wanted.
-pub(in crate::command) struct Wanted<'a> {
+/// A backup, and the point in time to restore.
+pub(in crate::command) struct RestoreSource<'a> {
     pub(in crate::command) place: &'a Address,
-    pub(in crate::command) access: &'a PlaceOptions,
+    pub(in crate::command) access: &'a LocationOptions,
     pub(in crate::command) key: &'a KeyOption,
-    /// Milliseconds since 1970; `None` for the last state.
+    /// The restore point in milliseconds since the Unix epoch; `None` for the latest state.
     pub(in crate::command) at: Option<u64>,
     pub(in crate::command) accepts_gap: bool,
 }
 
-/// A cluster that is ready to be founded.
-pub(in crate::command) struct Prepared {
-    pub(in crate::command) founding: Founding,
-    /// Whether its recovery key is a new one.
+/// A cluster that is ready to be bootstrapped.
+pub(in crate::command) struct PreparedRestore {
+    pub(in crate::command) founding: PlannedCluster,
+    /// Whether the cluster's recovery key is newly generated.
     pub(in crate::command) is_key_new: bool,
     summary: Summary,
 }
 
-/// The backup has lost something, and the administrator has not accepted that.
+/// The backup is incomplete, and `--accept-gap` was not given.
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "nothing was founded, since the backup is incomplete: holdfast backup check names the files, and --accept-gap restores the rest"
+    "no cluster was created, since the backup is incomplete: holdfast backup check names the files, and --accept-gap restores the rest"
 )]
-struct Incomplete(Summary);
+struct IncompleteBackup(Summary);
 
-/// What a cluster is restored to, as JSON.
+/// The JSON summary of a cluster restore.
 #[derive(Clone, Debug, Serialize)]
 pub(in crate::command) struct Summary {
     former_cluster: String,
@@ -76,7 +76,7 @@ pub(in crate::command) struct Summary {
 #[derive(Clone, Debug, Serialize)]
 struct GroupRow {
     group: u32,
-    /// Log time of its last entry, in milliseconds since 1970.
+    /// The timestamp of the group's last log entry, in milliseconds since the Unix epoch.
     time_ms: u64,
     is_in_gap: bool,
     ends_early: bool,
@@ -84,125 +84,131 @@ struct GroupRow {
     unreadable: Vec<String>,
 }
 
-pub(super) fn run(global: &Global, wanted: &Wanted<'_>, options: &Options, is_dry: bool) -> anyhow::Result<ExitCode> {
+pub(super) fn run(
+    global: &Global,
+    source: &RestoreSource<'_>,
+    options: &Options,
+    is_dry_run: bool,
+) -> anyhow::Result<ExitCode> {
     let config = global.cluster()?;
     config.check_certificate(SystemTime::now())?;
     let bundles = init::bundles_dir(&config, options.bundles.as_deref())?;
-    let places = Places {
-        here: &options.node,
+    let locations = NodeLocations {
+        local_nodes: &options.node,
         bundles: &bundles,
     };
-    let Prepared {
-        founding,
+    let PreparedRestore {
+        founding: planned_cluster,
         is_key_new,
         summary,
-    } = match wanted.prepare(global, &config, places) {
+    } = match source.prepare(global, &config, locations) {
         Ok(prepared) => prepared,
         Err(error) => {
-            let incomplete = error.downcast::<Incomplete>()?;
+            let incomplete = error.downcast::<IncompleteBackup>()?;
             note(&incomplete.to_string());
             if global.json {
                 output::json(&incomplete.0)?;
             }
-            return Ok(FOUND.into());
+            return Ok(NEEDS_ATTENTION.into());
         }
     };
     let status = match summary.losses().next() {
         None => ExitCode::SUCCESS,
-        Some(_) => FOUND.into(),
+        Some(_) => NEEDS_ATTENTION.into(),
     };
-    if is_dry {
-        return global.done("nothing was founded", &summary).map(|()| status);
+    if is_dry_run {
+        return global.report_done("no cluster was created", &summary).map(|()| status);
     }
-    init::complete(global, &config, (founding, Some(summary)), is_key_new)?;
+    init::complete(global, &config, (planned_cluster, Some(summary)), is_key_new)?;
     if !(global.json || global.quiet) {
         output::line(
             "--init-shelves reads the backup, so each machine has to reach it. Once the nodes run:\n  \
              mail for other sites is held, and may have left before: holdfast queue list --reason restored\n  \
-             there is no backup until you choose a new place: holdfast backup run --to PLACE",
+             there is no backup until you choose a new location: holdfast backup run --to PLACE",
         )?;
     }
     Ok(status)
 }
 
-impl Wanted<'_> {
-    /// Reads the backup, decides everything about the new cluster, and says what it gets. Writes nothing.
+impl RestoreSource<'_> {
+    /// Reads the backup, plans the new cluster, and prints what will be restored. Writes no files.
     pub(in crate::command) fn prepare(
         &self,
         global: &Global,
         config: &ClusterConfig,
-        places: Places<'_>,
-    ) -> anyhow::Result<Prepared> {
+        locations: NodeLocations<'_>,
+    ) -> anyhow::Result<PreparedRestore> {
         self.at.map_or(Ok(()), moment::ensure_past)?;
         let credential = self.access.credential(self.place)?;
         let archive = global.block_on(self.access.open(self.place))??;
         let label = archive.label();
         ensure!(
             config.id != Some(label.cluster),
-            "the cluster file has the id of the former cluster: take that line out, since the restored cluster needs a new id"
+            "the cluster file has the id of the former cluster: remove that line, since the restored cluster needs a new id"
         );
-        let given = self.key.given()?;
+        let archive_key = self.key.read_explicit()?;
         let source = BackupSource {
             place: self.place.to_string(),
             credential: STANDARD.encode(credential.to_bytes()),
-            key: given.open(label)?.to_string(),
+            key: archive_key.open(label)?.to_string(),
         };
-        let (former_authority, recovery_key) = match given {
-            GivenKey::Recovery(key) => (Some(key.open(label.cluster, &label.sealed_authority_key)?), key),
-            GivenKey::Backup(_) => (None, RecoveryKey::make()?),
+        let (former_authority, recovery_key) = match archive_key {
+            ArchiveKey::Recovery(key) => (Some(key.open(label.cluster, &label.sealed_authority_key)?), key),
+            ArchiveKey::Backup(_) => (None, RecoveryKey::generate()?),
         };
         let is_key_new = former_authority.is_none();
-        let draft = Draft::new(config, places, recovery_key, SystemTime::now());
-        let draft = draft.context("the cluster was not founded")?;
-        // What is in the way is named before the long part.
-        draft.empty(None).context("the cluster was not founded")?;
+        let draft = ClusterDraft::new(config, locations, recovery_key, SystemTime::now());
+        let draft = draft.context("the cluster was not created")?;
+        // Report conflicting files before the slow scan of the backup.
+        draft.plan_empty(None).context("the cluster was not created")?;
         let request = SurveyRequest {
             source,
             moment_ms: self.at,
             former_authority,
-            heir: draft.heir(),
+            heir: draft.new_cluster_keys(),
         };
         let survey = survey(global, &request)?;
-        let summary = Summary::of(&survey);
+        let summary = Summary::from_survey(&survey);
         if let Some(row) = summary
             .groups
             .iter()
             .find(|row| row.is_in_gap && !row.ends_early && !self.accepts_gap)
         {
             bail!(
-                "the backup of group {} has a gap after {}: choose another moment with --at, or take the last state before the \
+                "the backup of group {} has a gap after {}: choose another restore point with --at, or take the last state before the \
                  gap with --accept-gap",
                 row.group,
                 output::time(row.time_ms)
             );
         }
         summary.losses().for_each(|line| note(&output::escaped(&line)));
-        // Another copy of the archive may have what this one has lost. None has what the former cluster had lost.
+        // Another copy of the archive may have what this copy has lost. No copy has data that the former cluster had already
+        // lost.
         if !self.accepts_gap && survey.losses.iter().any(|loss| loss.ends_early || loss.has_lost_files) {
-            return Err(Incomplete(summary).into());
+            return Err(IncompleteBackup(summary).into());
         }
         if !(global.json || global.quiet) {
             summary.show(config, is_key_new)?;
         }
-        let founding = draft.restored(survey, &request.source);
-        Ok(Prepared {
-            founding: founding.context("the cluster was not founded")?,
+        let planned_cluster = draft.plan_restored(survey, &request.source);
+        Ok(PreparedRestore {
+            founding: planned_cluster.context("the cluster was not created")?,
             is_key_new,
             summary,
         })
     }
 }
 
-/// Has the node's program read the backup.
-fn survey(global: &Global, request: &SurveyRequest) -> anyhow::Result<Survey> {
+/// Runs the node binary to read the backup.
+fn survey(global: &Global, request: &SurveyRequest) -> anyhow::Result<BackupSurvey> {
     let progress = global.progress();
     progress.reveal();
-    progress.say("reading the backup");
-    ask_program("--survey-backup", request).context("the cluster was not founded")
+    progress.set_message("reading the backup");
+    run_node_binary("--survey-backup", request).context("the cluster was not created")
 }
 
 impl Summary {
-    fn of(Survey { restored, losses, .. }: &Survey) -> Self {
+    fn from_survey(BackupSurvey { restored, losses, .. }: &BackupSurvey) -> Self {
         let groups = restored.groups.iter().zip(losses).map(|(group, loss)| GroupRow {
             group: group.id.0,
             time_ms: group.time_ms,
@@ -218,18 +224,18 @@ impl Summary {
         }
     }
 
-    /// What the backup lacks, a sentence each.
+    /// Describes what the backup lacks, one sentence per loss.
     fn losses(&self) -> impl Iterator<Item = String> {
         self.groups.iter().flat_map(|row| {
             let (group, time) = (row.group, output::time(row.time_ms));
-            let log = format!("the log of group {group} ends early: its changes after {time} UTC are lost");
-            let bodies = format!(
+            let log_loss = format!("the log of group {group} ends early: its changes after {time} UTC are lost");
+            let body_loss = format!(
                 "group {group} lacks {} of message bodies",
                 counted(row.missing_pieces, "piece")
             );
             let lines = [
-                row.ends_early.then_some(log),
-                (row.missing_pieces > 0).then_some(bodies),
+                row.ends_early.then_some(log_loss),
+                (row.missing_pieces > 0).then_some(body_loss),
             ];
             lines.into_iter().flatten().chain(row.unreadable.iter().cloned())
         })
@@ -251,7 +257,7 @@ impl Summary {
         lines.push(match is_key_new {
             false => "the recovery key stays the same".to_owned(),
             true => {
-                "without the recovery key, DKIM keys and ordered certificates are made anew: see holdfast dkim show"
+                "without the recovery key, DKIM keys and ordered certificates are replaced by new ones: see holdfast dkim show"
                     .to_owned()
             }
         });

@@ -1,44 +1,44 @@
-//! `holdfast backup restore`: has a node bring mail back from an archive, and follows its job.
+//! `holdfast backup restore`: starts a restore job on a node, and follows its progress.
 
 use std::process::ExitCode;
 
 use anyhow::{Context, anyhow, bail, ensure};
-use archive::place::Address;
-use archive::{KeyId, Label};
+use backup_archive::destination::Address;
+use backup_archive::{KeyId, Label};
 use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
 use cluster_config::NodeConfig;
 use cluster_config::admin::{
-    GetLabel, GetRestore, Password, RestoreOrder, RestoreReport, RestoredAccount, RestoredFolder, StartRestore,
+    GetLabel, GetRestore, Password, RestoreReport, RestoreSpec, RestoredAccount, RestoredFolder, StartRestore,
 };
 use cluster_config::limits::{RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX};
 use mail_model::ClusterId;
 use serde_json::json;
 use tokio::time::{Instant, sleep};
 
-use super::access::{KeyOption, PlaceOptions};
-use super::rebuild::{self, Wanted};
+use super::access::{KeyOption, LocationOptions};
+use super::rebuild::{self, RestoreSource};
 use crate::admin_client::{AdminClient, CallError};
-use crate::command::mailbox::deleted::{counted, some_text, still_there};
+use crate::command::mailbox::deleted::{counted, describe_existing_copies, non_empty_text};
 use crate::command::{Global, block_on, moment, note};
-use crate::exit::{FOUND, UNCERTAIN};
-use crate::limits::{RESTORE_ASKED_EVERY, RESTORE_SILENT_FOR};
+use crate::exit::{NEEDS_ATTENTION, UNCERTAIN};
+use crate::limits::{RESTORE_POLL_INTERVAL, RESTORE_REPLY_TIMEOUT};
 use crate::output::{self, Cell, Rows};
 use crate::progress::Progress;
 
-/// Bring mail or the whole cluster back from an archive, as it was at any moment
+/// Restore mail or the whole cluster from an archive, to any point in time
 #[derive(Args)]
 #[command(
     group(ArgGroup::new("what").args(["account", "all_accounts", "cluster"]).required(true)),
     mut_arg("cluster", |cluster| cluster.conflicts_with_all(["folder", "from", "subject", "to", "show", "keep_days", "in_place", "copies", "over_quota"])),
     after_help = "\
-The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which no quota counts and which goes by itself. Mail programs \
-find it only by its name, unless you give --show. With --in-place, what the account no longer has comes back into its own folders.
+The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which does not count towards the quota and expires automatically. Mail clients \
+find it only by its name, unless you give --show. With --in-place, missing mail is restored into its original folders.
 A restore is refused, or stops, before a shelf gets so full that deleted mail is dropped early. --dry-run shows what it needs.
 A node reads the archive, so a directory has to be on one of them. That node gets the backup key, and keeps it in memory only.
-The same command again, with the exact --at that it has shown, doubles nothing and finishes one that was interrupted.
-With --cluster it founds a new cluster, and asks for the recovery key unless --key names a file. It reads the whole state \
-first, and ends with 3 if bodies are missing or the log of a group ends early. If the archive has lost them, it founds only with --accept-gap.
+Repeating the command with the exact --at that it printed resumes an interrupted restore without duplicates.
+With --cluster it creates a new cluster, and asks for the recovery key unless --key names a file. It reads the whole state \
+first, and exits with 3 if bodies are missing or the log of a group ends early. If the archive has lost them, it proceeds only with --accept-gap.
 
 Examples:
   holdfast backup restore /mnt/backup --account ann@example.org --folder Projects --at yesterday --show
@@ -49,50 +49,50 @@ Examples:
 Exit status: 0 done; 1 nothing was done; 3 done in part, or the backup lacks messages; 5 the outcome is unknown"
 )]
 pub(in crate::command) struct Restore {
-    /// Where the archive is
+    /// The location of the archive
     place: Address,
-    /// An address that the account had then, or has now; may be given several times
-    #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
+    /// A former or current address of the account; repeatable
+    #[arg(long, value_name = "ADDRESS", value_parser = non_empty_text)]
     account: Vec<String>,
-    /// All accounts that there were
+    /// All accounts that existed at that time
     #[arg(long, conflicts_with_all = ["to", "folder"])]
     all_accounts: bool,
-    /// The moment: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
+    /// The point in time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     at: Option<u64>,
-    /// If the moment lies in a gap of the archive or past its end, take the last state before that. With --cluster, also go on
-    /// without messages that the archive has lost
+    /// If the time falls in a gap of the archive or after its end, use the last state before that time. With --cluster, also
+    /// continue without messages that the archive has lost
     #[arg(long)]
     accept_gap: bool,
-    /// Only this folder and those below it, by the name that it had then; may be given several times
-    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    /// Only this folder and its subfolders, by its name at that time; repeatable
+    #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     folder: Vec<String>,
-    /// Only mail with this text in the name or address of its sender, in any case
-    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
+    /// Only mail with this text in the name or address of its sender, ignoring case
+    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = non_empty_text)]
     from: Option<String>,
-    /// Only mail with this text in its subject, in any case
-    #[arg(long, value_name = "TEXT", value_parser = some_text)]
+    /// Only mail with this text in its subject, ignoring case
+    #[arg(long, value_name = "TEXT", value_parser = non_empty_text)]
     subject: Option<String>,
-    /// Give the mail to this account
-    #[arg(long, value_name = "ADDRESS", value_parser = some_text)]
+    /// Restore the mail into this account
+    #[arg(long, value_name = "ADDRESS", value_parser = non_empty_text)]
     to: Option<String>,
-    /// Subscribe the restored folders, and let mail programs list them
+    /// Subscribe the restored folders, and let mail clients list them
     #[arg(long)]
     show: bool,
-    /// For how many days the restored folders stay
+    /// Days until the restored folders expire
     #[arg(long, value_name = "DAYS", default_value_t = RESTORED_DAYS_DEFAULT,
           value_parser = RangedU64ValueParser::<u32>::new().range(1..=u64::from(RESTORED_DAYS_MAX)))]
     keep_days: u32,
-    /// Put what the account no longer has into its own folders
+    /// Restore missing mail into its original folders
     #[arg(long, conflicts_with_all = ["show", "keep_days"])]
     in_place: bool,
-    /// In place: also messages that have moved to another folder, such as Trash
+    /// With --in-place: also restore messages that were moved to another folder, such as Trash
     #[arg(long, requires = "in_place")]
     copies: bool,
-    /// In place: also if that takes the account over its quota; it then takes no new mail until it has room
+    /// With --in-place: restore even beyond the quota; the account then refuses new mail until it is below its quota
     #[arg(long, requires = "in_place")]
     over_quota: bool,
-    /// Show what would come back, and change nothing
+    /// Show what would be restored, and change nothing
     #[arg(long)]
     dry_run: bool,
     #[command(flatten)]
@@ -100,12 +100,12 @@ pub(in crate::command) struct Restore {
     #[command(flatten)]
     whole: rebuild::Options,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 impl Restore {
-    fn order(&self) -> RestoreOrder {
-        RestoreOrder {
+    fn to_request(&self) -> RestoreSpec {
+        RestoreSpec {
             accounts: (!self.all_accounts).then(|| self.account.clone()),
             folders: self.folder.clone(),
             from: self.from.clone(),
@@ -122,10 +122,10 @@ impl Restore {
         }
     }
 
-    /// Without options, a node uses what it has for the place.
-    fn archive(&self) -> anyhow::Result<GetLabel> {
+    /// Builds the request that names the archive. Without location options, the node uses its own credential for the location.
+    fn label_request(&self) -> anyhow::Result<GetLabel> {
         let credential = match self.options.credential(&self.place) {
-            Err(_) if !self.options.is_given() => None,
+            Err(_) if !self.options.is_specified() => None,
             credential => Some(serde_json::to_string(&credential?)?),
         };
         Ok(GetLabel {
@@ -137,67 +137,73 @@ impl Restore {
 
 pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode> {
     if restore.whole.cluster {
-        let wanted = Wanted {
+        let source = RestoreSource {
             place: &restore.place,
             access: &restore.options,
             key: &restore.key,
             at: restore.at,
             accepts_gap: restore.accept_gap,
         };
-        return rebuild::run(global, &wanted, &restore.whole, restore.dry_run);
+        return rebuild::run(global, &source, &restore.whole, restore.dry_run);
     }
     restore.at.map_or(Ok(()), moment::ensure_past)?;
-    let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.archive()?);
-    let (node, label) = global.block_on(reach(&client, &archive))??;
+    let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.label_request()?);
+    let (node, label) = global.block_on(find_node_for_archive(&client, &archive))??;
     let call = StartRestore {
         archive,
         key_password: Password(restore.key.key(global, &label)?.to_string()),
-        order: restore.order(),
+        order: restore.to_request(),
     };
     if let Some(at_ms) = restore.at.filter(|_| !global.quiet) {
-        note(&format!("that is --at {}", moment::exactly(at_ms)));
+        note(&format!("the exact time is --at {}", moment::format_exact(at_ms)));
     }
-    let (progress, mut all) = (global.progress(), RestoreReport::default());
-    let followed = block_on(&progress, async {
+    let (progress, mut report) = (global.progress(), RestoreReport::default());
+    let follow_result = block_on(&progress, async {
         let job = client.call(node, &call).await?;
-        anyhow::Ok(follow((&client, node), job, &progress, &mut all).await)
+        anyhow::Ok(follow((&client, node), job, &progress, &mut report).await)
     })??;
     drop(progress);
-    let is_lost = followed.is_err();
-    all.trouble = followed.err().map(|error| error.to_string()).or(all.trouble);
+    let is_outcome_unknown = follow_result.is_err();
+    report.trouble = follow_result.err().map(|error| error.to_string()).or(report.trouble);
 
-    let troubles = all.accounts.iter().filter_map(|account| {
+    let problems = report.accounts.iter().filter_map(|account| {
         let text = account.trouble.as_ref()?;
         Some(output::escaped(&format!("{}: {text}", account.address)))
     });
-    let troubles: Vec<_> = troubles.chain(all.trouble.as_deref().map(output::escaped)).collect();
-    let has_done = |account: &RestoredAccount| account.has_changed || account.trouble.is_none();
-    if !is_lost && !all.accounts.iter().any(has_done) {
-        ensure!(troubles.is_empty(), troubles.join("\n"));
+    let problems: Vec<_> = problems.chain(report.trouble.as_deref().map(output::escaped)).collect();
+    let was_processed = |account: &RestoredAccount| account.has_changed || account.trouble.is_none();
+    if !is_outcome_unknown && !report.accounts.iter().any(was_processed) {
+        ensure!(problems.is_empty(), problems.join("\n"));
         bail!("there was no account at that time");
     }
-    if troubles.is_empty() && all.accounts.iter().all(|account| account.folders.is_empty()) {
+    if problems.is_empty() && report.accounts.iter().all(|account| account.folders.is_empty()) {
         bail!("no message of that time matches, and nothing changed");
     }
-    show(global, restore, &all)?;
-    troubles.iter().for_each(|text| note(text));
-    if !troubles.is_empty() {
-        note(&format!("that is only a part: {} does the rest", again(restore, &all)));
+    show(global, restore, &report)?;
+    problems.iter().for_each(|text| note(text));
+    if !problems.is_empty() {
+        note(&format!(
+            "the restore is incomplete: {} restores the rest",
+            retry_command(restore, &report)
+        ));
     }
-    let has_all = |account: &RestoredAccount| account.lacking == 0 && account.metadata_left_out == 0;
-    let is_whole = troubles.is_empty() && all.accounts.iter().all(has_all);
-    Ok(match (is_lost, is_whole) {
+    let is_fully_restored = |account: &RestoredAccount| account.lacking == 0 && account.metadata_left_out == 0;
+    let is_complete = problems.is_empty() && report.accounts.iter().all(is_fully_restored);
+    Ok(match (is_outcome_unknown, is_complete) {
         (true, _) => UNCERTAIN.into(),
-        (false, false) => FOUND.into(),
+        (false, false) => NEEDS_ATTENTION.into(),
         (false, true) => ExitCode::SUCCESS,
     })
 }
 
-/// The first node that reaches the archive, and the label that it has found.
-async fn reach<'c>(client: &'c AdminClient, archive: &GetLabel) -> anyhow::Result<(&'c NodeConfig, Label)> {
+/// Returns the first node that can reach the archive, and the archive's label.
+async fn find_node_for_archive<'c>(
+    client: &'c AdminClient,
+    archive: &GetLabel,
+) -> anyhow::Result<(&'c NodeConfig, Label)> {
     let mut errors = Vec::new();
     for node in &client.config().nodes {
-        match client.in_turn([node], archive).await {
+        match client.call_in_order([node], archive).await {
             Ok(row) => {
                 let label = Label {
                     cluster: ClusterId(row.cluster),
@@ -207,81 +213,94 @@ async fn reach<'c>(client: &'c AdminClient, archive: &GetLabel) -> anyhow::Resul
                 };
                 return Ok((node, label));
             }
-            Err(CallError::Nobody(more)) => errors.extend(more),
+            Err(CallError::AllNodesFailed(node_errors)) => errors.extend(node_errors),
             Err(error) => return Err(error.into()),
         }
     }
-    Err(CallError::Nobody(errors).into())
+    Err(CallError::AllNodesFailed(errors).into())
 }
 
-/// Collects the reports of a job in `all`, until it is over.
+/// Accumulates the reports of a job in `combined` until the job ends.
 async fn follow(
     (client, node): (&AdminClient, &NodeConfig),
     job: u64,
     progress: &Progress,
-    all: &mut RestoreReport,
+    combined: &mut RestoreReport,
 ) -> anyhow::Result<()> {
-    let mut heard = Instant::now();
-    while !all.is_over {
-        sleep(RESTORE_ASKED_EVERY).await;
-        let known = all.accounts.len();
-        match client.call(node, &GetRestore { job, known }).await {
+    let mut last_reply_at = Instant::now();
+    while !combined.is_over {
+        sleep(RESTORE_POLL_INTERVAL).await;
+        let received_accounts = combined.accounts.len();
+        match client
+            .call(
+                node,
+                &GetRestore {
+                    job,
+                    known: received_accounts,
+                },
+            )
+            .await
+        {
             Ok(report) => {
-                progress.say(output::escaped(&report.doing));
-                all.accounts.extend(report.accounts);
-                (all.is_over, all.trouble, heard) = (report.is_over, report.trouble, Instant::now());
+                progress.set_message(output::escaped(&report.doing));
+                combined.accounts.extend(report.accounts);
+                (combined.is_over, combined.trouble, last_reply_at) = (report.is_over, report.trouble, Instant::now());
             }
-            Err(error) if matches!(error, CallError::Failed { .. }) || heard.elapsed() > RESTORE_SILENT_FOR => {
-                return Err(anyhow!("more may have come back than is shown: {error}"));
+            Err(error)
+                if matches!(error, CallError::Failed { .. }) || last_reply_at.elapsed() > RESTORE_REPLY_TIMEOUT =>
+            {
+                return Err(anyhow!("more may have been restored than is shown: {error}"));
             }
-            Err(_) => progress.say(format!("waiting for node {}", node.name)),
+            Err(_) => progress.set_message(format!("waiting for node {}", node.name)),
         }
     }
     Ok(())
 }
 
-/// How to ask for the same state again. Otherwise `2h` and the latest state would mean a later one.
-fn again(restore: &Restore, all: &RestoreReport) -> String {
-    let states = all.accounts.iter().filter_map(|account| account.state_ms);
-    let at = restore.at.or(states.max()).map(moment::exactly);
+/// Describes how to request the same state again. A relative time such as `2h`, or no time, would select a later state.
+fn retry_command(restore: &Restore, report: &RestoreReport) -> String {
+    let states = report.accounts.iter().filter_map(|account| account.state_ms);
+    let at = restore.at.or(states.max()).map(moment::format_exact);
     format!("the same command with --at {}", at.as_deref().unwrap_or("TIME"))
 }
 
-fn sum(folders: &[&RestoredFolder], of: fn(&RestoredFolder) -> u64) -> u64 {
-    folders.iter().map(|folder| of(folder)).sum()
+fn sum(folders: &[&RestoredFolder], field: fn(&RestoredFolder) -> u64) -> u64 {
+    folders.iter().map(|folder| field(folder)).sum()
 }
 
-fn show(global: &Global, restore: &Restore, all: &RestoreReport) -> anyhow::Result<()> {
+fn show(global: &Global, restore: &Restore, report: &RestoreReport) -> anyhow::Result<()> {
     if global.json {
-        let folders: Vec<_> = all.accounts.iter().flat_map(|account| &account.folders).collect();
+        let folders: Vec<_> = report.accounts.iter().flat_map(|account| &account.folders).collect();
         return output::json(&json!({
             "dry_run": restore.dry_run,
             "messages": sum(&folders, |folder| folder.messages),
             "bytes": sum(&folders, |folder| folder.bytes),
             "present": sum(&folders, |folder| folder.present),
             "folders": folders,
-            "accounts": all.accounts,
-            "trouble": all.trouble,
+            "accounts": report.accounts,
+            "trouble": report.trouble,
         }));
     }
-    if let ([account], false) = (&all.accounts[..], global.quiet && !restore.dry_run) {
+    if let ([account], false) = (&report.accounts[..], global.quiet && !restore.dry_run) {
         output::rows(&Rows {
             kind: Some("folder"),
             header: &["FOLDER", "INTO", "MESSAGES", "SIZE", "THERE ALREADY"],
             rows: &account.folders.iter().map(cells).collect::<Vec<_>>(),
-            none: "no folder was restored",
+            empty_text: "no folder was restored",
         })?;
     }
-    for account in all.accounts.iter().filter(|account| !account.folders.is_empty()) {
-        tell(global, restore, account).context("write the result")?;
+    for account in report.accounts.iter().filter(|account| !account.folders.is_empty()) {
+        print_account_summary(global, restore, account).context("write the result")?;
     }
     if !restore.in_place && !restore.dry_run && !global.quiet {
         let days = counted(restore.keep_days.into(), "day");
-        note(&format!("the restored folders go in {days}; renaming one keeps it"));
+        note(&format!(
+            "the restored folders expire in {days}; rename a folder to keep it"
+        ));
         if !restore.show {
-            let again = again(restore, all);
+            let command = retry_command(restore, report);
             note(&format!(
-                "mail programs find them only by name: {again} --show lists and subscribes them"
+                "mail clients find them only by name: {command} --show lists and subscribes them"
             ));
         }
     }
@@ -299,10 +318,10 @@ fn cells(folder: &RestoredFolder) -> Vec<Cell> {
     fields.map(Cell::from).into()
 }
 
-fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::io::Result<()> {
+fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::io::Result<()> {
     let folders: Vec<_> = account.folders.iter().collect();
-    let top = folders.first().filter(|_| !restore.in_place);
-    let top = top.and_then(|folder| folder.into.split('/').next());
+    let top_folder = folders.first().filter(|_| !restore.in_place);
+    let top_folder = top_folder.and_then(|folder| folder.into.split('/').next());
     if !global.quiet || restore.dry_run {
         output::line(&output::escaped(&format!(
             "{} {} {} ({}) back {}, from the state of {} UTC",
@@ -310,7 +329,7 @@ fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::i
             if restore.dry_run { "would get" } else { "has" },
             counted(sum(&folders, |folder| folder.messages), "message"),
             output::bytes(sum(&folders, |folder| folder.bytes)),
-            top.map_or_else(|| "in place".to_owned(), |top| format!("in '{top}'")),
+            top_folder.map_or_else(|| "in place".to_owned(), |top_folder| format!("in '{top_folder}'")),
             output::time(account.state_ms.unwrap_or_default())
         )))?;
     }
@@ -318,9 +337,13 @@ fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::i
         output::line(&format!("metadata entries: {}", account.metadata_entries))?;
     }
     if let Some(needed) = account.needed_bytes.filter(|_| restore.dry_run).map(output::bytes) {
-        let room = account.room_bytes.map(output::bytes);
-        let room = room.map_or_else(String::new, |room| format!(", and the fullest has room for {room}"));
-        output::line(&format!("that needs up to {needed} on each shelf of its group{room}"))?;
+        let free_space = account.room_bytes.map(output::bytes);
+        let free_space = free_space.map_or_else(String::new, |free_space| {
+            format!(", and the fullest shelf has room for {free_space}")
+        });
+        output::line(&format!(
+            "that needs up to {needed} on each shelf of its group{free_space}"
+        ))?;
     }
     if account.metadata_left_out > 0 {
         let (address, count) = (&account.address, account.metadata_left_out);
@@ -328,7 +351,7 @@ fn tell(global: &Global, restore: &Restore, account: &RestoredAccount) -> std::i
             "{address} has no room for {count} of its metadata entries: select fewer folders, or remove entries"
         )));
     }
-    if let Some(folders) = still_there(&account.still_there) {
+    if let Some(folders) = describe_existing_copies(&account.still_there) {
         note(&format!("left out without --copies, since they have moved: {folders}"));
     }
     for message in &account.lacking_first {

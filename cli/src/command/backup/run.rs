@@ -1,36 +1,36 @@
-//! `holdfast backup run`: has the nodes write a base of every group, and waits for them.
+//! `holdfast backup run`: asks the nodes to write a base snapshot of every group, and waits for the snapshots.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, bail, ensure};
-use archive::place::Address;
+use backup_archive::destination::Address;
 use clap::Args;
 use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup, RunBackup, group_list};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
-use super::access::PlaceOptions;
+use super::access::LocationOptions;
 use super::set_up::set_up;
-use super::status::gather;
+use super::status::collect_reports;
 use crate::admin_client::AdminClient;
 use crate::command::config::counted;
 use crate::command::mailbox::deleted;
 use crate::command::{Global, block_on, note};
-use crate::exit::FOUND;
-use crate::limits::{BACKUP_ERROR_AWAITED, BACKUP_LOOK_EVERY, BACKUP_SILENCE_AWAITED};
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::{BACKUP_ERROR_TIMEOUT, BACKUP_POLL_INTERVAL, BACKUP_STALL_TIMEOUT};
 use crate::output;
 use crate::progress::Progress;
 
-/// Write a backup now; with --to, set up where the cluster writes from now on
+/// Write a backup now; with --to, also set the location of future backups
 ///
-/// The nodes write it, while they serve mail. Only what has changed is added. They read a seventh of what the archive already
-/// has, and write again what is damaged. From the first run on they also archive every change, and
-/// run by themselves as holdfast backup schedule says. Interrupting this command stops nothing.
+/// The nodes write the backup while they serve mail, and add only what has changed. They read back a seventh of the existing
+/// archive and rewrite what is damaged. After the first run they also archive every change, and run automatically according to
+/// holdfast backup schedule. Interrupting this command does not stop the backup.
 #[derive(Args)]
-#[command(mut_group("PlaceOptions", |group| group.requires("to")), after_help = "\
-A directory has to be the same shared one on all nodes. Naming the present place again renews its credential.
+#[command(mut_group("LocationOptions", |group| group.requires("to")), after_help = "\
+A directory has to be the same shared one on all nodes. Giving the current location again updates its credential.
 
 Examples:
   holdfast backup run --to /mnt/backup/mail
@@ -40,20 +40,20 @@ Examples:
 Exit status: 0 the backup is complete; 1 it has not begun; 3 it lacks message bodies, or it is not finished and the \
 cluster keeps trying.")]
 pub(in crate::command) struct Run {
-    /// An empty place, or one with an archive of this cluster [default: where the cluster writes to]
+    /// An empty location, or one with an archive of this cluster [default: the current location]
     #[arg(long, value_name = "PLACE")]
     to: Option<Address>,
-    /// The file of the backup key; it is made if it is not there [default: backup.key beside the administrator's certificate]
+    /// The backup key file; created if missing [default: backup.key beside the administrator's certificate]
     #[arg(long, value_name = "FILE", requires = "to")]
     key: Option<PathBuf>,
     /// Return as soon as the run has begun
     #[arg(long)]
     no_wait: bool,
-    /// Do not ask before another place is given up; without a terminal nothing is asked anyway
+    /// Do not ask for confirmation before replacing the current location; implied without a terminal
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
-    options: PlaceOptions,
+    options: LocationOptions,
 }
 
 #[derive(Default, Serialize)]
@@ -62,9 +62,9 @@ struct Outcome {
     run_ms: u64,
     is_complete: bool,
     groups: usize,
-    /// The groups that have no verified base of this run yet.
+    /// The groups that have no verified base snapshot from this run yet.
     lacking: Vec<u32>,
-    /// The groups whose base lacks bodies.
+    /// The groups whose base snapshot lacks message bodies.
     missing: Vec<MissingRow>,
     added_bytes: u64,
     errors: BTreeSet<String>,
@@ -78,83 +78,92 @@ struct MissingRow {
 
 pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    let before = global.block_on(client.anywhere(&GetBackup {}))??;
-    let (place, run_ms) = match &run.to {
+    let previous = global.block_on(client.call_any(&GetBackup {}))??;
+    let (destination, run_ms) = match &run.to {
         Some(to) => {
-            let place = (to, run.options.credential(to)?);
-            let run_ms = set_up(global, &client, place, run.key.as_deref(), (before.place, run.yes))?;
+            let destination = (to, run.options.credential(to)?);
+            let run_ms = set_up(
+                global,
+                &client,
+                destination,
+                run.key.as_deref(),
+                (previous.place, run.yes),
+            )?;
             (to.to_string(), run_ms)
         }
         None => {
-            let run_ms = global.block_on(client.anywhere(&RunBackup {}))??;
-            (before.place.unwrap_or_default(), run_ms)
+            let run_ms = global.block_on(client.call_any(&RunBackup {}))??;
+            (previous.place.unwrap_or_default(), run_ms)
         }
     };
     let mut outcome = Outcome {
-        place,
+        place: destination,
         run_ms,
         ..Outcome::default()
     };
-    let place = output::escaped(&outcome.place);
+    let destination = output::escaped(&outcome.place);
     if run.no_wait {
-        let text = format!("the backup to {place} has begun: holdfast backup status says how far it is");
-        return global.done(&text, &outcome).map(|()| ExitCode::SUCCESS);
+        let text = format!("the backup to {destination} has begun: holdfast backup status shows its progress");
+        return global.report_done(&text, &outcome).map(|()| ExitCode::SUCCESS);
     }
     let progress = global.progress();
-    let waited = block_on(&progress, wait(&client, &progress, &mut outcome))?;
+    let wait_result = block_on(&progress, wait(&client, &progress, &mut outcome))?;
     drop(progress);
-    if let Err(error) = waited {
+    if let Err(error) = wait_result {
         note(&output::escaped(&format!("the backup is not complete: {error:#}")));
         if global.json {
             output::json(&outcome)?;
         }
-        return Ok(FOUND.into());
+        return Ok(NEEDS_ATTENTION.into());
     }
     let (groups, bytes) = (
         counted(outcome.groups, "group", "groups"),
         output::bytes(outcome.added_bytes),
     );
-    global.done(&format!("backed up {groups} to {place}, and added {bytes}"), &outcome)?;
+    global.report_done(
+        &format!("backed up {groups} to {destination}, and added {bytes}"),
+        &outcome,
+    )?;
     Ok(ExitCode::SUCCESS)
 }
 
-/// Waits as long as the nodes get further. It shows each error once, since another node may still take over.
+/// Waits as long as the nodes make progress. Shows each error once and keeps waiting, because another node may take over.
 async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) -> anyhow::Result<()> {
-    let (mut moved, mut shown) = (Instant::now(), BTreeSet::new());
+    let (mut last_progress_at, mut reported_nodes) = (Instant::now(), BTreeSet::new());
     loop {
-        sleep(BACKUP_LOOK_EVERY).await;
-        let mut report = match client.anywhere(&GetBackup {}).await {
+        sleep(BACKUP_POLL_INTERVAL).await;
+        let mut report = match client.call_any(&GetBackup {}).await {
             Ok(report) => report,
-            Err(_) if moved.elapsed() < BACKUP_ERROR_AWAITED => continue,
-            Err(error) => return Err(error).context("nobody tells how far it is"),
+            Err(_) if last_progress_at.elapsed() < BACKUP_ERROR_TIMEOUT => continue,
+            Err(error) => return Err(error).context("no node reports its progress"),
         };
         let is_written = |row: &BackupGroupRow| row.base.is_some_and(|base| base.run_ms >= outcome.run_ms);
         if report.groups.iter().all(is_written) {
-            // The node that has answered may be unable to read the bases back.
-            report = gather(client).await.unwrap_or(report);
+            // The node that answered may be unable to read the base snapshots back.
+            report = collect_reports(client).await.unwrap_or(report);
         }
         if report.place.as_ref() != Some(&outcome.place) {
-            bail!("somebody has stopped it, or has chosen another place");
+            bail!("the backup was stopped, or its location was changed");
         }
-        if outcome.follow(&report) {
-            moved = Instant::now();
+        if outcome.update(&report) {
+            last_progress_at = Instant::now();
         }
         if outcome.lacking.is_empty() {
-            return outcome.expect_bodies();
+            return outcome.ensure_no_missing_bodies();
         }
-        let what = format!("backing up: {} added", output::bytes(outcome.added_bytes));
-        progress.count(&what, outcome.groups - outcome.lacking.len(), outcome.groups);
-        let lacking = report.groups.iter().filter(|row| outcome.lacking.contains(&row.group));
-        for error in lacking.filter_map(|row| row.error.as_ref()) {
-            if error.run_ms >= outcome.run_ms && shown.insert(error.node.clone()) {
-                progress.aside(|| note(&output::escaped(&format!("node {}: {}", error.node, error.text))));
+        let label = format!("backing up: {} added", output::bytes(outcome.added_bytes));
+        progress.set_count(&label, outcome.groups - outcome.lacking.len(), outcome.groups);
+        let pending_groups = report.groups.iter().filter(|row| outcome.lacking.contains(&row.group));
+        for error in pending_groups.filter_map(|row| row.error.as_ref()) {
+            if error.run_ms >= outcome.run_ms && reported_nodes.insert(error.node.clone()) {
+                progress.suspend(|| note(&output::escaped(&format!("node {}: {}", error.node, error.text))));
             }
         }
-        let patience = match outcome.errors.is_empty() {
-            true => BACKUP_SILENCE_AWAITED,
-            false => BACKUP_ERROR_AWAITED,
+        let stall_timeout = match outcome.errors.is_empty() {
+            true => BACKUP_STALL_TIMEOUT,
+            false => BACKUP_ERROR_TIMEOUT,
         };
-        if moved.elapsed() >= patience {
+        if last_progress_at.elapsed() >= stall_timeout {
             let groups = group_list(outcome.lacking.iter().copied());
             bail!("no node has written and verified {groups}. The cluster keeps trying: see holdfast backup status");
         }
@@ -162,7 +171,7 @@ async fn wait(client: &AdminClient, progress: &Progress, outcome: &mut Outcome) 
 }
 
 impl Outcome {
-    fn expect_bodies(&self) -> anyhow::Result<()> {
+    fn ensure_no_missing_bodies(&self) -> anyhow::Result<()> {
         let pieces: u64 = self.missing.iter().map(|row| row.pieces).sum();
         ensure!(
             pieces == 0,
@@ -173,20 +182,22 @@ impl Outcome {
         Ok(())
     }
 
-    /// Returns whether the run gets further.
-    fn follow(&mut self, report: &BackupReport) -> bool {
+    /// Updates the outcome from a report. Returns whether the run is making progress.
+    fn update(&mut self, report: &BackupReport) -> bool {
         let base_of = |row: &BackupGroupRow| row.base.filter(|base| base.run_ms >= self.run_ms);
         let is_done = |row: &&BackupGroupRow| base_of(row).is_some_and(|base| base.is_unverified != Some(true));
-        let lacking = Vec::from_iter(report.groups.iter().filter(|row| !is_done(row)));
-        let running = || lacking.iter().filter_map(|row| row.running.as_ref());
-        let done = report.groups.iter().filter_map(base_of).map(|base| base.added_bytes);
-        let added_bytes = done.chain(running().map(|running| running.added_bytes)).sum();
-        let errors = lacking.iter().filter_map(|row| row.error.as_ref());
+        let pending_groups = Vec::from_iter(report.groups.iter().filter(|row| !is_done(row)));
+        let running = || pending_groups.iter().filter_map(|row| row.running.as_ref());
+        let completed_bytes = report.groups.iter().filter_map(base_of).map(|base| base.added_bytes);
+        let added_bytes = completed_bytes
+            .chain(running().map(|running| running.added_bytes))
+            .sum();
+        let errors = pending_groups.iter().filter_map(|row| row.error.as_ref());
         let errors = errors.filter(|error| error.run_ms >= self.run_ms);
         self.errors = errors
             .map(|error| format!("node {}: {}", error.node, error.text))
             .collect();
-        if lacking.iter().any(|row| base_of(row).is_some()) {
+        if pending_groups.iter().any(|row| base_of(row).is_some()) {
             self.errors.extend(report.troubles.iter().cloned());
         }
         let missing = |row: &BackupGroupRow| {
@@ -194,10 +205,10 @@ impl Outcome {
             (pieces > 0).then_some(MissingRow { group, pieces })
         };
         self.missing = report.groups.iter().filter_map(missing).collect();
-        let has_moved = running().next().is_some() || lacking.len() != self.lacking.len();
-        self.lacking = lacking.iter().map(|row| row.group).collect();
+        let has_progressed = running().next().is_some() || pending_groups.len() != self.lacking.len();
+        self.lacking = pending_groups.iter().map(|row| row.group).collect();
         (self.groups, self.added_bytes) = (report.groups.len(), added_bytes);
-        self.is_complete = lacking.is_empty() && self.missing.is_empty();
-        has_moved
+        self.is_complete = pending_groups.is_empty() && self.missing.is_empty();
+        has_progressed
     }
 }

@@ -1,4 +1,4 @@
-//! `holdfast backup serve`: the far end of a place over SSH. It needs no cluster file.
+//! `holdfast backup serve`: the server side of an archive over SSH. It needs no cluster file.
 
 use std::io::{IsTerminal, stdin};
 use std::path::PathBuf;
@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use anyhow::ensure;
 use clap::Args;
 
-use crate::command::go_on;
+use crate::command::run_until_interrupted;
 
 /// Serve the archive in a directory on standard input and output; SSH starts this on the machine that keeps the archive
 #[derive(Args)]
@@ -17,7 +17,7 @@ restrict,command=\"holdfast backup serve --append-only /srv/archive\" ssh-ed2551
 Example:
   holdfast backup serve --append-only /srv/archive")]
 pub(in crate::command) struct Serve {
-    /// The directory of the archive; it has to exist
+    /// The directory of the archive; it must exist
     #[arg(value_name = "DIR")]
     directory: PathBuf,
     /// Refuse to delete anything
@@ -30,11 +30,11 @@ pub(super) fn run(serve: &Serve) -> anyhow::Result<()> {
         !stdin().is_terminal(),
         "this command talks to another holdfast, which starts it by SSH: see holdfast backup serve --help"
     );
-    let (from, to) = (tokio::io::stdin(), tokio::io::stdout());
-    Ok(go_on(archive::place::serve(
+    let (input, output) = (tokio::io::stdin(), tokio::io::stdout());
+    Ok(run_until_interrupted(backup_archive::destination::serve(
         &serve.directory,
         serve.append_only,
-        from,
-        to,
+        input,
+        output,
     ))??)
 }

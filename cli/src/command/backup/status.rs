@@ -1,24 +1,25 @@
-//! `holdfast backup status`: how far the backup is, by what the nodes say. They read back the latest bases, and no packs.
+//! `holdfast backup status`: the state of the backup as the nodes report it. The nodes read back the latest base snapshots, but
+//! no packs.
 
 use std::process::ExitCode;
 
 use clap::Args;
 use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup};
 
-use super::schedule::{NO_BACKUP, in_words};
+use super::schedule::{NO_BACKUP, describe_schedule};
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::mailbox::deleted::counted;
 use crate::command::{Global, note};
-use crate::exit::FOUND;
-use crate::limits::STATUS_WITHIN;
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::STATUS_TIMEOUT;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show where the cluster writes its backup, how recent that is, and what fails
+/// Show the location, age and errors of the backup
 #[derive(Args)]
 #[command(after_help = "\
-BASE is the group's latest whole state in the archive. BEHIND is how long its later changes have waited. Times are in UTC.
+BASE is the group's latest complete state in the archive. BEHIND is how long its later changes have waited. Times are in UTC.
 
-Exit status: 0 all is well; 1 the question could not be asked; 3 there is no backup, or it fails, is too old, has an \
+Exit status: 0 all is well; 1 the query failed; 3 there is no backup, or it fails, is too old, has an \
 open gap, lacks message bodies, or a base cannot be read.
 
 Examples:
@@ -28,21 +29,21 @@ pub(in crate::command) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
-    let report = global.block_on(gather(&client))??;
+    let report = global.block_on(collect_reports(&client))??;
     match &report.place {
         _ if global.json => output::json(&report)?,
         None => note(NO_BACKUP),
-        Some(place) => show(place, &report)?,
+        Some(destination) => show(destination, &report)?,
     }
     Ok(match report.place.is_some() && report.troubles.is_empty() {
         true => ExitCode::SUCCESS,
-        false => FOUND.into(),
+        false => NEEDS_ATTENTION.into(),
     })
 }
 
-/// Tells who erases mail that the backup still has it. A cluster that does not answer this is no reason to fail.
-pub(in crate::command) fn note_what_it_keeps(global: &Global, client: &AdminClient) {
-    if let Ok(Ok(BackupReport { place: Some(place), .. })) = global.block_on(client.anywhere(&GetBackup {})) {
+/// Warns that the backup still contains the erased mail. Does not fail if the cluster does not answer.
+pub(in crate::command) fn warn_backup_retains_mail(global: &Global, client: &AdminClient) {
+    if let Ok(Ok(BackupReport { place: Some(place), .. })) = global.block_on(client.call_any(&GetBackup {})) {
         note(&format!(
             "the backup in {} keeps this mail until holdfast backup prune removes what is older than today",
             output::escaped(&place)
@@ -50,39 +51,40 @@ pub(in crate::command) fn note_what_it_keeps(global: &Global, client: &AdminClie
     }
 }
 
-/// Only the nodes with a replica of a group know how far its log is behind. One node that has read a base back is enough.
-pub(super) async fn gather(client: &AdminClient) -> Result<BackupReport, CallError> {
-    let answers = client.everywhere(&GetBackup {}, STATUS_WITHIN).await;
+/// Merges the reports of all nodes. Only nodes with a replica of a group know that group's log lag. A base snapshot counts as
+/// verified if any node has read it back.
+pub(super) async fn collect_reports(client: &AdminClient) -> Result<BackupReport, CallError> {
+    let answers = client.call_all(&GetBackup {}, STATUS_TIMEOUT).await;
     let mut reports = answers.into_iter().filter_map(|(_, answer)| answer.ok());
-    let Some(mut all) = reports.next() else {
-        return client.anywhere(&GetBackup {}).await;
+    let Some(mut merged) = reports.next() else {
+        return client.call_any(&GetBackup {}).await;
     };
     for other in reports {
-        for (row, same) in all.groups.iter_mut().zip(other.groups) {
-            row.behind_s = row.behind_s.max(same.behind_s);
+        for (row, other_row) in merged.groups.iter_mut().zip(other.groups) {
+            row.behind_s = row.behind_s.max(other_row.behind_s);
             if let Some((base, other)) = row
                 .base
                 .as_mut()
-                .zip(same.base)
+                .zip(other_row.base)
                 .filter(|(a, b)| a.began_ms == b.began_ms)
             {
                 base.missing_pieces = base.missing_pieces.max(other.missing_pieces);
                 base.is_unverified = base.is_unverified.into_iter().chain(other.is_unverified).min();
             }
         }
-        all.troubles.extend(other.troubles);
+        merged.troubles.extend(other.troubles);
     }
-    all.troubles.sort();
-    all.troubles.dedup();
-    Ok(all)
+    merged.troubles.sort();
+    merged.troubles.dedup();
+    Ok(merged)
 }
 
-fn show(place: &str, report: &BackupReport) -> std::io::Result<()> {
+fn show(destination: &str, report: &BackupReport) -> std::io::Result<()> {
     output::rows(&Rows {
         kind: Some("group"),
         header: &["GROUP", "BASE", "BEHIND", "NOTE"],
         rows: &Vec::from_iter(report.groups.iter().map(cells)),
-        none: "",
+        empty_text: "",
     })?;
     output::gap()?;
     let oldest = report.groups.iter().map(|row| row.base.map(|base| base.began_ms)).min();
@@ -94,13 +96,13 @@ fn show(place: &str, report: &BackupReport) -> std::io::Result<()> {
         None => "none yet".to_owned(),
     };
     let lines = [
-        format!("place: {place}"),
-        format!("schedule: {}", in_words(report)),
+        format!("place: {destination}"),
+        format!("schedule: {}", describe_schedule(report)),
         format!("latest backup of all groups: {oldest}"),
     ];
     lines.iter().try_for_each(|line| output::line(&output::escaped(line)))?;
-    let mut troubles = report.troubles.iter();
-    troubles.try_for_each(|trouble| output::line(&Tone::Bad.cell(trouble).painted()))
+    let mut problems = report.troubles.iter();
+    problems.try_for_each(|problem| output::line(&Tone::Bad.cell(problem).painted()))
 }
 
 fn cells(row: &BackupGroupRow) -> Vec<Cell> {
@@ -109,7 +111,13 @@ fn cells(row: &BackupGroupRow) -> Vec<Cell> {
         .as_ref()
         .map(|error| format!("{}: {}", error.node, error.text));
     let running = row.running.as_ref();
-    let running = running.map(|it| format!("{} writes a base: {} added", it.node, output::bytes(it.added_bytes)));
+    let running = running.map(|writer| {
+        format!(
+            "{} writes a base: {} added",
+            writer.node,
+            output::bytes(writer.added_bytes)
+        )
+    });
     let gap = row.gap.map(|gap| {
         let until = gap.until_ms.map_or_else(|| "now".to_owned(), output::time);
         format!("gap from {} until {until}", output::time(gap.after_ms))

@@ -1,4 +1,4 @@
-//! `holdfast config`: whether a cluster file is right, and what holds by it.
+//! `holdfast config`: validates the cluster file and shows the effective settings.
 
 mod show;
 
@@ -6,27 +6,27 @@ use std::process::ExitCode;
 use std::time::{Duration, SystemTime};
 
 use clap::Subcommand;
-use cluster_config::{ClusterConfig, FoundingPlan, Inventory, PLAN_FILE, Setting, text};
+use cluster_config::{BootstrapPlan, ClusterConfig, Inventory, PLAN_FILE, Setting, text};
 
 use serde::Serialize;
 
 use super::Global;
-use crate::limits::CERTIFICATE_ENDS_SOON;
+use crate::limits::CERTIFICATE_EXPIRY_WARNING_PERIOD;
 use crate::output::{self, Tone};
 
-/// Look at the cluster file, and at what holds by it
+/// Validate the cluster file, or show the effective settings
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast --config cluster.toml config check\n  holdfast config show")]
 pub(super) enum Config {
-    /// Say whether the cluster file is right, and what to do where it is not
+    /// Validate the cluster file, and explain how to fix any errors
     #[command(after_help = "Example:\n  holdfast --config cluster.toml config check")]
     Check,
     Show(show::Show),
 }
 
-/// A cluster file that is right, as JSON.
+/// The JSON summary of a valid cluster file.
 #[derive(Serialize)]
-struct Checked<'a> {
+struct ConfigSummary<'a> {
     file: String,
     cluster: &'a str,
     nodes: usize,
@@ -45,8 +45,8 @@ pub(super) fn run(global: &Global, config: &Config) -> anyhow::Result<ExitCode> 
 
 fn check(global: &Global) -> anyhow::Result<()> {
     let config = global.cluster()?;
-    config.check_named_files()?;
-    let left = config.check_certificate(SystemTime::now())?;
+    config.check_referenced_files()?;
+    let validity_left = config.check_certificate(SystemTime::now())?;
     let shelves: usize = config.nodes.iter().map(|node| node.shelves.len()).sum();
     let (differences, has_changed) = differences(&config)?;
     let verdict = if differences.is_empty() {
@@ -54,29 +54,33 @@ fn check(global: &Global) -> anyhow::Result<()> {
     } else {
         "differs from the cluster"
     };
-    // The file has groups and replicas for the founding. Its default for replicas even changes with the number of shelves.
-    let (groups, safety) = if has_changed {
+    // The file's group and replica counts apply only at bootstrap. The default replica count even changes with the number of
+    // shelves.
+    let (groups, redundancy) = if has_changed {
         ("holdfast status shows its groups and replicas".to_owned(), Vec::new())
     } else {
         let groups = counted(config.groups as usize, "mail group", "mail groups");
         let replicas = counted(config.replication, "replica each", "replicas each");
-        (format!("{groups} with {replicas}"), safety(&config, shelves))
+        (
+            format!("{groups} with {replicas}"),
+            redundancy_warnings(&config, shelves),
+        )
     };
-    let checked = Checked {
+    let summary = ConfigSummary {
         file: config.file.display().to_string(),
         cluster: config.name.as_str(),
         nodes: config.nodes.len(),
         shelves,
         groups: config.groups,
         replication: config.replication,
-        warnings: [safety, warnings(&config, left), differences].concat(),
+        warnings: [redundancy, warnings(&config, validity_left), differences].concat(),
     };
     if global.json {
-        return output::json(&checked);
+        return output::json(&summary);
     }
     let text = format!(
         "{} {verdict}: cluster {}, {}, {}, {groups}",
-        checked.file,
+        summary.file,
         config.name,
         counted(config.nodes.len(), "node", "nodes"),
         counted(shelves, "shelf", "shelves"),
@@ -84,40 +88,43 @@ fn check(global: &Global) -> anyhow::Result<()> {
     if !global.quiet {
         output::line(&text)?;
     }
-    for line in &checked.warnings {
+    for line in &summary.warnings {
         output::line(&format!("{} {line}", Tone::Warning.paint("warning:")))?;
     }
     Ok(())
 }
 
-pub(super) fn counted(number: usize, one: &str, many: &str) -> String {
-    format!("{number} {}", if number == 1 { one } else { many })
+pub(super) fn counted(number: usize, singular: &str, plural: &str) -> String {
+    format!("{number} {}", if number == 1 { singular } else { plural })
 }
 
-/// Warns of losses that a cluster would not survive if it were founded with this file.
-fn safety(config: &ClusterConfig, shelves: usize) -> Vec<String> {
+/// Warns of failures that a cluster bootstrapped from this file would not survive.
+fn redundancy_warnings(config: &ClusterConfig, shelves: usize) -> Vec<String> {
     let mut lines = Vec::new();
     if config.replication == 1 {
-        let why = if shelves < 3 {
+        let reason = if shelves < 3 {
             "three replicas need three shelves, and two would survive no more than one"
         } else {
             "the file asks for one replica"
         };
-        lines.push(format!("no loss of a shelf is survived: {why}"));
+        lines.push(format!("the cluster cannot survive the loss of a shelf: {reason}"));
     }
     if config.replication > config.nodes.len() {
-        let some = "the loss of a shelf is survived, that of a machine may not be: it takes three nodes";
-        lines.push(some.to_owned());
+        let warning =
+            "the cluster survives the loss of a shelf, but may not survive that of a machine: that takes three nodes";
+        lines.push(warning.to_owned());
     }
     lines
 }
 
-fn warnings(config: &ClusterConfig, left: Option<Duration>) -> Vec<String> {
+fn warnings(config: &ClusterConfig, validity_left: Option<Duration>) -> Vec<String> {
     let mut lines = Vec::new();
-    if let Some(left) = left.filter(|left| *left < CERTIFICATE_ENDS_SOON) {
+    if let Some(validity_left) =
+        validity_left.filter(|validity_left| *validity_left < CERTIFICATE_EXPIRY_WARNING_PERIOD)
+    {
         lines.push(format!(
             "the certificate for mail clients expires in {} days",
-            left.as_secs() / 86_400
+            validity_left.as_secs() / 86_400
         ));
     }
     lines.extend(
@@ -127,13 +134,13 @@ fn warnings(config: &ClusterConfig, left: Option<Duration>) -> Vec<String> {
             .and_then(|oauth| oauth.warning())
             .map(str::to_owned),
     );
-    lines.extend(untrusted_policy(config));
-    lines.extend(config.settings.iter().filter_map(unintended));
+    lines.extend(untrusted_policy_warning(config));
+    lines.extend(config.settings.iter().filter_map(likely_typo_warning));
     lines
 }
 
 /// Warns of an MTA-STS policy that is served with a certificate of the cluster's own CA.
-fn untrusted_policy(config: &ClusterConfig) -> Option<String> {
+fn untrusted_policy_warning(config: &ClusterConfig) -> Option<String> {
     let mut domains = config.service.mta_sts.as_ref()?.domains.iter();
     // No public CA certifies a name under `test` (RFC 6761), which the demo uses.
     let is_public = domains.any(|domain| domain.as_str().rsplit('.').next() != Some("test"));
@@ -142,34 +149,38 @@ fn untrusted_policy(config: &ClusterConfig) -> Option<String> {
     (is_public && config.acme.is_none() && config.service.certificate.is_none()).then(|| warning.to_owned())
 }
 
-/// Warns of a path or label that is legal, but probably not what its writer sees.
-fn unintended(Setting { key, value, from }: &Setting) -> Option<String> {
-    let in_part = |part: &str| match part {
+/// Warns of a path or label that is valid, but probably not what its author intended.
+fn likely_typo_warning(Setting { key, value, from }: &Setting) -> Option<String> {
+    let describe_part = |part: &str| match part {
         "~" => Some("a ~, which is not the home directory here".to_owned()),
         _ if part.trim_ascii() != part => Some("a blank before or after a name".to_owned()),
-        _ => text::lookalike(part),
+        _ => text::describe_lookalike(part),
     };
-    let odd = value
+    let suspicious = value
         .split('/')
-        .find_map(in_part)
+        .find_map(describe_part)
         .filter(|_| from.starts_with("line"))?;
-    Some(format!("{from}: {key}: {value:?} has {odd}"))
+    Some(format!("{from}: {key}: {value:?} has {suspicious}"))
 }
 
-/// Where the file differs from what this machine knows of the cluster, and whether nodes or shelves have changed since the founding.
+/// Returns the differences between the file and the locally known cluster state, and whether nodes or shelves have changed since
+/// bootstrap.
 fn differences(config: &ClusterConfig) -> anyhow::Result<(Vec<String>, bool)> {
     let mut dirs = config.nodes.iter().map(|node| &node.state_dir);
     let Some(dir) = dirs.find(|dir| dir.join(PLAN_FILE).is_file()) else {
-        let known = Inventory::load(&config.admin_dir).ok().flatten();
-        return Ok(known
-            .map(|known| (known.differences(config), !known.is_as_founded))
+        let admin_inventory = Inventory::load(&config.admin_dir).ok().flatten();
+        return Ok(admin_inventory
+            .map(|admin_inventory| (admin_inventory.differences(config), !admin_inventory.is_as_founded))
             .unwrap_or_default());
     };
-    let plan = FoundingPlan::load(dir)?;
+    let plan = BootstrapPlan::load(dir)?;
     let differences = plan.differences(config).into_iter();
-    let mut lines: Vec<String> = differences.map(|line| format!("founded otherwise: {line}")).collect();
+    let mut lines: Vec<String> = differences
+        .map(|line| format!("differs from the bootstrap plan: {line}"))
+        .collect();
     let mut inventory = Inventory::load_or(dir, &plan)?;
-    // That node may have been away or removed. Other users may not read the administrator's directory.
+    // The node whose inventory was read may have been offline or removed, so merge the other inventories. Other users may not be
+    // allowed to read the administrator's directory.
     for dir in dirs.chain([&config.admin_dir]) {
         if let Ok(other) = Inventory::load_or(dir, &plan) {
             inventory = other.merged(&inventory);

@@ -1,9 +1,9 @@
-//! `holdfast config show`: every value in force with where it is from, and every limit of every part of the program.
+//! `holdfast config show`: every effective setting with its source, and every limit of every component.
 //!
 //! Invariants
-//! - Limits are told by the program that holds to them: a node that runs, or the node's program beside this one. This
-//!   tool knows none but its own by heart.
-//! - That a node runs with other values than the file has is said.
+//! - Limits come from the binary that enforces them: a running node, or the node binary next to this tool. This tool knows only
+//!   its own limits.
+//! - The command reports any node whose settings differ from the file.
 
 use std::path::Path;
 use std::process::Command;
@@ -16,42 +16,42 @@ use serde::Serialize;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, note};
 use crate::demo::NODE_PROGRAM;
-use crate::limits::{self, STATUS_WITHIN};
+use crate::limits::{self, STATUS_TIMEOUT};
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Show every value in force with where it is from, and every limit with what it protects
+/// Show every effective setting with its source, and every limit with what it protects
 #[derive(clap::Args)]
 #[command(after_help = "Examples:
   holdfast config show
   holdfast config show message_bytes_max
   holdfast config show --node n2 --json
 
-The values are those of the cluster file, merged with what holds without it; with --node, those that this node read when \
-it started. The limits are told by a node that answers, or by the program holdfast-node beside this one. Where a node \
-that answers runs with other values than the file has, that is said on standard error.
+The values are those of the cluster file, merged with the defaults; with --node, those that this node read when \
+it started. The limits come from a node that answers, or from the program holdfast-node beside this one. If a node \
+that answers runs with values that differ from the file, a warning goes to standard error.
 
 In a pipe, each line is `setting`, key, value, origin or `limit`, part, name, value, unit, what it protects.")]
 pub(in crate::command) struct Show {
-    /// Only what has this in its name
+    /// Only settings and limits whose name contains this text
     word: Option<String>,
-    /// What this node runs with, as it says itself
+    /// Show the settings that this node is running with
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
 }
 
 #[derive(Serialize)]
-struct Shown {
-    /// The cluster file, or the node that was asked.
+struct ConfigReport {
+    /// The source of the settings: the cluster file, or the node that was queried.
     of: String,
     settings: Vec<Setting>,
-    /// Who told the limits, this tool's own aside.
+    /// The source of all limits except those of this tool.
     limits_from: Option<String>,
     limits: Vec<LimitRow>,
-    /// Where nodes run with other values than the file has.
+    /// Settings in which running nodes differ from the file.
     differences: Vec<Difference>,
 }
 
-/// A value that a node has otherwise.
+/// A setting in which a node differs from the file.
 #[derive(Debug, PartialEq, Eq, Serialize)]
 struct Difference {
     node: String,
@@ -62,31 +62,31 @@ struct Difference {
 
 pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
     let config = global.cluster()?;
-    let mut shown = match &show.node {
-        Some(name) => of_node(global, &config, name)?,
-        None => of_file(global, config)?,
+    let mut report = match &show.node {
+        Some(name) => report_for_node(global, &config, name)?,
+        None => report_for_file(global, config)?,
     };
-    shown.limits.extend(limits::table().into_iter().map(LimitRow::from));
+    report.limits.extend(limits::table().into_iter().map(LimitRow::from));
     if let Some(word) = &show.word {
-        shown.keep(&word.to_lowercase());
+        report.retain_matching(&word.to_lowercase());
     }
     if global.json {
-        output::json(&shown)?;
+        output::json(&report)?;
     } else {
-        print(&shown, show.word.is_none())?;
+        print(&report, show.word.is_none())?;
     }
-    for of in &shown.differences {
+    for difference in &report.differences {
         let Difference {
             node,
             key,
             in_file,
             in_node,
-        } = of;
+        } = difference;
         note(&format!(
-            "{node} runs with another {key}: {in_node:?}, the file here has {in_file:?}; copy the file there, and restart it"
+            "{node} runs with a different {key}: {in_node:?}, the file here has {in_file:?}; copy the file there, and restart it"
         ));
     }
-    if shown.limits_from.is_none() {
+    if report.limits_from.is_none() {
         note(&format!(
             "the limits of nodes are left out: no node answers, and there is no {NODE_PROGRAM} beside this program"
         ));
@@ -94,44 +94,44 @@ pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn of_node(global: &Global, config: &ClusterConfig, name: &str) -> anyhow::Result<Shown> {
+fn report_for_node(global: &Global, config: &ClusterConfig, name: &str) -> anyhow::Result<ConfigReport> {
     let Some(node) = config.node(name) else {
-        let known: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
+        let node_names: Vec<&str> = config.nodes.iter().map(|node| node.name.as_str()).collect();
         bail!(
             "{} has no node {name}: it has {}",
             config.file.display(),
-            known.join(", ")
+            node_names.join(", ")
         );
     };
     let client = AdminClient::new(config.clone())?;
     let answer = global.block_on(client.call(node, &GetConfig {}))??;
-    Ok(Shown {
+    Ok(ConfigReport {
         of: format!("node {}", answer.node),
-        limits_from: Some(told_by(&answer)),
+        limits_from: Some(describe_source(&answer)),
         settings: answer.settings,
         limits: answer.limits,
         differences: Vec::new(),
     })
 }
 
-fn told_by(answer: &NodeSettings) -> String {
+fn describe_source(answer: &NodeSettings) -> String {
     format!("node {}, version {}", answer.node, answer.version)
 }
 
-fn of_file(global: &Global, config: ClusterConfig) -> anyhow::Result<Shown> {
-    let mut answers = answers(global, &config)?;
+fn report_for_file(global: &Global, config: ClusterConfig) -> anyhow::Result<ConfigReport> {
+    let mut answers = fetch_node_settings(global, &config)?;
     let differences = answers
         .iter()
         .flat_map(|answer| differences(&config.settings, answer))
         .collect();
     let (limits_from, limits) = match answers.pop() {
-        Some(answer) => (Some(told_by(&answer)), answer.limits),
-        None => match from_program()? {
+        Some(answer) => (Some(describe_source(&answer)), answer.limits),
+        None => match limits_from_node_binary()? {
             Some((program, limits)) => (Some(program), limits),
             None => (None, Vec::new()),
         },
     };
-    Ok(Shown {
+    Ok(ConfigReport {
         of: config.file.display().to_string(),
         settings: config.settings,
         limits_from,
@@ -140,31 +140,31 @@ fn of_file(global: &Global, config: ClusterConfig) -> anyhow::Result<Shown> {
     })
 }
 
-/// What the nodes that answer run with. Nobody does before the cluster is founded, which is no mistake here.
-fn answers(global: &Global, config: &ClusterConfig) -> anyhow::Result<Vec<NodeSettings>> {
+/// The settings of the nodes that answer. Before bootstrap no node answers, which is not an error here.
+fn fetch_node_settings(global: &Global, config: &ClusterConfig) -> anyhow::Result<Vec<NodeSettings>> {
     if !config.admin_certificate().chain.exists() {
         return Ok(Vec::new());
     }
     let client = AdminClient::new(config.clone())?;
-    let answers = global.block_on(client.everywhere(&GetConfig {}, STATUS_WITHIN))?;
+    let answers = global.block_on(client.call_all(&GetConfig {}, STATUS_TIMEOUT))?;
     Ok(answers.into_iter().filter_map(|(_, answer)| answer.ok()).collect())
 }
 
-/// Paths may differ from machine to machine, and where nothing was chosen the founding has made it.
-const OF_ONE_MACHINE: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
+/// Settings that are not compared: paths may differ between machines, and bootstrap generates the paths that were not set.
+const MACHINE_LOCAL_KEYS: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
 
 fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
-    let last = |key: &str| key.rsplit(": ").next().unwrap_or_default().to_owned();
-    let comparable = |setting: &&Setting| !OF_ONE_MACHINE.contains(&last(&setting.key).as_str());
-    let value = |all: &[Setting], key: &str| {
-        let found = all.iter().find(|setting| setting.key == key);
+    let last_segment = |key: &str| key.rsplit(": ").next().unwrap_or_default().to_owned();
+    let comparable = |setting: &&Setting| !MACHINE_LOCAL_KEYS.contains(&last_segment(&setting.key).as_str());
+    let value = |settings: &[Setting], key: &str| {
+        let found = settings.iter().find(|setting| setting.key == key);
         found.map(|setting| setting.value.clone()).unwrap_or_default()
     };
-    let only_there = node
+    let node_only = node
         .settings
         .iter()
-        .filter(|of| file.iter().all(|other| other.key != of.key));
-    let keys = file.iter().chain(only_there).filter(comparable);
+        .filter(|node_setting| file.iter().all(|other| other.key != node_setting.key));
+    let keys = file.iter().chain(node_only).filter(comparable);
     let difference = |key: &String| {
         let (in_file, in_node) = (value(file, key), value(&node.settings, key));
         (in_file != in_node).then(|| Difference {
@@ -177,8 +177,8 @@ fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
     keys.filter_map(|setting| difference(&setting.key)).collect()
 }
 
-/// Limits as the program beside this one tells them.
-fn from_program() -> anyhow::Result<Option<(String, Vec<LimitRow>)>> {
+/// Reads the limits from the node binary beside this program.
+fn limits_from_node_binary() -> anyhow::Result<Option<(String, Vec<LimitRow>)>> {
     let tool = std::env::current_exe().context("find this program")?;
     let program = tool.with_file_name(NODE_PROGRAM);
     if !program.is_file() {
@@ -188,22 +188,23 @@ fn from_program() -> anyhow::Result<Option<(String, Vec<LimitRow>)>> {
 }
 
 fn limits_of(program: &Path) -> anyhow::Result<(String, Vec<LimitRow>)> {
-    let shown = program.display();
+    let program_name = program.display();
     let output = Command::new(program).arg("--limits").output();
-    let output = output.with_context(|| format!("run {shown}"))?;
+    let output = output.with_context(|| format!("run {program_name}"))?;
     if !output.status.success() {
         bail!(
-            "{shown} --limits failed: is it of the version of this program? {}",
+            "{program_name} --limits failed: is it the same version as this program? {}",
             String::from_utf8_lossy(&output.stderr)
         );
     }
-    let limits = serde_json::from_slice(&output.stdout).with_context(|| format!("read what {shown} --limits says"))?;
-    Ok((shown.to_string(), limits))
+    let limits = serde_json::from_slice(&output.stdout)
+        .with_context(|| format!("parse the output of {program_name} --limits"))?;
+    Ok((program_name.to_string(), limits))
 }
 
-impl Shown {
-    /// Leaves out what does not have `word` in its name.
-    fn keep(&mut self, word: &str) {
+impl ConfigReport {
+    /// Retains only entries whose name contains `word`.
+    fn retain_matching(&mut self, word: &str) {
         self.settings
             .retain(|setting| setting.key.to_lowercase().contains(word));
         self.limits
@@ -211,34 +212,42 @@ impl Shown {
     }
 }
 
-fn print(shown: &Shown, is_whole: bool) -> std::io::Result<()> {
-    let setting = |of: &Setting| -> Vec<Cell> {
-        let tone = if of.from.starts_with("line") {
+fn print(report: &ConfigReport, is_unfiltered: bool) -> std::io::Result<()> {
+    let setting = |entry: &Setting| -> Vec<Cell> {
+        let tone = if entry.from.starts_with("line") {
             Tone::Good
         } else {
             Tone::Faint
         };
-        vec![of.key.as_str().into(), of.value.as_str().into(), tone.cell(&of.from)]
+        vec![
+            entry.key.as_str().into(),
+            entry.value.as_str().into(),
+            tone.cell(&entry.from),
+        ]
     };
     if output::is_terminal() {
-        output::line(&format!("settings of {}\n", shown.of))?;
+        output::line(&format!("settings of {}\n", report.of))?;
     }
     output::rows(&Rows {
         kind: Some("setting"),
         header: &["SETTING", "VALUE", "FROM"],
-        rows: &shown.settings.iter().map(setting).collect::<Vec<_>>(),
-        none: "no setting has that in its name",
+        rows: &report.settings.iter().map(setting).collect::<Vec<_>>(),
+        empty_text: "no setting has that in its name",
     })?;
     output::gap()?;
-    if let Some(from) = shown.limits_from.as_ref().filter(|_| output::is_terminal()) {
-        output::line(&format!("limits as told by {from}\n"))?;
+    if let Some(from) = report.limits_from.as_ref().filter(|_| output::is_terminal()) {
+        output::line(&format!("limits as reported by {from}\n"))?;
     }
-    let limit = if output::is_terminal() { readable } else { exact };
+    let limit = if output::is_terminal() {
+        readable_cells
+    } else {
+        exact_cells
+    };
     output::rows(&Rows {
         kind: Some("limit"),
         header: &["PART", "LIMIT", "VALUE", "PROTECTS"],
-        rows: &shown.limits.iter().map(limit).collect::<Vec<_>>(),
-        none: if is_whole {
+        rows: &report.limits.iter().map(limit).collect::<Vec<_>>(),
+        empty_text: if is_unfiltered {
             "no limit is known"
         } else {
             "no limit has that in its name"
@@ -246,31 +255,37 @@ fn print(shown: &Shown, is_whole: bool) -> std::io::Result<()> {
     })
 }
 
-fn exact(of: &LimitRow) -> Vec<Cell> {
-    let fields = [&of.part, &of.name, &of.value.to_string(), &of.unit, &of.protects];
+fn exact_cells(limit: &LimitRow) -> Vec<Cell> {
+    let fields = [
+        &limit.part,
+        &limit.name,
+        &limit.value.to_string(),
+        &limit.unit,
+        &limit.protects,
+    ];
     fields.map(|field| field.as_str().into()).into()
 }
 
-fn readable(of: &LimitRow) -> Vec<Cell> {
-    let value = match of.unit.as_str() {
-        "bytes" => output::bytes(of.value),
-        "ms" => time(of.value),
-        "count" => of.value.to_string(),
-        unit => format!("{} {unit}", of.value),
+fn readable_cells(limit: &LimitRow) -> Vec<Cell> {
+    let value = match limit.unit.as_str() {
+        "bytes" => output::bytes(limit.value),
+        "ms" => format_duration(limit.value),
+        "count" => limit.value.to_string(),
+        unit => format!("{} {unit}", limit.value),
     };
     vec![
-        of.part.as_str().into(),
-        of.name.as_str().into(),
+        limit.part.as_str().into(),
+        limit.name.as_str().into(),
         value.into(),
-        of.protects.as_str().into(),
+        limit.protects.as_str().into(),
     ]
 }
 
-/// A time as a human reads it, without loss.
-fn time(ms: u64) -> String {
+/// Formats a duration in the largest unit that is exact.
+fn format_duration(ms: u64) -> String {
     let units = [(86_400_000, "d"), (3_600_000, "h"), (60_000, "min"), (1_000, "s")];
-    let whole = units.iter().find(|(unit, _)| ms >= *unit && ms.is_multiple_of(*unit));
-    whole.map_or_else(|| format!("{ms} ms"), |(unit, name)| format!("{} {name}", ms / unit))
+    let exact_unit = units.iter().find(|(unit, _)| ms >= *unit && ms.is_multiple_of(*unit));
+    exact_unit.map_or_else(|| format!("{ms} ms"), |(unit, name)| format!("{} {name}", ms / unit))
 }
 
 #[cfg(test)]
@@ -283,7 +298,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_with_another_file_is_found_out() {
+    fn node_with_different_settings_is_reported() {
         let file = [
             setting("cluster: groups", "16"),
             setting("cluster: admin_dir", "/here/admin"),
@@ -307,8 +322,8 @@ mod tests {
     }
 
     #[test]
-    fn times_are_shown_in_the_largest_unit_that_loses_nothing() {
-        let shown = [120, 1_000, 1_500, 600_000, 7_200_000, 5_184_000_000].map(time);
-        assert_eq!(shown, ["120 ms", "1 s", "1500 ms", "10 min", "2 h", "60 d"]);
+    fn durations_are_formatted_in_the_largest_exact_unit() {
+        let formatted = [120, 1_000, 1_500, 600_000, 7_200_000, 5_184_000_000].map(format_duration);
+        assert_eq!(formatted, ["120 ms", "1 s", "1500 ms", "10 min", "2 h", "60 d"]);
     }
 }

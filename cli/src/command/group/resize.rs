@@ -12,21 +12,21 @@ use crate::command::Global;
 #[derive(Args)]
 #[command(group = ArgGroup::new("goal").required(true).multiple(true))]
 pub(in crate::command) struct Resize {
-    /// Replicas of each mail group. The directory gets at least as many voters, unless you name --directory
-    #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
+    /// Replicas of each mail group. The directory gets at least as many voters, unless you give --directory
+    #[arg(long, value_name = "N", group = "goal", value_parser = voter_count_parser())]
     replicas: Option<usize>,
     /// Voters of the directory
-    #[arg(long, value_name = "N", group = "goal", value_parser = voters())]
+    #[arg(long, value_name = "N", group = "goal", value_parser = voter_count_parser())]
     directory: Option<usize>,
-    /// Mail groups in all. New accounts go to the new groups; no group can be removed
+    /// The total number of mail groups. New accounts go to the new groups; no group can be removed
     #[arg(long, value_name = "N", group = "goal")]
     groups: Option<usize>,
-    /// Allow fewer replicas or voters, although the cluster survives less then
+    /// Allow fewer replicas or voters, although the cluster then survives fewer failures
     #[arg(long)]
     accept_risk: bool,
 }
 
-fn voters() -> impl TypedValueParser<Value = usize> {
+fn voter_count_parser() -> impl TypedValueParser<Value = usize> {
     PossibleValuesParser::new(["1", "3", "5"]).try_map(|number| number.parse::<usize>())
 }
 
@@ -46,17 +46,17 @@ pub(super) fn run(global: &Global, resize: &Resize) -> anyhow::Result<ExitCode> 
         accept_risk,
     };
     let client = AdminClient::new(global.cluster()?)?;
-    let goal = global.block_on(client.anywhere(&call))??;
-    let numbers = [
+    let goal = global.block_on(client.call_any(&call))??;
+    let targets = [
         ("mail groups", goal.groups),
         ("replicas of each mail group", goal.replicas),
         ("voters of the directory", goal.directory),
     ];
-    let lines = numbers
+    let lines = targets
         .iter()
         .filter_map(|(what, number)| Some(format!("{what}: {}\n", (*number)?)));
     let text =
-        lines.collect::<String>() + "the cluster works towards that by itself; holdfast status shows what is left";
-    global.done(&text, &goal)?;
+        lines.collect::<String>() + "the cluster applies the change automatically; holdfast status shows what is left";
+    global.report_done(&text, &goal)?;
     Ok(ExitCode::SUCCESS)
 }

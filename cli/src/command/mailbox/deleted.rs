@@ -1,4 +1,4 @@
-//! `holdfast mailbox deleted`, `undelete` and `forget`: the deleted mail that is kept of an account.
+//! `holdfast mailbox deleted`, `undelete` and `forget`: the retained deleted mail of an account.
 
 use std::collections::BTreeSet;
 use std::io::{IsTerminal, stderr, stdin};
@@ -8,8 +8,8 @@ use anyhow::{bail, ensure};
 use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
 use cluster_config::admin::{
-    Call, DeletedChanged, DeletedFilter, DeletedFolderRow, DeletedReport, DeletedRow, ForgetDeleted, LeftOut,
-    ListDeleted, StillThereRow, Undelete as UndeleteCall,
+    Call, DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
+    ListDeleted, RemainingCopiesRow, Undelete as UndeleteCall,
 };
 use cluster_config::limits::DELETED_ROWS_MAX;
 use cluster_config::text;
@@ -17,33 +17,33 @@ use serde_json::json;
 
 use crate::admin_client::AdminClient;
 use crate::command::{Global, backup, block_on, moment, note};
-use crate::exit::FOUND;
-use crate::limits::{DELETED_SHOWN, FOLDERS_NAMED_MAX};
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::{DELETED_ROWS_DEFAULT, LISTED_FOLDERS_MAX};
 use crate::output::{self, Cell, Rows};
 
 #[derive(Args)]
-struct Which {
+struct FilterArgs {
     /// An address of the account
     address: String,
-    /// Only mail of this folder and the folders below it; Projects also finds Trash/Projects, which then comes back as Projects
-    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    /// Only mail of this folder and its subfolders; Projects also matches Trash/Projects, which is restored as Projects
+    #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     folder: Option<String>,
-    /// Only mail that was deleted since then: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30'
+    /// Only mail deleted since this time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30'
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     since: Option<u64>,
-    /// Only mail that was deleted before then
+    /// Only mail deleted before this time
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     before: Option<u64>,
-    /// Only mail with this text in the name or address of its sender, in any case
-    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = some_text)]
+    /// Only mail with this text in the name or address of its sender, ignoring case
+    #[arg(long, visible_alias = "sender", value_name = "TEXT", value_parser = non_empty_text)]
     from: Option<String>,
-    /// Only mail with this text in its subject, in any case
-    #[arg(long, value_name = "TEXT", value_parser = some_text)]
+    /// Only mail with this text in its subject, ignoring case
+    #[arg(long, value_name = "TEXT", value_parser = non_empty_text)]
     subject: Option<String>,
 }
 
-/// An empty variable in a script must not select all mail.
-pub(in crate::command) fn some_text(text: &str) -> Result<String, &'static str> {
+/// Rejects blank text, so that an empty variable in a script cannot select all mail.
+pub(in crate::command) fn non_empty_text(text: &str) -> Result<String, &'static str> {
     match text.trim().is_empty() {
         true => Err("write some text, or leave the option out"),
         false => Ok(text.to_owned()),
@@ -53,54 +53,55 @@ pub(in crate::command) fn some_text(text: &str) -> Result<String, &'static str> 
 #[derive(Args)]
 struct Selection {
     #[command(flatten)]
-    which: Which,
-    /// Deleted drafts, too; mail programs delete one each time that they save the next
+    which: FilterArgs,
+    /// Include deleted drafts; mail clients delete a draft each time they save a new version
     #[arg(long)]
     drafts: bool,
-    /// Messages of which another folder has a copy, too
+    /// Include messages that have a copy in another folder
     #[arg(long)]
     copies: bool,
-    /// Put the mail into this folder instead of the one that --folder names; without --folder, all folders go below it
-    #[arg(long, value_name = "NAME", value_parser = some_text)]
+    /// Put the mail into this folder instead of the folder that --folder names; without --folder, all folders are created below
+    /// this folder
+    #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     to: Option<String>,
 }
 
-/// A change means all mail only if the administrator says so.
-fn named() -> ArgGroup {
+/// Requires a filter or `--all`, so that a change never affects all mail by default.
+fn filter_required_group() -> ArgGroup {
     ArgGroup::new("named")
-        .args(CONDITIONS)
+        .args(FILTER_ARG_IDS)
         .arg("all")
         .multiple(true)
         .required(true)
 }
 
-const CONDITIONS: [&str; 5] = ["folder", "since", "before", "from", "subject"];
+const FILTER_ARG_IDS: [&str; 5] = ["folder", "since", "before", "from", "subject"];
 
-/// Show the deleted mail that undelete would bring back, by folder, with the latest messages
+/// Show the deleted mail that undelete would restore, by folder, with the latest messages
 #[derive(Args)]
 #[command(after_help = "Examples:\n  holdfast mailbox deleted ann@example.org\n  \
     holdfast mailbox deleted ann@example.org --since yesterday --subject budget\n\n\
-    It changes nothing. holdfast mailbox undelete takes the same options, and brings back just this mail.\n\
+    It changes nothing. holdfast mailbox undelete takes the same options, and restores exactly this mail.\n\
     holdfast policy show says for how long deleted mail is kept.")]
 pub(in crate::command) struct Deleted {
     #[command(flatten)]
     selection: Selection,
-    /// How many of the latest messages to show; the folders always count all
-    #[arg(long, value_name = "NUMBER", default_value_t = DELETED_SHOWN,
+    /// How many of the latest messages to show; the folder totals always include all
+    #[arg(long, value_name = "NUMBER", default_value_t = DELETED_ROWS_DEFAULT,
           value_parser = RangedU64ValueParser::<usize>::new().range(0..=DELETED_ROWS_MAX as u64))]
     limit: usize,
 }
 
-/// Bring deleted messages and folders back, with their flags and dates
+/// Restore deleted messages and folders, with their flags and dates
 #[derive(Args)]
 #[command(
-    group(named()),
+    group(filter_required_group()),
     after_help = "Examples:\n  holdfast mailbox undelete ann@example.org --folder Projects --since today\n  \
     holdfast mailbox undelete ann@example.org --folder Trash --since 2h --to Rescued\n  \
     holdfast mailbox undelete ann@example.org --from bob@example.net --subject budget\n\n\
     holdfast mailbox deleted shows beforehand what would come back. Each message returns to its folder, also if that was \
-    renamed. A folder that is gone is made and subscribed. Mail programs see the messages at once, as new ones.\n\
-    A message that the account still has is left out. So the same command again doubles nothing, and finishes one that \
+    renamed. A missing folder is created and subscribed. Mail clients see the messages at once, as new ones.\n\
+    A message that the account still has is skipped, so repeating the command creates no duplicates and resumes a run that \
     was interrupted.\n\n\
     Exit status: 0 done; 1 nothing matches, or it would not fit the quota; 3 done in part; 5 the outcome is unknown"
 )]
@@ -108,17 +109,17 @@ pub(in crate::command) struct Undelete {
     #[command(flatten)]
     selection: Selection,
     /// All deleted mail of the account
-    #[arg(long, conflicts_with_all = CONDITIONS)]
+    #[arg(long, conflicts_with_all = FILTER_ARG_IDS)]
     all: bool,
-    /// Also if that takes the account over its quota; it then takes no new mail until it has room
+    /// Restore even beyond the quota; the account then refuses new mail until it is below its quota
     #[arg(long)]
     over_quota: bool,
 }
 
-/// Drop deleted mail before its time; nothing brings it back
+/// Permanently drop deleted mail before it expires
 #[derive(Args)]
 #[command(
-    group(named()),
+    group(filter_required_group()),
     after_help = "Examples:\n  holdfast mailbox forget ann@example.org --subject 'root password'\n  \
     holdfast mailbox forget ann@example.org --all\n\n\
     It also drops deleted drafts that match, and the deleted copies of these messages in other folders.\n\
@@ -127,16 +128,16 @@ pub(in crate::command) struct Undelete {
 )]
 pub(in crate::command) struct Forget {
     #[command(flatten)]
-    which: Which,
+    which: FilterArgs,
     /// All deleted mail of the account
-    #[arg(long, conflicts_with_all = CONDITIONS)]
+    #[arg(long, conflicts_with_all = FILTER_ARG_IDS)]
     all: bool,
-    /// Do not ask; without a terminal nothing is asked anyway
+    /// Do not ask for confirmation; implied without a terminal
     #[arg(long)]
     yes: bool,
 }
 
-impl Which {
+impl FilterArgs {
     fn filter(&self) -> anyhow::Result<DeletedFilter> {
         if let Some((since, before)) = self.since.zip(self.before) {
             let (from, to) = (output::time(since), output::time(before));
@@ -173,7 +174,7 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
         filter: arguments.selection.filter()?,
         limit: arguments.limit,
     };
-    let report = global.block_on(client.anywhere(&call))??;
+    let report = global.block_on(client.call_any(&call))??;
     if global.json {
         return output::json(&report);
     }
@@ -181,27 +182,27 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
         kind: Some("folder"),
         header: &["FOLDER", "DELETED", "MESSAGES", "SIZE", "FIRST (UTC)", "LAST (UTC)"],
         rows: &report.folders.iter().map(folder_cells).collect::<Vec<_>>(),
-        none: &nothing(&call.filter, &report),
+        empty_text: &empty_result_message(&call.filter, &report),
     })?;
     if !report.latest.is_empty() {
         output::gap()?;
         show_messages(&report.latest)?;
     }
     if !report.latest.is_empty() && report.messages > report.latest.len() as u64 {
-        let (shown, all) = (report.latest.len(), report.messages);
+        let (shown, total) = (report.latest.len(), report.messages);
         note(&format!(
-            "these are the latest {shown} of {all} messages: --limit shows more"
+            "these are the latest {shown} of {total} messages: --limit shows more"
         ));
     }
-    note_left_out(&report.left_out);
+    note_excluded_mail(&report.left_out);
     Ok(())
 }
 
-fn nothing(filter: &DeletedFilter, report: &DeletedReport) -> String {
+fn empty_result_message(filter: &DeletedFilter, report: &DeletedReport) -> String {
     match report.undelete_days {
         0 => "no deleted mail is kept: holdfast policy set --undelete-days 30 keeps it from now on".to_owned(),
         days if *filter == DeletedFilter::default() => {
-            format!("there is nothing to bring back from the last {days} days")
+            format!("there is nothing to restore from the last {days} days")
         }
         _ => "no deleted mail matches; without options the command shows all folders that have some".to_owned(),
     }
@@ -233,38 +234,38 @@ fn show_messages(messages: &[DeletedRow]) -> std::io::Result<()> {
         kind: Some("message"),
         header: &["DELETED (UTC)", "FOLDER", "FROM", "SUBJECT"],
         rows: &messages.iter().map(cells).collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })
 }
 
-fn note_left_out(left_out: &LeftOut) {
-    if let Some(folders) = still_there(&left_out.still_there) {
+fn note_excluded_mail(excluded: &ExcludedMail) {
+    if let Some(folders) = describe_existing_copies(&excluded.still_there) {
         note(&format!("left out, since the account still has them: {folders}"));
     }
-    if left_out.drafts > 0 {
+    if excluded.drafts > 0 {
         note(&format!(
             "left out without --drafts: {}",
-            counted(left_out.drafts, "draft")
+            counted(excluded.drafts, "draft")
         ));
     }
 }
 
-pub(in crate::command) fn still_there(folders: &[StillThereRow]) -> Option<String> {
+pub(in crate::command) fn describe_existing_copies(folders: &[RemainingCopiesRow]) -> Option<String> {
     let rows = folders.iter();
     let rows = rows.map(|row| format!("{} in {}", counted(row.messages, "message"), row.folder));
-    (!folders.is_empty()).then(|| listed(rows))
+    (!folders.is_empty()).then(|| format_truncated_list(rows))
 }
 
-pub(in crate::command) fn counted(count: u64, what: &str) -> String {
-    format!("{count} {what}{}", if count == 1 { "" } else { "s" })
+pub(in crate::command) fn counted(count: u64, noun: &str) -> String {
+    format!("{count} {noun}{}", if count == 1 { "" } else { "s" })
 }
 
-/// The first few of some texts that users wrote, safe for a terminal.
-fn listed(texts: impl ExactSizeIterator<Item = String>) -> String {
-    let others = texts.len().saturating_sub(FOLDERS_NAMED_MAX);
-    let mut named: Vec<_> = texts.take(FOLDERS_NAMED_MAX).collect();
-    named.extend((others > 0).then(|| format!("and {others} more")));
-    output::escaped(&named.join(", "))
+/// Lists the first few of these user-written texts, escaped for a terminal.
+fn format_truncated_list(texts: impl ExactSizeIterator<Item = String>) -> String {
+    let omitted = texts.len().saturating_sub(LISTED_FOLDERS_MAX);
+    let mut listed: Vec<_> = texts.take(LISTED_FOLDERS_MAX).collect();
+    listed.extend((omitted > 0).then(|| format!("and {omitted} more")));
+    output::escaped(&listed.join(", "))
 }
 
 pub(super) fn undelete(global: &Global, client: &AdminClient, arguments: &Undelete) -> anyhow::Result<ExitCode> {
@@ -274,15 +275,15 @@ pub(super) fn undelete(global: &Global, client: &AdminClient, arguments: &Undele
         filter: arguments.selection.filter()?,
         over_quota: arguments.over_quota,
     };
-    let changed = in_steps(global, client, &call)?;
-    note_left_out(&changed.left_out);
+    let outcome = call_until_done(global, client, &call)?;
+    note_excluded_mail(&outcome.left_out);
     let text = format!(
         "{address} has {} ({}) back in {}",
-        counted(changed.messages, "message"),
-        output::bytes(changed.bytes),
-        listed(changed.folders.iter().cloned())
+        counted(outcome.messages, "message"),
+        output::bytes(outcome.bytes),
+        format_truncated_list(outcome.folders.iter().cloned())
     );
-    finish(global, address, "undeleted", &text, &changed)
+    report_outcome(global, address, "undeleted", &text, &outcome)
 }
 
 pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) -> anyhow::Result<ExitCode> {
@@ -292,73 +293,79 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
         filter: arguments.which.filter()?,
     };
     if !arguments.yes && stdin().is_terminal() && stderr().is_terminal() {
-        let which = if arguments.all { "all" } else { "this" };
-        anstream::eprint!("Drop {which} deleted mail of {address}? Nothing brings it back. [y/N] ");
+        let scope = if arguments.all { "all" } else { "this" };
+        anstream::eprint!("Drop {scope} deleted mail of {address}? This cannot be undone. [y/N] ");
         let answer = text::read_line(stdin().lock())?.to_lowercase();
         ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was dropped");
     }
-    let changed = in_steps(global, client, &call)?;
-    if let Some(folders) = still_there(&changed.left_out.still_there) {
+    let outcome = call_until_done(global, client, &call)?;
+    if let Some(folders) = describe_existing_copies(&outcome.left_out.still_there) {
         note(&format!("the account still has copies that are not deleted: {folders}"));
     }
-    if changed.messages > 0 {
-        backup::note_what_it_keeps(global, client);
+    if outcome.messages > 0 {
+        backup::warn_backup_retains_mail(global, client);
     }
     let text = format!(
-        "dropped {} ({}) of {address} for ever",
-        counted(changed.messages, "deleted message"),
-        output::bytes(changed.bytes)
+        "permanently dropped {} ({}) of {address}",
+        counted(outcome.messages, "deleted message"),
+        output::bytes(outcome.bytes)
     );
-    finish(global, address, "forgotten", &text, &changed)
+    report_outcome(global, address, "forgotten", &text, &outcome)
 }
 
-/// Repeats a call until it has done all, and adds up its replies.
-fn in_steps<C: Call<Reply = DeletedChanged>>(
+/// Repeats a call until its work is complete, and sums the replies.
+fn call_until_done<C: Call<Reply = DeletedMailOutcome>>(
     global: &Global,
     client: &AdminClient,
     call: &C,
-) -> anyhow::Result<DeletedChanged> {
+) -> anyhow::Result<DeletedMailOutcome> {
     let progress = global.progress();
     block_on(&progress, async {
-        let mut all = client.anywhere(call).await?;
-        let mut folders = BTreeSet::from_iter(std::mem::take(&mut all.folders));
-        while all.more {
-            progress.say(format!("{} so far", counted(all.messages, "message")));
-            match client.anywhere(call).await {
-                Ok(next) => {
-                    (all.messages, all.bytes) = (all.messages + next.messages, all.bytes + next.bytes);
-                    (all.more, all.trouble) = (next.more, next.trouble);
-                    folders.extend(next.folders);
+        let mut total = client.call_any(call).await?;
+        let mut folders = BTreeSet::from_iter(std::mem::take(&mut total.folders));
+        while total.more {
+            progress.set_message(format!("{} so far", counted(total.messages, "message")));
+            match client.call_any(call).await {
+                Ok(reply) => {
+                    (total.messages, total.bytes) = (total.messages + reply.messages, total.bytes + reply.bytes);
+                    (total.more, total.trouble) = (reply.more, reply.trouble);
+                    folders.extend(reply.folders);
                 }
                 Err(error) if error.is_uncertain() => return Err(error.into()),
-                Err(error) => (all.more, all.trouble) = (false, Some(error.to_string())),
+                Err(error) => (total.more, total.trouble) = (false, Some(error.to_string())),
             }
         }
-        all.folders = folders.into_iter().collect();
-        Ok(all)
+        total.folders = folders.into_iter().collect();
+        Ok(total)
     })?
 }
 
-fn finish(global: &Global, what: &str, done: &str, text: &str, changed: &DeletedChanged) -> anyhow::Result<ExitCode> {
-    if changed.folders.is_empty() {
-        bail!("no deleted mail matches, and nothing changed: holdfast mailbox deleted {what} shows what is kept");
+fn report_outcome(
+    global: &Global,
+    address: &str,
+    done: &str,
+    text: &str,
+    outcome: &DeletedMailOutcome,
+) -> anyhow::Result<ExitCode> {
+    if outcome.folders.is_empty() {
+        bail!("no deleted mail matches, and nothing changed: holdfast mailbox deleted {address} shows what is kept");
     }
     let value = json!({
-        "what": what,
+        "what": address,
         "done": done,
-        "messages": changed.messages,
-        "bytes": changed.bytes,
-        "folders": changed.folders,
-        "drafts": changed.left_out.drafts,
-        "still_there": changed.left_out.still_there,
-        "trouble": changed.trouble,
+        "messages": outcome.messages,
+        "bytes": outcome.bytes,
+        "folders": outcome.folders,
+        "drafts": outcome.left_out.drafts,
+        "still_there": outcome.left_out.still_there,
+        "trouble": outcome.trouble,
     });
-    global.done(text, &value)?;
-    let Some(trouble) = &changed.trouble else {
+    global.report_done(text, &value)?;
+    let Some(problem) = &outcome.trouble else {
         return Ok(ExitCode::SUCCESS);
     };
     note(&format!(
-        "that is only a part, and the same command again does the rest. It stopped at this: {trouble}"
+        "only partly done; repeat the command to finish. Cause: {problem}"
     ));
-    Ok(FOUND.into())
+    Ok(NEEDS_ATTENTION.into())
 }

@@ -1,5 +1,5 @@
-//! `holdfast node add` and `replace`. The files of the new node are written before the cluster hears of it, so a repeated command
-//! finds the same id.
+//! `holdfast node add` and `replace`. The new node's files are written before the node is registered with the cluster, so a
+//! repeated command finds the same id.
 
 use std::path::{Path, PathBuf};
 
@@ -10,20 +10,20 @@ use cluster_config::{ClusterConfig, NodeConfig};
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
+use crate::bootstrap::JoiningNode;
 use crate::command::Global;
-use crate::command::ca::{Kept, no_node};
-use crate::command::machines::{ask_others, learn};
-use crate::found::Joining;
+use crate::command::ca::{AuthorityData, unknown_node_message};
+use crate::command::machines::{call_other_nodes, update_inventory};
 
 #[derive(Args)]
 pub(in crate::command) struct Add {
-    /// Its name in the cluster file
+    /// The node's name in the cluster file
     #[arg(value_name = "NODE")]
     node: String,
     /// The node is on this machine: write its files into its state directory
     #[arg(long)]
     here: bool,
-    /// Where its files go, to be carried to its machine [default: bundles/NODE, beside the cluster file]
+    /// Where to write the files to copy to the node's machine [default: bundles/NODE, beside the cluster file]
     #[arg(long, value_name = "DIR", conflicts_with = "here")]
     out: Option<PathBuf>,
 }
@@ -32,63 +32,66 @@ pub(in crate::command) struct Add {
 pub(in crate::command) struct Replace {
     #[command(flatten)]
     new: Add,
-    /// Replace it even though it runs: the cluster survives less until it has made new replicas
+    /// Replace the node even though it is running; redundancy is reduced until its replicas are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }
 
-/// What was done, as JSON.
+/// The JSON result.
 #[derive(Serialize)]
 struct Joined<'a> {
     node: &'a str,
     id: String,
-    /// Where its files are; absent if they were carried away before.
+    /// The location of the node's files; absent if they were moved away earlier.
     state_dir: Option<String>,
-    /// What to do next, for a human.
+    /// Human-readable next steps.
     next: String,
 }
 
-pub(super) fn add(global: &Global, new: &Add) -> anyhow::Result<()> {
-    join(global, new, false, false)
+pub(super) fn add(global: &Global, args: &Add) -> anyhow::Result<()> {
+    join(global, args, false, false)
 }
 
 pub(super) fn replace(global: &Global, replace: &Replace) -> anyhow::Result<()> {
     join(global, &replace.new, true, replace.accept_risk)
 }
 
-fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow::Result<()> {
-    let (config, name) = (global.cluster()?, new.node.as_str());
-    let node = config
-        .node(name)
-        .with_context(|| format!("{}; write a [[node]] table for it first", no_node(&config, name)))?;
-    let dir = match &new.out {
+fn join(global: &Global, args: &Add, replace: bool, accept_risk: bool) -> anyhow::Result<()> {
+    let (config, name) = (global.cluster()?, args.node.as_str());
+    let node = config.node(name).with_context(|| {
+        format!(
+            "{}; write a [[node]] table for it first",
+            unknown_node_message(&config, name)
+        )
+    })?;
+    let dir = match &args.out {
         Some(out) => std::path::absolute(out)?,
-        None if new.here => node.state_dir.clone(),
+        None if args.here => node.state_dir.clone(),
         None => config.file.with_file_name("bundles").join(name),
     };
     let mut client = AdminClient::new(config.clone())?;
-    let inventory = ask_others(global, &client, name, &GetInventory { is_fresh: true })?;
-    let present = inventory.node(name).map(|entry| entry.id);
+    let inventory = call_other_nodes(global, &client, name, &GetInventory { is_fresh: true })?;
+    let existing_id = inventory.node(name).map(|entry| entry.id);
     ensure!(
-        !replace || present.is_some() || inventory.former(name).is_some(),
+        !replace || existing_id.is_some() || inventory.removed_node(name).is_some(),
         "the cluster has no node {name} to replace: holdfast node add {name} adds it"
     );
-    let joining = Joining { node, dir: &dir };
+    let joining = JoiningNode { node, dir: &dir };
     let prepared = joining
-        .prepared(&inventory)
-        .filter(|entry| Some(entry.id) != present || !joining.was_used());
-    if let Some(id) = present.filter(|_| !replace && prepared.is_none()) {
-        let next = format!(
+        .prepared_entry(&inventory)
+        .filter(|entry| Some(entry.id) != existing_id || !joining.was_used());
+    if let Some(id) = existing_id.filter(|_| !replace && prepared.is_none()) {
+        let instructions = format!(
             "for a new machine of that name, or if its files were lost before it ran, use holdfast node replace {name}"
         );
-        let text = format!("node {name} is in the cluster already\n{next}");
-        return global.done(
+        let text = format!("node {name} is in the cluster already\n{instructions}");
+        return global.report_done(
             &text,
             &Joined {
                 node: name,
                 id: id.to_string(),
                 state_dir: None,
-                next,
+                next: instructions,
             },
         );
     }
@@ -99,37 +102,42 @@ fn join(global: &Global, new: &Add, replace: bool, accept_risk: bool) -> anyhow:
     };
     ensure!(
         call.node.differences(node).is_empty(),
-        "{} was made when the cluster file described {name} otherwise: delete it, and repeat this",
+        "{} was created when the cluster file described {name} differently: delete it, and repeat this",
         dir.display()
     );
-    // Before anybody fetches the recovery key, or hears that old files are ready.
-    ask_others(global, &client, name, &CheckNewNode(call.clone()))?;
+    // Check before prompting for the recovery key, or reporting that existing files are ready.
+    call_other_nodes(global, &client, name, &CheckNewNode(call.clone()))?;
     if prepared.is_none() {
-        let kept = Kept::find(global, &config, None)?;
-        joining.write(&call.node, &config, (&kept.plan, &inventory), &kept.authority()?)?;
+        let ca_data = AuthorityData::find(global, &config, None)?;
+        joining.write(&call.node, &config, (&ca_data.plan, &inventory), &ca_data.authority()?)?;
     }
-    let entered = ask_others(global, &client, name, &call);
-    learn(
+    let registration = call_other_nodes(global, &client, name, &call);
+    update_inventory(
         &mut client,
-        &entered.with_context(|| format!("{} is ready, and the same command goes on from there", dir.display()))?,
+        &registration.with_context(|| {
+            format!(
+                "{} is ready, and repeating the command resumes from there",
+                dir.display()
+            )
+        })?,
     );
-    let done = match present {
-        Some(id) if id == call.node.id && !replace => "was entered before with these files",
+    let outcome = match existing_id {
+        Some(id) if id == call.node.id && !replace => "was already registered with these files",
         Some(id) if id == call.node.id => {
-            "was entered before with these files; to replace that node, delete them first"
+            "was already registered with these files; to replace that node, delete them first"
         }
-        Some(_) => "is replaced: the old machine is locked out, and its replicas are made anew",
+        Some(_) => "is replaced: the old machine is locked out, and its replicas are rebuilt",
         None => "is added",
     };
-    let next = next_steps(&config, node, &dir);
-    let text = format!("node {name} {done}\n{next}");
-    global.done(
+    let instructions = next_steps(&config, node, &dir);
+    let text = format!("node {name} {outcome}\n{instructions}");
+    global.report_done(
         &text,
         &Joined {
             node: name,
             id: call.node.id.to_string(),
             state_dir: Some(dir.display().to_string()),
-            next,
+            next: instructions,
         },
     )
 }
@@ -141,15 +149,15 @@ fn next_steps(config: &ClusterConfig, node: &NodeConfig, dir: &Path) -> String {
         dir.display(),
         node.state_dir.display(),
     );
-    let carry = match dir == node.state_dir {
+    let copy_steps = match dir == node.state_dir {
         true => String::new(),
         false => {
-            format!("carry {from} to the machine of {name}, as {to}, and delete it here\ncarry {file} there, too\n")
+            format!("copy {from} to the machine of {name}, as {to}, and delete it here\ncopy {file} there, too\n")
         }
     };
     let run = format!("    holdfast-node --config {file} --node {name}");
     format!(
-        "{carry}give {to} and its shelves to the user that runs the node\n\
+        "{copy_steps}give {to} and its shelves to the user that runs the node\n\
          next, as that user, make its shelves, once, and then run the node:\n{run} --init-shelves\n{run}"
     )
 }

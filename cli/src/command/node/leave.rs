@@ -3,97 +3,99 @@
 use std::process::ExitCode;
 
 use clap::Args;
-use cluster_config::admin::{DrainNode, Drained, GetInventory, Removal, RemoveNode};
+use cluster_config::admin::{DrainNode, DrainReply, GetInventory, Removal, RemoveNode};
 
 use crate::admin_client::AdminClient;
-use crate::command::machines::{ask_others, learn, losses};
+use crate::command::machines::{abandoned_replicas_note, call_other_nodes, update_inventory};
 use crate::command::{Changed, Global, note};
-use crate::exit::FOUND;
-use crate::limits::ANSWER_WITHIN;
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::REPLY_TIMEOUT;
 
 #[derive(Args)]
 pub(in crate::command) struct Drain {
-    /// Its name
+    /// The name of the node
     #[arg(value_name = "NODE")]
     node: String,
-    /// Stop, and let all its shelves take replicas again
+    /// Cancel the drain, and let all the node's shelves accept replicas again
     #[arg(long)]
     cancel: bool,
-    /// Drain it even if the cluster survives less afterwards
+    /// Drain the node even if that reduces the cluster's fault tolerance
     #[arg(long, conflicts_with = "cancel")]
     accept_risk: bool,
 }
 
 #[derive(Args)]
 pub(in crate::command) struct Remove {
-    /// Its name
+    /// The name of the node
     #[arg(value_name = "NODE")]
     node: String,
-    /// Give up the replicas that it still holds: the cluster survives less until it has made new ones
+    /// Abandon the replicas that the node still holds; redundancy is reduced until they are rebuilt
     #[arg(long)]
     accept_risk: bool,
 }
 
 pub(super) fn drain(global: &Global, drain: &Drain) -> anyhow::Result<()> {
-    let (client, what) = (AdminClient::new(global.cluster()?)?, &drain.node);
+    let (client, node_name) = (AdminClient::new(global.cluster()?)?, &drain.node);
     let call = DrainNode {
-        node: what.clone(),
+        node: node_name.clone(),
         drained: !drain.cancel,
         accept_risk: drain.accept_risk,
     };
-    let Drained { copies } = global.block_on(client.anywhere(&call))??;
-    let (done, then) = match copies {
-        _ if drain.cancel => ("in use again", "it takes replicas again".to_owned()),
+    let DrainReply { copies } = global.block_on(client.call_any(&call))??;
+    let (done, detail) = match copies {
+        _ if drain.cancel => ("in use again", "it accepts replicas again".to_owned()),
         0 => (
             "drained",
-            format!("it is empty; holdfast node remove {what} removes it"),
+            format!("it is empty; holdfast node remove {node_name} removes it"),
         ),
         _ => (
             "being drained",
             format!("its replicas move to other nodes, {copies} left; repeat this to see when it is empty"),
         ),
     };
-    global.done(&format!("{what}: {then}"), &Changed { what, done })
+    global.report_done(&format!("{node_name}: {detail}"), &Changed { what: node_name, done })
 }
 
-pub(super) fn remove(global: &Global, old: &Remove) -> anyhow::Result<()> {
-    let (what, done) = (&old.node, "removed");
-    let (_, removal) = send(global, old, false)?;
+pub(super) fn remove(global: &Global, args: &Remove) -> anyhow::Result<()> {
+    let (node_name, done) = (&args.node, "removed");
+    let (_, removal) = send_removal(global, args, false)?;
     let text = format!(
-        "node {what} is removed, and stops when it hears that; take it out of DNS, and wipe its disks{}",
-        losses(&removal)
+        "node {node_name} is removed, and stops when it is notified; take it out of DNS, and wipe its disks{}",
+        abandoned_replicas_note(&removal)
     );
-    global.done(&text, &Changed { what, done })
+    global.report_done(&text, &Changed { what: node_name, done })
 }
 
-pub(super) fn refuse(global: &Global, old: &Remove) -> anyhow::Result<ExitCode> {
-    let (what, done) = (&old.node, "refused");
-    let (client, removal) = send(global, old, true)?;
+pub(super) fn refuse(global: &Global, args: &Remove) -> anyhow::Result<ExitCode> {
+    let (node_name, done) = (&args.node, "refused");
+    let (client, removal) = send_removal(global, args, true)?;
     let mut status = ExitCode::SUCCESS;
-    for (node, answer) in global.block_on(client.everywhere(&GetInventory { is_fresh: true }, ANSWER_WITHIN))? {
+    for (node, answer) in global.block_on(client.call_all(&GetInventory { is_fresh: true }, REPLY_TIMEOUT))? {
         if let Err(error) = answer {
             note(&format!(
-                "{} has not confirmed it, and may still take the key of {what}; repeat this when it is well. Asking it gave: {error}",
+                "{} has not confirmed it, and may still accept the key of {node_name}; repeat this when it is healthy. Its error: {error}",
                 node.name
             ));
-            status = FOUND.into();
+            status = NEEDS_ATTENTION.into();
         }
     }
     let text = format!(
-        "node {what} is refused; it also had the key for mail clients, mail and password hashes: replace that key{}",
-        losses(&removal)
+        "node {node_name} is refused; it also had the key for mail clients, mail and password hashes: replace that key{}",
+        abandoned_replicas_note(&removal)
     );
-    global.done(&text, &Changed { what, done }).map(|()| status)
+    global
+        .report_done(&text, &Changed { what: node_name, done })
+        .map(|()| status)
 }
 
-fn send(global: &Global, old: &Remove, refuse: bool) -> anyhow::Result<(AdminClient, Removal)> {
+fn send_removal(global: &Global, args: &Remove, refuse: bool) -> anyhow::Result<(AdminClient, Removal)> {
     let mut client = AdminClient::new(global.cluster()?)?;
     let call = RemoveNode {
-        node: old.node.clone(),
+        node: args.node.clone(),
         refuse,
-        accept_risk: old.accept_risk,
+        accept_risk: args.accept_risk,
     };
-    let removal = ask_others(global, &client, &old.node, &call)?;
-    learn(&mut client, &removal.inventory);
+    let removal = call_other_nodes(global, &client, &args.node, &call)?;
+    update_inventory(&mut client, &removal.inventory);
     Ok((client, removal))
 }

@@ -1,4 +1,4 @@
-//! `holdfast node restart`: one node after the other runs the program that is installed, and nobody waits for it.
+//! `holdfast node restart`: a rolling restart into the installed release, without interrupting service.
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -12,10 +12,10 @@ use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::AdminClient;
-use crate::command::machines::named;
+use crate::command::machines::find_node;
 use crate::command::{Global, block_on, note, shelf, status, upgrade};
-use crate::exit::FOUND;
-use crate::limits::{LOOK_EVERY, RESTARTED_WITHIN};
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::{POLL_INTERVAL, RESTART_TIMEOUT};
 use crate::output;
 use crate::progress::Progress;
 
@@ -28,18 +28,18 @@ pub(in crate::command) struct Restart {
     /// Restart every node, in the order of the cluster file
     #[arg(long)]
     all: bool,
-    /// Also restart a node that some groups cannot do without, as in a cluster of two nodes
+    /// Restart a node even if some groups lose their majority without it, as in a cluster of two nodes
     #[arg(long)]
     accept_risk: bool,
 }
 
-/// A node that serves again, as JSON.
+/// The JSON report of a restarted node.
 #[derive(Serialize)]
 struct Restarted {
     node: String,
-    /// Version of the program that runs.
+    /// The version that the node now runs.
     version: String,
-    /// How long it was until all was in order again, in seconds.
+    /// Seconds until the cluster was healthy again.
     took_s: u64,
 }
 
@@ -52,61 +52,68 @@ impl Restarted {
     }
 }
 
-/// Why nodes were left as they were.
-struct Stopped {
-    /// Whether one was told to restart, and is not back in order.
-    is_missed: bool,
+/// Why the rolling restart stopped early.
+struct RestartAborted {
+    /// Whether a node was asked to restart and has not recovered.
+    is_node_unrecovered: bool,
     error: anyhow::Error,
 }
 
-impl Stopped {
-    /// Before the node was told anything.
-    fn before(error: anyhow::Error) -> Self {
-        let is_missed = false;
-        Self { is_missed, error }
+impl RestartAborted {
+    /// A failure before the node was asked to restart.
+    fn before_restart(error: anyhow::Error) -> Self {
+        let is_unrecovered = false;
+        Self {
+            is_node_unrecovered: is_unrecovered,
+            error,
+        }
     }
 }
 
 pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode> {
     let client = AdminClient::new(global.cluster()?)?;
     let config = client.config();
-    let named = restart.nodes.iter().map(|name| named(&client, name));
+    let named_nodes = restart.nodes.iter().map(|name| find_node(&client, name));
     let nodes: Vec<&NodeConfig> = match restart.all {
         true => config.nodes.iter().collect(),
-        false => named.collect::<anyhow::Result<_>>()?,
+        false => named_nodes.collect::<anyhow::Result<_>>()?,
     };
     let progress = global.progress();
     let mut restarted = Vec::new();
-    let stopped = block_on(&progress, async {
+    let outcome = block_on(&progress, async {
         for node in &nodes {
-            let one = restart_one(&client, &progress, node, restart.accept_risk).await?;
+            let report = restart_one(&client, &progress, node, restart.accept_risk).await?;
             if !global.json && !global.quiet {
-                let shown = progress.aside(|| output::line(&one.line()));
-                shown.map_err(|error| Stopped::before(error.into()))?;
+                let print_result = progress.suspend(|| output::line(&report.line()));
+                print_result.map_err(|error| RestartAborted::before_restart(error.into()))?;
             }
-            restarted.push(one);
+            restarted.push(report);
         }
         Ok(())
     })?;
     drop(progress);
-    let left: Vec<&str> = nodes
+    let untouched: Vec<&str> = nodes
         .iter()
         .skip(restarted.len() + 1)
         .map(|node| node.name.as_str())
         .collect();
-    if let Err(Stopped { is_missed, error }) = stopped {
-        let error = match left[..] {
+    if let Err(RestartAborted {
+        is_node_unrecovered: is_unrecovered,
+        error,
+    }) = outcome
+    {
+        let error = match untouched[..] {
             [] => error,
-            _ => anyhow!("{error:#}; {}", left_alone(&left)),
+            _ => anyhow!("{error:#}; {}", describe_untouched_nodes(&untouched)),
         };
-        if restarted.is_empty() && !is_missed {
+        if restarted.is_empty() && !is_unrecovered {
             return Err(error);
         }
         note(&format!("{error:#}"));
         if global.json {
             output::json(&restarted)?;
         }
-        return Ok(FOUND.into());
+        return Ok(NEEDS_ATTENTION.into());
     }
     if global.json {
         output::json(&restarted)?;
@@ -114,133 +121,143 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
     Ok(ExitCode::SUCCESS)
 }
 
-fn left_alone(nodes: &[&str]) -> String {
+fn describe_untouched_nodes(nodes: &[&str]) -> String {
     match nodes {
         [node] => format!("{node} was left as it was"),
         nodes => format!("{} were left as they were", nodes.join(", ")),
     }
 }
 
-/// Waits until a node can be spared, has it restart, and waits until all is in order again.
+/// Waits until the node is safe to stop, restarts it, and waits until the cluster is healthy again.
 async fn restart_one(
     client: &AdminClient,
     progress: &Progress,
     node: &NodeConfig,
     accept_risk: bool,
-) -> Result<Restarted, Stopped> {
+) -> Result<Restarted, RestartAborted> {
     let name = node.name.as_str();
-    let before = spared(client, progress, name, accept_risk)
+    let old_pid = wait_until_safe_to_stop(client, progress, name, accept_risk)
         .await
-        .map_err(Stopped::before)?;
-    let began = Instant::now();
-    progress.say(format!("{name} restarts"));
+        .map_err(RestartAborted::before_restart)?;
+    let started_at = Instant::now();
+    progress.set_message(format!("restarting {name}"));
     match client.call(node, &RestartNode {}).await {
-        // It may have stopped before it could answer.
-        Err(error) if !error.is_uncertain() => return Err(Stopped::before(error.into())),
+        // The node may have stopped before it could answer.
+        Err(error) if !error.is_uncertain() => return Err(RestartAborted::before_restart(error.into())),
         Ok(_) | Err(_) => {}
     }
-    let mut told = BTreeSet::new();
+    let mut reported = BTreeSet::new();
     loop {
-        let cluster = status::gather(client).await;
-        let took = began.elapsed();
-        match look(&cluster, name, before) {
-            Look::Serves(version) => {
+        let cluster = status::fetch_status(client).await;
+        let elapsed = started_at.elapsed();
+        match restart_state(&cluster, name, old_pid) {
+            RestartState::Serving(version) => {
                 return Ok(Restarted {
                     node: name.to_owned(),
                     version,
-                    took_s: took.as_secs(),
+                    took_s: elapsed.as_secs(),
                 });
             }
-            found if took >= RESTARTED_WITHIN => {
-                let (is_missed, error) = (true, anyhow!(found.complaint(name)));
-                return Err(Stopped { is_missed, error });
+            state if elapsed >= RESTART_TIMEOUT => {
+                let (is_unrecovered, error) = (true, anyhow!(state.timeout_message(name)));
+                return Err(RestartAborted {
+                    is_node_unrecovered: is_unrecovered,
+                    error,
+                });
             }
-            Look::Away => {}
-            Look::Settles => progress.say(format!("{name} is back; waiting until all is in order")),
+            RestartState::NotBack => {}
+            RestartState::Settling => {
+                progress.set_message(format!("{name} is back; waiting until the cluster is healthy"))
+            }
         }
-        note_probations(&cluster, progress, &mut told);
-        sleep(LOOK_EVERY).await;
+        note_probations(&cluster, progress, &mut reported);
+        sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Waits until a node can be spared. Gives the process that runs there now.
-async fn spared(client: &AdminClient, progress: &Progress, name: &str, accept_risk: bool) -> anyhow::Result<u32> {
-    let (began, mut told) = (Instant::now(), BTreeSet::new());
+/// Waits until the cluster can tolerate the loss of the node. Returns the node's current process id.
+async fn wait_until_safe_to_stop(
+    client: &AdminClient,
+    progress: &Progress,
+    name: &str,
+    accept_risk: bool,
+) -> anyhow::Result<u32> {
+    let (started_at, mut reported) = (Instant::now(), BTreeSet::new());
     loop {
-        let cluster = status::gather(client).await;
-        match readiness(&cluster, name, began.elapsed(), accept_risk)? {
+        let cluster = status::fetch_status(client).await;
+        match readiness(&cluster, name, started_at.elapsed(), accept_risk)? {
             Some(pid) => return Ok(pid),
-            None => progress.say(format!("waiting until {name} can be spared: holdfast status")),
+            None => progress.set_message(format!("waiting until {name} can be spared: holdfast status")),
         }
-        note_probations(&cluster, progress, &mut told);
-        sleep(LOOK_EVERY).await;
+        note_probations(&cluster, progress, &mut reported);
+        sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Names each probation that holds up the restart once. It may last longer than this command waits.
-fn note_probations(cluster: &ClusterStatus, progress: &Progress, told: &mut BTreeSet<String>) {
+/// Reports each shelf probation that delays the restart, once. A probation may outlast this command's timeout.
+fn note_probations(cluster: &ClusterStatus, progress: &Progress, reported: &mut BTreeSet<String>) {
     for line in shelf::probations(cluster) {
-        if told.insert(line.clone()) {
-            progress.aside(|| note(&output::escaped(&line)));
+        if reported.insert(line.clone()) {
+            progress.suspend(|| note(&output::escaped(&line)));
         }
     }
 }
 
-/// The process of a node that can be spared; `None` while it cannot, and that may change.
+/// Returns the node's process id if the node is safe to stop, or `None` if waiting may help.
 fn readiness(cluster: &ClusterStatus, name: &str, waited: Duration, accept_risk: bool) -> anyhow::Result<Option<u32>> {
     let running = |node: &&NodeStatus| node.version.is_some();
     ensure!(
         cluster.nodes.iter().filter(running).all(|node| node.knows.is_some()),
         "{}",
-        upgrade::all_at_once()
+        upgrade::full_restart_required_message()
     );
     let pid = cluster
         .nodes
         .iter()
         .find(|node| node.name == name)
         .and_then(|node| node.pid);
-    match pid.filter(|_| cluster.can_spare(name) || accept_risk && cluster.is_in_order()) {
+    match pid.filter(|_| cluster.can_stop_node(name) || accept_risk && cluster.is_healthy()) {
         Some(pid) => Ok(Some(pid)),
-        // Waiting would not change that.
-        None if cluster.is_in_order() => bail!(
+        // The cluster is already healthy, so waiting would not help.
+        None if cluster.is_healthy() => bail!(
             "{name} was not restarted: some groups have no majority without it, so their accounts would have to wait. To \
              restart it anyway, add --accept-risk"
         ),
-        None if waited < RESTARTED_WITHIN => Ok(None),
-        None => bail!("{name} was not restarted: first put in order what holdfast status says"),
+        None if waited < RESTART_TIMEOUT => Ok(None),
+        None => bail!("{name} was not restarted: first fix what holdfast status reports"),
     }
 }
 
-/// What has become of a node that was told to restart.
+/// The state of a node that was asked to restart.
 #[derive(Debug, PartialEq, Eq)]
-enum Look {
-    /// It does not answer, or the old process does.
-    Away,
-    /// A new process answers, and not all is in order.
-    Settles,
-    /// All is in order, with this version on the node.
-    Serves(String),
+enum RestartState {
+    /// The node does not answer, or the old process still answers.
+    NotBack,
+    /// A new process answers, but the cluster is not healthy yet.
+    Settling,
+    /// The cluster is healthy, and the node runs this version.
+    Serving(String),
 }
 
-impl Look {
-    /// What is said when the time for it is over.
-    fn complaint(&self, name: &str) -> String {
+impl RestartState {
+    /// The error message after the timeout.
+    fn timeout_message(&self, name: &str) -> String {
         match self {
-            Self::Away => format!("{name} did not come back: journalctl -u holdfast-node@{name}"),
-            Self::Settles | Self::Serves(_) => {
-                format!("{name} runs again, and not all is in order: holdfast status")
+            Self::NotBack => format!("{name} did not come back: journalctl -u holdfast-node@{name}"),
+            Self::Settling | Self::Serving(_) => {
+                format!("{name} is running again, but the cluster is not healthy: holdfast status")
             }
         }
     }
 }
 
-fn look(cluster: &ClusterStatus, name: &str, before: u32) -> Look {
+fn restart_state(cluster: &ClusterStatus, name: &str, old_pid: u32) -> RestartState {
     let node = cluster.nodes.iter().find(|node| node.name == name);
-    let node = node.filter(|node| node.state != NodeState::Down && node.pid != Some(before));
+    let node = node.filter(|node| node.state != NodeState::Down && node.pid != Some(old_pid));
     match node.and_then(|node| node.version.clone()) {
-        None => Look::Away,
-        Some(version) if cluster.is_in_order() => Look::Serves(version),
-        Some(_) => Look::Settles,
+        None => RestartState::NotBack,
+        Some(version) if cluster.is_healthy() => RestartState::Serving(version),
+        Some(_) => RestartState::Settling,
     }
 }
 
@@ -250,7 +267,7 @@ mod tests {
 
     use super::*;
 
-    /// Three nodes with a replica each of one group, led by n1. A number is the process of a node that answers.
+    /// Three nodes, each with a replica of one group that n1 leads. `Some` is the process id of a node that answers.
     fn cluster(pids: [Option<u32>; 3]) -> ClusterStatus {
         let names = ["n1", "n2", "n3"];
         let member = |(replica, node): (u64, &str)| MemberRow {
@@ -300,40 +317,40 @@ mod tests {
             let report = pid.map(|pid| report(replica, node, pid));
             (node.to_owned(), report.ok_or_else(|| "no answer".to_owned()))
         });
-        ClusterStatus::of(answers.collect(), 0)
+        ClusterStatus::from_reports(answers.collect(), 0)
     }
 
-    const AT_ONCE: Duration = Duration::ZERO;
+    const NO_WAIT: Duration = Duration::ZERO;
 
     #[test]
-    fn a_node_restarts_only_while_it_can_be_spared() {
-        let all = cluster([Some(7), Some(8), Some(9)]);
-        assert_eq!(readiness(&all, "n2", AT_ONCE, false).unwrap(), Some(8));
+    fn node_restarts_only_if_all_groups_keep_a_majority() {
+        let all_running = cluster([Some(7), Some(8), Some(9)]);
+        assert_eq!(readiness(&all_running, "n2", NO_WAIT, false).unwrap(), Some(8));
         let without_n3 = cluster([Some(7), Some(8), None]);
-        assert_eq!(readiness(&without_n3, "n2", AT_ONCE, false).unwrap(), None);
-        assert_eq!(readiness(&without_n3, "n3", AT_ONCE, false).unwrap(), None);
-        let error = readiness(&without_n3, "n2", RESTARTED_WITHIN, false)
+        assert_eq!(readiness(&without_n3, "n2", NO_WAIT, false).unwrap(), None);
+        assert_eq!(readiness(&without_n3, "n3", NO_WAIT, false).unwrap(), None);
+        let error = readiness(&without_n3, "n2", RESTART_TIMEOUT, false)
             .unwrap_err()
             .to_string();
-        assert!(error.starts_with("n2 was not restarted: first put in order"), "{error}");
+        assert!(error.starts_with("n2 was not restarted: first fix"), "{error}");
     }
 
     #[test]
-    fn a_node_that_is_always_needed_restarts_only_if_that_risk_is_accepted() {
-        let mut all = cluster([Some(7), Some(8), Some(9)]);
-        all.survival.service.nodes_not.push("n2".to_owned());
-        let error = readiness(&all, "n2", AT_ONCE, false).unwrap_err().to_string();
+    fn restart_of_a_node_needed_for_majority_requires_accept_risk() {
+        let mut all_running = cluster([Some(7), Some(8), Some(9)]);
+        all_running.survival.service.nodes_not.push("n2".to_owned());
+        let error = readiness(&all_running, "n2", NO_WAIT, false).unwrap_err().to_string();
         assert!(error.ends_with("add --accept-risk"), "{error}");
-        assert_eq!(readiness(&all, "n2", AT_ONCE, true).unwrap(), Some(8));
+        assert_eq!(readiness(&all_running, "n2", NO_WAIT, true).unwrap(), Some(8));
         let without_n3 = cluster([Some(7), Some(8), None]);
-        assert_eq!(readiness(&without_n3, "n2", AT_ONCE, true).unwrap(), None);
+        assert_eq!(readiness(&without_n3, "n2", NO_WAIT, true).unwrap(), None);
     }
 
     #[test]
-    fn nodes_of_before_there_were_levels_are_not_restarted_one_by_one() {
+    fn rolling_restart_is_refused_for_nodes_that_predate_levels() {
         let mut old = cluster([Some(7), Some(8), Some(9)]);
         old.nodes[2].knows = None;
-        let error = readiness(&old, "n1", AT_ONCE, false).unwrap_err().to_string();
+        let error = readiness(&old, "n1", NO_WAIT, false).unwrap_err().to_string();
         assert!(
             error.contains("stop all") && error.contains("docs/admin/upgrade.md"),
             "{error}"
@@ -341,25 +358,28 @@ mod tests {
     }
 
     #[test]
-    fn a_node_serves_again_when_another_process_answers_and_all_is_in_order() {
-        let of = |pids| look(&cluster(pids), "n2", 8);
+    fn restart_completes_with_new_pid_and_healthy_cluster() {
+        let state_for = |pids| restart_state(&cluster(pids), "n2", 8);
         assert_eq!(
-            of([Some(7), Some(8), Some(9)]),
-            Look::Away,
+            state_for([Some(7), Some(8), Some(9)]),
+            RestartState::NotBack,
             "the old process is still there"
         );
-        assert_eq!(of([Some(7), None, Some(9)]), Look::Away);
-        assert_eq!(of([Some(7), Some(18), None]), Look::Settles);
-        assert_eq!(of([Some(7), Some(18), Some(9)]), Look::Serves("0.3.0".to_owned()));
+        assert_eq!(state_for([Some(7), None, Some(9)]), RestartState::NotBack);
+        assert_eq!(state_for([Some(7), Some(18), None]), RestartState::Settling);
+        assert_eq!(
+            state_for([Some(7), Some(18), Some(9)]),
+            RestartState::Serving("0.3.0".to_owned())
+        );
     }
 
     #[test]
-    fn what_did_not_work_is_told_with_what_was_left_alone() {
+    fn restart_errors_name_the_failure_and_the_untouched_nodes() {
         assert_eq!(
-            Look::Away.complaint("n2"),
+            RestartState::NotBack.timeout_message("n2"),
             "n2 did not come back: journalctl -u holdfast-node@n2"
         );
-        assert_eq!(left_alone(&["n3"]), "n3 was left as it was");
-        assert_eq!(left_alone(&["n3", "n4"]), "n3, n4 were left as they were");
+        assert_eq!(describe_untouched_nodes(&["n3"]), "n3 was left as it was");
+        assert_eq!(describe_untouched_nodes(&["n3", "n4"]), "n3, n4 were left as they were");
     }
 }

@@ -1,6 +1,6 @@
-//! `holdfast node restore`: makes the state directory of a node that has lost its system disk.
+//! `holdfast node restore`: recreates the state directory of a node that has lost its system disk.
 //!
-//! Invariant: every refusal for a wrong name comes before the recovery key is asked for.
+//! Invariant: all checks for a wrong node name run before the prompt for the recovery key.
 
 mod checks;
 
@@ -12,92 +12,103 @@ use clap::Args;
 use cluster_config::{ClusterConfig, Inventory, NodeConfig, PLAN_FILE, ShelfDir};
 use serde::Serialize;
 
+use crate::bootstrap;
+use crate::bootstrap::LostNodeState;
 use crate::command::Global;
-use crate::command::ca::{Kept, no_node};
-use crate::found::{self, Lost};
+use crate::command::ca::{AuthorityData, unknown_node_message};
 
 #[derive(Args)]
 pub(in crate::command) struct Restore {
-    /// Its name in the cluster file
+    /// The node's name in the cluster file
     #[arg(value_name = "NODE")]
     node: String,
-    /// A shelf whose disk was lost, too, repeated for several: its directory is empty, and gets a new shelf
+    /// A shelf whose disk was also lost (repeatable); a new shelf is created in its empty directory
     #[arg(long, value_name = "SHELF", conflicts_with = "out")]
     new_shelf: Vec<String>,
-    /// Write into this directory, to be carried to the machine of the node as its state directory
+    /// Write into this directory, to be copied to the node's machine as its state directory
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
-    /// Take plan and CA from this directory, such as the state directory of another node [default: a shelf of the node, or
+    /// Read the plan and CA from this directory, such as the state directory of another node [default: a shelf of the node, or
     /// else any node that answers]
     #[arg(long, value_name = "DIR")]
     from: Option<PathBuf>,
-    /// Restore it even though it still answers: the running node is locked out when the restored one starts
+    /// Restore the node even though it still answers: the running node is locked out when the restored node starts
     #[arg(long)]
     accept_risk: bool,
 }
 
-/// What was made, as JSON.
+/// The JSON result.
 #[derive(Serialize)]
 struct Restored {
     node: String,
-    /// Its new state directory.
+    /// The node's new state directory.
     state_dir: String,
-    /// What to do with it, for a human.
+    /// Human-readable next steps.
     next: String,
 }
 
 pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<()> {
     let config = global.cluster()?;
     let node = config.node(&restore.node);
-    let node = node.with_context(|| no_node(&config, &restore.node))?;
-    let shelves = restore.new_shelf.iter().map(|name| shelf(node, name));
+    let node = node.with_context(|| unknown_node_message(&config, &restore.node))?;
+    let shelves = restore.new_shelf.iter().map(|name| find_shelf(node, name));
     let shelves: Vec<&ShelfDir> = shelves.collect::<anyhow::Result<_>>()?;
     let state_dir = restore.out.as_deref().unwrap_or(&node.state_dir);
-    let from = restore.from.as_deref().or_else(|| copy_on_shelf(node));
-    let kept = Kept::find(global, &config, from)?;
-    // Before anybody fetches the recovery key.
-    let id = kept.node(&restore.node)?;
-    // The shelves of a node that was removed while it was down know nothing of that.
-    let known = Inventory::load(&config.admin_dir).ok().flatten();
+    let source_dir = restore.from.as_deref().or_else(|| shelf_with_plan(node));
+    let ca_data = AuthorityData::find(global, &config, source_dir)?;
+    // Check before prompting for the recovery key.
+    let id = ca_data.node(&restore.node)?;
+    // The shelves of a node that was removed while it was down do not record the removal.
+    let inventory = Inventory::load(&config.admin_dir).ok().flatten();
     ensure!(
-        !known.is_some_and(|known| known.has_removed(id)),
+        !inventory.is_some_and(|inventory| inventory.has_removed(id)),
         "node {name} was removed or replaced, and cannot come back: empty its shelves, and use holdfast node replace {name}",
         name = node.name
     );
-    let lost = Lost {
+    let lost = LostNodeState {
         node,
         state_dir,
         shelves: &shelves,
     };
     // With --out this is another machine, whose own shelves may have the same paths.
     if restore.out.is_none() {
-        checks::ensure_own_shelves(node, &kept.inventory)?;
+        checks::ensure_own_shelves(node, &ca_data.inventory)?;
     }
     if !restore.accept_risk {
-        global.block_on(checks::ensure_silent(node, id, &kept))??;
+        global.block_on(checks::ensure_not_running(node, id, &ca_data))??;
     }
-    checks::ensure_no_files(&config, lost, &kept.inventory)?;
-    found::restore(
+    checks::ensure_no_files(&config, lost, &ca_data.inventory)?;
+    bootstrap::restore(
         &config,
-        (&kept.plan, &kept.inventory),
-        &kept.authority()?,
+        (&ca_data.plan, &ca_data.inventory),
+        &ca_data.authority()?,
         lost,
         SystemTime::now(),
     )?;
-    let next = next_step(&config, node, restore.out.as_deref());
+    let instructions = next_step(&config, node, restore.out.as_deref());
     let state_dir = state_dir.display().to_string();
-    let text = format!("{state_dir} is that of {} again\n{next}", node.name);
+    let text = format!(
+        "{state_dir} is restored as the state directory of {}\n{instructions}",
+        node.name
+    );
     let node = node.name.to_string();
-    global.done(&text, &Restored { node, state_dir, next })
+    global.report_done(
+        &text,
+        &Restored {
+            node,
+            state_dir,
+            next: instructions,
+        },
+    )
 }
 
-fn shelf<'n>(node: &'n NodeConfig, name: &str) -> anyhow::Result<&'n ShelfDir> {
+fn find_shelf<'n>(node: &'n NodeConfig, name: &str) -> anyhow::Result<&'n ShelfDir> {
     let found = node.shelves.iter().find(|shelf| shelf.name.as_str() == name);
     found.with_context(|| format!("node {} has no shelf {name}", node.name))
 }
 
 /// A shelf of the node that is on this machine, and has a copy of the plan.
-fn copy_on_shelf(node: &NodeConfig) -> Option<&Path> {
+fn shelf_with_plan(node: &NodeConfig) -> Option<&Path> {
     let mut dirs = node.shelves.iter().map(|shelf| shelf.path.as_path());
     dirs.find(|dir| dir.join(PLAN_FILE).is_file())
 }
@@ -109,7 +120,7 @@ fn next_step(config: &ClusterConfig, node: &NodeConfig, out: Option<&Path>) -> S
     match out {
         Some(dir) => {
             let (from, to) = (dir.display(), node.state_dir.display());
-            format!("carry {from} to the machine of {name}, as {to}, and delete it here; then {start}")
+            format!("copy {from} to the machine of {name}, as {to}, and delete it here; then {start}")
         }
         None => format!("next, {start}"),
     }

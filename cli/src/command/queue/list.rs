@@ -8,44 +8,48 @@ use cluster_config::admin::{ListQueue, QueueFilter, QueueReason, QueueRow};
 use super::NO_SUCH_MAIL;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, check, note};
-use crate::limits::QUEUE_ROWS_SHOWN;
+use crate::limits::TERMINAL_QUEUE_ROWS_MAX;
 use crate::output::{self, Cell, Rows};
 
-/// What a filter selects.
+/// The queued mail that a filter selects.
 pub(super) struct Listing {
-    /// The oldest first.
+    /// The selected deliveries, oldest first.
     pub(super) rows: Vec<QueueRow>,
-    /// The groups in which more may wait.
-    pub(super) listed_in_part: Vec<u32>,
-    /// All undeliverable messages, selected or not.
+    /// The groups that may have more queued mail.
+    pub(super) truncated_groups: Vec<u32>,
+    /// The total number of undeliverable messages, including those that the filter does not select.
     undeliverable: u64,
 }
 
 pub(super) fn list(global: &Global, client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<ExitCode> {
     let Listing {
         mut rows,
-        listed_in_part,
+        truncated_groups: truncated,
         undeliverable,
     } = global.block_on(fetch(client, filter, all))??;
-    let is_cut = output::is_terminal() && !global.json && !all && rows.len() > QUEUE_ROWS_SHOWN;
-    if is_cut {
-        rows.truncate(QUEUE_ROWS_SHOWN);
+    let is_truncated = output::is_terminal() && !global.json && !all && rows.len() > TERMINAL_QUEUE_ROWS_MAX;
+    if is_truncated {
+        rows.truncate(TERMINAL_QUEUE_ROWS_MAX);
     }
     if global.json {
         output::json(&rows)?;
     } else {
-        let row = if output::is_terminal() { for_people } else { for_scripts };
+        let row = if output::is_terminal() {
+            terminal_row
+        } else {
+            script_row
+        };
         output::rows(&Rows {
             kind: None,
             header: &["QUEUED (UTC)", "ID", "FROM", "TO", "REASON", "NEXT (UTC)"],
             rows: &rows.iter().map(row).collect::<Vec<_>>(),
-            none: "nothing waits",
+            empty_text: "nothing waits",
         })?;
     }
-    if is_cut || !listed_in_part.is_empty() {
-        note("more waits: holdfast queue summary counts it, and holdfast queue list --all lists it");
+    if is_truncated || !truncated.is_empty() {
+        note("more mail is queued: holdfast queue summary counts it, and holdfast queue list --all lists it");
     }
-    if undeliverable > 0 && !global.json && !filter.asks_for_undeliverable() {
+    if undeliverable > 0 && !global.json && !filter.includes_undeliverable() {
         note("undeliverable mail is kept: holdfast queue list --reason undeliverable lists it");
     }
     Ok(ExitCode::SUCCESS)
@@ -78,7 +82,10 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
                 ("  reason", Some(format!("{reason}, in group {}", row.group))),
                 ("  attempts", Some(attempts.to_string())),
                 ("  last", row.last.clone()),
-                ("  next (UTC)", Some(next(row)).filter(|next| !next.is_empty())),
+                (
+                    "  next (UTC)",
+                    Some(format_next_attempt(row)).filter(|next| !next.is_empty()),
+                ),
                 ("  expires (UTC)", row.expires_ms.map(output::time)),
             ]);
         }
@@ -90,59 +97,59 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
         kind: None,
         header: &["FIELD", "VALUE"],
         rows: &fields.collect::<Vec<_>>(),
-        none: "",
+        empty_text: "",
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
-/// Without `all` it asks for one page of each group.
+/// Fetches the queued mail that `filter` selects. Without `all`, fetches only one page per group.
 pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<Listing> {
-    let (mut rows, mut listed_in_part, mut undeliverable) = (Vec::new(), Vec::new(), 0);
+    let (mut rows, mut truncated, mut undeliverable) = (Vec::new(), Vec::new(), 0);
     for group in check::mail_groups(client).await? {
         let (filter, after) = (filter.clone(), None);
         let mut call = ListQueue { group, filter, after };
         loop {
-            let page = client.anywhere(&call).await?;
+            let page = client.call_any(&call).await?;
             rows.extend(page.rows);
             call.after = page.next.filter(|_| all);
             if call.after.is_none() {
-                listed_in_part.extend(page.more.then_some(group));
+                truncated.extend(page.more.then_some(group));
                 undeliverable += page.undeliverable;
                 break;
             }
         }
     }
-    // An older node knows no filter.
+    // An older node ignores the filter.
     rows.retain(|row| filter.selects(row));
-    rows.sort_by(|one, other| (one.queued_ms, &one.id).cmp(&(other.queued_ms, &other.id)));
+    rows.sort_by(|left, right| (left.queued_ms, &left.id).cmp(&(right.queued_ms, &right.id)));
     Ok(Listing {
         rows,
-        listed_in_part,
+        truncated_groups: truncated,
         undeliverable,
     })
 }
 
-fn next(row: &QueueRow) -> String {
+fn format_next_attempt(row: &QueueRow) -> String {
     match row.next_ms {
         0 => String::new(),
         ms => output::time(ms),
     }
 }
 
-fn for_people(row: &QueueRow) -> Vec<Cell> {
+fn terminal_row(row: &QueueRow) -> Vec<Cell> {
     let fields = [
         output::time(row.queued_ms),
         row.id.clone(),
         format!("<{}>", row.sender),
         format!("<{}>", row.recipient),
         row.reason().to_string(),
-        next(row),
+        format_next_attempt(row),
     ];
     fields.map(Cell::from).into()
 }
 
-/// Scripts know these columns, and the two words for mail to accounts here.
-fn for_scripts(row: &QueueRow) -> Vec<Cell> {
+/// Scripts depend on these columns, and on the two reason texts for local mail.
+fn script_row(row: &QueueRow) -> Vec<Cell> {
     let fields = [
         output::time(row.queued_ms),
         row.id.clone(),
@@ -156,7 +163,7 @@ fn for_scripts(row: &QueueRow) -> Vec<Cell> {
             reason => reason.to_string(),
         },
         row.attempts.to_string(),
-        next(row),
+        format_next_attempt(row),
     ];
     fields.into_iter().chain(row.last.clone()).map(Cell::from).collect()
 }

@@ -1,4 +1,4 @@
-//! Checks that the zone above sends resolvers to the nodes, and that each node answers.
+//! Checks that the parent zone delegates to the nodes, and that each node answers.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
@@ -9,85 +9,90 @@ use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;
 use mail_model::Domain;
 
-use super::{Checker, Finding, Flaw, Outcome, Verdict, listed};
+use super::{Checker, Finding, Outcome, Problem, Verdict, comma_list};
 use crate::dns::Data;
 use crate::dns::resolver::{Answer, Dns, Via};
 
-pub(super) async fn all(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Vec<Finding> {
+pub(super) async fn check_zone(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Vec<Finding> {
     let nodes = checker
         .site
         .nodes
         .iter()
         .filter(|node| node.addresses.is_empty() || node.port(Listener::Dns).is_some());
     let servers = nodes.map(async |node| {
-        Finding::of(
+        Finding::new(
             "name-server",
             &dns::ns_name(node, zone),
-            answers(checker, node, zone).await,
+            check_name_server(checker, node, zone).await,
         )
     });
-    let (delegated, servers) = futures::join!(delegated(checker, zone), join_all(servers));
-    [vec![Finding::of("delegation", zone.as_str(), delegated)], servers].concat()
+    let (delegation, servers) = futures::join!(check_delegation(checker, zone), join_all(servers));
+    [vec![Finding::new("delegation", zone.as_str(), delegation)], servers].concat()
 }
 
-async fn delegated(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
-    let referral = referral(checker, zone).await?;
+async fn check_delegation(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Outcome {
+    let referral = fetch_referral(checker, zone).await?;
     let servers = name_servers(&referral, zone.as_str());
     if servers.is_empty() {
-        let why = "no resolver asks the nodes, so no name follows their health";
-        return Err(Verdict::Wrong.flaw("the zone above has no NS records for it", why));
+        let impact = "no resolver asks the nodes, so no name follows their health";
+        return Err(Verdict::Wrong.problem("the zone above has no NS records for it", impact));
     }
-    let nodes = dns::offering(&checker.site.nodes, &[Listener::Dns]);
-    let (own, mut reached) = (dns::addresses(&nodes), BTreeSet::new());
+    let nodes = dns::nodes_offering(&checker.site.nodes, &[Listener::Dns]);
+    let (node_addresses, mut delegated_addresses) = (dns::addresses(&nodes), BTreeSet::new());
     for server in &servers {
-        let addresses: BTreeSet<IpAddr> = if dns::is_inside(server, zone) {
+        let addresses: BTreeSet<IpAddr> = if dns::is_within_zone(server, zone) {
             let glue = referral.iter().filter(|(name, _)| name == server);
             glue.filter_map(|(_, data)| data.address()).collect()
         } else {
-            checker.host(server).await?.addresses
+            checker.resolve_host(server).await?.addresses
         };
         if addresses.is_empty() {
-            return Err(Verdict::Wrong.flaw(
+            return Err(Verdict::Wrong.problem(
                 format!("{server} has no address in the zone above"),
                 "resolvers cannot find that server",
             ));
         }
-        if !addresses.is_subset(&own) {
+        if !addresses.is_subset(&node_addresses) {
             let found = format!(
                 "{server} leads to {}, where no node is",
-                listed(addresses.difference(&own))
+                comma_list(addresses.difference(&node_addresses))
             );
-            return Err(Verdict::Wrong.flaw(
+            return Err(Verdict::Wrong.problem(
                 found,
                 "resolvers wait for that address, and whoever has it can redirect your mail",
             ));
         }
-        reached.extend(addresses);
+        delegated_addresses.extend(addresses);
     }
-    let is_left_out = |node: &&&PublicNode| node.addresses.iter().all(|address| !reached.contains(address));
-    let left_out = Vec::from_iter(nodes.iter().filter(is_left_out).map(|node| &node.name));
-    if left_out.is_empty() {
-        return Ok(listed(servers));
+    let is_undelegated = |node: &&&PublicNode| {
+        node.addresses
+            .iter()
+            .all(|address| !delegated_addresses.contains(address))
+    };
+    let undelegated = Vec::from_iter(nodes.iter().filter(is_undelegated).map(|node| &node.name));
+    if undelegated.is_empty() {
+        return Ok(comma_list(servers));
     }
-    // Only nodes that reach a majority answer, and every majority includes one of more than half of the nodes.
-    let verdict = if 2 * left_out.len() < nodes.len() {
+    // A node answers only if it reaches a majority of the nodes. If more than half of the nodes have NS records, every majority
+    // includes a node with an NS record.
+    let verdict = if 2 * undelegated.len() < nodes.len() {
         Verdict::Note
     } else {
         Verdict::Wrong
     };
-    let why = "while the nodes with NS records are down or cut off, nobody finds the others";
-    Err(verdict.flaw(format!("no NS record leads to {}", listed(left_out)), why))
+    let impact = "while the nodes with NS records are down or cut off, nobody finds the others";
+    Err(verdict.problem(format!("no NS record leads to {}", comma_list(undelegated)), impact))
 }
 
-/// What a server of the zone above says. The resolver would show the NS records of the nodes instead.
-async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answer, Flaw> {
-    let (mut above, mut servers) = (zone.as_str(), Vec::new());
+/// Fetches the referral from a server of the parent zone. The resolver would return the nodes' own NS records instead.
+async fn fetch_referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answer, Problem> {
+    let (mut parent_zone, mut servers) = (zone.as_str(), Vec::new());
     while servers.is_empty()
-        && let Some((_, parent)) = above.split_once('.')
+        && let Some((_, parent)) = parent_zone.split_once('.')
     {
-        above = parent;
-        let answer = checker.resolve(above, RecordType::NS).await?;
-        // The answer for an alias is about another name.
+        parent_zone = parent;
+        let answer = checker.resolve(parent_zone, RecordType::NS).await?;
+        // If the name is an alias, the NS records in the answer belong to another name.
         if !answer.iter().any(|data| matches!(data, Data::Cname(_))) {
             servers = answer;
         }
@@ -96,20 +101,20 @@ async fn referral(checker: &Checker<'_, impl Dns>, zone: &Domain) -> Result<Answ
     for server in servers {
         let Data::Ns(server) = server else { continue };
         for address in checker
-            .host(&server)
+            .resolve_host(&server)
             .await
             .map(|host| host.addresses)
             .unwrap_or_default()
         {
             let via = Via::Server((address, Listener::Dns.standard_port()).into(), Transport::Udp);
-            match checker.dns.ask(via, zone.as_str(), RecordType::NS).await {
+            match checker.dns.query(via, zone.as_str(), RecordType::NS).await {
                 Ok(answer) => return Ok(answer),
                 Err(error) => reason = format!("at {server}, {error}"),
             }
         }
     }
-    let why = "the delegation was not checked; this machine may not be allowed to ask name servers directly";
-    Err(Verdict::Unknown.flaw(format!("the zone {above} cannot be asked: {reason}"), why))
+    let impact = "the delegation was not checked; this machine may not be allowed to ask name servers directly";
+    Err(Verdict::Unknown.problem(format!("the zone {parent_zone} cannot be asked: {reason}"), impact))
 }
 
 fn name_servers<'a>(answer: &'a Answer, zone: &str) -> BTreeSet<&'a str> {
@@ -120,19 +125,18 @@ fn name_servers<'a>(answer: &'a Answer, zone: &str) -> BTreeSet<&'a str> {
     servers.collect()
 }
 
-async fn answers(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Domain) -> Outcome {
+async fn check_name_server(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Domain) -> Outcome {
     let Some(port) = node.port(Listener::Dns) else {
-        let why = "the zone sends nobody there; start the node, or set its public_addresses";
-        return Err(Verdict::Wrong.flaw(format!("node {} has entered no address", node.name), why));
+        let impact = "the zone sends nobody there; start the node, or set its public_addresses";
+        return Err(Verdict::Wrong.problem(format!("node {} has registered no address", node.name), impact));
     };
-    let places = Vec::from_iter(node.addresses.iter().map(|address| SocketAddr::from((*address, port))));
-    for (place, (transport, over)) in places
-        .iter()
-        .flat_map(|place| [(Transport::Udp, "UDP"), (Transport::Tcp, "TCP")].map(|way| (place, way)))
-    {
+    let endpoints = Vec::from_iter(node.addresses.iter().map(|address| SocketAddr::from((*address, port))));
+    for (endpoint, (transport, transport_name)) in endpoints.iter().flat_map(|endpoint| {
+        [(Transport::Udp, "UDP"), (Transport::Tcp, "TCP")].map(|transport_and_name| (endpoint, transport_and_name))
+    }) {
         let error = match checker
             .dns
-            .ask(Via::Server(*place, transport), zone.as_str(), RecordType::SOA)
+            .query(Via::Server(*endpoint, transport), zone.as_str(), RecordType::SOA)
             .await
         {
             Ok(answer)
@@ -145,8 +149,8 @@ async fn answers(checker: &Checker<'_, impl Dns>, node: &PublicNode, zone: &Doma
             Ok(_) => "another server answers".to_owned(),
             Err(error) => error,
         };
-        let why = "resolvers lose time here, and fail if the other nodes do; see holdfast status, the node's bind, and the firewall";
-        return Err(Verdict::Wrong.flaw(format!("at {place} over {over}, {error}"), why));
+        let impact = "resolvers lose time here, and fail if the other nodes do; see holdfast status, the node's bind, and the firewall";
+        return Err(Verdict::Wrong.problem(format!("at {endpoint} over {transport_name}, {error}"), impact));
     }
-    Ok(listed(places))
+    Ok(comma_list(endpoints))
 }

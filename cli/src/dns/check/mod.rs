@@ -1,6 +1,6 @@
-//! Finds what is wrong in the DNS. A check judges where a name leads, so records may differ from those of `holdfast dns show`.
+//! Finds errors in the DNS. Checks judge what a name resolves to, so records may differ from those of `holdfast dns show`.
 //!
-//! A further check is a function from a [`Checker`] to a [`Finding`], and a line in [`findings`] or `domain::all`.
+//! To add a check, write a function from a [`Checker`] to a [`Finding`], and call it in [`findings`] or `domain::check_domain`.
 
 mod delegation;
 mod domain;
@@ -20,16 +20,16 @@ use serde::Serialize;
 
 use super::resolver::{Dns, Via};
 use super::{Data, Site};
-use crate::limits::DNS_DOMAINS_AT_ONCE;
+use crate::limits::DNS_DOMAIN_CONCURRENCY;
 
-/// How a check ended.
+/// The verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Verdict {
     Ok,
-    /// It works, within a limit that the administrator should know.
+    /// The record works, with a limitation that the administrator should know about.
     Note,
-    /// The DNS did not say.
+    /// The DNS gave no answer.
     Unknown,
     Wrong,
 }
@@ -37,39 +37,43 @@ pub(crate) enum Verdict {
 /// The result of one check of one name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub(crate) struct Finding {
-    /// Which check, as a word for programs.
+    /// The machine-readable name of the check.
     pub(crate) check: &'static str,
     pub(crate) name: String,
     pub(crate) verdict: Verdict,
-    /// What the DNS says.
+    /// What was found in the DNS.
     pub(crate) found: String,
-    /// Why that matters; empty if all is well.
+    /// The consequence of the problem; empty if the record is correct.
     pub(crate) why: String,
 }
 
-/// What is not in order.
-struct Flaw {
+/// A problem that a check found.
+struct Problem {
     verdict: Verdict,
     found: String,
-    why: String,
+    impact: String,
 }
 
-/// What a check finds: in words what is in order, or a flaw.
-type Outcome = Result<String, Flaw>;
+/// The result of a check: a description of the correct records, or a problem.
+type Outcome = Result<String, Problem>;
 
 impl Verdict {
-    fn flaw(self, found: impl Into<String>, why: impl Into<String>) -> Flaw {
-        Flaw {
+    fn problem(self, found: impl Into<String>, consequence: impl Into<String>) -> Problem {
+        Problem {
             verdict: self,
             found: found.into(),
-            why: why.into(),
+            impact: consequence.into(),
         }
     }
 }
 
 impl Finding {
-    fn of(check: &'static str, name: &str, outcome: Outcome) -> Self {
-        let Flaw { verdict, found, why } = outcome.map_or_else(|flaw| flaw, |found| Verdict::Ok.flaw(found, ""));
+    fn new(check: &'static str, name: &str, outcome: Outcome) -> Self {
+        let Problem {
+            verdict,
+            found,
+            impact: why,
+        } = outcome.map_or_else(|problem| problem, |found| Verdict::Ok.problem(found, ""));
         Self {
             check,
             name: name.to_owned(),
@@ -84,37 +88,37 @@ impl Finding {
 pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
     let (checker, names) = (Checker { site, dns }, site.names());
     let mut findings = match &site.service.zone {
-        Some(zone) => delegation::all(&checker, zone).await,
+        Some(zone) => delegation::check_zone(&checker, zone).await,
         None => Vec::new(),
     };
-    findings.extend(join_all(names.iter().map(|name| names::one(&checker, name))).await);
-    let senders = site.sending.iter().flat_map(|sending| &sending.exits.senders);
+    findings.extend(join_all(names.iter().map(|name| names::check_service_name(&checker, name))).await);
+    let senders = site.outbound.iter().flat_map(|sending| &sending.routes.senders);
     findings.extend(
-        join_all(senders.map(|one| sending::sender(&checker, one)))
+        join_all(senders.map(|sender| sending::check_sender(&checker, sender)))
             .await
             .concat(),
     );
     let domains = stream::iter(&site.domains).map(async |name| {
-        let mut findings = domain::all(&checker, name).await;
+        let mut findings = domain::check_domain(&checker, name).await;
         if let Some(policy) = site.mta_sts(name) {
-            findings.extend(mta_sts::all(&checker, policy, name).await);
+            findings.extend(mta_sts::check_policy_records(&checker, policy, name).await);
         }
-        if let Some(sending) = &site.sending {
-            findings.extend(sending::domain(&checker, sending, name).await);
+        if let Some(sending) = &site.outbound {
+            findings.extend(sending::check_domain(&checker, sending, name).await);
         }
         findings
     });
-    findings.extend(domains.buffered(DNS_DOMAINS_AT_ONCE).concat().await);
+    findings.extend(domains.buffered(DNS_DOMAIN_CONCURRENCY).concat().await);
     findings
 }
 
-/// What a check works with.
+/// The context of a check.
 struct Checker<'a, D> {
     site: &'a Site,
     dns: &'a D,
 }
 
-/// Where the name of a host leads.
+/// What a host name resolves to.
 struct Host {
     addresses: BTreeSet<IpAddr>,
     /// The name that has the addresses, if the host is an alias.
@@ -122,49 +126,51 @@ struct Host {
 }
 
 impl<D: Dns> Checker<'_, D> {
-    /// What the resolver says, aliases included.
-    async fn resolve(&self, name: &str, kind: RecordType) -> Result<Vec<Data>, Flaw> {
-        let answer = self.dns.ask(Via::Resolver, name, kind).await.map_err(|error| {
-            let why = "clients of this resolver get no answer either; if the name leads into the zone, mend the delegation first";
-            Verdict::Unknown.flaw(format!("{name} {kind}: {error}"), why)
+    /// Queries the resolver. The result includes aliases.
+    async fn resolve(&self, name: &str, kind: RecordType) -> Result<Vec<Data>, Problem> {
+        let answer = self.dns.query(Via::Resolver, name, kind).await.map_err(|error| {
+            let impact = "clients of this resolver get no answer either; if the name leads into the zone, fix the delegation first";
+            Verdict::Unknown.problem(format!("{name} {kind}: {error}"), impact)
         })?;
         Ok(answer.into_iter().map(|(_, data)| data).collect())
     }
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, Flaw> {
+    async fn txt_strings(&self, name: &str) -> Result<Vec<String>, Problem> {
         let records = self.resolve(name, RecordType::TXT).await?;
         Ok(records.iter().filter_map(Data::text).collect())
     }
 
-    async fn host(&self, name: &str) -> Result<Host, Flaw> {
+    async fn resolve_host(&self, name: &str) -> Result<Host, Problem> {
         let (v4, v6) = futures::try_join!(self.resolve(name, RecordType::A), self.resolve(name, RecordType::AAAA))?;
-        let all = || v4.iter().chain(&v6);
-        let alias_of = all().rev().find_map(|data| match data {
+        let all_records = || v4.iter().chain(&v6);
+        let alias_of = all_records().rev().find_map(|data| match data {
             Data::Cname(name) => Some(name.clone()),
             _ => None,
         });
-        let addresses = all().filter_map(Data::address).collect();
+        let addresses = all_records().filter_map(Data::address).collect();
         Ok(Host { addresses, alias_of })
     }
 
-    /// The same for a host that has to lead to the cluster alone. `why` says what happens otherwise.
-    async fn own_host(&self, name: &str, why: &str) -> Result<Host, Flaw> {
-        let (host, service) = (self.host(name).await?, &self.site.service);
+    /// Resolves a host that must point only to the cluster. `impact` describes the consequence if the host points elsewhere.
+    async fn resolve_cluster_host(&self, name: &str, impact: &str) -> Result<Host, Problem> {
+        let (host, service) = (self.resolve_host(name).await?, &self.site.service);
         if host.addresses.is_empty() {
-            return Err(Verdict::Wrong.flaw(format!("{name} has no address"), why));
+            return Err(Verdict::Wrong.problem(format!("{name} has no address"), impact));
         }
         let is_foreign = |address: &&IpAddr| {
-            let mut of_nodes = self.site.nodes.iter().flat_map(|node| &node.addresses);
+            let mut node_addresses = self.site.nodes.iter().flat_map(|node| &node.addresses);
             let is_balancer = service.proxy_from.contains(**address);
-            !(is_balancer || service.floating_addresses.contains(address) || of_nodes.any(|own| own == *address))
+            !(is_balancer
+                || service.floating_addresses.contains(address)
+                || node_addresses.any(|node_address| node_address == *address))
         };
-        match listed(host.addresses.iter().filter(is_foreign)) {
+        match comma_list(host.addresses.iter().filter(is_foreign)) {
             foreign if foreign.is_empty() => Ok(host),
-            foreign => Err(Verdict::Wrong.flaw(format!("{name} leads to {foreign}, where no node is"), why)),
+            foreign => Err(Verdict::Wrong.problem(format!("{name} leads to {foreign}, where no node is"), impact)),
         }
     }
 }
 
-fn listed<T: Display>(all: impl IntoIterator<Item = T>) -> String {
-    Vec::from_iter(all.into_iter().map(|one| one.to_string())).join(", ")
+fn comma_list<T: Display>(items: impl IntoIterator<Item = T>) -> String {
+    Vec::from_iter(items.into_iter().map(|item| item.to_string())).join(", ")
 }

@@ -1,50 +1,53 @@
-//! Checks a name that mail programs are given.
+//! Checks a service name that mail clients connect to.
 
 use cluster_config::dns;
 use mail_model::Domain;
 
-use super::{Checker, Finding, Outcome, Verdict, listed};
-use crate::dns::records::{PLAIN_LIMIT, lasting};
+use super::{Checker, Finding, Outcome, Verdict, comma_list};
+use crate::dns::records::{PLAIN_RECORDS_CAVEAT, undrained_nodes};
 use crate::dns::resolver::Dns;
 
-pub(super) async fn one(checker: &Checker<'_, impl Dns>, name: &Domain) -> Finding {
-    Finding::of("name", name.as_str(), judge(checker, name).await)
+pub(super) async fn check_service_name(checker: &Checker<'_, impl Dns>, name: &Domain) -> Finding {
+    Finding::new("name", name.as_str(), evaluate(checker, name).await)
 }
 
-async fn judge(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
-    let (site, why) = (
+async fn evaluate(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
+    let (site, impact) = (
         checker.site,
-        "mail programs that are given this name fail, or reach another server",
+        "mail clients that are given this name fail, or reach another server",
     );
-    let host = checker.own_host(name.as_str(), why).await?;
-    let (service, found) = (&site.service, listed(&host.addresses));
-    let moves = |address| service.floating_addresses.contains(address) || service.proxy_from.contains(*address);
+    let host = checker.resolve_cluster_host(name.as_str(), impact).await?;
+    let (service, address_list) = (&site.service, comma_list(&host.addresses));
+    let is_failover_address =
+        |address| service.floating_addresses.contains(address) || service.proxy_from.contains(*address);
     if site
         .zone_of(host.alias_of.as_deref().unwrap_or(name.as_str()))
         .is_some()
-        || host.addresses.iter().all(moves)
+        || host.addresses.iter().all(is_failover_address)
     {
-        return Ok(found);
+        return Ok(address_list);
     }
-    let has_better = !service.floating_addresses.is_empty() || service.zone.is_some() && !site.has_other_records(name);
-    if has_better {
-        let why = "the name does not follow the health of the nodes: mail programs hang while one of these machines is silent";
-        return Err(Verdict::Wrong.flaw(format!("plain records for {found}"), why));
+    let has_failover_option =
+        !service.floating_addresses.is_empty() || service.zone.is_some() && !site.has_other_records(name);
+    if has_failover_option {
+        let impact =
+            "the name does not follow the health of the nodes: mail clients hang while one of these machines is silent";
+        return Err(Verdict::Wrong.problem(format!("plain records for {address_list}"), impact));
     }
-    let wanted = dns::addresses(&lasting(site, &service.listeners_of(name)));
+    let expected = dns::addresses(&undrained_nodes(site, &service.listeners_of(name)));
     let (surplus, missing) = (
-        listed(host.addresses.difference(&wanted)),
-        listed(wanted.difference(&host.addresses)),
+        comma_list(host.addresses.difference(&expected)),
+        comma_list(expected.difference(&host.addresses)),
     );
     Err(if !surplus.is_empty() {
-        let why = "that node is drained, or lacks the listener: mail programs fail there, now or once it is removed";
-        Verdict::Wrong.flaw(format!("it leads to {surplus}"), why)
+        let impact = "that node is drained, or lacks the listener: mail clients fail there, now or once it is removed";
+        Verdict::Wrong.problem(format!("it leads to {surplus}"), impact)
     } else if !missing.is_empty() {
-        Verdict::Note.flaw(
+        Verdict::Note.problem(
             format!("it lacks {missing}"),
-            "no mail program goes there, not even while the others are down",
+            "no mail client goes there, not even while the others are down",
         )
     } else {
-        Verdict::Note.flaw(found, PLAIN_LIMIT)
+        Verdict::Note.problem(address_list, PLAIN_RECORDS_CAVEAT)
     })
 }

@@ -1,4 +1,4 @@
-//! Has an SPF record evaluated as a receiver does, and turns the result into a finding.
+//! Evaluates an SPF record as a receiver would, and turns the result into a finding.
 
 use std::net::{IpAddr, Ipv4Addr};
 
@@ -6,34 +6,34 @@ use cluster_config::sending::Sender;
 use hickory_resolver::proto::rr::RecordType;
 use spf::{Error, Qualifier};
 
-use super::{Checker, Flaw, Verdict};
+use super::{Checker, Problem, Verdict};
 use crate::dns::resolver::Dns;
 use crate::dns::{Data, reverse_name};
 
-/// An address that no site has (RFC 5737).
-const STRANGER: IpAddr = IpAddr::V4(Ipv4Addr::new(203, 0, 113, 254));
+/// A documentation address that no site has (RFC 5737).
+const UNRELATED_ADDRESS: IpAddr = IpAddr::V4(Ipv4Addr::new(203, 0, 113, 254));
 
-/// What a record says of a client.
+/// The result of an SPF record for a client.
 pub(super) enum Decision {
     NoRecord,
     Allowed,
-    /// With the term that says so, if one does.
+    /// The client is not allowed. Contains the matching term, if there is one.
     NotAllowed(Option<String>),
 }
 
-/// What the record of `name` says of a sender. `None` is a stranger.
-pub(super) async fn decide(
+/// Evaluates the record of `name` for a sender. `None` stands for an unrelated host.
+pub(super) async fn evaluate(
     checker: &Checker<'_, impl Dns>,
     name: &str,
     sender: Option<&Sender>,
-) -> Result<Decision, Flaw> {
-    let asking = spf::Sender {
-        client: sender.map_or(STRANGER, |sender| sender.public),
+) -> Result<Decision, Problem> {
+    let spf_sender = spf::Sender {
+        client: sender.map_or(UNRELATED_ADDRESS, |sender| sender.public),
         hello: sender.map_or("stranger.invalid", |sender| sender.helo.as_str()),
         local: "postmaster",
         domain: name,
     };
-    match spf::check(checker, asking).await {
+    match spf::check(checker, spf_sender).await {
         Ok(None) => Ok(Decision::NoRecord),
         Ok(Some(spf::Decision {
             depends_on_local_part: true,
@@ -42,28 +42,28 @@ pub(super) async fn decide(
         | Err(Error::Permanent {
             depends_on_local_part: true,
             ..
-        }) => Err(Verdict::Note.flaw(
+        }) => Err(Verdict::Note.problem(
             "it depends on the local part of the sender",
             "this check cannot try each address: send a message, and read the receiver's Authentication-Results",
         )),
         Ok(Some(decision)) if decision.qualifier == Qualifier::Pass => Ok(Decision::Allowed),
         Ok(Some(decision)) => Ok(Decision::NotAllowed(decision.term)),
-        Err(Error::Temporary(flaw)) => Err(flaw),
-        Err(Error::Permanent { invalid, .. }) => Err(Verdict::Wrong.flaw(
+        Err(Error::Temporary(problem)) => Err(problem),
+        Err(Error::Permanent { invalid, .. }) => Err(Verdict::Wrong.problem(
             invalid.to_string(),
-            "receivers take that for a permanent error, and many refuse the mail",
+            "receivers treat that as a permanent error, and many refuse the mail",
         )),
     }
 }
 
 impl<D: Dns> spf::Dns for Checker<'_, D> {
-    type Error = Flaw;
+    type Error = Problem;
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, Flaw> {
-        Checker::texts(self, name).await
+    async fn txt_records(&self, name: &str) -> Result<Vec<String>, Problem> {
+        Checker::txt_strings(self, name).await
     }
 
-    async fn addresses(&self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, Flaw> {
+    async fn addresses(&self, name: &str, is_ipv6: bool) -> Result<Vec<IpAddr>, Problem> {
         let kind = if is_ipv6 { RecordType::AAAA } else { RecordType::A };
         Ok(self
             .resolve(name, kind)
@@ -73,17 +73,19 @@ impl<D: Dns> spf::Dns for Checker<'_, D> {
             .collect())
     }
 
-    async fn exchanges(&self, name: &str) -> Result<Vec<String>, Flaw> {
-        self.resolve(name, RecordType::MX).await.map(hosts)
+    async fn mx_hosts(&self, name: &str) -> Result<Vec<String>, Problem> {
+        self.resolve(name, RecordType::MX).await.map(host_names)
     }
 
-    async fn names(&self, address: IpAddr) -> Result<Vec<String>, Flaw> {
-        self.resolve(&reverse_name(address), RecordType::PTR).await.map(hosts)
+    async fn ptr_names(&self, address: IpAddr) -> Result<Vec<String>, Problem> {
+        self.resolve(&reverse_name(address), RecordType::PTR)
+            .await
+            .map(host_names)
     }
 }
 
 /// The names in MX and PTR records.
-fn hosts(records: Vec<Data>) -> Vec<String> {
+fn host_names(records: Vec<Data>) -> Vec<String> {
     let host = |data| match data {
         Data::Mx(_, host) | Data::Ptr(host) => Some(host),
         _ => None,

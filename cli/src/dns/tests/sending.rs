@@ -1,10 +1,10 @@
-//! The same for the records that mail to other sites needs.
+//! Tests of the records that outgoing mail needs.
 
 use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
-use cluster_config::sending::{Algorithm, Exits, NO_KEY, Sender, Signatures, dkim_name, selectors};
+use cluster_config::sending::{Algorithm, NO_KEY, OutboundRoutes, Sender, Signatures, dkim_name, selectors};
 
 use super::*;
-use crate::dns::Sending;
+use crate::dns::OutboundSetup;
 
 const HELO: &str = "out.example.org";
 
@@ -12,7 +12,7 @@ fn txt(text: &str) -> Data {
     Data::Txt(text.to_owned())
 }
 
-/// It sends from 192.0.2.7 and 2001:db8::7, and has the one domain `example.org`, for which the first pair signs.
+/// A site that sends from 192.0.2.7 and 2001:db8::7. Its only domain is `example.org`, for which the first key pair signs.
 fn sending_site(line: &str) -> Site {
     let sender = |address: &str| Sender {
         node: "n1".to_owned(),
@@ -36,8 +36,8 @@ fn sending_site(line: &str) -> Site {
     };
     let mut site = site(line);
     site.domains.remove(0);
-    site.sending = Some(Sending {
-        exits: Exits {
+    site.outbound = Some(OutboundSetup {
+        routes: OutboundRoutes {
             senders: ["192.0.2.7", "2001:db8::7"].map(sender).into(),
             has_smarthost: false,
             signatures: Signatures::Both,
@@ -52,17 +52,17 @@ fn sending_site(line: &str) -> Site {
 }
 
 fn table(site: &Site) -> Table {
-    let mut table = Table::of(site);
-    for (at, selector) in selectors().enumerate() {
-        let key = site.sending.as_ref().unwrap().dkim.keys.get(at);
+    let mut table = Table::for_site(site);
+    for (index, selector) in selectors().enumerate() {
+        let key = site.outbound.as_ref().unwrap().dkim.keys.get(index);
         let name = dkim_name(&selector, &Domain::new(ZONE).unwrap());
         table.set(&name, &[txt(key.map_or(NO_KEY, |key| &key.record))]);
     }
     table
 }
 
-/// The flaws once the TXT records of `example.org` are these.
-fn with_spf(site: &Site, records: &[&str]) -> String {
+/// The problems found with these TXT records at `example.org`.
+fn problems_with_spf(site: &Site, records: &[&str]) -> String {
     let mut table = table(site);
     let is_spf = |(name, data): &(String, Data)| name == "example.org" && data.kind() == "TXT";
     table.records.retain(|record| !is_spf(record));
@@ -73,20 +73,23 @@ fn with_spf(site: &Site, records: &[&str]) -> String {
     table.set("other.example", &[txt("v=spf1 ip4:198.51.100.1 -all")]);
     table.set("loop.example", &[txt("v=spf1 include:loop.example")]);
     table.set("mx.example", &[Data::Mx(1, HELO.to_owned())]);
-    table.flaws(site).join("\n")
+    table.problems(site).join("\n")
 }
 
 #[test]
-fn what_is_shown_for_sending_passes_the_check() {
+fn shown_outbound_records_pass_the_check() {
     for (line, key) in [
-        (DELEGATED, "CNAME hf1-rsa._domainkey.mail.example.org.".to_owned()),
         (
-            FLOATING,
+            DELEGATED_ZONE_LINE,
+            "CNAME hf1-rsa._domainkey.mail.example.org.".to_owned(),
+        ),
+        (
+            FLOATING_ADDRESS_LINE,
             format!("TXT   \"v=DKIM1; k=rsa; p={}\" \"{}\"", "A".repeat(237), "A".repeat(63)),
         ),
     ] {
         let site = sending_site(line);
-        assert_eq!(table(&site).flaws(&site), [""; 0], "{line}");
+        assert_eq!(table(&site).problems(&site), [""; 0], "{line}");
         let text = Vec::from_iter(records::sections(&site).iter().map(ToString::to_string)).concat();
         assert!(
             text.contains(&key) && text.contains("\n7.2.0.192.in-addr.arpa. "),
@@ -96,7 +99,7 @@ fn what_is_shown_for_sending_passes_the_check() {
 }
 
 #[test]
-fn each_mistake_in_the_records_for_sending_is_found() {
+fn each_outbound_record_error_is_reported() {
     let (rsa, spare, dmarc) = (
         "hf1-rsa._domainkey.example.org",
         "hf2-rsa._domainkey.example.org",
@@ -104,8 +107,8 @@ fn each_mistake_in_the_records_for_sending_is_found() {
     );
     let (reverse, ptr) = ("7.2.0.192.in-addr.arpa", |name: &str| Data::Ptr(name.to_owned()));
     let (v6, spf) = (Data::Address("2001:db8::7".parse().unwrap()), txt("v=spf1 a -all"));
-    let site = sending_site(DELEGATED);
-    let plain = txt(&site.sending.as_ref().unwrap().dkim.keys[0].record);
+    let site = sending_site(DELEGATED_ZONE_LINE);
+    let plain = txt(&site.outbound.as_ref().unwrap().dkim.keys[0].record);
     let unaligned = "Wrong alignment example.org: mail has no valid RSA signature";
     let cases: &[(&str, &[Data], &[&str])] = &[
         (reverse, &[], &["Wrong ptr 192.0.2.7: 192.0.2.7 has no PTR record"]),
@@ -117,7 +120,7 @@ fn each_mistake_in_the_records_for_sending_is_found() {
         (reverse, &[ptr("pool.example"), ptr(HELO)], &["Note ptr"]),
         (
             HELO,
-            &[at(7), spf],
+            &[address_record(7), spf],
             &[
                 "out.example.org has no AAAA record for 2001:db8::7",
                 "Wrong spf out.example.org",
@@ -125,7 +128,7 @@ fn each_mistake_in_the_records_for_sending_is_found() {
         ),
         (
             HELO,
-            &[at(7), v6],
+            &[address_record(7), v6],
             &["Note spf out.example.org", "Note spf out.example.org"],
         ),
         (
@@ -177,54 +180,63 @@ fn each_mistake_in_the_records_for_sending_is_found() {
     for (name, data, expected) in cases {
         let mut table = table(&site);
         table.set(name, data);
-        let flaws = table.flaws(&site);
-        let is_found = flaws.iter().zip(*expected).all(|(flaw, part)| flaw.contains(part));
-        assert!(is_found && flaws.len() == expected.len(), "{expected:?}: {flaws:#?}");
+        let problems = table.problems(&site);
+        let is_found = problems
+            .iter()
+            .zip(*expected)
+            .all(|(problem, part)| problem.contains(part));
+        assert!(
+            is_found && problems.len() == expected.len(),
+            "{expected:?}: {problems:#?}"
+        );
     }
 }
 
 #[test]
-fn right_records_do_not_hide_that_the_cluster_does_not_sign() {
-    let mut site = sending_site(FLOATING);
-    let row = &mut site.sending.as_mut().unwrap().dkim.domains[0];
+fn unsigned_mail_is_reported_despite_correct_records() {
+    let mut site = sending_site(FLOATING_ADDRESS_LINE);
+    let row = &mut site.outbound.as_mut().unwrap().dkim.domains[0];
     row.selectors.remove(0);
     row.lack = Some("ns2 has no record".to_owned());
     let expected = "Wrong alignment example.org: mail has no valid RSA signature: ns2 has no record";
-    assert_eq!(table(&site).flaws(&site), [expected]);
+    assert_eq!(table(&site).problems(&site), [expected]);
 }
 
 #[test]
-fn signatures_that_the_cluster_file_turns_off_need_no_records() {
-    let off = "Note alignment example.org: the cluster file turns signing off";
-    for (signatures, records, expected) in [(Signatures::Rsa, 1, &[][..]), (Signatures::None, 0, &[off])] {
-        let mut site = sending_site(FLOATING);
-        site.sending.as_mut().unwrap().exits.signatures = signatures;
+fn disabled_dkim_signatures_need_no_records() {
+    let signing_off_note = "Note alignment example.org: the cluster file turns signing off";
+    for (signatures, records, expected) in [
+        (Signatures::Rsa, 1, &[][..]),
+        (Signatures::None, 0, &[signing_off_note]),
+    ] {
+        let mut site = sending_site(FLOATING_ADDRESS_LINE);
+        site.outbound.as_mut().unwrap().routes.signatures = signatures;
         let table = table(&site);
         let names = table.records.iter().map(|(name, _)| name);
         assert_eq!(
             names.filter(|name| name.ends_with("._domainkey.example.org")).count(),
             records
         );
-        assert_eq!(table.flaws(&site), expected);
+        assert_eq!(table.problems(&site), expected);
     }
 }
 
 #[test]
 fn spf_is_evaluated_for_each_sender_address() {
-    let (site, nine) = (sending_site(FLOATING), "include:other.example ".repeat(9));
+    let (site, nine_includes) = (sending_site(FLOATING_ADDRESS_LINE), "include:other.example ".repeat(9));
     for (terms, expected) in [
         ("Include:own.example. -all", ""),
         ("exp=why.example redirect=own.example", ""),
         ("a:out.example.org", ""),
         ("mx:mx.example/24//64 ?all", ""),
         ("ptr -all", ""),
-        (&format!("{nine} include:own.example"), ""),
+        (&format!("{nine_includes} include:own.example"), ""),
         (
-            &format!("{nine} a:other.example include:own.example"),
+            &format!("{nine_includes} a:other.example include:own.example"),
             "Wrong spf example.org: it needs more than 10",
         ),
         (
-            &format!("include:own.example {nine} mx"),
+            &format!("include:own.example {nine_includes} mx"),
             "Note spf example.org: it needs more than 10",
         ),
         (
@@ -271,20 +283,20 @@ fn spf_is_evaluated_for_each_sender_address() {
             "Wrong spf example.org: the record of example.org has the term",
         ),
     ] {
-        let flaws = with_spf(&site, &["site-verification=1", &format!("v=spf1 {terms}")]);
+        let problems = problems_with_spf(&site, &["site-verification=1", &format!("v=spf1 {terms}")]);
         assert!(
-            flaws.contains(expected) && flaws.is_empty() == expected.is_empty(),
-            "{terms}: {flaws}"
+            problems.contains(expected) && problems.is_empty() == expected.is_empty(),
+            "{terms}: {problems}"
         );
     }
-    assert!(with_spf(&site, &["v=spf10 all"]).contains("there is no SPF record"));
-    assert!(with_spf(&site, &["v=spf1 a", "v=spf1 mx"]).contains("has 2 SPF records"));
+    assert!(problems_with_spf(&site, &["v=spf10 all"]).contains("there is no SPF record"));
+    assert!(problems_with_spf(&site, &["v=spf1 a", "v=spf1 mx"]).contains("has 2 SPF records"));
 }
 
 #[test]
-fn with_a_smarthost_only_the_form_of_spf_can_be_known() {
-    let mut site = sending_site(FLOATING);
-    site.sending.as_mut().unwrap().exits = Exits {
+fn only_spf_syntax_is_checked_with_a_smarthost() {
+    let mut site = sending_site(FLOATING_ADDRESS_LINE);
+    site.outbound.as_mut().unwrap().routes = OutboundRoutes {
         senders: Vec::new(),
         has_smarthost: true,
         signatures: Signatures::Both,
@@ -300,6 +312,6 @@ fn with_a_smarthost_only_the_form_of_spf_can_be_known() {
         ),
         (&[], "Wrong spf example.org: there is no SPF record"),
     ] {
-        assert!(with_spf(&site, records).starts_with(expected), "{records:?}");
+        assert!(problems_with_spf(&site, records).starts_with(expected), "{records:?}");
     }
 }

@@ -12,13 +12,13 @@ use hickory_resolver::net::{DnsHandle, NetError};
 use hickory_resolver::proto::op::{DnsRequest, DnsResponse};
 use tokio::time::sleep;
 
-use crate::limits::{DNS_FIRST_SENDS, DNS_RESEND_INTERVAL};
+use crate::limits::{DNS_INITIAL_DATAGRAMS, DNS_RESEND_INTERVAL};
 use crate::{Config, Failure, Transport};
 
 pub(crate) async fn exchange(server: SocketAddr, request: DnsRequest, config: &Config) -> Result<DnsResponse, Failure> {
     if config.transport != Transport::Tcp {
         let response = tokio::select! {
-            response = over_udp(server, &request, config.timeout, DNS_FIRST_SENDS) => response?,
+            response = exchange_udp(server, &request, config.timeout, DNS_INITIAL_DATAGRAMS) => response?,
             response = resend(server, &request) => response?,
         };
         if !response.truncation || config.transport == Transport::Udp {
@@ -28,12 +28,17 @@ pub(crate) async fn exchange(server: SocketAddr, request: DnsRequest, config: &C
     // The connection closes when `provider` and `tcp` are dropped.
     let provider = TokioRuntimeProvider::default();
     let tcp = TcpClientStream::exchange(server, None, config.timeout, None, provider.clone());
-    let tcp = Box::pin(tcp).await.map_err(failure)?;
-    tcp.send(request).next().await.ok_or(Failure::Timeout)?.map_err(failure)
+    let tcp = Box::pin(tcp).await.map_err(to_failure)?;
+    tcp.send(request)
+        .next()
+        .await
+        .ok_or(Failure::Timeout)?
+        .map_err(to_failure)
 }
 
-/// Sends up to `sends` datagrams, a third of a second apart and each from its own socket, and waits for a response to any.
-async fn over_udp(
+/// Sends up to `sends` datagrams, a third of a second apart and each from its own socket, and waits for a response to any of
+/// them.
+async fn exchange_udp(
     server: SocketAddr,
     request: &DnsRequest,
     timeout: Duration,
@@ -43,22 +48,22 @@ async fn over_udp(
     let udp = UdpClientStream::builder(server, TokioRuntimeProvider::default());
     let mut udp = udp.with_timeout(Some(timeout)).with_max_retries(sends).build();
     let mut responses = udp.send_message(request.clone());
-    responses.next().await.ok_or(Failure::Timeout)?.map_err(failure)
+    responses.next().await.ok_or(Failure::Timeout)?.map_err(to_failure)
 }
 
-/// A server that restarts misses all the first datagrams. Without later ones the question would time out, for every caller that
-/// shares it, although the server is back.
+/// Keeps resending the request. A restarting server misses all the initial datagrams. Without retries the query would time out
+/// for every caller that shares it, even though the server is back.
 async fn resend(server: SocketAddr, request: &DnsRequest) -> Result<DnsResponse, Failure> {
     sleep(DNS_RESEND_INTERVAL).await;
     loop {
-        match over_udp(server, request, DNS_RESEND_INTERVAL, 1).await {
+        match exchange_udp(server, request, DNS_RESEND_INTERVAL, 1).await {
             Err(Failure::Timeout) => {}
             other => return other,
         }
     }
 }
 
-fn failure(error: NetError) -> Failure {
+fn to_failure(error: NetError) -> Failure {
     match error {
         NetError::Timeout => Failure::Timeout,
         other => Failure::Transport(other.to_string()),

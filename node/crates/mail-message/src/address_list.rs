@@ -1,31 +1,31 @@
-//! Address lists (RFC 5322 3.4, 4.4) into the rows of ENVELOPE (RFC 3501 7.4.2), read leniently: whatever stands in a
-//! field gives some list, and a list that was begun is closed.
+//! Parses address lists (RFC 5322 3.4, 4.4) into the rows of ENVELOPE (RFC 3501 7.4.2). Parsing is lenient: any field value
+//! yields a list, and an unterminated group is closed.
 //!
-//! Encoded words stay as they are; quoting is taken away, comments are left out. A comment stands for the name where
-//! there is no phrase, as in `joe@example.org (Joe)`.
+//! Encoded words are left as they are. Quoting and comments are removed. If there is no phrase, a comment is used as the name, as
+//! in `joe@example.org (Joe)`.
 
 use crate::budget::Budget;
 use crate::limits::VALUE_OVERHEAD;
 use crate::params::{comment_len, unquote};
 use crate::part::{EnvelopeAddress, RawText};
 
-/// What a row costs beyond its values.
-const ROW_VALUES: usize = size_of::<EnvelopeAddress>().div_ceil(VALUE_OVERHEAD);
+/// The budget cost of a row, in addition to its values.
+const ROW_COST_VALUES: usize = size_of::<EnvelopeAddress>().div_ceil(VALUE_OVERHEAD);
 
-/// Appends the addresses of `value` to `rows` until `budget` is spent but for `reserve` bytes.
+/// Appends the addresses of `value` to `rows` until only `reserve` bytes of `budget` are left.
 pub(crate) fn address_list(value: &[u8], reserve: usize, budget: &mut Budget, rows: &mut Vec<EnvelopeAddress>) {
     let mut reader = ListReader {
         reserve,
         budget,
         rows,
-        words: Words::default(),
+        unbracketed: UnbracketedText::default(),
         angle: None,
         in_group: false,
-        full: false,
+        is_budget_exhausted: false,
     };
     let mut rest = value;
     while let Some((byte, after)) = rest.split_first() {
-        if reader.full {
+        if reader.is_budget_exhausted {
             break;
         }
         rest = reader.token(*byte, rest, after);
@@ -34,28 +34,28 @@ pub(crate) fn address_list(value: &[u8], reserve: usize, budget: &mut Budget, ro
     reader.end_group();
 }
 
-/// What was read of the current address outside of angle brackets.
+/// The text of the current address outside angle brackets.
 #[derive(Default)]
-struct Words {
-    /// The phrase, or an address without brackets, quoting taken away.
+struct UnbracketedText {
+    /// The phrase, or an address without brackets, with quoting removed.
     text: Vec<u8>,
-    /// Where the last at sign outside of quotes stands in `text`.
+    /// Offset in `text` of the last unquoted at sign.
     at_sign: Option<usize>,
     comment: Option<Vec<u8>>,
-    blank_before: bool,
+    space_before: bool,
 }
 
-impl Words {
+impl UnbracketedText {
     fn push(&mut self, bytes: &[u8]) {
-        if std::mem::take(&mut self.blank_before) && !self.text.is_empty() {
+        if std::mem::take(&mut self.space_before) && !self.text.is_empty() {
             self.text.push(b' ');
         }
         self.text.extend_from_slice(bytes);
     }
 }
 
-/// What stood in angle brackets.
-struct Angle {
+/// The contents of angle brackets.
+struct AngleAddress {
     adl: Option<Vec<u8>>,
     mailbox: Vec<u8>,
     host: Vec<u8>,
@@ -65,28 +65,29 @@ struct ListReader<'a> {
     reserve: usize,
     budget: &'a mut Budget,
     rows: &'a mut Vec<EnvelopeAddress>,
-    words: Words,
-    angle: Option<Angle>,
+    unbracketed: UnbracketedText,
+    angle: Option<AngleAddress>,
     in_group: bool,
-    full: bool,
+    is_budget_exhausted: bool,
 }
 
 impl ListReader<'_> {
-    /// Takes what begins with `byte`; `rest` begins with it, `after` stands behind it. Answers with what is left.
+    /// Consumes the token that begins with `byte` and returns the remaining input. `rest` starts at `byte`, and `after` just past
+    /// it.
     fn token<'b>(&mut self, byte: u8, rest: &'b [u8], after: &'b [u8]) -> &'b [u8] {
         match byte {
-            b' ' | b'\t' | b'\r' | b'\n' => self.words.blank_before = true,
+            b' ' | b'\t' | b'\r' | b'\n' => self.unbracketed.space_before = true,
             b'"' => {
                 let (text, len) = unquote(after);
-                self.words.push(&text);
+                self.unbracketed.push(&text);
                 return after.get(len..).unwrap_or_default();
             }
             b'(' => {
                 let len = comment_len(rest);
                 let inside = rest.get(1..len).unwrap_or_default();
                 let inside = inside.strip_suffix(b")").unwrap_or(inside);
-                self.words.comment = Some(unescape(inside.trim_ascii()));
-                self.words.blank_before = true;
+                self.unbracketed.comment = Some(unescape(inside.trim_ascii()));
+                self.unbracketed.space_before = true;
                 return rest.get(len..).unwrap_or_default();
             }
             b'<' => {
@@ -95,42 +96,44 @@ impl ListReader<'_> {
                 return after.get(len..).unwrap_or_default();
             }
             b',' => self.end_address(),
-            // Before an at sign a colon begins a group; behind one it is damage.
-            b':' if !self.in_group && self.angle.is_none() && self.words.at_sign.is_none() => self.begin_group(),
+            // A colon before an at sign begins a group. After an at sign it is malformed input.
+            b':' if !self.in_group && self.angle.is_none() && self.unbracketed.at_sign.is_none() => self.begin_group(),
             b';' => {
                 self.end_address();
                 self.end_group();
             }
             b'@' => {
-                self.words.push(b"@");
-                self.words.at_sign = Some(self.words.text.len() - 1);
+                self.unbracketed.push(b"@");
+                self.unbracketed.at_sign = Some(self.unbracketed.text.len() - 1);
             }
             b'\\' => {
-                let (escaped, later) = after.split_at(after.len().min(1));
-                self.words.push(escaped);
-                return later;
+                let (escaped, remainder) = after.split_at(after.len().min(1));
+                self.unbracketed.push(escaped);
+                return remainder;
             }
             _ => {
                 let is_special = |byte: &u8| b" \t\r\n\"(<,:;@\\".contains(byte);
                 let len = rest.iter().position(is_special).unwrap_or(rest.len()).max(1);
-                let (word, later) = rest.split_at(len.min(rest.len()));
-                self.words.push(word);
-                return later;
+                let (word, remainder) = rest.split_at(len.min(rest.len()));
+                self.unbracketed.push(word);
+                return remainder;
             }
         }
         after
     }
 
     fn begin_group(&mut self) {
-        let words = std::mem::take(&mut self.words);
+        let words = std::mem::take(&mut self.unbracketed);
         let name = if words.text.is_empty() {
             words.comment.unwrap_or_default()
         } else {
             words.text
         };
-        // A group takes two rows: its end is paid for with its beginning.
-        if !self.budget.pay_above(self.reserve, ROW_VALUES, 0) || !self.row(None, None, Some(name), None) {
-            self.full = true;
+        // A group takes two rows, so the end row is charged together with the start row.
+        if !self.budget.charge_with_reserve(self.reserve, ROW_COST_VALUES, 0)
+            || !self.push_row(None, None, Some(name), None)
+        {
+            self.is_budget_exhausted = true;
             return;
         }
         self.in_group = true;
@@ -143,12 +146,12 @@ impl ListReader<'_> {
     }
 
     fn end_address(&mut self) {
-        let words = std::mem::take(&mut self.words);
-        let some = |bytes: Vec<u8>| (!bytes.is_empty()).then_some(bytes);
+        let words = std::mem::take(&mut self.unbracketed);
+        let non_empty = |bytes: Vec<u8>| (!bytes.is_empty()).then_some(bytes);
         if let Some(angle) = self.angle.take() {
-            let name = some(words.text).or_else(|| words.comment.and_then(some));
+            let name = non_empty(words.text).or_else(|| words.comment.and_then(non_empty));
             if name.is_some() || !angle.mailbox.is_empty() || !angle.host.is_empty() {
-                self.row(name, angle.adl, Some(angle.mailbox), Some(angle.host));
+                self.push_row(name, angle.adl, Some(angle.mailbox), Some(angle.host));
             }
             return;
         }
@@ -160,15 +163,15 @@ impl ListReader<'_> {
                 let (mailbox, host) = words.text.split_at(at);
                 (
                     mailbox.trim_ascii().to_vec(),
-                    without_blanks(host.get(1..).unwrap_or_default()),
+                    strip_whitespace(host.get(1..).unwrap_or_default()),
                 )
             }
             None => (words.text, Vec::new()),
         };
-        self.row(words.comment.and_then(some), None, Some(mailbox), Some(host));
+        self.push_row(words.comment.and_then(non_empty), None, Some(mailbox), Some(host));
     }
 
-    fn row(
+    fn push_row(
         &mut self,
         name: Option<Vec<u8>>,
         adl: Option<Vec<u8>>,
@@ -177,12 +180,17 @@ impl ListReader<'_> {
     ) -> bool {
         let values = [&name, &adl, &mailbox, &host];
         let bytes = values.iter().map(|value| value.as_ref().map_or(0, Vec::len)).sum();
-        let cost = ROW_VALUES + values.len();
-        let paid = !self.full && self.budget.pay_above(self.reserve, cost, bytes);
-        self.full |= !paid;
-        if paid {
-            let keep = |value: Option<Vec<u8>>| value.map(|bytes| RawText::from(&*bytes));
-            let (name, adl, mailbox, host) = (keep(name), keep(adl), keep(mailbox), keep(host));
+        let cost = ROW_COST_VALUES + values.len();
+        let charged = !self.is_budget_exhausted && self.budget.charge_with_reserve(self.reserve, cost, bytes);
+        self.is_budget_exhausted |= !charged;
+        if charged {
+            let to_raw_text = |value: Option<Vec<u8>>| value.map(|bytes| RawText::from(&*bytes));
+            let (name, adl, mailbox, host) = (
+                to_raw_text(name),
+                to_raw_text(adl),
+                to_raw_text(mailbox),
+                to_raw_text(host),
+            );
             self.rows.push(EnvelopeAddress {
                 name,
                 adl,
@@ -190,28 +198,28 @@ impl ListReader<'_> {
                 host,
             });
         }
-        paid
+        charged
     }
 }
 
-/// Reads what stands behind `<`, up to and with `>`; answers with its length too.
-fn angle_address(bytes: &[u8]) -> (Angle, usize) {
+/// Parses the input after `<`, through the closing `>`. Also returns the consumed length.
+fn angle_address(bytes: &[u8]) -> (AngleAddress, usize) {
     let mut text = Vec::new();
     let mut at_sign = None;
     let mut adl = None;
-    let mut at = 0;
-    while let Some(byte) = bytes.get(at) {
+    let mut pos = 0;
+    while let Some(byte) = bytes.get(pos) {
         match byte {
             b'>' => {
-                at += 1;
+                pos += 1;
                 break;
             }
             b'"' => {
-                let (inside, len) = unquote(bytes.get(at + 1..).unwrap_or_default());
+                let (inside, len) = unquote(bytes.get(pos + 1..).unwrap_or_default());
                 text.extend_from_slice(&inside);
-                at += len;
+                pos += len;
             }
-            b'(' => at += comment_len(bytes.get(at..).unwrap_or_default()) - 1,
+            b'(' => pos += comment_len(bytes.get(pos..).unwrap_or_default()) - 1,
             // A route: `@a,@b:` before the address (RFC 5322 4.4).
             b':' if adl.is_none() && text.first() == Some(&b'@') => {
                 adl = Some(std::mem::take(&mut text));
@@ -224,9 +232,9 @@ fn angle_address(bytes: &[u8]) -> (Angle, usize) {
             }
             _ => text.push(*byte),
         }
-        at += 1;
+        pos += 1;
     }
-    let at = at.min(bytes.len());
+    let pos = pos.min(bytes.len());
     let (mailbox, host) = match at_sign {
         Some(sign) => {
             let (mailbox, host) = text.split_at(sign);
@@ -237,10 +245,10 @@ fn angle_address(bytes: &[u8]) -> (Angle, usize) {
         }
         None => (text.trim_ascii().to_vec(), Vec::new()),
     };
-    (Angle { adl, mailbox, host }, at)
+    (AngleAddress { adl, mailbox, host }, pos)
 }
 
-fn without_blanks(bytes: &[u8]) -> Vec<u8> {
+fn strip_whitespace(bytes: &[u8]) -> Vec<u8> {
     bytes
         .iter()
         .copied()
@@ -267,7 +275,7 @@ mod tests {
     use super::*;
 
     /// Rows as `name|adl|mailbox|host`, with `-` for NIL.
-    fn read(value: &str) -> Vec<String> {
+    fn parse_rows(value: &str) -> Vec<String> {
         let mut rows = Vec::new();
         address_list(value.as_bytes(), 0, &mut Budget::new(1 << 20), &mut rows);
         let text = |value: &Option<RawText>| match value {
@@ -280,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_are_split_as_rfc_3501_shows_them() {
+    fn addresses_are_split_into_rfc_3501_envelope_rows() {
         let cases: [(&str, &[&str]); 26] = [
             (
                 "Terry Gray <gray@cac.washington.edu>",
@@ -322,20 +330,20 @@ mod tests {
             ("a@[IPv6:::1], b@c", &["-|-|a|[IPv6:::1]", "-|-|b|c"]),
         ];
         for (value, rows) in cases {
-            assert_eq!(read(value), rows, "{value}");
+            assert_eq!(parse_rows(value), rows, "{value}");
         }
     }
 
     #[test]
-    fn a_list_beyond_the_budget_is_cut_between_addresses_and_closed() {
+    fn list_over_budget_is_truncated_between_addresses_and_closed() {
         let mut rows = Vec::new();
         let value = format!("g:{}", "a@b.test,".repeat(1_000));
         let mut budget = Budget::new(15_000);
         address_list(value.as_bytes(), 5_000, &mut budget, &mut rows);
         assert!(rows.len() > 10 && rows.len() < 100, "{}", rows.len());
         assert_eq!(rows.last(), Some(&EnvelopeAddress::default()));
-        let legal = rows.iter().filter(|row| row.host.as_deref() == Some(b"b.test")).count();
-        assert_eq!(legal, rows.len() - 2);
+        let valid_row_count = rows.iter().filter(|row| row.host.as_deref() == Some(b"b.test")).count();
+        assert_eq!(valid_row_count, rows.len() - 2);
         assert!(budget.spent() <= 10_000);
     }
 }

@@ -1,35 +1,35 @@
-//! Base subject (RFC 5256 2.1): what is left of a subject when marks of replies and forwards are taken away.
+//! Base subject (RFC 5256 2.1): the subject with reply and forward markers removed.
 
 use crate::encoded_word::decode_text;
 use crate::limits::BASE_SUBJECT_BYTES_MAX;
 
 /// The base subject of a raw Subject value.
 pub(crate) fn base_subject(value: &[u8]) -> String {
-    without_marks(value).0
+    strip_markers(value).0
 }
 
-/// Whether a raw Subject value has the mark of a reply or a forward (RFC 5256 3).
+/// Whether a raw Subject value has a reply or forward marker (RFC 5256 3).
 #[must_use]
 pub fn is_reply_or_forward(value: &[u8]) -> bool {
-    without_marks(value).1
+    strip_markers(value).1
 }
 
-/// The base subject, and whether there was such a mark.
-fn without_marks(value: &[u8]) -> (String, bool) {
-    let mut is_marked = false;
+/// The base subject, and whether a marker was removed.
+fn strip_markers(value: &[u8]) -> (String, bool) {
+    let mut has_marker = false;
     let text = decode_text(value);
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    // Marks are looked for in so much only, since a row of blobs is gone through once for each of them.
-    let mut rest = cut(&text, 4 * BASE_SUBJECT_BYTES_MAX).trim_end();
+    // Bound the text searched for markers, because a run of blobs is rescanned once per blob.
+    let mut rest = truncate(&text, 4 * BASE_SUBJECT_BYTES_MAX).trim_end();
     loop {
         // Step 2: trailers.
         while let Some(before) = strip_end(rest, "(fwd)") {
-            (rest, is_marked) = (before, true);
+            (rest, has_marker) = (before, true);
         }
-        // Steps 3 to 5: leaders, then a blob that leaves something behind.
+        // Steps 3 to 5: leaders, then a blob unless removing it would leave nothing.
         loop {
             if let Some(after) = strip_leader(rest) {
-                (rest, is_marked) = (after, true);
+                (rest, has_marker) = (after, true);
             } else if let Some(after) = strip_blob(rest).filter(|after| !after.is_empty()) {
                 rest = after;
             } else {
@@ -40,16 +40,16 @@ fn without_marks(value: &[u8]) -> (String, bool) {
         let inside = strip_start(rest, "[fwd:").and_then(|inside| inside.strip_suffix(']'));
         match inside {
             Some(inside) => {
-                (rest, is_marked) = (inside.trim(), true);
+                (rest, has_marker) = (inside.trim(), true);
             }
             None => break,
         }
     }
-    (cut(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), is_marked)
+    (truncate(rest, BASE_SUBJECT_BYTES_MAX).to_owned(), has_marker)
 }
 
-/// `text` cut to `bytes_max` between characters.
-fn cut(text: &str, bytes_max: usize) -> &str {
+/// Truncates `text` to `bytes_max` at a character boundary.
+fn truncate(text: &str, bytes_max: usize) -> &str {
     let mut end = text.len().min(bytes_max);
     while !text.is_char_boundary(end) {
         end -= 1;
@@ -57,14 +57,14 @@ fn cut(text: &str, bytes_max: usize) -> &str {
     text.get(..end).unwrap_or_default()
 }
 
-fn strip_start<'a>(text: &'a str, mark: &str) -> Option<&'a str> {
-    let (head, tail) = text.split_at_checked(mark.len())?;
-    head.eq_ignore_ascii_case(mark).then_some(tail)
+fn strip_start<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
+    let (head, tail) = text.split_at_checked(prefix.len())?;
+    head.eq_ignore_ascii_case(prefix).then_some(tail)
 }
 
-fn strip_end<'a>(text: &'a str, mark: &str) -> Option<&'a str> {
-    let (head, tail) = text.split_at_checked(text.len().checked_sub(mark.len())?)?;
-    tail.eq_ignore_ascii_case(mark).then(|| head.trim_end())
+fn strip_end<'a>(text: &'a str, suffix: &str) -> Option<&'a str> {
+    let (head, tail) = text.split_at_checked(text.len().checked_sub(suffix.len())?)?;
+    tail.eq_ignore_ascii_case(suffix).then(|| head.trim_end())
 }
 
 /// `subj-leader`: blobs, then re, fw or fwd, then perhaps a blob, then a colon.
@@ -81,7 +81,7 @@ fn strip_leader(text: &str) -> Option<&str> {
     rest.strip_prefix(':').map(str::trim_start)
 }
 
-/// `subj-blob`: brackets without brackets inside, and blanks behind them.
+/// `subj-blob`: brackets without nested brackets, and the whitespace after them.
 fn strip_blob(text: &str) -> Option<&str> {
     let inside = text.strip_prefix('[')?;
     let end = inside.find(['[', ']'])?;
@@ -116,13 +116,13 @@ mod tests {
     }
 
     #[test]
-    fn a_long_subject_is_cut_between_characters() {
+    fn long_subject_is_truncated_at_char_boundary() {
         let base = base_subject("\u{20ac}".repeat(1_000).as_bytes());
         assert_eq!(base.len(), BASE_SUBJECT_BYTES_MAX / 3 * 3);
     }
 
     #[test]
-    fn many_marks_cost_no_more_than_their_length() {
+    fn many_reply_markers_are_stripped_in_linear_time() {
         assert_eq!(base_subject("Re: ".repeat(16_000).as_bytes()), "");
         assert_eq!(base_subject("[ab]".repeat(16_000).as_bytes()), "[ab]");
     }

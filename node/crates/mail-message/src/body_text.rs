@@ -1,4 +1,4 @@
-//! The body of a text part as people read it, piece by piece: transfer encoding, charset and markup are decoded, in this order.
+//! Streams the readable text of a text part by decoding transfer encoding, charset and markup, in that order.
 
 use crate::charset::CharsetReader;
 use crate::flowed_text::FlowedText;
@@ -7,7 +7,7 @@ use crate::params::param_value;
 use crate::part::MimeFields;
 use crate::transfer::{TransferEncoding, TransferReader};
 
-/// How a text is written.
+/// The markup of a text part.
 pub(crate) enum Markup {
     Plain,
     Flowed(FlowedText),
@@ -16,12 +16,13 @@ pub(crate) enum Markup {
 
 impl Markup {
     pub(crate) fn of(mime: &MimeFields) -> Self {
-        let says = |name, value| param_value(&mime.params, name).is_some_and(|said| said.eq_ignore_ascii_case(value));
-        let is = |subtype: &[u8]| mime.subtype.eq_ignore_ascii_case(subtype);
-        if is(b"html") || is(b"x-amp-html") || is(b"watch-html") {
+        let has_param =
+            |name, value| param_value(&mime.params, name).is_some_and(|actual| actual.eq_ignore_ascii_case(value));
+        let has_subtype = |subtype: &[u8]| mime.subtype.eq_ignore_ascii_case(subtype);
+        if has_subtype(b"html") || has_subtype(b"x-amp-html") || has_subtype(b"watch-html") {
             Self::Html(HtmlText::default())
-        } else if says("format", "flowed") {
-            Self::Flowed(FlowedText::new(says("delsp", "yes")))
+        } else if has_param("format", "flowed") {
+            Self::Flowed(FlowedText::new(has_param("delsp", "yes")))
         } else {
             Self::Plain
         }
@@ -36,7 +37,7 @@ impl Markup {
     }
 }
 
-/// See the head of this file.
+/// A streaming decoder from the raw body of a text part to plain text.
 pub(crate) struct BodyText {
     transfer: TransferReader,
     charset: CharsetReader,
@@ -56,7 +57,7 @@ impl BodyText {
         }
     }
 
-    /// Appends to `out` the text that `bytes` complete.
+    /// Decodes `bytes` and appends the completed text to `out`.
     pub(crate) fn push(&mut self, bytes: &[u8], out: &mut String) {
         self.transfer.push(bytes, &mut self.decoded);
         self.charset.push(&self.decoded, &mut self.source);
@@ -65,7 +66,7 @@ impl BodyText {
         self.source.clear();
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining text.
     pub(crate) fn finish(mut self, out: &mut String) {
         self.transfer.finish(&mut self.decoded);
         self.charset.push(&self.decoded, &mut self.source);

@@ -1,49 +1,52 @@
-//! What a structure may still keep. Every retained value is paid for here, so that no header decides how much memory
-//! a message takes; a value that cannot be paid for is left out.
+//! The memory budget of a parsed structure. Every retained value is charged to it, so headers cannot determine how much memory a
+//! message takes. A value that exceeds the budget is omitted.
 
 use crate::limits::VALUE_OVERHEAD;
 use crate::part::RawText;
 
-/// Bytes left to keep, and bytes kept.
+/// The remaining and the spent bytes.
 #[derive(Debug)]
 pub(crate) struct Budget {
-    left: usize,
+    remaining: usize,
     spent: usize,
 }
 
 impl Budget {
-    pub(crate) fn new(left: usize) -> Self {
-        Self { left, spent: 0 }
+    pub(crate) fn new(capacity: usize) -> Self {
+        Self {
+            remaining: capacity,
+            spent: 0,
+        }
     }
 
     pub(crate) fn spent(&self) -> usize {
         self.spent
     }
 
-    /// Pays for `values` values of together `bytes` bytes; false, and nothing paid, where that is too much.
-    pub(crate) fn pay(&mut self, values: usize, bytes: usize) -> bool {
-        self.pay_above(0, values, bytes)
+    /// Charges `values` values with `bytes` bytes in total. Returns false and charges nothing if that exceeds the budget.
+    pub(crate) fn charge(&mut self, values: usize, bytes: usize) -> bool {
+        self.charge_with_reserve(0, values, bytes)
     }
 
-    /// The same, where `free` bytes are paid for already.
-    pub(crate) fn pay_beyond(&mut self, free: usize, values: usize, bytes: usize) -> bool {
-        let rest = (bytes + values * VALUE_OVERHEAD).saturating_sub(free);
-        self.pay(0, rest)
+    /// Like [`Budget::charge`], but the first `prepaid` bytes have already been charged.
+    pub(crate) fn charge_excess(&mut self, prepaid: usize, values: usize, bytes: usize) -> bool {
+        let excess = (bytes + values * VALUE_OVERHEAD).saturating_sub(prepaid);
+        self.charge(0, excess)
     }
 
-    /// The same as [`Budget::pay`], where `reserve` bytes have to be left for others.
-    pub(crate) fn pay_above(&mut self, reserve: usize, values: usize, bytes: usize) -> bool {
+    /// Like [`Budget::charge`], but leaves at least `reserve` bytes.
+    pub(crate) fn charge_with_reserve(&mut self, reserve: usize, values: usize, bytes: usize) -> bool {
         let cost = bytes.saturating_add(values.saturating_mul(VALUE_OVERHEAD));
-        if cost.saturating_add(reserve) > self.left {
+        if cost.saturating_add(reserve) > self.remaining {
             return false;
         }
-        self.left -= cost;
+        self.remaining -= cost;
         self.spent += cost;
         true
     }
 
-    /// Keeps `bytes` if it can be paid for.
-    pub(crate) fn keep(&mut self, bytes: &[u8]) -> Option<RawText> {
-        self.pay(1, bytes.len()).then(|| RawText::from(bytes))
+    /// Copies `bytes` if the budget allows.
+    pub(crate) fn try_copy(&mut self, bytes: &[u8]) -> Option<RawText> {
+        self.charge(1, bytes.len()).then(|| RawText::from(bytes))
     }
 }

@@ -1,7 +1,7 @@
-//! Charsets to UTF-8, whole and piece by piece.
+//! Decodes charsets to UTF-8, in one call or streaming.
 //!
-//! What has no label, or one that nobody knows, is UTF-8 where it is valid, and else windows-1252: nothing is refused,
-//! and no two ways to cut the input give two results as long as lines stay within `CHARSET_LINE_BYTES_MAX`.
+//! Text with a missing or unknown label is decoded as UTF-8 if valid, otherwise as windows-1252, so decoding never fails. The
+//! result does not depend on how the input is chunked, as long as lines stay within `CHARSET_LINE_BYTES_MAX`.
 
 use encoding_rs::{Decoder, Encoding, REPLACEMENT, UTF_8, WINDOWS_1252};
 use mail_parser::decoders::charsets::DecoderFnc;
@@ -13,13 +13,13 @@ use crate::limits::CHARSET_LINE_BYTES_MAX;
 #[must_use]
 pub fn decode_charset(charset: &[u8], bytes: &[u8]) -> String {
     match Coding::of(charset) {
-        Coding::Known(encoding) => encoding.decode_without_bom_handling(bytes).0.into_owned(),
-        Coding::Lines(decode) => decode(bytes),
-        Coding::Guess => guess(bytes),
+        Coding::Incremental(encoding) => encoding.decode_without_bom_handling(bytes).0.into_owned(),
+        Coding::LineByLine(decode) => decode(bytes),
+        Coding::Guess => decode_utf8_or_windows_1252(bytes),
     }
 }
 
-fn guess(bytes: &[u8]) -> String {
+fn decode_utf8_or_windows_1252(bytes: &[u8]) -> String {
     match std::str::from_utf8(bytes) {
         Ok(text) => text.to_owned(),
         Err(_) => WINDOWS_1252.decode_without_bom_handling(bytes).0.into_owned(),
@@ -27,48 +27,48 @@ fn guess(bytes: &[u8]) -> String {
 }
 
 enum Coding {
-    /// Read piece by piece.
-    Known(&'static Encoding),
-    /// Read by whole lines.
-    Lines(DecoderFnc),
-    /// See the head of this file.
+    /// Decoded incrementally.
+    Incremental(&'static Encoding),
+    /// Decoded one whole line at a time.
+    LineByLine(DecoderFnc),
+    /// UTF-8 if valid, otherwise windows-1252.
     Guess,
 }
 
 impl Coding {
     fn of(label: &[u8]) -> Self {
         let label = label.trim_ascii();
-        // RFC 2231 5 allows a language behind the charset of an encoded word.
+        // RFC 2231 5 allows a language after the charset of an encoded word.
         let label = label.split(|byte| *byte == b'*').next().unwrap_or_default();
-        // ASCII labels say little: many senders put them before UTF-8.
+        // ASCII labels are unreliable: many senders put them on UTF-8 text.
         if label.is_empty() || label.eq_ignore_ascii_case(b"us-ascii") || label.eq_ignore_ascii_case(b"ascii") {
             return Self::Guess;
         }
         if label.eq_ignore_ascii_case(b"utf8") || label.eq_ignore_ascii_case(b"utf-8") {
-            return Self::Known(UTF_8);
+            return Self::Incremental(UTF_8);
         }
-        // Microsoft's reports have it so.
+        // Microsoft's reports use this label.
         let label = if label.eq_ignore_ascii_case(b"unicode-1-1-utf-7") {
             b"utf-7"
         } else {
             label
         };
         match Encoding::for_label(label) {
-            // It would lose every byte, and much of such text is ASCII.
+            // This decoder would discard every byte, although much of such text is ASCII.
             Some(encoding) if encoding == REPLACEMENT => Self::Guess,
-            Some(encoding) => Self::Known(encoding),
-            None => charset_decoder(label).map_or(Self::Guess, Self::Lines),
+            Some(encoding) => Self::Incremental(encoding),
+            None => charset_decoder(label).map_or(Self::Guess, Self::LineByLine),
         }
     }
 }
 
-/// Decodes text that streams by. Holds one line at most, and that only where its charset asks for it.
+/// A streaming charset decoder. Buffers at most one line, and only for charsets that need it.
 pub struct CharsetReader {
-    coding: Streaming,
+    coding: StreamDecoder,
     line: Vec<u8>,
 }
 
-enum Streaming {
+enum StreamDecoder {
     Known(Box<Decoder>),
     Lines(DecoderFnc),
 }
@@ -78,9 +78,9 @@ impl CharsetReader {
     #[must_use]
     pub fn new(charset: &[u8]) -> Self {
         let coding = match Coding::of(charset) {
-            Coding::Known(encoding) => Streaming::Known(Box::new(encoding.new_decoder())),
-            Coding::Lines(decode) => Streaming::Lines(decode),
-            Coding::Guess => Streaming::Lines(guess),
+            Coding::Incremental(encoding) => StreamDecoder::Known(Box::new(encoding.new_decoder())),
+            Coding::LineByLine(decode) => StreamDecoder::Lines(decode),
+            Coding::Guess => StreamDecoder::Lines(decode_utf8_or_windows_1252),
         };
         Self {
             coding,
@@ -88,22 +88,22 @@ impl CharsetReader {
         }
     }
 
-    /// Appends to `out` what `bytes` complete.
+    /// Decodes `bytes` and appends the completed text to `out`.
     pub fn push(&mut self, bytes: &[u8], out: &mut String) {
         match &mut self.coding {
-            Streaming::Known(decoder) => decode_piece(decoder, bytes, false, out),
-            Streaming::Lines(decode) => {
+            StreamDecoder::Known(decoder) => decode_piece(decoder, bytes, false, out),
+            StreamDecoder::Lines(decode) => {
                 for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
                     let mut rest = piece;
                     while !rest.is_empty() {
-                        let room = CHARSET_LINE_BYTES_MAX.saturating_sub(self.line.len()).max(1);
-                        let (now, later) = rest.split_at(room.min(rest.len()));
-                        self.line.extend_from_slice(now);
-                        rest = later;
+                        let available = CHARSET_LINE_BYTES_MAX.saturating_sub(self.line.len()).max(1);
+                        let (head, tail) = rest.split_at(available.min(rest.len()));
+                        self.line.extend_from_slice(head);
+                        rest = tail;
                         if self.line.len() >= CHARSET_LINE_BYTES_MAX || self.line.last() == Some(&b'\n') {
-                            let whole = before_cut_character(&self.line);
-                            out.push_str(&decode(&self.line[..whole]));
-                            self.line.drain(..whole);
+                            let complete_len = complete_prefix_len(&self.line);
+                            out.push_str(&decode(&self.line[..complete_len]));
+                            self.line.drain(..complete_len);
                         }
                     }
                 }
@@ -111,17 +111,17 @@ impl CharsetReader {
         }
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining text.
     pub fn finish(mut self, out: &mut String) {
         match &mut self.coding {
-            Streaming::Known(decoder) => decode_piece(decoder, b"", true, out),
-            Streaming::Lines(decode) => out.push_str(&decode(&self.line)),
+            StreamDecoder::Known(decoder) => decode_piece(decoder, b"", true, out),
+            StreamDecoder::Lines(decode) => out.push_str(&decode(&self.line)),
         }
     }
 }
 
-/// The length of `line`, without its last character if that is UTF-8 and not whole. HTML often comes as one long line.
-fn before_cut_character(line: &[u8]) -> usize {
+/// The length of `line` without a trailing incomplete UTF-8 character. HTML often comes as one long line.
+fn complete_prefix_len(line: &[u8]) -> usize {
     if line.ends_with(b"\n") {
         return line.len();
     }
@@ -131,27 +131,27 @@ fn before_cut_character(line: &[u8]) -> usize {
     }
 }
 
-fn decode_piece(decoder: &mut Decoder, bytes: &[u8], last: bool, out: &mut String) {
-    let room = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len());
-    out.reserve(room);
-    // With that room all of the input is read.
-    let _ = decoder.decode_to_string(bytes, out, last);
+fn decode_piece(decoder: &mut Decoder, bytes: &[u8], is_last: bool, out: &mut String) {
+    let capacity = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len());
+    out.reserve(capacity);
+    // With that capacity the decoder consumes all of the input.
+    let _ = decoder.decode_to_string(bytes, out, is_last);
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn streamed(charset: &[u8], bytes: &[u8], cut: usize) -> String {
+    fn streamed(charset: &[u8], bytes: &[u8], chunk_size: usize) -> String {
         let mut reader = CharsetReader::new(charset);
         let mut out = String::new();
-        bytes.chunks(cut).for_each(|chunk| reader.push(chunk, &mut out));
+        bytes.chunks(chunk_size).for_each(|chunk| reader.push(chunk, &mut out));
         reader.finish(&mut out);
         out
     }
 
     #[test]
-    fn charsets_read_the_same_whole_and_in_pieces() {
+    fn streaming_and_one_shot_decoding_agree() {
         let cases: [(&str, &[u8], &str); 11] = [
             ("utf-8", "gr\u{fc}n".as_bytes(), "gr\u{fc}n"),
             ("", "gr\u{fc}n".as_bytes(), "gr\u{fc}n"),
@@ -171,18 +171,18 @@ mod tests {
         ];
         for (charset, bytes, text) in cases {
             assert_eq!(decode_charset(charset.as_bytes(), bytes), text, "{charset}");
-            for cut in 1..4 {
+            for chunk_size in 1..4 {
                 assert_eq!(
-                    streamed(charset.as_bytes(), bytes, cut),
+                    streamed(charset.as_bytes(), bytes, chunk_size),
                     text,
-                    "{charset} in pieces of {cut}"
+                    "{charset} in pieces of {chunk_size}"
                 );
             }
         }
     }
 
     #[test]
-    fn a_line_without_end_is_not_held() {
+    fn unterminated_line_is_not_buffered_without_limit() {
         let mut reader = CharsetReader::new(b"us-ascii");
         let mut out = String::new();
         for _ in 0..1_000 {

@@ -1,9 +1,10 @@
-//! The Date field (RFC 5322 3.3, 4.3), read leniently: order and separators as RFC 5322 has them, or as asctime and
-//! old programs do; day names, comments and commas are passed by; years of two digits, zones by name.
+//! Lenient parser for the Date field (RFC 5322 3.3, 4.3). Accepts the order and separators of RFC 5322, asctime and old software,
+//! two-digit years, and named zones. Skips day names, comments and commas.
 //!
-//! Scripts also write ISO 8601, or the date of their country. Of numbers alone the day comes before the month, unless the year
-//! comes first or there is no such month.
+//! Scripts also write ISO 8601 or localized dates. In an all-numeric date the day precedes the month, unless the year comes first
+//! or the month would be invalid.
 
+use mail_model::CalendarDate;
 use minicbor::{Decode, Encode};
 use unicode_normalization::char::is_combining_mark;
 
@@ -11,8 +12,8 @@ use crate::encoded_word::decode_text;
 use crate::params::comment_len;
 use crate::text_match::fold;
 
-/// How the names of the months begin, without accents: in English, German, Dutch, the Scandinavian languages, French, Spanish,
-/// Portuguese and Italian.
+/// Prefixes of month names, without accents, in English, German, Dutch, the Scandinavian languages, French, Spanish, Portuguese
+/// and Italian.
 const MONTHS: [&[&str]; 12] = [
     &["jan", "ene", "gen"],
     &["feb", "fev"],
@@ -29,7 +30,7 @@ const MONTHS: [&[&str]; 12] = [
 ];
 const DAY_SECONDS: i64 = 86_400;
 
-/// When a message says that it was sent.
+/// The time in a message's Date field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SentDate {
     /// Seconds since 1970, UTC.
@@ -41,25 +42,25 @@ pub struct SentDate {
 }
 
 impl SentDate {
-    /// Reads the value of a Date field; `None` where it names no day that exists.
+    /// Parses the value of a Date field. Returns `None` if it has no valid date.
     #[must_use]
     pub fn parse(value: &[u8]) -> Option<Self> {
-        let mut draft = Draft::default();
-        let mut plain = without_comments(value);
-        if !plain.is_ascii() || plain.contains(&b'?') {
-            let text = fold(&decode_text(&plain)).replace(is_combining_mark, "");
-            plain = without_comments(text.as_bytes());
+        let mut fields = DateFields::default();
+        let mut uncommented = without_comments(value);
+        if !uncommented.is_ascii() || uncommented.contains(&b'?') {
+            let text = fold(&decode_text(&uncommented)).replace(is_combining_mark, "");
+            uncommented = without_comments(text.as_bytes());
         }
-        let mut rest = plain.as_slice();
+        let mut rest = uncommented.as_slice();
         while let Some((byte, after)) = rest.split_first() {
             rest = match byte {
-                b'+' | b'-' if draft.time.is_some() => draft.numeric_zone(*byte == b'-', after),
-                b'0'..=b'9' => draft.number(rest)?,
-                b'a'..=b'z' | b'A'..=b'Z' => draft.word(rest),
+                b'+' | b'-' if fields.time.is_some() => fields.numeric_zone(*byte == b'-', after),
+                b'0'..=b'9' => fields.number(rest)?,
+                b'a'..=b'z' | b'A'..=b'Z' => fields.word(rest),
                 _ => after,
             };
         }
-        draft.date()
+        fields.date()
     }
 
     /// Days from 1970-01-01 to the date as written, zone and time disregarded: what SENTBEFORE, SENTON and SENTSINCE
@@ -72,30 +73,30 @@ impl SentDate {
     }
 }
 
-/// `value` with a blank for each comment, and without blanks around colons (RFC 5322 4.3 allows both within a time).
+/// Replaces each comment with a space and removes spaces around colons (RFC 5322 4.3 allows both within a time).
 fn without_comments(value: &[u8]) -> Vec<u8> {
-    let mut plain: Vec<u8> = Vec::with_capacity(value.len());
+    let mut out: Vec<u8> = Vec::with_capacity(value.len());
     let mut rest = value;
     while let Some((byte, after)) = rest.split_first() {
-        let whole = rest;
+        let from_current_byte = rest;
         rest = after;
         match byte {
             b'(' | b' ' | b'\t' | b'\r' | b'\n' => {
                 if *byte == b'(' {
-                    rest = skip_comment(whole);
+                    rest = skip_comment(from_current_byte);
                 }
-                if !matches!(plain.last(), Some(b' ' | b':')) {
-                    plain.push(b' ');
+                if !matches!(out.last(), Some(b' ' | b':')) {
+                    out.push(b' ');
                 }
             }
             b':' => {
-                plain.truncate(plain.trim_ascii_end().len());
-                plain.push(b':');
+                out.truncate(out.trim_ascii_end().len());
+                out.push(b':');
             }
-            _ => plain.push(*byte),
+            _ => out.push(*byte),
         }
     }
-    plain
+    out
 }
 
 fn skip_comment(bytes: &[u8]) -> &[u8] {
@@ -103,31 +104,12 @@ fn skip_comment(bytes: &[u8]) -> &[u8] {
 }
 
 /// Days from 1970-01-01 to a date of the Gregorian calendar; `None` where there is no such day.
-#[must_use]
-pub fn day_number(year: u16, month: u8, day: u8) -> Option<i64> {
-    let leap = year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400));
-    let days = match month {
-        2 if leap => 29,
-        2 => 28,
-        4 | 6 | 9 | 11 => 30,
-        1..=12 => 31,
-        _ => return None,
-    };
-    if day == 0 || day > days {
-        return None;
-    }
-    // Years begin in March here, so that the odd day stands at their end.
-    let (year, month, day) = (i64::from(year), i64::from(month), i64::from(day));
-    let shifted_year = if month <= 2 { year - 1 } else { year };
-    let era = shifted_year.div_euclid(400);
-    let year_of_era = shifted_year.rem_euclid(400);
-    let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    let day_of_era = year_of_era * 365 + year_of_era / 4 - year_of_era / 100 + day_of_year;
-    Some(era * 146_097 + day_of_era - 719_468)
+fn day_number(year: u16, month: u8, day: u8) -> Option<i64> {
+    CalendarDate::new(year, month, day).map(CalendarDate::epoch_days)
 }
 
 #[derive(Default)]
-struct Draft {
+struct DateFields {
     day: Option<u8>,
     month: Option<u8>,
     year: Option<u16>,
@@ -136,12 +118,12 @@ struct Draft {
     zone_minutes: Option<i16>,
 }
 
-impl Draft {
+impl DateFields {
     fn number<'a>(&mut self, bytes: &'a [u8]) -> Option<&'a [u8]> {
         let (number, digits, rest) = take_number(bytes)?;
         let is_time = match rest {
             [b':', ..] => true,
-            // Before that, dots stand between day, month and year.
+            // Until day and month are known, dots separate day, month and year.
             [b'.', b'0'..=b'9', ..] => self.day.is_some() && self.month.is_some(),
             _ => false,
         };
@@ -183,7 +165,7 @@ impl Draft {
         Some(rest)
     }
 
-    fn numeric_zone<'a>(&mut self, west: bool, bytes: &'a [u8]) -> &'a [u8] {
+    fn numeric_zone<'a>(&mut self, is_west: bool, bytes: &'a [u8]) -> &'a [u8] {
         let Some((number, digits, mut rest)) = take_number(bytes) else {
             return bytes;
         };
@@ -198,14 +180,14 @@ impl Draft {
             minutes = found;
             rest = after;
         }
-        // A zone that cannot be is no reason to know nothing of the date.
+        // An invalid zone does not invalidate the date.
         if hours > 23 || minutes > 59 {
             (hours, minutes) = (0, 0);
         }
         let total = i16::try_from(hours * 60 + minutes).unwrap_or(0);
-        // The first one counts, but a number says more than the name before it, as in `GMT+0100`.
+        // The first zone wins, but a numeric offset overrides a preceding name, as in `GMT+0100`.
         if self.zone_minutes.is_none_or(|zone| zone == 0) {
-            self.zone_minutes = Some(if west { -total } else { total });
+            self.zone_minutes = Some(if is_west { -total } else { total });
         }
         rest
     }
@@ -216,14 +198,14 @@ impl Draft {
             .position(|byte| !byte.is_ascii_alphabetic())
             .unwrap_or(bytes.len());
         let (word, rest) = bytes.split_at(len);
-        let begins = |name: &&str| {
+        let is_prefix_of_word = |name: &&str| {
             word.get(..name.len())
                 .is_some_and(|head| head.eq_ignore_ascii_case(name.as_bytes()))
         };
-        if let Some(nth) = MONTHS.iter().position(|names| names.iter().any(begins))
+        if let Some(month_index) = MONTHS.iter().position(|names| names.iter().any(is_prefix_of_word))
             && self.time.is_none_or(|_| self.month.is_none())
         {
-            self.month = u8::try_from(nth + 1).ok();
+            self.month = u8::try_from(month_index + 1).ok();
         } else if self.time.is_some() {
             self.named_zone(word);
         }
@@ -238,19 +220,19 @@ impl Draft {
             b"CST" | b"MDT" => -6,
             b"MST" | b"PDT" => -7,
             b"PST" => -8,
-            b"PM" => return self.afternoon(),
-            b"AM" => return self.morning(),
-            // Military letters were used with either sign, so they say no more than UTC (RFC 5322 4.3).
+            b"PM" => return self.apply_pm(),
+            b"AM" => return self.apply_am(),
+            // Military letters were used with either sign, so they are treated as UTC (RFC 5322 4.3).
             _ => 0,
         };
         self.zone_minutes.get_or_insert(hours * 60);
     }
 
-    fn morning(&mut self) {
+    fn apply_am(&mut self) {
         self.time = self.time.map(|time| if time / 3600 == 12 { time % 3600 } else { time });
     }
 
-    fn afternoon(&mut self) {
+    fn apply_pm(&mut self) {
         self.time = self
             .time
             .map(|time| if time < 12 * 3600 { time + 12 * 3600 } else { time });
@@ -269,7 +251,7 @@ impl Draft {
     }
 }
 
-/// The number that `bytes` begin with, how many digits it has, and what stands behind it.
+/// Returns the leading number of `bytes`, its digit count, and the remaining input.
 fn take_number(bytes: &[u8]) -> Option<(u32, usize, &[u8])> {
     let len = bytes
         .iter()
@@ -285,7 +267,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dates_are_read_as_mail_has_them() {
+    fn parses_common_date_formats() {
         let cases = [
             ("Wed, 17 Jul 1996 02:23:25 -0700 (PDT)", 837_595_405, -420),
             ("21 Nov 97 09:55:06 GMT", 880_106_106, 0),
@@ -311,9 +293,9 @@ mod tests {
             ("1970-01-02T01:00:00.250+01:00", 86_400, 60),
         ];
         for (value, utc_seconds, offset_minutes) in cases {
-            let read = SentDate::parse(value.as_bytes());
+            let parsed = SentDate::parse(value.as_bytes());
             assert_eq!(
-                read,
+                parsed,
                 Some(SentDate {
                     utc_seconds,
                     offset_minutes
@@ -334,15 +316,15 @@ mod tests {
     }
 
     #[test]
-    fn the_day_is_the_written_one_in_every_zone() {
-        let late = SentDate::parse(b"17 Jul 1996 23:30:00 -0700").expect("date");
-        let early = SentDate::parse(b"17 Jul 1996 00:30:00 +1400").expect("date");
-        assert_eq!(Some(late.day()), day_number(1996, 7, 17));
-        assert_eq!(late.day(), early.day());
+    fn day_is_the_written_date_in_every_zone() {
+        let late_evening = SentDate::parse(b"17 Jul 1996 23:30:00 -0700").expect("date");
+        let early_morning = SentDate::parse(b"17 Jul 1996 00:30:00 +1400").expect("date");
+        assert_eq!(Some(late_evening.day()), day_number(1996, 7, 17));
+        assert_eq!(late_evening.day(), early_morning.day());
     }
 
     #[test]
-    fn days_count_one_by_one_over_four_centuries() {
+    fn day_numbers_are_consecutive_over_four_centuries() {
         let mut expected = day_number(1799, 12, 31).expect("day");
         for year in 1800..2201 {
             for month in 1..=12 {
@@ -359,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn dates_are_read_as_scripts_and_countries_write_them() {
+    fn parses_script_generated_and_localized_dates() {
         for (value, month, day) in [
             ("2020-03-05", 3, 5),
             ("2020/03/05 14:30:00 -0500", 3, 5),
@@ -389,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn a_date_that_an_older_reader_got_wrong_is_read_again() {
+    fn date_misparsed_by_older_parser_is_reparsed() {
         let mut reader = crate::StructureReader::new();
         reader.push(b"Date: 2020-03-05\r\n\r\n");
         let mut structure = reader.finish();

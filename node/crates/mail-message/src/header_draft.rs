@@ -1,7 +1,7 @@
-//! What the header of one part has said so far, and what the part becomes by it.
+//! Accumulates the header fields of one part and derives the part's kind from them.
 //!
-//! Invariants: the first of two fields of a name counts, except that address lists are joined; every kept value was
-//! paid for.
+//! Invariants: if a field is repeated, the first one wins, except that address lists are concatenated. Every retained value is
+//! charged to a budget.
 
 use crate::address_list::address_list;
 use crate::base_subject::base_subject;
@@ -38,22 +38,22 @@ const ENVELOPE_NAMES: [&str; 11] = [
     "references",
 ];
 
-/// What the two kinds of values may still take.
+/// The remaining budgets for MIME fields and for envelopes.
 #[derive(Debug)]
 pub(crate) struct Budgets {
     pub(crate) mime: Budget,
     pub(crate) envelopes: Budget,
 }
 
-/// What only the header of the message itself gives.
+/// Data that comes only from the top-level header.
 #[derive(Debug, Default)]
-pub(crate) struct MessageFacts {
+pub(crate) struct MessageMetadata {
     pub(crate) thread: ThreadKeys,
     pub(crate) sent: Option<SentDate>,
     pub(crate) base_subject: String,
 }
 
-/// See the head of this file.
+/// The fields collected so far from the header of one part.
 #[derive(Debug, Default)]
 pub(crate) struct HeaderDraft {
     mime: MimeFields,
@@ -61,49 +61,49 @@ pub(crate) struct HeaderDraft {
     content_type: Option<ContentType>,
     /// Present if the header is that of a message.
     envelope: Option<Box<Envelope>>,
-    /// Present if it is that of the message itself.
-    facts: Option<Box<MessageFacts>>,
+    /// Present if this is the top-level header.
+    metadata: Option<Box<MessageMetadata>>,
 }
 
-/// A header that has ended.
-pub(crate) struct Settled {
+/// The result of parsing a complete header.
+pub(crate) struct ParsedHeader {
     pub(crate) kind: PartKind,
     pub(crate) mime: MimeFields,
     pub(crate) envelope: Option<Box<Envelope>>,
-    pub(crate) facts: Option<Box<MessageFacts>>,
-    /// Of a multipart.
+    pub(crate) metadata: Option<Box<MessageMetadata>>,
+    /// The boundary, if the part is a multipart.
     pub(crate) boundary: Option<Vec<u8>>,
 }
 
 impl HeaderDraft {
-    /// The header of a message, or of another part.
-    pub(crate) fn new(is_root: bool, is_first: bool) -> Self {
+    /// Starts a header. `is_root` marks the header of any message, and `is_top_level` the top-level header.
+    pub(crate) fn new(is_root: bool, is_top_level: bool) -> Self {
         Self {
             envelope: is_root.then(Box::default),
-            facts: is_first.then(Box::default),
+            metadata: is_top_level.then(Box::default),
             ..Self::default()
         }
     }
 
-    /// Whether a field of that name says anything here.
+    /// Whether a field of this name is relevant in this header.
     pub(crate) fn wants(&self, name: &[u8]) -> bool {
         let is_in = |names: &[&str]| names.iter().any(|known| name.eq_ignore_ascii_case(known.as_bytes()));
         is_in(&MIME_NAMES) || (self.envelope.is_some() && is_in(&ENVELOPE_NAMES))
     }
 
-    pub(crate) fn take(&mut self, field: &ScannedField, budgets: &mut Budgets) {
+    pub(crate) fn add_field(&mut self, field: &ScannedField, budgets: &mut Budgets) {
         let name = field.name.to_ascii_lowercase();
         if name.starts_with(b"content-") {
-            self.take_mime(&name, &field.value, &mut budgets.mime);
+            self.add_mime_field(&name, &field.value, &mut budgets.mime);
         } else if let Some(envelope) = &mut self.envelope {
-            if let Some(facts) = &mut self.facts {
-                facts.take(&name, &field.value, envelope);
+            if let Some(facts) = &mut self.metadata {
+                facts.add_field(&name, &field.value, envelope);
             }
-            take_envelope(envelope, &name, &field.value, &mut budgets.envelopes);
+            add_envelope_field(envelope, &name, &field.value, &mut budgets.envelopes);
         }
     }
 
-    fn take_mime(&mut self, name: &[u8], value: &[u8], budget: &mut Budget) {
+    fn add_mime_field(&mut self, name: &[u8], value: &[u8], budget: &mut Budget) {
         let mime = &mut self.mime;
         match name {
             b"content-type" if !self.has_content_type => {
@@ -112,63 +112,64 @@ impl HeaderDraft {
             }
             b"content-transfer-encoding" if mime.encoding.is_none() => {
                 let token = single_token(value);
-                let is_kept = !token.is_empty() && budget.pay_beyond(ENCODING_BYTES, 1, token.len());
-                mime.encoding = is_kept.then(|| RawText::from(token));
+                let fits_budget = !token.is_empty() && budget.charge_excess(ENCODING_BYTES, 1, token.len());
+                mime.encoding = fits_budget.then(|| RawText::from(token));
             }
-            b"content-id" => keep_first(&mut mime.id, value, budget),
-            b"content-description" => keep_first(&mut mime.description, value, budget),
+            b"content-id" => set_if_absent(&mut mime.id, value, budget),
+            b"content-description" => set_if_absent(&mut mime.description, value, budget),
             b"content-disposition" if mime.disposition.is_none() => mime.disposition = disposition(value, budget),
             b"content-language" if mime.language.is_empty() => mime.language = languages(value, budget),
-            b"content-location" => keep_first(&mut mime.location, value, budget),
-            b"content-md5" => keep_first(&mut mime.md5, value, budget),
+            b"content-location" => set_if_absent(&mut mime.location, value, budget),
+            b"content-md5" => set_if_absent(&mut mime.md5, value, budget),
             _ => {}
         }
     }
 
-    /// What the part becomes. In a digest a part without Content-Type is a message (RFC 2046 5.1.5). Where there is no
-    /// `room` for parts inside, or a multipart names no boundary that can be read, it is text.
-    pub(crate) fn settle(self, in_digest: bool, room: bool, opens_global: bool) -> Settled {
+    /// Determines the kind of the part. In a digest, a part without Content-Type is a message (RFC 2046 5.1.5). A container is
+    /// treated as text if the limits allow no more parts (`can_nest` is false), and so is a multipart without a usable boundary.
+    pub(crate) fn finish(self, in_digest: bool, can_nest: bool, parses_global_messages: bool) -> ParsedHeader {
         let Self {
             mut mime,
             has_content_type,
             content_type,
             envelope,
-            facts,
+            metadata: facts,
         } = self;
         let mut kind = PartKind::Text;
         let mut boundary = None;
-        if let Some(read) = content_type {
-            (mime.media_type, mime.subtype, mime.params) = (read.media_type, read.subtype, read.params);
-            kind = if opens_global && mime.is_global_message() {
+        if let Some(parsed_type) = content_type {
+            (mime.media_type, mime.subtype, mime.params) =
+                (parsed_type.media_type, parsed_type.subtype, parsed_type.params);
+            kind = if parses_global_messages && mime.is_global_message() {
                 PartKind::Message
             } else {
                 kind_of(&mime)
             };
-            boundary = read.boundary.map(|boundary| boundary.trim_ascii_end().to_vec());
+            boundary = parsed_type.boundary.map(|boundary| boundary.trim_ascii_end().to_vec());
         } else if in_digest && !has_content_type {
             mime.media_type = RawText::from(&b"message"[..]);
             mime.subtype = RawText::from(&b"rfc822"[..]);
             kind = PartKind::Message;
         } else {
-            become_text(&mut mime);
+            set_default_type(&mut mime);
         }
         boundary = boundary.filter(|boundary| {
-            kind == PartKind::Multipart && room && (1..=BOUNDARY_BYTES_MAX).contains(&boundary.len())
+            kind == PartKind::Multipart && can_nest && (1..=BOUNDARY_BYTES_MAX).contains(&boundary.len())
         });
-        let is_hollow = match kind {
+        let is_unusable_container = match kind {
             PartKind::Multipart => boundary.is_none(),
-            PartKind::Message => !room,
+            PartKind::Message => !can_nest,
             PartKind::Text | PartKind::Basic => false,
         };
-        if is_hollow {
+        if is_unusable_container {
             kind = PartKind::Text;
-            become_text(&mut mime);
+            set_default_type(&mut mime);
         }
-        Settled {
+        ParsedHeader {
             kind,
             mime,
             envelope,
-            facts,
+            metadata: facts,
             boundary,
         }
     }
@@ -186,17 +187,17 @@ fn kind_of(mime: &MimeFields) -> PartKind {
     }
 }
 
-/// The type that RFC 2045 5.2 gives to what has none.
-pub(crate) fn become_text(mime: &mut MimeFields) {
+/// Sets the default type of RFC 2045 5.2.
+pub(crate) fn set_default_type(mime: &mut MimeFields) {
     mime.media_type = RawText::from(&b"text"[..]);
     mime.subtype = RawText::from(&b"plain"[..]);
     let (name, value) = (RawText::from(&b"charset"[..]), RawText::from(&b"us-ascii"[..]));
     mime.params = vec![Param { name, value }];
 }
 
-impl MessageFacts {
-    /// `envelope` shows which fields were there before.
-    fn take(&mut self, name: &[u8], value: &[u8], envelope: &Envelope) {
+impl MessageMetadata {
+    /// `envelope` shows which fields have already been seen.
+    fn add_field(&mut self, name: &[u8], value: &[u8], envelope: &Envelope) {
         match name {
             b"date" if envelope.date.is_none() => self.sent = SentDate::parse(value),
             b"subject" if envelope.subject.is_none() => self.base_subject = base_subject(value),
@@ -208,26 +209,26 @@ impl MessageFacts {
     }
 }
 
-fn take_envelope(envelope: &mut Envelope, name: &[u8], value: &[u8], budget: &mut Budget) {
-    // Of whom a message is, counts for more than to whom else it went, and may come later.
-    let [for_senders, for_others] = [2, 1].map(|shares| shares * ENVELOPE_RESERVE_BYTES);
+fn add_envelope_field(envelope: &mut Envelope, name: &[u8], value: &[u8], budget: &mut Budget) {
+    // Senders matter more than further recipients and may appear later, so reserve budget for them.
+    let [recipient_reserve, sender_reserve] = [2, 1].map(|shares| shares * ENVELOPE_RESERVE_BYTES);
     match name {
-        b"date" => keep_first(&mut envelope.date, value, budget),
-        b"subject" => keep_first(&mut envelope.subject, value, budget),
-        b"from" => address_list(value, for_others, budget, &mut envelope.from),
-        b"sender" => address_list(value, for_others, budget, &mut envelope.sender),
-        b"reply-to" => address_list(value, for_others, budget, &mut envelope.reply_to),
-        b"to" => address_list(value, for_senders, budget, &mut envelope.to),
-        b"cc" => address_list(value, for_senders, budget, &mut envelope.cc),
-        b"bcc" => address_list(value, for_senders, budget, &mut envelope.bcc),
-        b"in-reply-to" => keep_first(&mut envelope.in_reply_to, value, budget),
-        b"message-id" => keep_first(&mut envelope.message_id, value, budget),
+        b"date" => set_if_absent(&mut envelope.date, value, budget),
+        b"subject" => set_if_absent(&mut envelope.subject, value, budget),
+        b"from" => address_list(value, sender_reserve, budget, &mut envelope.from),
+        b"sender" => address_list(value, sender_reserve, budget, &mut envelope.sender),
+        b"reply-to" => address_list(value, sender_reserve, budget, &mut envelope.reply_to),
+        b"to" => address_list(value, recipient_reserve, budget, &mut envelope.to),
+        b"cc" => address_list(value, recipient_reserve, budget, &mut envelope.cc),
+        b"bcc" => address_list(value, recipient_reserve, budget, &mut envelope.bcc),
+        b"in-reply-to" => set_if_absent(&mut envelope.in_reply_to, value, budget),
+        b"message-id" => set_if_absent(&mut envelope.message_id, value, budget),
         _ => {}
     }
 }
 
-fn keep_first(place: &mut Option<RawText>, value: &[u8], budget: &mut Budget) {
-    if place.is_none() {
-        *place = budget.keep(value.trim_ascii());
+fn set_if_absent(slot: &mut Option<RawText>, value: &[u8], budget: &mut Budget) {
+    if slot.is_none() {
+        *slot = budget.try_copy(value.trim_ascii());
     }
 }

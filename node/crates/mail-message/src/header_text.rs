@@ -1,6 +1,6 @@
-//! Chosen fields out of a header that streams by: SEARCH HEADER, FROM, SUBJECT and so on, and the delivery log.
+//! Extracts selected fields from a streamed header, for SEARCH HEADER, FROM, SUBJECT and so on, and for the delivery log.
 //!
-//! Invariants: stops at the empty line; holds what was asked for and no more than its bound.
+//! Invariants: reading stops at the empty line. Only the requested fields are kept, up to a size limit.
 
 use crate::encoded_word::decode_text;
 use crate::field_scan::{FieldScan, ScannedField};
@@ -29,30 +29,30 @@ impl From<ScannedField> for Field {
     }
 }
 
-/// Lines of a header that streams by; answers when it is over.
+/// Splits a streamed header into lines and detects its end.
 #[derive(Debug, Default)]
 pub(crate) struct HeaderLines {
     pub(crate) scan: FieldScan,
     line_bytes: u64,
     last_was_cr: bool,
-    over: bool,
+    done: bool,
 }
 
 impl HeaderLines {
-    /// Takes `chunk` up to the empty line, and hands each wanted field that has ended to `each`. Answers how much of
-    /// it belonged to the header.
+    /// Consumes `chunk` up to the empty line and passes each complete, wanted field to `on_field`. Returns how many bytes
+    /// belonged to the header.
     pub(crate) fn push(
         &mut self,
         chunk: &[u8],
         wants: impl Fn(&[u8]) -> bool,
-        mut each: impl FnMut(ScannedField),
+        mut on_field: impl FnMut(ScannedField),
     ) -> usize {
         let mut rest = chunk;
-        while !rest.is_empty() && !self.over {
+        while !rest.is_empty() && !self.done {
             let end = memchr::memchr(b'\n', rest);
             let piece = rest.get(..end.unwrap_or(rest.len())).unwrap_or_default();
-            if let Some(field) = self.scan.piece(piece, &wants) {
-                each(field);
+            if let Some(field) = self.scan.push_piece(piece, &wants) {
+                on_field(field);
             }
             self.line_bytes += piece.len() as u64;
             self.last_was_cr = piece.last().map_or(self.last_was_cr, |byte| *byte == b'\r');
@@ -60,7 +60,7 @@ impl HeaderLines {
             if end.is_some() {
                 rest = rest.get(1..).unwrap_or_default();
                 self.scan.line_end(self.last_was_cr);
-                self.over = self.line_bytes == u64::from(self.last_was_cr);
+                self.done = self.line_bytes == u64::from(self.last_was_cr);
                 self.line_bytes = 0;
                 self.last_was_cr = false;
             }
@@ -69,60 +69,60 @@ impl HeaderLines {
     }
 
     /// Whether the empty line was read.
-    pub(crate) fn is_over(&self) -> bool {
-        self.over
+    pub(crate) fn is_done(&self) -> bool {
+        self.done
     }
 }
 
-/// See the head of this file.
+/// Collects the header fields with the given names from a streamed message.
 #[derive(Debug)]
 pub struct FieldReader<'a> {
     names: &'a [&'a str],
     lines: HeaderLines,
     fields: Vec<Field>,
-    left: usize,
+    bytes_left: usize,
 }
 
 impl<'a> FieldReader<'a> {
-    /// A reader of the fields called `names`, in any case, that keeps at most `bytes_max` bytes of them; those beyond
-    /// are left out.
+    /// Creates a reader for the fields in `names`, ignoring case. It keeps at most `bytes_max` bytes and omits fields that do not
+    /// fit.
     #[must_use]
     pub fn new(names: &'a [&'a str], bytes_max: usize) -> Self {
         Self {
             names,
             lines: HeaderLines::default(),
             fields: Vec::new(),
-            left: bytes_max,
+            bytes_left: bytes_max,
         }
     }
 
-    /// Takes the next bytes of the message; answers whether the header is over.
+    /// Consumes the next bytes of the message. Returns whether the header has ended.
     pub fn push(&mut self, chunk: &[u8]) -> bool {
         let Self {
             names,
             lines,
             fields,
-            left,
+            bytes_left: left,
         } = self;
         let wants = |name: &[u8]| names.iter().any(|wanted| name.eq_ignore_ascii_case(wanted.as_bytes()));
-        lines.push(chunk, wants, |field| keep(fields, left, field));
-        lines.is_over()
+        lines.push(chunk, wants, |field| push_if_fits(fields, left, field));
+        lines.is_done()
     }
 
     /// The fields in the order of the header.
     #[must_use]
     pub fn finish(mut self) -> Vec<Field> {
         if let Some(field) = self.lines.scan.end() {
-            keep(&mut self.fields, &mut self.left, field);
+            push_if_fits(&mut self.fields, &mut self.bytes_left, field);
         }
         self.fields
     }
 }
 
-fn keep(fields: &mut Vec<Field>, left: &mut usize, field: ScannedField) {
+fn push_if_fits(fields: &mut Vec<Field>, bytes_left: &mut usize, field: ScannedField) {
     let cost = field.name.len() + field.value.len() + 2 * VALUE_OVERHEAD;
-    if let Some(rest) = left.checked_sub(cost) {
-        *left = rest;
+    if let Some(rest) = bytes_left.checked_sub(cost) {
+        *bytes_left = rest;
         fields.push(field.into());
     }
 }
@@ -132,22 +132,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn chosen_fields_are_read_however_the_header_is_cut() {
+    fn selected_fields_are_read_regardless_of_chunking() {
         let message =
             b"Subject: one\r\n\ttwo\r\nno field\r\n going on\r\nX: y\nSUBJECT :=?utf-8?q?=C3=A4?=\r\n\r\nSubject: body";
-        for cut in 1..message.len() {
+        for chunk_size in 1..message.len() {
             let mut reader = FieldReader::new(&["subject"], 1_000);
-            let over = message.chunks(cut).fold(false, |_, chunk| reader.push(chunk));
-            assert!(over);
+            let has_header_ended = message.chunks(chunk_size).fold(false, |_, chunk| reader.push(chunk));
+            assert!(has_header_ended);
             let fields = reader.finish();
             let texts: Vec<String> = fields.iter().map(Field::text).collect();
-            assert_eq!(texts, ["one\ttwo", "\u{e4}"], "pieces of {cut}");
+            assert_eq!(texts, ["one\ttwo", "\u{e4}"], "pieces of {chunk_size}");
             assert_eq!(fields[1].name, b"SUBJECT");
         }
     }
 
     #[test]
-    fn a_header_without_end_gives_its_last_field() {
+    fn unterminated_header_yields_its_last_field() {
         let mut reader = FieldReader::new(&["a"], 1_000);
         assert!(!reader.push(b"A: 1\r\n 2"));
         assert_eq!(
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_beyond_the_bound_are_left_out() {
+    fn fields_over_the_size_limit_are_omitted() {
         let mut reader = FieldReader::new(&["a"], 1_000);
         for _ in 0..100 {
             reader.push(b"a: 0123456789\r\n");

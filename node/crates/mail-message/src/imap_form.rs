@@ -1,11 +1,11 @@
 //! ENVELOPE, BODY and BODYSTRUCTURE as IMAP shows them (RFC 3501 7.4.2, grammar in section 9).
 //!
-//! The forms are not part of the stored record: writing them from it takes about as long as copying them, while stored
-//! forms would make every row several times as large, and could contradict the fields they were made from.
+//! These forms are not stored. Generating them from the record takes about as long as copying them. Storing them would make every
+//! row several times larger, and they could become inconsistent with the fields that they were derived from.
 //!
-//! Invariants: a string is quoted where it may be, and a literal where it holds 8-bit bytes or line ends. NUL, which
-//! neither can carry (`CHAR8`), becomes a question mark. Recursion is bounded by the depth of a legal structure; one
-//! that is not legal ends early.
+//! Invariants: a string is quoted where allowed, and is a literal if it has 8-bit bytes or line endings. NUL, which neither form
+//! can carry (`CHAR8`), becomes a question mark. Recursion is bounded by the maximum depth of a valid structure. The output for
+//! an invalid structure is cut short.
 
 use crate::limits::{NEST_MAX, QUOTED_BYTES_MAX};
 use crate::params::Param;
@@ -17,10 +17,10 @@ pub fn append_string(bytes: &[u8], out: &mut Vec<u8>) {
     if bytes.len() <= QUOTED_BYTES_MAX && bytes.iter().all(quotable) {
         out.push(b'"');
         let mut rest = bytes;
-        while let Some(at) = memchr::memchr2(b'"', b'\\', rest) {
-            out.extend_from_slice(&rest[..at]);
-            out.extend_from_slice(&[b'\\', rest[at]]);
-            rest = &rest[at + 1..];
+        while let Some(pos) = memchr::memchr2(b'"', b'\\', rest) {
+            out.extend_from_slice(&rest[..pos]);
+            out.extend_from_slice(&[b'\\', rest[pos]]);
+            rest = &rest[pos + 1..];
         }
         out.extend_from_slice(rest);
         out.push(b'"');
@@ -44,7 +44,7 @@ pub fn append_envelope<T: AsRef<[u8]>>(envelope: &Envelope<T>, out: &mut Vec<u8>
     append_ntext(envelope.date.as_ref(), out);
     out.push(b' ');
     append_ntext(envelope.subject.as_ref(), out);
-    // RFC 3501: the server puts From for a missing Sender and Reply-To.
+    // RFC 3501: the server substitutes From for a missing Sender or Reply-To.
     let or_from = |list| {
         if <[EnvelopeAddress<T>]>::is_empty(list) {
             &envelope.from
@@ -87,8 +87,8 @@ fn append_addresses<T: AsRef<[u8]>>(list: &[EnvelopeAddress<T>], out: &mut Vec<u
         host,
     } in list
     {
-        for (before, value) in [(b'(', name), (b' ', adl), (b' ', mailbox), (b' ', host)] {
-            out.push(before);
+        for (separator, value) in [(b'(', name), (b' ', adl), (b' ', mailbox), (b' ', host)] {
+            out.push(separator);
             append_ntext(value.as_ref(), out);
         }
         out.push(b')');
@@ -125,7 +125,7 @@ fn append_part(structure: &Structure, index: usize, depth: usize, extended: bool
         append_fields(part, out);
         match part.kind {
             PartKind::Message => {
-                append_message_inside(structure, index, depth, extended, out);
+                append_nested_message(structure, index, depth, extended, out);
                 append_number(part.body_lines, out);
             }
             PartKind::Text => append_number(part.body_lines, out),
@@ -142,19 +142,19 @@ fn append_part(structure: &Structure, index: usize, depth: usize, extended: bool
     out.push(b')');
 }
 
-fn append_message_inside(structure: &Structure, index: usize, depth: usize, extended: bool, out: &mut Vec<u8>) {
-    let inside = structure.children(index).next();
-    let envelope = inside.and_then(|child| structure.parts.get(child)?.envelope.as_deref());
+fn append_nested_message(structure: &Structure, index: usize, depth: usize, extended: bool, out: &mut Vec<u8>) {
+    let enclosed_root = structure.children(index).next();
+    let envelope = enclosed_root.and_then(|child| structure.parts.get(child)?.envelope.as_deref());
     out.push(b' ');
     match envelope {
         Some(envelope) => append_envelope(envelope, out),
         None => append_envelope(&Envelope::<RawText>::default(), out),
     }
     out.push(b' ');
-    append_part(structure, inside.unwrap_or(usize::MAX), depth + 1, extended, out);
+    append_part(structure, enclosed_root.unwrap_or(usize::MAX), depth + 1, extended, out);
 }
 
-/// Type, `body-fields`.
+/// Appends the media type, the subtype and the `body-fields` of RFC 3501.
 fn append_fields(part: &Part, out: &mut Vec<u8>) {
     let mime = &part.mime;
     append_string(&mime.media_type, out);
@@ -180,16 +180,16 @@ fn append_params(params: &[Param], out: &mut Vec<u8>) {
     if params.is_empty() {
         return out.extend_from_slice(b"NIL");
     }
-    let mut before = b'(';
+    let mut separator = b'(';
     for value in params.iter().flat_map(|param| [&param.name, &param.value]) {
-        out.push(before);
+        out.push(separator);
         append_string(value, out);
-        before = b' ';
+        separator = b' ';
     }
     out.push(b')');
 }
 
-/// Disposition, language, location.
+/// Appends the extension data: disposition, language and location.
 fn append_extension(mime: &MimeFields, out: &mut Vec<u8>) {
     out.push(b' ');
     match &mime.disposition {
@@ -212,11 +212,11 @@ fn append_languages(languages: &[RawText], out: &mut Vec<u8>) {
     if languages.is_empty() {
         return out.extend_from_slice(b"NIL");
     }
-    let mut before = b'(';
+    let mut separator = b'(';
     for language in languages {
-        out.push(before);
+        out.push(separator);
         append_string(language, out);
-        before = b' ';
+        separator = b' ';
     }
     out.push(b')');
 }
@@ -226,7 +226,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn strings_are_quoted_where_they_may_be() {
+    fn strings_are_quoted_where_allowed() {
         let cases: [(&[u8], &[u8]); 6] = [
             (b"", b"\"\""),
             (b"a b", b"\"a b\""),

@@ -1,12 +1,12 @@
-//! Reading and writing mail: the structure of a message (RFC 5322, RFC 2045 to 2047, RFC 2231), its stored record, what
-//! IMAP shows of it (RFC 3501 7.4.2, 6.4.5), and text search over it; the fields and notices that a delivery writes.
+//! Parses and writes mail. Covers the structure of a message (RFC 5322, RFC 2045 to 2047, RFC 2231), its stored record, its IMAP
+//! forms (RFC 3501 7.4.2, 6.4.5), and text search. Also writes the trace fields and DSNs of a delivery.
 //!
 //! Invariants
-//! - Every sequence of bytes is a message and has a structure; nothing here fails on, or panics at, a content.
-//! - A message streams through: no memory grows with it beyond the bounds of [`limits`].
-//! - How a message is cut into chunks never shows in a result.
+//! - Any byte sequence is a message with a structure. No content causes a parse failure or a panic.
+//! - Messages are streamed. Memory use stays within [`limits`], regardless of message size.
+//! - Results do not depend on how a message is split into chunks.
 //!
-//! It knows nothing of mailboxes, sessions, stores or the grammar of IMAP commands.
+//! This crate knows nothing of mailboxes, sessions, stores or the grammar of IMAP commands.
 
 mod address_list;
 mod base_subject;
@@ -40,7 +40,7 @@ mod write;
 pub use base_subject::is_reply_or_forward;
 pub use charset::{CharsetReader, decode_charset};
 pub use collation::collation_key;
-pub use date::{SentDate, day_number};
+pub use date::SentDate;
 pub use downgrade::{Downgrader, Edits, downgraded};
 pub use encoded_word::{decode_text, unfold};
 pub use header_filter::HeaderFilter;
@@ -56,6 +56,6 @@ pub use section::{Section, SectionBytes, SectionText};
 pub use text_match::{TextMatch, fold};
 pub use transfer::{TransferEncoding, TransferReader};
 pub use write::{
-    Additions, Author, Completion, HeaderTooLarge, Notice, NoticeAction, Received, Reported, authors,
+    Author, DefaultFields, Dsn, DsnAction, HeaderTooLarge, MessageRewriter, Received, ReportedRecipient, authors,
     delivered_to_field, return_path_field, rfc5322_date, was_authenticated,
 };

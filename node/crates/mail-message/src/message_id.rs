@@ -4,23 +4,23 @@ use crate::limits::{IN_REPLY_TO_MAX, MESSAGE_ID_BYTES_MAX, REFERENCES_MAX, THREA
 use crate::params::{comment_len, unquote};
 use crate::part::RawText;
 
-/// The id in a Message-ID field. Where it has no brackets, its first word.
+/// Returns the id in a Message-ID field, or the first word if the field has no brackets.
 pub(crate) fn message_id(value: &[u8]) -> Option<RawText> {
     let mut first = None;
-    each_id(value, |id| {
+    for_each_id(value, |id| {
         first.get_or_insert_with(|| RawText::from(id));
     });
     first.or_else(|| {
         let word = value.trim_ascii().split(u8::is_ascii_whitespace).next()?;
-        let legal = (1..=MESSAGE_ID_BYTES_MAX).contains(&word.len()) && !word.contains(&b'<');
-        legal.then(|| RawText::from(word))
+        let is_valid = (1..=MESSAGE_ID_BYTES_MAX).contains(&word.len()) && !word.contains(&b'<');
+        is_valid.then(|| RawText::from(word))
     })
 }
 
-/// The ids in In-Reply-To: phrases, which old programs put there, are passed by.
+/// The ids in In-Reply-To. Skips the phrases that old clients put there.
 pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
-    each_id(value, |id| {
+    for_each_id(value, |id| {
         if ids.list.len() < IN_REPLY_TO_MAX {
             ids.push(id);
         }
@@ -28,10 +28,10 @@ pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
     ids.list
 }
 
-/// The ids in References: the first, which names the thread, and the last ones, which name the place in it.
+/// The ids in References: the first, which identifies the thread, and the last ones, which give the position in it.
 pub(crate) fn references(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
-    each_id(value, |id| ids.push(id));
+    for_each_id(value, |id| ids.push(id));
     ids.list
 }
 
@@ -54,16 +54,16 @@ impl Ids {
     }
 }
 
-fn each_id(value: &[u8], mut each: impl FnMut(&[u8])) {
+fn for_each_id(value: &[u8], mut on_id: impl FnMut(&[u8])) {
     let mut rest = value;
     while let Some((byte, after)) = rest.split_first() {
         rest = match byte {
             b'(' => rest.get(comment_len(rest)..).unwrap_or_default(),
             b'"' => after.get(unquote(after).1..).unwrap_or_default(),
             b'<' => {
-                let (id, len) = bracketed(after);
+                let (id, len) = parse_bracketed_id(after);
                 if (1..=MESSAGE_ID_BYTES_MAX).contains(&id.len()) {
-                    each(&id);
+                    on_id(&id);
                 }
                 after.get(len..).unwrap_or_default()
             }
@@ -72,25 +72,25 @@ fn each_id(value: &[u8], mut each: impl FnMut(&[u8])) {
     }
 }
 
-/// What stands behind `<` without blanks, comments and needless quotes, and its length with `>`.
-fn bracketed(bytes: &[u8]) -> (Vec<u8>, usize) {
+/// Parses the id after `<`, removing whitespace, comments and quotes. Also returns the consumed length, including `>`.
+fn parse_bracketed_id(bytes: &[u8]) -> (Vec<u8>, usize) {
     let mut id = Vec::new();
-    let mut at = 0;
-    while let Some(byte) = bytes.get(at) {
+    let mut pos = 0;
+    while let Some(byte) = bytes.get(pos) {
         match byte {
-            b'>' => return (id, at + 1),
+            b'>' => return (id, pos + 1),
             // An id that is never closed ends where the next begins.
-            b'<' => return (id, at),
+            b'<' => return (id, pos),
             b' ' | b'\t' | b'\r' | b'\n' => {}
-            b'(' => at += comment_len(bytes.get(at..).unwrap_or_default()) - 1,
+            b'(' => pos += comment_len(bytes.get(pos..).unwrap_or_default()) - 1,
             b'"' => {
-                let (inside, len) = unquote(bytes.get(at + 1..).unwrap_or_default());
+                let (inside, len) = unquote(bytes.get(pos + 1..).unwrap_or_default());
                 id.extend_from_slice(&inside);
-                at += len;
+                pos += len;
             }
             _ => id.push(*byte),
         }
-        at += 1;
+        pos += 1;
     }
     (id, bytes.len())
 }
@@ -104,7 +104,7 @@ mod tests {
     }
 
     #[test]
-    fn spellings_of_one_id_are_equal() {
+    fn equivalent_message_ids_normalize_equal() {
         for value in [
             "<a.b@c>",
             " < a.b@c > ",
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn phrases_of_old_replies_are_passed_by() {
+    fn in_reply_to_phrases_are_skipped() {
         assert_eq!(
             ids(&in_reply_to(
                 b"Your message of \"Mon <x@y>\" <a@b> (c <d@e>) <f@g><a@b>"
@@ -135,15 +135,15 @@ mod tests {
     }
 
     #[test]
-    fn long_references_keep_the_first_and_the_last() {
+    fn long_references_keep_first_and_last_ids() {
         let value: String = (0..100).map(|nth| format!("<{nth}@x> ")).collect();
-        let kept = ids(&references(value.as_bytes()));
-        assert_eq!(kept.len(), REFERENCES_MAX);
-        assert_eq!((kept[0].as_str(), kept[1].as_str()), ("0@x", "69@x"));
-        assert_eq!(kept[REFERENCES_MAX - 1], "99@x");
+        let retained_ids = ids(&references(value.as_bytes()));
+        assert_eq!(retained_ids.len(), REFERENCES_MAX);
+        assert_eq!((retained_ids[0].as_str(), retained_ids[1].as_str()), ("0@x", "69@x"));
+        assert_eq!(retained_ids[REFERENCES_MAX - 1], "99@x");
         let long: String = (0..60).map(|nth| format!("<{nth}{}> ", "x".repeat(900))).collect();
-        let kept = references(long.as_bytes());
-        assert!(kept.iter().map(|id| id.len()).sum::<usize>() <= THREAD_FIELD_BYTES_MAX);
-        assert!(kept[0].starts_with(b"0x"));
+        let retained_ids = references(long.as_bytes());
+        assert!(retained_ids.iter().map(|id| id.len()).sum::<usize>() <= THREAD_FIELD_BYTES_MAX);
+        assert!(retained_ids[0].starts_with(b"0x"));
     }
 }

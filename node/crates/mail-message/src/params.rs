@@ -1,8 +1,8 @@
-//! Fields of the form `value; name=value; ...` (RFC 2045 5.1, RFC 2183), read leniently, and RFC 2231 over them.
+//! Lenient parser for fields of the form `value; name=value; ...` (RFC 2045 5.1, RFC 2183), and RFC 2231 decoding.
 //!
-//! Values are kept as written, without their quoting: IMAP4rev1 shows `name*0*=` as it stands. [`param_value`]
-//! puts pieces together, decodes charset and percent signs, and falls back to encoded words, which RFC 2047 forbids
-//! there and which are common.
+//! Values are kept as written, minus quoting, because IMAP4rev1 shows `name*0*=` undecoded. [`param_value`] joins continuations
+//! and decodes the charset and percent escapes. It falls back to encoded words, which are common in parameters although RFC 2047
+//! forbids them there.
 
 use minicbor::{Decode, Encode};
 
@@ -32,15 +32,15 @@ pub(crate) struct ContentType {
     pub(crate) boundary: Option<Vec<u8>>,
 }
 
-/// Reads Content-Type; `None` where it has no type or no subtype (RFC 2045 5.2: read as text/plain then).
+/// Parses Content-Type. Returns `None` if the type or subtype is missing; the part is then treated as text/plain (RFC 2045 5.2).
 pub(crate) fn content_type(value: &[u8], budget: &mut Budget) -> Option<ContentType> {
     let mut cursor = Cursor::new(value);
     let media_type = cursor.token();
-    cursor.skip_blank();
+    cursor.skip_cfws();
     cursor.skip_byte(b'/').then_some(())?;
     let subtype = cursor.token();
     let bytes = media_type.len() + subtype.len();
-    if media_type.is_empty() || subtype.is_empty() || !budget.pay_beyond(TYPE_BYTES, 2, bytes) {
+    if media_type.is_empty() || subtype.is_empty() || !budget.charge_excess(TYPE_BYTES, 2, bytes) {
         return None;
     }
     let (media_type, subtype) = (RawText::from(media_type), RawText::from(subtype));
@@ -53,7 +53,7 @@ pub(crate) fn content_type(value: &[u8], budget: &mut Budget) -> Option<ContentT
     Some(ContentType {
         media_type,
         subtype,
-        // Some write it as `boundary*0=` and so on.
+        // Some senders write it as `boundary*0=` and so on.
         boundary: boundary.or_else(|| param_value(&params, "boundary").map(String::into_bytes)),
         params,
     })
@@ -66,7 +66,7 @@ pub(crate) fn disposition(value: &[u8], budget: &mut Budget) -> Option<Dispositi
     if kind.is_empty() {
         return None;
     }
-    let kind = budget.keep(kind)?;
+    let kind = budget.try_copy(kind)?;
     let params = cursor.params(budget, |_, _| ());
     Some(Disposition { kind, params })
 }
@@ -83,8 +83,8 @@ pub(crate) fn languages(value: &[u8], budget: &mut Budget) -> Vec<RawText> {
     while languages.len() < LANGUAGES_MAX && !cursor.is_at_end() {
         let token = cursor.token();
         if !token.is_empty() {
-            match budget.keep(token) {
-                Some(kept) => languages.push(kept),
+            match budget.try_copy(token) {
+                Some(language) => languages.push(language),
                 None => break,
             }
         }
@@ -93,44 +93,44 @@ pub(crate) fn languages(value: &[u8], budget: &mut Budget) -> Vec<RawText> {
     languages
 }
 
-/// Reads a structured value. Never goes backwards, so that every loop over it ends.
+/// A parser of a structured value. It only moves forward, so every loop over it terminates.
 struct Cursor<'a> {
     bytes: &'a [u8],
-    at: usize,
+    pos: usize,
 }
 
 impl<'a> Cursor<'a> {
     fn new(bytes: &'a [u8]) -> Self {
-        Self { bytes, at: 0 }
+        Self { bytes, pos: 0 }
     }
 
     fn peek(&self) -> Option<u8> {
-        self.bytes.get(self.at).copied()
+        self.bytes.get(self.pos).copied()
     }
 
     fn is_at_end(&self) -> bool {
-        self.at >= self.bytes.len()
+        self.pos >= self.bytes.len()
     }
 
     fn skip_byte(&mut self, byte: u8) -> bool {
         let found = self.peek() == Some(byte);
-        self.at += usize::from(found);
+        self.pos += usize::from(found);
         found
     }
 
-    /// Behind the next `byte`, or at the end.
+    /// Advances past the next `byte`, or to the end.
     fn skip_past(&mut self, byte: u8) {
-        let rest = self.bytes.get(self.at..).unwrap_or_default();
-        self.at = memchr::memchr(byte, rest).map_or(self.bytes.len(), |found| self.at + found + 1);
+        let rest = self.bytes.get(self.pos..).unwrap_or_default();
+        self.pos = memchr::memchr(byte, rest).map_or(self.bytes.len(), |found| self.pos + found + 1);
     }
 
-    /// Behind the next semicolon that stands in no comment and no quotes, or at the end.
+    /// Advances past the next semicolon outside comments and quotes, or to the end.
     fn skip_to_param(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
-                b'(' => self.at += comment_len(self.bytes.get(self.at..).unwrap_or_default()),
-                b'"' => self.at += 1 + unquote(self.bytes.get(self.at + 1..).unwrap_or_default()).1,
-                _ => self.at += 1,
+                b'(' => self.pos += comment_len(self.bytes.get(self.pos..).unwrap_or_default()),
+                b'"' => self.pos += 1 + unquote(self.bytes.get(self.pos + 1..).unwrap_or_default()).1,
+                _ => self.pos += 1,
             }
             if byte == b';' {
                 return;
@@ -138,38 +138,38 @@ impl<'a> Cursor<'a> {
         }
     }
 
-    fn skip_blank(&mut self) {
+    fn skip_cfws(&mut self) {
         while let Some(byte) = self.peek() {
             match byte {
-                b'(' => self.at += comment_len(self.bytes.get(self.at..).unwrap_or_default()),
-                b' ' | b'\t' | b'\r' | b'\n' => self.at += 1,
+                b'(' => self.pos += comment_len(self.bytes.get(self.pos..).unwrap_or_default()),
+                b' ' | b'\t' | b'\r' | b'\n' => self.pos += 1,
                 _ => return,
             }
         }
     }
 
     fn token(&mut self) -> &'a [u8] {
-        self.skip_blank();
-        let start = self.at;
+        self.skip_cfws();
+        let start = self.pos;
         while self.peek().is_some_and(|byte| !is_separator(byte)) {
-            self.at += 1;
+            self.pos += 1;
         }
-        self.bytes.get(start..self.at).unwrap_or_default()
+        self.bytes.get(start..self.pos).unwrap_or_default()
     }
 
     /// A token, which some programs put in quotes.
     fn word(&mut self) -> &'a [u8] {
-        self.skip_blank();
+        self.skip_cfws();
         let is_quoted = self.skip_byte(b'"');
         let token = self.token();
         if is_quoted {
-            self.skip_blank();
+            self.skip_cfws();
             self.skip_byte(b'"');
         }
         token
     }
 
-    fn params(&mut self, budget: &mut Budget, mut each: impl FnMut(&[u8], &[u8])) -> Vec<Param> {
+    fn params(&mut self, budget: &mut Budget, mut on_param: impl FnMut(&[u8], &[u8])) -> Vec<Param> {
         let mut params = Vec::new();
         while params.len() < PARAMS_MAX {
             self.skip_to_param();
@@ -177,13 +177,13 @@ impl<'a> Cursor<'a> {
                 break;
             }
             let name = self.token();
-            self.skip_blank();
+            self.skip_cfws();
             if name.is_empty() || !self.skip_byte(b'=') {
                 continue;
             }
             let value = self.value();
-            each(name, &value);
-            if !budget.pay(2, name.len() + value.len()) {
+            on_param(name, &value);
+            if !budget.charge(2, name.len() + value.len()) {
                 break;
             }
             params.push(Param {
@@ -197,29 +197,29 @@ impl<'a> Cursor<'a> {
     /// A quoted string without its quoting, or everything up to the next semicolon or comment: unquoted file names
     /// with spaces are common.
     fn value(&mut self) -> Vec<u8> {
-        self.skip_blank();
+        self.skip_cfws();
         if self.skip_byte(b'"') {
             return self.quoted();
         }
-        let start = self.at;
-        let mut last = b'=';
+        let start = self.pos;
+        let mut previous_byte = b'=';
         while let Some(byte) = self.peek() {
-            if byte == b';' || (byte == b'(' && matches!(last, b' ' | b'\t')) {
+            if byte == b';' || (byte == b'(' && matches!(previous_byte, b' ' | b'\t')) {
                 break;
             }
-            last = byte;
-            self.at += 1;
+            previous_byte = byte;
+            self.pos += 1;
         }
         self.bytes
-            .get(start..self.at)
+            .get(start..self.pos)
             .unwrap_or_default()
             .trim_ascii_end()
             .to_vec()
     }
 
     fn quoted(&mut self) -> Vec<u8> {
-        let (value, len) = unquote(self.bytes.get(self.at..).unwrap_or_default());
-        self.at += len;
+        let (value, len) = unquote(self.bytes.get(self.pos..).unwrap_or_default());
+        self.pos += len;
         value
     }
 }
@@ -231,11 +231,11 @@ fn is_separator(byte: u8) -> bool {
     )
 }
 
-/// Length of the comment that `bytes` begin with, its end or the end of all included (RFC 5322 3.2.2).
+/// Length of the comment at the start of `bytes` (RFC 5322 3.2.2), through its closing parenthesis or the end of the input.
 pub(crate) fn comment_len(bytes: &[u8]) -> usize {
     let mut depth = 0_usize;
     let mut escaped = false;
-    for (at, byte) in bytes.iter().enumerate() {
+    for (pos, byte) in bytes.iter().enumerate() {
         match byte {
             _ if escaped => escaped = false,
             b'\\' => escaped = true,
@@ -244,19 +244,19 @@ pub(crate) fn comment_len(bytes: &[u8]) -> usize {
             _ => {}
         }
         if depth == 0 {
-            return at + 1;
+            return pos + 1;
         }
     }
     bytes.len()
 }
 
-/// The inside of a quoted string whose opening quote was read, and how many bytes it took, closing quote included.
+/// Parses a quoted string after its opening quote. Returns the content and the consumed length, including the closing quote.
 pub(crate) fn unquote(bytes: &[u8]) -> (Vec<u8>, usize) {
     let mut value = Vec::new();
     let mut escaped = false;
-    for (at, byte) in bytes.iter().enumerate() {
+    for (pos, byte) in bytes.iter().enumerate() {
         match byte {
-            b'"' if !escaped => return (value, at + 1),
+            b'"' if !escaped => return (value, pos + 1),
             b'\\' if !escaped => escaped = true,
             _ => {
                 escaped = false;
@@ -272,7 +272,9 @@ pub(crate) fn unquote(bytes: &[u8]) -> (Vec<u8>, usize) {
 pub fn param_value(params: &[Param], name: &str) -> Option<String> {
     let mut pieces: Vec<(u32, bool, &[u8])> = params
         .iter()
-        .filter_map(|param| extended_name(&param.name, name).map(|(nth, coded)| (nth, coded, &*param.value)))
+        .filter_map(|param| {
+            extended_name(&param.name, name).map(|(piece_number, is_encoded)| (piece_number, is_encoded, &*param.value))
+        })
         .collect();
     if pieces.is_empty() {
         let plain = params
@@ -280,22 +282,22 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
             .find(|param| param.name.eq_ignore_ascii_case(name.as_bytes()))?;
         return Some(decode_text(&plain.value));
     }
-    pieces.sort_by_key(|(nth, _, _)| *nth);
+    pieces.sort_by_key(|(piece_number, _, _)| *piece_number);
     let mut charset: &[u8] = b"";
     let mut bytes = Vec::new();
-    for (expected, (nth, coded, value)) in pieces.into_iter().enumerate() {
-        // A gap ends the value: what follows belongs behind bytes that are missing.
-        if usize::try_from(nth) != Ok(expected) {
+    for (expected_number, (piece_number, is_encoded, value)) in pieces.into_iter().enumerate() {
+        // A gap in the numbering ends the value, since the bytes before the later pieces are missing.
+        if usize::try_from(piece_number) != Ok(expected_number) {
             break;
         }
         let mut value = value;
-        if coded && expected == 0 {
+        if is_encoded && expected_number == 0 {
             let mut split = value.splitn(3, |byte| *byte == b'\'');
             if let (Some(label), Some(_language), Some(rest)) = (split.next(), split.next(), split.next()) {
                 (charset, value) = (label, rest);
             }
         }
-        if coded {
+        if is_encoded {
             percent_decode(value, &mut bytes)
         } else {
             bytes.extend_from_slice(value)
@@ -304,9 +306,9 @@ pub fn param_value(params: &[Param], name: &str) -> Option<String> {
     Some(decode_charset(charset, &bytes))
 }
 
-/// Replaces the pieces of each value by one parameter in UTF-8. It is called `name*` if a piece was encoded, and else `name`.
-/// Pieces that give no value stay as they are.
-pub(crate) fn join_pieces(params: &mut Vec<Param>) {
+/// Joins the RFC 2231 continuations of each value into one UTF-8 parameter, named `name*` if any piece was encoded and `name`
+/// otherwise. Pieces that yield no value are left unchanged.
+pub(crate) fn join_continuations(params: &mut Vec<Param>) {
     let base_of = |param: &Param| {
         let base = std::str::from_utf8(&param.name[..memchr::memchr(b'*', &param.name)?]).ok()?;
         extended_name(&param.name, base).map(|_| base.to_owned())
@@ -326,30 +328,30 @@ pub(crate) fn join_pieces(params: &mut Vec<Param>) {
         };
         let name = RawText(format!("{base}{star}").into_bytes());
         let is_replaced = |param: &Param| coding(param).is_some() || param.name.eq_ignore_ascii_case(&name);
-        let at = params.iter().position(is_replaced).unwrap_or(params.len());
+        let insert_index = params.iter().position(is_replaced).unwrap_or(params.len());
         params.retain(|param| !is_replaced(param));
         let value = RawText(value.into_bytes());
-        params.insert(at, Param { name, value });
+        params.insert(insert_index, Param { name, value });
     }
 }
 
-/// Number and coding of a piece of `base` in the form of RFC 2231; `None` for other names and for the plain one.
-fn extended_name(written: &[u8], base: &str) -> Option<(u32, bool)> {
-    let (head, tail) = written.split_at_checked(base.len())?;
+/// The number of an RFC 2231 piece of `base`, and whether it is encoded. `None` for other names and for plain `base`.
+fn extended_name(param_name: &[u8], base: &str) -> Option<(u32, bool)> {
+    let (head, tail) = param_name.split_at_checked(base.len())?;
     let tail = tail
         .strip_prefix(b"*")
         .filter(|_| head.eq_ignore_ascii_case(base.as_bytes()))?;
     if tail.is_empty() {
         return Some((0, true));
     }
-    let (digits, coded) = match tail.strip_suffix(b"*") {
+    let (digits, is_encoded) = match tail.strip_suffix(b"*") {
         Some(digits) => (digits, true),
         None => (tail, false),
     };
     let digits = std::str::from_utf8(digits)
         .ok()
         .filter(|text| text.bytes().all(|byte| byte.is_ascii_digit()))?;
-    Some((digits.parse().ok()?, coded))
+    Some((digits.parse().ok()?, is_encoded))
 }
 
 fn percent_decode(value: &[u8], out: &mut Vec<u8>) {
@@ -379,7 +381,7 @@ mod tests {
 
     type Case<'a> = (&'a str, &'a str, &'a [(&'a str, &'a str)]);
 
-    fn read(value: &str) -> Option<(String, Vec<(String, String)>)> {
+    fn parse_content_type(value: &str) -> Option<(String, Vec<(String, String)>)> {
         let text = |raw: &[u8]| String::from_utf8_lossy(raw).into_owned();
         let read = content_type(value.as_bytes(), &mut Budget::new(100_000))?;
         let params = read
@@ -419,25 +421,25 @@ mod tests {
             ("a/b; ; =; x; y=", "a/b", &[("y", "")]),
         ];
         for (value, media, params) in cases {
-            let (found, found_params) = read(value).expect(value);
+            let (found, found_params) = parse_content_type(value).expect(value);
             assert_eq!(found, media, "{value}");
             let expected: Vec<_> = params.iter().map(|(n, v)| (n.to_string(), v.to_string())).collect();
             assert_eq!(found_params, expected, "{value}");
         }
         for value in ["", "text", "/plain", "text/", "; charset=x", "(((", "\""] {
-            assert_eq!(read(value), None, "{value}");
+            assert_eq!(parse_content_type(value), None, "{value}");
         }
     }
 
     #[test]
-    fn what_cannot_be_paid_for_is_left_out() {
+    fn params_over_budget_are_omitted() {
         let value = format!("text/plain; a={}; b=c", "x".repeat(500));
-        let read = content_type(value.as_bytes(), &mut Budget::new(300)).expect("type fits");
-        assert_eq!(read.params, Vec::new());
+        let parsed = content_type(value.as_bytes(), &mut Budget::new(300)).expect("type fits");
+        assert_eq!(parsed.params, Vec::new());
     }
 
     #[test]
-    fn pieces_of_rfc_2231_are_put_together() {
+    fn rfc_2231_continuations_are_joined() {
         let value = "a/b; title*2=\"isn't it!\"; title*0*=us-ascii'en'This%20is%20even%20more%20; \
                      title*1*=%2A%2A%2Afun%2A%2A%2A%20; name*=UTF-8''%e2%82%ac%20rates; old=\"=?utf-8?q?=C3=A4?=\"; \
                      gap*0=a; gap*2=b";
@@ -455,18 +457,18 @@ mod tests {
     }
 
     #[test]
-    fn languages_are_a_list() {
-        let read = languages(b" en, de-DE (Swiss),,fr", &mut Budget::new(1_000));
-        assert_eq!(read, [&b"en"[..], b"de-DE", b"fr"].map(RawText::from));
+    fn content_language_is_parsed_as_a_list() {
+        let parsed = languages(b" en, de-DE (Swiss),,fr", &mut Budget::new(1_000));
+        assert_eq!(parsed, [&b"en"[..], b"de-DE", b"fr"].map(RawText::from));
     }
 
     #[test]
-    fn quotes_around_a_token_do_not_count() {
+    fn quotes_around_a_token_are_ignored() {
         for value in [" \"base64\"", "(x) \" base64 \";", "base64;"] {
             assert_eq!(single_token(value.as_bytes()), b"base64", "{value}");
         }
-        let read = disposition(b" \"attachment\"; filename=\"a\"", &mut Budget::new(1_000)).unwrap();
-        assert_eq!(&*read.kind, b"attachment");
-        assert_eq!(param_value(&read.params, "filename").unwrap(), "a");
+        let parsed = disposition(b" \"attachment\"; filename=\"a\"", &mut Budget::new(1_000)).unwrap();
+        assert_eq!(&*parsed.kind, b"attachment");
+        assert_eq!(param_value(&parsed.params, "filename").unwrap(), "a");
     }
 }

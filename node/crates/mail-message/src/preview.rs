@@ -1,76 +1,77 @@
-//! The first words of a message, as lists of messages show them (RFC 8970 3.3).
+//! The first words of a message, as shown in message lists (RFC 8970 3.3).
 
 use std::ops::Range;
 
 use crate::body_text::{BodyText, Markup};
-use crate::limits::{PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX, SEARCHED_BYTES};
+use crate::limits::{PREVIEW_CHARACTERS_MAX, PREVIEW_SOURCE_BYTES_MAX, SEARCH_CHUNK_BYTES};
 use crate::params::param_value;
 use crate::part::{Part, PartKind, Structure};
 use crate::text_match::is_invisible;
 use crate::transfer::TransferEncoding;
 
-/// Makes the preview of a text that streams by.
+/// Builds the preview from a streamed text part.
 pub struct Preview {
     body: BodyText,
-    words: Words,
+    line: PreviewLine,
 }
 
-/// Text on one line.
+/// The preview text, collapsed to a single line.
 #[derive(Default)]
-struct Words {
+struct PreviewLine {
     text: String,
     characters: usize,
-    owes_blank: bool,
+    space_pending: bool,
 }
 
 impl Preview {
-    /// A reader, and the bytes of prefix and body that it is to be given. `None` if the message has no text of its own.
+    /// Returns a reader and the byte range (in prefix and body) to feed it. Returns `None` if the message has no text part
+    /// outside attachments and enclosed messages.
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64) -> Option<(Self, Range<u64>)> {
         let mut parts = structure.parts.iter().enumerate();
-        let (index, Part { mime, .. }) = parts.find(|(_, part)| is_own_text(structure, part))?;
+        let (index, Part { mime, .. }) = parts.find(|(_, part)| is_inline_text(structure, part))?;
         let Range { start, end } = structure.body_range(index, prefix_len)?;
         let charset = param_value(&mime.params, "charset").unwrap_or_default();
         let encoding = TransferEncoding::of(mime.encoding.as_deref());
         let preview = Self {
             body: BodyText::new(encoding, charset.as_bytes(), Markup::of(mime)),
-            words: Words::default(),
+            line: PreviewLine::default(),
         };
         Some((preview, start..end.min(start + PREVIEW_SOURCE_BYTES_MAX)))
     }
 
-    /// Takes the next bytes. Returns whether it has enough.
+    /// Consumes the next bytes. Returns whether the preview is complete.
     pub fn push(&mut self, bytes: &[u8]) -> bool {
-        bytes.chunks(SEARCHED_BYTES).any(|piece| {
+        bytes.chunks(SEARCH_CHUNK_BYTES).any(|piece| {
             let mut text = String::new();
             self.body.push(piece, &mut text);
-            self.words.push(&text)
+            self.line.push(&text)
         })
     }
 
-    /// The preview: at most [`PREVIEW_CHARACTERS_MAX`] characters, with one blank between words.
+    /// Returns the preview: at most [`PREVIEW_CHARACTERS_MAX`] characters, with one space between words.
     #[must_use]
     pub fn finish(mut self) -> String {
         let mut text = String::new();
         self.body.finish(&mut text);
-        self.words.push(&text);
-        self.words.text
+        self.line.push(&text);
+        self.line.text
     }
 }
 
-impl Words {
-    /// Returns whether it is full.
+impl PreviewLine {
+    /// Appends `text`. Returns whether the preview is full.
     fn push(&mut self, text: &str) -> bool {
         for letter in text.chars().filter(|letter| !is_invisible(*letter)) {
             if letter.is_whitespace() || letter.is_control() {
-                self.owes_blank = !self.text.is_empty();
+                self.space_pending = !self.text.is_empty();
                 continue;
             }
-            self.characters += 1 + usize::from(self.owes_blank);
+            self.characters += 1 + usize::from(self.space_pending);
             if self.characters > PREVIEW_CHARACTERS_MAX {
                 return true;
             }
-            self.text.extend(std::mem::take(&mut self.owes_blank).then_some(' '));
+            self.text.extend(std::mem::take(&mut self.space_pending).then_some(' '));
             self.text.push(letter);
         }
         false
@@ -78,14 +79,14 @@ impl Words {
 }
 
 /// Whether a part is plain text or HTML that is neither attached nor inside another message.
-fn is_own_text(structure: &Structure, part: &Part) -> bool {
+fn is_inline_text(structure: &Structure, part: &Part) -> bool {
     let is_text = part.kind == PartKind::Text
         && (part.mime.subtype.eq_ignore_ascii_case(b"plain") || part.mime.subtype.eq_ignore_ascii_case(b"html"));
-    let mut upwards = std::iter::successors(Some(part), |part| structure.parts.get(part.parent? as usize));
+    let mut ancestors = std::iter::successors(Some(part), |part| structure.parts.get(part.parent? as usize));
     is_text
-        && !upwards.any(|part| {
+        && !ancestors.any(|part| {
             let disposition = part.mime.disposition.as_ref();
             part.kind == PartKind::Message
-                || disposition.is_some_and(|said| said.kind.eq_ignore_ascii_case(b"attachment"))
+                || disposition.is_some_and(|value| value.kind.eq_ignore_ascii_case(b"attachment"))
         })
 }

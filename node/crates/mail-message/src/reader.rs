@@ -1,29 +1,30 @@
-//! The MIME reader: a message in, chunk by chunk, its [`Structure`] out (RFC 5322, RFC 2045, RFC 2046).
+//! The streaming MIME parser, which builds the [`Structure`] of a message (RFC 5322, RFC 2045, RFC 2046).
 //!
 //! Invariants
-//! - Works on lines that end in LF, with or without CR before it; a bare CR ends no line. Of a line no more is kept
-//!   than tells a delimiter; the rest streams by, so state is bounded by `limits::STATE_BYTES_MAX`.
-//! - A header ends at its first empty line, at a delimiter, or with the message; lines in it that are no fields are
-//!   passed by. So what a delivery puts before a body joins the first header, whatever the body begins with.
-//! - `open` holds the parts that the current line stands in, outermost first; `parts[0]` is always the first of them.
-//!   The innermost is in its header while `in_header`.
-//! - The line end before a delimiter belongs to the delimiter (RFC 2046 5.1.1), but never reaches into a header.
-//! - Once a part had to be left out for `PARTS_MAX`, no delimiter counts any more: the rest belongs to the deepest part.
+//! - Lines end in LF or CR LF. A bare CR does not end a line. Only enough of a line to detect a delimiter is buffered, so state
+//!   is bounded by `limits::STATE_BYTES_MAX`.
+//! - A header ends at its first empty line, at a delimiter, or at the end of the message. Lines in it that are not fields are
+//!   skipped. So the prefix that a delivery adds joins the first header, whatever the body begins with.
+//! - `open_parts` holds the parts that contain the current line, outermost first. The first is always `parts[0]`. While
+//!   `in_header` is set, the parser is in the header of the innermost part.
+//! - The line ending before a delimiter belongs to the delimiter (RFC 2046 5.1.1), but is never taken from a header.
+//! - Once `PARTS_MAX` has caused a part to be omitted, all further delimiters are ignored. The remaining input belongs to the
+//!   deepest part.
 
 use crate::budget::Budget;
 use crate::field_scan::{FieldScan, ScannedField};
-use crate::header_draft::{Budgets, HeaderDraft, MessageFacts, become_text};
+use crate::header_draft::{Budgets, HeaderDraft, MessageMetadata, set_default_type};
 use crate::limits::{
     DELIMITER_BYTES_MAX, ENCODING_BYTES, ENVELOPE_TEXT_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, PARTS_MAX, TYPE_BYTES,
     VALUE_OVERHEAD,
 };
 use crate::part::{Part, PartKind, RawText, Structure};
 
-/// What each part takes beside the budgets: its encoding, and its type, or, where that was not written, two strings and a parameter.
+/// Memory per part outside the budgets: its encoding and its type. The default type takes two strings and a parameter.
 const DEFAULT_TYPE_BYTES: usize = 4 * VALUE_OVERHEAD + ENCODING_BYTES;
 const _: () = assert!(TYPE_BYTES + ENCODING_BYTES <= DEFAULT_TYPE_BYTES);
 
-/// See the head of this file.
+/// Parses a message chunk by chunk into its [`Structure`].
 #[derive(Debug)]
 pub struct StructureReader {
     /// Bytes read.
@@ -31,17 +32,17 @@ pub struct StructureReader {
     /// Line ends read.
     lines: u64,
     line: Line,
-    /// Of the line before: bytes of its line end, and whether anything stood before that.
+    /// For the previous line: the length of its line ending, and whether it had any text.
     last_end_bytes: u64,
     last_had_text: bool,
     in_header: bool,
-    frozen: bool,
-    opens_global: bool,
+    part_limit_reached: bool,
+    parses_global_messages: bool,
     scan: FieldScan,
     draft: HeaderDraft,
-    open: Vec<Open>,
+    open_parts: Vec<OpenPart>,
     parts: Vec<Part>,
-    facts: Option<Box<MessageFacts>>,
+    metadata: Option<Box<MessageMetadata>>,
     budgets: Budgets,
 }
 
@@ -51,38 +52,38 @@ struct Line {
     start: u64,
     bytes: u64,
     ends_in_cr: bool,
-    /// It may be a delimiter: `head` has its first bytes, `has_text_behind` says whether more than blanks follow.
+    /// The line may be a delimiter. `head` has its first bytes, and `has_trailing_text` is set if non-whitespace follows them.
     may_delimit: bool,
     head: Vec<u8>,
-    has_text_behind: bool,
+    has_trailing_text: bool,
 }
 
-/// A part that the current line stands in.
+/// A part that contains the current line.
 #[derive(Debug)]
-struct Open {
+struct OpenPart {
     part: usize,
-    /// Of a multipart whose last delimiter has not come.
+    /// The boundary of a multipart, until its closing delimiter.
     boundary: Option<Vec<u8>>,
-    /// Line ends before its body.
+    /// The number of line endings before its body.
     lines_before: u64,
     has_parts: bool,
     in_digest: bool,
 }
 
-/// Where parts end.
+/// A position at which parts end.
 #[derive(Clone, Copy)]
-struct Cut {
-    at: u64,
-    /// Line ends before `at`.
+struct PartEnd {
+    offset: u64,
+    /// The number of line endings before `offset`.
     lines: u64,
-    /// Text without line end stands right before `at`.
-    has_rest: bool,
-    /// Line ends before the current line: those before a part that begins behind `at`.
+    /// An unterminated line directly precedes `offset`.
+    has_partial_line: bool,
+    /// The number of line endings before the current line. Used for a part that begins after `offset`.
     lines_before_line: u64,
 }
 
 struct Delimiter {
-    /// Index into `open`.
+    /// Index into `open_parts`.
     level: usize,
     is_last: bool,
 }
@@ -108,25 +109,25 @@ impl StructureReader {
             last_end_bytes: 0,
             last_had_text: false,
             in_header: true,
-            frozen: false,
-            opens_global: false,
+            part_limit_reached: false,
+            parses_global_messages: false,
             scan: FieldScan::default(),
             draft: HeaderDraft::default(),
-            open: Vec::new(),
+            open_parts: Vec::new(),
             parts: Vec::new(),
-            facts: None,
+            metadata: None,
             budgets,
         };
         reader.begin_part(None, 0, true, false);
         reader
     }
 
-    /// A reader that treats message/global as it treats message/rfc822 (RFC 9051 6.4.5.1). Its result is never stored: older
-    /// programs would show it to IMAP4rev1, where that type has no parts.
+    /// Creates a reader that treats message/global like message/rfc822 (RFC 9051 6.4.5.1). Its result is never stored, because
+    /// older versions would show it to IMAP4rev1 clients, for which that type has no parts.
     #[must_use]
-    pub fn opening_global() -> Self {
+    pub fn with_global_messages() -> Self {
         Self {
-            opens_global: true,
+            parses_global_messages: true,
             ..Self::new()
         }
     }
@@ -136,10 +137,10 @@ impl StructureReader {
         let mut rest = chunk;
         while !rest.is_empty() {
             let end = memchr::memchr(b'\n', rest);
-            let (piece, later) = rest.split_at(end.unwrap_or(rest.len()));
-            rest = later;
+            let (piece, remainder) = rest.split_at(end.unwrap_or(rest.len()));
+            rest = remainder;
             if !piece.is_empty() {
-                self.piece(piece);
+                self.push_piece(piece);
             }
             if end.is_some() {
                 rest = rest.get(1..).unwrap_or_default();
@@ -149,27 +150,27 @@ impl StructureReader {
         }
     }
 
-    /// The message has ended.
+    /// Ends the message and returns its structure.
     #[must_use]
     pub fn finish(mut self) -> Structure {
         if let Some(delimiter) = self.delimiter() {
-            self.at_delimiter(&delimiter, self.lines);
+            self.handle_delimiter(&delimiter, self.lines);
         }
-        let cut = Cut {
-            at: self.offset,
+        let part_end = PartEnd {
+            offset: self.offset,
             lines: self.lines,
-            // A delimiter too is a line of the parts around it.
-            has_rest: self.line.bytes > 0,
+            // A delimiter also counts as a line of the enclosing parts.
+            has_partial_line: self.line.bytes > 0,
             lines_before_line: self.lines,
         };
-        self.close_down_to(0, cut);
-        let facts = self.facts.map(|facts| *facts).unwrap_or_default();
+        self.close_down_to(0, part_end);
+        let metadata = self.metadata.map(|metadata| *metadata).unwrap_or_default();
         Structure {
             size: self.offset,
             parts: self.parts,
-            thread: facts.thread,
-            sent: facts.sent,
-            base_subject: facts.base_subject,
+            thread: metadata.thread,
+            sent: metadata.sent,
+            base_subject: metadata.base_subject,
         }
     }
 
@@ -178,55 +179,58 @@ impl StructureReader {
         self.in_header
     }
 
-    /// Bytes of memory held, at most `limits::STATE_BYTES_MAX` whatever was read.
+    /// Returns the memory in use, in bytes. It is at most `limits::STATE_BYTES_MAX` for any input.
     #[must_use]
     pub fn state_bytes(&self) -> usize {
         let open: usize = self
-            .open
+            .open_parts
             .iter()
             .map(|open| open.boundary.as_ref().map_or(0, Vec::capacity))
             .sum();
         let ids = |list: &[RawText]| list.iter().map(|id| id.len() + VALUE_OVERHEAD).sum::<usize>();
-        let pending = self.facts.as_ref();
-        let facts = pending.map_or(0, |facts| {
-            let message_id = facts.thread.message_id.as_ref().map_or(0, |id| id.len());
-            message_id + ids(&facts.thread.in_reply_to) + ids(&facts.thread.references) + facts.base_subject.len()
+        let pending = self.metadata.as_ref();
+        let metadata_bytes = pending.map_or(0, |metadata_bytes| {
+            let message_id = metadata_bytes.thread.message_id.as_ref().map_or(0, |id| id.len());
+            message_id
+                + ids(&metadata_bytes.thread.in_reply_to)
+                + ids(&metadata_bytes.thread.references)
+                + metadata_bytes.base_subject.len()
         });
         self.parts.capacity() * size_of::<Part>()
             + self.parts.len() * DEFAULT_TYPE_BYTES
             + self.budgets.mime.spent()
             + self.budgets.envelopes.spent()
-            + self.open.capacity() * size_of::<Open>()
+            + self.open_parts.capacity() * size_of::<OpenPart>()
             + open
-            + facts
+            + metadata_bytes
             + self.scan.state_bytes()
             + self.line.head.capacity()
     }
 
-    /// Bytes of the current line, none of them its LF.
-    fn piece(&mut self, piece: &[u8]) {
+    /// Consumes bytes of the current line, excluding its LF.
+    fn push_piece(&mut self, piece: &[u8]) {
         self.offset += piece.len() as u64;
         let line = &mut self.line;
         if line.bytes == 0 {
-            line.may_delimit = !self.frozen && piece.first() == Some(&b'-');
+            line.may_delimit = !self.part_limit_reached && piece.first() == Some(&b'-');
         }
         if line.may_delimit {
-            let room = DELIMITER_BYTES_MAX.saturating_sub(line.head.len());
-            let (head, behind) = piece.split_at(room.min(piece.len()));
+            let available = DELIMITER_BYTES_MAX.saturating_sub(line.head.len());
+            let (head, tail) = piece.split_at(available.min(piece.len()));
             line.head.extend_from_slice(head);
-            line.has_text_behind |= behind.iter().any(|byte| !byte.is_ascii_whitespace());
+            line.has_trailing_text |= tail.iter().any(|byte| !byte.is_ascii_whitespace());
         }
         line.bytes += piece.len() as u64;
         line.ends_in_cr = piece.last() == Some(&b'\r');
         if self.in_header {
-            let field = self.scan.piece(piece, |name| self.draft.wants(name));
-            self.take_field(field);
+            let field = self.scan.push_piece(piece, |name| self.draft.wants(name));
+            self.add_field(field);
         }
     }
 
-    fn take_field(&mut self, field: Option<ScannedField>) {
+    fn add_field(&mut self, field: Option<ScannedField>) {
         if let Some(field) = field {
-            self.draft.take(&field, &mut self.budgets);
+            self.draft.add_field(&field, &mut self.budgets);
         }
     }
 
@@ -237,16 +241,16 @@ impl StructureReader {
         let end_bytes = 1 + u64::from(self.line.ends_in_cr);
         let has_text = self.line.bytes > u64::from(self.line.ends_in_cr);
         let delimiter = self.delimiter();
-        let delimits = delimiter.is_some_and(|delimiter| self.at_delimiter(&delimiter, lines_before));
-        if !delimits && self.in_header {
+        let is_delimiter = delimiter.is_some_and(|delimiter| self.handle_delimiter(&delimiter, lines_before));
+        if !is_delimiter && self.in_header {
             if has_text {
                 self.scan.line_end(self.line.ends_in_cr);
             } else {
                 let (at, lines) = (self.offset, self.lines);
-                self.end_header(Cut {
-                    at,
+                self.end_header(PartEnd {
+                    offset: at,
                     lines,
-                    has_rest: false,
+                    has_partial_line: false,
                     lines_before_line: lines,
                 });
             }
@@ -257,18 +261,18 @@ impl StructureReader {
         self.line.bytes = 0;
         self.line.ends_in_cr = false;
         self.line.may_delimit = false;
-        self.line.has_text_behind = false;
+        self.line.has_trailing_text = false;
         self.line.head.clear();
     }
 
-    /// The innermost multipart whose delimiter the current line is: two hyphens, boundary, two more on the last one,
-    /// blanks.
+    /// Finds the innermost multipart that the current line delimits. A delimiter is two hyphens, the boundary, two more hyphens
+    /// if it is the closing one, and optional whitespace.
     fn delimiter(&self) -> Option<Delimiter> {
-        if !self.line.may_delimit || self.line.has_text_behind {
+        if !self.line.may_delimit || self.line.has_trailing_text {
             return None;
         }
         let text = self.line.head.strip_prefix(b"--")?;
-        self.open.iter().enumerate().rev().find_map(|(level, open)| {
+        self.open_parts.iter().enumerate().rev().find_map(|(level, open)| {
             let rest = text.strip_prefix(open.boundary.as_deref()?)?;
             let is_last = rest.starts_with(b"--");
             let rest = if is_last { rest.get(2..)? } else { rest };
@@ -276,20 +280,20 @@ impl StructureReader {
         })
     }
 
-    /// Ends what the delimiter ends, and begins a part behind it. False if it does not count, for want of room.
-    fn at_delimiter(&mut self, delimiter: &Delimiter, lines_before: u64) -> bool {
+    /// Closes the parts that the delimiter ends and begins the next one. Returns false if the part limit causes it to be ignored.
+    fn handle_delimiter(&mut self, delimiter: &Delimiter, lines_before: u64) -> bool {
         if !delimiter.is_last && self.parts.len() >= PARTS_MAX {
-            self.frozen = true;
+            self.part_limit_reached = true;
             return false;
         }
-        let cut = Cut {
-            at: self.line.start.saturating_sub(self.last_end_bytes),
+        let part_end = PartEnd {
+            offset: self.line.start.saturating_sub(self.last_end_bytes),
             lines: lines_before.saturating_sub(u64::from(self.last_end_bytes > 0)),
-            has_rest: self.last_had_text,
+            has_partial_line: self.last_had_text,
             lines_before_line: lines_before,
         };
-        self.close_down_to(delimiter.level + 1, cut);
-        let Some(open) = self.open.last_mut() else {
+        self.close_down_to(delimiter.level + 1, part_end);
+        let Some(open) = self.open_parts.last_mut() else {
             return true;
         };
         if delimiter.is_last {
@@ -315,7 +319,7 @@ impl StructureReader {
             header_start,
             ..Part::default()
         });
-        self.open.push(Open {
+        self.open_parts.push(OpenPart {
             part,
             boundary: None,
             lines_before: 0,
@@ -324,32 +328,32 @@ impl StructureReader {
         });
     }
 
-    /// The header of the innermost part ends at `cut`, and its body begins.
-    fn end_header(&mut self, cut: Cut) {
+    /// Ends the header of the innermost part at `part_end`, and begins its body.
+    fn end_header(&mut self, part_end: PartEnd) {
         let field = self.scan.end();
-        self.take_field(field);
+        self.add_field(field);
         self.in_header = false;
         let draft = std::mem::take(&mut self.draft);
-        let room = self.open.len() < NEST_MAX && self.parts.len() < PARTS_MAX;
-        let Some(open) = self.open.last_mut() else {
+        let can_nest = self.open_parts.len() < NEST_MAX && self.parts.len() < PARTS_MAX;
+        let Some(open) = self.open_parts.last_mut() else {
             return;
         };
         let Some(part) = self.parts.get_mut(open.part) else {
             return;
         };
-        let settled = draft.settle(open.in_digest, room, self.opens_global);
-        part.body_start = cut.at.max(part.header_start);
-        open.lines_before = if part.body_start > cut.at {
-            cut.lines_before_line
+        let parsed = draft.finish(open.in_digest, can_nest, self.parses_global_messages);
+        part.body_start = part_end.offset.max(part.header_start);
+        open.lines_before = if part.body_start > part_end.offset {
+            part_end.lines_before_line
         } else {
-            cut.lines
+            part_end.lines
         };
-        open.boundary = settled.boundary;
-        part.kind = settled.kind;
-        part.mime = settled.mime;
-        part.envelope = settled.envelope;
-        if settled.facts.is_some() {
-            self.facts = settled.facts;
+        open.boundary = parsed.boundary;
+        part.kind = parsed.kind;
+        part.mime = parsed.mime;
+        part.envelope = parsed.envelope;
+        if parsed.metadata.is_some() {
+            self.metadata = parsed.metadata;
         }
         if part.kind == PartKind::Message {
             open.has_parts = true;
@@ -358,34 +362,34 @@ impl StructureReader {
         }
     }
 
-    /// Ends all parts but the `level` outermost ones at `cut`, or where their headers end if that is behind it.
-    fn close_down_to(&mut self, level: usize, cut: Cut) {
-        // A header that ends as a message/rfc822 part opens the next one; depth bounds that.
-        while self.in_header && self.open.len() > level {
-            self.end_header(cut);
+    /// Ends all parts except the `level` outermost ones at `part_end`, or at the end of their headers if that is later.
+    fn close_down_to(&mut self, level: usize, part_end: PartEnd) {
+        // Ending the header of a message/rfc822 part opens another header. The depth limit bounds this loop.
+        while self.in_header && self.open_parts.len() > level {
+            self.end_header(part_end);
         }
-        let mut cut = cut;
-        while self.open.len() > level {
-            let Some(open) = self.open.pop() else {
+        let mut part_end = part_end;
+        while self.open_parts.len() > level {
+            let Some(open) = self.open_parts.pop() else {
                 return;
             };
             let Some(part) = self.parts.get_mut(open.part) else {
                 continue;
             };
-            if part.body_start > cut.at {
-                cut = Cut {
-                    at: part.body_start,
+            if part.body_start > part_end.offset {
+                part_end = PartEnd {
+                    offset: part.body_start,
                     lines: open.lines_before,
-                    has_rest: false,
-                    ..cut
+                    has_partial_line: false,
+                    ..part_end
                 };
             }
-            part.body_end = cut.at;
-            let has_rest = cut.has_rest && cut.at > part.body_start;
-            part.body_lines = cut.lines.saturating_sub(open.lines_before) + u64::from(has_rest);
+            part.body_end = part_end.offset;
+            let has_unterminated_line = part_end.has_partial_line && part_end.offset > part.body_start;
+            part.body_lines = part_end.lines.saturating_sub(open.lines_before) + u64::from(has_unterminated_line);
             if part.kind == PartKind::Multipart && !open.has_parts {
                 part.kind = PartKind::Text;
-                become_text(&mut part.mime);
+                set_default_type(&mut part.mime);
             }
         }
     }

@@ -1,12 +1,14 @@
-//! SEARCH BODY and TEXT (RFC 3501 6.4.4) over a message that streams by, guided by its structure.
+//! SEARCH BODY and TEXT (RFC 3501 6.4.4) over a streamed message, guided by its structure.
 //!
-//! What is searched: headers of the message (TEXT alone) and of messages in it, encoded words decoded, field by field; of the fields
-//! that say what a part is, its names and description, since nobody looks for "text/plain" in a body (TEXT has them whole, too);
-//! text parts, and such message/* parts as have no parts inside (delivery reports), as people read them
-//! (`body_text.rs`). Not searched: what stands between parts, and anything else.
+//! The search covers:
+//! - The headers of the message (TEXT only) and of enclosed messages, field by field, with encoded words decoded.
+//! - The file name and description from a part's MIME fields. TEXT also searches these fields whole, but BODY does not, since
+//!   users do not search a body for "text/plain".
+//! - The readable text (`body_text.rs`) of text parts, and of message/* parts without children (delivery reports).
 //!
-//! Invariants: no occurrence reaches from one field or part into the next; a piece of a few kilobytes and one field
-//! are all that is held.
+//! Nothing else is searched, including the text between parts.
+//!
+//! Invariants: a match never spans two fields or parts. Only a chunk of a few kilobytes and one field are buffered.
 
 use std::ops::Range;
 
@@ -15,13 +17,13 @@ use crate::budget::Budget;
 use crate::encoded_word::decode_text;
 use crate::field_scan::ScannedField;
 use crate::header_text::HeaderLines;
-use crate::limits::{MIME_TEXT_BYTES_MAX, SEARCHED_BYTES};
+use crate::limits::{MIME_TEXT_BYTES_MAX, SEARCH_CHUNK_BYTES};
 use crate::params::{content_type, disposition, param_value, single_token};
 use crate::part::{Part, PartKind, Structure};
 use crate::text_match::TextMatch;
 use crate::transfer::TransferEncoding;
 
-/// Where a key may stand.
+/// Where a key may match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SearchScope {
     /// SEARCH BODY: not in the header of the message.
@@ -33,16 +35,16 @@ pub enum SearchScope {
 /// Looks for several keys in one pass.
 pub struct TextSearch {
     keys: Vec<(SearchScope, TextMatch)>,
-    /// What is still to be read, last first.
+    /// The segments still to be read, in reverse order.
     segments: Vec<Segment>,
-    current: Option<Current>,
+    current: Option<ActiveSegment>,
     offset: u64,
-    /// What the last header says. Structures of older readers lack an encoding that stands in quotes.
+    /// The encoding from the last header. Structures from older parsers lack an encoding that was quoted.
     encoding: Option<TransferEncoding>,
     text: String,
 }
 
-/// A stretch of the message that is searched.
+/// A range of the message that is searched.
 struct Segment {
     range: Range<u64>,
     is_message_header: bool,
@@ -54,8 +56,8 @@ enum Content {
     Body { markup: Markup, charset: Vec<u8> },
 }
 
-/// The stretch that is being read.
-struct Current {
+/// The segment that is being read.
+struct ActiveSegment {
     end: u64,
     is_message_header: bool,
     reader: Reader,
@@ -67,7 +69,7 @@ enum Reader {
 }
 
 impl TextSearch {
-    /// A search for `keys` in a message of that structure, `prefix_len` bytes before its body.
+    /// Creates a search for `keys` in a message with the given structure and a prefix of `prefix_len` bytes before its body.
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64, keys: &[(SearchScope, &str)]) -> Self {
         let mut segments = Vec::new();
@@ -100,18 +102,18 @@ impl TextSearch {
         }
     }
 
-    /// Takes the next bytes of the message, prefix first. Answers whether everything was found: no more is needed then.
+    /// Consumes the next bytes of the message, prefix first. Returns true once all keys are found and no more input is needed.
     pub fn push(&mut self, chunk: &[u8]) -> bool {
-        for piece in chunk.chunks(SEARCHED_BYTES) {
+        for piece in chunk.chunks(SEARCH_CHUNK_BYTES) {
             if self.is_complete() {
                 return true;
             }
-            self.piece(piece);
+            self.push_piece(piece);
         }
         self.is_complete()
     }
 
-    /// The message has ended: which keys were found, in the order they were given.
+    /// Ends the message. Returns whether each key was found, in the order given.
     #[must_use]
     pub fn finish(mut self) -> Vec<bool> {
         self.end_current();
@@ -122,7 +124,7 @@ impl TextSearch {
         self.keys.iter().all(|(_, key)| key.is_found())
     }
 
-    fn piece(&mut self, piece: &[u8]) {
+    fn push_piece(&mut self, piece: &[u8]) {
         let mut rest = piece;
         while !rest.is_empty() {
             if self.current.as_ref().is_some_and(|current| current.end <= self.offset) {
@@ -136,24 +138,24 @@ impl TextSearch {
                 rest = self.advance(rest, gap).1;
                 continue;
             }
-            let left = self
+            let segment_bytes_left = self
                 .current
                 .as_ref()
                 .map_or(0, |current| current.end.saturating_sub(self.offset));
-            let (now, later) = self.advance(rest, left);
-            rest = later;
-            self.read(now);
+            let (head, tail) = self.advance(rest, segment_bytes_left);
+            rest = tail;
+            self.read(head);
         }
     }
 
-    /// Splits off at most `len` bytes and counts them.
+    /// Splits off at most `len` bytes and advances the offset by that amount.
     fn advance<'a>(&mut self, bytes: &'a [u8], len: u64) -> (&'a [u8], &'a [u8]) {
         let len = usize::try_from(len).unwrap_or(usize::MAX).min(bytes.len());
         self.offset += len as u64;
         bytes.split_at(len)
     }
 
-    /// Begins the next stretch if it is reached.
+    /// Begins the next segment if the offset has reached it.
     fn begin_next(&mut self) -> bool {
         let Some(segment) = self.segments.pop_if(|next| next.range.start <= self.offset) else {
             return false;
@@ -165,7 +167,7 @@ impl TextSearch {
         };
         self.keys.iter_mut().for_each(|(_, key)| key.restart());
         let is_message_header = segment.is_message_header;
-        self.current = Some(Current {
+        self.current = Some(ActiveSegment {
             end: segment.range.end,
             is_message_header,
             reader,
@@ -181,7 +183,7 @@ impl TextSearch {
             text,
             ..
         } = self;
-        let Some(Current {
+        let Some(ActiveSegment {
             is_message_header,
             reader,
             ..
@@ -209,7 +211,7 @@ impl TextSearch {
     }
 
     fn end_current(&mut self) {
-        let Some(Current {
+        let Some(ActiveSegment {
             is_message_header,
             reader,
             ..
@@ -249,23 +251,23 @@ fn match_text(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, te
 
 fn match_field(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, field: &ScannedField) {
     let name = field.name.to_ascii_lowercase();
-    let is_of_part = name.starts_with(b"content-") || name == b"mime-version";
+    let is_mime_field = name.starts_with(b"content-") || name == b"mime-version";
     keys.iter_mut().for_each(|(_, key)| key.restart());
     for text in [
         &*String::from_utf8_lossy(&field.name),
         ": ",
         &*decode_text(&field.value),
     ] {
-        match_text(keys, is_message_header || is_of_part, text);
+        match_text(keys, is_message_header || is_mime_field, text);
     }
-    if let Some(shown) = shown_of_part(&name, &field.value) {
+    if let Some(visible_text) = visible_mime_value(&name, &field.value) {
         keys.iter_mut().for_each(|(_, key)| key.restart());
-        match_text(keys, is_message_header, &shown);
+        match_text(keys, is_message_header, &visible_text);
     }
 }
 
-/// What people see of the field of a part, by its name in lower case: how its file is called, and what it is said to be.
-fn shown_of_part(name: &[u8], value: &[u8]) -> Option<String> {
+/// The user-visible value of a MIME field: the file name or the description. `name` is in lower case.
+fn visible_mime_value(name: &[u8], value: &[u8]) -> Option<String> {
     let mut budget = Budget::new(MIME_TEXT_BYTES_MAX);
     match name {
         b"content-description" => Some(decode_text(value)),
@@ -308,13 +310,13 @@ mod tests {
         Content-Disposition: attachment; filename*=UTF-8''B%C3%BCcher.png\r\n\r\nfive\r\n--b\r\n\
         Content-Type: message/rfc822\r\n\r\nSubject: six\r\n\r\nseven\r\n--b--\r\nepilogue\r\n";
 
-    fn search(keys: &[(SearchScope, &str)], prefix: &str, cut: usize) -> Vec<bool> {
+    fn search(keys: &[(SearchScope, &str)], prefix: &str, chunk_size: usize) -> Vec<bool> {
         let mut reader = StructureReader::new();
         reader.push(MESSAGE.as_bytes());
         let structure = reader.finish();
         let mut search = TextSearch::new(&structure, prefix.len() as u64, keys);
         let message = [prefix.as_bytes(), MESSAGE.as_bytes()].concat();
-        for chunk in message.chunks(cut) {
+        for chunk in message.chunks(chunk_size) {
             if search.push(chunk) {
                 break;
             }
@@ -323,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn text_is_found_behind_every_encoding_and_only_where_it_counts() {
+    fn search_decodes_every_encoding_and_respects_scope() {
         use SearchScope::{Body, Text};
         let cases = [
             (Text, "GRÜSSE ONE", true),
@@ -348,22 +350,26 @@ mod tests {
         ];
         let keys: Vec<_> = cases.iter().map(|(scope, key, _)| (*scope, *key)).collect();
         let expected: Vec<_> = cases.iter().map(|(.., found)| *found).collect();
-        for cut in [1, 2, 3, 7, 64, 10_000] {
-            assert_eq!(search(&keys, "Received: trace\r\n", cut), expected, "pieces of {cut}");
+        for chunk_size in [1, 2, 3, 7, 64, 10_000] {
+            assert_eq!(
+                search(&keys, "Received: trace\r\n", chunk_size),
+                expected,
+                "pieces of {chunk_size}"
+            );
         }
     }
 
     #[test]
-    fn no_more_is_read_once_everything_is_found() {
+    fn search_stops_once_all_keys_are_found() {
         let mut search = TextSearch::new(&StructureReader::new().finish(), 0, &[(SearchScope::Text, "")]);
         assert!(search.push(b"x"));
         assert_eq!(search.finish(), [true]);
     }
 
     #[test]
-    fn the_text_is_searched_as_people_read_it() {
+    fn search_matches_the_displayed_text() {
         let long = format!("x{}Ende", "ü".repeat(5_000));
-        for (kind, body, read, unread) in [
+        for (kind, body, visible_text, hidden_text) in [
             (
                 "html",
                 "<table><td>Ihre\r\n  <b>Sen</b>dung</td>",
@@ -407,15 +413,22 @@ mod tests {
             let mut reader = StructureReader::new();
             reader.push(message.as_bytes());
             let mut structure = reader.finish();
-            // As an older reader stored it.
+            // Simulate a structure stored by an older parser.
             structure.parts[0].mime.encoding = None;
-            for cut in [1, 3, usize::MAX] {
-                let mut search =
-                    TextSearch::new(&structure, 0, &[(SearchScope::Body, read), (SearchScope::Body, unread)]);
-                for chunk in message.as_bytes().chunks(cut) {
+            for chunk_size in [1, 3, usize::MAX] {
+                let mut search = TextSearch::new(
+                    &structure,
+                    0,
+                    &[(SearchScope::Body, visible_text), (SearchScope::Body, hidden_text)],
+                );
+                for chunk in message.as_bytes().chunks(chunk_size) {
                     search.push(chunk);
                 }
-                assert_eq!(search.finish(), [true, false], "{read} in pieces of {cut}");
+                assert_eq!(
+                    search.finish(),
+                    [true, false],
+                    "{visible_text} in pieces of {chunk_size}"
+                );
             }
         }
     }

@@ -1,11 +1,11 @@
-//! Sections of BODY[...] (RFC 3501 6.4.5) as ranges of the message: from offsets alone, without reading it.
+//! Maps sections of BODY[...] (RFC 3501 6.4.5) to byte ranges, using only the stored offsets.
 
 use std::ops::Range;
 
 use crate::header_filter::HeaderFilter;
 use crate::part::{PartKind, Structure};
 
-/// What of a part is asked for.
+/// The requested portion of a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SectionText {
     /// The body of the part; with an empty path, the message.
@@ -27,20 +27,20 @@ pub enum SectionText {
 pub struct Section {
     /// Part numbers, from 1; empty for the message itself.
     pub path: Vec<u32>,
-    /// What of it.
+    /// The portion of that part.
     pub text: SectionText,
 }
 
 /// The bytes of a section.
 #[derive(Debug)]
 pub enum SectionBytes {
-    /// They stand there.
+    /// A plain byte range of the message.
     Range(Range<u64>),
-    /// What `filter` lets through of the header that stands there.
+    /// The bytes of a header that pass `filter`.
     Filtered {
         /// The header.
         header: Range<u64>,
-        /// To be fed with it.
+        /// The filter to feed the header to.
         filter: HeaderFilter,
     },
 }
@@ -55,32 +55,32 @@ impl SectionBytes {
 }
 
 impl Structure {
-    /// Where the bytes of `section` stand in prefix and body; `None` where the message has no such part.
+    /// Locates the bytes of `section` in prefix and body. Returns `None` if the message has no such part.
     #[must_use]
     pub fn section(&self, section: &Section, prefix_len: u64) -> Option<SectionBytes> {
-        let at = self.part_at(&section.path)?;
+        let part_index = self.part_at(&section.path)?;
         if section.text == SectionText::Mime {
             // RFC 3501: MIME needs a part number.
-            let part = at.filter(|_| !section.path.is_empty())?;
+            let part = part_index.filter(|_| !section.path.is_empty())?;
             return self.header_range(part, prefix_len).map(SectionBytes::Range);
         }
         if section.text == SectionText::Whole {
-            return match at {
+            return match part_index {
                 None => Some(SectionBytes::Range(0..self.total_size(prefix_len))),
                 Some(part) => self.body_range(part, prefix_len).map(SectionBytes::Range),
             };
         }
-        let root = match at {
+        let root = match part_index {
             None => 0,
-            Some(part) => self.message_inside(part)?,
+            Some(part) => self.nested_message(part)?,
         };
         let header = self.header_range(root, prefix_len)?;
         match &section.text {
             SectionText::HeaderFields(names) => Some(SectionBytes::filtered(header, names, false)),
             SectionText::HeaderFieldsNot(names) => Some(SectionBytes::filtered(header, names, true)),
             SectionText::Text => {
-                // The rest of the message, be there what may behind its last part.
-                let end = match at {
+                // The rest of the message, including anything after its last part.
+                let end = match part_index {
                     None => self.total_size(prefix_len),
                     Some(_) => self.body_range(root, prefix_len)?.end,
                 };
@@ -96,18 +96,18 @@ impl Structure {
         let Some((first, rest)) = path.split_first() else {
             return Some(None);
         };
-        let mut at = self.part_of_message(0, *first)?;
+        let mut part_index = self.part_of_message(0, *first)?;
         for number in rest {
-            at = match self.parts.get(at)?.kind {
-                PartKind::Multipart => self.nth_child(at, *number)?,
-                PartKind::Message => self.part_of_message(self.message_inside(at)?, *number)?,
+            part_index = match self.parts.get(part_index)?.kind {
+                PartKind::Multipart => self.nth_child(part_index, *number)?,
+                PartKind::Message => self.part_of_message(self.nested_message(part_index)?, *number)?,
                 PartKind::Text | PartKind::Basic => return None,
             };
         }
-        Some(Some(at))
+        Some(Some(part_index))
     }
 
-    /// Part `number` of the message whose root is `root`; a message without parts is its own part 1.
+    /// Returns part `number` of the message whose root is `root`. For a non-multipart message, part 1 is the message itself.
     fn part_of_message(&self, root: usize, number: u32) -> Option<usize> {
         match self.parts.get(root)?.kind {
             PartKind::Multipart => self.nth_child(root, number),
@@ -121,7 +121,7 @@ impl Structure {
     }
 
     /// The root of the message that a message/rfc822 part holds.
-    fn message_inside(&self, index: usize) -> Option<usize> {
+    fn nested_message(&self, index: usize) -> Option<usize> {
         let is_message = self.parts.get(index)?.kind == PartKind::Message;
         is_message.then(|| self.children(index).next()).flatten()
     }

@@ -1,16 +1,15 @@
-//! Case-insensitive substring search over text that streams by.
+//! Case-insensitive substring search over streamed text.
 //!
-//! Invariants: an occurrence is found however the text is cut; state is a number and a flag besides the key; each byte of text
-//! costs constant time on average (Knuth, Morris, Pratt). Letters compare by [`fold`].
+//! Invariants: matches do not depend on how the text is chunked. Besides the key, the state is one number and one flag. Each byte
+//! of text costs amortized constant time (Knuth-Morris-Pratt). Characters are compared after [`fold`].
 
 use unicode_normalization::char::decompose_canonical;
 
-/// `text` with differences of case taken away: upper case, then lower case, of each character, so that also forms of
-/// one letter that differ in lower case alone (final sigma) become equal. Letters with marks are taken apart, since programs write them
-/// as one character or as several.
+/// Case-folds `text`. Each character is mapped to upper case and then to lower case, which also unifies lower-case variants such
+/// as final sigma. Accented letters are decomposed, since programs write them in both composed and decomposed form.
 ///
-/// What a reader cannot tell apart is equal, too: any run of white space is one blank, invisible characters are left out, and
-/// typographic quotes and hyphens are those of the keyboard.
+/// Text that looks the same also becomes equal: a run of whitespace becomes one space, invisible characters are removed, and
+/// typographic quotes and hyphens become ASCII.
 #[must_use]
 pub fn fold(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
@@ -18,12 +17,12 @@ pub fn fold(text: &str) -> String {
     out
 }
 
-fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
+fn fold_into(text: &str, is_after_space: &mut bool, out: &mut String) {
     for letter in text.chars() {
-        let is_blank = letter.is_whitespace();
+        let is_space = letter.is_whitespace();
         match letter {
-            _ if is_blank && *is_after_blank => {}
-            _ if is_blank => out.push(' '),
+            _ if is_space && *is_after_space => {}
+            _ if is_space => out.push(' '),
             '\0'..='\x7f' => out.push(letter.to_ascii_lowercase()),
             _ if is_invisible(letter) => continue,
             '\u{2010}' | '\u{2011}' => out.push('-'),
@@ -35,11 +34,11 @@ fn fold_into(text: &str, is_after_blank: &mut bool, out: &mut String) {
                 }
             }
         }
-        *is_after_blank = is_blank;
+        *is_after_space = is_space;
     }
 }
 
-/// The soft hyphen, joiners, spaces without width, and marks of direction.
+/// The soft hyphen, joiners, zero-width spaces, and directional marks.
 pub(crate) fn is_invisible(letter: char) -> bool {
     matches!(letter, '\u{ad}' | '\u{34f}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
@@ -48,17 +47,17 @@ pub(crate) fn is_invisible(letter: char) -> bool {
 #[derive(Clone, Debug)]
 pub struct TextMatch {
     key: Vec<u8>,
-    /// For each prefix of the key, how long its longest proper prefix is that is its suffix too.
+    /// For each prefix of the key, the length of its longest proper prefix that is also its suffix.
     borders: Vec<usize>,
     /// Bytes of the key that the text so far ends with.
     matched: usize,
-    is_after_blank: bool,
+    is_after_space: bool,
     found: bool,
     folded: String,
 }
 
 impl TextMatch {
-    /// A search for `key`. An empty one is in every text, so is found at once.
+    /// Creates a search for `key`. An empty key matches immediately.
     #[must_use]
     pub fn new(key: &str) -> Self {
         let key = fold(key).into_bytes();
@@ -68,20 +67,20 @@ impl TextMatch {
             key,
             borders,
             matched: 0,
-            is_after_blank: false,
+            is_after_space: false,
             found,
             folded: String::new(),
         }
     }
 
-    /// Takes the next piece of the text; answers whether the key was found so far.
+    /// Consumes the next piece of text. Returns whether the key has been found.
     pub fn push(&mut self, text: &str) -> bool {
         if self.found {
             return true;
         }
         let mut folded = std::mem::take(&mut self.folded);
         folded.clear();
-        fold_into(text, &mut self.is_after_blank, &mut folded);
+        fold_into(text, &mut self.is_after_space, &mut folded);
         for byte in folded.bytes() {
             while self.matched > 0 && self.key.get(self.matched) != Some(&byte) {
                 self.matched = self.borders.get(self.matched - 1).copied().unwrap_or(0);
@@ -98,10 +97,10 @@ impl TextMatch {
         self.found
     }
 
-    /// What follows is another text: no occurrence reaches over this place.
+    /// Starts a new text. No match spans this point.
     pub fn restart(&mut self) {
         self.matched = 0;
-        self.is_after_blank = false;
+        self.is_after_space = false;
     }
 
     /// Whether the key was found.
@@ -114,8 +113,8 @@ impl TextMatch {
 fn borders(key: &[u8]) -> Vec<usize> {
     let mut borders = Vec::with_capacity(key.len());
     let mut border = 0;
-    for (at, byte) in key.iter().enumerate() {
-        if at > 0 {
+    for (index, byte) in key.iter().enumerate() {
+        if index > 0 {
             while border > 0 && key.get(border) != Some(byte) {
                 border = borders.get(border - 1).copied().unwrap_or(0);
             }
@@ -133,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn case_does_not_count() {
+    fn matching_is_case_insensitive() {
         for (key, text) in [
             ("grün", "GRÜN"),
             ("ΟΔΟΣ", "οδος"),
@@ -152,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_found_over_a_restart() {
+    fn match_does_not_span_a_restart() {
         let mut search = TextMatch::new("ab");
         search.push("a");
         search.restart();
@@ -162,7 +161,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_key_is_found_where_it_is_and_only_there(key in "[abA ]{1,6}", text in "[abB \n\u{ad}]{0,40}", cut in 1_usize..8) {
+        fn key_matches_iff_text_contains_it(key in "[abA ]{1,6}", text in "[abB \n\u{ad}]{0,40}", cut in 1_usize..8) {
             let mut search = TextMatch::new(&key);
             for piece in text.chars().collect::<Vec<_>>().chunks(cut) {
                 search.push(&String::from_iter(piece));

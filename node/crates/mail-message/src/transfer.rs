@@ -1,27 +1,27 @@
-//! Transfer encodings (RFC 2045 6.7, 6.8) piece by piece. Damaged input gives what can be read of it: base64 skips
-//! what is not of its alphabet, quoted-printable keeps an equals sign that nothing legal follows.
+//! Streaming decoders for transfer encodings (RFC 2045 6.7, 6.8). Malformed input is decoded as far as possible: base64 skips
+//! bytes outside its alphabet, and quoted-printable keeps an equals sign that starts no valid escape.
 
-use crate::limits::BLANKS_HELD_MAX;
+use crate::limits::TRAILING_WHITESPACE_BYTES_MAX;
 use crate::params::hex_digit;
 
-/// How the bytes of a body are coded.
+/// The transfer encoding of a body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TransferEncoding {
-    /// 7bit, 8bit, binary, and what nobody knows.
+    /// 7bit, 8bit, binary, and unknown encodings.
     Identity,
     /// RFC 2045 6.8.
     Base64,
     /// RFC 2045 6.7.
     QuotedPrintable,
-    /// The Q of RFC 2047 with spaces put in place: no soft line breaks, no trailing space lost.
+    /// The Q encoding of RFC 2047, after underscores have become spaces. It has no soft line breaks and keeps trailing spaces.
     QuotedWord,
 }
 
 impl TransferEncoding {
-    /// What a Content-Transfer-Encoding says.
+    /// Parses the value of a Content-Transfer-Encoding.
     #[must_use]
-    pub fn of(written: Option<&[u8]>) -> Self {
-        match written {
+    pub fn of(header_value: Option<&[u8]>) -> Self {
+        match header_value {
             Some(name) if name.eq_ignore_ascii_case(b"base64") => Self::Base64,
             Some(name) if name.eq_ignore_ascii_case(b"quoted-printable") => Self::QuotedPrintable,
             _ => Self::Identity,
@@ -29,15 +29,15 @@ impl TransferEncoding {
     }
 }
 
-/// Decodes a body that streams by.
+/// A streaming decoder of a transfer encoding.
 #[derive(Clone, Debug)]
 pub struct TransferReader {
     encoding: TransferEncoding,
-    /// base64: bits read and not yet given out, and how many.
+    /// base64: the bits not yet emitted, and their count.
     bits: u32,
     bit_count: u32,
-    /// Quoted-printable: what stands before the next byte, undecided: an escape, or blanks that may end a line.
-    held: Vec<u8>,
+    /// Quoted-printable: bytes whose meaning depends on what follows, either a partial escape or possibly trailing whitespace.
+    pending: Vec<u8>,
 }
 
 impl TransferReader {
@@ -48,31 +48,31 @@ impl TransferReader {
             encoding,
             bits: 0,
             bit_count: 0,
-            held: Vec::new(),
+            pending: Vec::new(),
         }
     }
 
-    /// Appends to `out` what `bytes` complete.
+    /// Decodes `bytes` and appends the completed output to `out`.
     pub fn push(&mut self, bytes: &[u8], out: &mut Vec<u8>) {
         match self.encoding {
             TransferEncoding::Identity => out.extend_from_slice(bytes),
-            TransferEncoding::Base64 => bytes.iter().for_each(|byte| self.base64(*byte, out)),
-            TransferEncoding::QuotedPrintable => bytes.iter().for_each(|byte| self.quoted(*byte, true, out)),
-            TransferEncoding::QuotedWord => bytes.iter().for_each(|byte| self.quoted(*byte, false, out)),
+            TransferEncoding::Base64 => bytes.iter().for_each(|byte| self.push_base64(*byte, out)),
+            TransferEncoding::QuotedPrintable => bytes.iter().for_each(|byte| self.push_quoted(*byte, true, out)),
+            TransferEncoding::QuotedWord => bytes.iter().for_each(|byte| self.push_quoted(*byte, false, out)),
         }
     }
 
-    /// Appends what is left.
+    /// Flushes the remaining output.
     pub fn finish(self, out: &mut Vec<u8>) {
-        // Blanks before the end of all are the sender's padding, a lone equals sign is a soft line break.
-        let word = self.encoding == TransferEncoding::QuotedWord;
-        let is_escape = self.held.len() > 1 && self.held.first() == Some(&b'=');
-        if word || is_escape {
-            out.extend_from_slice(&self.held);
+        // At the end of the input, whitespace is the sender's padding, and a lone equals sign is a soft line break.
+        let is_quoted_word = self.encoding == TransferEncoding::QuotedWord;
+        let is_escape = self.pending.len() > 1 && self.pending.first() == Some(&b'=');
+        if is_quoted_word || is_escape {
+            out.extend_from_slice(&self.pending);
         }
     }
 
-    fn base64(&mut self, byte: u8, out: &mut Vec<u8>) {
+    fn push_base64(&mut self, byte: u8, out: &mut Vec<u8>) {
         let value = match byte {
             b'A'..=b'Z' => byte - b'A',
             b'a'..=b'z' => byte - b'a' + 26,
@@ -80,7 +80,7 @@ impl TransferReader {
             b'+' | b'-' => 62,
             b'/' | b'_' => 63,
             b'=' => {
-                // Padding ends a run; what follows is a run of its own (joined attachments).
+                // Padding ends a run. Any further data starts a new run (concatenated attachments).
                 self.bits = 0;
                 self.bit_count = 0;
                 return;
@@ -95,21 +95,23 @@ impl TransferReader {
         }
     }
 
-    fn quoted(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
-        if self.held.first() == Some(&b'=') {
-            return self.escaped(byte, has_lines, out);
+    fn push_quoted(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
+        if self.pending.first() == Some(&b'=') {
+            return self.push_escape_byte(byte, has_lines, out);
         }
         match byte {
             b'\n' if has_lines => {
-                let had_cr = self.held.last() == Some(&b'\r');
-                self.held.clear();
+                let had_cr = self.pending.last() == Some(&b'\r');
+                self.pending.clear();
                 out.extend_from_slice(if had_cr { b"\r\n" } else { b"\n" });
             }
-            b' ' | b'\t' | b'\r' if has_lines && self.held.len() < BLANKS_HELD_MAX => self.held.push(byte),
+            b' ' | b'\t' | b'\r' if has_lines && self.pending.len() < TRAILING_WHITESPACE_BYTES_MAX => {
+                self.pending.push(byte)
+            }
             _ => {
-                out.append(&mut self.held);
+                out.append(&mut self.pending);
                 if byte == b'=' {
-                    self.held.push(byte)
+                    self.pending.push(byte)
                 } else {
                     out.push(byte)
                 }
@@ -117,25 +119,25 @@ impl TransferReader {
         }
     }
 
-    /// The byte behind `=`, or behind `=` and more that is held.
-    fn escaped(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
-        let second = self.held.get(1).copied();
+    /// Handles a byte within an escape that began with `=`.
+    fn push_escape_byte(&mut self, byte: u8, has_lines: bool, out: &mut Vec<u8>) {
+        let second = self.pending.get(1).copied();
         match (second, byte) {
-            (None | Some(b' ' | b'\t' | b'\r'), b'\n') if has_lines => self.held.clear(),
+            (None | Some(b' ' | b'\t' | b'\r'), b'\n') if has_lines => self.pending.clear(),
             (None | Some(b' ' | b'\t' | b'\r'), b' ' | b'\t' | b'\r')
-                if has_lines && self.held.len() < BLANKS_HELD_MAX =>
+                if has_lines && self.pending.len() < TRAILING_WHITESPACE_BYTES_MAX =>
             {
-                self.held.push(byte);
+                self.pending.push(byte);
             }
-            (None, _) if hex_digit(byte).is_some() => self.held.push(byte),
+            (None, _) if hex_digit(byte).is_some() => self.pending.push(byte),
             (Some(high), _) if hex_digit(high).is_some() && hex_digit(byte).is_some() => {
                 let (high, low) = (hex_digit(high).unwrap_or(0), hex_digit(byte).unwrap_or(0));
-                self.held.clear();
+                self.pending.clear();
                 out.push(high << 4 | low);
             }
             _ => {
-                out.append(&mut self.held);
-                self.quoted(byte, has_lines, out);
+                out.append(&mut self.pending);
+                self.push_quoted(byte, has_lines, out);
             }
         }
     }
@@ -145,16 +147,16 @@ impl TransferReader {
 mod tests {
     use super::*;
 
-    fn decode(encoding: TransferEncoding, bytes: &[u8], cut: usize) -> Vec<u8> {
+    fn decode(encoding: TransferEncoding, bytes: &[u8], chunk_size: usize) -> Vec<u8> {
         let mut out = Vec::new();
         let mut reader = TransferReader::new(encoding);
-        bytes.chunks(cut).for_each(|chunk| reader.push(chunk, &mut out));
+        bytes.chunks(chunk_size).for_each(|chunk| reader.push(chunk, &mut out));
         reader.finish(&mut out);
         out
     }
 
     #[test]
-    fn bodies_decode_the_same_whole_and_in_pieces() {
+    fn decoding_is_independent_of_chunking() {
         use TransferEncoding::{Base64, QuotedPrintable};
         let cases: [(TransferEncoding, &[u8], &[u8]); 14] = [
             (Base64, b"SGVsbG8=", b"Hello"),
@@ -172,25 +174,25 @@ mod tests {
             (QuotedPrintable, b"a  b", b"a  b"),
             (QuotedPrintable, b"\x00\xff", b"\x00\xff"),
         ];
-        for (encoding, coded, plain) in cases {
-            for cut in [1, 2, 3, 1_000] {
-                let found = decode(encoding, coded, cut);
+        for (encoding, encoded, plain) in cases {
+            for chunk_size in [1, 2, 3, 1_000] {
+                let decoded = decode(encoding, encoded, chunk_size);
                 assert_eq!(
-                    found.escape_ascii().to_string(),
+                    decoded.escape_ascii().to_string(),
                     plain.escape_ascii().to_string(),
-                    "{cut}"
+                    "{chunk_size}"
                 );
             }
         }
     }
 
     #[test]
-    fn endless_blanks_are_not_held() {
+    fn long_whitespace_runs_are_not_buffered() {
         let mut reader = TransferReader::new(TransferEncoding::QuotedPrintable);
         let mut out = Vec::new();
         for _ in 0..100 {
             reader.push(&[b' '; 1_000], &mut out);
-            assert!(reader.held.len() <= BLANKS_HELD_MAX);
+            assert!(reader.pending.len() <= TRAILING_WHITESPACE_BYTES_MAX);
         }
     }
 }

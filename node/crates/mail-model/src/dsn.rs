@@ -1,8 +1,8 @@
-//! What a sender asks to be told about a message (RFC 3461), and the codes in which it is told (RFC 3463).
+//! A sender's requests for delivery status notifications (DSNs, RFC 3461), and enhanced status codes (RFC 3463).
 //!
 //! Mail groups store these values, so their field numbers never change.
 //!
-//! Must not know: how a protocol writes them. Texts are decoded from xtext.
+//! Must not know: their wire format. Strings are already decoded from xtext.
 
 use std::fmt;
 
@@ -14,12 +14,12 @@ pub struct MessageDsn {
     /// `RET`.
     #[n(0)]
     pub returned: Option<Returned>,
-    /// `ENVID`: the sender's own name for the transaction.
+    /// `ENVID`: the sender's identifier for the transaction.
     #[n(1)]
     pub envelope_id: Option<String>,
 }
 
-/// How much of a message the notice of a failure has.
+/// How much of a message a bounce returns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Returned {
@@ -34,7 +34,8 @@ pub enum Returned {
 /// The parameters of RCPT.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct RecipientDsn {
-    /// `NOTIFY`, if the sender gave it. The next server must not get one that the sender did not give (RFC 3461 5.2.1).
+    /// `NOTIFY`, if the sender specified it. A `NOTIFY` that the sender did not specify must not be passed to the next server
+    /// (RFC 3461 5.2.1).
     #[n(0)]
     pub notify: Option<Notify>,
     /// `ORCPT` with its type, as in `rfc822;ann@example.org`.
@@ -43,9 +44,9 @@ pub struct RecipientDsn {
 }
 
 impl RecipientDsn {
-    /// What the sender is told of. Without `NOTIFY` that is failure and delay (RFC 3461 4.1).
+    /// The events that the sender is notified of. Without `NOTIFY`, these are failure and delay (RFC 3461 4.1).
     #[must_use]
-    pub fn wanted(&self) -> Notify {
+    pub fn effective_notify(&self) -> Notify {
         self.notify.unwrap_or(Notify {
             success: false,
             failure: true,
@@ -54,20 +55,20 @@ impl RecipientDsn {
     }
 }
 
-/// The type of an address and its ASCII form, for `ORCPT` and the fields of a notice (RFC 6533 3).
+/// The type of an address and its ASCII form, for `ORCPT` and the fields of a DSN (RFC 6533 3).
 #[must_use]
 pub fn typed_address(address: &str) -> (&'static str, String) {
     if address.is_ascii() {
         return ("rfc822", address.to_owned());
     }
-    let written = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
+    let encode_char = |letter: char| match letter.is_ascii_graphic() && !matches!(letter, '+' | '=' | '\\') {
         true => letter.to_string(),
         false => format!("\\x{{{:X}}}", u32::from(letter)),
     };
-    ("utf-8", address.chars().map(written).collect())
+    ("utf-8", address.chars().map(encode_char).collect())
 }
 
-/// The address in a [`RecipientDsn::original`], for people to read. `None` if it is not a mail address.
+/// The address in a [`RecipientDsn::original`], in human-readable form. `None` if it is not a mail address.
 #[must_use]
 pub fn original_address(original: &str) -> Option<String> {
     let (kind, address) = original.split_once(';')?;
@@ -84,7 +85,7 @@ pub fn original_address(original: &str) -> Option<String> {
     Some(text)
 }
 
-/// The events of which a sender wants a notice. `NEVER` has none.
+/// The events for which a sender wants a DSN. For `NEVER`, all are false.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Notify {
     /// `SUCCESS`.
@@ -113,7 +114,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_original_recipient_is_ascii_and_reads_back() {
+    fn original_recipient_encodes_as_ascii_and_round_trips() {
         for (address, original) in [
             ("Ann+x@a.org", "rfc822;Ann+x@a.org"),
             ("j\u{f6}rg+x@a.org", r"utf-8;j\x{F6}rg\x{2B}x@a.org"),
@@ -122,14 +123,14 @@ mod tests {
             assert_eq!(format!("{kind};{text}"), original);
             assert_eq!(original_address(original).as_deref(), Some(address));
         }
-        for odd in [
+        for invalid in [
             "ann@a.org",
             "x400;c=de",
             r"utf-8;\x{D}",
             r"utf-8;\x{110000}",
             r"utf-8;\x{F6",
         ] {
-            assert_eq!(original_address(odd), None, "{odd}");
+            assert_eq!(original_address(invalid), None, "{invalid}");
         }
     }
 }

@@ -1,14 +1,14 @@
-//! Identities of the cluster: numbers given once and never again, and random ids of 128 bits.
+//! Cluster identifiers: numbers that are never reused, and random 128-bit ids.
 //!
-//! Invariants: an id never changes its meaning; ids of different things are different types; the text form of a
-//! random id is the usual one with dashes, in lower case, and reads back to the same id.
+//! Invariants: an id never changes its meaning. Ids of different things have different types. The text form of a random id is the
+//! usual dashed form in lower case, and parses back to the same id.
 
 use std::fmt;
 use std::str::FromStr;
 
 use minicbor::{Decode, Encode};
 
-/// Why a text is no random id.
+/// A string that is not a valid random id.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{text:?} is not an id of 32 hexadecimal digits with dashes (8-4-4-4-12)")]
 pub struct InvalidId {
@@ -64,7 +64,7 @@ number_id! {
     GroupId(u32)
 }
 number_id! {
-    /// A group's copy on one shelf: the NodeId of Raft. Given once by the system group and never again.
+    /// A group's copy on one shelf: the NodeId of Raft. Assigned by the system group and never reused.
     ReplicaId(u64)
 }
 number_id! {
@@ -105,7 +105,7 @@ impl GroupId {
     pub const SYSTEM: Self = Self(0);
 }
 
-/// Where one piece of a body is: the log entry that carried it, in its group.
+/// The location of one piece of a body: the group and log entry that carried it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct BlobId {
     /// The group whose log carried the piece.
@@ -126,8 +126,8 @@ impl fmt::Display for BlobId {
 const DASHES: [usize; 4] = [4, 6, 8, 10];
 
 fn write_dashed(bytes: &[u8; 16], f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    for (at, byte) in bytes.iter().enumerate() {
-        if DASHES.contains(&at) {
+    for (index, byte) in bytes.iter().enumerate() {
+        if DASHES.contains(&index) {
             f.write_str("-")?;
         }
         write!(f, "{byte:02x}")?;
@@ -141,16 +141,16 @@ fn read_dashed(text: &str) -> Option<[u8; 16]> {
         return None;
     }
     let mut bytes = [0; 16];
-    let mut at = 0;
+    let mut text_offset = 0;
     for (position, byte) in bytes.iter_mut().enumerate() {
         if DASHES.contains(&position) {
-            if text[at] != b'-' {
+            if text[text_offset] != b'-' {
                 return None;
             }
-            at += 1;
+            text_offset += 1;
         }
-        *byte = hex_digit(text[at])? << 4 | hex_digit(text[at + 1])?;
-        at += 2;
+        *byte = hex_digit(text[text_offset])? << 4 | hex_digit(text[text_offset + 1])?;
+        text_offset += 2;
     }
     Some(bytes)
 }
@@ -166,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_of_a_random_id_reads_back() {
+    fn random_id_round_trips_through_text() {
         let id = NodeId(*b"\x00\x11\x22\x33\x44\x55\x66\x77\x88\x99\xaa\xbb\xcc\xdd\xee\xff");
         assert_eq!(id.to_string(), "00112233-4455-6677-8899-aabbccddeeff");
         assert_eq!(id.to_string().parse(), Ok(id));
@@ -174,7 +174,7 @@ mod tests {
     }
 
     #[test]
-    fn other_texts_are_refused() {
+    fn malformed_ids_are_rejected() {
         for text in [
             "",
             "00112233-4455-6677-8899-aabbccddeef",
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_keep_their_value_when_stored() {
+    fn ids_round_trip_through_cbor() {
         let blob = BlobId {
             group: GroupId(7),
             index: LogIndex(u64::MAX),

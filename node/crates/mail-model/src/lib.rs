@@ -1,7 +1,8 @@
-//! Ids and value types that every other crate speaks in. A value that exists is legal; nothing here does I/O, knows
-//! a database, a socket or a clock.
+//! Ids and value types that all other crates share. Values are validated on construction. Nothing here does I/O or uses a
+//! database, a socket or a clock.
 
 mod address;
+mod calendar;
 mod dsn;
 mod entry_name;
 mod envelope;
@@ -11,12 +12,15 @@ mod level;
 pub mod limits;
 mod mailbox_name;
 mod message;
+mod order;
 mod position;
 mod quorum;
 mod raise;
+mod ranges;
 mod sasl;
 
 pub use address::{Address, Domain, InvalidAddress};
+pub use calendar::CalendarDate;
 pub use dsn::{MessageDsn, Notify, RecipientDsn, Returned, StatusCode, original_address, typed_address};
 pub use entry_name::{EntryName, InvalidEntryName};
 pub use envelope::{ForwardPath, Host, Mailbox, ReversePath, is_atom_byte};
@@ -28,7 +32,9 @@ pub use limits::{
 };
 pub use mailbox_name::{InvalidName, MailboxName, SEPARATOR, SpecialUse};
 pub use message::{EmailId, InternalDate, ModSeq, SeqNum, ThreadId, Uid, UidValidity};
+pub use order::{SortCriterion, SortKey, ThreadToken, Threading};
 pub use position::{EntryId, LogPosition};
 pub use quorum::{Votes, is_majority};
-pub use raise::{NotRaised, may_raise};
+pub use raise::{RaiseLevelError, may_raise};
+pub use ranges::NumberRanges;
 pub use sasl::{LoginExchange, LoginStep, PlainCredentials, SaslError, Secret, login_text, read_plain};

@@ -1,22 +1,22 @@
-//! Every bound of the values that all crates speak in, in one place; and what a bound looks like when it is shown.
+//! All limits on the shared value types, and the code that displays any crate's limits.
 //!
 //! Invariants
-//! - Name, value and explanation of a [`Limit`] are those of the constant itself: the value is the compiler's, the
-//!   explanation is read from the source, so that none of them can drift from what holds.
-//! - Each `limits.rs` of the house ends with [`limits_table!`]; the test `tidy` sees that it names every constant.
+//! - The name, value and explanation of a [`Limit`] come from the constant itself. The compiler supplies the value and the
+//!   explanation is read from the source, so none of them can drift from the code.
+//! - Each `limits.rs` in the workspace ends with [`limits_table!`]. The test `tidy` checks that it lists every constant.
 
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-/// Longest local part in octets. RFC 5321 4.5.3.1.1 asks for 64 at least; those with a detail are longer, such as the ones by which
-/// lists and trackers know their mail again.
+/// Longest local part in octets. RFC 5321 4.5.3.1.1 asks for at least 64. Addresses with a detail are longer, such as those that
+/// mailing lists and issue trackers use to recognize their own mail.
 pub const LOCAL_BYTES_MAX: usize = 256;
 /// Longest domain in octets (RFC 5321 4.5.3.1.2).
 pub const DOMAIN_BYTES_MAX: usize = 255;
 
 /// Longest name of a mailbox in octets of UTF-8.
 pub const NAME_BYTES_MAX: usize = 1_000;
-/// Most leaves in the name of a mailbox.
+/// Maximum hierarchy levels in a mailbox name.
 pub const DEPTH_MAX: usize = 32;
 
 /// Longest keyword in octets.
@@ -26,34 +26,37 @@ pub const KEYWORD_BYTES_MAX: usize = 128;
 pub const ENTRY_NAME_BYTES_MAX: usize = 256;
 /// Largest value of a metadata entry in octets.
 pub const ENTRY_VALUE_BYTES_MAX: usize = 128 << 10;
-/// Metadata entries of one mailbox, and those that an account has for the server. One command may name as many.
+/// Maximum metadata entries per mailbox, and maximum server entries per account. Also the maximum number of entries that one
+/// command may name.
 pub const ENTRIES_PER_MAILBOX: usize = 1_000;
 
-/// Longest name or password of a log-in, in octets; RFC 4616 asks for at least 255.
+/// Longest login name or password, in octets. RFC 4616 asks for at least 255.
 pub const SASL_TEXT_BYTES_MAX: usize = 1_024;
 
-/// Largest message in bytes: the most that the store can take, and so the most that a cluster file may allow.
+/// Largest message in bytes that the store supports, and so the highest limit that a cluster file may set.
 pub const MESSAGE_BYTES_MAX: u64 = 256 << 20;
 
-/// One bound, as it is shown to an administrator.
+/// One limit, as it is shown to an administrator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Limit {
-    /// The part of the house that holds to it, such as `smtp-wire`.
+    /// The component that enforces it, such as `smtp-wire`.
     pub part: &'static str,
     /// The constant, such as `RECIPIENTS_MAX`.
     pub name: String,
-    /// How much.
+    /// The name of the constant in the code. It may change; `name` may not.
+    pub constant: &'static str,
+    /// The value.
     pub value: u64,
-    /// Of what: `bytes`, `KiB`, `ms`, `days`, or `count` for what is counted.
+    /// The unit: `bytes`, `KiB`, `ms`, `days`, or `count`.
     pub unit: &'static str,
     /// What it bounds and protects, from the constant's documentation.
     pub protects: String,
 }
 
-/// What a constant of a `limits.rs` can be.
+/// A type that a constant in a `limits.rs` can have.
 pub trait Bound {
-    /// Its numbers, each with what tells it from the others of the same constant, and with its unit unless that shows in
-    /// the constant's name.
+    /// Returns the constant's numbers. Each has a suffix that distinguishes it from the others, and a unit unless the constant's
+    /// name implies it.
     fn numbers(&self) -> Vec<(&'static str, u64, Option<&'static str>)>;
 }
 
@@ -61,7 +64,7 @@ macro_rules! bound_of_number {
     ($($number:ty),*) => {$(
         impl Bound for $number {
             fn numbers(&self) -> Vec<(&'static str, u64, Option<&'static str>)> {
-                // No bound is negative or beyond 64 bits; one that were would show as such.
+                // No limit is negative or exceeds 64 bits. Such a value would be shown as `u64::MAX`.
                 vec![("", u64::try_from(*self).unwrap_or(u64::MAX), None)]
             }
         }
@@ -81,39 +84,46 @@ impl Bound for RangeInclusive<u64> {
     }
 }
 
-/// Shows one constant whose documentation is in `source`, the text of its `limits.rs`.
+/// Builds the rows for one constant. `source` is the text of its `limits.rs`, which has its documentation.
 #[must_use]
-pub fn shown(part: &'static str, source: &str, name: &str, bound: &dyn Bound) -> Vec<Limit> {
-    let protects = documentation(source, name);
-    let number = |(which, value, unit): (&str, u64, Option<&'static str>)| {
-        let name = format!("{name}{which}");
+pub fn limit_rows(
+    part: &'static str,
+    source: &str,
+    constant: &'static str,
+    name: &str,
+    bound: &dyn Bound,
+) -> Vec<Limit> {
+    let protects = documentation(source, constant);
+    let to_row = |(suffix, value, unit): (&str, u64, Option<&'static str>)| {
+        let name = format!("{name}{suffix}");
         Limit {
             part,
+            constant,
             value,
             unit: unit.unwrap_or_else(|| unit_in(&name)),
             name,
             protects: protects.clone(),
         }
     };
-    bound.numbers().into_iter().map(number).collect()
+    bound.numbers().into_iter().map(to_row).collect()
 }
 
-/// The unit that a name tells (STYLE: units stand in names).
+/// The unit that a constant's name implies (STYLE: names include their units).
 fn unit_in(name: &str) -> &'static str {
-    let is = |words: &[&str]| {
+    let name_contains = |words: &[&str]| {
         let mut parts = name.split(['_', '.']);
         parts.any(|part| words.iter().any(|word| part.eq_ignore_ascii_case(word)))
     };
     match () {
-        () if is(&["BYTES", "OVERHEAD"]) => "bytes",
-        () if is(&["KIB"]) => "KiB",
-        () if is(&["MS"]) => "ms",
-        () if is(&["DAYS"]) => "days",
+        () if name_contains(&["BYTES", "OVERHEAD"]) => "bytes",
+        () if name_contains(&["KIB"]) => "KiB",
+        () if name_contains(&["MS"]) => "ms",
+        () if name_contains(&["DAYS"]) => "days",
         () => "count",
     }
 }
 
-/// What stands above a constant in `source`, as one line of plain text. "See" another constant is what that one says.
+/// Returns the doc comment of a constant in `source` as one line of plain text. Follows a "See" reference to another constant.
 fn documentation(source: &str, name: &str) -> String {
     let mut lines: Vec<&str> = Vec::new();
     for line in source.lines() {
@@ -125,9 +135,9 @@ fn documentation(source: &str, name: &str) -> String {
         let declared = line.split_once("const ").and_then(|(_, rest)| rest.split_once(':'));
         if declared.is_some_and(|(declared, _)| declared == name) {
             let text = lines.join(" ");
-            let other = text.strip_prefix("See [`").and_then(|rest| rest.strip_suffix("`]."));
-            return match other {
-                Some(other) if other != name => documentation(source, other),
+            let referenced_name = text.strip_prefix("See [`").and_then(|rest| rest.strip_suffix("`]."));
+            return match referenced_name {
+                Some(referenced_name) if referenced_name != name => documentation(source, referenced_name),
                 _ => without_references(&text)
                     .replace("[`", "")
                     .replace("`]", "")
@@ -139,7 +149,7 @@ fn documentation(source: &str, name: &str) -> String {
     String::new()
 }
 
-/// Leaves out "(DESIGN D1)": an administrator does not have that paper.
+/// Removes references such as "(DESIGN D1)", because administrators do not have that document.
 fn without_references(text: &str) -> String {
     let mut parts = text.split(" (DESIGN ");
     let first = parts.next().unwrap_or_default();
@@ -147,25 +157,52 @@ fn without_references(text: &str) -> String {
     std::iter::once(first).chain(others).collect()
 }
 
-/// Ends a `limits.rs`: names the part of the house, then every constant above that others can see. Makes `table()`, which
-/// shows them.
+/// Replaces the constants that descriptions mention by the names that administrators see.
+#[must_use]
+pub fn with_public_names(mut limits: Vec<Limit>) -> Vec<Limit> {
+    let names: Vec<_> = limits
+        .iter()
+        .map(|limit| (limit.constant, limit.name.clone()))
+        .collect();
+    let is_separator = |character: char| !character.is_alphanumeric() && character != '_';
+    let public = |token: &str| {
+        let word = token.trim_end_matches(is_separator);
+        let found = names
+            .iter()
+            .find(|(constant, name)| *constant == word && !name.contains('.'));
+        found.map_or_else(|| token.to_owned(), |(_, name)| token.replace(word, name))
+    };
+    for limit in &mut limits {
+        limit.protects = limit.protects.split_inclusive(is_separator).map(public).collect();
+    }
+    limits
+}
+
+/// Goes at the end of a `limits.rs`. Takes the component name and every non-private constant, and defines `table()`, which lists
+/// them.
+///
+/// The names that `holdfast config show` prints are a stable interface. Write `NEW as "OLD"` for a renamed constant.
 #[macro_export]
 macro_rules! limits_table {
-    ($part:literal: $($name:ident),+ $(,)?) => {
-        /// Every bound of this module, to be shown.
+    ($part:literal: $($constant:ident $(as $name:literal)?),+ $(,)?) => {
+        /// Returns all limits of this module, for display.
         #[must_use]
         pub fn table() -> ::std::vec::Vec<$crate::limits::Limit> {
             let source = include_str!("limits.rs");
             let mut all = ::std::vec::Vec::new();
-            $(all.extend($crate::limits::shown($part, source, stringify!($name), &$name));)+
-            all
+            $(
+                let constant = stringify!($constant);
+                let name = [$($name,)? constant][0];
+                all.extend($crate::limits::limit_rows($part, source, constant, name, &$constant));
+            )+
+            $crate::limits::with_public_names(all)
         }
     };
 }
 
 limits_table!("mail-model":
-    LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX, MESSAGE_BYTES_MAX,
-    ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX,
+    LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX,
+    MESSAGE_BYTES_MAX, ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX,
 );
 
 #[cfg(test)]
@@ -178,6 +215,7 @@ mod tests {
         let expected = Limit {
             part: "mail-model",
             name: "DOMAIN_BYTES_MAX".to_owned(),
+            constant: "DOMAIN_BYTES_MAX",
             value: 255,
             unit: "bytes",
             protects: "Longest domain in octets (RFC 5321 4.5.3.1.2).".to_owned(),
@@ -187,7 +225,7 @@ mod tests {
     }
 
     #[test]
-    fn documentation_is_joined_and_looked_up_where_it_says_see() {
+    fn documentation_is_joined_and_follows_see_references() {
         let source = "/// Not this.\n\n/// How long, past [`B_MS`],\n/// a `thing` may take (DESIGN D1).\n\
                       pub const A_MS: u64 = 1;\n/// See [`A_MS`].\npub(crate) const B_MS: u64 = 2;\n";
         assert_eq!(documentation(source, "A_MS"), "How long, past B_MS, a thing may take.");
@@ -196,14 +234,24 @@ mod tests {
     }
 
     #[test]
+    fn a_renamed_constant_is_shown_and_mentioned_by_its_public_name() {
+        let source = "/// Waits.\npub const A_TIMEOUT: u64 = 1;\n/// Less than [`A_TIMEOUT`].\npub const B: u64 = 0;\n";
+        let rows = [("A_TIMEOUT", "A_WITHIN"), ("B", "B")]
+            .map(|(constant, name)| limit_rows("p", source, constant, name, &1_u64));
+        let rows = with_public_names(rows.concat());
+        assert_eq!((&*rows[0].name, &*rows[0].protects), ("A_WITHIN", "Waits."));
+        assert_eq!(rows[1].protects, "Less than A_WITHIN.");
+    }
+
+    #[test]
     fn units_are_those_of_the_name_or_the_type() {
-        let unit = |name: &str, bound: &dyn Bound| shown("p", "", name, bound)[0].unit;
+        let unit = |name: &str, bound: &dyn Bound| limit_rows("p", "", "", name, bound)[0].unit;
         assert_eq!(unit("A_BYTES_MAX", &1_usize), "bytes");
         assert_eq!(unit("RETRY_MS_MAX", &1_u64), "ms");
         assert_eq!(unit("MEMORY_KIB", &1_u32), "KiB");
         assert_eq!(unit("WITHIN", &Duration::from_secs(1)), "ms");
         assert_eq!(unit("ITEMS_MAX", &1_u64), "count");
-        let range = shown("p", "", "A_BYTES", &(1..=9));
+        let range = limit_rows("p", "", "", "A_BYTES", &(1..=9));
         assert_eq!((range[0].name.as_str(), range[1].value), ("A_BYTES.start", 9));
     }
 }

@@ -1,8 +1,8 @@
-//! What clients send to log in with a password: SASL PLAIN (RFC 4616) and LOGIN, read from bytes already freed of
-//! base64. Shared by the wire machines, which own lines, base64 and cancelling.
+//! Parses password logins, SASL PLAIN (RFC 4616) and LOGIN, from bytes that are already base64-decoded. Shared by the wire state
+//! machines, which handle lines, base64 and cancellation.
 //!
-//! Invariants: a [`Secret`] never shows itself in a trace; names and passwords that exist are not empty, hold no NUL
-//! and came in at most [`SASL_TEXT_BYTES_MAX`] octets.
+//! Invariants: a [`Secret`] never appears in a trace. Parsed names and passwords are not empty, contain no NUL, and had at most
+//! [`SASL_TEXT_BYTES_MAX`] octets on the wire.
 //!
 //! Must not know: which password is right, and who may act for whom.
 
@@ -16,7 +16,7 @@ use crate::limits::SASL_TEXT_BYTES_MAX;
 /// Why a response is refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum SaslError {
-    /// PLAIN without exactly two NULs, or LOGIN with one.
+    /// A PLAIN response without exactly two NULs, or a LOGIN response that contains a NUL.
     #[error("the response does not have the form of its mechanism")]
     Form,
     /// No name, or no password.
@@ -25,7 +25,7 @@ pub enum SaslError {
     /// Over [`SASL_TEXT_BYTES_MAX`].
     #[error("a name or password has at most {SASL_TEXT_BYTES_MAX} octets")]
     TooLong,
-    /// A LOGIN exchange that is over was answered again.
+    /// A response was given after the LOGIN exchange had ended.
     #[error("the exchange is over")]
     Over,
 }
@@ -41,7 +41,7 @@ impl Secret {
         Self(text)
     }
 
-    /// The text, for the one place that checks it.
+    /// Returns the secret text, for the one caller that checks it.
     #[must_use]
     pub fn expose(&self) -> &str {
         &self.0
@@ -54,14 +54,14 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// What a password log-in says, whichever way it came.
+/// The credentials of a password login, from any mechanism.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlainCredentials {
-    /// Whom to act as; empty for the one who logs in.
+    /// The identity to act as. Empty means the same as `authcid`.
     pub authzid: String,
-    /// Who logs in.
+    /// The user name.
     pub authcid: String,
-    /// With which password.
+    /// The password.
     pub password: Secret,
 }
 
@@ -78,16 +78,16 @@ pub fn read_plain(response: &[u8]) -> Result<PlainCredentials, SaslError> {
     let authzid = if authzid.is_empty() {
         String::new()
     } else {
-        text(authzid)?
+        parse_text(authzid)?
     };
     Ok(PlainCredentials {
         authzid,
-        authcid: text(authcid)?,
-        password: Secret(text(password)?),
+        authcid: parse_text(authcid)?,
+        password: Secret(parse_text(password)?),
     })
 }
 
-fn text(bytes: &[u8]) -> Result<String, SaslError> {
+fn parse_text(bytes: &[u8]) -> Result<String, SaslError> {
     if bytes.is_empty() {
         return Err(SaslError::Empty);
     }
@@ -100,23 +100,23 @@ fn text(bytes: &[u8]) -> Result<String, SaslError> {
     Ok(login_text(bytes).into_owned())
 }
 
-/// A name or password as a client sent it: in UTF-8, or else in Windows-1252, which includes Latin-1, as older programs do.
+/// Decodes a name or password as UTF-8, or else as Windows-1252 (a superset of Latin-1), which older clients send.
 #[must_use]
 pub fn login_text(bytes: &[u8]) -> Cow<'_, str> {
     std::str::from_utf8(bytes).map_or_else(|_| WINDOWS_1252.decode_without_bom_handling(bytes).0, Cow::Borrowed)
 }
 
-/// What follows an answer in LOGIN.
+/// The next step after a response in LOGIN.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum LoginStep {
     /// Send [`LoginExchange::challenge`] and wait for the next answer.
     Challenge,
-    /// Both answers are there.
+    /// Both responses have been received.
     Done(PlainCredentials),
 }
 
-/// The mechanism LOGIN (draft-murchison-sasl-login): a name, then a password, each after a challenge. A name that
-/// comes as initial response is answered before any challenge is sent.
+/// The LOGIN mechanism (draft-murchison-sasl-login): a name, then a password, each after a challenge. A name sent as the initial
+/// response is processed before any challenge is sent.
 #[derive(Clone, Debug, Default)]
 pub struct LoginExchange {
     state: LoginState,
@@ -152,18 +152,18 @@ impl LoginExchange {
     /// Takes the client's next answer.
     ///
     /// # Errors
-    /// When it is empty, too long, has a NUL, is not UTF-8, or the exchange is over; it is over then in any case.
+    /// Fails if the response is empty, too long or has a NUL, or if the exchange has ended. Any failure ends the exchange.
     pub fn answer(&mut self, response: &[u8]) -> Result<LoginStep, SaslError> {
         match std::mem::replace(&mut self.state, LoginState::Over) {
             LoginState::Name => {
-                let name = text(response)?;
+                let name = parse_text(response)?;
                 self.state = LoginState::Password { name };
                 Ok(LoginStep::Challenge)
             }
             LoginState::Password { name } => Ok(LoginStep::Done(PlainCredentials {
                 authzid: String::new(),
                 authcid: name,
-                password: Secret(text(response)?),
+                password: Secret(parse_text(response)?),
             })),
             LoginState::Over => Err(SaslError::Over),
         }
@@ -175,24 +175,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_password_is_the_same_in_the_charset_of_older_programs() {
+    fn windows_1252_password_equals_its_utf8_form() {
         assert_eq!(read_plain(b"\0ann\0gr\xFCn\x80").unwrap().password.expose(), "grün€");
         assert_eq!(login_text("grün€".as_bytes()), "grün€");
     }
 
     #[test]
     fn plain_reads_its_three_parts() {
-        let read = read_plain(b"boss\0ann@example.org\0s\xC3\xA9same").unwrap();
+        let credentials = read_plain(b"boss\0ann@example.org\0s\xC3\xA9same").unwrap();
         assert_eq!(
-            (read.authzid.as_str(), read.authcid.as_str()),
+            (credentials.authzid.as_str(), credentials.authcid.as_str()),
             ("boss", "ann@example.org")
         );
-        assert_eq!(read.password.expose(), "s\u{e9}same");
+        assert_eq!(credentials.password.expose(), "s\u{e9}same");
         assert_eq!(read_plain(b"\0ann\0x").unwrap().authzid, "");
     }
 
     #[test]
-    fn odd_plain_responses_are_refused() {
+    fn malformed_plain_responses_are_rejected() {
         let long = format!("\0ann\0{}", "x".repeat(SASL_TEXT_BYTES_MAX + 1));
         let cases: [(&[u8], SaslError); 6] = [
             (b"", SaslError::Form),
@@ -208,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn login_asks_for_name_and_password_and_then_no_more() {
+    fn login_ends_after_name_and_password() {
         let mut exchange = LoginExchange::new();
         assert_eq!(exchange.challenge(), "Username:");
         assert_eq!(exchange.answer(b"ann"), Ok(LoginStep::Challenge));

@@ -1,21 +1,21 @@
-//! How rows, commands, queries and replies become bytes: one version byte, then minicbor with numbered fields (D21).
+//! Encoding of rows, commands, queries and replies: one version byte, then minicbor with numbered fields (D21).
 //!
 //! Invariants
-//! - What this program does not know is an error, never a guess. A newer program may add fields, an older one skips them.
+//! - An unknown version or variant is a decoding error. A newer release may add fields, and an older one skips them.
 //! - Equal values give equal bytes, so replicas that apply the same log hold the same rows.
 
 use minicbor::{Decode, Decoder, Encode};
 
-/// The version that this program writes; it reads this one and none before it.
+/// The only encoding version that this release reads and writes.
 pub(crate) const VERSION: u8 = 1;
 
-/// Why bytes are not what they should be.
+/// A decoding failure.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{what} cannot be read: {cause}")]
 pub struct CodecError {
-    /// What was to be read.
+    /// The kind of value being decoded.
     pub what: &'static str,
-    /// Where it went wrong.
+    /// The reason for the failure.
     pub cause: String,
 }
 
@@ -27,21 +27,21 @@ impl CodecError {
 }
 
 /// Writes the version byte and `value`.
-pub(crate) fn seal<T: Encode<()>>(value: &T) -> Vec<u8> {
+pub(crate) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(128);
     bytes.push(VERSION);
-    minicbor::encode(value, &mut bytes).expect("a vector takes every byte, and no encoder of ours fails by itself");
+    minicbor::encode(value, &mut bytes).expect("writing to a vector cannot fail, and our encoders are infallible");
     bytes
 }
 
-/// Reads what [`seal`] wrote.
-pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) -> Result<T, CodecError> {
+/// Decodes the output of [`encode`].
+pub(crate) fn decode<T: for<'b> Decode<'b, ()>>(what: &'static str, bytes: &[u8]) -> Result<T, CodecError> {
     match bytes.split_first() {
         Some((&VERSION, body)) => Decoder::new(body)
             .decode()
             .map_err(|error| CodecError::new(what, error)),
         Some((version, _)) => Err(CodecError::new(what, format_args!("version {version} is unknown"))),
-        None => Err(CodecError::new(what, "nothing is there")),
+        None => Err(CodecError::new(what, "the input is empty")),
     }
 }
 
@@ -51,14 +51,14 @@ mod tests {
 
     #[test]
     fn an_unknown_version_is_an_error() {
-        assert_eq!(open::<u32>("a number", &seal(&7_u32)), Ok(7));
+        assert_eq!(decode::<u32>("a number", &encode(&7_u32)), Ok(7));
         assert!(
-            open::<u32>("a number", &[2, 7])
+            decode::<u32>("a number", &[2, 7])
                 .unwrap_err()
                 .cause
                 .contains("version 2")
         );
-        assert!(open::<u32>("a number", &[]).is_err());
-        assert!(open::<u32>("a number", &[VERSION]).is_err());
+        assert!(decode::<u32>("a number", &[]).is_err());
+        assert!(decode::<u32>("a number", &[VERSION]).is_err());
     }
 }

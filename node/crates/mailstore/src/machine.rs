@@ -5,44 +5,44 @@ use mail_model::{Level, LogIndex, ReplicaId};
 use replication::{AppliedAt, ShelfError, StateMachine, StateTxn, StateView};
 
 use crate::codec;
-use crate::command::{Answer, AnyCommand, GoOn};
+use crate::command::{Answer, AnyCommand, ResumeAfterRecovery};
 use crate::key;
 use crate::query::AnyQuery;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 
-/// What the log of a mail group means. Has no state of its own.
+/// Applies the log of a mail group. Has no state of its own.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct MailMachine;
 
 impl StateMachine for MailMachine {
-    fn apply(&self, txn: &mut StateTxn<'_>, at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
-        let mut work = Work::new(txn, *at);
-        let outcome = match codec::open::<AnyCommand>("command", payload) {
-            Ok(command) if command.level() <= at.level => command.apply(&mut work),
-            // No leader takes a command above its group's level.
+    fn apply(&self, txn: &mut StateTxn<'_>, applied_at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
+        let mut buffer = WriteBuffer::new(txn, *applied_at);
+        let outcome = match codec::decode::<AnyCommand>("command", payload) {
+            Ok(command) if command.level() <= applied_at.level => command.apply(&mut buffer),
+            // No leader accepts a command above its group's level.
             Ok(_) | Err(_) => Err(Rejection::Malformed.into()),
         };
         match outcome {
             Ok(reply) => {
-                work.keep();
+                buffer.commit();
                 Ok(reply)
             }
             Err(Failure::Rejected(rejection)) => {
-                work.drop_all();
+                buffer.discard();
                 Ok(rejected(rejection))
             }
             Err(Failure::Shelf(error)) => Err(error),
         }
     }
 
-    /// What cannot be read is rejected by `apply` and leaves an entry behind all the same.
-    fn grows(&self, payload: &[u8]) -> bool {
-        codec::open::<AnyCommand>("command", payload).map_or(true, |command| command.grows())
+    /// An undecodable command counts as growth: `apply` rejects it, but its entry still takes space.
+    fn increases_disk_usage(&self, payload: &[u8]) -> bool {
+        codec::decode::<AnyCommand>("command", payload).map_or(true, |command| command.uses_more_space())
     }
 
     fn query(&self, view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
-        let outcome = match codec::open::<AnyQuery>("query", request) {
+        let outcome = match codec::decode::<AnyQuery>("query", request) {
             Ok(query) => query.run(view, level),
             Err(_) => Err(Rejection::Malformed.into()),
         };
@@ -65,11 +65,11 @@ impl StateMachine for MailMachine {
         Ok(live)
     }
 
-    fn first_when_alone(&self, _: ReplicaId) -> Option<Bytes> {
-        Some(codec::seal(&AnyCommand::from(GoOn)).into())
+    fn first_command_after_recovery(&self, _: ReplicaId) -> Option<Bytes> {
+        Some(codec::encode(&AnyCommand::from(ResumeAfterRecovery)).into())
     }
 }
 
 fn rejected(rejection: Rejection) -> Vec<u8> {
-    codec::seal(&Answer::<()>::Rejected(rejection))
+    codec::encode(&Answer::<()>::Rejected(rejection))
 }

@@ -2,7 +2,7 @@
 
 use minicbor::{Decode, Encode};
 
-/// A bound that a user ran into.
+/// A limit that a user exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode, thiserror::Error)]
 #[cbor(index_only)]
 pub enum LimitKind {
@@ -26,15 +26,15 @@ pub enum LimitKind {
     #[n(4)]
     #[error("too many messages at once")]
     Messages,
-    /// The mailbox has given its last UID.
+    /// The mailbox has used its last UID.
     #[n(5)]
     #[error("the mailbox has no UIDs left")]
     Uids,
-    /// A part of the command is larger than its bound.
+    /// A part of the command exceeds its size limit.
     #[n(6)]
     #[error("the message or its headers are too large")]
     Size,
-    /// A name that came out longer or deeper than a name may be.
+    /// A resulting name is too long or too deep.
     #[n(7)]
     #[error("the mailbox name is too long")]
     NameLength,
@@ -46,7 +46,7 @@ pub enum LimitKind {
     #[n(9)]
     #[error("too many messages in this account")]
     MessagesOfAccount,
-    /// Deleted mailboxes whose rows wait for a sweep. From level 4 on.
+    /// Too many deleted mailboxes have rows that wait for a sweep. From level 4 on.
     #[n(10)]
     #[error("mailboxes that were deleted before are still being removed, try again later")]
     Unswept,
@@ -71,7 +71,7 @@ pub enum Rejection {
     #[n(3)]
     #[error("the mailbox cannot be selected")]
     NotSelectable,
-    /// INBOX is there for ever.
+    /// INBOX cannot be deleted.
     #[n(4)]
     #[error("INBOX cannot be deleted")]
     InboxStays,
@@ -87,15 +87,15 @@ pub enum Rejection {
     #[n(7)]
     #[error("the quota is used up")]
     OverQuota,
-    /// A bound.
+    /// A limit was exceeded.
     #[n(8)]
     #[error("{0}")]
     Limit(#[n(0)] LimitKind),
-    /// The upload was given up, swept, or lacks a piece.
+    /// The upload was aborted, swept, or lacks a piece.
     #[n(9)]
     #[error("the upload is gone")]
     UploadGone,
-    /// The UIDs named belong to another life of the mailbox.
+    /// The UIDs belong to another UIDVALIDITY of the mailbox.
     #[n(10)]
     #[error("UIDVALIDITY has changed")]
     UidValidityChanged,
@@ -107,7 +107,7 @@ pub enum Rejection {
     #[n(12)]
     #[error("the maildrop lock is lost")]
     MaildropLockLost,
-    /// A UIDL that is not legal, taken, or of the form that is kept for messages without one.
+    /// A UIDL that is invalid, already in use, or in the form reserved for default UIDLs.
     #[n(13)]
     #[error("this UIDL cannot be given")]
     BadUidl,
@@ -115,7 +115,7 @@ pub enum Rejection {
     #[n(14)]
     #[error("the body is gone")]
     BodyGone,
-    /// Bytes that this program cannot read as a command or query.
+    /// Bytes that this release cannot decode as a command or query.
     #[n(15)]
     #[error("the request makes no sense to this version")]
     Malformed,
@@ -123,7 +123,7 @@ pub enum Rejection {
     #[n(16)]
     #[error("a mailbox below Trash has no special use, and INBOX cannot be Trash or Junk")]
     UnfitForUse,
-    /// A mailbox was to lose a special use that its name gives it.
+    /// The command would remove a special use that the mailbox has by its name.
     #[n(60)]
     #[error("the mailbox has a special use by its name: give that use to another mailbox, or rename this one")]
     UseByName,
@@ -135,11 +135,11 @@ pub enum Rejection {
     #[n(62)]
     #[error("the account has no room for more metadata")]
     MetadataFull,
-    /// Only a restore puts something into a restored mailbox. From level 10 on.
+    /// Only a restore may add to a restored mailbox. From level 10 on.
     #[n(80)]
     #[error("a restored folder takes nothing new, since it goes by itself: rename it to keep it")]
     RestoredMailbox,
-    /// Another restore has added messages since this one looked. From level 10 on.
+    /// Another restore has added messages since this one made its selection. From level 10 on.
     #[n(81)]
     #[error("another restore is at work in this account")]
     OtherRestore,

@@ -1,16 +1,16 @@
 //! Finds the moves that load shelves evenly: each gets replicas in proportion to its weight.
 //!
-//! The n-th replica on a shelf has a [`price`]. The shelf with the dearest replica gives one to the cheapest shelf on which that is
-//! as safe. Between shelves of equal price the prices of their nodes decide. Of the replicas that could go, the one goes that
-//! spreads leaders best.
+//! The n-th replica on a shelf has a [`price`]. A replica moves from the shelf with the highest price to the cheapest shelf that
+//! is equally safe. Node prices break ties between shelves. Among the candidate replicas, the one whose move best spreads leaders
+//! is chosen.
 //!
 //! Invariants
-//! - No move changes what the voters of a group share.
-//! - Each move for load lowers the sum of the shelves' prices, or keeps it and lowers that of the nodes. A shelf's price does not
-//!   depend on its health or room. So the moves end, even if shelves come and go.
+//! - No move changes the failure domains that a group's voters share.
+//! - Each balancing move lowers the sum of the shelf prices, or keeps that sum and lowers the sum of the node prices. A shelf's
+//!   price does not depend on its health or free space. Balancing therefore terminates, even if shelves fail and return.
 //! - No move takes the last replica of the system group from a node.
 //!
-//! Must not know: time, and which moves are under way. It works on the groups as they will be when those have arrived.
+//! Must not know: time, and which moves are in progress. The module sees the groups as they will be after those moves.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
@@ -19,25 +19,25 @@ use mail_model::{GroupId, NodeId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, ReplicaPlace};
 use crate::leaders::leader_of;
-use crate::limits::NODES_APART_PERCENT_MAX;
-use crate::scene::{Move, Neighbours, Scene, Use, Why};
-use crate::spots::{Spot, price};
+use crate::limits::NODE_IMBALANCE_PERCENT_MAX;
+use crate::required_moves::{Move, MoveReason, Neighbours, PlacementView, ShelfUse};
+use crate::sites::{ShelfSite, price};
 
-/// Yields the moves, the most useful first. Each move assumes the ones before it.
+/// Yields the moves, the most useful first. Each move assumes that the earlier moves are done.
 pub(crate) struct Balance<'a> {
-    scene: &'a Scene<'a>,
+    view: &'a PlacementView<'a>,
     groups: Groups,
     /// The groups that have a replica on each shelf. Drained shelves are left out, here and in `nodes`.
-    held: BTreeMap<ShelfId, BTreeSet<GroupId>>,
+    groups_by_shelf: BTreeMap<ShelfId, BTreeSet<GroupId>>,
     nodes: BTreeMap<NodeId, NodeLoad>,
     /// Shelves by the price of their last replica.
-    givers: BTreeSet<Offer>,
-    /// Open shelves by the price of one more.
-    takers: BTreeSet<Offer>,
-    /// Shelves whose replicas found no better place. They are tried again when all others are done. Otherwise the shelves of a small
-    /// rack, which stay the dearest, would be searched before every move.
-    stuck: BTreeSet<ShelfId>,
-    is_system_group_apart: bool,
+    sources: BTreeSet<PricedShelf>,
+    /// Open shelves, by the price of one more replica.
+    targets: BTreeSet<PricedShelf>,
+    /// Shelves whose replicas found no better location. They are retried after all other shelves. Otherwise the shelves of a
+    /// small rack, which keep the highest price, would be searched before every move.
+    stuck_shelves: BTreeSet<ShelfId>,
+    is_system_group_spread: bool,
 }
 
 #[derive(Default)]
@@ -49,17 +49,17 @@ struct NodeLoad {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Offer {
+struct PricedShelf {
     shelf_price: u64,
     node_price: u64,
     shelf: ShelfId,
 }
 
-impl Offer {
-    /// Whether a move from here to `taker` is worth its cost.
-    fn gains_by(&self, taker: &Self) -> bool {
-        let are_nodes_apart = self.node_price * 100 > taker.node_price * (100 + NODES_APART_PERCENT_MAX);
-        self.shelf_price > taker.shelf_price || self.shelf_price == taker.shelf_price && are_nodes_apart
+impl PricedShelf {
+    /// Whether a move from this shelf to `target` is worth its cost.
+    fn is_worth_moving_to(&self, target: &Self) -> bool {
+        let are_nodes_imbalanced = self.node_price * 100 > target.node_price * (100 + NODE_IMBALANCE_PERCENT_MAX);
+        self.shelf_price > target.shelf_price || self.shelf_price == target.shelf_price && are_nodes_imbalanced
     }
 }
 
@@ -67,175 +67,197 @@ impl Iterator for Balance<'_> {
     type Item = Move;
 
     fn next(&mut self) -> Option<Move> {
-        let (from, to) = self.part_system_group().or_else(|| self.even_out())?;
-        self.carry(&from, to.place());
-        let (to, why) = (to.shelf, Why::Spread);
-        Some(Move { from, to, why })
+        let (from, to) = self.spread_system_group().or_else(|| self.next_load_move())?;
+        self.apply_move(&from, to.place());
+        let (to, move_reason) = (to.shelf, MoveReason::Spread);
+        Some(Move {
+            from,
+            to,
+            reason: move_reason,
+        })
     }
 }
 
 impl<'a> Balance<'a> {
-    /// `groups` has one row for each member, as [`crate::forecast::settled`] makes them.
-    pub(crate) fn new(scene: &'a Scene<'a>, mut groups: Groups) -> Self {
+    /// `groups` has one row for each member, as returned by [`crate::forecast::groups_after_moves`].
+    pub(crate) fn new(view: &'a PlacementView<'a>, mut groups: Groups) -> Self {
         groups.values_mut().for_each(|rows| rows.retain(|row| !row.retired));
         let mut balance = Self {
-            scene,
+            view,
             groups,
-            held: BTreeMap::new(),
+            groups_by_shelf: BTreeMap::new(),
             nodes: BTreeMap::new(),
-            givers: BTreeSet::new(),
-            takers: BTreeSet::new(),
-            stuck: BTreeSet::new(),
-            is_system_group_apart: false,
+            sources: BTreeSet::new(),
+            targets: BTreeSet::new(),
+            stuck_shelves: BTreeSet::new(),
+            is_system_group_spread: false,
         };
-        for spot in scene.spots.iter().filter(|spot| !scene.use_of(spot.shelf).is_drained()) {
-            let node = balance.nodes.entry(spot.node).or_default();
-            node.shelves.push(spot.shelf);
-            node.weight += u64::from(spot.weight);
-            balance.held.insert(spot.shelf, BTreeSet::new());
+        for site in view.sites.iter().filter(|site| !view.use_of(site.shelf).is_drained()) {
+            let node = balance.nodes.entry(site.node).or_default();
+            node.shelves.push(site.shelf);
+            node.weight += u64::from(site.weight);
+            balance.groups_by_shelf.insert(site.shelf, BTreeSet::new());
         }
         for group in Vec::from_iter(balance.groups.keys().copied()) {
-            balance.tally(group, true);
+            balance.update_loads(group, true);
         }
-        balance.offer_all();
+        balance.index_all_shelves();
         balance
     }
 
-    /// Moves one of two replicas of the system group on one node to a node that has none.
-    fn part_system_group(&mut self) -> Option<(Assignment, &'a Spot)> {
+    /// If a node has two replicas of the system group, moves one of them to a node that has none.
+    fn spread_system_group(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         let rows = self
             .groups
             .get(&GroupId::SYSTEM)
-            .filter(|_| !self.is_system_group_apart)?;
-        let on = |node| rows.iter().filter(|row| row.place.node == node).count();
-        let found = rows.iter().filter(|row| on(row.place.node) > 1).find_map(|from| {
-            let (here, beside) = (self.scene.spot(from.place.shelf)?, self.scene.neighbours(rows, from));
-            let mut spots = self.takers.iter().filter_map(|taker| self.scene.spot(taker.shelf));
-            let to = spots.find(|to| on(to.node) == 0 && is_as_safe(&beside, here, to))?;
-            Some((*from, to))
-        });
-        self.is_system_group_apart = found.is_none();
-        found
+            .filter(|_| !self.is_system_group_spread)?;
+        let replicas_on = |node| rows.iter().filter(|row| row.place.node == node).count();
+        let next_move = rows
+            .iter()
+            .filter(|row| replicas_on(row.place.node) > 1)
+            .find_map(|from| {
+                let (source_site, neighbours) = (self.view.site(from.place.shelf)?, self.view.neighbours(rows, from));
+                let mut target_sites = self.targets.iter().filter_map(|target| self.view.site(target.shelf));
+                let to =
+                    target_sites.find(|to| replicas_on(to.node) == 0 && is_as_safe(&neighbours, source_site, to))?;
+                Some((*from, to))
+            });
+        self.is_system_group_spread = next_move.is_none();
+        next_move
     }
 
-    fn even_out(&mut self) -> Option<(Assignment, &'a Spot)> {
-        let has_skipped = !self.stuck.is_empty();
-        let found = self.relieve_dearest();
-        if found.is_some() || !has_skipped {
-            return found;
+    fn next_load_move(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
+        let has_skipped = !self.stuck_shelves.is_empty();
+        let next_move = self.move_from_most_loaded();
+        if next_move.is_some() || !has_skipped {
+            return next_move;
         }
-        self.stuck.clear();
-        self.offer_all();
-        self.relieve_dearest()
+        self.stuck_shelves.clear();
+        self.index_all_shelves();
+        self.move_from_most_loaded()
     }
 
-    fn relieve_dearest(&mut self) -> Option<(Assignment, &'a Spot)> {
+    fn move_from_most_loaded(&mut self) -> Option<(Assignment, &'a ShelfSite)> {
         loop {
-            let cheapest = self.takers.first()?;
-            let giver = *self.givers.last().filter(|giver| giver.gains_by(cheapest))?;
-            if let Some(found) = self.relieve(&giver) {
-                return Some(found);
+            let cheapest = self.targets.first()?;
+            let source = *self
+                .sources
+                .last()
+                .filter(|source| source.is_worth_moving_to(cheapest))?;
+            if let Some(next_move) = self.best_move_from(&source) {
+                return Some(next_move);
             }
-            self.givers.remove(&giver);
-            self.stuck.insert(giver.shelf);
+            self.sources.remove(&source);
+            self.stuck_shelves.insert(source.shelf);
         }
     }
 
     /// The best move from one shelf.
-    fn relieve(&self, giver: &Offer) -> Option<(Assignment, &'a Spot)> {
-        let here = self.scene.spot(giver.shelf)?;
-        let replicas = self.held[&giver.shelf].iter().filter_map(|group| {
+    fn best_move_from(&self, source: &PricedShelf) -> Option<(Assignment, &'a ShelfSite)> {
+        let source_site = self.view.site(source.shelf)?;
+        let replicas = self.groups_by_shelf[&source.shelf].iter().filter_map(|group| {
             let rows = &self.groups[group];
-            let row = rows.iter().find(|row| row.place.shelf == giver.shelf)?;
-            Some((row, self.scene.neighbours(rows, row)))
+            let row = rows.iter().find(|row| row.place.shelf == source.shelf)?;
+            Some((row, self.view.neighbours(rows, row)))
         });
         let replicas: Vec<_> = replicas.collect();
         let mut safe_by_kind: BTreeMap<usize, Vec<&Assignment>> = BTreeMap::new();
-        let mut takers = self.takers.iter().take_while(|taker| giver.gains_by(taker));
-        takers.find_map(|taker| {
-            let (to, kind) = self.scene.spot_and_kind(taker.shelf)?;
-            let safe = safe_by_kind.entry(kind).or_insert_with(|| {
-                let safe = replicas.iter().filter(|(row, beside)| {
-                    (row.group != GroupId::SYSTEM || to.node == here.node) && is_as_safe(beside, here, to)
+        let mut candidate_targets = self
+            .targets
+            .iter()
+            .take_while(|target| source.is_worth_moving_to(target));
+        candidate_targets.find_map(|target| {
+            let (to, kind) = self.view.site_and_kind(target.shelf)?;
+            let safe_replicas = safe_by_kind.entry(kind).or_insert_with(|| {
+                let safe_replicas = replicas.iter().filter(|(row, row_neighbours)| {
+                    (row.group != GroupId::SYSTEM || to.node == source_site.node)
+                        && is_as_safe(row_neighbours, source_site, to)
                 });
-                safe.map(|(row, _)| *row).collect()
+                safe_replicas.map(|(row, _)| *row).collect()
             });
-            let free = safe.iter().filter(|row| !self.held[&to.shelf].contains(&row.group));
-            // Shelves that chose by number would all choose the same group, and their moves could not run at once.
-            let lot = |group| BuildHasherDefault::<DefaultHasher>::new().hash_one((group, to.shelf));
-            let best = free.min_by_key(|row| (self.leader_cost(row, to), lot(row.group)))?;
+            let movable_replicas = safe_replicas
+                .iter()
+                .filter(|row| !self.groups_by_shelf[&to.shelf].contains(&row.group));
+            // Choosing by group number would make all shelves pick the same group, so their moves could not run in parallel.
+            let tie_breaker = |group| BuildHasherDefault::<DefaultHasher>::new().hash_one((group, to.shelf));
+            let best = movable_replicas.min_by_key(|row| (self.leader_cost(row, to), tie_breaker(row.group)))?;
             Some((**best, to))
         })
     }
 
-    /// By how much a move makes the leaders of nodes less even. Below zero they become more even.
-    fn leader_cost(&self, from: &Assignment, to: &Spot) -> i128 {
+    /// How much a move worsens the balance of leaders across nodes. A negative value is an improvement.
+    fn leader_cost(&self, from: &Assignment, to: &ShelfSite) -> i128 {
         let rows = &self.groups[&from.group];
         let mut moved = rows.clone();
         relocate(&mut moved, from, to.place());
-        let (before, after) = (leading_node(rows), leading_node(&moved));
-        let price_on = |node: Option<NodeId>, more| {
+        let (old_leader, new_leader) = (leading_node(rows), leading_node(&moved));
+        let price_on = |node: Option<NodeId>, extra_leaders| {
             let load = node.and_then(|node| self.nodes.get(&node));
-            load.map_or(0, |load| i128::from(price(load.leaders + more, load.weight)))
+            load.map_or(0, |load| i128::from(price(load.leaders + extra_leaders, load.weight)))
         };
-        price_on(after, u64::from(after != before)) - price_on(before, 0)
+        price_on(new_leader, u64::from(new_leader != old_leader)) - price_on(old_leader, 0)
     }
 
-    fn carry(&mut self, from: &Assignment, to: ReplicaPlace) {
+    fn apply_move(&mut self, from: &Assignment, to: ReplicaPlace) {
         let nodes = [from.place.node, to.node];
-        nodes.iter().for_each(|node| self.offer(*node, false));
-        self.tally(from.group, false);
+        nodes.iter().for_each(|node| self.index_shelves(*node, false));
+        self.update_loads(from.group, false);
         relocate(self.groups.entry(from.group).or_default(), from, to);
-        self.tally(from.group, true);
-        nodes.iter().for_each(|node| self.offer(*node, true));
+        self.update_loads(from.group, true);
+        nodes.iter().for_each(|node| self.index_shelves(*node, true));
     }
 
-    /// Adds the replicas and the leader of a group to the loads, or takes them out.
-    fn tally(&mut self, group: GroupId, is_in: bool) {
+    /// Adds a group's replicas and leader to the loads, or subtracts them.
+    fn update_loads(&mut self, group: GroupId, is_added: bool) {
         let rows = &self.groups[&group];
-        let step = |number: &mut u64| *number = if is_in { *number + 1 } else { *number - 1 };
+        let adjust = |number: &mut u64| *number = if is_added { *number + 1 } else { *number - 1 };
         for ReplicaPlace { node, shelf } in rows.iter().map(|row| row.place) {
-            if let (Some(held), Some(node)) = (self.held.get_mut(&shelf), self.nodes.get_mut(&node)) {
-                set_member(held, group, is_in);
-                step(&mut node.replicas);
+            if let (Some(shelf_groups), Some(node)) = (self.groups_by_shelf.get_mut(&shelf), self.nodes.get_mut(&node))
+            {
+                set_member(shelf_groups, group, is_added);
+                adjust(&mut node.replicas);
             }
         }
         if let Some(node) = leading_node(rows).and_then(|node| self.nodes.get_mut(&node)) {
-            step(&mut node.leaders);
+            adjust(&mut node.leaders);
         }
     }
 
-    fn offer_all(&mut self) {
+    fn index_all_shelves(&mut self) {
         for node in Vec::from_iter(self.nodes.keys().copied()) {
-            self.offer(node, true);
+            self.index_shelves(node, true);
         }
     }
 
-    /// Lists the shelves of a node as givers and takers at their present prices, or takes them off the lists.
-    fn offer(&mut self, node: NodeId, is_in: bool) {
+    /// Adds a node's shelves to `sources` and `targets` at their current prices, or removes them.
+    fn index_shelves(&mut self, node: NodeId, is_added: bool) {
         let Some(node) = self.nodes.get(&node) else { return };
-        for &Spot { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.scene.spot(*shelf)) {
-            let replicas = self.held[&shelf].len() as u64;
-            let offer = |more| Offer {
-                shelf_price: price(replicas + more, weight.into()),
-                node_price: price(node.replicas + more, node.weight),
+        for &ShelfSite { shelf, weight, .. } in node.shelves.iter().filter_map(|shelf| self.view.site(*shelf)) {
+            let replicas = self.groups_by_shelf[&shelf].len() as u64;
+            let priced_with = |extra_replicas| PricedShelf {
+                shelf_price: price(replicas + extra_replicas, weight.into()),
+                node_price: price(node.replicas + extra_replicas, node.weight),
                 shelf,
             };
-            set_member(&mut self.givers, offer(0), is_in && !self.stuck.contains(&shelf));
-            // A probation ends by itself, and the move waits for that.
-            let is_open = matches!(self.scene.use_of(shelf), Use::Open | Use::OnProbation);
-            set_member(&mut self.takers, offer(1), is_in && is_open);
+            set_member(
+                &mut self.sources,
+                priced_with(0),
+                is_added && !self.stuck_shelves.contains(&shelf),
+            );
+            // Probation expires automatically, and the move waits until then.
+            let is_open = matches!(self.view.use_of(shelf), ShelfUse::Open | ShelfUse::OnProbation);
+            set_member(&mut self.targets, priced_with(1), is_added && is_open);
         }
     }
 }
 
-/// A move that makes voters safer is not for balance: it is [`Why::Crowded`], and waits for nobody.
-fn is_as_safe(beside: &Neighbours<'_>, here: &Spot, there: &Spot) -> bool {
-    let (here, there) = (beside.risk(here), beside.risk(there));
-    there.voters == here.voters && there <= here
+/// A move that makes voters safer is not a balancing move. It is [`MoveReason::Crowded`] and never waits.
+fn is_as_safe(neighbours: &Neighbours<'_>, source: &ShelfSite, target: &ShelfSite) -> bool {
+    let (source, target) = (neighbours.risk(source), neighbours.risk(target));
+    target.voters == source.voters && target <= source
 }
 
-/// Puts the replica `from` of a group in another place.
+/// Moves the replica `from` to another location.
 pub(crate) fn relocate(rows: &mut [Assignment], from: &Assignment, to: ReplicaPlace) {
     for row in rows.iter_mut().filter(|row| row.replica == from.replica) {
         (row.place, row.retired) = (to, false);
@@ -248,8 +270,8 @@ fn leading_node(rows: &[Assignment]) -> Option<NodeId> {
     leader_of(rows.first()?.group, voters, |_| false)
 }
 
-fn set_member<T: Ord>(set: &mut BTreeSet<T>, value: T, is_in: bool) {
-    if is_in {
+fn set_member<T: Ord>(set: &mut BTreeSet<T>, value: T, is_member: bool) {
+    if is_member {
         set.insert(value);
     } else {
         set.remove(&value);

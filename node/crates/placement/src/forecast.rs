@@ -1,4 +1,4 @@
-//! Says what the planner would do, before an administrator changes anything.
+//! Predicts the planner's moves before an administrator changes anything.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,35 +7,36 @@ use mail_model::{GroupId, NodeId, ShelfId};
 use crate::assignment::{Assignment, Groups, ReplicaPlace, Stage};
 use crate::balance::{Balance, relocate};
 use crate::limits::FORECAST_ROUNDS_MAX;
-use crate::pace::Wait;
-use crate::planner::balance_waits;
-use crate::scene::{Loads, Move, Scene, Use, Why};
-use crate::situation::Situation;
+use crate::pace::BalanceBlocker;
+use crate::planner::balance_blocker;
+use crate::required_moves::{Loads, Move, MoveReason, PlacementView, ShelfUse};
+use crate::situation::PlannerInput;
 use crate::succession::seats;
 
 /// What the planner will do if the shelves stay as they are.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Forecast {
     /// The moves that have begun.
-    pub under_way: Vec<UnderWay>,
-    /// The moves to come, in order. Only the next one for want of room is among them, since its size is not known.
+    pub in_progress: Vec<MoveInProgress>,
+    /// The future moves, in order. Of the moves caused by low free space, only the next one is included, because its size is
+    /// unknown.
     pub moves: Vec<Move>,
     /// Lost or drained replicas that no shelf can take.
-    pub homeless: Vec<Assignment>,
-    /// Why no move for balance can begin now.
-    pub wait: Option<Wait>,
+    pub unplaceable: Vec<Assignment>,
+    /// Why no balancing move can start now.
+    pub blocker: Option<BalanceBlocker>,
     /// How many complete replicas each shelf has now, and after all moves.
     pub loads: BTreeMap<ShelfId, (usize, usize)>,
 }
 
-/// A replica that is being made.
+/// A replica that is being created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct UnderWay {
-    /// Its group.
+pub struct MoveInProgress {
+    /// The replica's group.
     pub group: GroupId,
-    /// The place of the replica that it replaces, if any.
+    /// The location of the replica that is replaced, if any.
     pub from: Option<ReplicaPlace>,
-    /// Its place.
+    /// The location of the new replica.
     pub to: ReplicaPlace,
 }
 
@@ -43,96 +44,97 @@ pub struct UnderWay {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DrainForecast {
     /// Groups whose replica no other shelf can take.
-    pub stuck: Vec<GroupId>,
-    /// Groups whose replica can only move to where it would fail together with another voter.
-    pub weakened: Vec<GroupId>,
+    pub unplaceable_groups: Vec<GroupId>,
+    /// Groups whose replica can only move to a shelf that shares a failure domain with another voter.
+    pub less_safe_groups: Vec<GroupId>,
 }
 
-impl Situation<'_> {
-    /// All moves to come. `filled` is from [`crate::Planner::note_room`], and `wall_ms` is as for [`crate::Planner::plan`].
+impl PlannerInput<'_> {
+    /// Predicts all future moves. `recently_full` comes from [`crate::Planner::record_free_space`]. `wall_ms` is as for
+    /// [`crate::Planner::plan`].
     #[must_use]
-    pub fn forecast(&self, filled: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
-        let (mut uses, mut groups) = (self.uses_after_probation(), settled(self.groups));
-        let open = uses
+    pub fn forecast(&self, recently_full: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
+        let (mut uses, mut groups) = (self.uses_after_probation(), groups_after_moves(self.groups));
+        let open_uses = uses
             .iter_mut()
-            .filter(|(shelf, found)| **found == Use::Open && filled.contains(shelf));
-        open.for_each(|(_, found)| *found = Use::WasFilling);
-        let (mut moves, mut homeless) = (Vec::new(), Vec::new());
+            .filter(|(shelf, entry)| **entry == ShelfUse::Open && recently_full.contains(shelf));
+        open_uses.for_each(|(_, entry)| *entry = ShelfUse::WasFilling);
+        let (mut moves, mut unplaceable) = (Vec::new(), Vec::new());
         for _ in 0..FORECAST_ROUNDS_MAX {
-            let scene = Scene::new(self.spots, &groups, &uses);
-            let mut plan = scene.needed_up_to(&BTreeSet::new(), usize::MAX);
+            let view = PlacementView::new(self.sites, &groups, &uses);
+            let mut plan = view.required_moves_up_to(&BTreeSet::new(), usize::MAX);
             if plan.moves.is_empty() {
-                plan.moves.extend(Balance::new(&scene, groups.clone()));
+                plan.moves.extend(Balance::new(&view, groups.clone()));
             }
-            homeless = plan.homeless;
+            unplaceable = plan.unplaceable;
             if plan.moves.is_empty() {
                 break;
             }
             let places = plan
                 .moves
                 .iter()
-                .filter_map(|found| Some((found.from, scene.spot(found.to)?.place())));
+                .filter_map(|entry| Some((entry.from, view.site(entry.to)?.place())));
             for (from, to) in Vec::from_iter(places) {
                 relocate(groups.entry(from.group).or_default(), &from, to);
             }
             moves.extend(plan.moves);
-            let filling = uses.values_mut().filter(|found| **found == Use::Filling);
-            filling.for_each(|found| *found = Use::Closed);
+            let filling = uses.values_mut().filter(|entry| **entry == ShelfUse::Filling);
+            filling.for_each(|entry| *entry = ShelfUse::Closed);
         }
         let is_suspect = |shelf: &ShelfId| self.shelves.get(shelf).is_some_and(|condition| condition.is_unfit);
         let probation = moves
             .first()
             .map(|next| next.to)
             .filter(is_suspect)
-            .map(Wait::Probation);
+            .map(BalanceBlocker::Probation);
         Forecast {
-            under_way: under_way(self.groups).collect(),
-            wait: balance_waits(self, wall_ms).or(probation),
-            loads: self.loads_now_and(&groups),
+            in_progress: moves_in_progress(self.groups).collect(),
+            blocker: balance_blocker(self, wall_ms).or(probation),
+            loads: self.loads_before_and_after(&groups),
             moves,
-            homeless,
+            unplaceable,
         }
     }
 
-    fn loads_now_and(&self, after: &Groups) -> BTreeMap<ShelfId, (usize, usize)> {
-        let mut loads: BTreeMap<_, _> = self.spots.iter().map(|spot| (spot.shelf, (0, 0))).collect();
+    fn loads_before_and_after(&self, groups_after: &Groups) -> BTreeMap<ShelfId, (usize, usize)> {
+        let mut loads: BTreeMap<_, _> = self.sites.iter().map(|site| (site.shelf, (0, 0))).collect();
         let is_complete = |row: &&Assignment| !row.retired && row.stage == Stage::Member;
         for row in self.groups.values().flatten().filter(is_complete) {
             loads.entry(row.place.shelf).or_default().0 += 1;
         }
-        for row in after.values().flatten().filter(is_complete) {
+        for row in groups_after.values().flatten().filter(is_complete) {
             loads.entry(row.place.shelf).or_default().1 += 1;
         }
         loads
     }
 
-    /// A probation ends by itself, and moves wait for that.
-    fn uses_after_probation(&self) -> BTreeMap<ShelfId, Use> {
+    /// Treats shelves on probation as open: probation expires automatically, and moves wait until then.
+    fn uses_after_probation(&self) -> BTreeMap<ShelfId, ShelfUse> {
         let uses = self
             .shelves
             .iter()
-            .map(|(id, condition)| match condition.present_use() {
-                Use::OnProbation => (*id, Use::Open),
+            .map(|(id, condition)| match condition.current_use() {
+                ShelfUse::OnProbation => (*id, ShelfUse::Open),
                 other => (*id, other),
             });
         uses.collect()
     }
 
-    /// What a drain of `shelf` would do, once the replicas that move now have arrived.
+    /// Predicts a drain of `shelf` that starts after the current moves complete.
     #[must_use]
     pub fn forecast_drain(&self, shelf: ShelfId) -> DrainForecast {
         let uses = self.uses_after_probation();
         let groups: Groups = self
             .groups
             .iter()
-            .map(|(group, rows)| (*group, arrived(rows)))
+            .map(|(group, rows)| (*group, rows_after_moves(rows)))
             .collect();
-        let scene = Scene::new(self.spots, &groups, &uses);
-        let (mut forecast, loads) = (DrainForecast::default(), Loads::of(&groups));
+        let view = PlacementView::new(self.sites, &groups, &uses);
+        let (mut forecast, loads) = (DrainForecast::default(), Loads::from_groups(&groups));
         for row in groups.values().flatten().filter(|row| row.place.shelf == shelf) {
-            match scene.place_for(row, Why::Drained, &loads) {
-                None => forecast.stuck.push(row.group),
-                Some(to) if scene.weakens(row, to) => forecast.weakened.push(row.group),
+            match view.choose_target(row, MoveReason::Drained, &loads) {
+                None => forecast.unplaceable_groups.push(row.group),
+                Some(to) if view.reduces_fault_tolerance(row, to) => forecast.less_safe_groups.push(row.group),
                 Some(_) => {}
             }
         }
@@ -140,89 +142,112 @@ impl Situation<'_> {
     }
 }
 
-/// The nodes that hold several voters of a group while another of the cluster's `nodes` holds none. `voters` has the node of each.
+/// The nodes that hold several voters of a group while another of the cluster's `nodes` holds none. `voters` yields the node of
+/// each voter.
 pub fn crowded_nodes<N: Ord + Clone>(voters: impl IntoIterator<Item = N>, nodes: usize) -> BTreeSet<N> {
-    let mut used = BTreeSet::new();
-    let crowded = voters.into_iter().filter(|node| !used.insert(node.clone())).collect();
-    if used.len() < nodes { crowded } else { BTreeSet::new() }
+    let mut used_nodes = BTreeSet::new();
+    let crowded = voters
+        .into_iter()
+        .filter(|node| !used_nodes.insert(node.clone()))
+        .collect();
+    if used_nodes.len() < nodes {
+        crowded
+    } else {
+        BTreeSet::new()
+    }
 }
 
-/// The [`crowded_nodes`] of a group once its successors have arrived.
+/// The [`crowded_nodes`] of a group once its successors are members.
 #[must_use]
-pub fn will_crowd(rows: &[Assignment], nodes: usize) -> BTreeSet<NodeId> {
-    let voters = arrived(rows).into_iter().filter(|row| row.votes);
+pub fn crowded_nodes_after_moves(rows: &[Assignment], nodes: usize) -> BTreeSet<NodeId> {
+    let voters = rows_after_moves(rows).into_iter().filter(|row| row.votes);
     crowded_nodes(voters.map(|row| row.place.node), nodes)
 }
 
-fn arriving(rows: &[Assignment]) -> impl Iterator<Item = &Assignment> {
+fn incoming_replicas(rows: &[Assignment]) -> impl Iterator<Item = &Assignment> {
     rows.iter().filter(|row| !row.retired && row.stage != Stage::Member)
 }
 
-pub(crate) fn under_way(groups: &Groups) -> impl Iterator<Item = UnderWay> {
+pub(crate) fn moves_in_progress(groups: &Groups) -> impl Iterator<Item = MoveInProgress> {
     groups.values().flat_map(|rows| {
-        arriving(rows).map(|row| {
-            let before = rows.iter().find(|before| Some(before.replica) == row.succeeds);
-            UnderWay {
+        incoming_replicas(rows).map(|row| {
+            let predecessor = rows
+                .iter()
+                .find(|predecessor| Some(predecessor.replica) == row.succeeds);
+            MoveInProgress {
                 group: row.group,
-                from: before.map(|before| before.place),
+                from: predecessor.map(|predecessor| predecessor.place),
                 to: row.place,
             }
         })
     })
 }
 
-/// The groups once their successors have arrived, without their past: one row for each member, lost ones included.
-pub(crate) fn settled(groups: &Groups) -> Groups {
+/// The groups once their successors are members, without history: one row per member, including lost members.
+pub(crate) fn groups_after_moves(groups: &Groups) -> Groups {
     let member = |row| Assignment {
         stage: Stage::Member,
         succeeds: None,
         ..row
     };
     let settled = groups.iter().map(|(group, rows)| {
-        let members = seats(rows, *group).into_iter().chain(arriving(rows).copied());
+        let members = seats(rows, *group).into_iter().chain(incoming_replicas(rows).copied());
         (*group, members.map(member).collect())
     });
     settled.collect()
 }
 
-/// The replicas that a group has once its successors have arrived.
-fn arrived(rows: &[Assignment]) -> Vec<Assignment> {
+/// A group's replicas once its successors are members.
+fn rows_after_moves(rows: &[Assignment]) -> Vec<Assignment> {
     let live = || rows.iter().filter(|row| !row.retired);
-    let stays = |row: &&Assignment| live().all(|other| other.succeeds != Some(row.replica));
-    live().filter(stays).copied().collect()
+    let has_no_successor = |row: &&Assignment| live().all(|other| other.succeeds != Some(row.replica));
+    live().filter(has_no_successor).copied().collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{World, away, shelf_id};
+    use crate::testing::{World, shelf_id, unavailable};
 
     #[test]
     fn a_drain_weakens_groups_while_the_other_shelf_of_its_node_is_away() {
-        let world = World::of(&[2, 2, 2]);
+        let world = World::with_shelves(&[2, 2, 2]);
         let drained = shelf_id(2, 0);
-        assert_eq!(world.situation(&[]).forecast_drain(drained), DrainForecast::default());
-        let forecast = world.situation(&[(shelf_id(2, 1), away())]).forecast_drain(drained);
-        assert_eq!(forecast.weakened, Vec::from_iter(world.on(drained)));
+        assert_eq!(
+            world.planner_input(&[]).forecast_drain(drained),
+            DrainForecast::default()
+        );
+        let forecast = world
+            .planner_input(&[(shelf_id(2, 1), unavailable())])
+            .forecast_drain(drained);
+        assert_eq!(forecast.less_safe_groups, Vec::from_iter(world.groups_on(drained)));
     }
 
     #[test]
-    fn a_move_that_is_under_way_counts_as_done() {
+    fn drain_forecast_treats_moves_in_progress_as_done() {
         for (to, crowded) in [(shelf_id(0, 1), None), (shelf_id(1, 1), Some(NodeId([1; 16])))] {
-            let mut world = World::of(&[2, 2, 2]);
+            let mut world = World::with_shelves(&[2, 2, 2]);
             let group = world.begin_move(shelf_id(0, 0), to).group;
-            assert_eq!(will_crowd(&world.groups[&group], 3), BTreeSet::from_iter(crowded));
+            assert_eq!(
+                crowded_nodes_after_moves(&world.groups[&group], 3),
+                BTreeSet::from_iter(crowded)
+            );
         }
     }
 
     #[test]
-    fn a_shelf_that_is_away_is_no_place_to_drain_to() {
-        let world = World::of(&[4]);
+    fn unavailable_shelf_is_not_a_drain_target() {
+        let world = World::with_shelves(&[4]);
         let drained = shelf_id(0, 0);
-        assert_eq!(world.situation(&[]).forecast_drain(drained), DrainForecast::default());
-        let forecast = world.situation(&[(shelf_id(0, 1), away())]).forecast_drain(drained);
-        let need_it = &world.on(drained) - &world.on(shelf_id(0, 1));
-        assert!(!need_it.is_empty());
-        assert_eq!(forecast.stuck, Vec::from_iter(need_it));
+        assert_eq!(
+            world.planner_input(&[]).forecast_drain(drained),
+            DrainForecast::default()
+        );
+        let forecast = world
+            .planner_input(&[(shelf_id(0, 1), unavailable())])
+            .forecast_drain(drained);
+        let dependent_groups = &world.groups_on(drained) - &world.groups_on(shelf_id(0, 1));
+        assert!(!dependent_groups.is_empty());
+        assert_eq!(forecast.unplaceable_groups, Vec::from_iter(dependent_groups));
     }
 }

@@ -1,35 +1,39 @@
-//! Which voter should lead a group. The group's number picks one of the sorted places of its voters, or the next one if that is
-//! unfit. So all nodes agree without asking each other, and the planner knows what a move does to the leaders.
+//! Chooses a group's preferred leader. The group number indexes the sorted voter locations, and an unfit voter is skipped in
+//! favour of the next voter. All nodes therefore agree without communicating, and the planner can predict how a move affects
+//! leaders.
 
 use mail_model::GroupId;
 
 use crate::assignment::ReplicaPlace;
 
-/// The voter that is to lead a group; `None` when none is fit.
+/// The preferred leader of a group, or `None` if no voter is fit.
 #[must_use]
 pub fn leader_of<T: Copy + Ord>(
     group: GroupId,
     mut voters: Vec<(ReplicaPlace, T)>,
-    unfit: impl Fn(ReplicaPlace) -> bool,
+    is_unfit: impl Fn(ReplicaPlace) -> bool,
 ) -> Option<T> {
     voters.sort_unstable();
     let first = group.0 as usize % voters.len().max(1);
-    let (before, after) = voters.split_at(first);
-    let around = after.iter().chain(before);
-    around.into_iter().find(|(place, _)| !unfit(*place)).map(|(_, id)| *id)
+    let (head, tail) = voters.split_at(first);
+    let rotated = tail.iter().chain(head);
+    rotated
+        .into_iter()
+        .find(|(place, _)| !is_unfit(*place))
+        .map(|(_, id)| *id)
 }
 
-/// The members of a group in the order in which they archive it: the voters after its usual leader, that leader, and those without
-/// a vote. Members that are `away` come last. The flag of a member says whether it votes.
+/// Orders a group's members for archiving: the voters after the usual leader, then that leader, then the learners. Members for
+/// which `is_unavailable` returns true come last. Each member's flag says whether it votes.
 pub fn archivers_of<T: Copy + Ord>(
     group: GroupId,
     mut members: Vec<(ReplicaPlace, T, bool)>,
-    away: impl Fn(ReplicaPlace) -> bool,
+    is_unavailable: impl Fn(ReplicaPlace) -> bool,
 ) -> Vec<T> {
     members.sort_unstable_by_key(|(place, id, votes)| (!votes, *place, *id));
     let voters = members.iter().filter(|(_, _, votes)| *votes).count();
     members[..voters].rotate_left((group.0 as usize + 1) % voters.max(1));
-    members.sort_by_key(|(place, ..)| away(*place));
+    members.sort_by_key(|(place, ..)| is_unavailable(*place));
     members.into_iter().map(|(_, id, _)| id).collect()
 }
 
@@ -42,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn followers_archive_before_the_leader_and_those_that_are_away_come_last() {
+    fn archive_order_is_followers_then_leader_then_unavailable_members() {
         let place = |number: u8| ReplicaPlace {
             node: NodeId([number; 16]),
             shelf: ShelfId([number; 16]),
@@ -58,17 +62,17 @@ mod tests {
     }
 
     #[test]
-    fn each_place_gets_its_share_and_what_an_unfit_one_had_goes_to_the_others() {
-        let at = |number: u8| ReplicaPlace {
+    fn leaders_are_spread_evenly_and_skip_unfit_voters() {
+        let place_on = |number: u8| ReplicaPlace {
             node: NodeId([number; 16]),
             shelf: ShelfId([number; 16]),
         };
         let shares = |unfit: Option<u8>| {
             let mut shares = BTreeMap::new();
             for group in 0..12 {
-                // Whatever the ids of the replicas are.
-                let voters = [2, 0, 1].map(|node| (at(node), ReplicaId(u64::from(node) * 7 % 5)));
-                let is_unfit = |place| unfit.is_some_and(|node| place == at(node));
+                // The result does not depend on the replica ids.
+                let voters = [2, 0, 1].map(|node| (place_on(node), ReplicaId(u64::from(node) * 7 % 5)));
+                let is_unfit = |place| unfit.is_some_and(|node| place == place_on(node));
                 *shares
                     .entry(leader_of(GroupId(group), voters.to_vec(), is_unfit))
                     .or_insert(0) += 1;
@@ -76,6 +80,6 @@ mod tests {
             shares.into_values().collect::<Vec<_>>()
         };
         assert_eq!((shares(None), shares(Some(1))), (vec![4, 4, 4], vec![4, 8]));
-        assert_eq!(leader_of(GroupId(1), vec![(at(1), ReplicaId(1))], |_| true), None);
+        assert_eq!(leader_of(GroupId(1), vec![(place_on(1), ReplicaId(1))], |_| true), None);
     }
 }

@@ -1,54 +1,55 @@
-//! Decides where the replicas of groups belong (DESIGN D15). The founding, the nodes, `holdfast shelf drain` and the simulator
-//! all ask this crate. `docs/developer/shelves.md` has the rules as tables.
+//! Decides where the replicas of groups belong (DESIGN D15). Bootstrap, the nodes, `holdfast shelf drain` and the simulator all
+//! use this crate. `docs/developer/shelves.md` has the rules as tables.
 //!
 //! | file | question |
 //! |---|---|
-//! | `spots` | Which shelves fail together, and which one is best for a replica? |
+//! | `sites` | Which shelves fail together, and which one is best for a replica? |
 //! | `succession` | Which members should a group have, and what is the next step of a shelf? |
-//! | `seating` | Which step brings the number of groups and voters nearer to the goal? |
-//! | `scene` | Which replicas have to move at this moment? |
+//! | `seating` | Which step brings the number of groups and voters closer to the goal? |
+//! | `required_moves` | Which replicas have to move at this moment? |
 //! | `balance` | Which further moves load the shelves evenly? |
-//! | `pace` | Which of those may begin now? |
-//! | `rebalance` | What has an administrator ordered, and how far is it? |
+//! | `pace` | Which balancing moves may begin now? |
+//! | `rebalance` | What has an administrator ordered, and what is its progress? |
 //! | `leaders` | Which voter should lead? |
-//! | `planner` | All of that over time: how long has a shelf been away or full? |
+//! | `planner` | How long has a shelf been unavailable or full, and what should happen now? |
 //! | `forecast` | Which moves are to come, what would a drain do, and will a move make a group less safe? |
 //!
-//! Invariant: the crate is pure. The caller passes the time in, and carries the decisions out.
+//! Invariant: the crate is pure. The caller supplies the time and executes the decisions.
 //!
 //! Must not know: Raft, disks, how the directory stores its rows.
 
 mod assignment;
 mod balance;
 mod forecast;
+mod free_space;
 mod leaders;
 pub mod limits;
 mod pace;
 mod planner;
 mod rebalance;
-mod room;
-mod scene;
+mod required_moves;
 mod seating;
+mod sites;
 mod situation;
-mod spots;
 mod succession;
 #[cfg(test)]
 mod testing;
 
 pub use assignment::{Assignment, GroupPlan, Groups, Members, ReplicaPlace, Stage, by_group};
-pub use forecast::{DrainForecast, Forecast, UnderWay, crowded_nodes, will_crowd};
+pub use forecast::{DrainForecast, Forecast, MoveInProgress, crowded_nodes, crowded_nodes_after_moves};
+pub use free_space::FreeSpaceClass;
 pub use leaders::{archivers_of, leader_of};
-pub use pace::{Pace, Wait};
+pub use pace::{BalanceBlocker, Pace};
 pub use planner::{Decisions, Planner};
-pub use rebalance::{Rebalance, RebalanceState, Steer};
-pub use room::Room;
-pub use scene::{Move, Why};
+pub use rebalance::{Rebalance, RebalanceCommand, RebalanceState};
+pub use required_moves::{Move, MoveReason};
 pub use seating::{
-    Gone, SeatGoal, SeatPlanner, SeatStep, Seating, Seats, VoteChange, WantedVotes, mail_group_count, voter_count,
-    wanted_votes,
+    RetiredReplicaIds, SeatGoal, SeatPlanner, SeatStep, Seating, Seats, VoteChange, WantedVotes, mail_group_count,
+    voter_count, wanted_votes,
 };
-pub use situation::{Condition, Drain, Situation};
-pub use spots::{Labels, Spot, place, replication_default};
+pub use sites::{Labels, ShelfSite, place, replication_default};
+pub use situation::{Drain, PlannerInput, ShelfCondition};
 pub use succession::{
-    LocalStep, OnShelf, group_plan, is_in_motion, is_whole, local_steps, may_retire, seats, vacancies, wanted_members,
+    LocalStep, StoredReplica, group_plan, is_changing, is_complete_group, local_steps, may_retire, seats, vacancies,
+    wanted_members,
 };

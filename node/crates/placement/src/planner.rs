@@ -1,7 +1,8 @@
-//! Plans successors over time. It remembers how long shelves have been away or full, and asks [`Scene`] what has to move.
-//! When nothing has to, it asks [`Balance`].
+//! Plans successors over time. Tracks how long shelves have been unavailable or full, and asks [`PlacementView`] for required moves. If
+//! there are none, it asks [`Balance`].
 //!
-//! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has it.
+//! Invariant: the planner never retires a member of a group. A replica that moves keeps its vote until its successor has taken
+//! the vote over.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -10,261 +11,280 @@ use mail_model::{NodeId, ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, Groups, Stage};
 use crate::balance::Balance;
-use crate::forecast::{settled, under_way};
+use crate::forecast::{groups_after_moves, moves_in_progress};
+use crate::free_space::FreeSpaceClass;
 use crate::limits::{
-    ARRIVAL_STOPPED_MAX, BALANCE_AFTER_FAILURE_MS, FILLED_FOR, LOSSES_WITHIN_MS, RESTED_FOR, SUCCESSOR_AFTER_MS,
+    BALANCE_FAILURE_BACKOFF_MS, FULL_SHELF_COOLDOWN, IDLE_PLAN_INTERVAL, INCOMING_STALL_TIMEOUT, LOSS_WINDOW_MS,
+    SUCCESSOR_DELAY_MS,
 };
-use crate::pace::{Pace, Wait};
-use crate::rebalance::{Rebalance, RebalanceState, Steer};
-use crate::room::Room;
-use crate::scene::{Move, Scene, Use};
-use crate::situation::{Condition, Situation};
-use crate::succession::{is_whole, vacancies};
+use crate::pace::{BalanceBlocker, Pace};
+use crate::rebalance::{Rebalance, RebalanceCommand, RebalanceState};
+use crate::required_moves::{Move, PlacementView, ShelfUse};
+use crate::situation::{PlannerInput, ShelfCondition};
+use crate::succession::{is_complete_group, vacancies};
 
-/// Each node has a planner, and the node that leads the system group asks its own. Times are durations since any fixed moment, by a
-/// clock that never goes back.
+/// The placement planner. Every node has a planner, but only the leader of the system group plans. Times are durations since an
+/// arbitrary epoch on a monotonic clock.
 pub struct Planner {
     replace_after: Duration,
-    away_since: BTreeMap<ShelfId, Duration>,
-    /// Since when a shelf has had no room for the rest of its successors' data.
+    unavailable_since: BTreeMap<ShelfId, Duration>,
+    /// Since when each shelf has lacked space for the rest of its successors' data.
     full_since: BTreeMap<ShelfId, Duration>,
-    /// When a shelf was last nearly full. Replicas that left it should not come back soon.
-    filled_at: BTreeMap<ShelfId, Duration>,
-    /// Since when no shelf came back, and nothing held balancing back.
-    well_since: Duration,
+    /// When each shelf was last nearly full. Replicas that left such a shelf should not return soon.
+    last_full_at: BTreeMap<ShelfId, Duration>,
+    /// The last time that a shelf became available again or balancing was blocked.
+    healthy_since: Duration,
     rebalance: Rebalance,
-    rest: Option<Rest>,
-    losses_told: bool,
-    homeless_told: BTreeSet<ReplicaId>,
+    idle: Option<IdleState>,
+    losses_reported: bool,
+    reported_unplaceable: BTreeSet<ReplicaId>,
 }
 
-/// The last plan was empty. The planner does not plan again for a while, unless the cluster changes.
-struct Rest {
+/// Recorded after an empty plan. The planner skips planning for a while, unless the cluster changes.
+struct IdleState {
     until: Duration,
-    uses: BTreeMap<ShelfId, Use>,
+    uses: BTreeMap<ShelfId, ShelfUse>,
     groups: Groups,
 }
 
-/// What the caller has to do. If it fails to change the directory, the next plan asks for the same again.
+/// Actions for the caller. If the caller fails to update the directory, the next plan repeats them.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Decisions {
     /// Successors to retire because they cannot be completed, each with the reason.
     pub abandoned: Vec<(Assignment, &'static str)>,
     /// Successors to enter into the directory.
     pub moves: Vec<Move>,
-    /// Lost or drained replicas that no shelf can take. Each is named once.
-    pub homeless: Vec<Assignment>,
-    /// So many shelves were lost that the planner has stopped all moves (DESIGN D8). Said once.
+    /// Lost or drained replicas that no shelf can take. Each is reported once.
+    pub unplaceable: Vec<Assignment>,
+    /// The planner has stopped all moves because too many shelves were lost (DESIGN D8). Reported once.
     pub too_many_losses: bool,
-    /// A rebalance begins with these moves, or is finished.
-    pub steer: Option<Steer>,
+    /// The change to the rebalance state: either a rebalance starts with these moves, or the rebalance is finished.
+    pub rebalance_command: Option<RebalanceCommand>,
 }
 
 impl Planner {
-    /// A shelf may be away for `replace_after` before its replicas are made elsewhere. The planner balances by itself when all
-    /// has been well for as long.
+    /// Replicas are recreated elsewhere after their shelf has been unavailable for `replace_after`. Automatic rebalancing starts
+    /// after the cluster has been healthy for the same time.
     #[must_use]
     pub fn new(replace_after: Duration, now: Duration) -> Self {
         Self {
             replace_after,
-            away_since: BTreeMap::new(),
+            unavailable_since: BTreeMap::new(),
             full_since: BTreeMap::new(),
-            filled_at: BTreeMap::new(),
-            well_since: now,
+            last_full_at: BTreeMap::new(),
+            healthy_since: now,
             rebalance: Rebalance::default(),
-            rest: None,
-            losses_told: false,
-            homeless_told: BTreeSet::new(),
+            idle: None,
+            losses_reported: false,
+            reported_unplaceable: BTreeSet::new(),
         }
     }
 
-    /// Another node plans now. This planner misses what happens meanwhile, so its waiting times start over.
-    pub fn stand_down(&mut self, now: Duration) {
-        self.away_since.clear();
+    /// Resets the timers when another node takes over planning, because this planner misses events from then on.
+    pub fn reset_timers(&mut self, now: Duration) {
+        self.unavailable_since.clear();
         self.full_since.clear();
-        self.well_since = now;
+        self.healthy_since = now;
     }
 
-    /// Takes note of what the directory says of the rebalance.
-    pub fn follow(&mut self, rebalance: Rebalance, now: Duration) {
+    /// Records the rebalance state from the directory.
+    pub fn set_rebalance(&mut self, rebalance: Rebalance, now: Duration) {
         if std::mem::replace(&mut self.rebalance, rebalance) != rebalance {
-            self.rest = None;
+            self.idle = None;
             if rebalance.state == RebalanceState::Stopped {
-                self.well_since = now;
+                self.healthy_since = now;
             }
         }
     }
 
-    /// Takes note of shelves that are nearly full, and returns all that were lately. Nodes that do not plan call this too, so the
-    /// next leader does not fill those shelves again.
-    pub fn note_room(&mut self, shelves: &BTreeMap<ShelfId, Condition>, now: Duration) -> BTreeSet<ShelfId> {
+    /// Records nearly full shelves and returns all that were nearly full recently. Nodes that do not plan also call this, so that
+    /// the next leader does not refill those shelves.
+    pub fn record_free_space(
+        &mut self,
+        shelves: &BTreeMap<ShelfId, ShelfCondition>,
+        now: Duration,
+    ) -> BTreeSet<ShelfId> {
         let filling = shelves
             .iter()
-            .filter(|(_, condition)| condition.present_use() == Use::Filling);
-        self.filled_at.extend(filling.map(|(shelf, _)| (*shelf, now)));
-        self.filled_at.retain(|_, at| now < *at + FILLED_FOR);
-        self.filled_at.keys().copied().collect()
+            .filter(|(_, condition)| condition.current_use() == ShelfUse::Filling);
+        self.last_full_at.extend(filling.map(|(shelf, _)| (*shelf, now)));
+        self.last_full_at
+            .retain(|_, full_at| now < *full_at + FULL_SHELF_COOLDOWN);
+        self.last_full_at.keys().copied().collect()
     }
 
-    /// The shelves that have been away for so long that their replicas move.
+    /// The shelves that have been unavailable long enough for their replicas to move.
     #[must_use]
-    pub fn long_away(&self, now: Duration) -> BTreeSet<ShelfId> {
-        let shelves = self.away_since.keys().copied();
-        shelves.filter(|shelf| self.is_long_away(*shelf, now)).collect()
+    pub fn long_unavailable_shelves(&self, now: Duration) -> BTreeSet<ShelfId> {
+        let shelves = self.unavailable_since.keys().copied();
+        shelves.filter(|shelf| self.is_long_unavailable(*shelf, now)).collect()
     }
 
-    fn is_long_away(&self, shelf: ShelfId, now: Duration) -> bool {
-        self.away_since
+    fn is_long_unavailable(&self, shelf: ShelfId, now: Duration) -> bool {
+        self.unavailable_since
             .get(&shelf)
             .is_some_and(|since| now >= *since + self.replace_after)
     }
 
     /// Decides what has to change. `wall_ms` is the time in milliseconds since 1970, for [`Assignment::lost_ms`].
-    pub fn plan(&mut self, situation: &Situation<'_>, now: Duration, wall_ms: u64) -> Decisions {
-        let (uses, groups) = (self.uses(situation, now), situation.groups);
-        let goes_on = |rest: &Rest| now < rest.until && rest.uses == uses && rest.groups == *groups;
-        if self.rest.as_ref().is_some_and(goes_on) {
+    pub fn plan(&mut self, input: &PlannerInput<'_>, now: Duration, wall_ms: u64) -> Decisions {
+        let (uses, groups) = (self.classify_shelves(input, now), input.groups);
+        let is_still_idle =
+            |idle_state: &IdleState| now < idle_state.until && idle_state.uses == uses && idle_state.groups == *groups;
+        if self.idle.as_ref().is_some_and(is_still_idle) {
             return Decisions::default();
         }
-        let scene = situation.scene(&uses);
-        let abandoned = self.abandoned(&scene, now);
-        let just_lost = lost_within(groups, SUCCESSOR_AFTER_MS, wall_ms).map(|row| row.replica);
-        let mut plan = scene.needed(&just_lost.collect());
-        let is_whole = groups.iter().all(|(group, rows)| is_whole(rows, *group));
-        let mut steer = None;
-        if balance_waits(situation, wall_ms).is_some() {
-            self.well_since = now;
+        let view = input.view(&uses);
+        let abandoned = self.successors_to_abandon(&view, now);
+        let just_lost = lost_within(groups, SUCCESSOR_DELAY_MS, wall_ms).map(|row| row.replica);
+        let mut plan = view.required_moves(&just_lost.collect());
+        let all_groups_complete = groups.iter().all(|(group, rows)| is_complete_group(rows, *group));
+        let mut command = None;
+        if balance_blocker(input, wall_ms).is_some() {
+            self.healthy_since = now;
         } else if plan.moves.is_empty() {
-            (plan.moves, steer) = self.balance(&scene, is_whole, now);
+            (plan.moves, command) = self.balance(&view, all_groups_complete, now);
         }
-        self.rest = (is_whole && plan.moves.is_empty() && steer.is_none()).then(|| Rest {
-            until: now + RESTED_FOR,
+        self.idle = (all_groups_complete && plan.moves.is_empty() && command.is_none()).then(|| IdleState {
+            until: now + IDLE_PLAN_INTERVAL,
             uses,
             groups: groups.clone(),
         });
-        let is_stopped = !plan.moves.is_empty() && has_too_many_losses(situation, wall_ms);
-        let was_stopped = std::mem::replace(&mut self.losses_told, is_stopped);
-        let homeless = plan.homeless.iter().map(|row| row.replica).collect();
-        let told = std::mem::replace(&mut self.homeless_told, homeless);
-        plan.homeless.retain(|row| !told.contains(&row.replica));
+        let is_stopped = !plan.moves.is_empty() && has_too_many_losses(input, wall_ms);
+        let was_stopped = std::mem::replace(&mut self.losses_reported, is_stopped);
+        let unplaceable = plan.unplaceable.iter().map(|row| row.replica).collect();
+        let previously_reported = std::mem::replace(&mut self.reported_unplaceable, unplaceable);
+        plan.unplaceable
+            .retain(|row| !previously_reported.contains(&row.replica));
         Decisions {
             abandoned,
             moves: if is_stopped { Vec::new() } else { plan.moves },
-            homeless: plan.homeless,
+            unplaceable: plan.unplaceable,
             too_many_losses: is_stopped && !was_stopped,
-            steer,
+            rebalance_command: command,
         }
     }
 
-    /// The moves for balance that begin now, and what that means for the rebalance.
-    fn balance(&self, scene: &Scene<'_>, is_whole: bool, now: Duration) -> (Vec<Move>, Option<Steer>) {
+    /// Returns the balancing moves to start now and the resulting change of the rebalance state.
+    fn balance(
+        &self,
+        view: &PlacementView<'_>,
+        all_groups_complete: bool,
+        now: Duration,
+    ) -> (Vec<Move>, Option<RebalanceCommand>) {
         let Rebalance {
             state, pace, since_ms, ..
         } = self.rebalance;
         let is_running = state == RebalanceState::Running;
-        let automatic = (now >= self.well_since + self.replace_after).then_some(Pace::Slow);
-        let pace = pace.filter(|_| is_running).or(automatic);
+        let automatic_pace = (now >= self.healthy_since + self.replace_after).then_some(Pace::Slow);
+        let pace = pace.filter(|_| is_running).or(automatic_pace);
         if state == RebalanceState::Paused || pace.is_none() && !is_running {
             return (Vec::new(), None);
         }
-        let mut moves = Balance::new(scene, settled(scene.groups)).peekable();
+        let mut moves = Balance::new(view, groups_after_moves(view.groups)).peekable();
         if moves.peek().is_none() {
             return (
                 Vec::new(),
-                (is_running && is_whole).then_some(Steer::Finish { since_ms }),
+                (is_running && all_groups_complete).then_some(RebalanceCommand::Finish { since_ms }),
             );
         }
-        let moves = pace.map(|pace| pace.admit(scene, moves)).unwrap_or_default();
-        let steer = (!is_running && !moves.is_empty()).then_some(Steer::StartAutomatic);
-        (moves, steer)
+        let moves = pace.map(|pace| pace.admit(view, moves)).unwrap_or_default();
+        let command = (!is_running && !moves.is_empty()).then_some(RebalanceCommand::StartAutomatic);
+        (moves, command)
     }
 
-    /// Notes how each shelf is, and says what it is good for.
-    fn uses(&mut self, situation: &Situation<'_>, now: Duration) -> BTreeMap<ShelfId, Use> {
-        let (mut uses, filled) = (BTreeMap::new(), self.note_room(&situation.shelves, now));
-        for (&shelf, condition) in &situation.shelves {
-            if !condition.is_away && self.away_since.contains_key(&shelf) {
-                self.well_since = now;
+    /// Updates each shelf's timers and classifies it as a [`ShelfUse`].
+    fn classify_shelves(&mut self, input: &PlannerInput<'_>, now: Duration) -> BTreeMap<ShelfId, ShelfUse> {
+        let (mut uses, recently_full) = (BTreeMap::new(), self.record_free_space(&input.shelves, now));
+        for (&shelf, condition) in &input.shelves {
+            if !condition.is_unavailable && self.unavailable_since.contains_key(&shelf) {
+                self.healthy_since = now;
             }
-            let is_full = condition.room >= Room::NoGrowth;
-            for (since, is_so) in [
-                (&mut self.away_since, condition.is_away),
+            let is_full = condition.free_space >= FreeSpaceClass::NoGrowth;
+            for (timers, applies) in [
+                (&mut self.unavailable_since, condition.is_unavailable),
                 (&mut self.full_since, is_full),
             ] {
-                if is_so {
-                    since.entry(shelf).or_insert(now);
+                if applies {
+                    timers.entry(shelf).or_insert(now);
                 } else {
-                    since.remove(&shelf);
+                    timers.remove(&shelf);
                 }
             }
-            let found = match condition.present_use() {
-                Use::Closed if self.is_long_away(shelf, now) => Use::Away,
-                Use::Open if filled.contains(&shelf) => Use::WasFilling,
+            let shelf_use = match condition.current_use() {
+                ShelfUse::Closed if self.is_long_unavailable(shelf, now) => ShelfUse::Away,
+                ShelfUse::Open if recently_full.contains(&shelf) => ShelfUse::WasFilling,
                 other => other,
             };
-            uses.insert(shelf, found);
+            uses.insert(shelf, shelf_use);
         }
         uses
     }
 
-    /// Incomplete successors whose shelves went away or ran out of room.
-    fn abandoned(&self, scene: &Scene<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
-        let lasts = |since: Option<&Duration>| since.is_some_and(|at| now >= *at + ARRIVAL_STOPPED_MAX);
+    /// Incomplete successors whose shelves became unavailable or ran out of space.
+    fn successors_to_abandon(&self, view: &PlacementView<'_>, now: Duration) -> Vec<(Assignment, &'static str)> {
+        let has_timed_out =
+            |since: Option<&Duration>| since.is_some_and(|start| now >= *start + INCOMING_STALL_TIMEOUT);
         let with_reason = |row: &Assignment| {
-            if lasts(self.away_since.get(&row.place.shelf)) {
+            if has_timed_out(self.unavailable_since.get(&row.place.shelf)) {
                 return Some((*row, "its shelf went away"));
             }
-            let is_full = lasts(self.full_since.get(&row.place.shelf));
-            (is_full && scene.would_go_elsewhere(row)).then_some((*row, "its shelf is full"))
+            let is_full = has_timed_out(self.full_since.get(&row.place.shelf));
+            (is_full && view.would_go_elsewhere(row)).then_some((*row, "its shelf is full"))
         };
-        let rows = scene.groups.values().flatten();
-        let arriving = rows.filter(|row| !row.retired && row.stage != Stage::Member);
-        arriving.filter_map(with_reason).collect()
+        let rows = view.groups.values().flatten();
+        let incoming = rows.filter(|row| !row.retired && row.stage != Stage::Member);
+        incoming.filter_map(with_reason).collect()
     }
 }
 
-/// What holds all moves for balance back. A shelf without replicas does not: a large cluster always has a dead disk.
-pub(crate) fn balance_waits(situation: &Situation<'_>, wall_ms: u64) -> Option<Wait> {
-    let groups = situation.groups;
-    let condition = |shelf: &ShelfId| situation.shelves.get(shelf).copied().unwrap_or_default();
-    let live = groups.values().flatten().filter(|row| !row.retired);
-    let away = live.map(|row| row.place.shelf).find(|shelf| condition(shelf).is_away);
-    let lacking = groups.iter().find(|(group, rows)| {
+/// Returns the reason that blocks all balancing moves. Shelves without replicas are ignored: a large cluster always has a dead
+/// disk.
+pub(crate) fn balance_blocker(input: &PlannerInput<'_>, wall_ms: u64) -> Option<BalanceBlocker> {
+    let groups = input.groups;
+    let condition = |shelf: &ShelfId| input.shelves.get(shelf).copied().unwrap_or_default();
+    let live_rows = groups.values().flatten().filter(|row| !row.retired);
+    let unavailable_shelf = live_rows
+        .map(|row| row.place.shelf)
+        .find(|shelf| condition(shelf).is_unavailable);
+    let incomplete_group = groups.iter().find(|(group, rows)| {
         // A successor fills the gap only when it is complete.
         let members = rows.iter().filter(|row| row.stage == Stage::Member);
         !vacancies(&Vec::from_iter(members.copied()), **group).is_empty()
     });
-    let mut left = under_way(groups).filter_map(|found| Some(found.from?.shelf));
-    let drained = left.find(|shelf| condition(shelf).drain.is_some());
-    let failed = lost_within(groups, BALANCE_AFTER_FAILURE_MS, wall_ms).find(|row| row.stage != Stage::Member);
+    let mut source_shelves = moves_in_progress(groups).filter_map(|active_move| Some(active_move.from?.shelf));
+    let drained = source_shelves.find(|shelf| condition(shelf).drain.is_some());
+    let failed_successor =
+        lost_within(groups, BALANCE_FAILURE_BACKOFF_MS, wall_ms).find(|row| row.stage != Stage::Member);
     let reasons = [
-        has_too_many_losses(situation, wall_ms).then_some(Wait::Losses),
-        away.map(Wait::Away),
-        lacking.map(|(group, _)| Wait::Repair(*group)),
-        drained.map(Wait::Drain),
-        failed.map(|row| Wait::FailedMove(row.place.shelf)),
+        has_too_many_losses(input, wall_ms).then_some(BalanceBlocker::Losses),
+        unavailable_shelf.map(BalanceBlocker::Away),
+        incomplete_group.map(|(group, _)| BalanceBlocker::Repair(*group)),
+        drained.map(BalanceBlocker::Drain),
+        failed_successor.map(|row| BalanceBlocker::FailedMove(row.place.shelf)),
     ];
     reasons.into_iter().flatten().next()
 }
 
-/// Replicas that were lost lately. Log time stays ahead after clocks were ahead, so a time far in the future does not count.
-fn lost_within(groups: &Groups, within_ms: u64, wall_ms: u64) -> impl Iterator<Item = &Assignment> {
-    let is_recent = move |ms: u64| ms.abs_diff(wall_ms) < within_ms;
+/// Recently lost replicas. Log timestamps stay ahead of real time after a clock ran fast, so timestamps far in the future are
+/// ignored.
+fn lost_within(groups: &Groups, window_ms: u64, wall_ms: u64) -> impl Iterator<Item = &Assignment> {
+    let is_recent = move |ms: u64| ms.abs_diff(wall_ms) < window_ms;
     groups
         .values()
         .flatten()
         .filter(move |row| row.lost_ms.is_some_and(is_recent))
 }
 
-/// Whether so many shelves were lost lately that a mistake is likelier than bad luck.
-fn has_too_many_losses(situation: &Situation<'_>, wall_ms: u64) -> bool {
-    let lost = lost_within(situation.groups, LOSSES_WITHIN_MS, wall_ms).filter(|row| row.stage == Stage::Member);
+/// Whether so many shelves were lost recently that a mistake is more likely than real failures.
+fn has_too_many_losses(input: &PlannerInput<'_>, wall_ms: u64) -> bool {
+    let lost = lost_within(input.groups, LOSS_WINDOW_MS, wall_ms).filter(|row| row.stage == Stage::Member);
     let (nodes, shelves): (BTreeSet<NodeId>, BTreeSet<ShelfId>) =
         lost.map(|row| (row.place.node, row.place.shelf)).unzip();
-    let all_nodes: BTreeSet<NodeId> = situation.spots.iter().map(|spot| spot.node).collect();
+    let all_nodes: BTreeSet<NodeId> = input.sites.iter().map(|site| site.node).collect();
     match all_nodes.len() {
         1 => shelves.len() >= 2,
-        _ => nodes.len() >= 2 && shelves.len() * 4 > situation.spots.len(),
+        _ => nodes.len() >= 2 && shelves.len() * 4 > input.sites.len(),
     }
 }
 
@@ -273,47 +293,47 @@ mod tests {
     use mail_model::GroupId;
 
     use super::*;
-    use crate::Why;
-    use crate::testing::{World, away, shelf_id};
+    use crate::MoveReason;
+    use crate::testing::{World, shelf_id, unavailable};
 
-    const AFTER: Duration = Duration::from_secs(900);
+    const REPLACE_DELAY: Duration = Duration::from_secs(900);
     const START: Duration = Duration::ZERO;
     const WALL_MS: u64 = 1_800_000_000_000;
 
     #[test]
-    fn a_shelf_loses_its_replicas_only_after_one_planner_saw_it_away_all_the_time() {
-        let world = World::of(&[2, 2, 2]);
-        let situation = world.situation(&[(shelf_id(0, 0), away())]);
-        let mut planner = Planner::new(AFTER, START);
+    fn replicas_move_only_after_one_planner_saw_a_continuous_outage() {
+        let world = World::with_shelves(&[2, 2, 2]);
+        let situation = world.planner_input(&[(shelf_id(0, 0), unavailable())]);
+        let mut planner = Planner::new(REPLACE_DELAY, START);
         assert_eq!(planner.plan(&situation, START, WALL_MS).moves, []);
-        planner.stand_down(AFTER / 2);
-        assert_eq!(planner.plan(&situation, AFTER, WALL_MS).moves, []);
-        let first = planner.plan(&situation, 2 * AFTER, WALL_MS).moves[0];
-        assert_eq!((first.why, first.to), (Why::Away, shelf_id(0, 1)));
+        planner.reset_timers(REPLACE_DELAY / 2);
+        assert_eq!(planner.plan(&situation, REPLACE_DELAY, WALL_MS).moves, []);
+        let first = planner.plan(&situation, 2 * REPLACE_DELAY, WALL_MS).moves[0];
+        assert_eq!((first.reason, first.to), (MoveReason::Away, shelf_id(0, 1)));
     }
 
     #[test]
-    fn many_recent_losses_stop_all_moves_and_are_told_once() {
+    fn many_recent_losses_stop_all_moves_and_are_reported_once() {
         let hour = 3_600_000;
-        // The last one was stamped by a clock that was ahead.
-        for (lost_ms, stops) in [
+        // In the last case, the loss was stamped by a clock that was ahead.
+        for (lost_ms, should_stop) in [
             (WALL_MS - 1, true),
             (WALL_MS + 1, true),
             (WALL_MS - hour, false),
             (WALL_MS + hour, false),
         ] {
-            let mut world = World::of(&[1, 1, 1]);
+            let mut world = World::with_shelves(&[1, 1, 1]);
             for node in [1, 2] {
                 let mut rows = world.groups.get_mut(&GroupId(node.into())).unwrap().iter_mut();
                 let lost = rows.find(|row| row.place.shelf == shelf_id(node, 0)).unwrap();
                 (lost.retired, lost.lost_ms) = (true, Some(lost_ms));
             }
-            let mut planner = Planner::new(AFTER, START);
+            let mut planner = Planner::new(REPLACE_DELAY, START);
             for is_first in [true, false] {
-                let decided = planner.plan(&world.situation(&[]), START, WALL_MS);
+                let decisions = planner.plan(&world.planner_input(&[]), START, WALL_MS);
                 assert_eq!(
-                    (decided.moves.is_empty(), decided.too_many_losses),
-                    (stops, stops && is_first)
+                    (decisions.moves.is_empty(), decisions.too_many_losses),
+                    (should_stop, should_stop && is_first)
                 );
             }
         }
@@ -321,12 +341,12 @@ mod tests {
 
     #[test]
     fn a_successor_is_abandoned_when_its_shelf_stays_away() {
-        let mut world = World::of(&[2, 2, 2]);
-        let arriving = world.begin_move(shelf_id(0, 0), shelf_id(0, 1));
-        let situation = world.situation(&[(shelf_id(0, 1), away())]);
-        let mut planner = Planner::new(AFTER, START);
+        let mut world = World::with_shelves(&[2, 2, 2]);
+        let successor = world.begin_move(shelf_id(0, 0), shelf_id(0, 1));
+        let situation = world.planner_input(&[(shelf_id(0, 1), unavailable())]);
+        let mut planner = Planner::new(REPLACE_DELAY, START);
         assert_eq!(planner.plan(&situation, START, WALL_MS).abandoned, []);
-        let later = planner.plan(&situation, ARRIVAL_STOPPED_MAX, WALL_MS);
-        assert_eq!(later.abandoned, [(arriving, "its shelf went away")]);
+        let later_decisions = planner.plan(&situation, INCOMING_STALL_TIMEOUT, WALL_MS);
+        assert_eq!(later_decisions.abandoned, [(successor, "its shelf went away")]);
     }
 }

@@ -1,63 +1,63 @@
-//! What a node knows of the cluster when it asks for a decision.
+//! The cluster state that a node passes to the planner.
 
 use std::collections::BTreeMap;
 
 use mail_model::ShelfId;
 
 use crate::assignment::Groups;
-use crate::room::Room;
-use crate::scene::{Scene, Use};
-use crate::spots::Spot;
+use crate::free_space::FreeSpaceClass;
+use crate::required_moves::{PlacementView, ShelfUse};
+use crate::sites::ShelfSite;
 
 /// Where the replicas of a drained shelf may go.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Drain {
-    /// Only where they are as safe. They wait while there is no such shelf.
+    /// Only to equally safe shelves. Replicas stay until such a shelf is available.
     Safely,
-    /// To the best shelf that there is, even if the cluster survives less then.
+    /// To the best available shelf, even if that reduces fault tolerance.
     AtAnyRisk,
 }
 
-/// How a shelf is at this moment. The default is a healthy shelf.
+/// The current condition of a shelf. The default is a healthy shelf.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Condition {
+pub struct ShelfCondition {
     /// The shelf is out of use, or its node does not answer.
-    pub is_away: bool,
+    pub is_unavailable: bool,
     /// The shelf should not lead.
     pub is_unfit: bool,
-    /// How much room it has.
-    pub room: Room,
-    /// Whether an administrator wants it empty.
+    /// The shelf's free-space class.
+    pub free_space: FreeSpaceClass,
+    /// Set if an administrator is draining the shelf.
     pub drain: Option<Drain>,
 }
 
-impl Condition {
-    /// What the shelf is good for, without regard to its history.
-    pub(crate) fn present_use(self) -> Use {
-        match self.room {
-            _ if self.drain == Some(Drain::Safely) => Use::Drained,
-            _ if self.drain == Some(Drain::AtAnyRisk) => Use::DrainedAtAnyRisk,
-            _ if self.is_away => Use::Closed,
-            Room::Enough if self.is_unfit => Use::OnProbation,
-            Room::Enough => Use::Open,
-            Room::NoReplicas => Use::Closed,
-            Room::NoLeaders | Room::NoGrowth | Room::Nothing => Use::Filling,
+impl ShelfCondition {
+    /// Classifies the shelf, ignoring its history.
+    pub(crate) fn current_use(self) -> ShelfUse {
+        match self.free_space {
+            _ if self.drain == Some(Drain::Safely) => ShelfUse::Drained,
+            _ if self.drain == Some(Drain::AtAnyRisk) => ShelfUse::DrainedAtAnyRisk,
+            _ if self.is_unavailable => ShelfUse::Closed,
+            FreeSpaceClass::Enough if self.is_unfit => ShelfUse::OnProbation,
+            FreeSpaceClass::Enough => ShelfUse::Open,
+            FreeSpaceClass::NoReplicas => ShelfUse::Closed,
+            FreeSpaceClass::NoLeaders | FreeSpaceClass::NoGrowth | FreeSpaceClass::Nothing => ShelfUse::Filling,
         }
     }
 }
 
 /// The cluster at one moment.
-pub struct Situation<'a> {
-    /// Every shelf, with what it shares with others.
-    pub spots: &'a [Spot],
+pub struct PlannerInput<'a> {
+    /// Every shelf, with its failure domains.
+    pub sites: &'a [ShelfSite],
     /// Every replica.
     pub groups: &'a Groups,
-    /// How each shelf is. A shelf that is missing here takes no replicas.
-    pub shelves: BTreeMap<ShelfId, Condition>,
+    /// The condition of each shelf. A missing shelf accepts no replicas.
+    pub shelves: BTreeMap<ShelfId, ShelfCondition>,
 }
 
-impl Situation<'_> {
-    pub(crate) fn scene<'s>(&'s self, uses: &'s BTreeMap<ShelfId, Use>) -> Scene<'s> {
-        Scene::new(self.spots, self.groups, uses)
+impl PlannerInput<'_> {
+    pub(crate) fn view<'s>(&'s self, uses: &'s BTreeMap<ShelfId, ShelfUse>) -> PlacementView<'s> {
+        PlacementView::new(self.sites, self.groups, uses)
     }
 }

@@ -1,12 +1,11 @@
-//! Which replicas a group ought to have, and who has to do what for it to have them: decided from the rows that the cluster's
-//! directory has, by the same code in every node and in the simulator (DESIGN D15). `docs/developer/shelves.md` has the table.
+//! Derives a group's target members, and the steps to reach them, from the directory's rows. Every node and the simulator run
+//! this code (DESIGN D15). `docs/developer/shelves.md` has the table.
 //!
 //! Invariants
-//! - A replica that is lost, or is to move, stays a member until its successor has taken its place, so that a majority stays
-//!   what it was.
-//! - An id whose replica ran once and is gone is given up; only one that never ran is made.
-//! - Nothing here is given up that would leave a group without a majority of good replicas ([`may_retire`]).
-//! - The directory's `apply` calls [`may_retire`] and [`is_in_motion`]. Their answers change only with a level.
+//! - A lost or moving replica stays a member until its successor replaces it, so the quorum size does not change.
+//! - If a replica has run and is now missing, its id is retired. Only a replica that never ran is created.
+//! - No replica is retired if its group would lose its majority of intact replicas ([`may_retire`]).
+//! - The directory's `apply` calls [`may_retire`] and [`is_changing`], so their results may change only with a new level.
 //!
 //! Must not know: how rows are stored, disks, clocks.
 
@@ -16,31 +15,31 @@ use mail_model::{GroupId, Level, ReplicaId, ShelfId};
 
 use crate::assignment::{Assignment, GroupPlan, Members, Stage};
 
-/// What a replica's shelf says of it.
+/// A replica as recorded on its shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OnShelf {
-    /// Its id.
+pub struct StoredReplica {
+    /// The replica's id.
     pub replica: ReplicaId,
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// It is there, and must not run.
+    /// The replica exists but must not run.
     pub retired: bool,
 }
 
-/// Something that the node of a shelf has to do.
+/// An action for the node of a shelf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum LocalStep {
-    /// Make this replica, durably, and say so before it runs.
+    /// Create this replica durably, and report its creation before it runs.
     Make(ReplicaId, GroupId),
-    /// It is made: say so.
+    /// Report that the replica has been created.
     Announce(ReplicaId),
-    /// It is the first replica of a new group: make it the only member.
+    /// Bootstrap a new group: make its first replica the only member.
     Found(ReplicaId),
-    /// It is lost: have it given up.
+    /// The replica is lost: ask the directory to retire it.
     GiveUp(ReplicaId),
-    /// It was given up: never run it again.
+    /// The directory has retired the replica: never run it again.
     Retire(ReplicaId),
-    /// Others have taken its place: what it has here is of no use any more.
+    /// The replica has been replaced: delete its data.
     Remove(ReplicaId),
 }
 
@@ -49,20 +48,20 @@ fn is_succeeded(rows: &[Assignment], row: &Assignment) -> bool {
     successors(rows, row).any(|successor| successor.stage == Stage::Member)
 }
 
-fn successors<'r>(rows: &'r [Assignment], of: &Assignment) -> impl Iterator<Item = &'r Assignment> {
-    let of = of.replica;
-    rows.iter().filter(move |row| row.succeeds == Some(of))
+fn successors<'r>(rows: &'r [Assignment], predecessor: &Assignment) -> impl Iterator<Item = &'r Assignment> {
+    let predecessor = predecessor.replica;
+    rows.iter().filter(move |row| row.succeeds == Some(predecessor))
 }
 
 /// The members that no successor has replaced yet.
-pub(crate) fn holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
-    let of_group = rows
+pub(crate) fn seat_holders(rows: &[Assignment], group: GroupId) -> impl Iterator<Item = &Assignment> {
+    let group_rows = rows
         .iter()
         .filter(move |row| row.group == group && row.stage == Stage::Member);
-    of_group.filter(|row| !is_succeeded(rows, row))
+    group_rows.filter(|row| !is_succeeded(rows, row))
 }
 
-/// The members that a group ought to have now. One that is lost stays until somebody is there to take its place.
+/// The current target members of a group. A lost member stays until a successor can replace it.
 #[must_use]
 pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
     let member = |holder| {
@@ -70,25 +69,25 @@ pub fn wanted_members(rows: &[Assignment], group: GroupId) -> Members {
         let member = joining.next().unwrap_or(holder);
         (member.replica, (member.place, holder.votes))
     };
-    let new = rows
+    let new_seat_rows = rows
         .iter()
         .filter(|row| row.group == group && row.is_on_new_seat() && row.stage == Stage::Joining);
-    holders(rows, group).chain(new).map(member).collect()
+    seat_holders(rows, group).chain(new_seat_rows).map(member).collect()
 }
 
-/// Whether a group has all its replicas, and none is on its way.
+/// Whether a group has all its replicas and none is in transit.
 #[must_use]
-pub fn is_whole(rows: &[Assignment], group: GroupId) -> bool {
-    holders(rows, group).all(|holder| !holder.retired) && !is_in_motion(rows, group)
+pub fn is_complete_group(rows: &[Assignment], group: GroupId) -> bool {
+    seat_holders(rows, group).all(|holder| !holder.retired) && !is_changing(rows, group)
 }
 
-/// Where the replicas of a group are that may answer, and its level.
+/// The locations of a group's replicas that can answer requests, and its level.
 #[must_use]
 pub fn group_plan(rows: &[Assignment], group: GroupId, level: Level) -> GroupPlan {
-    let of_group = rows
+    let group_rows = rows
         .iter()
         .filter(|row| row.group == group && !row.retired && row.stage != Stage::Planned);
-    let (voters, learners): (Vec<_>, Vec<_>) = of_group
+    let (voters, learners): (Vec<_>, Vec<_>) = group_rows
         .filter(|row| !is_succeeded(rows, row))
         .partition(|row| row.votes && row.stage == Stage::Member);
     let places = |rows: Vec<&Assignment>| rows.into_iter().map(|row| (row.replica, row.place)).collect();
@@ -100,7 +99,7 @@ pub fn group_plan(rows: &[Assignment], group: GroupId, level: Level) -> GroupPla
     }
 }
 
-/// Members of a group that are lost and have no successor on its way.
+/// Lost members of a group that have no pending successor.
 #[must_use]
 pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     let mut seats = seats(rows, group);
@@ -108,24 +107,25 @@ pub fn vacancies(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
     seats
 }
 
-/// Members of a group that have no successor on its way, the lost ones among them.
+/// Members of a group that have no pending successor, including lost members.
 #[must_use]
 pub fn seats(rows: &[Assignment], group: GroupId) -> Vec<Assignment> {
-    let alone = holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
-    alone.copied().collect()
+    let without_successor =
+        seat_holders(rows, group).filter(|row| successors(rows, row).all(|successor| successor.retired));
+    without_successor.copied().collect()
 }
 
-/// Whether a replica is on its way in a group, or its votes are changing. No successor is planned then.
+/// Whether a group has a replica in transit or a pending vote change. No successor is planned for such a group.
 #[must_use]
-pub fn is_in_motion(rows: &[Assignment], group: GroupId) -> bool {
-    let mut of_group = rows.iter().filter(|row| row.group == group);
-    of_group.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
+pub fn is_changing(rows: &[Assignment], group: GroupId) -> bool {
+    let mut group_rows = rows.iter().filter(|row| row.group == group);
+    group_rows.any(|row| !row.retired && row.stage != Stage::Member || row.vote_change.is_some())
 }
 
-/// Whether `lost` may be given up: every group keeps a majority of good voters. Says which one would not.
+/// Checks that every group keeps a majority of intact voters if `lost` is retired.
 ///
 /// # Errors
-/// The group that would be left without.
+/// The group that would lose its majority.
 pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(), GroupId> {
     let groups: BTreeSet<GroupId> = rows
         .iter()
@@ -133,41 +133,44 @@ pub fn may_retire(rows: &[Assignment], lost: &BTreeSet<ReplicaId>) -> Result<(),
         .map(|row| row.group)
         .collect();
     // While votes change, the group may have the old voters or the new ones.
-    let sides: [fn(&Assignment) -> bool; 2] = [|row| row.votes, Assignment::will_vote];
-    for (group, votes) in groups.into_iter().flat_map(|group| sides.map(|side| (group, side))) {
-        let voters: Vec<_> = holders(rows, group).filter(|row| votes(row)).collect();
-        let is_good = |row: &&&Assignment| !row.retired && !lost.contains(&row.replica);
+    let voter_sets: [fn(&Assignment) -> bool; 2] = [|row| row.votes, Assignment::will_vote];
+    for (group, is_voter) in groups
+        .into_iter()
+        .flat_map(|group| voter_sets.map(|side| (group, side)))
+    {
+        let voters: Vec<_> = seat_holders(rows, group).filter(|row| is_voter(row)).collect();
+        let is_intact = |row: &&&Assignment| !row.retired && !lost.contains(&row.replica);
         let loses_a_voter = voters.iter().any(|row| !row.retired && lost.contains(&row.replica));
-        if loses_a_voter && voters.iter().filter(is_good).count() * 2 <= voters.len() {
+        if loses_a_voter && voters.iter().filter(is_intact).count() * 2 <= voters.len() {
             return Err(group);
         }
     }
     Ok(())
 }
 
-/// Whether the retired successor `abandoned` never became a member, and the next successor is on another shelf. A successor on the
-/// same shelf uses its data again.
-fn is_made_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
-    let mut others = rows
+/// Whether the retired successor `abandoned` never became a member and the next successor is on another shelf. A next successor
+/// on the same shelf reuses the abandoned successor's data.
+fn is_replanned_elsewhere(rows: &[Assignment], abandoned: &Assignment) -> bool {
+    let mut rows_elsewhere = rows
         .iter()
         .filter(|row| !row.retired && row.place.shelf != abandoned.place.shelf);
     abandoned.stage != Stage::Member
         && abandoned.succeeds.is_some()
-        && others.any(|row| row.succeeds == abandoned.succeeds)
+        && rows_elsewhere.any(|row| row.succeeds == abandoned.succeeds)
 }
 
-/// What the node of `shelf` has to do, given what is on it. Doing a step again changes nothing.
+/// The steps that the node of `shelf` must take, given the replicas on that shelf. Steps are idempotent.
 #[must_use]
-pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) -> Vec<LocalStep> {
+pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[StoredReplica]) -> Vec<LocalStep> {
     let mut steps = Vec::new();
     for row in rows.iter().filter(|row| row.place.shelf == shelf) {
-        let found = on_shelf.iter().find(|found| found.replica == row.replica);
-        if found.is_some_and(|found| found.group != row.group) {
-            // The id was given twice, when a directory forgot that it had given it: this one can never be made here.
+        let stored = on_shelf.iter().find(|stored| stored.replica == row.replica);
+        if stored.is_some_and(|stored| stored.group != row.group) {
+            // The id was allocated twice because a directory lost the first allocation. This replica can never be created here.
             steps.extend((!row.retired).then_some(LocalStep::GiveUp(row.replica)));
             continue;
         }
-        steps.extend(match (row.retired, row.stage, found.map(|found| found.retired)) {
+        steps.extend(match (row.retired, row.stage, stored.map(|stored| stored.retired)) {
             (false, Stage::Planned, None) => Some(LocalStep::Make(row.replica, row.group)),
             (false, Stage::Planned, Some(false)) => Some(LocalStep::Announce(row.replica)),
             (false, Stage::Joining | Stage::Member, None) | (false, _, Some(true)) => {
@@ -177,8 +180,8 @@ pub fn local_steps(rows: &[Assignment], shelf: ShelfId, on_shelf: &[OnShelf]) ->
                 Some(LocalStep::Found(row.replica))
             }
             (true, _, Some(false)) => Some(LocalStep::Retire(row.replica)),
-            // It is kept until its group does without it, or the next one that is planned is made elsewhere.
-            (true, _, Some(true)) if is_whole(rows, row.group) || is_made_elsewhere(rows, row) => {
+            // Keep the retired replica until its group is complete without it, or the next successor is planned on another shelf.
+            (true, _, Some(true)) if is_complete_group(rows, row.group) || is_replanned_elsewhere(rows, row) => {
                 Some(LocalStep::Remove(row.replica))
             }
             (false, Stage::Joining | Stage::Member, Some(false)) | (true, _, _) => None,
@@ -201,7 +204,7 @@ mod tests {
         ShelfId([number; 16])
     }
 
-    fn founding(id: u8) -> Assignment {
+    fn initial_replica(id: u8) -> Assignment {
         Assignment {
             replica: ReplicaId(id.into()),
             group: GROUP,
@@ -218,11 +221,11 @@ mod tests {
         }
     }
 
-    fn successor(id: u8, of: u8, stage: Stage) -> Assignment {
+    fn successor(id: u8, predecessor: u8, stage: Stage) -> Assignment {
         Assignment {
-            succeeds: Some(ReplicaId(of.into())),
+            succeeds: Some(ReplicaId(predecessor.into())),
             stage,
-            ..founding(id)
+            ..initial_replica(id)
         }
     }
 
@@ -235,12 +238,12 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_is_wanted_once_it_is_made_and_the_lost_one_until_then() {
-        let mut rows = vec![founding(1), founding(2), founding(3)];
+    fn lost_replica_stays_a_member_until_its_successor_is_created() {
+        let mut rows = vec![initial_replica(1), initial_replica(2), initial_replica(3)];
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 3]);
         rows[2].retired = true;
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 3]);
-        assert!(!is_whole(&rows, GROUP));
+        assert!(!is_complete_group(&rows, GROUP));
         assert_eq!(vacancies(&rows, GROUP), [rows[2]]);
         rows.push(successor(4, 3, Stage::Planned));
         assert_eq!(
@@ -249,26 +252,26 @@ mod tests {
         );
         rows[3].stage = Stage::Joining;
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 4]);
-        assert!(is_in_motion(&rows, GROUP));
+        assert!(is_changing(&rows, GROUP));
         rows[3].stage = Stage::Member;
         assert_eq!(ids(wanted_members(&rows, GROUP)), vec![1, 2, 4]);
-        assert!(is_whole(&rows, GROUP));
+        assert!(is_complete_group(&rows, GROUP));
     }
 
     #[test]
-    fn a_successor_that_is_lost_on_its_way_leaves_the_place_vacant() {
+    fn successor_lost_in_transit_leaves_the_seat_vacant() {
         let rows = [
-            founding(1),
-            founding(2),
-            retired(founding(3)),
+            initial_replica(1),
+            initial_replica(2),
+            retired(initial_replica(3)),
             retired(successor(4, 3, Stage::Joining)),
         ];
         assert_eq!(vacancies(&rows, GROUP), [rows[2]]);
-        // One that had taken the place is succeeded itself.
+        // A former successor is replaced in turn.
         let rows = [
-            founding(1),
-            founding(2),
-            retired(founding(3)),
+            initial_replica(1),
+            initial_replica(2),
+            retired(initial_replica(3)),
             retired(successor(4, 3, Stage::Member)),
         ];
         assert_eq!(vacancies(&rows, GROUP), [rows[3]]);
@@ -277,30 +280,30 @@ mod tests {
     #[test]
     fn a_group_never_gives_up_its_majority() {
         let lost = |ids: &[u64]| ids.iter().copied().map(ReplicaId).collect();
-        let rows = [founding(1), founding(2), founding(3)];
+        let rows = [initial_replica(1), initial_replica(2), initial_replica(3)];
         assert_eq!(may_retire(&rows, &lost(&[1])), Ok(()));
         assert_eq!(may_retire(&rows, &lost(&[1, 2])), Err(GROUP));
-        let rows = [founding(1), founding(2), retired(founding(3))];
+        let rows = [initial_replica(1), initial_replica(2), retired(initial_replica(3))];
         assert_eq!(may_retire(&rows, &lost(&[1])), Err(GROUP));
         assert_eq!(may_retire(&rows, &lost(&[3])), Ok(()), "it was given up already");
         assert_eq!(may_retire(&rows[..1], &lost(&[1])), Err(GROUP), "the only replica");
         let learner = Assignment {
             votes: false,
-            ..founding(4)
+            ..initial_replica(4)
         };
-        assert_eq!(may_retire(&[founding(1), learner], &lost(&[4])), Ok(()));
+        assert_eq!(may_retire(&[initial_replica(1), learner], &lost(&[4])), Ok(()));
     }
 
     #[test]
-    fn the_node_of_a_shelf_makes_what_is_planned_and_gives_up_what_is_gone() {
-        let steps = |row: Assignment, found: Option<bool>| {
-            let found = found.map(|retired| OnShelf {
+    fn node_creates_planned_replicas_and_gives_up_missing_ones() {
+        let steps = |row: Assignment, stored: Option<bool>| {
+            let stored = stored.map(|retired| StoredReplica {
                 replica: row.replica,
                 group: GROUP,
                 retired,
             });
-            let rows = [row, founding(8), founding(9)];
-            local_steps(&rows, row.place.shelf, found.as_slice())
+            let rows = [row, initial_replica(8), initial_replica(9)];
+            local_steps(&rows, row.place.shelf, stored.as_slice())
         };
         let id = ReplicaId(4);
         assert_eq!(
@@ -313,83 +316,89 @@ mod tests {
         );
         assert_eq!(steps(successor(4, 3, Stage::Joining), Some(false)), []);
         assert_eq!(steps(successor(4, 3, Stage::Joining), None), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(founding(4), None), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(founding(4), Some(true)), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(retired(founding(4)), Some(false)), [LocalStep::Retire(id)]);
+        assert_eq!(steps(initial_replica(4), None), [LocalStep::GiveUp(id)]);
+        assert_eq!(steps(initial_replica(4), Some(true)), [LocalStep::GiveUp(id)]);
+        assert_eq!(steps(retired(initial_replica(4)), Some(false)), [LocalStep::Retire(id)]);
         assert_eq!(
-            steps(retired(founding(4)), Some(true)),
+            steps(retired(initial_replica(4)), Some(true)),
             [],
             "nobody has taken its place"
         );
-        assert_eq!(steps(retired(founding(4)), None), []);
+        assert_eq!(steps(retired(initial_replica(4)), None), []);
     }
 
     #[test]
-    fn what_a_copy_had_brought_goes_once_another_one_is_made_elsewhere() {
+    fn abandoned_successor_is_removed_once_replanned_elsewhere() {
         let abandoned = retired(successor(4, 3, Stage::Joining));
         let steps = |next: Assignment| {
-            let found = OnShelf {
+            let stored = StoredReplica {
                 replica: abandoned.replica,
                 group: GROUP,
                 retired: true,
             };
-            let rows = [founding(1), founding(2), retired(founding(3)), abandoned, next];
-            local_steps(&rows, abandoned.place.shelf, &[found])
+            let rows = [
+                initial_replica(1),
+                initial_replica(2),
+                retired(initial_replica(3)),
+                abandoned,
+                next,
+            ];
+            local_steps(&rows, abandoned.place.shelf, &[stored])
         };
         let next = successor(5, 3, Stage::Planned);
         assert_eq!(steps(next), [LocalStep::Remove(abandoned.replica)]);
-        // On the same shelf it is used again.
-        let same = Assignment {
+        // A successor on the same shelf reuses the abandoned replica's data.
+        let same_shelf_successor = Assignment {
             place: abandoned.place,
             ..next
         };
-        assert_eq!(steps(same), [LocalStep::Make(next.replica, GROUP)]);
+        assert_eq!(steps(same_shelf_successor), [LocalStep::Make(next.replica, GROUP)]);
     }
 
     #[test]
     fn a_replica_of_another_group_under_the_same_id_is_left_alone() {
         let steps = |row: Assignment| {
-            let found = OnShelf {
+            let stored = StoredReplica {
                 replica: row.replica,
                 group: GroupId(2),
                 retired: false,
             };
-            local_steps(&[row], row.place.shelf, &[found])
+            local_steps(&[row], row.place.shelf, &[stored])
         };
         let id = ReplicaId(4);
         assert_eq!(steps(successor(4, 3, Stage::Planned)), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(founding(4)), [LocalStep::GiveUp(id)]);
-        assert_eq!(steps(retired(founding(4))), []);
+        assert_eq!(steps(initial_replica(4)), [LocalStep::GiveUp(id)]);
+        assert_eq!(steps(retired(initial_replica(4))), []);
     }
 
     proptest! {
-        /// Whatever is lost when, as far as it may be given up: a majority of the places is held by good replicas, every place
-        /// has one holder, and the group gets whole again.
+        /// For any sequence of permitted losses, intact replicas hold a majority of the seats, every seat has one holder, and the
+        /// group becomes complete again.
         #[test]
-        fn groups_get_whole_again(losses in prop::collection::vec((0_u8..40, 0_u8..4), 0..40)) {
-            let mut rows = vec![founding(1), founding(2), founding(3)];
+        fn groups_become_complete_after_any_permitted_losses(losses in prop::collection::vec((0_u8..40, 0_u8..4), 0..40)) {
+            let mut rows = vec![initial_replica(1), initial_replica(2), initial_replica(3)];
             for (which, steps) in losses {
                 let victim = rows[usize::from(which) % rows.len()].replica;
                 if may_retire(&rows, &[victim].into()).is_ok() {
                     rows.iter_mut().filter(|row| row.replica == victim).for_each(|row| row.retired = true);
                 }
                 (0..steps).for_each(|_| advance(&mut rows));
-                let good = holders(&rows, GROUP).filter(|row| !row.retired).count();
-                prop_assert!(holders(&rows, GROUP).count() == 3 && good >= 2, "{rows:?}");
+                let good = seat_holders(&rows, GROUP).filter(|row| !row.retired).count();
+                prop_assert!(seat_holders(&rows, GROUP).count() == 3 && good >= 2, "{rows:?}");
             }
             (0..9).for_each(|_| advance(&mut rows));
             prop_assert_eq!(vacancies(&rows, GROUP), vec![]);
             prop_assert_eq!(wanted_members(&rows, GROUP).len(), 3);
-            prop_assert!(is_whole(&rows, GROUP));
+            prop_assert!(is_complete_group(&rows, GROUP));
         }
     }
 
-    /// What nodes and leaders do, one step each.
+    /// Simulates one step of each node and leader.
     fn advance(rows: &mut Vec<Assignment>) {
-        if let Some(vacant) = vacancies(rows, GROUP).first().filter(|_| !is_in_motion(rows, GROUP)) {
+        if let Some(vacant) = vacancies(rows, GROUP).first().filter(|_| !is_changing(rows, GROUP)) {
             let id = u8::try_from(rows.len() + 1).expect("few");
-            let of = u8::try_from(vacant.replica.0).expect("few");
-            return rows.push(successor(id, of, Stage::Planned));
+            let predecessor = u8::try_from(vacant.replica.0).expect("few");
+            return rows.push(successor(id, predecessor, Stage::Planned));
         }
         if let Some(row) = rows.iter_mut().find(|row| !row.retired && row.stage != Stage::Member) {
             row.stage = if row.stage == Stage::Planned {

@@ -1,17 +1,17 @@
-//! Command lines, read into commands (RFC 1939 5 to 7, RFC 2449, RFC 2595, RFC 5034).
+//! Parses command lines (RFC 1939 5 to 7, RFC 2449, RFC 2595, RFC 5034).
 //!
 //! Must not know: whether a command is allowed now.
 
 use line_wire::Response;
 use mail_model::Secret;
 
-/// One command. Message numbers and line counts as the client wrote them.
+/// One command. Message numbers and line counts are as the client sent them.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Command {
     Capabilities,
     User(String),
     Pass(Secret),
-    /// With the mechanism as the client wrote it.
+    /// Holds the mechanism name as the client sent it.
     Auth(String, Option<Response>),
     StartTls,
     Stat,
@@ -28,27 +28,27 @@ pub(crate) enum Command {
     Quit,
 }
 
-/// Why a line is no command.
+/// Why a line is not a valid command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BadCommand {
     Unknown,
     ControlCharacter,
-    /// Shown with how it should look.
+    /// Invalid arguments. Holds the usage text for the reply.
     Usage(&'static str),
     Base64,
 }
 
 impl Command {
-    /// Reads a line without its CR LF.
+    /// Parses a line without its CR LF.
     pub(crate) fn read(line: &[u8]) -> Result<Self, BadCommand> {
         if line.iter().any(u8::is_ascii_control) {
             return Err(BadCommand::ControlCharacter);
         }
         let line = &*mail_model::login_text(line);
         let (verb, argument) = line.split_once(' ').unwrap_or((line, ""));
-        let words: Vec<&str> = argument.split(' ').filter(|word| !word.is_empty()).collect();
+        let args: Vec<&str> = argument.split(' ').filter(|word| !word.is_empty()).collect();
         match verb.to_ascii_uppercase().as_str() {
-            "CAPA" => alone(Self::Capabilities, &words, "CAPA"),
+            "CAPA" => without_arguments(Self::Capabilities, &args, "CAPA"),
             "USER" => match argument.trim() {
                 "" => Err(BadCommand::Usage("USER name")),
                 name => Ok(Self::User(name.to_owned())),
@@ -56,52 +56,52 @@ impl Command {
             // A password may begin and end with spaces (RFC 1939 7).
             "PASS" if argument.is_empty() => Err(BadCommand::Usage("PASS password")),
             "PASS" => Ok(Self::Pass(Secret::new(argument.to_owned()))),
-            "AUTH" => read_auth(&words),
-            "STLS" => alone(Self::StartTls, &words, "STLS"),
-            "STAT" => alone(Self::Stat, &words, "STAT"),
-            "LIST" => Ok(Self::List(optional_number(&words, "LIST [message]")?)),
-            "UIDL" => Ok(Self::UniqueIds(optional_number(&words, "UIDL [message]")?)),
-            "RETR" => Ok(Self::Retrieve(one_number(&words, "RETR message")?)),
-            "DELE" => Ok(Self::Delete(one_number(&words, "DELE message")?)),
-            "TOP" => read_top(&words),
-            "RSET" => alone(Self::Reset, &words, "RSET"),
-            "NOOP" => alone(Self::Noop, &words, "NOOP"),
-            "QUIT" => alone(Self::Quit, &words, "QUIT"),
+            "AUTH" => read_auth(&args),
+            "STLS" => without_arguments(Self::StartTls, &args, "STLS"),
+            "STAT" => without_arguments(Self::Stat, &args, "STAT"),
+            "LIST" => Ok(Self::List(optional_number(&args, "LIST [message]")?)),
+            "UIDL" => Ok(Self::UniqueIds(optional_number(&args, "UIDL [message]")?)),
+            "RETR" => Ok(Self::Retrieve(one_number(&args, "RETR message")?)),
+            "DELE" => Ok(Self::Delete(one_number(&args, "DELE message")?)),
+            "TOP" => read_top(&args),
+            "RSET" => without_arguments(Self::Reset, &args, "RSET"),
+            "NOOP" => without_arguments(Self::Noop, &args, "NOOP"),
+            "QUIT" => without_arguments(Self::Quit, &args, "QUIT"),
             _ => Err(BadCommand::Unknown),
         }
     }
 }
 
-fn alone(command: Command, words: &[&str], usage: &'static str) -> Result<Command, BadCommand> {
-    match words {
+fn without_arguments(command: Command, args: &[&str], usage: &'static str) -> Result<Command, BadCommand> {
+    match args {
         [] => Ok(command),
         _ => Err(BadCommand::Usage(usage)),
     }
 }
 
-/// A number in decimal digits alone. One that is too large for any maildrop becomes the largest, which is in none.
+/// Parses a number of decimal digits only. Overflow saturates to `u64::MAX`, which no maildrop has as a message number.
 fn number(word: &str) -> Option<u64> {
     let is_number = !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit());
     is_number.then(|| word.parse().unwrap_or(u64::MAX))
 }
 
-fn one_number(words: &[&str], usage: &'static str) -> Result<u64, BadCommand> {
-    match words {
+fn one_number(args: &[&str], usage: &'static str) -> Result<u64, BadCommand> {
+    match args {
         [word] => number(word).ok_or(BadCommand::Usage(usage)),
         _ => Err(BadCommand::Usage(usage)),
     }
 }
 
-fn optional_number(words: &[&str], usage: &'static str) -> Result<Option<u64>, BadCommand> {
-    match words {
+fn optional_number(args: &[&str], usage: &'static str) -> Result<Option<u64>, BadCommand> {
+    match args {
         [] => Ok(None),
-        words => one_number(words, usage).map(Some),
+        args => one_number(args, usage).map(Some),
     }
 }
 
-fn read_top(words: &[&str]) -> Result<Command, BadCommand> {
+fn read_top(args: &[&str]) -> Result<Command, BadCommand> {
     let usage = BadCommand::Usage("TOP message lines");
-    let [message, lines] = words else {
+    let [message, lines] = args else {
         return Err(usage);
     };
     let number = number(message).zip(self::number(lines)).ok_or(usage)?;
@@ -111,16 +111,16 @@ fn read_top(words: &[&str]) -> Result<Command, BadCommand> {
     })
 }
 
-fn read_auth(words: &[&str]) -> Result<Command, BadCommand> {
-    let (mechanism, initial) = match *words {
+fn read_auth(args: &[&str]) -> Result<Command, BadCommand> {
+    let (mechanism, initial_response) = match *args {
         [mechanism] => (mechanism, None),
         [mechanism, word] => {
-            let initial = Response::initial(word.as_bytes()).ok_or(BadCommand::Base64)?;
-            (mechanism, Some(initial))
+            let initial_response = Response::initial(word.as_bytes()).ok_or(BadCommand::Base64)?;
+            (mechanism, Some(initial_response))
         }
         _ => return Err(BadCommand::Usage("AUTH mechanism [initial-response]")),
     };
-    Ok(Command::Auth(mechanism.to_owned(), initial))
+    Ok(Command::Auth(mechanism.to_owned(), initial_response))
 }
 
 #[cfg(test)]
@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn each_fault_has_its_own_answer() {
+    fn each_invalid_command_has_its_own_error() {
         for (line, fault) in [
             (&b""[..], BadCommand::Unknown),
             (b"APOP ann 00", BadCommand::Unknown),
@@ -176,8 +176,11 @@ mod tests {
     #[test]
     fn a_trace_shows_no_password() {
         for line in ["PASS hunter2", "AUTH PLAIN AGFubgBodW50ZXIy"] {
-            let shown = format!("{:?}", Command::read(line.as_bytes()));
-            assert!(shown.contains("(..)") && !shown.contains("hunter2"), "{shown}");
+            let debug_output = format!("{:?}", Command::read(line.as_bytes()));
+            assert!(
+                debug_output.contains("(..)") && !debug_output.contains("hunter2"),
+                "{debug_output}"
+            );
         }
     }
 }

@@ -1,8 +1,8 @@
-//! The form in which POP3 sends a message (DESIGN M10): every CR LF, bare CR and bare LF is one CR LF, and the message
-//! ends with one. NUL and all other bytes pass.
+//! The form in which POP3 sends a message (DESIGN M10). Every CR LF, bare CR and bare LF becomes one CR LF, and the message ends
+//! with CR LF. NUL and all other bytes pass unchanged.
 //!
-//! Invariants: what the counter counts and what is sent come from one transformation; both are the same over any
-//! chunking. An empty message stays empty.
+//! Invariants: the size count and the sent bytes come from the same transformation. Neither depends on chunking. An empty message
+//! stays empty.
 
 /// One piece of a message in its CRLF form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -13,17 +13,17 @@ pub(crate) enum Piece<'a> {
     LineEnd,
 }
 
-/// The transformation itself.
+/// Converts a streamed message to its CRLF form.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct CrlfForm {
-    /// The last byte was a CR, whose line end has been passed on; an LF now adds nothing.
+    /// The last byte was a CR, whose line ending has been emitted. An LF that follows is skipped.
     is_after_cr: bool,
     /// There was text since the last line end.
     is_line_open: bool,
 }
 
 impl CrlfForm {
-    /// Passes the next bytes on as pieces.
+    /// Converts the next bytes, and passes the resulting pieces to `sink`.
     pub(crate) fn push<'a>(&mut self, mut bytes: &'a [u8], mut sink: impl FnMut(Piece<'a>)) {
         while let Some(&first) = bytes.first() {
             let was_after_cr = std::mem::replace(&mut self.is_after_cr, first == b'\r');
@@ -51,10 +51,10 @@ impl CrlfForm {
     }
 }
 
-/// Counts the octets of a message as LIST and STAT show them and RETR sends them, stuffed dots not counted
-/// (RFC 1939 11).
+/// Counts the octets of a message as LIST and STAT show them and RETR sends them, excluding the dots added by dot-stuffing (RFC
+/// 1939 11).
 ///
-/// A prefix that ends with CR LF and the body behind it may be counted apart and added up.
+/// A prefix that ends with CR LF and the body after it may be counted separately and summed.
 #[derive(Clone, Debug, Default)]
 pub struct CrlfSize {
     form: CrlfForm,
@@ -62,13 +62,13 @@ pub struct CrlfSize {
 }
 
 impl CrlfSize {
-    /// A message of which nothing is known yet.
+    /// Creates a counter at zero.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Takes the next bytes of the message, cut anywhere.
+    /// Consumes the next chunk of the message.
     pub fn push(&mut self, bytes: &[u8]) {
         let octets = &mut self.octets;
         self.form.push(bytes, |piece| {
@@ -103,10 +103,10 @@ mod tests {
             (b"\n\n", 4),
             (b"a\0b\r\n.\r\n", 8),
         ] {
-            for step in 1..5 {
+            for chunk_size in 1..5 {
                 let mut size = CrlfSize::new();
-                message.chunks(step).for_each(|piece| size.push(piece));
-                assert_eq!(size.finish(), octets, "{message:?} by {step}");
+                message.chunks(chunk_size).for_each(|piece| size.push(piece));
+                assert_eq!(size.finish(), octets, "{message:?} by {chunk_size}");
             }
         }
     }

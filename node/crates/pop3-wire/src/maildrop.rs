@@ -1,7 +1,7 @@
 //! The messages of one POP3 session: sizes, unique ids, and which are marked as deleted (RFC 1939 4, 5).
 //!
-//! Invariants: messages keep their numbers for the whole session; count and octets are those of the messages that are
-//! not marked; ids have the form of RFC 1939 7. That they are unique is the store's promise (DESIGN M9).
+//! Invariants: messages keep their numbers for the whole session. The count and octets exclude marked messages. Ids have the form
+//! of RFC 1939 7. The store guarantees that they are unique (DESIGN M9).
 
 use crate::limits::UIDL_BYTES_MAX;
 
@@ -13,17 +13,17 @@ pub struct InvalidUidl;
 /// Checks a unique id (RFC 1939 7, DESIGN M9).
 ///
 /// # Errors
-/// When it is empty, too long, or has other octets than 0x21 to 0x7e.
+/// Fails if the id is empty, too long, or has octets outside 0x21 to 0x7e.
 pub fn check_uidl(uidl: &str) -> Result<(), InvalidUidl> {
-    let is_legal = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
-    is_legal.then_some(()).ok_or(InvalidUidl)
+    let is_valid = (1..=UIDL_BYTES_MAX).contains(&uidl.len()) && uidl.bytes().all(|byte| byte.is_ascii_graphic());
+    is_valid.then_some(()).ok_or(InvalidUidl)
 }
 
 /// What a client sees of a mailbox. Filled by the session, in the order of the message numbers.
 #[derive(Clone, Debug, Default)]
 pub struct Maildrop {
     messages: Vec<Message>,
-    /// All ids, one behind the other: maildrops of a hundred thousand messages exist.
+    /// All ids, concatenated into one string, because a maildrop can have a hundred thousand messages.
     uidls: String,
     count: usize,
     octets: u64,
@@ -44,7 +44,7 @@ pub(crate) enum BadNumber {
 }
 
 impl Maildrop {
-    /// Without messages.
+    /// Creates an empty maildrop.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
@@ -53,7 +53,7 @@ impl Maildrop {
     /// Adds the next message. `octets` is its size in CRLF form, as [`CrlfSize`](crate::CrlfSize) counts it.
     ///
     /// # Errors
-    /// When `uidl` is no unique id.
+    /// Fails if `uidl` is not a valid unique id.
     pub fn push(&mut self, octets: u64, uidl: &str) -> Result<(), InvalidUidl> {
         check_uidl(uidl)?;
         self.uidls.push_str(uidl);
@@ -67,22 +67,22 @@ impl Maildrop {
         Ok(())
     }
 
-    /// Messages that are not marked.
+    /// The number of messages that are not marked as deleted.
     pub(crate) fn count(&self) -> usize {
         self.count
     }
 
-    /// Octets of the messages that are not marked.
+    /// The total size of the messages that are not marked as deleted.
     pub(crate) fn octets(&self) -> u64 {
         self.octets
     }
 
-    /// Messages, the marked ones too.
+    /// The number of messages, including those marked as deleted.
     pub(crate) fn len(&self) -> usize {
         self.messages.len()
     }
 
-    /// The index of message number `number`, if it is there and not marked.
+    /// The index of message number `number`, if the message exists and is not marked as deleted.
     pub(crate) fn find(&self, number: u64) -> Result<usize, BadNumber> {
         let index = number.checked_sub(1).and_then(|index| usize::try_from(index).ok());
         match index.and_then(|index| Some((index, self.messages.get(index)?))) {
@@ -92,23 +92,23 @@ impl Maildrop {
         }
     }
 
-    /// Size of the message at `index`; `None` when it is marked or not there.
+    /// Size of the message at `index`; `None` if it is marked as deleted or does not exist.
     pub(crate) fn octets_of(&self, index: usize) -> Option<u64> {
-        self.present(index).map(|message| message.octets)
+        self.undeleted_message(index).map(|message| message.octets)
     }
 
-    /// Unique id of the message at `index`; `None` when it is marked or not there.
+    /// Unique id of the message at `index`; `None` if it is marked as deleted or does not exist.
     pub(crate) fn uidl_of(&self, index: usize) -> Option<&str> {
-        let end = self.present(index)?.uidl_end;
-        let before = index.checked_sub(1).map_or(0, |before| self.messages[before].uidl_end);
-        self.uidls.get(before..end)
+        let end = self.undeleted_message(index)?.uidl_end;
+        let start = index.checked_sub(1).map_or(0, |start| self.messages[start].uidl_end);
+        self.uidls.get(start..end)
     }
 
-    fn present(&self, index: usize) -> Option<&Message> {
+    fn undeleted_message(&self, index: usize) -> Option<&Message> {
         self.messages.get(index).filter(|message| !message.is_deleted)
     }
 
-    /// Marks a message.
+    /// Marks a message as deleted.
     pub(crate) fn delete(&mut self, index: usize) {
         if let Some(message) = self.messages.get_mut(index).filter(|message| !message.is_deleted) {
             message.is_deleted = true;
@@ -117,7 +117,7 @@ impl Maildrop {
         }
     }
 
-    /// Takes all marks away.
+    /// Clears all deletion marks.
     pub(crate) fn reset(&mut self) {
         for message in &mut self.messages {
             message.is_deleted = false;
@@ -130,7 +130,7 @@ impl Maildrop {
     }
 
     /// The indexes of the marked messages, ascending.
-    pub(crate) fn deleted(&self) -> Vec<usize> {
+    pub(crate) fn deleted_indexes(&self) -> Vec<usize> {
         let is_deleted = |index: &usize| self.messages[*index].is_deleted;
         (0..self.messages.len()).filter(is_deleted).collect()
     }
@@ -141,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn marks_change_what_counts_and_not_the_numbers() {
+    fn deletion_marks_change_totals_but_not_message_numbers() {
         let mut maildrop = Maildrop::new();
         for (octets, uidl) in [(10, "a"), (20, "bb"), (30, "c")] {
             maildrop.push(octets, uidl).unwrap();
@@ -153,7 +153,7 @@ mod tests {
         assert_eq!(maildrop.find(3), Ok(2));
         assert_eq!(maildrop.uidl_of(2), Some("c"));
         assert_eq!((maildrop.uidl_of(1), maildrop.octets_of(1)), (None, None));
-        assert_eq!(maildrop.deleted(), [1]);
+        assert_eq!(maildrop.deleted_indexes(), [1]);
         maildrop.reset();
         assert_eq!((maildrop.count(), maildrop.octets()), (3, 60));
         assert_eq!(maildrop.uidl_of(1), Some("bb"));
@@ -166,9 +166,9 @@ mod tests {
     fn only_printable_ids_of_seventy_octets_are_legal() {
         assert_eq!(check_uidl("!~"), Ok(()));
         assert_eq!(check_uidl(&"x".repeat(70)), Ok(()));
-        for bad in ["", "a b", "a\u{7f}", "\u{e4}", &"x".repeat(71)] {
-            assert_eq!(check_uidl(bad), Err(InvalidUidl), "{bad:?}");
-            assert_eq!(Maildrop::new().push(1, bad), Err(InvalidUidl));
+        for invalid_uidl in ["", "a b", "a\u{7f}", "\u{e4}", &"x".repeat(71)] {
+            assert_eq!(check_uidl(invalid_uidl), Err(InvalidUidl), "{invalid_uidl:?}");
+            assert_eq!(Maildrop::new().push(1, invalid_uidl), Err(InvalidUidl));
         }
     }
 }

@@ -1,12 +1,12 @@
-//! The machine of one connection: bytes in, events and replies out (RFC 1939 3).
+//! The state machine of one connection: bytes in, events and replies out (RFC 1939 3).
 //!
 //! | state         | begins with             | ends with                                              |
 //! |---------------|-------------------------|--------------------------------------------------------|
-//! | AUTHORIZATION | the connection          | a log-in, QUIT                                         |
-//! | TRANSACTION   | a log-in                | QUIT; anything else ends it without deleting a message |
-//! | UPDATE        | QUIT with marked messages | the session's word that they are deleted, or are not |
+//! | AUTHORIZATION | the connection          | a login, QUIT                                          |
+//! | TRANSACTION   | a login                 | QUIT; anything else ends it without deleting a message |
+//! | UPDATE        | QUIT with marked messages | the session's report of whether they were deleted    |
 //!
-//! Invariants: those of [`Lines`].
+//! Invariants: the same as for [`Lines`].
 //!
 //! Must not know: sockets, clocks, accounts, the store.
 
@@ -24,7 +24,7 @@ use crate::dots::DotEncoder;
 use crate::event::{CloseReason, Event};
 use crate::limits::{
     AUTH_FAILURES_MAX, AUTH_LINE_BYTES_MAX, COMMAND_BYTES_MAX, ERRORS_MAX, IDLE_TIMEOUT, INPUT_BYTES_MAX,
-    LOGIN_TIMEOUT, OUTPUT_BYTES_PAUSE, UNKNOWN_COMMANDS_MAX,
+    LOGIN_TIMEOUT, OUTPUT_PAUSE_BYTES, UNKNOWN_COMMANDS_MAX,
 };
 use crate::maildrop::Maildrop;
 use crate::status::{self, Refusal};
@@ -35,18 +35,18 @@ static RULES: Rules = Rules {
     auth_line_bytes_max: AUTH_LINE_BYTES_MAX,
     auth_verb: "AUTH ",
     input_bytes_max: INPUT_BYTES_MAX,
-    output_bytes_pause: OUTPUT_BYTES_PAUSE,
+    output_bytes_pause: OUTPUT_PAUSE_BYTES,
     errors_max: ERRORS_MAX,
     unknown_commands_max: UNKNOWN_COMMANDS_MAX,
     auth_failures_max: AUTH_FAILURES_MAX,
-    // A client reads an answer only after a command (RFC 1939 3).
-    speaks_unasked: false,
+    // A client reads a reply only after sending a command (RFC 1939 3).
+    allows_unsolicited: false,
 };
 
 /// Whether a message that is being sent needs more bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flow {
-    /// It does, unless it has no more.
+    /// More bytes are needed, unless the message has ended.
     More,
     /// The lines that TOP asked for are sent.
     Enough,
@@ -62,21 +62,21 @@ pub struct Server {
 
 #[derive(Debug)]
 enum State {
-    /// With the name that USER gave.
+    /// Holds the name from the USER command, if any.
     Authorization(Option<String>),
     Transaction(Maildrop),
 }
 
-/// What is sent other than status lines.
+/// The body of a multi-line reply.
 #[derive(Debug)]
 enum Body {
-    /// A list, piece by piece.
+    /// A listing, generated incrementally.
     List(Listing),
     /// A message that the session sends.
     Message(DotEncoder),
 }
 
-/// What the session has been asked.
+/// The pending question to the session.
 #[derive(Debug)]
 enum Question {
     Auth,
@@ -88,8 +88,8 @@ enum Question {
 impl Machine for Server {
     type Event = Event;
 
-    fn room(&self) -> usize {
-        self.lines.room()
+    fn input_capacity(&self) -> usize {
+        self.lines.input_capacity()
     }
 
     fn receive(&mut self, bytes: &[u8], now: Instant) -> usize {
@@ -99,14 +99,14 @@ impl Machine for Server {
     fn next_event(&mut self) -> Option<Event> {
         while self.lines.events.is_empty() {
             match self.lines.read()? {
-                Read::Command(line) => self.take_command(&line),
+                Read::Command(line) => self.handle_command(&line),
                 Read::Response(response) => self
                     .lines
                     .ask(Question::Auth, Event::Sasl(SaslStep::Response(response))),
-                Read::Fault(fault) => self.fail(status::bad_line(fault)),
+                Read::Fault(fault) => self.reply_error(status::bad_line(fault)),
                 Read::Skipped(_) => {}
                 Read::Body => {
-                    if !self.step_list() {
+                    if !self.continue_listing() {
                         return None;
                     }
                 }
@@ -139,16 +139,16 @@ impl Machine for Server {
 
     fn reject_response(&mut self) -> Result<(), WrongAnswer> {
         self.take_auth_question()?;
-        self.fail(status::BAD_RESPONSE);
+        self.reply_error(status::BAD_RESPONSE);
         Ok(())
     }
 
     fn deadline(&self, waiting_since: Instant) -> Instant {
-        let patience = match self.state {
+        let timeout = match self.state {
             State::Authorization(_) => LOGIN_TIMEOUT,
             State::Transaction(_) => IDLE_TIMEOUT,
         };
-        self.lines.deadline(waiting_since, patience)
+        self.lines.deadline(waiting_since, timeout)
     }
 
     fn time_out(&mut self) {
@@ -165,7 +165,7 @@ impl Machine for Server {
 }
 
 impl Server {
-    /// A connection that has just been opened; the greeting waits in the output.
+    /// Creates the state of a new connection, with the greeting in the output.
     #[must_use]
     pub fn new(config: Config, now: Instant) -> Self {
         let mut server = Self {
@@ -173,26 +173,26 @@ impl Server {
             lines: Lines::new(&RULES, now),
             config,
         };
-        server.say(&status::greeting(&server.config.host));
+        server.write_line(&status::greeting(&server.config.host));
         server
     }
 
-    /// Answers [`Event::Auth`] or [`Event::Sasl`] with yes: the maildrop is locked, and this is in it.
+    /// Accepts [`Event::Auth`] or [`Event::Sasl`]. The session has locked the maildrop, whose contents are `maildrop`.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn log_in(&mut self, maildrop: Maildrop) -> Result<(), WrongAnswer> {
         self.take_auth_question()?;
-        self.say(&status::maildrop(&maildrop));
+        self.write_line(&status::maildrop(&maildrop));
         self.state = State::Transaction(maildrop);
         Ok(())
     }
 
-    /// Answers [`Event::Retrieve`] with yes; the message follows by [`push_message`](Self::push_message) and
+    /// Accepts [`Event::Retrieve`]. Send the message with [`push_message`](Self::push_message) and
     /// [`end_message`](Self::end_message).
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn begin_message(&mut self) -> Result<(), WrongAnswer> {
         let Some(Question::Retrieve { octets, lines }) = self.lines.question else {
             return Err(WrongAnswer);
@@ -200,11 +200,11 @@ impl Server {
         self.lines.question = None;
         let encoder = match lines {
             None => {
-                self.say(&status::octets(octets));
+                self.write_line(&status::octets(octets));
                 DotEncoder::whole()
             }
             Some(lines) => {
-                self.say(status::TOP_FOLLOWS);
+                self.write_line(status::TOP_FOLLOWS);
                 DotEncoder::top(lines)
             }
         };
@@ -212,10 +212,10 @@ impl Server {
         Ok(())
     }
 
-    /// The next bytes of the message, as they are stored. The output is to be sent between one and the next.
+    /// Encodes the next stored bytes of the message. Send the output between calls.
     ///
     /// # Errors
-    /// When no message has begun.
+    /// Fails if no message has begun.
     pub fn push_message(&mut self, bytes: &[u8]) -> Result<Flow, WrongAnswer> {
         let Mode::Body(Body::Message(encoder)) = &mut self.lines.mode else {
             return Err(WrongAnswer);
@@ -224,11 +224,11 @@ impl Server {
         Ok(if wants_more { Flow::More } else { Flow::Enough })
     }
 
-    /// The message is whole. Returns the octets sent, which for RETR should be those that the maildrop was filled with.
-    /// A message that breaks off must not be ended: [`hang_up`](Self::hang_up).
+    /// Ends the message. Returns the octets sent, which for RETR should equal the size in the maildrop. If the message is
+    /// incomplete, call [`hang_up`](Self::hang_up) instead.
     ///
     /// # Errors
-    /// When no message has begun.
+    /// Fails if no message has begun.
     pub fn end_message(&mut self) -> Result<u64, WrongAnswer> {
         let Mode::Body(Body::Message(encoder)) = &mut self.lines.mode else {
             return Err(WrongAnswer);
@@ -238,11 +238,11 @@ impl Server {
         Ok(octets)
     }
 
-    /// Answers [`Event::Commit`] with yes: all of the messages are deleted, durably. The only place where that is
-    /// said.
+    /// Accepts [`Event::Commit`]: all of the messages are durably deleted. This is the only place that confirms deletion to the
+    /// client.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn committed(&mut self) -> Result<(), WrongAnswer> {
         let Some(Question::Commit(count)) = self.lines.question else {
             return Err(WrongAnswer);
@@ -251,10 +251,10 @@ impl Server {
         Ok(())
     }
 
-    /// Answers [`Event::StartTls`] with yes.
+    /// Accepts [`Event::StartTls`].
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn accept_tls(&mut self) -> Result<(), WrongAnswer> {
         let Some(Question::StartTls) = self.lines.question else {
             return Err(WrongAnswer);
@@ -264,38 +264,37 @@ impl Server {
         Ok(())
     }
 
-    /// Answers the open question with no. After [`Event::Commit`], that says that no message was deleted, and the
-    /// connection ends.
+    /// Refuses the pending question. For [`Event::Commit`], this reports that no message was deleted, and ends the connection.
     ///
     /// # Errors
-    /// When no question is open.
+    /// Fails if no question is pending.
     pub fn refuse(&mut self, refusal: Refusal) -> Result<(), WrongAnswer> {
         match self.lines.question.take().ok_or(WrongAnswer)? {
             Question::Commit(_) => self.quit(status::NOT_COMMITTED),
             Question::Auth if refusal.is_failed_log_in() => self.refuse_log_in(refusal),
-            Question::Auth | Question::Retrieve { .. } | Question::StartTls => self.say(refusal.status()),
+            Question::Auth | Question::Retrieve { .. } | Question::StartTls => self.write_line(refusal.status()),
         }
         Ok(())
     }
 
-    /// Ends the connection without another word, where any would be a guess: a message broke off, or it is not known
-    /// whether deletions were committed (DESIGN P6).
+    /// Closes the connection without a reply. Use this when no reply is known to be correct: a message was cut short, or it is
+    /// unknown whether deletions were committed (DESIGN P6).
     pub fn hang_up(&mut self) {
         self.lines.close(Event::Closed(CloseReason::BySession));
     }
 
-    fn take_command(&mut self, line: &[u8]) {
+    fn handle_command(&mut self, line: &[u8]) {
         let command = match Command::read(line) {
             Ok(command) => command,
-            Err(fault) => return self.take_bad_command(fault),
+            Err(error) => return self.handle_bad_command(error),
         };
         match command {
-            Command::Capabilities => self.take_capa(),
-            Command::User(name) => self.take_user(name),
-            Command::Pass(password) => self.take_pass(password),
-            Command::Auth(mechanism, initial) => self.take_auth(&mechanism, initial),
-            Command::StartTls => self.take_stls(),
-            Command::Quit => self.take_quit(),
+            Command::Capabilities => self.handle_capa(),
+            Command::User(name) => self.handle_user(name),
+            Command::Pass(password) => self.handle_pass(password),
+            Command::Auth(mechanism, initial) => self.handle_auth(&mechanism, initial),
+            Command::StartTls => self.handle_stls(),
+            Command::Quit => self.handle_quit(),
             Command::Stat
             | Command::List(_)
             | Command::UniqueIds(_)
@@ -303,39 +302,39 @@ impl Server {
             | Command::Top { .. }
             | Command::Delete(_)
             | Command::Reset
-            | Command::Noop => self.take_transaction_command(&command),
+            | Command::Noop => self.handle_transaction_command(&command),
         }
     }
 
-    fn take_bad_command(&mut self, fault: BadCommand) {
-        self.fail(&status::bad_command(fault));
-        if fault == BadCommand::Unknown {
+    fn handle_bad_command(&mut self, error: BadCommand) {
+        self.reply_error(&status::bad_command(error));
+        if error == BadCommand::Unknown {
             self.lines.count_unknown_command();
         }
     }
 
-    fn say(&mut self, status: &str) {
+    fn write_line(&mut self, status: &str) {
         self.lines.output.put_slice(status.as_bytes());
         self.lines.output.put_slice(b"\r\n");
     }
 
-    /// Answers a command that the client should not have sent.
-    fn fail(&mut self, status: &str) {
-        self.say(status);
+    /// Replies to a command that the client should not have sent, and counts the error.
+    fn reply_error(&mut self, status: &str) {
+        self.write_line(status);
         self.lines.count_error();
     }
 
     fn refuse_log_in(&mut self, refusal: Refusal) {
-        self.say(refusal.status());
+        self.write_line(refusal.status());
         self.lines.count_auth_failure();
     }
 
     fn quit(&mut self, status: &str) {
-        self.say(status);
+        self.write_line(status);
         self.lines.close(Event::Quit);
     }
 
-    /// Closes without deleting (RFC 1939 3), in most cases without a word.
+    /// Closes the connection without deleting messages (RFC 1939 3), in most cases without a reply.
     fn close_for(&mut self, cause: Cause) {
         let (status, reason) = match cause {
             Cause::Errors => (Some(status::TOO_MANY_ERRORS), CloseReason::TooManyErrors),
@@ -345,7 +344,7 @@ impl Server {
             Cause::ShuttingDown => (None, CloseReason::ShuttingDown),
             Cause::LockedOut => (Some(status::LOCKED_OUT), CloseReason::LockedOut),
         };
-        status.into_iter().for_each(|status| self.say(status));
+        status.into_iter().for_each(|status| self.write_line(status));
         self.lines.close(Event::Closed(reason));
     }
 }

@@ -1,37 +1,37 @@
-//! Every status line that is sent, so that one thing is said in one way (RFC 1939 3, RFC 2449 8, RFC 3206).
+//! All status lines that the server sends, in one place for consistent wording (RFC 1939 3, RFC 2449 8, RFC 3206).
 
 use line_wire::Fault;
 
 use crate::command::BadCommand;
 use crate::maildrop::{BadNumber, Maildrop};
 
-/// Why the session says no.
+/// Why the session refuses a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
-    /// Name or password is wrong.
+    /// The name or password is wrong.
     Credentials,
     /// The bearer token is not valid.
     Token,
-    /// The channel binding of SCRAM does not fit the connection.
+    /// The SCRAM channel binding does not match the connection.
     Binding,
-    /// Name and password are right, but the account is disabled.
+    /// The name and password are correct, but the account is disabled.
     AccountDisabled,
     /// The maildrop is locked by another session.
     InUse,
-    /// The account has all the connections that it may have.
+    /// The account has reached its connection limit.
     TooManyConnections,
-    /// It cannot be done now, and trying later may help; nothing has changed.
+    /// A temporary failure. Nothing has changed, and a retry may succeed.
     Temporary,
-    /// Another session deleted the message, and its bytes are no longer kept.
+    /// Another session deleted the message, and its content is no longer stored.
     Gone,
-    /// No copy of the message is whole.
+    /// No copy of the message is intact.
     Damaged,
     /// TLS cannot be started now.
     TlsUnavailable,
 }
 
 impl Refusal {
-    /// Whether it counts against the log-ins that one connection may try.
+    /// Whether the refusal counts toward the connection's limit of failed logins.
     pub(crate) fn is_failed_log_in(self) -> bool {
         matches!(self, Self::Credentials | Self::Token | Self::Binding)
     }
@@ -78,7 +78,7 @@ pub(crate) fn unknown_mechanism(offered: &[&str]) -> String {
 }
 
 pub(crate) fn greeting(host: &str) -> String {
-    // Nothing in angle brackets: that would offer APOP (RFC 1939 7).
+    // The greeting has nothing in angle brackets, because that would offer APOP (RFC 1939 7).
     format!("+OK {host} POP3 ready")
 }
 
@@ -90,7 +90,7 @@ pub(crate) fn stat(maildrop: &Maildrop) -> String {
     format!("+OK {} {}", maildrop.count(), maildrop.octets())
 }
 
-pub(crate) fn one(number: u64, value: impl std::fmt::Display) -> String {
+pub(crate) fn single_entry(number: u64, value: impl std::fmt::Display) -> String {
     format!("+OK {number} {value}")
 }
 
@@ -106,8 +106,8 @@ pub(crate) fn committed(count: usize) -> String {
     format!("+OK {count} messages deleted, goodbye")
 }
 
-pub(crate) fn bad_number(fault: BadNumber) -> &'static str {
-    match fault {
+pub(crate) fn bad_number(error: BadNumber) -> &'static str {
+    match error {
         BadNumber::Absent => "-ERR no such message",
         BadNumber::Deleted => "-ERR the message is marked as deleted",
     }
@@ -122,8 +122,8 @@ pub(crate) fn bad_line(fault: Fault) -> &'static str {
     }
 }
 
-pub(crate) fn bad_command(fault: BadCommand) -> String {
-    let text = match fault {
+pub(crate) fn bad_command(error: BadCommand) -> String {
+    let text = match error {
         BadCommand::Unknown => "unknown command",
         BadCommand::ControlCharacter => "a command holds no control characters",
         BadCommand::Usage(usage) => return format!("-ERR expected {usage}"),

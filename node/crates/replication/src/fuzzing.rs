@@ -1,6 +1,6 @@
-//! Any bytes as frames between nodes and as stored records, for the fuzz targets `frames` and `records`.
+//! Decodes arbitrary bytes as inter-node frames and stored records, for the fuzz targets `frames` and `records`.
 //!
-//! Invariant: what can be read can be written, and is then read as the same. A violation panics.
+//! Invariant: any decoded value can be encoded and decodes to the same value again. A violation panics.
 
 use bytes::Bytes;
 use openraft::EntryPayload;
@@ -10,50 +10,51 @@ use crate::record::Record;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::types::{Entry, LogId, StoredMembership, Vote};
 
-/// Kinds of records that [`record()`] knows.
+/// The number of record types that [`record()`] can decode.
 pub const KINDS: u8 = 4;
 
-/// Reads `bytes` as the record that `kind` says, modulo [`KINDS`].
+/// Decodes `bytes` as the record type `kind` modulo [`KINDS`].
 ///
 /// # Panics
 /// When the invariant of this module does not hold.
 pub fn record(kind: u8, bytes: &[u8]) {
     let bytes = Bytes::copy_from_slice(bytes);
     match kind % KINDS {
-        0 => twice::<Vote>(&bytes),
-        1 => twice::<LogId>(&bytes),
-        2 => twice::<StoredMembership>(&bytes),
-        _ => twice::<Entry>(&bytes),
+        0 => check_round_trip::<Vote>(&bytes),
+        1 => check_round_trip::<LogId>(&bytes),
+        2 => check_round_trip::<StoredMembership>(&bytes),
+        _ => check_round_trip::<Entry>(&bytes),
     }
 }
 
-fn twice<R: Record>(bytes: &Bytes) {
+fn check_round_trip<R: Record>(bytes: &Bytes) {
     if let Ok(value) = R::from_record(bytes) {
-        let once = value.to_record();
-        let again = R::from_record(&once).unwrap_or_else(|error| panic!("what was written cannot be read: {error}"));
-        assert_eq!(again.to_record(), once);
+        let encoded = value.to_record();
+        let decoded =
+            R::from_record(&encoded).unwrap_or_else(|error| panic!("failed to decode a re-encoded record: {error}"));
+        assert_eq!(decoded.to_record(), encoded);
     }
 }
 
-/// Reads `frame` as a request of another node, and what follows its row as that row says.
+/// Decodes `frame` as another node's request, including the data that follows its row.
 ///
 /// # Panics
 /// When the invariant of this module does not hold.
 pub fn request(frame: &[u8]) {
-    let Ok((row, rest)) = rpc::read_request(&Bytes::copy_from_slice(frame)) else {
+    let Ok((row, body)) = rpc::read_request(&Bytes::copy_from_slice(frame)) else {
         return;
     };
-    let once = rpc::write_request(&row, &rest);
-    let (row, rest) = rpc::read_request(&once).expect("what was written can be read");
-    assert_eq!(rpc::write_request(&row, &rest), once);
+    let encoded = rpc::write_request(&row, &body);
+    let (row, body) = rpc::read_request(&encoded).expect("a re-encoded request decodes");
+    assert_eq!(rpc::write_request(&row, &body), encoded);
     match row {
         RequestRow::Append { lengths, .. } => {
-            let Ok(entries) = rpc::append_entries(&lengths, rest) else {
+            let Ok(entries) = rpc::append_entries(&lengths, body) else {
                 return;
             };
             assert_eq!(entries.len(), lengths.len());
             for (entry, (_, blob_len)) in entries.iter().zip(lengths) {
-                twice::<Entry>(&entry.to_record());
+                check_round_trip::<Entry>(&entry.to_record());
                 if let EntryPayload::Normal(command) = &entry.payload
                     && let Some(blob) = &command.blob
                 {
@@ -64,7 +65,7 @@ pub fn request(frame: &[u8]) {
         RequestRow::Propose {
             payload_len, blob_len, ..
         } => {
-            if let Ok((payload, blob)) = rpc::proposed_parts(payload_len, blob_len, rest) {
+            if let Ok((payload, blob)) = rpc::proposed_parts(payload_len, blob_len, body) {
                 assert_eq!(rpc::len_u32(&payload), payload_len);
                 assert_eq!(blob.as_deref().map(rpc::len_u32), blob_len);
             }
@@ -78,13 +79,13 @@ pub fn request(frame: &[u8]) {
 /// # Panics
 /// When the invariant of this module does not hold.
 pub fn reply(frame: &[u8]) {
-    let Ok((row, rest)) = rpc::read_reply(&Bytes::copy_from_slice(frame)) else {
+    let Ok((row, body)) = rpc::read_reply(&Bytes::copy_from_slice(frame)) else {
         return;
     };
-    let once = rpc::write_reply(&row, &rest);
-    let (row, rest) = rpc::read_reply(&once).expect("what was written can be read");
-    assert_eq!(rpc::write_reply(&row, &rest), once);
+    let encoded = rpc::write_reply(&row, &body);
+    let (row, body) = rpc::read_reply(&encoded).expect("a re-encoded reply decodes");
+    assert_eq!(rpc::write_reply(&row, &body), encoded);
     if let ReplyRow::Proposed { outcome, .. } = row {
-        drop(outcome.with_reply(rest));
+        drop(outcome.with_reply(body));
     }
 }

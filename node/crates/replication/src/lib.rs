@@ -1,36 +1,36 @@
 //! Groups of replicas over shelves: consensus (openraft), exactly-once requests, snapshots and change feeds. The only
 //! crate that knows openraft.
 //!
-//! Each folder owns what it knows, and names only those below it:
+//! Each module owns its state and uses only the modules below it:
 //!
 //! ```text
-//! node, answers   one handle for the layer above, one entrance for frames of other nodes
+//! node, dispatch  the public handle, and the dispatcher for frames from other nodes
 //!    v
-//! members         who belongs to a group, who leads it, at which level it is
-//! archiving       what backups read of a group, and its state made of that again
+//! members         membership, leadership and level of a group
+//! archiving       reading a group for backups, and restoring its state
 //!    v
-//! requests        changes and reads of groups: asked from here, answered from here
+//! requests        writes and reads of groups, client side and server side
 //!    v
-//! replicas        what runs on this node, and what must not
+//! replicas        the replicas that run on this node, and those that must not
 //!    v      v
-//! peers    raft   how the other nodes are | log, state machine, snapshots, network of one replica
+//! peers    raft   health of the other nodes | log, state machine, snapshots, network of one replica
 //!    v      v
-//! api, types, record, rpc, transport       what all of them speak in; quic is the transport of the product
+//! api, types, record, rpc, transport       shared types and formats; quic is the production transport
 //! ```
 //!
-//! Two things go the other way, each by a trait of the lower part: a node asks itself as it asks others (`Handler`), and replicas
-//! get from elsewhere what they lack (`Elsewhere`). `tidy.rs` holds the arrows.
+//! Two calls go upwards, each through a trait of the lower module: a node sends requests to itself (`Handler`), and replicas
+//! fetch missing data from other replicas (`RemoteReplicas`). `tidy.rs` enforces the layering.
 //!
 //! Invariants
 //! - A reply to a request is given only after its entry is durable on a majority of the group's replicas and applied.
 //! - A request takes effect once, however often it is sent.
-//! - No type of openraft's is stored or sent in its own form.
+//! - No openraft type is stored or sent in openraft's own encoding.
 //!
-//! Must not know: mail. What a command means is the [`StateMachine`]'s business.
+//! Must not know: mail. The [`StateMachine`] interprets commands.
 
-mod answers;
 mod api;
 mod archiving;
+mod dispatch;
 #[cfg(feature = "fuzzing")]
 pub mod fuzzing;
 pub mod limits;
@@ -53,23 +53,26 @@ mod types;
 mod watched;
 
 pub use api::{
-    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, Feed, FeedEvent, GivenUp, GroupClient, ProposeError,
-    QueryReply, ReadError, StateMachine, Token,
+    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, FeedEvent, GroupClient,
+    ProposeError, QueryReply, ReadError, StateMachine, Token,
 };
-pub use archiving::{Committed, Frozen, Loading, Refounding, Replay, ReplayError, Seeding, Tap, TapError, timeline_of};
-pub use members::{Comparison, MendError, Mending, RecoveryError, Survivor};
+pub use archiving::{
+    BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, ReplicaSeeder,
+    StateSnapshot, timeline_of,
+};
+pub use members::{Comparison, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};
 pub use raft::digest::Digest;
-pub use replicas::{ReplicaStatus, StartError, Starting};
-pub use requests::MendPieceError;
+pub use replicas::{ReplicaSpec, ReplicaStatus, StartError};
+pub use requests::RepairPieceError;
 pub use transport::{Class, Handler, Transport, TransportError};
 pub use types::{GroupTypes, Incarnation, TokioTypes};
 
 // Types of `placement` that this crate takes and returns.
-pub use placement::{GroupPlan, Members, ReplicaPlace, Room};
+pub use placement::{FreeSpaceClass, GroupPlan, Members, ReplicaPlace};
 
-// What the layer above needs of the shelf.
+// Shelf types that the layer above needs.
 #[cfg(feature = "testing")]
 pub use shelf::ReplicaStore;
 pub use shelf::limits::{PIECE_BYTES, PIECE_OVERHEAD_MAX};

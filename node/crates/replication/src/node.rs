@@ -1,6 +1,6 @@
-//! A node's part in the groups, as the layer above uses it: one handle, whose methods hand on to the owners of what they ask for.
+//! The public handle for a node's replication. Its methods delegate to the responsible components.
 //!
-//! Must not know: what commands mean, where bytes lie on disk.
+//! Must not know: the meaning of commands, and the disk layout.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -8,39 +8,39 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, NodeId, ReplicaId, ShelfId};
-use placement::{GroupPlan, Members, Room, WantedVotes};
+use placement::{FreeSpaceClass, GroupPlan, Members, WantedVotes};
 use shelf::ReplicaStore;
 
 use crate::api::{
-    Applied, BoxFuture, CheckedPiece, Command, Feed, GivenUp, GroupClient, ProposeError, QueryReply, ReadError,
-    StateMachine, Token,
+    Applied, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, GroupClient, ProposeError, QueryReply,
+    ReadError, StateMachine, Token,
 };
-use crate::archiving::Tap;
-use crate::members::{Comparison, Groups, MendError, Mending, RecoveryError, Survivor};
+use crate::archiving::BackupReader;
+use crate::members::{Comparison, Groups, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
-use crate::replicas::{Plans, ReplicaStatus, Replicas, StartError, Starting};
-use crate::requests::{MendPieceError, Requests};
+use crate::replicas::{Plans, ReplicaSpec, ReplicaStatus, Replicas, StartError};
+use crate::requests::{RepairPieceError, Requests};
 use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
 use crate::types::{GroupTypes, Incarnation, ReplicaPlace, TokioTypes};
 
-/// Who this node is and which groups there are.
+/// This node's identity and the cluster's groups.
 pub struct ReplicatorConfig {
     /// This node.
     pub node: NodeId,
-    /// This start of it.
+    /// Identifies this run of the node.
     pub incarnation: Incarnation,
     /// Every group of the cluster.
     pub groups: Vec<GroupPlan>,
-    /// The shelves of this node. Until it has looked at each of them, it does not know which replicas were given up.
+    /// The shelves of this node. The node must read all of them before it knows which replicas are retired.
     pub shelves: BTreeSet<ShelfId>,
-    /// For log time.
+    /// The source of log time.
     pub clock: Arc<dyn Clock>,
-    /// The highest level that this program knows.
-    pub knows: Level,
+    /// The highest level that this release supports.
+    pub max_level: Level,
 }
 
-/// The owners of what a node knows and does, each of which may use those before it.
+/// The components of a node's replication. Each may use the components listed before it.
 pub struct Node<C: GroupTypes> {
     pub(crate) peers: Arc<Peers<C>>,
     pub(crate) replicas: Arc<Replicas<C>>,
@@ -48,7 +48,7 @@ pub struct Node<C: GroupTypes> {
     pub(crate) groups: Arc<Groups<C>>,
 }
 
-/// Handle to a node's part in the groups. Cheap to clone.
+/// Handle to a node's replication. Cheap to clone.
 pub struct Replicator<C: GroupTypes> {
     pub(crate) node: Arc<Node<C>>,
 }
@@ -62,14 +62,14 @@ impl<C: GroupTypes> Clone for Replicator<C> {
 
 /// This node and its network.
 impl<C: Runtime> Replicator<C> {
-    /// Knows the groups, runs nothing yet.
+    /// Creates the replicator without starting any replica.
     #[must_use]
     pub fn new(config: ReplicatorConfig) -> Self {
         let plans = Plans::new(config.groups);
-        let others = plans.other_nodes(config.node);
-        let peers = Arc::new(Peers::new(config.node, others.len(), config.clock));
-        peers.set_nodes(others);
-        let replicas = Arc::new(Replicas::new(peers.clone(), plans, config.shelves, config.knows));
+        let other_nodes = plans.other_nodes(config.node);
+        let peers = Arc::new(Peers::new(config.node, other_nodes.len(), config.clock));
+        peers.set_nodes(other_nodes);
+        let replicas = Arc::new(Replicas::new(peers.clone(), plans, config.shelves, config.max_level));
         let requests = Arc::new(Requests::new(peers.clone(), replicas.clone(), config.incarnation));
         let groups = Arc::new(Groups::new(peers.clone(), replicas.clone(), requests.clone()));
         let node = Arc::new(Node {
@@ -78,19 +78,19 @@ impl<C: Runtime> Replicator<C> {
             requests,
             groups,
         });
-        // Weak ones, or nothing of it would ever end.
-        let (elsewhere, own) = (Arc::downgrade(&node.requests), Arc::downgrade(&node));
-        node.replicas.ask_elsewhere_by(elsewhere);
-        node.peers.answer_by(own);
+        // Weak references avoid a cycle that would never be dropped.
+        let (remote_replicas, local_handler) = (Arc::downgrade(&node.requests), Arc::downgrade(&node));
+        node.replicas.set_remote(remote_replicas);
+        node.peers.set_local_handler(local_handler);
         Self { node }
     }
 
-    /// Gives it the network, once. Before that no other node can be reached.
+    /// Sets the transport, once. Other nodes are unreachable until then.
     pub fn connect(&self, transport: Arc<dyn Transport>) {
         self.node.peers.connect(transport);
     }
 
-    /// Starts sending heartbeats and watching the other nodes of the cluster; ends with the last handle.
+    /// Starts sending heartbeats and monitoring the other nodes. The tasks exit when the last handle is dropped.
     pub fn watch_peers(&self) {
         let Node {
             peers,
@@ -99,12 +99,12 @@ impl<C: Runtime> Replicator<C> {
             ..
         } = &*self.node;
         peers.watch_others();
-        replicas.keep_beating();
-        groups.watch();
+        replicas.run_heartbeats();
+        groups.spawn_tasks();
     }
 
-    /// Says which nodes the cluster has; at first those of the groups. To be called again and again: a node that has left stays
-    /// watched while a replica here has it as a member, since its silence is what moves leaders away from it.
+    /// Sets the cluster's nodes, which are initially those of the groups. Call it periodically. A removed node stays monitored
+    /// while a local replica lists it as a member, because its silence triggers failover.
     pub fn set_nodes(&self, mut nodes: BTreeSet<NodeId>) {
         for replica in self.node.replicas.all() {
             nodes.extend(replica.members().iter().map(|(_, place, _)| place.node));
@@ -112,19 +112,19 @@ impl<C: Runtime> Replicator<C> {
         self.node.peers.set_nodes(nodes);
     }
 
-    /// Which nodes and shelves are known here to be out of order.
+    /// This node's view of node and shelf health.
     #[must_use]
     pub fn health(&self) -> Health {
         self.node.peers.health().clone()
     }
 
-    /// How this node's clock is, next to those of the others.
+    /// The status of this node's clock relative to the other nodes' clocks.
     #[must_use]
     pub fn clock(&self) -> ClockStatus {
         self.node.peers.timeline().status()
     }
 
-    /// Has every group that is led from here led from elsewhere, then stops all replicas.
+    /// Transfers leadership of all locally led groups, then stops all replicas.
     pub async fn stop(&self) {
         self.node.replicas.stop().await;
     }
@@ -132,329 +132,331 @@ impl<C: Runtime> Replicator<C> {
 
 /// The shelves of this node.
 impl<C: Runtime> Replicator<C> {
-    /// Says which shelves of this node are short of room. Groups of which most replicas are on shelves with
-    /// [`Room::NoGrowth`] or less take nothing that makes them grow until this is said anew (DESIGN D12).
-    pub fn set_short_of_room(&self, short_of_room: Vec<(ShelfId, Room)>) {
-        self.node.peers.set_short_of_room(short_of_room);
+    /// Sets which local shelves are low on free space, until the next call. A group with a majority of replicas on shelves with
+    /// [`FreeSpaceClass::NoGrowth`] or less rejects commands that grow it (DESIGN D12).
+    pub fn set_low_space_shelves(&self, low_space_shelves: Vec<(ShelfId, FreeSpaceClass)>) {
+        self.node.peers.set_low_space_shelves(low_space_shelves);
     }
 
-    /// The mail groups that this node leads, and whose voters are so short of room that they had better give up what they can spare.
+    /// The locally led mail groups whose voters are so low on space that the group should free as much as it can.
     #[must_use]
-    pub fn led_groups_that_fill_up(&self) -> Vec<GroupId> {
-        if self.node.peers.health().short_of_room.is_empty() {
+    pub fn led_groups_low_on_space(&self) -> Vec<GroupId> {
+        if self.node.peers.health().low_space_shelves.is_empty() {
             return Vec::new();
         }
-        let fills_up = |group: &GroupId| {
+        let is_low_on_space = |group: &GroupId| {
             self.node.replicas.leader_of(*group).is_some_and(|leader| {
                 let members = leader.members().into_iter();
                 let members: Vec<_> = members.map(|(_, place, votes)| (place, votes)).collect();
-                self.node.peers.health().fills_up(&members)
+                self.node.peers.health().is_low_on_space(&members)
             })
         };
-        self.mail_groups().into_iter().filter(fills_up).collect()
+        self.mail_groups().into_iter().filter(is_low_on_space).collect()
     }
 
-    /// Says which shelves of this node had better not lead until this is said anew. Their replicas go on with their votes;
-    /// what they lead is led from elsewhere as soon as there is a voter that is fit.
+    /// Sets which local shelves should not lead, until the next call. Their replicas keep voting, and transfer leadership as soon
+    /// as a fit voter exists.
     pub fn set_unfit_shelves(&self, unfit_shelves: Vec<ShelfId>) {
         self.node.peers.set_unfit_shelves(unfit_shelves);
     }
 
-    /// A shelf of this node cannot be used, or not now. Who waits for events of replicas on it gets those of others.
-    pub fn shelf_is_away(&self, shelf: ShelfId) {
-        self.node.replicas.shelf_is_away(shelf);
+    /// Marks a local shelf as unavailable, perhaps temporarily. Subscribers of its replicas switch to other replicas.
+    pub fn mark_shelf_unavailable(&self, shelf: ShelfId) {
+        self.node.replicas.mark_shelf_unavailable(shelf);
     }
 
-    /// A shelf of this node that had failed is in order again, and its replicas run.
-    pub fn shelf_is_back(&self, shelf: ShelfId) {
-        self.node.replicas.shelf_is_back(shelf);
+    /// Marks a failed local shelf as healthy again, with its replicas running.
+    pub fn mark_shelf_available(&self, shelf: ShelfId) {
+        self.node.replicas.mark_shelf_available(shelf);
     }
 
-    /// Has a good copy take the place of the piece that one replica of this node has for an entry. Returns once nobody can
-    /// meet the damage any more: it is replaced, or nothing refers to it.
+    /// Replaces a local replica's damaged piece with an intact copy. Returns once the piece is replaced or no longer referenced.
     ///
     /// # Errors
-    /// When no other replica in reach has a good copy, or it cannot be written.
-    pub async fn mend_piece(
+    /// No other reachable replica has an intact copy, or the write fails.
+    pub async fn repair_piece(
         &self,
         replica: ReplicaId,
         index: LogIndex,
-        within: Duration,
-    ) -> Result<(), MendPieceError> {
-        self.node.requests.mend_piece(replica, index, within).await
+        timeout: Duration,
+    ) -> Result<(), RepairPieceError> {
+        self.node.requests.repair_piece(replica, index, timeout).await
     }
 }
 
 /// The replicas of this node.
 impl<C: Runtime> Replicator<C> {
-    /// Runs replicas of shelves of this node until [`Replicator::stop`], or until their shelf fails. Asks the other
-    /// nodes first what they saw from them, all in one, and waits [`crate::limits::ASK_SEEN_MS`] for an answer at most. Outcomes
-    /// come in the order of `starting`.
-    pub async fn start_replicas(&self, starting: Vec<Starting>) -> Vec<Result<(), StartError>> {
-        C::start_replicas(&self.node, starting).await
+    /// Runs local replicas until [`Replicator::stop`], or until their shelf fails. First asks the other nodes, in one batch, what
+    /// they saw from these replicas, and waits at most [`crate::limits::STARTUP_QUERY_TIMEOUT_MS`]. The results are in the order
+    /// of `specs`.
+    pub async fn start_replicas(&self, specs: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
+        C::start_replicas(&self.node, specs).await
     }
 
-    /// [`Replicator::start_replicas`] of one.
+    /// [`Replicator::start_replicas`] for a single replica.
     ///
     /// # Errors
-    /// When the shelf cannot be read, or what is on it makes no replica, or less than others saw from it.
+    /// The shelf is unreadable, its data is not a valid replica, or the replica has less data than other nodes saw from it.
     pub async fn start_replica(
         &self,
         store: ReplicaStore,
         place: ReplicaPlace,
         app: Arc<dyn StateMachine>,
     ) -> Result<(), StartError> {
-        let outcomes = self.start_replicas(vec![Starting { store, place, app }]).await;
+        let outcomes = self.start_replicas(vec![ReplicaSpec { store, place, app }]).await;
         outcomes.into_iter().collect()
     }
 
-    /// Starts those replicas of a shelf anew that have stopped by themselves, such as over a body that could be read nowhere at
-    /// that moment, and those that could not be started the last time. The others of the shelf go on meanwhile.
+    /// Restarts a shelf's replicas that stopped by themselves, for example because a body was unreadable on all replicas, or that
+    /// failed to start last time. The shelf's other replicas keep running.
     pub async fn restart_stopped(&self, shelf: ShelfId) {
         C::restart_stopped(&self.node, shelf).await;
     }
 
-    /// Takes note of doubtful replicas of a shelf of this node, until [`Replicator::end_replica`].
-    pub async fn keep_doubtful(&self, doubtful: Vec<Starting>) {
-        self.node.replicas.keep_doubtful(doubtful).await;
+    /// Registers doubtful replicas of a local shelf, until [`Replicator::stop_replica`].
+    pub async fn register_doubtful(&self, specs: Vec<ReplicaSpec>) {
+        self.node.replicas.register_doubtful(specs).await;
     }
 
-    /// Ends a replica that its group has let go. Who waits for its events gets those of others.
-    pub async fn end_replica(&self, id: ReplicaId) {
-        self.node.replicas.end(id).await;
+    /// Stops a replica that its group has removed. Its subscribers switch to other replicas.
+    pub async fn stop_replica(&self, id: ReplicaId) {
+        self.node.replicas.remove(id).await;
     }
 
-    /// Ends the replicas that run on a shelf which the cluster has removed.
-    pub async fn end_replicas_on(&self, shelf: ShelfId) {
+    /// Stops the replicas on a shelf that the cluster has removed.
+    pub async fn stop_replicas_on(&self, shelf: ShelfId) {
         for replica in self.node.replicas.all() {
             if replica.place().shelf == shelf {
-                self.end_replica(replica.id()).await;
+                self.stop_replica(replica.id()).await;
             }
         }
     }
 
-    /// Starts looking after the logs of the replicas here, each of which keeps about `keep_bytes`
-    /// ([`crate::limits::LOG_KEEP_BYTES`]); ends with the last handle.
-    pub fn tend_logs(&self, keep_bytes: u64) {
-        self.node.replicas.tend_logs(keep_bytes);
+    /// Starts trimming the local replicas' logs to about `retention_bytes` each ([`crate::limits::LOG_RETENTION_BYTES`]). The
+    /// task exits when the last handle is dropped.
+    pub fn start_log_retention(&self, retention_bytes: u64) {
+        self.node.replicas.start_log_retention(retention_bytes);
     }
 
-    /// Whether a replica runs here.
+    /// Whether a replica runs on this node.
     #[must_use]
-    pub fn runs(&self, replica: ReplicaId) -> bool {
+    pub fn is_running(&self, replica: ReplicaId) -> bool {
         self.node.replicas.get(replica).is_some()
     }
 
-    /// What is known here of every replica that runs here.
+    /// The status of every running local replica.
     #[must_use]
     pub fn status(&self) -> Vec<ReplicaStatus> {
-        let running = self.node.replicas.all();
-        running.iter().map(|replica| replica.status()).collect()
+        let running_replicas = self.node.replicas.all();
+        running_replicas.iter().map(|replica| replica.status()).collect()
     }
 
-    /// How far a replica of the group that runs here has applied its log; `None` where none does.
+    /// The group's highest applied index on this node, or `None` without a running local replica.
     #[must_use]
     pub fn applied(&self, group: GroupId) -> Option<Token> {
-        let here = self.node.replicas.of_group(group).into_iter();
-        here.map(|replica| replica.applied()).max()
+        let local_replicas = self.node.replicas.of_group(group).into_iter();
+        local_replicas.map(|replica| replica.applied()).max()
     }
 
-    /// Waits until a replica of the group that runs here has applied more than `before`; for ever where none does. Cancel safe.
-    pub async fn applied_beyond(&self, group: GroupId, before: Option<Token>) {
-        match self.node.replicas.furthest_first(group).first() {
+    /// Waits until a local replica of the group has applied more than `previous`. Never returns if this node runs no replica of
+    /// the group. Cancel safe.
+    pub async fn wait_applied_beyond(&self, group: GroupId, previous: Option<Token>) {
+        match self.node.replicas.most_applied_first(group).first() {
             Some(replica) => {
                 let applied = replica.machine().applied();
-                applied.wait_for(|applied| Some(*applied) > before).await;
+                applied.wait_for(|applied| Some(*applied) > previous).await;
             }
             None => std::future::pending().await,
         }
     }
 }
 
-/// Who belongs to the groups, as the cluster's directory says.
+/// Group membership, as defined by the cluster directory.
 impl<C: Runtime> Replicator<C> {
-    /// Gives the groups whose first voter runs here their founding members, and takes their learners in. Does nothing
-    /// for groups that have members already.
+    /// Bootstraps the groups whose first voter runs here: sets their initial members and adds their learners. Skips groups that
+    /// already have members.
     ///
     /// # Errors
-    /// What a group says that cannot take its members; the others go on.
-    pub async fn found(&self) -> Result<(), String> {
-        self.node.replicas.found().await
+    /// The error of a group that rejected its members. The other groups are still bootstrapped.
+    pub async fn bootstrap(&self) -> Result<(), String> {
+        self.node.replicas.bootstrap().await
     }
 
-    /// Takes note of where replicas ought to be, for groups that have none here, and of those that are given up: from now on
-    /// neither their votes nor what they lead is heard here.
-    pub fn set_placement(&self, groups: Vec<GroupPlan>, given_up: GivenUp) {
+    /// Records the planned locations of replicas, for groups without a local replica, and the retired replicas. From then on this
+    /// node ignores votes and leader messages from retired replicas.
+    pub fn set_placement(&self, groups: Vec<GroupPlan>, retired_replicas: DirectoryRetiredReplicas) {
         self.node.replicas.plans.replace(groups);
-        self.node.replicas.retired.learn(given_up);
+        self.node.replicas.retired.merge(retired_replicas);
     }
 
-    /// Whether a directory that last went on from one replica at this time is the newest that is known here. What one says that
-    /// was left behind must not be acted upon.
+    /// Whether a directory that was last recovered at this time is the newest directory known to this node. Data from a
+    /// superseded directory must not be acted on.
     #[must_use]
     pub fn is_newest_directory(&self, recovered_ms: u64) -> bool {
         self.node.replicas.retired.is_newest_directory(recovered_ms)
     }
 
-    /// Asks the other nodes whether replicas that run here were given up while this node could not hear of it, and ends those for
-    /// good. To be called again and again; takes as long as a node takes that is silent and not yet known to be dead.
-    pub async fn end_given_up(&self) {
-        self.node.replicas.end_retired().await;
+    /// Asks the other nodes whether local replicas were retired while this node was out of contact, and stops those replicas
+    /// permanently. Call this method periodically. It waits for any silent node that is not yet known to be dead.
+    pub async fn stop_retired(&self) {
+        self.node.replicas.stop_retired().await;
     }
 
-    /// Does the next step towards `wanted`, which has voters, if the group is led from here. To be called again until it says
-    /// [`Mending::Done`]. May take some seconds; a step that is given up on may still be done.
+    /// Takes the next step towards `wanted` if this node leads the group. `wanted` must have voters. Call it until it returns
+    /// [`MemberProgress::Done`]. It may take a few seconds, and a step that timed out may still take effect.
     ///
-    /// Voters change only if `is_current` says that the directory still wants it. It must begin to read when it is first polled.
+    /// Voters change only if `is_current` confirms that the directory still wants the change. `is_current` must start its read
+    /// when it is first polled.
     ///
     /// # Errors
-    /// When the step is not done.
-    pub async fn mend_members(
+    /// The step failed.
+    pub async fn reconcile_members(
         &self,
         group: GroupId,
         wanted: &Members,
         is_current: impl Future<Output = bool>,
-    ) -> Result<Mending, MendError> {
-        self.node.groups.mend_members(group, wanted, is_current).await
+    ) -> Result<MemberProgress, MemberChangeError> {
+        self.node.groups.reconcile_members(group, wanted, is_current).await
     }
 
-    /// The same while two replicas gain or lose their votes. To be called again until it says [`Mending::Voting`].
+    /// Like `reconcile_members`, while two replicas are promoted or demoted. Call it until it returns [`MemberProgress::Voting`].
     ///
     /// # Errors
-    /// When the step is not done.
+    /// The step failed.
     pub async fn change_votes(
         &self,
         group: GroupId,
         wanted: &WantedVotes,
         is_current: impl Future<Output = bool>,
-    ) -> Result<Mending, MendError> {
+    ) -> Result<MemberProgress, MemberChangeError> {
         self.node.groups.change_votes(group, wanted, is_current).await
     }
 
-    /// The members that have nearly all the log of a group that is led from here.
+    /// The members of a locally led group that have nearly the whole log.
     #[must_use]
-    pub fn caught_up(&self, group: GroupId) -> BTreeSet<ReplicaId> {
-        self.node.groups.caught_up(group)
+    pub fn caught_up_members(&self, group: GroupId) -> BTreeSet<ReplicaId> {
+        self.node.groups.caught_up_members(group)
     }
 
-    /// Makes a replica the only member of a new group. Does nothing if it has a log or a vote already.
+    /// Makes a replica the only member of a new group. Does nothing if the replica already has a log or a vote.
     ///
     /// # Errors
-    /// When it does not run.
-    pub async fn found_alone(&self, replica: ReplicaId) -> Result<(), String> {
-        let founder = self.node.replicas.get(replica).ok_or("it does not run")?;
-        founder.initialize(vec![(replica, founder.place())]).await
+    /// The replica is not running.
+    pub async fn bootstrap_alone(&self, replica: ReplicaId) -> Result<(), String> {
+        let first_replica = self.node.replicas.get(replica).ok_or("the replica is not running")?;
+        first_replica.initialize(vec![(replica, first_replica.place())]).await
     }
 
-    /// Compares the replicas of a group that is led from here; `None` for one that is not.
+    /// Compares the replicas of a group. Returns `None` if this node does not lead it.
     ///
     /// # Errors
-    /// When the group does not take the entry at which they are compared.
+    /// The group did not accept the comparison entry.
     pub async fn compare(&self, group: GroupId) -> Result<Option<Comparison>, String> {
         self.node.groups.compare(group).await
     }
 }
 
-/// Groups that go on without most of their replicas.
+/// Recovery after quorum loss.
 impl<C: Runtime> Replicator<C> {
-    /// Whether a majority of a group that this node has a replica of answers, doubtful replicas not counted.
+    /// Whether a majority answers in a group with a local replica. Doubtful replicas do not count.
     pub async fn has_majority(&self, group: GroupId) -> bool {
         self.node.groups.has_majority(group).await
     }
 
-    /// The replica of a group that has most of what is left of it. Looks for some seconds, in which a majority may answer after
-    /// all. Changes nothing.
+    /// Finds the group's most complete remaining replica. Polls for a few seconds in case a majority answers after all. Changes
+    /// nothing.
     ///
     /// # Errors
-    /// When a majority answers, or another node has that replica.
-    pub async fn survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
-        self.node.groups.survivor(group).await
+    /// A majority answers, or that replica is on another node.
+    pub async fn find_survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
+        self.node.groups.find_survivor(group).await
     }
 
-    /// Makes a survivor the only member of its group, which it leads from then on.
+    /// Makes a survivor the only member and the leader of its group.
     ///
     /// # Errors
-    /// When its shelf fails, or it does not start again.
-    pub async fn go_on_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
-        C::go_on_alone(&self.node, survivor).await
+    /// The survivor's shelf fails, or the survivor does not restart.
+    pub async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
+        C::recover_alone(&self.node, survivor).await
     }
 }
 
 /// Levels.
 impl<C: Runtime> Replicator<C> {
-    /// Has a group that is led from here take up the next level, if it is below `allowed`, which is the cluster's. Returns the
-    /// group's level then; `None` when the group is led from elsewhere.
+    /// Raises a group's level by one if it is below `cluster_level`. Returns the resulting level, or `None` if this node does not
+    /// lead the group.
     ///
     /// # Errors
-    /// What stands in the way. The group goes on at its level, and trying again later may help.
-    pub async fn take_up_level(&self, group: GroupId, allowed: Level) -> Result<Option<Level>, String> {
-        self.node.groups.take_up_level(group, allowed).await
+    /// The reason for the failure. The group keeps its level, and a later retry may succeed.
+    pub async fn raise_level(&self, group: GroupId, cluster_level: Level) -> Result<Option<Level>, String> {
+        self.node.groups.raise_level(group, cluster_level).await
     }
 
-    /// Takes note of a level that the cluster is at.
-    pub fn hear_of_level(&self, mark: &LevelMark) {
-        self.node.replicas.levels.meets_unknown(mark);
+    /// Records a level that the cluster has reached.
+    pub fn record_level(&self, mark: &LevelMark) {
+        self.node.replicas.levels.record_if_unsupported(mark);
     }
 
-    /// Waits until this node meets a level that its program does not know: the cluster is at it, or something of it was sent here
-    /// or is on a shelf. The node takes none of it, and needs a later program. Cancel safe.
-    pub async fn met_newer_level(&self) -> LevelMark {
-        self.node.replicas.levels.met_unknown().await
+    /// Waits until this node encounters a level that its release does not support: as the cluster's level, in a message, or on a
+    /// shelf. The node rejects such data and needs an upgrade. Cancel safe.
+    pub async fn wait_for_unsupported_level(&self) -> LevelMark {
+        self.node.replicas.levels.wait_for_unsupported().await
     }
 }
 
 /// Backups.
 impl Replicator<TokioTypes> {
-    /// The member of a group on this node that is the first to archive it; `None` if none runs here.
+    /// The local member that is first in the group's archiving order. `None` if no member runs on this node.
     #[must_use]
-    pub fn tap(&self, group: GroupId) -> Option<Tap> {
-        self.taps(group).into_iter().next()
+    pub fn backup_reader(&self, group: GroupId) -> Option<BackupReader> {
+        self.backup_readers(group).into_iter().next()
     }
 
-    /// All members of a group that run on this node, by rank. One may have entries that another has purged.
+    /// All members of a group that run on this node, by rank. One member may have entries that another has purged.
     #[must_use]
-    pub fn taps(&self, group: GroupId) -> Vec<Tap> {
+    pub fn backup_readers(&self, group: GroupId) -> Vec<BackupReader> {
         let Node {
             peers,
             replicas,
             requests,
             ..
         } = &*self.node;
-        let Some(members) = replicas.furthest_first(group).first().map(|first| first.members()) else {
+        let Some(members) = replicas.most_applied_first(group).first().map(|first| first.members()) else {
             return Vec::new();
         };
         let members = members.into_iter().map(|(id, place, votes)| (place, id, votes.new));
         let health = peers.health().clone();
         let order = placement::archivers_of(group, members.collect(), |place| health.is_bad(place));
-        let is_alone = order.iter().all(|id| replicas.get(*id).is_some());
-        let tap = |(rank, id)| {
+        let are_all_local = order.iter().all(|id| replicas.get(*id).is_some());
+        let reader_for = |(rank, id)| {
             let replica = replicas.get(id).filter(|replica| !replica.has_stopped())?;
-            Some(Tap {
+            Some(BackupReader {
                 machine: replica.machine().clone(),
-                elsewhere: requests.clone(),
-                holds: replicas.holds.clone(),
+                remote: requests.clone(),
+                log_pins: replicas.holds.clone(),
                 rank,
-                is_alone,
+                is_single_node: are_all_local,
             })
         };
-        order.into_iter().enumerate().filter_map(tap).collect()
+        order.into_iter().enumerate().filter_map(reader_for).collect()
     }
 
-    /// Has a group take an entry that changes nothing, so that its state gets a new position. Returns whether it has.
-    pub async fn propose_nothing(&self, group: GroupId, within: Duration) -> bool {
-        self.node.requests.propose_nothing(group, within).await
+    /// Commits a no-op entry to advance the group's position. Returns whether it succeeded.
+    pub async fn propose_noop(&self, group: GroupId, timeout: Duration) -> bool {
+        self.node.requests.propose_noop(group, timeout).await
     }
 
-    /// Has the replicas here keep their whole logs until [`Replicator::hold_logs`] is called, within the same bound. A node
-    /// that starts does not know yet what a backup needs.
+    /// Makes local replicas retain their whole logs until [`Replicator::hold_logs`] is called, within the limit described there.
+    /// A starting node does not yet know what the backup needs.
     pub fn hold_all_logs(&self) {
         self.node.replicas.holds.hold_all();
     }
 
-    /// Says how far each group is archived. Until this is said anew, its replicas here keep the log after that entry, within the
-    /// bound [`crate::limits::LOG_HELD_FACTOR`]. A shelf that fills up does not wait for groups whose archive is `late`.
-    pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>, late: BTreeSet<GroupId>) {
-        self.node.replicas.holds.set_archived(archived, late);
+    /// Sets how far each group is archived. Until the next call, local replicas retain the log after that entry, within the limit
+    /// [`crate::limits::LOG_BACKUP_RETENTION_FACTOR`]. A shelf that is filling up does not wait for the archive of the
+    /// `lagging_groups`.
+    pub fn hold_logs(&self, archived: BTreeMap<GroupId, LogIndex>, lagging_groups: BTreeSet<GroupId>) {
+        self.node.replicas.holds.set_archived(archived, lagging_groups);
     }
 }
 
@@ -475,13 +477,13 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         &self,
         group: GroupId,
         command: Command,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Applied, ProposeError>> {
-        Box::pin(self.node.requests.propose(group, command, within))
+        Box::pin(self.node.requests.propose(group, command, timeout))
     }
 
-    fn read_index(&self, group: GroupId, within: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
-        Box::pin(self.node.requests.read_index(group, within))
+    fn read_index(&self, group: GroupId, timeout: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        Box::pin(self.node.requests.read_index(group, timeout))
     }
 
     fn query(
@@ -489,14 +491,14 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         group: GroupId,
         at_least: Token,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        let deadline = Deadline::after(within);
+        let deadline = Deadline::after(timeout);
         Box::pin(self.node.requests.query(group, at_least, request, deadline))
     }
 
-    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
-        Box::pin(self.node.requests.read_blob(id, Deadline::after(within)))
+    fn read_blob(&self, id: BlobId, timeout: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        Box::pin(self.node.requests.read_blob(id, Deadline::after(timeout)))
     }
 
     fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
@@ -520,7 +522,7 @@ impl<C: Runtime> GroupClient for Replicator<C> {
         self.node.replicas.level(group)
     }
 
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
         self.applied(group)
     }
 }

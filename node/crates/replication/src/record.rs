@@ -1,9 +1,9 @@
-//! How votes, log ids, memberships and entries are stored and sent: our own versioned records, never openraft's form
+//! The encoding of votes, log ids, memberships and entries. It uses Holdfast's own versioned records, never openraft's encoding
 //! (DESIGN D21). The same bytes go to the shelf and over the wire.
 //!
 //! Invariants
-//! - Every record begins with its version byte. What this program does not know is an error, never a guess.
-//! - Numbered fields: a newer program may add some, an older one skips them.
+//! - Every record begins with its version byte. An unknown version or variant is an error and is never guessed at.
+//! - Fields are numbered. A newer release may add fields, and an older release skips them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,26 +16,26 @@ use crate::types::{
     CommandKind, Entry, LeaderId, LogCommand, LogId, Membership, ReplicaPlace, RequestId, StoredMembership, Vote,
 };
 
-/// The version that this program writes; it reads this one and none before it.
+/// The record version that this release writes, and the only version that it reads.
 const VERSION: u8 = 1;
 
 /// Why a record cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum RecordError {
-    /// A later program wrote it.
-    #[error("{what} record is of a form that this program does not know yet: {cause}")]
+    /// A later release wrote the record.
+    #[error("{what} record has a format that this version does not support: {cause}")]
     Newer {
-        /// What was to be read.
+        /// The kind of record.
         what: &'static str,
-        /// What is not known.
+        /// The unsupported version or variant.
         cause: String,
     },
-    /// The bytes do not say what they should.
+    /// The record is corrupt.
     #[error("{what} record cannot be read: {cause}")]
     Malformed {
-        /// What was to be read.
+        /// The kind of record.
         what: &'static str,
-        /// Where it went wrong.
+        /// The decoding error.
         cause: String,
     },
 }
@@ -55,52 +55,55 @@ impl From<RecordError> for std::io::Error {
     }
 }
 
-/// A value that has a record.
+/// A value that can be encoded as a record.
 pub(crate) trait Record: Sized {
-    /// The record.
+    /// Encodes the value.
     fn to_record(&self) -> Bytes;
 
-    /// The value of a record.
+    /// Decodes a record.
     ///
     /// # Errors
     /// When its version is unknown or its bytes are not a record.
     fn from_record(record: &Bytes) -> Result<Self, RecordError>;
 }
 
-/// What most rows take at most.
-const ROW_BYTES: usize = 256;
+/// Initial buffer capacity, enough for most rows.
+const ROW_CAPACITY_BYTES: usize = 256;
 
-/// Writes the version byte and `row`, then `rest` as it is.
-pub(crate) fn seal<T: Encode<()>>(row: &T, rest: &[u8]) -> Bytes {
-    seal_parts(row, &[rest])
+/// Writes the version byte and `row`, then `trailing_bytes` unchanged.
+pub(crate) fn encode_record<T: Encode<()>>(row: &T, trailing_bytes: &[u8]) -> Bytes {
+    encode_record_parts(row, &[trailing_bytes])
 }
 
-/// As [`seal`], with a rest in parts, which are copied once: some hold megabytes.
-pub(crate) fn seal_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
-    let rest_len: usize = parts.iter().map(|part| part.len()).sum();
-    let mut bytes = Vec::with_capacity(ROW_BYTES + rest_len);
+/// Like [`encode_record`], with the trailing bytes in parts. Each part is copied only once, because some parts hold megabytes.
+pub(crate) fn encode_record_parts<T: Encode<()>>(row: &T, parts: &[&[u8]]) -> Bytes {
+    let trailing_len: usize = parts.iter().map(|part| part.len()).sum();
+    let mut bytes = Vec::with_capacity(ROW_CAPACITY_BYTES + trailing_len);
     bytes.push(VERSION);
-    // A vector takes every byte that it is given.
+    // Writing to a vector cannot fail.
     minicbor::encode(row, &mut bytes).unwrap_or_else(|error| match error {
         error if error.is_message() => unreachable!("our rows always encode: {error}"),
-        _ => unreachable!("a vector does not fail"),
+        _ => unreachable!("writing to a vector cannot fail"),
     });
-    bytes.reserve_exact(rest_len);
+    bytes.reserve_exact(trailing_len);
     for part in parts {
         bytes.extend_from_slice(part);
     }
     Bytes::from(bytes)
 }
 
-/// Reads what [`seal`] wrote: the row, and what followed it.
-pub(crate) fn open<T: for<'b> Decode<'b, ()>>(what: &'static str, record: &Bytes) -> Result<(T, Bytes), RecordError> {
+/// Decodes the output of [`encode_record`]. Returns the row and the bytes after it.
+pub(crate) fn decode_record<T: for<'b> Decode<'b, ()>>(
+    what: &'static str,
+    record: &Bytes,
+) -> Result<(T, Bytes), RecordError> {
     let body = match record.split_first() {
         Some((&VERSION, body)) => body,
         Some((version, _)) if *version > VERSION => {
             let cause = format!("its version is {version}");
             return Err(RecordError::Newer { what, cause });
         }
-        Some(_) => return Err(RecordError::malformed(what, "its version was never written")),
+        Some(_) => return Err(RecordError::malformed(what, "its version is invalid")),
         None => return Err(RecordError::malformed(what, "it is empty")),
     };
     let mut decoder = Decoder::new(body);
@@ -282,39 +285,39 @@ struct EntryRow {
 
 impl Record for Vote {
     fn to_record(&self) -> Bytes {
-        seal(&VoteRow::from(self), &[])
+        encode_record(&VoteRow::from(self), &[])
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        open::<VoteRow>("vote", record).map(|(row, _)| row.into())
+        decode_record::<VoteRow>("vote", record).map(|(row, _)| row.into())
     }
 }
 
 impl Record for LogId {
     fn to_record(&self) -> Bytes {
-        seal(&LogIdRow::from(self), &[])
+        encode_record(&LogIdRow::from(self), &[])
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        open::<LogIdRow>("log id", record).map(|(row, _)| row.into())
+        decode_record::<LogIdRow>("log id", record).map(|(row, _)| row.into())
     }
 }
 
 impl Record for StoredMembership {
     fn to_record(&self) -> Bytes {
-        seal(&StoredMembershipRow::from(self), &[])
+        encode_record(&StoredMembershipRow::from(self), &[])
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        open::<StoredMembershipRow>("membership", record)?.0.try_into()
+        decode_record::<StoredMembershipRow>("membership", record)?.0.try_into()
     }
 }
 
-/// The record of an entry is its head: everything but the blob, which has a place of its own.
+/// An entry's record is its head: everything except the blob, which is stored separately.
 impl Record for Entry {
     fn to_record(&self) -> Bytes {
         let log_id = LogIdRow::from(&self.log_id);
-        let (payload, rest): (_, &[u8]) = match &self.payload {
+        let (payload, trailing_bytes): (_, &[u8]) = match &self.payload {
             EntryPayload::Blank => (PayloadRow::Blank, &[]),
             EntryPayload::Membership(membership) => {
                 let membership = membership.into();
@@ -330,11 +333,11 @@ impl Record for Entry {
                 (row, &command.payload)
             }
         };
-        seal(&EntryRow { log_id, payload }, rest)
+        encode_record(&EntryRow { log_id, payload }, trailing_bytes)
     }
 
     fn from_record(record: &Bytes) -> Result<Self, RecordError> {
-        let (row, rest) = open::<EntryRow>("entry", record)?;
+        let (row, trailing_bytes) = decode_record::<EntryRow>("entry", record)?;
         let payload = match row.payload {
             PayloadRow::Blank => EntryPayload::Blank,
             PayloadRow::Membership { membership } => EntryPayload::Membership(membership.try_into()?),
@@ -347,7 +350,7 @@ impl Record for Entry {
                 kind,
                 request,
                 log_time_ms,
-                payload: rest,
+                payload: trailing_bytes,
                 blob_len,
                 blob: None,
             }),

@@ -1,6 +1,6 @@
-//! The runtimes that groups run on. Generic code is compiled in every crate that calls it, and openraft takes the compiler long.
-//! So what starts it and what answers other nodes is called through functions that are not generic: it is compiled here, once for
-//! each runtime.
+//! The runtimes that groups run on. Generic code is compiled in every crate that calls it, and openraft is slow to compile. The
+//! code that starts openraft and answers other nodes is therefore called through non-generic functions, and compiled here once
+//! per runtime.
 
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
@@ -8,39 +8,39 @@ use mail_model::{NodeId, ShelfId};
 use crate::api::BoxFuture;
 use crate::members::{RecoveryError, Survivor};
 use crate::node::Node;
-use crate::replicas::{StartError, Starting};
+use crate::replicas::{ReplicaSpec, StartError};
 #[cfg(feature = "simulation")]
 use crate::simulation::SimTypes;
 use crate::types::{GroupTypes, TokioTypes};
 
-/// See the module.
+/// Non-generic entry points into openraft for one runtime.
 pub trait Runtime: GroupTypes {
-    /// Answers one frame of `from`.
+    /// Handles one request frame from node `from` and returns the reply.
     fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes>;
 
     /// See [`crate::Replicator::start_replicas`].
-    fn start_replicas(node: &Node<Self>, starting: Vec<Starting>) -> BoxFuture<'_, Vec<Result<(), StartError>>>;
+    fn start_replicas(node: &Node<Self>, starting: Vec<ReplicaSpec>) -> BoxFuture<'_, Vec<Result<(), StartError>>>;
 
     /// See [`crate::Replicator::restart_stopped`].
     fn restart_stopped(node: &Node<Self>, shelf: ShelfId) -> BoxFuture<'_, ()>;
 
-    /// See [`crate::Replicator::go_on_alone`].
-    fn go_on_alone<'n>(node: &'n Node<Self>, survivor: &'n Survivor) -> BoxFuture<'n, Result<(), RecoveryError>>;
+    /// See [`crate::Replicator::recover_alone`].
+    fn recover_alone<'n>(node: &'n Node<Self>, survivor: &'n Survivor) -> BoxFuture<'n, Result<(), RecoveryError>>;
 }
 
 macro_rules! compile_for {
     ($types:ty) => {
-        // Inlined elsewhere, they would take their generic code with them.
+        // Inlining these into other crates would compile their generic code there.
         impl Runtime for $types {
             #[inline(never)]
             fn answer(node: &Node<Self>, from: NodeId, frame: Bytes) -> BoxFuture<'_, Bytes> {
-                Box::pin(node.answer(from, frame))
+                Box::pin(node.handle_frame(from, frame))
             }
 
             #[inline(never)]
             fn start_replicas(
                 node: &Node<Self>,
-                starting: Vec<Starting>,
+                starting: Vec<ReplicaSpec>,
             ) -> BoxFuture<'_, Vec<Result<(), StartError>>> {
                 Box::pin(node.replicas.start(starting))
             }
@@ -51,11 +51,11 @@ macro_rules! compile_for {
             }
 
             #[inline(never)]
-            fn go_on_alone<'n>(
+            fn recover_alone<'n>(
                 node: &'n Node<Self>,
                 survivor: &'n Survivor,
             ) -> BoxFuture<'n, Result<(), RecoveryError>> {
-                Box::pin(node.groups.go_on_alone(survivor))
+                Box::pin(node.groups.recover_alone(survivor))
             }
         }
     };

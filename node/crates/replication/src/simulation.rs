@@ -1,6 +1,6 @@
 //! Groups on a deterministic runtime: one thread, virtual time, everything random drawn from one seed (DESIGN 8.2).
 //!
-//! What a simulator needs to run [`crate::Replicator`] on it without naming openraft.
+//! Lets a simulator run [`crate::Replicator`] on it without depending on openraft.
 
 use std::future::Future;
 use std::time::Duration;
@@ -24,15 +24,15 @@ openraft::declare_raft_types!(
         AsyncRuntime = SimRuntime,
 );
 
-/// Runs `future` to its end; the same seed gives the same run.
+/// Runs `future` to completion. The same seed gives the same run.
 ///
 /// # Panics
-/// When everything waits for something that nothing will bring about.
+/// On deadlock: all tasks are waiting and nothing can wake them.
 pub fn run<T>(seed: u64, future: impl Future<Output = T>) -> T {
     SimRuntime::with_seed(seed).block_on(future)
 }
 
-/// Runs `future` beside the others, whether or not anybody waits for it.
+/// Spawns `future` as a detached task.
 pub fn spawn(future: impl Future<Output = ()> + Send + 'static) {
     drop(SimTypes::spawn(future));
 }
@@ -42,9 +42,9 @@ pub async fn sleep(duration: Duration) {
     SimTypes::sleep(duration).await;
 }
 
-/// Waits for `future` no longer than `within` of virtual time.
-pub async fn timeout<T>(within: Duration, future: impl Future<Output = T> + Send) -> Option<T> {
-    SimTypes::timeout(within, future).await.ok()
+/// Waits for `future` for at most `limit` of virtual time.
+pub async fn timeout<T>(limit: Duration, future: impl Future<Output = T> + Send) -> Option<T> {
+    SimTypes::timeout(limit, future).await.ok()
 }
 
 /// Virtual time since the run began.
@@ -53,35 +53,35 @@ pub fn elapsed() -> Duration {
     SimTypes::now().elapsed_since_start()
 }
 
-/// What safety hangs on an answer to: a simulator that has such questions go unanswered takes the rule out that asks them.
+/// Requests whose answers safety depends on. A simulator drops them to disable the corresponding safety rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Question {
-    /// What others saw of a replica that starts.
+pub enum SafetyRequest {
+    /// Asks for the last vote and entry that other nodes saw from a starting replica.
     Seen,
-    /// What the state of a replica comes to.
+    /// The digest of a replica's state.
     Digest,
-    /// Whether a shelf may get what is of a level.
+    /// Whether a shelf may receive data of a level.
     Admit,
 }
 
-/// What a request between nodes asks, if it is one of these.
+/// Classifies a request between nodes, if it is one of these.
 #[must_use]
-pub fn question(request: &Bytes) -> Option<Question> {
+pub fn safety_request(request: &Bytes) -> Option<SafetyRequest> {
     match rpc::read_request(request).ok()?.0 {
-        RequestRow::Seen { .. } => Some(Question::Seen),
-        RequestRow::Digest { .. } => Some(Question::Digest),
-        RequestRow::Admit { .. } => Some(Question::Admit),
+        RequestRow::Seen { .. } => Some(SafetyRequest::Seen),
+        RequestRow::Digest { .. } => Some(SafetyRequest::Digest),
+        RequestRow::Admit { .. } => Some(SafetyRequest::Admit),
         _ => None,
     }
 }
 
-/// The answer that a node gives to [`Question::Admit`] when it may.
+/// The positive reply to [`SafetyRequest::Admit`].
 #[must_use]
 pub fn admitted() -> Bytes {
     rpc::write_reply(&ReplyRow::Done, &[])
 }
 
-/// The group that a request is for, if it is for whoever answers for the group, and not for one of its replicas.
+/// The target group of a request that is addressed to a group and not to one replica.
 #[must_use]
 pub fn group(request: &Bytes) -> Option<GroupId> {
     match rpc::read_request(request).ok()?.0 {
@@ -94,9 +94,9 @@ pub fn group(request: &Bytes) -> Option<GroupId> {
     }
 }
 
-/// A request in a form that only later programs know.
+/// Rewrites a request into a format that only later releases support.
 #[must_use]
-pub fn in_later_form(request: &Bytes) -> Bytes {
+pub fn with_newer_version(request: &Bytes) -> Bytes {
     let mut frame = request.to_vec();
     // Every frame begins with its version.
     if let Some(version) = frame.first_mut() {

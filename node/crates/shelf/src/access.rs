@@ -1,6 +1,7 @@
-//! Whether the system still lets this process use a shelf that is open.
+//! Checks that this process still has permission to use an open shelf.
 //!
-//! Open files outlive a change of permissions. Without this check the database would notice one only when it needs a new file.
+//! Open files remain usable after permissions change. Without this check the database would notice the change only when it needs
+//! a new file.
 
 use nix::errno::Errno;
 use nix::fcntl::{AT_FDCWD, AtFlags};
@@ -11,21 +12,21 @@ use crate::identity::DATABASE;
 use crate::shelf::Shelf;
 
 impl Shelf {
-    /// Ends this opening if its directories are gone, or may no longer be read and written. Blocks.
+    /// Fails the shelf if its directories are missing, or no longer readable and writable. Blocks.
     ///
     /// # Errors
-    /// When that is so, or the shelf is closed or has failed.
+    /// In those cases, or if the shelf is closed or has failed.
     pub fn check_access(&self) -> Result<(), ShelfError> {
         let core = self.core();
         core.check_open()?;
-        let all = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
+        let required_access = AccessFlags::R_OK | AccessFlags::W_OK | AccessFlags::X_OK;
         for dir in core
             .dir
             .get()
             .into_iter()
             .flat_map(|dir| [dir.clone(), dir.join(DATABASE)])
         {
-            let error = match faccessat(AT_FDCWD, &dir, all, AtFlags::AT_EACCESS) {
+            let error = match faccessat(AT_FDCWD, &dir, required_access, AtFlags::AT_EACCESS) {
                 Err(errno @ (Errno::EACCES | Errno::EROFS)) => {
                     ShelfError::io(&core.label, "check permissions", dir.display(), &errno.into())
                 }
@@ -33,7 +34,7 @@ impl Shelf {
                     let detail = format_args!("{} is gone; is its disk mounted?", dir.display());
                     ShelfError::new(&core.label, ErrorClass::Link, "check directory", detail)
                 }
-                // Other errors are judged where data is read or written.
+                // Other errors are handled where data is read or written.
                 _ => continue,
             };
             return Err(core.fail(error));

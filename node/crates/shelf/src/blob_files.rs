@@ -1,4 +1,4 @@
-//! The blob files of a database: how much garbage each has, and how a piece gets out of one. `blob_garbage.rs` decides when.
+//! Reports the garbage in each blob file of a database, and copies pieces out of a file. `blob_garbage.rs` decides when to copy.
 //!
 //! Invariants
 //! - A copy never changes the value of a key. A write to that key after the copy began cancels the copy.
@@ -16,33 +16,33 @@ use crate::engine::{Batch, BatchOp, Column};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::rocks_engine::{Db, family};
 
-const ASK: &str = "ask for blob files";
+const QUERY_OPERATION: &str = "query blob files";
 
 /// One blob file.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct BlobFile {
     pub(crate) number: u64,
     pub(crate) bytes: u64,
-    /// What no key refers to any more, as far as compactions have found that out.
+    /// Bytes that no key refers to any more, to the extent that compactions have detected them.
     pub(crate) garbage_bytes: u64,
 }
 
-/// What the blob files of a shelf hold, and what is used and left of its disk, in bytes.
+/// Total and garbage bytes in the blob files of a shelf, and the used and free bytes of its disk.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Held {
-    pub(crate) all: u64,
-    pub(crate) garbage: u64,
-    pub(crate) used: u64,
-    pub(crate) free: u64,
+pub(crate) struct BlobUsage {
+    pub(crate) total_bytes: u64,
+    pub(crate) garbage_bytes: u64,
+    pub(crate) disk_used_bytes: u64,
+    pub(crate) disk_free_bytes: u64,
 }
 
 /// The blob files of one open database.
 pub struct BlobFiles {
     label: ShelfLabel,
     db: Arc<Db>,
-    /// The key that is being copied, until somebody changes it. Locked during every write of blobs.
-    copied: Mutex<Option<Vec<u8>>>,
-    one_copy_at_a_time: Mutex<()>,
+    /// The key that is being copied; a write to that key clears it. Locked during every write of blobs.
+    key_being_copied: Mutex<Option<Vec<u8>>>,
+    copy_lock: Mutex<()>,
 }
 
 impl BlobFiles {
@@ -50,34 +50,34 @@ impl BlobFiles {
         Self {
             label,
             db,
-            copied: Mutex::default(),
-            one_copy_at_a_time: Mutex::default(),
+            key_being_copied: Mutex::default(),
+            copy_lock: Mutex::default(),
         }
     }
 
-    /// Cancels the copy of a key that `batch` changes. The caller holds the result until the batch is written.
+    /// Cancels the copy of a key that `batch` changes. The caller holds the returned guard until the batch is written.
     pub(crate) fn before_write(&self, batch: &Batch) -> Option<MutexGuard<'_, Option<Vec<u8>>>> {
         let mut ops = batch.ops().iter().filter(|op| column_of(op) == Column::Blob).peekable();
         ops.peek()?;
-        let mut copied = self.copied.lock();
-        copied.take_if(|key| ops.any(|op| changes(op, key)));
-        Some(copied)
+        let mut copying_key = self.key_being_copied.lock();
+        copying_key.take_if(|key| ops.any(|op| modifies_key(op, key)));
+        Some(copying_key)
     }
 
-    /// Writes the value of `key` again, so that it goes to a new file. `read` gets that value. Returns the bytes written.
+    /// Rewrites the value of `key`, so that it moves to a new file. `read` fetches that value. Returns the bytes written.
     ///
     /// # Errors
-    /// The outer one when the write fails, the inner one when `read` does.
+    /// The outer error if the write fails, the inner error if `read` fails.
     pub(crate) fn copy(
         &self,
         key: &[u8],
         read: impl FnOnce() -> Result<Option<Bytes>, ShelfError>,
     ) -> Result<Result<usize, ShelfError>, ShelfError> {
-        let _turn = self.one_copy_at_a_time.lock();
-        *self.copied.lock() = Some(key.to_vec());
+        let _guard = self.copy_lock.lock();
+        *self.key_being_copied.lock() = Some(key.to_vec());
         let value = read();
-        let mut copied = self.copied.lock();
-        match (copied.take(), value) {
+        let mut copying_key = self.key_being_copied.lock();
+        match (copying_key.take(), value) {
             (Some(_), Ok(Some(value))) => {
                 let written = self.db.put_cf(self.column()?, key, &value);
                 written.map_err(|error| ShelfError::rocks(&self.label, "copy piece", &error))?;
@@ -87,24 +87,25 @@ impl BlobFiles {
         }
     }
 
-    /// The sums over all files. Much cheaper than [`BlobFiles::list`].
-    pub(crate) fn held(&self) -> Result<Held, ShelfError> {
+    /// Returns the totals over all files. Much cheaper than [`BlobFiles::list`].
+    pub(crate) fn usage(&self) -> Result<BlobUsage, ShelfError> {
         let dir = self.db.path();
-        let room = statvfs(dir).map_err(|errno| ShelfError::io(&self.label, ASK, dir.display(), &errno.into()))?;
-        Ok(Held {
-            all: self.number("rocksdb.live-blob-file-size")?,
-            garbage: self.number("rocksdb.live-blob-file-garbage-size")?,
-            used: room.blocks().saturating_sub(room.blocks_free()) * room.fragment_size(),
-            free: room.blocks_available() * room.fragment_size(),
+        let fs_stats =
+            statvfs(dir).map_err(|errno| ShelfError::io(&self.label, QUERY_OPERATION, dir.display(), &errno.into()))?;
+        Ok(BlobUsage {
+            total_bytes: self.numeric_property("rocksdb.live-blob-file-size")?,
+            garbage_bytes: self.numeric_property("rocksdb.live-blob-file-garbage-size")?,
+            disk_used_bytes: fs_stats.blocks().saturating_sub(fs_stats.blocks_free()) * fs_stats.fragment_size(),
+            disk_free_bytes: fs_stats.blocks_available() * fs_stats.fragment_size(),
         })
     }
 
-    /// All files. RocksDB's bindings tell them only as text.
+    /// Lists all files. RocksDB's bindings provide them only as text.
     pub(crate) fn list(&self) -> Result<Vec<BlobFile>, ShelfError> {
         let text = self.property("rocksdb.sstables")?;
         let lines = text.lines().filter(|line| line.starts_with("blob_file_number:"));
         lines
-            .map(|line| parse(line).ok_or_else(|| self.unexpected(line)))
+            .map(|line| parse(line).ok_or_else(|| self.unexpected_reply(line)))
             .collect()
     }
 
@@ -112,21 +113,21 @@ impl BlobFiles {
         self.db.path().join(format!("{number:06}.blob"))
     }
 
-    /// Writes all memtables to files, so that the copies no longer take room in the write-ahead log. Returns the database's number
-    /// of a change that is not older than any copy.
+    /// Flushes all memtables, so that the copies no longer take space in the write-ahead log. Returns a database sequence number
+    /// that is not older than any copy.
     pub(crate) fn flush(&self) -> Result<u64, ShelfError> {
-        let change = self.db.latest_sequence_number();
+        let sequence = self.db.latest_sequence_number();
         for column in Column::ALL {
             let flushed = self.db.flush_cf(family(&self.label, &self.db, column)?);
             flushed.map_err(|error| ShelfError::rocks(&self.label, "write copies", &error))?;
         }
-        Ok(change)
+        Ok(sequence)
     }
 
-    /// Whether a snapshot still sees the database as it was before this change.
-    pub(crate) fn has_snapshot_before(&self, change: u64) -> Result<bool, ShelfError> {
-        // 0 means that there is none.
-        Ok((1..change).contains(&self.number("rocksdb.oldest-snapshot-sequence")?))
+    /// Whether a snapshot still sees the database as it was before the sequence number `sequence`.
+    pub(crate) fn has_snapshot_before(&self, sequence: u64) -> Result<bool, ShelfError> {
+        // 0 means that no snapshot exists.
+        Ok((1..sequence).contains(&self.numeric_property("rocksdb.oldest-snapshot-sequence")?))
     }
 
     fn column(&self) -> Result<&ColumnFamily, ShelfError> {
@@ -135,19 +136,19 @@ impl BlobFiles {
 
     fn property(&self, name: &str) -> Result<String, ShelfError> {
         let value = self.db.property_value_cf(self.column()?, name);
-        value.ok().flatten().ok_or_else(|| self.unexpected(name))
+        value.ok().flatten().ok_or_else(|| self.unexpected_reply(name))
     }
 
-    fn number(&self, name: &str) -> Result<u64, ShelfError> {
-        self.property(name)?.parse().map_err(|_| self.unexpected(name))
+    fn numeric_property(&self, name: &str) -> Result<u64, ShelfError> {
+        self.property(name)?.parse().map_err(|_| self.unexpected_reply(name))
     }
 
-    fn unexpected(&self, what: &str) -> ShelfError {
+    fn unexpected_reply(&self, detail: &str) -> ShelfError {
         ShelfError::new(
             &self.label,
             ErrorClass::Bug,
-            ASK,
-            format_args!("unexpected answer: {what}"),
+            QUERY_OPERATION,
+            format_args!("unexpected answer: {detail}"),
         )
     }
 }
@@ -166,10 +167,10 @@ fn column_of(op: &BatchOp) -> Column {
     *column
 }
 
-fn changes(op: &BatchOp, copied: &[u8]) -> bool {
+fn modifies_key(op: &BatchOp, copying_key: &[u8]) -> bool {
     match op {
-        BatchOp::Put { key, .. } | BatchOp::Delete { key, .. } => key == copied,
-        BatchOp::DeleteRange { from, to, .. } => (from.as_slice()..to.as_slice()).contains(&copied),
+        BatchOp::Put { key, .. } | BatchOp::Delete { key, .. } => key == copying_key,
+        BatchOp::DeleteRange { from, to, .. } => (from.as_slice()..to.as_slice()).contains(&copying_key),
     }
 }
 
@@ -177,11 +178,11 @@ fn changes(op: &BatchOp, copied: &[u8]) -> bool {
 mod tests {
     use super::*;
     use crate::engine::Engine;
-    use crate::rocks_engine::tests::scratch;
+    use crate::rocks_engine::tests::temp_engine;
 
     #[test]
     fn a_copy_never_undoes_a_write_that_came_after_its_read() {
-        let (_dir, engine) = scratch();
+        let (_dir, engine) = temp_engine();
         let write = |change: fn(&mut Batch)| {
             let mut batch = Batch::new();
             change(&mut batch);

@@ -1,14 +1,14 @@
-//! Garbage collection: gets back the room of deleted bodies, by copying the other pieces out of their blob files.
+//! Garbage collection: reclaims the space of deleted bodies by copying the live pieces out of their blob files.
 //!
-//! RocksDB could copy them during compactions. But one piece that it cannot read there stops all writes, at every opening again.
-//! `docs/developer/shelves.md` has the steps of a round, and what a crash leaves.
+//! RocksDB could copy the pieces during compactions, but one unreadable piece would then stop all writes, and would do so again
+//! after every reopen. `docs/developer/shelves.md` describes the steps of a round, and the state after a crash.
 //!
 //! Invariants
-//! - A damaged piece is reported and stays where it is. It costs the room of its file at most.
-//! - A collection begins when a quarter is garbage, or when there is more garbage than room until the shelf counts as full.
-//!   It ends when half of that is left.
-//! - A round is bounded, and the next one waits for its end: the old files stay until then, and the disk may be nearly full.
-//! - A collector copies out of each file once.
+//! - A damaged piece is reported and stays where it is. At worst, the space of its file is not reclaimed.
+//! - Collection begins when a quarter of the blob bytes are garbage, or when garbage exceeds the space left until the shelf
+//!   counts as full. Collection ends at half of that threshold.
+//! - A round is bounded, and rounds do not overlap: the old files stay until a round ends, and the disk may be nearly full.
+//! - A collector copies out of each file at most once.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -16,7 +16,7 @@ use std::fs::File;
 use std::io;
 use std::time::Instant;
 
-use crate::blob_files::{BlobFile, BlobFiles, Held};
+use crate::blob_files::{BlobFile, BlobFiles, BlobUsage};
 use crate::blob_records::{self, BlobKey};
 use crate::committer::Core;
 use crate::engine::{Column, KeyRange};
@@ -28,44 +28,45 @@ use crate::record::ReplicaState;
 use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
 
-/// What one step of a collector came to.
+/// The result of one collector step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Collected {
+pub enum CollectStep {
     /// There is more to do.
     More,
-    /// This piece cannot be read. If the caller replaces it before the next step, its file goes with the others.
+    /// This piece cannot be read. If the caller replaces the piece before the next step, its file is deleted with the round's
+    /// other files.
     Damaged(DamagedPiece),
-    /// Nothing can be gained now.
+    /// There is nothing to reclaim now.
     Idle,
 }
 
-/// Collects the garbage of one opening, step by step.
+/// Collects the garbage of an open shelf, step by step.
 pub struct Collector {
     shelf: Shelf,
     bytes_per_second: u64,
     full_permille: u32,
     round: Option<Round>,
-    /// Whether the last look began a round.
+    /// Whether the last check started a round.
     is_collecting: bool,
-    /// Files that a round has taken. Those that are still there hold a piece that could not be copied.
-    taken: BTreeSet<u64>,
+    /// Files that a round has selected. Those that still exist hold a piece that could not be copied.
+    selected_files: BTreeSet<u64>,
 }
 
 #[derive(Default)]
 struct Round {
-    /// Files that are not begun yet.
+    /// Files that the round has not started to copy.
     files: Vec<u64>,
-    /// Keys that are left of the present file.
+    /// Remaining keys of the current file.
     keys: std::vec::IntoIter<BlobKey>,
-    /// The lowest and the highest key so far.
-    span: Option<(BlobKey, BlobKey)>,
-    /// The database's last change when all was copied.
-    copied_at: Option<u64>,
+    /// The lowest and the highest key that the round has seen.
+    key_span: Option<(BlobKey, BlobKey)>,
+    /// The database's sequence number when all copies were done.
+    copy_end_sequence: Option<u64>,
 }
 
 impl Shelf {
-    /// A collector of garbage that copies at this rate at most. The shelf counts as full once `full_permille` thousandths of its
-    /// disk are used.
+    /// Returns a garbage collector that copies at most `bytes_per_second`. The shelf counts as full once `full_permille`
+    /// thousandths of its disk are used.
     #[must_use]
     pub fn collector(&self, bytes_per_second: u64, full_permille: u32) -> Collector {
         Collector {
@@ -74,21 +75,21 @@ impl Shelf {
             full_permille,
             round: None,
             is_collecting: false,
-            taken: BTreeSet::new(),
+            selected_files: BTreeSet::new(),
         }
     }
 }
 
 impl Collector {
-    /// Does the next step, and waits as long as the rate and others ask for. Blocks.
+    /// Runs the next step, then waits for the rate limit and for other work on the shelf. Blocks.
     ///
     /// # Errors
-    /// When the shelf is closed or has failed. After any other error the next step tries the same again.
-    pub fn step(&mut self) -> Result<Collected, ShelfError> {
+    /// If the shelf is closed or has failed. After any other error, the next call retries the step.
+    pub fn step(&mut self) -> Result<CollectStep, ShelfError> {
         let core = self.shelf.core().clone();
         let engine = core.engine()?;
         let Some(files) = engine.blob_files() else {
-            return Ok(Collected::Idle);
+            return Ok(CollectStep::Idle);
         };
         let Some(round) = &mut self.round else {
             return self.begin_round(files);
@@ -96,59 +97,59 @@ impl Collector {
         if round.keys.len() > 0 {
             let began = Instant::now();
             let (bytes, damaged) = round.copy_page(&core, files)?;
-            self.shelf.keep_pace(began, bytes as u64, self.bytes_per_second)?;
-            return Ok(damaged.map_or(Collected::More, Collected::Damaged));
+            self.shelf.throttle(began, bytes as u64, self.bytes_per_second)?;
+            return Ok(damaged.map_or(CollectStep::More, CollectStep::Damaged));
         }
-        match (round.files.last(), round.copied_at) {
+        match (round.files.last(), round.copy_end_sequence) {
             (Some(&number), _) => round.begin_file(keys_of(&core, files, number)?),
-            (None, None) => round.copied_at = Some(files.flush().map_err(|error| core.fail(error))?),
-            (None, Some(change)) if files.has_snapshot_before(change)? => return Ok(Collected::Idle),
+            (None, None) => round.copy_end_sequence = Some(files.flush().map_err(|error| core.fail(error))?),
+            (None, Some(sequence)) if files.has_snapshot_before(sequence)? => return Ok(CollectStep::Idle),
             (None, Some(_)) => {
-                if let Some((lowest, highest)) = round.span {
+                if let Some((lowest, highest)) = round.key_span {
                     engine.reclaim_range(&KeyRange::new(lowest, [&highest[..], &[0]].concat()));
                 }
                 self.round = None;
             }
         }
-        Ok(Collected::More)
+        Ok(CollectStep::More)
     }
 
-    fn begin_round(&mut self, files: &BlobFiles) -> Result<Collected, ShelfError> {
-        let held = files.held()?;
-        let (spare, mut chosen) = (spare(held, self.full_permille), Vec::new());
-        if is_worth_it(held.all, held.garbage, spare, self.is_collecting) {
-            let (stay, others): (Vec<_>, _) = files
+    fn begin_round(&mut self, files: &BlobFiles) -> Result<CollectStep, ShelfError> {
+        let usage = files.usage()?;
+        let (budget, mut chosen) = (garbage_budget(usage, self.full_permille), Vec::new());
+        if should_collect(usage.total_bytes, usage.garbage_bytes, budget, self.is_collecting) {
+            let (already_selected, candidates): (Vec<_>, _) = files
                 .list()?
                 .into_iter()
-                .partition(|file| self.taken.contains(&file.number));
-            chosen = choose(others, spare, held.free, self.is_collecting);
-            self.taken = stay.iter().map(|file| file.number).collect();
-            self.taken.extend(&chosen);
+                .partition(|file| self.selected_files.contains(&file.number));
+            chosen = choose_files(candidates, budget, usage.disk_free_bytes, self.is_collecting);
+            self.selected_files = already_selected.iter().map(|file| file.number).collect();
+            self.selected_files.extend(&chosen);
         }
         self.is_collecting = !chosen.is_empty();
         if !self.is_collecting {
-            return Ok(Collected::Idle);
+            return Ok(CollectStep::Idle);
         }
         self.round = Some(Round {
             files: chosen,
             ..Round::default()
         });
-        Ok(Collected::More)
+        Ok(CollectStep::More)
     }
 }
 
 impl Round {
-    /// Goes on to the next file, which has these keys.
+    /// Advances to the next file, which has these keys.
     fn begin_file(&mut self, keys: Vec<BlobKey>) {
         self.files.pop();
         for &key in &keys {
-            let (lowest, highest) = self.span.unwrap_or((key, key));
-            self.span = Some((lowest.min(key), highest.max(key)));
+            let (lowest, highest) = self.key_span.unwrap_or((key, key));
+            self.key_span = Some((lowest.min(key), highest.max(key)));
         }
         self.keys = keys.into_iter();
     }
 
-    /// Copies pieces until the page is full or one is damaged. Returns their bytes, and the damaged one.
+    /// Copies pieces until the page is full or a piece is damaged. Returns the number of bytes copied, and the damaged piece.
     fn copy_page(&mut self, core: &Core, files: &BlobFiles) -> Result<(usize, Option<DamagedPiece>), ShelfError> {
         let (mut bytes, mut damaged) = (0, None);
         while let Some(key) = self.keys.as_slice().first()
@@ -159,11 +160,11 @@ impl Round {
             match copied.map_err(|error| core.fail(error))? {
                 Ok(copied) => bytes += copied,
                 Err(error) if error.is_damaged_blob() => damaged = piece_in_use(core, key)?,
-                Err(error) => return Err(core.lost(error)),
+                Err(error) => return Err(core.handle_read_error(error)),
             }
             self.keys.next();
         }
-        // Or a user's next write would wait for all of it.
+        // Otherwise a user's next write would wait for all these copies to be synced.
         core.sync()?;
         Ok((bytes, damaged))
     }
@@ -173,17 +174,17 @@ fn keys_of(core: &Core, files: &BlobFiles, number: u64) -> Result<Vec<BlobKey>, 
     let path = files.path(number);
     match File::open(&path).and_then(blob_records::keys) {
         Ok(keys) => Ok(keys),
-        // Its last piece was deleted meanwhile.
+        // The file's last piece was deleted in the meantime.
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         Err(error) => match ShelfError::io(&core.label, "read blob file", path.display(), &error) {
-            // A scrub replaces its pieces. The other files must not wait for that.
+            // A scrub will replace this file's pieces. Do not delay the other files until then.
             error if error.is_damaged_blob() => Ok(Vec::new()),
             error => Err(error),
         },
     }
 }
 
-/// The piece under a key, unless it belongs to a replica that does not run or to a snapshot that is being gathered.
+/// Returns the piece under a key, unless it belongs to an inactive replica or to a snapshot that is being received.
 fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfError> {
     let Some((replica, index)) = key::replica_of(key).zip(key::last_index(key)) else {
         return Ok(None);
@@ -193,36 +194,40 @@ fn piece_in_use(core: &Core, key: &[u8]) -> Result<Option<DamagedPiece>, ShelfEr
     Ok(is_in_use.then_some(DamagedPiece { replica, index }))
 }
 
-/// The bytes of garbage that the disk can spare: its room until it is `full_permille` full, and at least a little.
-fn spare(held: Held, full_permille: u32) -> u64 {
-    let permille = (held.used + held.free) / 1_000;
-    let until_full = (permille * u64::from(full_permille)).saturating_sub(held.used);
+/// The bytes of garbage that the disk can afford: the space left until it is `full_permille` full, with a small minimum.
+fn garbage_budget(usage: BlobUsage, full_permille: u32) -> u64 {
+    let permille = (usage.disk_used_bytes + usage.disk_free_bytes) / 1_000;
+    let until_full = (permille * u64::from(full_permille)).saturating_sub(usage.disk_used_bytes);
     until_full.max(permille * GARBAGE_PERMILLE_MIN)
 }
 
-fn is_worth_it(all: u64, garbage: u64, spare: u64, is_collecting: bool) -> bool {
-    let much = (all / 4).min(spare);
-    garbage > if is_collecting { much / 2 } else { much }
+fn should_collect(total_bytes: u64, garbage: u64, budget: u64, is_collecting: bool) -> bool {
+    let threshold = (total_bytes / 4).min(budget);
+    garbage > if is_collecting { threshold / 2 } else { threshold }
 }
 
-/// The files of the next round: those with the largest share of garbage. Their copies take at most an eighth of the `free` bytes,
-/// unless those of the first one take more.
-fn choose(mut files: Vec<BlobFile>, spare: u64, free: u64, is_collecting: bool) -> Vec<u64> {
+/// Selects the files of the next round: those with the largest share of garbage. Their copies use at most an eighth of the `free`
+/// bytes, unless the first file alone needs more.
+fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting: bool) -> Vec<u64> {
     files.sort_by_key(|file| Reverse((file.garbage_bytes * 1_000).div_ceil(file.bytes.max(1))));
-    let mut all: u64 = files.iter().map(|file| file.bytes).sum();
+    let mut total_bytes: u64 = files.iter().map(|file| file.bytes).sum();
     let mut garbage: u64 = files.iter().map(|file| file.garbage_bytes).sum();
-    let (mut chosen, mut bytes, mut copies) = (Vec::new(), 0, 0);
+    let (mut chosen, mut bytes, mut copy_bytes) = (Vec::new(), 0, 0);
     for file in files {
         bytes += file.bytes;
-        copies += file.bytes.saturating_sub(file.garbage_bytes);
-        let is_taken = match chosen.is_empty() {
-            true => is_worth_it(all, garbage, spare, is_collecting),
-            false => is_worth_it(all, garbage, spare, true) && bytes <= GARBAGE_ROUND_BYTES && copies <= free / 8,
+        copy_bytes += file.bytes.saturating_sub(file.garbage_bytes);
+        let is_selected = match chosen.is_empty() {
+            true => should_collect(total_bytes, garbage, budget, is_collecting),
+            false => {
+                should_collect(total_bytes, garbage, budget, true)
+                    && bytes <= GARBAGE_ROUND_BYTES
+                    && copy_bytes <= free / 8
+            }
         };
-        if !is_taken {
+        if !is_selected {
             break;
         }
-        all -= file.garbage_bytes;
+        total_bytes -= file.garbage_bytes;
         garbage -= file.garbage_bytes;
         chosen.push(file.number);
     }
@@ -234,8 +239,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bodies_are_copied_while_a_quarter_is_garbage_or_the_disk_needs_the_room() {
-        let is_worth_it = |garbage, spare, is_collecting| is_worth_it(1_000, garbage, spare, is_collecting);
+    fn collection_runs_at_a_quarter_garbage_or_low_free_space() {
+        let is_worth_it = |garbage, budget, is_collecting| should_collect(1_000, garbage, budget, is_collecting);
         assert!(!is_worth_it(0, 0, false) && !is_worth_it(0, 0, true));
         assert!(!is_worth_it(250, 10_000, false) && is_worth_it(251, 10_000, false));
         assert!(!is_worth_it(125, 10_000, true) && is_worth_it(126, 10_000, true));
@@ -243,33 +248,33 @@ mod tests {
     }
 
     #[test]
-    fn garbage_goes_before_it_makes_a_shelf_refuse_mail() {
-        let begins = |mail: u64, garbage: u64| {
+    fn garbage_is_collected_before_the_shelf_counts_as_full() {
+        let starts_collecting = |mail: u64, garbage: u64| {
             let used = mail + garbage;
-            let held = Held {
-                all: used,
-                garbage,
-                used,
-                free: 100_000 - used,
+            let usage = BlobUsage {
+                total_bytes: used,
+                garbage_bytes: garbage,
+                disk_used_bytes: used,
+                disk_free_bytes: 100_000 - used,
             };
-            is_worth_it(used, garbage, spare(held, 950), false)
+            should_collect(used, garbage, garbage_budget(usage, 950), false)
         };
-        assert!(!begins(91_000, 2_000) && begins(91_000, 2_001));
+        assert!(!starts_collecting(91_000, 2_000) && starts_collecting(91_000, 2_001));
         assert!(
-            !begins(96_000, 500) && begins(96_000, 501),
+            !starts_collecting(96_000, 500) && starts_collecting(96_000, 501),
             "less is not worth the copies"
         );
     }
 
     #[test]
-    fn a_round_takes_the_emptiest_files_as_far_as_their_copies_have_room() {
+    fn round_selects_files_with_most_garbage_within_free_space() {
         let chosen = |bytes: u64, free| {
             let file = |(number, percent)| BlobFile {
                 number,
                 bytes,
                 garbage_bytes: bytes * percent / 100,
             };
-            choose(
+            choose_files(
                 (0..).zip([0, 60, 10, 90, 70]).map(file).collect(),
                 u64::MAX,
                 free,

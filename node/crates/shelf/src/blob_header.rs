@@ -1,7 +1,8 @@
 //! Recovers from a misread header of a blob file.
 //!
-//! The header's compression byte has no checksum, and RocksDB caches it with the open file. After one misread, `Get` and iterators
-//! fail on every blob of that file and keep the cached header. Only `MultiGet` drops it and reads it again.
+//! The header's compression byte has no checksum, and RocksDB caches it with the open file. After one misread, `Get` and
+//! iterators fail on every blob of that file and keep the cached header. Only `MultiGet` drops the cached header and reads it
+//! again.
 
 use std::ops::ControlFlow;
 
@@ -14,9 +15,10 @@ pub(crate) fn may_be_misread(error: &ShelfError) -> bool {
     error.to_string().contains("Compression type mismatch")
 }
 
-/// The first blob key of `range`, even if its blob cannot be read. `MultiGet` needs it, and a failed iterator does not tell it.
+/// Finds the first blob key of `range`, even if its blob cannot be read. `MultiGet` needs the key, and a failed iterator does not
+/// return it.
 ///
-/// It is the largest key below which the range is empty, which takes one seek for each bit.
+/// Searches for the largest key below which the range is empty, which takes one seek for each bit of the key.
 pub(crate) fn first_key(
     range: &KeyRange,
     scan: impl Fn(&KeyRange, &mut RowVisitor<'_>) -> Result<(), ShelfError>,
@@ -30,11 +32,11 @@ pub(crate) fn first_key(
         key <= range.from.as_slice() || (scan(&KeyRange::new(range.from.clone(), key), &mut visit).is_ok() && is_empty)
     };
     let mut key = vec![0; PREFIX_BYTES + size_of::<u64>()];
-    for at in 0..key.len() {
+    for byte_index in 0..key.len() {
         for bit in (0..u8::BITS).rev() {
-            key[at] |= 1 << bit;
+            key[byte_index] |= 1 << bit;
             if !is_empty_below(&key) {
-                key[at] ^= 1 << bit;
+                key[byte_index] ^= 1 << bit;
             }
         }
     }

@@ -1,18 +1,17 @@
-//! The one writer of a shelf's logs and votes: takes what is queued, writes it as one batch, syncs once, then completes
-//! the callbacks (DESIGN D4).
+//! The only writer of a shelf's logs and votes. It takes the queued operations, writes them as one batch, syncs once, then
+//! completes the callbacks (DESIGN D4).
 //!
 //! Invariants
-//! - A callback says `Ok` only after a sync that began after its operation had been written.
-//! - Callbacks of one replica come in the order of its operations.
-//! - The first error of a write or a sync is the last thing that this opening of the shelf does: every callback that
-//!   waits and every later one gets that error. Trying again would be worthless, since the kernel marks pages of a
-//!   failed fsync as clean.
+//! - A callback gets `Ok` only after a sync that began after its operation had been written.
+//! - Callbacks of one replica run in the order of its operations.
+//! - The first write or sync error fails the shelf until it is reopened: every pending and every later callback gets that error.
+//!   A retry would prove nothing, since the kernel marks the pages of a failed fsync as clean.
 //! - No callback runs while a lock is held.
 //!
 //! In a simulation there is no thread: queued work is written at once, and [`Core::pump`] syncs.
 //!
-//! [`Core::replicas`] is locked for a moment only and never over a call into the engine: failing needs it, and must not
-//! wait for a disk that hangs.
+//! [`Core::replicas`] is locked only briefly, and never across a call into the engine. Failing the shelf needs that lock, and
+//! must not wait for a hung disk.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -23,52 +22,53 @@ use std::time::{Duration, Instant};
 use mail_model::ReplicaId;
 use parking_lot::{Condvar, Mutex, MutexGuard, RwLock};
 
-use crate::bulk::Bulk;
+use crate::bulk::BulkCoordinator;
 use crate::encode::{self, Op};
 use crate::engine::{Batch, Column, Engine};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::incident::{Incidents, Reread};
 use crate::key;
 use crate::level::OpenLevel;
-use crate::limits::{COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL};
-use crate::queue::{Queue, Waiting};
+use crate::limits::{COMMIT_BYTES_MAX, QUEUE_BYTES_MAX, RELEASE_POLL_INTERVAL};
+use crate::queue::{Queue, QueueItem};
 use crate::record;
 use crate::replica::Replica;
 use crate::reread::RereadEngine;
 use crate::scrub::DamagedPiece;
-use crate::watch::{Watch, WatchedEngine};
+use crate::watch::{CallTracker, WatchedEngine};
 
-/// Told once whether an operation is durable. Runs on the committer's thread: it hands on and returns.
-pub type Done = Box<dyn FnOnce(Result<(), ShelfError>) + Send>;
+/// A callback that is called once with the result of making an operation durable. Runs on the committer's thread, so it must only
+/// forward the result.
+pub type Completion = Box<dyn FnOnce(Result<(), ShelfError>) + Send>;
 
 /// An operation in the queue.
-pub(crate) struct Queued {
+pub(crate) struct QueuedOp {
     pub(crate) replica: Arc<Replica>,
-    /// Its number within its replica.
+    /// The operation's sequence number within its replica.
     pub(crate) number: u64,
     pub(crate) op: Op,
-    /// `None` when nobody waits for it to be durable.
-    pub(crate) done: Option<Done>,
+    /// `None` when no caller waits for the operation to be durable.
+    pub(crate) completion: Option<Completion>,
 }
 
 /// A batch that is written and not yet synced.
-struct Written {
-    done: Vec<Done>,
+struct WrittenBatch {
+    completions: Vec<Completion>,
     sequence: u64,
     bytes: usize,
 }
 
 #[derive(Default)]
 struct Inbox {
-    queue: Queue<Queued>,
+    queue: Queue<QueuedOp>,
     closing: bool,
     thread_ended: bool,
 }
 
-/// What all handles of one opening of a shelf share.
+/// The state that all handles of an open shelf share.
 pub(crate) struct Core {
     pub(crate) label: ShelfLabel,
-    /// Taken out when the shelf closes, so that the database can be dropped while handles are still around.
+    /// Removed when the shelf closes, so that the database can be dropped while handles still exist.
     engine: RwLock<Option<Arc<dyn Engine>>>,
     inbox: Mutex<Inbox>,
     changed: Condvar,
@@ -76,37 +76,37 @@ pub(crate) struct Core {
     /// Wakes async callers when the shelf fails.
     pub(crate) failed: tokio::sync::watch::Sender<bool>,
     pub(crate) replicas: Mutex<BTreeMap<ReplicaId, Arc<Replica>>>,
-    /// Held while a replica is made, opened or retired, over calls into the engine.
-    pub(crate) one_replica_at_a_time: Mutex<()>,
+    /// Held while a replica is created, opened or retired, across calls into the engine.
+    pub(crate) replica_lifecycle_lock: Mutex<()>,
     pub(crate) incidents: Incidents,
-    pub(crate) bulk: Bulk,
-    /// The shelf's directory, where damaged pieces are kept; a shelf in memory has none.
+    pub(crate) bulk_transfers: BulkCoordinator,
+    /// The shelf's directory, where damaged pieces are saved. A shelf in memory has none.
     pub(crate) dir: OnceLock<PathBuf>,
     pub(crate) level: OpenLevel,
     /// Number of the last batch written.
     sequence: AtomicU64,
     /// Held while a numbered batch is written, so that numbers reach the log in their order.
-    numbering: Mutex<()>,
+    numbering_lock: Mutex<()>,
     /// Number of the last batch that is durable: the high-water mark (DESIGN D10).
     pub(crate) acknowledged: Arc<AtomicU64>,
-    pub(crate) watch: Arc<Watch>,
-    /// Alive while anybody, a view for instance, holds the engine.
-    held: Weak<dyn Engine>,
+    pub(crate) call_tracker: Arc<CallTracker>,
+    /// Alive while anything, such as a view, holds the engine.
+    weak_engine: Weak<dyn Engine>,
     /// Batches that wait for [`Core::pump`]; `None` when a thread commits.
-    inline: Option<Mutex<Vec<Written>>>,
+    simulated_batches: Option<Mutex<Vec<WrittenBatch>>>,
 }
 
 impl Core {
-    /// Over `engine`, whose last batch had the number `sequence`.
+    /// Creates the core for `engine`, whose last batch had the number `sequence`.
     pub(crate) fn new(label: ShelfLabel, engine: Arc<dyn Engine>, sequence: u64, simulated: bool) -> Arc<Self> {
-        let watch = Watch::new();
-        let held = Arc::downgrade(&engine);
-        let level = OpenLevel::new(engine.level_found());
+        let watch = CallTracker::new();
+        let weak_engine = Arc::downgrade(&engine);
+        let level = OpenLevel::new(engine.level_at_open());
         Arc::new_cyclic(|core| {
             let core = core.clone();
             let engine: Arc<dyn Engine> = Arc::new(WatchedEngine {
                 engine: Arc::new(RereadEngine { engine, core }),
-                watch: watch.clone(),
+                tracker: watch.clone(),
             });
             Self {
                 label,
@@ -116,17 +116,17 @@ impl Core {
                 failure: OnceLock::new(),
                 failed: tokio::sync::watch::Sender::new(false),
                 replicas: Mutex::default(),
-                one_replica_at_a_time: Mutex::default(),
+                replica_lifecycle_lock: Mutex::default(),
                 incidents: Incidents::default(),
-                bulk: Bulk::default(),
+                bulk_transfers: BulkCoordinator::default(),
                 dir: OnceLock::new(),
                 level,
                 sequence: AtomicU64::new(sequence),
-                numbering: Mutex::default(),
+                numbering_lock: Mutex::default(),
                 acknowledged: Arc::new(AtomicU64::new(sequence)),
-                watch,
-                held,
-                inline: simulated.then(Mutex::default),
+                call_tracker: watch,
+                weak_engine,
+                simulated_batches: simulated.then(Mutex::default),
             }
         })
     }
@@ -135,42 +135,42 @@ impl Core {
     pub(crate) fn engine(&self) -> Result<Arc<dyn Engine>, ShelfError> {
         self.check()?;
         let engine = self.engine.read().clone();
-        engine.ok_or_else(|| self.closed("use"))
+        engine.ok_or_else(|| self.closed_error("use"))
     }
 
-    /// Takes the engine out: from now on every call says that the shelf is closed.
+    /// Removes the engine. Every later call reports that the shelf is closed.
     pub(crate) fn take_engine(&self) -> Option<Arc<dyn Engine>> {
         self.engine.write().take()
     }
 
-    /// Whether nobody holds the engine any more.
+    /// Whether all references to the engine have been dropped.
     pub(crate) fn is_released(&self) -> bool {
-        self.held.strong_count() == 0
+        self.weak_engine.strong_count() == 0
     }
 
-    /// Waits until nobody holds the engine any more. Returns whether that is so.
+    /// Waits until the engine is released or `deadline` passes. Returns whether it was released.
     pub(crate) fn wait_released(&self, deadline: Instant) -> bool {
         while !self.is_released() && Instant::now() < deadline {
-            std::thread::sleep(RELEASE_POLL);
+            std::thread::sleep(RELEASE_POLL_INTERVAL);
         }
         self.is_released()
     }
 
-    /// The error that ended this opening, if one did.
+    /// Returns the error that failed the shelf, if any.
     pub(crate) fn check(&self) -> Result<(), ShelfError> {
         self.failure.get().map_or(Ok(()), |error| Err(error.clone()))
     }
 
-    /// As [`Core::check`], and an error as soon as the shelf is being closed.
+    /// Like [`Core::check`], but also fails once the shelf is closing.
     pub(crate) fn check_open(&self) -> Result<(), ShelfError> {
         self.check()?;
         if self.inbox().closing {
-            return Err(self.closed("go on"));
+            return Err(self.closed_error("continue operation"));
         }
         Ok(())
     }
 
-    pub(crate) fn closed(&self, operation: &'static str) -> ShelfError {
+    pub(crate) fn closed_error(&self, operation: &'static str) -> ShelfError {
         ShelfError::new(&self.label, ErrorClass::Closed, operation, "the shelf is closed")
     }
 
@@ -187,37 +187,38 @@ impl Core {
         self.inbox.lock()
     }
 
-    /// Queues an operation. The caller holds the replica's lock, which gives the order; so the callback of an
-    /// operation that cannot be queued is handed back, to be run without the lock.
-    pub(crate) fn enqueue(&self, queued: Queued) -> Result<(), (Option<Done>, ShelfError)> {
+    /// Queues an operation. The caller holds the replica's lock, which determines the order of operations. On failure the
+    /// callback is therefore returned, and the caller runs it after unlocking.
+    pub(crate) fn enqueue(&self, queued: QueuedOp) -> Result<(), (Option<Completion>, ShelfError)> {
         let mut inbox = self.inbox();
-        // Who fails it sets that first, and then takes what is queued: behind that nobody would.
+        // `fail` sets the failure before it drains the queue. Anything queued after that would never be completed.
         if let Err(error) = self.check() {
-            return Err((queued.done, error));
+            return Err((queued.completion, error));
         }
         if inbox.closing {
-            return Err((queued.done, self.closed("queue write")));
+            return Err((queued.completion, self.closed_error("queue write")));
         }
         if inbox.queue.bytes() > QUEUE_BYTES_MAX {
             let error = ShelfError::new(
                 &self.label,
                 ErrorClass::Stalled,
                 "queue write",
-                "too much waits for the disk",
+                "the write queue is full",
             );
-            return Err((queued.done, error));
+            return Err((queued.completion, error));
         }
-        let waiting = Waiting {
+        let item = QueueItem {
             bytes: queued.op.bytes(),
-            urgent: queued.op.is_vote(),
+            is_urgent: queued.op.is_vote(),
             op: queued,
         };
-        inbox.queue.push(waiting.op.replica.id, waiting);
+        inbox.queue.push(item.op.replica.id, item);
         self.changed.notify_all();
         Ok(())
     }
 
-    /// Writes and syncs a batch of the caller's, past the queue. It gets a number, so that the marks show its loss. Blocks.
+    /// Writes and syncs a batch, bypassing the queue. The batch gets a number, so that the high-water marks reveal if it is lost.
+    /// Blocks.
     pub(crate) fn write_synced(&self, batch: &Batch) -> Result<(), ShelfError> {
         let engine = self.engine()?;
         let written = self.write_next(engine.as_ref(), batch.clone());
@@ -227,45 +228,51 @@ impl Core {
         Ok(())
     }
 
-    /// Makes all that is written durable, past the queue. Blocks.
+    /// Makes all written data durable, bypassing the queue. Blocks.
     pub(crate) fn sync(&self) -> Result<(), ShelfError> {
         self.engine()?.sync().map_err(|error| self.fail(error))
     }
 
-    /// In a simulation: writes what is queued. Otherwise the thread does.
+    /// In a simulation, writes the queued operations. Otherwise does nothing, because the committer's thread writes them.
     pub(crate) fn write_inline(&self) {
-        let Some(pending) = &self.inline else { return };
-        while let Some(written) = self.write_some() {
+        let Some(pending) = &self.simulated_batches else { return };
+        while let Some(written) = self.write_from_queue() {
             pending.lock().push(written);
         }
     }
 
-    /// In a simulation: syncs what is written and completes its callbacks. Returns whether there was anything to do.
+    /// In a simulation, syncs the written batches and completes their callbacks. Returns whether any callback was waiting.
     pub(crate) fn pump(&self) -> bool {
-        let Some(pending) = &self.inline else { return false };
+        let Some(pending) = &self.simulated_batches else {
+            return false;
+        };
         let written = std::mem::take(&mut *pending.lock());
-        if written.iter().all(|one| one.done.is_empty()) {
+        if written.iter().all(|batch| batch.completions.is_empty()) {
             return false;
         }
         let sequence = written.last().map_or(0, |last| last.sequence);
-        let bytes = written.iter().map(|one| one.bytes).sum();
-        let done = written.into_iter().flat_map(|one| one.done).collect();
-        self.settle(Written { done, sequence, bytes });
+        let bytes = written.iter().map(|batch| batch.bytes).sum();
+        let done = written.into_iter().flat_map(|batch| batch.completions).collect();
+        self.sync_and_complete(WrittenBatch {
+            completions: done,
+            sequence,
+            bytes,
+        });
         true
     }
 
-    /// The life of the committer's thread.
+    /// The main loop of the committer's thread.
     pub(crate) fn run(&self) {
         while self.wait_for_work() {
-            if let Some(written) = self.write_some() {
-                self.settle(written);
+            if let Some(written) = self.write_from_queue() {
+                self.sync_and_complete(written);
             }
         }
         self.inbox().thread_ended = true;
         self.changed.notify_all();
     }
 
-    /// Waits until there is something to write; `false` when there never will be.
+    /// Waits until there is something to write. Returns `false` once the shelf has failed, or is closing and drained.
     fn wait_for_work(&self) -> bool {
         let mut inbox = self.inbox();
         loop {
@@ -282,19 +289,24 @@ impl Core {
         }
     }
 
-    /// Takes one batch from the queue and writes it. `None` when there was nothing, or the shelf failed over it.
-    fn write_some(&self) -> Option<Written> {
+    /// Takes one batch from the queue and writes it. `None` if the queue was empty, or the write failed the shelf.
+    fn write_from_queue(&self) -> Option<WrittenBatch> {
         let mut queued = self.inbox().queue.take(COMMIT_BYTES_MAX);
         if queued.is_empty() {
             return None;
         }
         let outcome = self.write_batches(&queued);
-        let done = queued.iter_mut().filter_map(|one| one.done.take()).collect();
+        let done = queued
+            .iter_mut()
+            .filter_map(|queued_op| queued_op.completion.take())
+            .collect();
         match outcome {
             Ok(bytes) => {
-                queued.iter().for_each(|one| one.replica.note_written(one.number));
-                Some(Written {
-                    done,
+                queued
+                    .iter()
+                    .for_each(|queued_op| queued_op.replica.mark_written(queued_op.number));
+                Some(WrittenBatch {
+                    completions: done,
                     sequence: self.sequence(),
                     bytes,
                 })
@@ -307,27 +319,27 @@ impl Core {
         }
     }
 
-    /// Writes operations as one batch; only an install stands alone, since it reads what was written before it and
-    /// changes what the later ones mean.
-    fn write_batches(&self, queued: &[Queued]) -> Result<usize, ShelfError> {
+    /// Writes operations as one batch. An install gets its own batch, since it reads earlier writes and changes the meaning of
+    /// later ones.
+    fn write_batches(&self, queued: &[QueuedOp]) -> Result<usize, ShelfError> {
         let engine = self.engine()?;
         let mut batch = Batch::new();
         let mut bytes = 0;
-        for one in queued {
-            let Op::Install { generation, .. } = one.op else {
-                encode::encode(self, &one.replica, &one.op, &mut batch)?;
+        for queued_op in queued {
+            let Op::Install { generation, .. } = queued_op.op else {
+                encode::encode(self, &queued_op.replica, &queued_op.op, &mut batch)?;
                 continue;
             };
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
-            encode::encode(self, &one.replica, &one.op, &mut batch)?;
-            one.replica.note_installing();
+            encode::encode(self, &queued_op.replica, &queued_op.op, &mut batch)?;
+            queued_op.replica.mark_installing();
             bytes += self.write_numbered(engine.as_ref(), std::mem::take(&mut batch))?;
-            one.replica.note_installed(generation);
+            queued_op.replica.mark_installed(generation);
         }
         Ok(bytes + self.write_numbered(engine.as_ref(), batch)?)
     }
 
-    /// Writes one batch with the next number in it (DESIGN D10).
+    /// Writes one batch, and includes the next batch number in it (DESIGN D10).
     fn write_numbered(&self, engine: &dyn Engine, batch: Batch) -> Result<usize, ShelfError> {
         if batch.is_empty() {
             Ok(0)
@@ -337,7 +349,7 @@ impl Core {
     }
 
     fn write_next(&self, engine: &dyn Engine, mut batch: Batch) -> Result<usize, ShelfError> {
-        let _turn = self.numbering.lock();
+        let _guard = self.numbering_lock.lock();
         let sequence = self.sequence() + 1;
         let key = key::sequence();
         let sealed = record::seal(&key, &sequence.to_be_bytes());
@@ -347,37 +359,37 @@ impl Core {
         Ok(batch.approximate_bytes())
     }
 
-    /// Makes a written batch durable, if anybody waits for that, and tells those who do.
-    fn settle(&self, written: Written) {
-        if written.done.is_empty() {
+    /// Syncs a written batch if any callback waits for it, and completes the callbacks.
+    fn sync_and_complete(&self, written: WrittenBatch) {
+        if written.completions.is_empty() {
             return;
         }
         let started = Instant::now();
         match self.engine().and_then(|engine| engine.sync()) {
             Ok(()) => {
                 self.acknowledged.fetch_max(written.sequence, Ordering::AcqRel);
-                self.measure(started.elapsed(), written.bytes);
-                complete(written.done, &Ok(()));
+                self.record_sync_metrics(started.elapsed(), written.bytes);
+                complete(written.completions, &Ok(()));
             }
             Err(error) => {
                 let error = self.fail(error);
-                complete(written.done, &Err(error));
+                complete(written.completions, &Err(error));
             }
         }
     }
 
-    fn measure(&self, sync: Duration, bytes: usize) {
+    fn record_sync_metrics(&self, sync_duration: Duration, bytes: usize) {
         let shelf = self.label.name.to_string();
         metrics::counter!("shelf_syncs_total", "shelf" => shelf.clone()).increment(1);
-        metrics::histogram!("shelf_sync_seconds", "shelf" => shelf.clone()).record(sync.as_secs_f64());
+        metrics::histogram!("shelf_sync_seconds", "shelf" => shelf.clone()).record(sync_duration.as_secs_f64());
         #[expect(clippy::cast_precision_loss, reason = "a size in a histogram")]
         metrics::histogram!("shelf_batch_bytes", "shelf" => shelf).record(bytes as f64);
     }
 
-    /// Ends this opening because of `error`, unless an earlier error did. Returns the error that counts.
+    /// Fails the shelf with `error`, unless it has already failed. Returns the first error.
     pub(crate) fn fail(&self, error: ShelfError) -> ShelfError {
         if self.failure.set(error.clone()).is_ok() {
-            tracing::error!(shelf = %self.label.name, class = error.class().as_str(), %error, "the shelf stops");
+            tracing::error!(shelf = %self.label.name, class = error.class().as_str(), %error, "the shelf failed and is out of service");
             let class = error.class().as_str();
             metrics::counter!("shelf_failures_total", "shelf" => self.label.name.to_string(), "class" => class)
                 .increment(1);
@@ -385,7 +397,10 @@ impl Core {
         let error = self.failure.get().cloned().unwrap_or(error);
         let mut waiting = self.inbox().queue.take(usize::MAX);
         self.changed.notify_all();
-        let done = waiting.iter_mut().filter_map(|one| one.done.take()).collect();
+        let done = waiting
+            .iter_mut()
+            .filter_map(|queued_op| queued_op.completion.take())
+            .collect();
         complete(done, &Err(error.clone()));
         self.drop_unsynced(&error);
         let replicas: Vec<_> = self.replicas.lock().values().cloned().collect();
@@ -394,52 +409,52 @@ impl Core {
         error
     }
 
-    /// Something cannot be read that is needed here: damage and a link that is gone end this opening. Returns the error
-    /// that counts.
-    pub(crate) fn lost(&self, error: ShelfError) -> ShelfError {
+    /// Handles a failed read of required data: damage or a broken connection to the disk fails the shelf. Returns the error to
+    /// report.
+    pub(crate) fn handle_read_error(&self, error: ShelfError) -> ShelfError {
         match error.class() {
             ErrorClass::Medium | ErrorClass::Link => self.fail(error),
             _ => error,
         }
     }
 
-    /// Waits before a read is done again. Never in a simulation, whose time stands still meanwhile.
+    /// Sleeps before a read is retried. Does nothing in a simulation, whose clock would not advance.
     pub(crate) fn pause(&self, pause: Duration) {
-        if self.inline.is_none() {
+        if self.simulated_batches.is_none() {
             std::thread::sleep(pause);
         }
     }
 
-    /// A read failed, and was done again.
-    pub(crate) fn note_incident(&self, column: Column, error: ShelfError, outcome: Reread) {
+    /// Records that a read failed and was retried.
+    pub(crate) fn record_incident(&self, column: Column, error: ShelfError, outcome: Reread) {
         let shelf = self.label.name.to_string();
-        tracing::warn!(%shelf, column = column.name(), %error, ?outcome, "the shelf misread");
+        tracing::warn!(%shelf, column = column.name(), %error, ?outcome, "a read of the shelf failed and was retried");
         let outcome_label = match outcome {
             Reread::RightAt(_) => "right later",
             Reread::WrongEachTime => "wrong each time",
         };
         metrics::counter!("shelf_misreads_total", "shelf" => shelf, "outcome" => outcome_label).increment(1);
-        self.incidents.note(column, error, outcome);
+        self.incidents.record(column, error, outcome);
     }
 
-    /// A damaged piece was replaced.
-    pub(crate) fn note_mended(&self, piece: DamagedPiece) {
+    /// Records that a damaged piece was replaced.
+    pub(crate) fn record_repair(&self, piece: DamagedPiece) {
         metrics::counter!("shelf_mended_pieces_total", "shelf" => self.label.name.to_string()).increment(1);
-        self.incidents.note_mended(piece);
+        self.incidents.record_repair(piece);
     }
 
-    /// In a simulation: callbacks of batches that will never be synced.
+    /// In a simulation: fails the callbacks of batches that will never be synced.
     fn drop_unsynced(&self, error: &ShelfError) {
-        if let Some(pending) = &self.inline {
+        if let Some(pending) = &self.simulated_batches {
             let written = std::mem::take(&mut *pending.lock());
             complete(
-                written.into_iter().flat_map(|one| one.done).collect(),
+                written.into_iter().flat_map(|batch| batch.completions).collect(),
                 &Err(error.clone()),
             );
         }
     }
 
-    /// Takes no more operations; what is queued is still committed.
+    /// Stops accepting operations. Queued ones are still committed.
     pub(crate) fn close(&self) {
         self.inbox().closing = true;
         self.changed.notify_all();
@@ -447,7 +462,7 @@ impl Core {
 
     /// Whether the committer's thread has ended by `deadline`.
     pub(crate) fn wait_ended(&self, deadline: Instant) -> bool {
-        if self.inline.is_some() {
+        if self.simulated_batches.is_some() {
             return true;
         }
         let mut inbox = self.inbox();
@@ -460,8 +475,8 @@ impl Core {
     }
 }
 
-fn complete(done: Vec<Done>, result: &Result<(), ShelfError>) {
-    for one in done {
-        one(result.clone());
+fn complete(completions: Vec<Completion>, result: &Result<(), ShelfError>) {
+    for completion in completions {
+        completion(result.clone());
     }
 }

@@ -1,9 +1,9 @@
-//! What queued operations mean in rows.
+//! Encodes queued operations as rows.
 //!
 //! Invariants
-//! - An entry's head and its blob go into the same batch: whoever has the one has the other.
-//! - A truncation removes exactly the entries it cuts off, with their blobs; nothing else refers to them.
-//! - A purge removes entries, and of blobs only those that purged entries had given up.
+//! - An entry's head and its blob go into the same batch, so neither exists without the other.
+//! - A truncation removes exactly the entries it cuts off, with their blobs; nothing else refers to those blobs.
+//! - A purge removes entries, and only those blobs that purged entries had freed.
 
 use std::ops::ControlFlow;
 
@@ -13,35 +13,35 @@ use mail_model::LogIndex;
 use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
-use crate::key::{self, Generation, LASTING, Prefix};
+use crate::key::{self, Generation, PERMANENT_GENERATION, Prefix};
 use crate::limits::PURGE_BLOBS_MAX;
 use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ReplicaState};
 use crate::replica::Replica;
 use crate::tail::LogEntry;
-use crate::{aside, piece};
+use crate::{piece, quarantine};
 
-/// What a replica asks of the committer.
+/// An operation that a replica queues for the committer.
 pub(crate) enum Op {
     Append(Vec<LogEntry>),
-    /// Cut off what follows; everything for `None`.
+    /// Removes the entries after this index, or all entries for `None`.
     Truncate(Option<LogIndex>),
     Purge {
         upto: LogIndex,
         marker: Bytes,
     },
     Vote(Bytes),
-    /// Make the rows gathered under `generation` the replica's state; they reflect the log up to `upto`.
+    /// Makes the rows staged under `generation` the replica's state. They reflect the log up to `upto`.
     Install {
         generation: Generation,
         upto: LogIndex,
     },
 }
 
-/// What an operation counts for beyond its bytes.
+/// The fixed overhead that is counted for each operation.
 const OP_BYTES: usize = 64;
 
 impl Op {
-    /// Roughly the bytes that it writes.
+    /// The approximate number of bytes that the operation writes.
     pub(crate) fn bytes(&self) -> usize {
         OP_BYTES
             + match self {
@@ -58,17 +58,23 @@ impl Op {
 
 /// Adds the rows of one operation to `batch`.
 pub(crate) fn encode(core: &Core, replica: &Replica, op: &Op, batch: &mut Batch) -> Result<(), ShelfError> {
-    let lasting = Prefix::new(replica.id, LASTING);
-    let installed = Prefix::new(replica.id, replica.generation());
+    let permanent_prefix = Prefix::new(replica.id, PERMANENT_GENERATION);
+    let state_prefix = Prefix::new(replica.id, replica.generation());
     match op {
         Op::Append(entries) => entries
             .iter()
-            .for_each(|entry| append(lasting, installed, entry, batch)),
-        Op::Truncate(after) => truncate(lasting, installed, *after, batch),
-        Op::Purge { upto, marker } => purge(core.engine()?.as_ref(), lasting, installed, (*upto, marker), batch)?,
+            .for_each(|entry| append(permanent_prefix, state_prefix, entry, batch)),
+        Op::Truncate(after) => truncate(permanent_prefix, state_prefix, *after, batch),
+        Op::Purge { upto, marker } => purge(
+            core.engine()?.as_ref(),
+            permanent_prefix,
+            state_prefix,
+            (*upto, marker),
+            batch,
+        )?,
         Op::Vote(vote) => {
             for (column, key) in [
-                (Column::Vote, lasting.vote()),
+                (Column::Vote, permanent_prefix.vote()),
                 (Column::Shelf, key::vote_copy(replica.id)),
             ] {
                 let value = record::seal(&key, vote);
@@ -80,8 +86,8 @@ pub(crate) fn encode(core: &Core, replica: &Replica, op: &Op, batch: &mut Batch)
     Ok(())
 }
 
-fn append(lasting: Prefix, installed: Prefix, entry: &LogEntry, batch: &mut Batch) {
-    let key = lasting.entry(entry.index);
+fn append(permanent_prefix: Prefix, state_prefix: Prefix, entry: &LogEntry, batch: &mut Batch) {
+    let key = permanent_prefix.entry(entry.index);
     let record = EntryRecord {
         head: &entry.head,
         blob_len: entry.blob_len,
@@ -89,40 +95,44 @@ fn append(lasting: Prefix, installed: Prefix, entry: &LogEntry, batch: &mut Batc
     let value = record::seal_record(&key, &record);
     batch.put(Column::Log, key, value);
     if let Some(blob) = &entry.blob {
-        batch.put(Column::Blob, installed.blob(entry.index), blob.clone());
+        batch.put(Column::Blob, state_prefix.blob(entry.index), blob.clone());
     }
 }
 
-fn truncate(lasting: Prefix, installed: Prefix, after: Option<LogIndex>, batch: &mut Batch) {
+fn truncate(permanent_prefix: Prefix, state_prefix: Prefix, after: Option<LogIndex>, batch: &mut Batch) {
     let Some(first) = after.map_or(Some(0), |after| after.0.checked_add(1)) else {
         return;
     };
-    batch.delete_range(Column::Log, lasting.entry(LogIndex(first)), lasting.entries_end());
-    batch.delete_range(Column::Blob, installed.blob(LogIndex(first)), installed.end());
+    batch.delete_range(
+        Column::Log,
+        permanent_prefix.entry(LogIndex(first)),
+        permanent_prefix.entries_end(),
+    );
+    batch.delete_range(Column::Blob, state_prefix.blob(LogIndex(first)), state_prefix.end());
 }
 
 fn purge(
     engine: &dyn Engine,
-    lasting: Prefix,
-    installed: Prefix,
+    permanent_prefix: Prefix,
+    state_prefix: Prefix,
     (upto, marker): (LogIndex, &Bytes),
     batch: &mut Batch,
 ) -> Result<(), ShelfError> {
-    let marker_key = lasting.marker();
+    let marker_key = permanent_prefix.marker();
     let record = MarkerRecord {
         upto: upto.0,
         marker: marker.to_vec(),
     };
     let value = record::seal_record(&marker_key, &record);
     batch.put(Column::Log, marker_key, value);
-    let past = upto
-        .0
-        .checked_add(1)
-        .map_or_else(|| lasting.entries_end(), |past| lasting.entry(LogIndex(past)));
-    batch.delete_range(Column::Log, lasting.entry(LogIndex(0)), past);
+    let end = upto.0.checked_add(1).map_or_else(
+        || permanent_prefix.entries_end(),
+        |end| permanent_prefix.entry(LogIndex(end)),
+    );
+    batch.delete_range(Column::Log, permanent_prefix.entry(LogIndex(0)), end);
 
-    // What is over the bound stays listed as freed, and goes with the next purge.
-    let range = installed.freed_through(upto);
+    // Blobs beyond the limit stay listed as freed, and the next purge deletes them.
+    let range = state_prefix.freed_through(upto);
     let mut freed = Vec::new();
     engine.snapshot()?.scan(Column::Log, &range, &mut |key, _| {
         freed.push(key.to_vec());
@@ -134,17 +144,17 @@ fn purge(
     })?;
     for record_key in freed {
         if let Some(blob) = key::last_index(&record_key) {
-            batch.delete(Column::Blob, installed.blob(blob));
+            batch.delete(Column::Blob, state_prefix.blob(blob));
         }
         batch.delete(Column::Log, record_key);
     }
     Ok(())
 }
 
-/// Switches to the gathered rows and drops the old ones. Entries past `upto` stay in the log, so their blobs move along;
-/// that is rare (a snapshot is installed where the log was behind), hence the plain copy.
+/// Switches to the staged rows and drops the old ones. Entries past `upto` stay in the log, so their blobs are copied to the new
+/// generation. A plain copy suffices because such entries are rare: a snapshot is installed on a replica whose log was behind.
 ///
-/// A damaged blob is kept aside and marked as lost. The next reader or scrub fetches it from another replica.
+/// A damaged blob is quarantined and marked as lost. The next reader or scrub fetches it from another replica.
 fn install(
     core: &Core,
     replica: &Replica,
@@ -157,7 +167,7 @@ fn install(
     for index in entries_after(engine.as_ref(), replica, upto)? {
         let record = match engine.get(Column::Blob, &old.blob(index)) {
             Err(error) if error.class() == ErrorClass::Medium => {
-                aside::keep_damaged(core, replica.id, index, &old.blob(index))?;
+                quarantine::quarantine_blob(core, replica.id, index, &old.blob(index))?;
                 Some(piece::lost())
             }
             read => read?,
@@ -183,7 +193,7 @@ fn install(
 
 /// The indexes of the entries that the log has after `upto`.
 fn entries_after(engine: &dyn Engine, replica: &Replica, upto: LogIndex) -> Result<Vec<LogIndex>, ShelfError> {
-    let log = Prefix::new(replica.id, LASTING);
+    let log = Prefix::new(replica.id, PERMANENT_GENERATION);
     let range = KeyRange::new(log.entry(upto), log.entries_end());
     let mut indexes = Vec::new();
     engine.snapshot()?.scan(Column::Log, &range, &mut |key, _| {

@@ -1,12 +1,12 @@
-//! The lowest layer: ordered bytes in five columns, written in batches and made durable by an explicit sync.
+//! The lowest layer: an ordered key-value store with five columns, written in batches and made durable by an explicit sync.
 //!
-//! Invariants of every implementation (held by one conformance suite)
+//! Invariants of every implementation (checked by one conformance suite)
 //! - A batch is applied wholly or not at all, also across a crash.
-//! - After a crash the survivors are a prefix of the batches in the order in which they were written.
+//! - After a crash the surviving batches are a prefix of all batches in the order in which they were written.
 //! - When `sync` returns `Ok`, every batch whose `write` had returned before the call survives a crash.
-//! - Blobs that went [past the log](Engine::write_unlogged) are no batch: a crash may take any of them until they are flushed.
-//! - A read that cannot be answered with the bytes that were written is an error, never other bytes; but for
-//!   [`Engine::get_unchecked`], which is there for damaged ones.
+//! - [Unlogged](Engine::write_unlogged) blobs are not atomic: a crash may lose any of them until they are flushed.
+//! - A read returns the bytes that were written or an error, never other bytes. The exception is [`Engine::get_unchecked`], which
+//!   exists to read damaged data.
 //!
 //! Must not know: replicas, logs, threads of the shelf. All calls block; none belongs on an async worker.
 
@@ -19,7 +19,7 @@ use mail_model::LevelMark;
 
 use crate::error::ShelfError;
 
-/// The column families of a shelf. Their numbers are stored nowhere, their names are (see `docs/developer/formats.md`).
+/// The column families of a shelf. Their names are stored on disk, but their numbers are not (see `docs/developer/formats.md`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Column {
     /// Log entries without their blobs, purge markers, records of freed blobs.
@@ -55,12 +55,12 @@ impl Column {
     }
 }
 
-/// One step of a [`Batch`].
+/// One operation of a [`Batch`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BatchOp {
     /// Sets a value.
     Put {
-        /// Where.
+        /// The column.
         column: Column,
         /// The whole key.
         key: Vec<u8>,
@@ -69,18 +69,18 @@ pub enum BatchOp {
     },
     /// Removes a value, if there is one.
     Delete {
-        /// Where.
+        /// The column.
         column: Column,
         /// The whole key.
         key: Vec<u8>,
     },
     /// Removes all values with `from <= key < to`.
     DeleteRange {
-        /// Where.
+        /// The column.
         column: Column,
-        /// First key to go.
+        /// First key to remove.
         from: Vec<u8>,
-        /// First key to stay.
+        /// First key to retain.
         to: Vec<u8>,
     },
 }
@@ -92,7 +92,7 @@ pub struct Batch {
     bytes: usize,
 }
 
-/// What one step costs beyond its key and value: a guess that keeps batches of tiny steps bounded too.
+/// Estimated overhead of one operation beyond its key and value, so that batches of tiny operations are bounded too.
 const OP_OVERHEAD_BYTES: usize = 24;
 
 impl Batch {
@@ -126,25 +126,25 @@ impl Batch {
         self.ops.push(BatchOp::DeleteRange { column, from, to });
     }
 
-    /// Adds the steps of `other` after those of `self`.
+    /// Appends the operations of `other` to those of `self`.
     pub fn append(&mut self, other: Batch) {
         self.bytes += other.bytes;
         self.ops.extend(other.ops);
     }
 
-    /// The steps in order.
+    /// The operations in order.
     #[must_use]
     pub fn ops(&self) -> &[BatchOp] {
         &self.ops
     }
 
-    /// Whether there is nothing to do.
+    /// Whether the batch has no operations.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.ops.is_empty()
     }
 
-    /// Roughly the bytes that writing this takes.
+    /// The approximate number of bytes that writing the batch takes.
     #[must_use]
     pub fn approximate_bytes(&self) -> usize {
         self.bytes
@@ -195,7 +195,7 @@ impl KeyRange {
     }
 }
 
-/// The first key past all that start with `prefix`; `None` when no key is.
+/// The first key after all that start with `prefix`; `None` if there is no such key.
 #[must_use]
 pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     let last = prefix.iter().rposition(|byte| *byte != 0xFF)?;
@@ -204,10 +204,10 @@ pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     Some(end)
 }
 
-/// Gets key and value of one row; breaking ends the scan.
+/// Receives the key and value of one row. Returning `Break` ends the scan.
 pub type RowVisitor<'v> = dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'v;
 
-/// Ordered durable bytes. See the module for what an implementation owes.
+/// An ordered, durable key-value store. Implementations must uphold the invariants in the module documentation.
 pub trait Engine: Send + Sync {
     /// Applies a batch. Durable only after a later [`Engine::sync`].
     ///
@@ -215,11 +215,11 @@ pub trait Engine: Send + Sync {
     /// After an error nothing is known about the batch; the shelf must be closed.
     fn write(&self, batch: &Batch) -> Result<(), ShelfError>;
 
-    /// Makes everything written before durable.
+    /// Makes all earlier writes durable.
     ///
     /// # Errors
-    /// After an error nothing written since the last successful sync may be taken for durable, and calling again does
-    /// not help: the shelf must be closed.
+    /// After an error, no write since the last successful sync may be assumed durable, and a retry does not help: the shelf must
+    /// be closed.
     fn sync(&self) -> Result<(), ShelfError>;
 
     /// Applies a batch of [`Column::Blob`] without the write-ahead log, so that its bytes go to the disk only once. Durable
@@ -229,7 +229,7 @@ pub trait Engine: Send + Sync {
     /// As [`Engine::write`].
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError>;
 
-    /// Makes all blobs durable that were written before.
+    /// Makes all previously written blobs durable.
     ///
     /// # Errors
     /// As [`Engine::sync`].
@@ -238,19 +238,19 @@ pub trait Engine: Send + Sync {
     /// The newest value of `key`.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
-    /// What stands in the place of the newest value of `key`, whatever its checksum says: evidence, and never to be served.
+    /// Reads the newest value of `key` without verifying its checksum. The result is for diagnosis, and must never be served.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// If the value cannot be read.
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
     /// The newest values of `keys`, in their order.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any value cannot be read or fails its checksum.
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError>;
 
     /// A view of all columns as they are now.
@@ -259,18 +259,17 @@ pub trait Engine: Send + Sync {
     /// When the engine is closed.
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError>;
 
-    /// The level that the shelf was at when it was opened. Its mark stands beside the columns, since it is read before them. Never
-    /// waits.
-    fn level_found(&self) -> LevelMark;
+    /// The level of the shelf when it was opened. The level mark is stored outside the columns, since it is read first. Never
+    /// blocks.
+    fn level_at_open(&self) -> LevelMark;
 
-    /// Replaces that mark, whatever it is, durably.
+    /// Durably overwrites the level mark.
     ///
     /// # Errors
-    /// After an error either mark may be there; the shelf must be closed.
+    /// After an error either the old or the new mark may be on disk; the shelf must be closed.
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError>;
 
-    /// Memory, in bytes, that holds what is written and not yet in a file of its own. Never waits. 0 for an engine that has
-    /// no files.
+    /// Bytes of memory that hold unflushed writes. Never blocks. 0 for an engine without files.
     fn write_buffer_bytes(&self) -> u64 {
         0
     }
@@ -279,46 +278,46 @@ pub trait Engine: Send + Sync {
     ///
     /// # Errors
     /// When a row cannot be read or fails its checksum.
-    fn scan_once(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         self.snapshot()?.scan(column, range, visit)
     }
 
-    /// Has the operating system forget what it remembers of this file, or else of as many as it gets to `within` that time, so that
-    /// the next read asks the disk. Nothing to do for an engine that has no files.
-    fn forget_cached(&self, _file: Option<&str>, _within: Duration) {}
+    /// Drops one file from the page cache, or with `None` as many files as possible within `timeout`. The next read then goes
+    /// to the disk. Does nothing for an engine without files.
+    fn drop_page_cache(&self, _file: Option<&str>, _timeout: Duration) {}
 
-    /// Has what was deleted give its room back soon, and not when enough else was written. Returns whether that was done: it is not
-    /// done all the time. Nothing to do for an engine that has no files.
+    /// Reclaims the space of deleted data soon, without waiting for further writes. Returns whether it ran: some calls are
+    /// skipped. Does nothing for an engine without files.
     ///
     /// # Errors
-    /// When something cannot be written.
+    /// If a write fails.
     fn reclaim(&self) -> Result<bool, ShelfError> {
         Ok(true)
     }
 
-    /// Has the deleted and replaced blobs of a range give their room back now. Takes as long as there are many keys in it. Nothing to
-    /// do for an engine that has no files.
+    /// Reclaims the space of the deleted and replaced blobs of a range now. The time grows with the number of keys in the range.
+    /// Does nothing for an engine without files.
     fn reclaim_range(&self, _deleted: &KeyRange) {}
 
-    /// The files that hold its blobs, if it has files.
+    /// The files that hold the engine's blobs, if it has files.
     #[cfg(feature = "rocksdb")]
     fn blob_files(&self) -> Option<&crate::blob_files::BlobFiles> {
         None
     }
 }
 
-/// All columns as they were at one instant. Holding it keeps old data on disk; it holds the engine open.
+/// All columns as they were at one instant. Holding a snapshot keeps old data on disk and keeps the engine open.
 pub trait EngineSnapshot: Send + Sync {
     /// The value of `key`.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError>;
 
     /// The values of `keys`, in their order.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any value cannot be read or fails its checksum.
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError>;
 
     /// Visits the rows of `range` in ascending order of keys.
@@ -347,7 +346,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_ranges_add_no_step() {
+    fn empty_ranges_add_no_operation() {
         let mut batch = Batch::new();
         batch.delete_range(Column::Log, b"b".to_vec(), b"b".to_vec());
         assert!(batch.is_empty());

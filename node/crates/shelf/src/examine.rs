@@ -1,12 +1,12 @@
-//! A look at a shelf that is not open: does it say the same twice, past every cache, and does it keep what is written?
+//! Diagnoses a closed shelf. Checks that two uncached reads agree, and that written data reads back.
 //!
-//! A lying link and a bad disk look alike from the inside of a database. Here plain files are read and compared, so that
-//! the one can be told from the other (DESIGN D9); what follows from it is decided in `verdict.rs`.
+//! From inside a database, a disk connection that corrupts data looks the same as a bad disk. This module reads and compares
+//! plain files to distinguish the two (DESIGN D9). `verdict.rs` draws the conclusions.
 //!
 //! Invariants
-//! - Nothing is changed but the probe, a file of its own; and nothing at all on a shelf that is not ours, or that only a newer
-//!   program can read.
-//! - What is missing and must be there is the link's fault until proven otherwise: an empty mount point is no damage.
+//! - Only the probe file is written. Nothing is written on a shelf that belongs to another node, or that only a newer release can
+//!   read.
+//! - A required file that is missing counts as a link error until proven otherwise: an empty mount point is not damage.
 //!
 //! Must not know: RocksDB, beyond the names of its files.
 
@@ -15,107 +15,108 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::thread;
 
-use crate::before;
 use crate::crashsafe;
 use crate::database_files::{self, CURRENT, Kind};
 use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::{self, DATABASE};
-use crate::limits::{PROBE_BYTES, REREAD_PAUSE, REREADS_MAX};
+use crate::limits::{PROBE_BYTES, REREAD_DELAY, REREADS_MAX};
 use crate::open::ShelfConfig;
+use crate::open_rollback;
 use crate::renew;
 
 const PROBE: &str = "probe";
-/// That of somebody who asks: the shelf may be examined at the same time.
-const PROBE_ASKED: &str = "probe-asked";
-const IDENTITY: &str = "read the identity twice";
-const WRITE: &str = "write, sync and read a file";
+/// The file that a requested probe writes. It differs from the examination's probe file, since an examination may run
+/// concurrently.
+const REQUESTED_PROBE: &str = "probe-asked";
+const IDENTITY_STEP: &str = "read the identity twice";
+const WRITE_STEP: &str = "write, sync and read a file";
 
 /// One step of an examination.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
     /// What was tried, as in "read db/CURRENT twice".
     pub step: String,
-    /// The trouble that it met, with the words of the system.
-    pub trouble: Option<(ErrorClass, String)>,
+    /// The class and text of the error, if the step failed.
+    pub error: Option<(ErrorClass, String)>,
 }
 
 impl Finding {
-    /// The kind of trouble.
+    /// The class of the error, if the step failed.
     #[must_use]
     pub fn class(&self) -> Option<ErrorClass> {
-        self.trouble.as_ref().map(|(class, _)| *class)
+        self.error.as_ref().map(|(class, _)| *class)
     }
 }
 
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let text = self.trouble.as_ref().map_or("fine", |(_, text)| text);
+        let text = self.error.as_ref().map_or("fine", |(_, text)| text);
         write!(f, "{}: {text}", self.step)
     }
 }
 
-/// All steps of one look at a shelf, in their order.
+/// The steps of one examination of a shelf, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Examination {
-    /// See [`Finding`].
+    /// The result of each step.
     pub findings: Vec<Finding>,
 }
 
 impl Examination {
-    /// What to hold of an examination that has not returned for so long that nobody waits for it.
+    /// The result to use for an examination that has timed out.
     #[must_use]
-    pub fn hanging() -> Self {
+    pub fn timed_out() -> Self {
         let text = "the examination has not returned".to_owned();
         Self {
             findings: vec![Finding {
                 step: "look at the shelf".to_owned(),
-                trouble: Some((ErrorClass::Stalled, text)),
+                error: Some((ErrorClass::Stalled, text)),
             }],
         }
     }
 
-    /// The first step that met trouble of this kind.
-    pub(crate) fn first_of(&self, class: ErrorClass) -> Option<&Finding> {
+    /// The first step that failed with this class.
+    pub(crate) fn first_failure_of_class(&self, class: ErrorClass) -> Option<&Finding> {
         self.findings.iter().find(|finding| finding.class() == Some(class))
     }
 
-    /// The steps that met trouble.
-    pub(crate) fn troubled(&self) -> impl Iterator<Item = &Finding> {
-        self.findings.iter().filter(|finding| finding.trouble.is_some())
+    /// The steps that failed.
+    pub(crate) fn failed_steps(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(|finding| finding.error.is_some())
     }
 
-    /// Whether no step met trouble.
+    /// Whether all steps succeeded.
     #[must_use]
-    pub fn is_fine(&self) -> bool {
-        self.troubled().next().is_none()
+    pub fn all_passed(&self) -> bool {
+        self.failed_steps().next().is_none()
     }
 
-    /// Whether nothing worked at all.
-    pub(crate) fn nothing_works(&self) -> bool {
-        !self.findings.is_empty() && self.findings.iter().all(|finding| finding.trouble.is_some())
+    /// Whether every step failed.
+    pub(crate) fn all_failed(&self) -> bool {
+        !self.findings.is_empty() && self.findings.iter().all(|finding| finding.error.is_some())
     }
 
-    /// Whether this program has to leave the shelf as it is.
-    fn is_not_for_us(&self) -> bool {
-        let mut identity = self.findings.iter().filter(|finding| finding.step == IDENTITY);
+    /// Whether this release must not write to the shelf.
+    fn must_not_write(&self) -> bool {
+        let mut identity = self.findings.iter().filter(|finding| finding.step == IDENTITY_STEP);
         identity.any(|finding| matches!(finding.class(), Some(ErrorClass::Refused | ErrorClass::Newer)))
     }
 
-    fn note(&mut self, step: impl Into<String>, outcome: Result<(), Trouble>) {
+    fn record(&mut self, step: impl Into<String>, outcome: Result<(), StepError>) {
         self.findings.push(Finding {
             step: step.into(),
-            trouble: outcome.err().map(|trouble| (trouble.class, trouble.detail)),
+            error: outcome.err().map(|failure| (failure.class, failure.detail)),
         });
     }
 }
 
-struct Trouble {
+struct StepError {
     class: ErrorClass,
     detail: String,
 }
 
-impl Trouble {
+impl StepError {
     fn link(detail: impl Into<String>) -> Self {
         Self {
             class: ErrorClass::Link,
@@ -124,11 +125,11 @@ impl Trouble {
     }
 }
 
-impl From<io::Error> for Trouble {
+impl From<io::Error> for StepError {
     fn from(error: io::Error) -> Self {
         let class = match error.kind() {
             io::ErrorKind::NotFound => ErrorClass::Link,
-            _ => ErrorClass::of_io(&error),
+            _ => ErrorClass::from_io(&error),
         };
         Self {
             class,
@@ -137,7 +138,7 @@ impl From<io::Error> for Trouble {
     }
 }
 
-impl From<ShelfError> for Trouble {
+impl From<ShelfError> for StepError {
     fn from(error: ShelfError) -> Self {
         Self {
             class: error.class(),
@@ -146,175 +147,178 @@ impl From<ShelfError> for Trouble {
     }
 }
 
-/// Looks at a shelf that is closed; again at once, where a part of it seems to be damaged, since a link that comes and goes
-/// looks like that for a moment. Blocks, for ever if its disk does.
+/// Examines a closed shelf. If part of the shelf seems damaged, repeats the examination, since an intermittent link briefly looks
+/// like damage. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn examine(config: &ShelfConfig) -> Examination {
-    let found = examine_once(config);
-    for again in 0..REREADS_MAX {
-        if found.first_of(ErrorClass::Medium).is_none() || found.nothing_works() {
+    let first = examine_once(config);
+    for attempt in 0..REREADS_MAX {
+        if first.first_failure_of_class(ErrorClass::Medium).is_none() || first.all_failed() {
             break;
         }
-        thread::sleep(REREAD_PAUSE * 5_u32.pow(again));
-        let mut other = examine_once(config);
-        if !other.troubled().eq(found.troubled()) {
-            other.note("look again", Err(Trouble::link("something else is wrong each time")));
-            return other;
+        thread::sleep(REREAD_DELAY * 5_u32.pow(attempt));
+        let mut repeated = examine_once(config);
+        if !repeated.failed_steps().eq(first.failed_steps()) {
+            repeated.record(
+                "look again",
+                Err(StepError::link("the errors differ between examinations")),
+            );
+            return repeated;
         }
     }
-    found
+    first
 }
 
 fn examine_once(config: &ShelfConfig) -> Examination {
-    let mut found = read_twice(config);
-    if !found.is_not_for_us() {
-        found.note(WRITE, keeps(&config.dir, PROBE));
+    let mut examination = read_twice(config);
+    if !examination.must_not_write() {
+        examination.record(WRITE_STEP, check_write_read_back(&config.dir, PROBE));
     }
-    found
+    examination
 }
 
-/// Reads all that a closed shelf is opened by.
+/// Reads, twice, all files that are needed to open a closed shelf.
 fn read_twice(config: &ShelfConfig) -> Examination {
-    let mut found = look(config);
-    let database = database(&config.dir);
-    for name in logs(&database) {
-        found.note(
+    let mut examination = check_metadata(config);
+    let database = database_dir(&config.dir);
+    for name in list_logs(&database) {
+        examination.record(
             format!("read {DATABASE}/{name} twice"),
-            same_twice(&database.join(name)),
+            check_reads_agree(&database.join(name)),
         );
     }
-    found
+    examination
 }
 
-/// Looks at a shelf for somebody who asks, whether or not it `is_open`: then its database is left out, which changes all the
-/// time. Nothing is written where there is no shelf, since that may be a bare mount point. Blocks, for ever if its disk does.
+/// Probes a shelf on request. If it `is_open`, skips its database, which changes constantly. Writes nothing if the directory has
+/// no shelf, since it may be a bare mount point. Blocks, indefinitely if the disk hangs.
 #[must_use]
 pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
-    let mut found = match is_open {
+    let mut examination = match is_open {
         true => Examination::default(),
         false => read_twice(config),
     };
     if is_open {
-        found.note(IDENTITY, identity_twice(config));
+        examination.record(IDENTITY_STEP, check_identity(config));
     }
-    if identity::is_there(&config.dir) && !found.is_not_for_us() {
-        found.note(WRITE, keeps(&config.dir, PROBE_ASKED));
+    if identity::exists(&config.dir) && !examination.must_not_write() {
+        examination.record(WRITE_STEP, check_write_read_back(&config.dir, REQUESTED_PROBE));
     }
-    found
+    examination
 }
 
-/// The database that the next opening uses. It has another name when something ended before its time.
-fn database(shelf: &Path) -> PathBuf {
-    let names = [before::BEFORE, DATABASE, renew::NEW];
-    let there = names
+/// The database directory that the next open uses. The directory has a different name after an interrupted open or renewal.
+fn database_dir(shelf: &Path) -> PathBuf {
+    let names = [open_rollback::ROLLBACK_DIR, DATABASE, renew::NEW_DATABASE];
+    let existing = names
         .map(|name| shelf.join(name))
         .into_iter()
         .find(|path| path.is_dir());
-    there.unwrap_or_else(|| shelf.join(DATABASE))
+    existing.unwrap_or_else(|| shelf.join(DATABASE))
 }
 
-/// Looks at what says which files count: identity, names, CURRENT, and the manifest.
-pub(crate) fn look(config: &ShelfConfig) -> Examination {
-    let database = database(&config.dir);
-    let mut found = Examination::default();
-    found.note(IDENTITY, identity_twice(config));
-    let names = names_twice(&database);
-    found.note(
+/// Checks the metadata that determines the live files: the identity, the directory listing, CURRENT and the manifest.
+pub(crate) fn check_metadata(config: &ShelfConfig) -> Examination {
+    let database = database_dir(&config.dir);
+    let mut examination = Examination::default();
+    examination.record(IDENTITY_STEP, check_identity(config));
+    let names = check_listing(&database);
+    examination.record(
         format!("list {DATABASE} twice"),
-        names.as_ref().map(drop).map_err(|trouble| Trouble {
-            class: trouble.class,
-            detail: trouble.detail.clone(),
+        names.as_ref().map(drop).map_err(|failure| StepError {
+            class: failure.class,
+            detail: failure.detail.clone(),
         }),
     );
-    found.note(
+    examination.record(
         format!("read {DATABASE}/{CURRENT} twice"),
-        same_twice(&database.join(CURRENT)),
+        check_reads_agree(&database.join(CURRENT)),
     );
-    found.note(
+    examination.record(
         format!("read {DATABASE}/MANIFEST twice"),
-        manifest(&database, &names.unwrap_or_default()),
+        check_manifest(&database, &names.unwrap_or_default()),
     );
-    found
+    examination
 }
 
-fn identity_twice(config: &ShelfConfig) -> Result<(), Trouble> {
+fn check_identity(config: &ShelfConfig) -> Result<(), StepError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
-    same_twice(&identity::path(&config.dir))?;
+    check_reads_agree(&identity::path(&config.dir))?;
     config.check(&label)?;
     Ok(())
 }
 
-/// As [`look`], for those who go on only when all is well.
-pub(crate) fn expect_fine(config: &ShelfConfig) -> Result<(), ShelfError> {
-    let found = look(config);
-    let trouble = found
+/// Like [`check_metadata`], but returns the first problem as an error.
+pub(crate) fn require_intact_metadata(config: &ShelfConfig) -> Result<(), ShelfError> {
+    let examination = check_metadata(config);
+    let failure = examination
         .findings
         .iter()
         .find_map(|finding| Some((finding, finding.class()?)));
-    let Some((finding, class)) = trouble else { return Ok(()) };
+    let Some((finding, class)) = failure else { return Ok(()) };
     let label = ShelfLabel::new(&config.name, config.epoch);
-    Err(ShelfError::new(&label, class, "look at shelf", finding))
+    Err(ShelfError::new(&label, class, "examine shelf", finding))
 }
 
-/// The names in a directory, which must be the same at the second look, and those of a database.
-fn names_twice(database: &Path) -> Result<Vec<String>, Trouble> {
-    let first = database_files::list_twice(database)?;
-    if !first.iter().any(|name| name == CURRENT) {
-        return Err(Trouble::link(format!(
-            "{} names and no {CURRENT} among them",
-            first.len()
+/// Lists a directory twice. Both listings must agree and include CURRENT.
+fn check_listing(database: &Path) -> Result<Vec<String>, StepError> {
+    let names = database_files::list_twice(database)?;
+    if !names.iter().any(|name| name == CURRENT) {
+        return Err(StepError::link(format!(
+            "the listing has {} files, but no {CURRENT}",
+            names.len()
         )));
     }
-    Ok(first)
+    Ok(names)
 }
 
-/// The manifest that CURRENT names has to be listed, and to say the same twice.
-fn manifest(database: &Path, names: &[String]) -> Result<(), Trouble> {
+/// Checks that the manifest that CURRENT names is listed, and that two reads of it agree.
+fn check_manifest(database: &Path, names: &[String]) -> Result<(), StepError> {
     let current = disk_bytes::read(&database.join(CURRENT))?;
     if current != disk_bytes::read(&database.join(CURRENT))? {
-        return Err(Trouble::link(format!("two readings of {CURRENT} differ")));
+        return Err(StepError::link(format!("two readings of {CURRENT} differ")));
     }
     let current = String::from_utf8_lossy(&current);
     let name = current.trim_end();
     if names.iter().any(|listed| listed == name) {
-        return same_twice(&database.join(name));
+        return check_reads_agree(&database.join(name));
     }
-    // Both said the same twice, so one of them is wrong.
-    Err(Trouble {
+    // Both CURRENT and the listing were read twice with the same result, so one of them is damaged.
+    Err(StepError {
         class: ErrorClass::Medium,
-        detail: format!("{CURRENT} names {name:?}, which is not there"),
+        detail: format!("{CURRENT} names {name:?}, which does not exist"),
     })
 }
 
-/// The write-ahead logs of a database, as far as they are listed.
-fn logs(database: &Path) -> Vec<String> {
+/// The write-ahead logs that appear in the listing of a database.
+fn list_logs(database: &Path) -> Vec<String> {
     let mut names = database_files::list(database).unwrap_or_default();
     names.retain(|name| Kind::Log.number(name).is_some());
     names
 }
 
-fn same_twice(path: &Path) -> Result<(), Trouble> {
-    // What is only in memory yet would be compared with itself.
+fn check_reads_agree(path: &Path) -> Result<(), StepError> {
+    // Unsynced data would be read from the page cache both times.
     crashsafe::sync_file(path)?;
     if disk_bytes::digest(path)? == disk_bytes::digest(path)? {
         Ok(())
     } else {
-        Err(Trouble::link("two readings differ"))
+        Err(StepError::link("two readings differ"))
     }
 }
 
-/// Writes bytes that were never there before and looks whether they come back.
-fn keeps(dir: &Path, file: &str) -> Result<(), Trouble> {
+/// Writes unique bytes and checks that they read back.
+fn check_write_read_back(dir: &Path, file: &str) -> Result<(), StepError> {
     let now = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
     let mut written = vec![0; PROBE_BYTES];
     let seed = now.unwrap_or_default().as_nanos().to_le_bytes();
     blake3::Hasher::new().update(&seed).finalize_xof().fill(&mut written);
     crashsafe::write_file(dir, file, &written)?;
-    let (read, _) = disk_bytes::digest(&dir.join(file))?;
+    let (read_hash, _) = disk_bytes::digest(&dir.join(file))?;
     crashsafe::remove_file(dir, file)?;
-    if read == blake3::hash(&written) {
+    if read_hash == blake3::hash(&written) {
         Ok(())
     } else {
-        Err(Trouble::link("other bytes came back than were written"))
+        Err(StepError::link("the bytes read back differ from those written"))
     }
 }

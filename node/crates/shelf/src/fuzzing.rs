@@ -1,6 +1,6 @@
-//! Any bytes as stored records of a shelf, for the fuzz target `records`.
+//! Decodes arbitrary bytes as stored records of a shelf, for the fuzz target `records`.
 //!
-//! Invariant: what can be read can be written, and is then read as the same. A violation panics.
+//! Invariant: every record that decodes survives a round trip through encoding. A violation panics.
 
 use bytes::Bytes;
 use mail_model::ShelfId;
@@ -13,20 +13,23 @@ use crate::record::{self, EntryRecord, MarkerRecord, ReplicaRecord, ScrubRow};
 use crate::write_ahead_log::WriteAheadLog;
 use crate::{high_water, key, piece};
 
-/// Kinds of records that [`record()`] knows.
+/// The number of record kinds that [`record()`] supports.
 pub const KINDS: u8 = 9;
 
 macro_rules! twice {
     ($record:ty, $bytes:expr) => {
         if let Ok(value) = minicbor::decode::<$record>($bytes) {
-            let once = minicbor::to_vec(&value).expect("a vector takes every byte");
-            let value: $record = minicbor::decode(&once).expect("what was written can be read");
-            assert_eq!(minicbor::to_vec(&value).expect("a vector takes every byte"), once);
+            let once = minicbor::to_vec(&value).expect("encoding to a vector cannot fail");
+            let value: $record = minicbor::decode(&once).expect("an encoded record decodes");
+            assert_eq!(
+                minicbor::to_vec(&value).expect("encoding to a vector cannot fail"),
+                once
+            );
         }
     };
 }
 
-/// Reads `bytes` as the record that `kind` says, modulo [`KINDS`].
+/// Decodes `bytes` as the record type that `kind` selects, modulo [`KINDS`].
 ///
 /// # Panics
 /// When the invariant of this module does not hold.
@@ -35,19 +38,19 @@ pub fn record(kind: u8, bytes: &[u8]) {
         0 => twice!(EntryRecord<'_>, bytes),
         1 => twice!(MarkerRecord, bytes),
         2 => twice!(ReplicaRecord, bytes),
-        3 => a_piece(&Bytes::copy_from_slice(bytes)),
-        4 => sealed(bytes),
+        3 => check_piece(&Bytes::copy_from_slice(bytes)),
+        4 => check_sealed(bytes),
         5 => twice!(ScrubRow, bytes),
         7 => twice!(LogLengths, bytes),
-        8 => a_log(bytes),
+        8 => check_log(bytes),
         _ => {
             let _ = (high_water::decode_slot(bytes, ShelfId([0; 16])), key::last_index(bytes));
         }
     }
 }
 
-/// The intact part of a log is a log without a torn end. Records are also read by themselves, since few get past a checksum.
-fn a_log(log: &[u8]) {
+/// The intact prefix of a log must scan without a torn end. Records are also parsed directly, since few inputs pass a checksum.
+fn check_log(log: &[u8]) {
     if let Ok(intact) = log_records::scan(log, |_| {}) {
         assert_eq!(log_records::scan(&log[..intact], |_| {}), Ok(intact));
     }
@@ -59,26 +62,26 @@ fn a_log(log: &[u8]) {
     }
 }
 
-fn a_piece(record: &Bytes) {
+fn check_piece(record: &Bytes) {
     let read = piece::decode(record);
     assert_eq!(
         read.is_ok(),
         piece::verify(record).is_ok(),
-        "one is right, the other not"
+        "decode and verify disagree"
     );
     let Ok((summary, plain)) = read else { return };
-    assert_eq!(summary, piece::summary(record).expect("it was read"));
+    assert_eq!(summary, piece::summary(record).expect("the piece was decoded"));
     assert_eq!(plain.len(), summary.plain_len as usize);
-    let again = piece::encode(&plain, summary.place).expect("what was read fits");
-    assert_eq!(again.summary, summary);
+    let reencoded = piece::encode(&plain, summary.position).expect("a decoded piece fits the size limit");
+    assert_eq!(reencoded.summary, summary);
 }
 
-/// A sealed value opens under its own key only, and as what was sealed.
-fn sealed(bytes: &[u8]) {
+/// A sealed value unseals only under its own key, and to the original bytes.
+fn check_sealed(bytes: &[u8]) {
     let label = ShelfLabel::new("fuzzed", 0);
     let (key, body) = bytes.split_at(bytes.len() / 2);
     let value = record::seal(key, body);
-    let opened = record::unseal(&label, "fuzz", key, &value).expect("it was sealed under this key");
+    let opened = record::unseal(&label, "fuzz", key, &value).expect("the value was sealed under this key");
     assert_eq!(&opened[..], body);
     assert!(record::unseal(&label, "fuzz", &[key, b"x"].concat(), &value).is_err());
     let _ = record::unseal(&label, "fuzz", b"", &Bytes::copy_from_slice(bytes));

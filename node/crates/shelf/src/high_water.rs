@@ -1,15 +1,13 @@
-//! What a shelf had acknowledged, remembered outside it (DESIGN D10).
+//! High-water marks: the number of the last batch that a shelf acknowledged, recorded outside that shelf (DESIGN D10).
 //!
-//! RocksDB recovers the longest intact prefix of its log and says nothing about what it dropped. So the number of the
-//! last acknowledged batch goes to other disks, and a shelf that comes back with less than that has lost what it
-//! promised.
+//! RocksDB recovers the longest intact prefix of its log and does not report what it dropped. So the number of the last
+//! acknowledged batch is written to other disks. A shelf that recovers less than that has lost acknowledged writes.
 //!
 //! Invariants
-//! - Nobody waits for a mark: a late or missing one only weakens detection.
-//! - One thread per place keeps only the latest number, so a place that hangs holds up nothing else.
-//! - A mark is written in turn to two slots and synced, so a torn write leaves the one before it.
-//! - No file stays open between two marks: a disk that is gone can be unmounted, and the one that is mounted in its place gets
-//!   the next mark.
+//! - No write waits for a mark: a late or missing mark only weakens the detection of lost writes.
+//! - Each location has its own thread, which writes only the latest number. So a hung location delays nothing else.
+//! - Marks alternate between two slots and are synced, so a torn write leaves the previous mark.
+//! - No file stays open between two marks. So a failed disk can be unmounted, and its replacement gets the next mark.
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -28,19 +26,19 @@ use crate::disk_bytes;
 use crate::error::ShelfLabel;
 use crate::identity;
 use crate::level;
-use crate::limits::{FIRST_MARK_WAIT, HIGH_WATER_INTERVAL, MARK_READ_WAIT};
+use crate::limits::{FIRST_MARK_TIMEOUT, HIGH_WATER_INTERVAL, MARK_READ_TIMEOUT};
 
 const VERSION: u8 = 1;
 const SLOT_BYTES: usize = 64;
-/// Slots lie in different sectors and pages, so that one torn write cannot take both.
+/// Slots lie in different sectors and pages, so that one torn write cannot destroy both.
 const SLOT_STRIDE: u64 = 4_096;
 const CHECKED_BYTES: usize = 33;
-const FOLDER: &str = "marks";
+const MARKS_DIR: &str = "marks";
 
-/// One place's file of marks of one shelf.
-fn mark_path(place: &Path, shelf: ShelfId) -> PathBuf {
+/// The path of a shelf's mark file in one location.
+fn mark_path(location: &Path, shelf: ShelfId) -> PathBuf {
     let name: String = shelf.0.iter().map(|byte| format!("{byte:02x}")).collect();
-    place.join(FOLDER).join(name)
+    location.join(MARKS_DIR).join(name)
 }
 
 fn encode_slot(shelf: ShelfId, counter: u64, sequence: u64) -> Vec<u8> {
@@ -54,22 +52,22 @@ fn encode_slot(shelf: ShelfId, counter: u64, sequence: u64) -> Vec<u8> {
     slot
 }
 
-/// (counter, batch number) of a slot, if it is whole.
+/// Returns (counter, batch number) of a slot, if it is intact.
 pub(crate) fn decode_slot(slot: &[u8], shelf: ShelfId) -> Option<(u64, u64)> {
-    let (checked, mut rest) = slot.split_at_checked(CHECKED_BYTES)?;
-    if rest.len() < 4 || crc32c::crc32c(checked) != rest.get_u32_le() {
+    let (checked, mut checksum_bytes) = slot.split_at_checked(CHECKED_BYTES)?;
+    if checksum_bytes.len() < 4 || crc32c::crc32c(checked) != checksum_bytes.get_u32_le() {
         return None;
     }
     let (head, mut numbers) = checked.split_at_checked(17)?;
-    let ours = head.first() == Some(&VERSION) && head.get(1..) == Some(shelf.0.as_slice());
-    ours.then(|| (numbers.get_u64_le(), numbers.get_u64_le()))
+    let is_for_shelf = head.first() == Some(&VERSION) && head.get(1..) == Some(shelf.0.as_slice());
+    is_for_shelf.then(|| (numbers.get_u64_le(), numbers.get_u64_le()))
 }
 
 fn read_slots(file: &File, shelf: ShelfId) -> io::Result<[Option<(u64, u64)>; 2]> {
     let mut slots = [None; 2];
-    for (slot, at) in slots.iter_mut().zip([0, SLOT_STRIDE]) {
+    for (slot, offset) in slots.iter_mut().zip([0, SLOT_STRIDE]) {
         let mut bytes = [0; SLOT_BYTES];
-        match file.read_exact_at(&mut bytes, at) {
+        match file.read_exact_at(&mut bytes, offset) {
             Ok(()) => *slot = decode_slot(&bytes, shelf),
             Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {}
             Err(error) => return Err(error),
@@ -78,67 +76,68 @@ fn read_slots(file: &File, shelf: ShelfId) -> io::Result<[Option<(u64, u64)>; 2]
     Ok(slots)
 }
 
-/// A directory that keeps marks.
+/// A directory that stores marks.
 #[derive(Clone, Debug)]
-pub(crate) struct MarkPlace {
+pub(crate) struct MarkLocation {
     pub(crate) dir: PathBuf,
-    /// Of another shelf the highest level at which it gets marks: above that it belongs to newer programs. Only if it is a shelf now, so
-    /// that nothing is written into the bare mount point of one that is away.
-    pub(crate) shelf_up_to: Option<Level>,
+    /// Set if the directory is another shelf: the highest level of that shelf at which marks are written to it. Above that level,
+    /// only newer releases may write to it. The directory must also be a shelf at the time of writing, so that nothing is written
+    /// into a bare mount point.
+    pub(crate) max_shelf_level: Option<Level>,
 }
 
-/// The highest mark of `shelf` that any of `places` still has. A place that does not answer in time counts as gone, so
-/// that a sibling that hangs does not keep this shelf closed. As long as no mark was found there is more time: without any,
-/// nothing that the shelf has would be believed.
-pub(crate) fn highest(label: &ShelfLabel, shelf: ShelfId, places: Vec<MarkPlace>) -> Option<u64> {
+/// Returns the highest mark of `shelf` in any of `locations`. A location that times out is skipped, so that a hung sibling shelf
+/// does not keep this shelf closed. The timeout is longer while no mark is found, since the shelf's data would be distrusted
+/// without a mark.
+pub(crate) fn highest_mark(label: &ShelfLabel, shelf: ShelfId, locations: Vec<MarkLocation>) -> Option<u64> {
     let (sender, receiver) = mpsc::channel();
-    for place in places {
+    for location in locations {
         let (sender, label) = (sender.clone(), label.clone());
         let thread = std::thread::Builder::new().name(format!("{}-marks", label.name));
         let read = move || {
-            // Twice, since a misread slot counts as a torn one.
+            // Read twice, since a misread slot looks like a torn slot.
             for _ in 0..2 {
-                // Nobody listens any more once the time is up.
-                let _ = sender.send(read_mark(&label, shelf, &place.dir));
+                // The receiver is gone after the timeout.
+                let _ = sender.send(read_mark(&label, shelf, &location.dir));
             }
         };
         if let Err(error) = thread.spawn(read) {
-            tracing::warn!(%error, "no thread to read high-water marks");
+            tracing::warn!(%error, "failed to start a thread to read high-water marks");
         }
     }
     drop(sender);
     let began = Instant::now();
     let mut highest = None;
     loop {
-        let wait = if highest.is_some() {
-            MARK_READ_WAIT
+        let timeout = if highest.is_some() {
+            MARK_READ_TIMEOUT
         } else {
-            FIRST_MARK_WAIT
+            FIRST_MARK_TIMEOUT
         };
-        // Ends with an error once all have answered or the time is up.
-        match receiver.recv_timeout(wait.saturating_sub(began.elapsed())) {
+        // Returns an error once all threads have answered or the timeout has expired.
+        match receiver.recv_timeout(timeout.saturating_sub(began.elapsed())) {
             Ok(mark) => highest = highest.max(mark),
             Err(_) => return highest,
         }
     }
 }
 
-fn read_mark(label: &ShelfLabel, shelf: ShelfId, place: &Path) -> Option<u64> {
-    let path = mark_path(place, shelf);
+fn read_mark(label: &ShelfLabel, shelf: ShelfId, location: &Path) -> Option<u64> {
+    let path = mark_path(location, shelf);
     let began = Instant::now();
     loop {
-        let from_disk = |file: File| disk_bytes::forget(&file).and_then(|()| read_slots(&file, shelf));
+        let from_disk = |file: File| disk_bytes::evict_from_cache(&file).and_then(|()| read_slots(&file, shelf));
         match File::open(&path).and_then(from_disk) {
             Ok(slots) => return slots.into_iter().flatten().map(|(_, sequence)| sequence).max(),
             Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
             Err(error) => {
-                tracing::warn!(shelf = %label.name, path = %path.display(), %error, "a high-water mark cannot be read");
+                tracing::warn!(shelf = %label.name, path = %path.display(), %error, "failed to read a high-water mark");
             }
         }
-        if began.elapsed() >= FIRST_MARK_WAIT {
+        if began.elapsed() >= FIRST_MARK_TIMEOUT {
             return None;
         }
-        std::thread::sleep(MARK_READ_WAIT);
+        std::thread::sleep(MARK_READ_TIMEOUT);
     }
 }
 
@@ -150,19 +149,19 @@ struct MarkFile {
 }
 
 impl MarkFile {
-    fn open(place: &MarkPlace, shelf: ShelfId) -> io::Result<Self> {
-        if let Some(knows) = place.shelf_up_to {
-            let refused = |why| Err(io::Error::new(io::ErrorKind::NotFound, why));
-            if !identity::is_there(&place.dir) {
-                return refused("there is no shelf");
+    fn open(location: &MarkLocation, shelf: ShelfId) -> io::Result<Self> {
+        if let Some(max_level) = location.max_shelf_level {
+            let refused = |reason| Err(io::Error::new(io::ErrorKind::NotFound, reason));
+            if !identity::exists(&location.dir) {
+                return refused("the directory is not a shelf");
             }
-            if level::is_newer(&place.dir, knows) {
-                return refused("only a newer program may write there");
+            if level::is_newer(&location.dir, max_level) {
+                return refused("only a newer release may write to this shelf");
             }
         }
-        let path = mark_path(&place.dir, shelf);
+        let path = mark_path(&location.dir, shelf);
         let file = match OpenOptions::new().read(true).write(true).open(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::make(place, &path)?,
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Self::create(location, &path)?,
             opened => opened?,
         };
         let slots = read_slots(&file, shelf)?;
@@ -175,8 +174,8 @@ impl MarkFile {
         Ok(Self { file, shelf, counter })
     }
 
-    fn make(place: &MarkPlace, path: &Path) -> io::Result<File> {
-        let folder = place.dir.join(FOLDER);
+    fn create(location: &MarkLocation, path: &Path) -> io::Result<File> {
+        let folder = location.dir.join(MARKS_DIR);
         match fs::create_dir(&folder) {
             Err(error) if error.kind() != io::ErrorKind::AlreadyExists => return Err(error),
             _ => {}
@@ -188,7 +187,7 @@ impl MarkFile {
             .truncate(false)
             .open(path)?;
         crashsafe::sync_dir(&folder)?;
-        crashsafe::sync_dir(&place.dir)?;
+        crashsafe::sync_dir(&location.dir)?;
         Ok(file)
     }
 
@@ -201,37 +200,37 @@ impl MarkFile {
 }
 
 #[derive(Default)]
-struct Stop {
+struct StopSignal {
     stopped: Mutex<bool>,
     changed: Condvar,
 }
 
-/// The threads that carry one shelf's marks. They end, without being waited for, when this is dropped.
+/// The threads that write one shelf's marks. Dropping this stops them without joining them.
 pub(crate) struct HighWater {
-    stop: Arc<Stop>,
+    stop: Arc<StopSignal>,
 }
 
 impl HighWater {
-    /// Starts a thread per place; `acknowledged` is the number to carry. A place that is not there gets a warning and no
-    /// marks until it is: it may be a sibling whose disk is not mounted.
+    /// Starts one thread per location to write `acknowledged`. A missing location causes a warning and gets no marks until it
+    /// appears: it may be a sibling shelf whose disk is not mounted.
     pub(crate) fn start(
         label: &ShelfLabel,
         shelf: ShelfId,
-        places: Vec<MarkPlace>,
+        locations: Vec<MarkLocation>,
         acknowledged: &Arc<AtomicU64>,
     ) -> Self {
-        let stop = Arc::new(Stop::default());
-        for place in places {
+        let stop = Arc::new(StopSignal::default());
+        for place in locations {
             let (label, acknowledged, stop) = (label.clone(), acknowledged.clone(), stop.clone());
             let thread = std::thread::Builder::new().name(format!("{}-mark", label.name));
-            let carrier = Carrier {
+            let writer = MarkWriter {
                 label,
-                place,
+                location: place,
                 acknowledged,
                 stop,
             };
-            if let Err(error) = thread.spawn(move || carrier.run(shelf)) {
-                tracing::warn!(%error, "no thread for high-water marks");
+            if let Err(error) = thread.spawn(move || writer.run(shelf)) {
+                tracing::warn!(%error, "failed to start a thread to write high-water marks");
             }
         }
         Self { stop }
@@ -245,23 +244,23 @@ impl Drop for HighWater {
     }
 }
 
-struct Carrier {
+struct MarkWriter {
     label: ShelfLabel,
-    place: MarkPlace,
+    location: MarkLocation,
     acknowledged: Arc<AtomicU64>,
-    stop: Arc<Stop>,
+    stop: Arc<StopSignal>,
 }
 
-impl Carrier {
+impl MarkWriter {
     fn run(&self, shelf: ShelfId) {
-        let mut carried = None;
+        let mut written_mark = None;
         let mut failing = false;
         loop {
             let latest = self.acknowledged.load(Ordering::Acquire);
-            if carried != Some(latest) {
-                // May hang on a dead disk, hence on a thread of its own.
-                match MarkFile::open(&self.place, shelf).and_then(|mut file| file.write(latest)) {
-                    Ok(()) => (carried, failing) = (Some(latest), false),
+            if written_mark != Some(latest) {
+                // This write may hang on a dead disk, which is why each location has its own thread.
+                match MarkFile::open(&self.location, shelf).and_then(|mut file| file.write(latest)) {
+                    Ok(()) => (written_mark, failing) = (Some(latest), false),
                     Err(error) if !failing => {
                         failing = true;
                         self.warn(&error);
@@ -275,7 +274,7 @@ impl Carrier {
         }
     }
 
-    /// Waits for the next turn; `true` when there is none.
+    /// Waits for one interval. Returns `true` if the thread must stop.
     fn wait(&self) -> bool {
         let mut stopped = self.stop.stopped.lock();
         let changed = &self.stop.changed;
@@ -284,8 +283,8 @@ impl Carrier {
     }
 
     fn warn(&self, error: &io::Error) {
-        let (shelf, place) = (&self.label.name, self.place.dir.display());
-        tracing::warn!(%shelf, %place, %error, "high-water marks cannot be written here");
+        let (shelf, place) = (&self.label.name, self.location.dir.display());
+        tracing::warn!(%shelf, %place, %error, "failed to write a high-water mark");
         metrics::counter!("shelf_mark_failures_total", "shelf" => shelf.to_string()).increment(1);
     }
 }
@@ -302,77 +301,86 @@ mod tests {
         ShelfLabel::new("s", 1)
     }
 
-    fn place(dir: &tempfile::TempDir) -> MarkPlace {
-        MarkPlace {
+    fn mark_location(dir: &tempfile::TempDir) -> MarkLocation {
+        MarkLocation {
             dir: dir.path().to_path_buf(),
-            shelf_up_to: None,
+            max_shelf_level: None,
         }
     }
 
     #[test]
-    fn a_torn_slot_leaves_the_mark_before_it() {
+    fn torn_slot_falls_back_to_the_previous_mark() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let found = || highest(&label(), SHELF, vec![place(&dir)]);
-        assert_eq!(found(), None);
-        let mut file = MarkFile::open(&place(&dir), SHELF).expect("opens");
+        let read_highest = || highest_mark(&label(), SHELF, vec![mark_location(&dir)]);
+        assert_eq!(read_highest(), None);
+        let mut file = MarkFile::open(&mark_location(&dir), SHELF).expect("opens");
         file.write(10).expect("written");
         file.write(11).expect("written");
-        assert_eq!(found(), Some(11));
-        let newest = (file.counter % 2) * SLOT_STRIDE;
-        file.file.write_all_at(b"torn", newest + 20).expect("written");
-        assert_eq!(found(), Some(10));
-        let mut again = MarkFile::open(&place(&dir), SHELF).expect("opens");
-        again.write(12).expect("written");
-        assert_eq!(found(), Some(12));
+        assert_eq!(read_highest(), Some(11));
+        let newest_slot_offset = (file.counter % 2) * SLOT_STRIDE;
+        file.file
+            .write_all_at(b"torn", newest_slot_offset + 20)
+            .expect("written");
+        assert_eq!(read_highest(), Some(10));
+        let mut reopened = MarkFile::open(&mark_location(&dir), SHELF).expect("opens");
+        reopened.write(12).expect("written");
+        assert_eq!(read_highest(), Some(12));
     }
 
     #[test]
-    fn the_highest_mark_of_all_places_counts_and_marks_of_others_do_not() {
+    fn highest_mark_wins_and_marks_of_other_shelves_are_ignored() {
         let (one, two) = (
             tempfile::tempdir().expect("directory"),
             tempfile::tempdir().expect("directory"),
         );
-        MarkFile::open(&place(&one), SHELF)
+        MarkFile::open(&mark_location(&one), SHELF)
             .expect("opens")
             .write(5)
             .expect("written");
-        MarkFile::open(&place(&two), SHELF)
+        MarkFile::open(&mark_location(&two), SHELF)
             .expect("opens")
             .write(8)
             .expect("written");
-        let gone = MarkPlace {
+        let missing_location = MarkLocation {
             dir: one.path().join("gone"),
-            shelf_up_to: None,
+            max_shelf_level: None,
         };
-        assert_eq!(highest(&label(), SHELF, vec![place(&one), place(&two), gone]), Some(8));
+        assert_eq!(
+            highest_mark(
+                &label(),
+                SHELF,
+                vec![mark_location(&one), mark_location(&two), missing_location]
+            ),
+            Some(8)
+        );
         let other = ShelfId([8; 16]);
         fs::copy(mark_path(one.path(), SHELF), mark_path(one.path(), other)).expect("copied");
-        assert_eq!(highest(&label(), other, vec![place(&one)]), None);
+        assert_eq!(highest_mark(&label(), other, vec![mark_location(&one)]), None);
     }
 
     #[test]
     fn nothing_is_written_into_a_bare_mount_point() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let bare = MarkPlace {
-            shelf_up_to: Some(Level::KNOWN),
-            ..place(&dir)
+        let bare = MarkLocation {
+            max_shelf_level: Some(Level::MAX_SUPPORTED),
+            ..mark_location(&dir)
         };
         assert!(MarkFile::open(&bare, SHELF).is_err());
         assert_eq!(fs::read_dir(dir.path()).expect("lists").count(), 0);
-        let gone = MarkPlace {
+        let missing_location = MarkLocation {
             dir: dir.path().join("gone"),
-            shelf_up_to: None,
+            max_shelf_level: None,
         };
-        assert!(MarkFile::open(&gone, SHELF).is_err());
+        assert!(MarkFile::open(&missing_location, SHELF).is_err());
         assert_eq!(fs::read_dir(dir.path()).expect("lists").count(), 0);
     }
 
     #[test]
-    fn nothing_is_written_on_a_shelf_that_only_a_newer_program_can_read() {
+    fn nothing_is_written_on_a_shelf_that_only_a_newer_release_can_read() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let sibling = |up_to| MarkPlace {
-            shelf_up_to: Some(up_to),
-            ..place(&dir)
+        let sibling = |up_to| MarkLocation {
+            max_shelf_level: Some(up_to),
+            ..mark_location(&dir)
         };
         let identity = identity::ShelfIdentity {
             cluster: ClusterId([1; 16]),
@@ -382,7 +390,7 @@ mod tests {
         identity::finish(&label(), dir.path(), &identity).expect("written");
         let mark = LevelMark {
             level: Level(2),
-            program: "0.3.0".to_owned(),
+            release: "0.3.0".to_owned(),
         };
         level::write(&label(), dir.path(), &mark).expect("written");
         let files = || fs::read_dir(dir.path()).expect("lists").count();
@@ -393,19 +401,19 @@ mod tests {
     }
 
     #[test]
-    fn a_disk_that_was_unmounted_is_let_go_of_and_gets_marks_when_it_is_back() {
+    fn unmounted_disk_is_released_and_gets_marks_after_remount() {
         let dir = tempfile::tempdir().expect("temporary directory");
-        let (at, away) = (dir.path().join("sibling"), dir.path().join("away"));
-        let sibling = MarkPlace {
-            dir: at.clone(),
-            shelf_up_to: Some(Level::KNOWN),
+        let (mount_point, unmounted_dir) = (dir.path().join("sibling"), dir.path().join("away"));
+        let sibling = MarkLocation {
+            dir: mount_point.clone(),
+            max_shelf_level: Some(Level::MAX_SUPPORTED),
         };
-        fs::create_dir(&at).expect("made");
-        fs::write(identity::path(&at), "").expect("written");
+        fs::create_dir(&mount_point).expect("made");
+        fs::write(identity::path(&mount_point), "").expect("written");
         let acknowledged = Arc::new(AtomicU64::new(3));
-        let carried = HighWater::start(&label(), SHELF, vec![sibling.clone()], &acknowledged);
+        let writers = HighWater::start(&label(), SHELF, vec![sibling.clone()], &acknowledged);
         let wait_for = |mark| {
-            while highest(&label(), SHELF, vec![sibling.clone()]) != Some(mark) {
+            while highest_mark(&label(), SHELF, vec![sibling.clone()]) != Some(mark) {
                 std::thread::yield_now();
             }
         };
@@ -413,7 +421,7 @@ mod tests {
         let is_held = || {
             let open = fs::read_dir("/proc/self/fd").expect("lists");
             let mut open = open.filter_map(|file| fs::read_link(file.ok()?.path()).ok());
-            open.any(|file| file.starts_with(&at))
+            open.any(|file| file.starts_with(&mount_point))
         };
         let began = Instant::now();
         while is_held() {
@@ -423,30 +431,30 @@ mod tests {
             );
         }
 
-        // Its mount point lies bare, and stays so.
-        fs::rename(&at, &away).expect("moved");
-        fs::create_dir(&at).expect("made");
+        // The sibling's mount point is empty, and must stay empty.
+        fs::rename(&mount_point, &unmounted_dir).expect("moved");
+        fs::create_dir(&mount_point).expect("made");
         acknowledged.store(4, Ordering::Release);
         std::thread::sleep(2 * HIGH_WATER_INTERVAL);
-        assert_eq!(fs::read_dir(&at).expect("lists").count(), 0);
-        fs::remove_dir(&at).expect("it is empty");
-        fs::rename(&away, &at).expect("moved");
+        assert_eq!(fs::read_dir(&mount_point).expect("lists").count(), 0);
+        fs::remove_dir(&mount_point).expect("it is empty");
+        fs::rename(&unmounted_dir, &mount_point).expect("moved");
         wait_for(4);
-        drop(carried);
+        drop(writers);
     }
 
     #[test]
-    fn a_thread_carries_the_latest_number() {
+    fn writer_thread_records_the_latest_batch_number() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let acknowledged = Arc::new(AtomicU64::new(3));
-        let carried = HighWater::start(&label(), SHELF, vec![place(&dir)], &acknowledged);
-        while highest(&label(), SHELF, vec![place(&dir)]) != Some(3) {
+        let writers = HighWater::start(&label(), SHELF, vec![mark_location(&dir)], &acknowledged);
+        while highest_mark(&label(), SHELF, vec![mark_location(&dir)]) != Some(3) {
             std::thread::yield_now();
         }
         acknowledged.store(9, Ordering::Release);
-        while highest(&label(), SHELF, vec![place(&dir)]) != Some(9) {
+        while highest_mark(&label(), SHELF, vec![mark_location(&dir)]) != Some(9) {
             std::thread::yield_now();
         }
-        drop(carried);
+        drop(writers);
     }
 }

@@ -1,11 +1,11 @@
-//! Which shelf a directory is. Read before anything else is touched.
+//! The identity file, which says which shelf a directory is. It is read before anything else.
 //!
 //! Invariants
-//! - Opening never makes an identity: an empty mount point, where a disk failed to mount, stays empty and is refused.
-//!   Only what an administrator has [`reserve`]d becomes a shelf.
-//! - The identity gets its name last, so a directory that has one has everything an empty shelf needs.
-//! - It is written anew only to raise its format, which keeps older programs away.
-//! - It stands in its file twice, and either copy will do.
+//! - Opening never creates an identity: an empty mount point, where a disk failed to mount, stays empty and is refused. Only a
+//!   directory that an administrator has [`reserve`]d becomes a shelf.
+//! - The identity file is renamed into place last, so a directory that has an identity file is a complete shelf.
+//! - The file is rewritten only to raise its format, which locks out older releases.
+//! - The file holds two copies of the identity, and either one is enough.
 
 use std::fs::{self, DirBuilder, File};
 use std::os::unix::fs::DirBuilderExt;
@@ -23,19 +23,19 @@ use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::record;
 
 const FILE: &str = "holdfast-shelf";
-const UNFINISHED: &str = "holdfast-shelf.new";
-/// Directory of the database below that of the shelf.
+const UNFINISHED_FILE: &str = "holdfast-shelf.new";
+/// The name of the database directory inside the shelf's directory.
 pub(crate) const DATABASE: &str = "db";
 
-/// The layout of everything else on the shelf, raised when an older program must not touch it.
+/// The format version of everything else on the shelf. It is raised when an older release must not touch the shelf.
 ///
 /// | format | what is new |
 /// |---|---|
 /// | 1 | all that release 66f3db8 knows |
-/// | 2 | the file `level`: programs that do not look for it must not come near |
+/// | 2 | the file `level`: releases that do not check it must not open the shelf |
 const FORMAT: u32 = 2;
 
-/// Who a shelf belongs to.
+/// The ids of a shelf and of its owner.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ShelfIdentity {
     /// The cluster.
@@ -58,20 +58,20 @@ struct IdentityRecord {
     shelf: [u8; 16],
 }
 
-/// Where a shelf's identity stands.
+/// The path of a shelf's identity file.
 pub(crate) fn path(dir: &Path) -> PathBuf {
     dir.join(FILE)
 }
 
 /// Whether `dir` looks like a shelf: a bare mount point does not.
-pub(crate) fn is_there(dir: &Path) -> bool {
+pub(crate) fn exists(dir: &Path) -> bool {
     dir.join(FILE).is_file()
 }
 
 /// Reads the identity of the shelf in `dir`.
 ///
 /// # Errors
-/// Refused when there is none; newer when it is of a newer format; medium when it is damaged; else what the system reports.
+/// `Refused` if there is no identity, `Newer` if its format is newer, `Medium` if it is damaged, or an I/O error.
 pub fn read(label: &ShelfLabel, dir: &Path) -> Result<ShelfIdentity, ShelfError> {
     let record = read_record(label, dir)?;
     Ok(ShelfIdentity {
@@ -90,18 +90,18 @@ fn read_record(label: &ShelfLabel, dir: &Path) -> Result<IdentityRecord, ShelfEr
         _ => ShelfError::io(label, READ, dir.display(), &error),
     })?;
     let Some(bytes) = bytes else {
-        let shown = dir.display();
+        let dir_name = dir.display();
         return Err(refused(
             match fs::read_dir(dir).map(|mut names| names.next().is_none()) {
-                Ok(true) => format!("{shown} is empty: is its disk mounted?"),
-                _ => format!("{shown} has no file {FILE}, so it is not a shelf"),
+                Ok(true) => format!("{dir_name} is empty: is its disk mounted?"),
+                _ => format!("{dir_name} has no file {FILE}, so it is not a shelf"),
             },
         ));
     };
     let record: IdentityRecord = unseal(label, READ, &Bytes::from(bytes))?;
     if record.format > FORMAT {
         let detail = format_args!(
-            "the shelf has format {}, this program knows {FORMAT}: install a newer release",
+            "the shelf has format {}, this release supports {FORMAT}: install a newer release",
             record.format
         );
         return Err(ShelfError::new(label, ErrorClass::Newer, READ, detail));
@@ -109,7 +109,7 @@ fn read_record(label: &ShelfLabel, dir: &Path) -> Result<IdentityRecord, ShelfEr
     Ok(record)
 }
 
-/// Either of the two copies that are in the file, or the only one that older programs wrote.
+/// Decodes either of the two copies in the file, or the single copy that older releases wrote.
 fn unseal(label: &ShelfLabel, operation: &'static str, bytes: &Bytes) -> Result<IdentityRecord, ShelfError> {
     record::unseal_either(label, operation, FILE.as_bytes(), bytes)
         .or_else(|_| record::unseal_record(label, operation, FILE.as_bytes(), bytes))
@@ -122,24 +122,24 @@ pub(crate) fn check(
     cluster: ClusterId,
     node: NodeId,
 ) -> Result<ShelfIdentity, ShelfError> {
-    let found = read(label, dir)?;
+    let identity = read(label, dir)?;
     let refused = |what| {
         let detail = format_args!("{} belongs to another {what}", dir.display());
         Err(ShelfError::new(label, ErrorClass::Refused, "check identity", detail))
     };
-    if found.cluster != cluster {
+    if identity.cluster != cluster {
         return refused("cluster");
     }
-    if found.node != node {
+    if identity.node != node {
         return refused("node");
     }
-    Ok(found)
+    Ok(identity)
 }
 
-/// Keeps everybody else from opening a shelf, in this process or another, until it is dropped.
+/// An exclusive lock on a shelf, against this process and others. Dropping it unlocks.
 pub(crate) struct ShelfLock {
-    /// The identity; and that before it, if this opening has replaced it, since somebody may have found the old file just before.
-    /// None where the file system has no locks; the database has one of its own.
+    /// The locked identity file. If this opening replaced the file, also the old file, which another process may just have
+    /// opened. Empty if the file system has no locks; the database has its own lock.
     files: Vec<Flock<File>>,
 }
 
@@ -159,7 +159,7 @@ pub(crate) fn lock(label: &ShelfLabel, dir: &Path) -> Result<ShelfLock, ShelfErr
     }
 }
 
-/// `None` where the file system has no locks.
+/// Locks the file. Returns `None` if the file system has no locks.
 fn lock_file(file: File) -> std::io::Result<Option<Flock<File>>> {
     match Flock::lock(file, FlockArg::LockExclusiveNonblock) {
         Ok(file) => Ok(Some(file)),
@@ -168,62 +168,62 @@ fn lock_file(file: File) -> std::io::Result<Option<Flock<File>>> {
     }
 }
 
-/// Gives the identity of a shelf that was opened the present format: older programs leave the shelf alone from now on. `lock` is the
-/// shelf's; it goes on to the new file before anybody can find that.
+/// Raises the identity of an opened shelf to the current format, so that older releases refuse the shelf. Extends the shelf's
+/// `lock` to the new file before that file is renamed into place.
 pub(crate) fn raise_format(label: &ShelfLabel, dir: &Path, lock: &mut ShelfLock) -> Result<(), ShelfError> {
-    let found = read_record(label, dir)?;
-    if found.format == FORMAT {
+    let stored = read_record(label, dir)?;
+    if stored.format == FORMAT {
         return Ok(());
     }
     let raised = IdentityRecord {
         format: FORMAT,
-        ..found
+        ..stored
     };
     let bytes = record::seal_twice(FILE.as_bytes(), &raised);
     let locked = crashsafe::write_file_held(dir, FILE, &bytes, lock_file);
     lock.files
         .extend(locked.map_err(|error| ShelfError::io(label, "raise format", dir.display(), &error))?);
-    tracing::info!(shelf = %label.name, from = found.format, to = FORMAT, "older programs cannot use this shelf any more");
+    tracing::info!(shelf = %label.name, from = stored.format, to = FORMAT, "older releases cannot use this shelf any more");
     Ok(())
 }
 
-/// Notes in an empty directory, durably, that a new shelf is wanted there: for [`crate::init`] to make. Makes the directory,
-/// but nothing above it.
+/// Durably marks an empty directory for a new shelf, which [`crate::init`] then creates. Creates the directory, but not its
+/// parents.
 ///
 /// # Errors
-/// Refused when there is something in it; else what the system reports.
+/// `Refused` if the directory is not empty, or an I/O error.
 pub fn reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     match DirBuilder::new().mode(0o700).create(dir) {
         Err(error) if error.kind() != std::io::ErrorKind::AlreadyExists => {
             Err(ShelfError::io(label, "make directory", dir.display(), &error))
         }
-        // An `init` may be at work there, so nothing is removed or written again.
+        // An `init` may be running in this directory, so nothing is removed or rewritten.
         _ if is_reserved(dir) => Ok(()),
         _ => mark_unfinished(label, dir),
     }
 }
 
-/// Says whether [`reserve`] would find `dir` empty or missing. Changes nothing.
+/// Checks that `dir` is empty or missing, as [`reserve`] requires. Changes nothing.
 ///
 /// # Errors
-/// As those of [`reserve`].
-pub fn may_reserve(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
-    if is_there(dir) {
+/// The same as for [`reserve`].
+pub fn check_reservable(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
+    if exists(dir) {
         let detail = format_args!("{} has a shelf already", dir.display());
         return Err(ShelfError::new(label, ErrorClass::Refused, INIT, detail));
     }
     if dir.exists() { check_empty(label, dir) } else { Ok(()) }
 }
 
-/// Whether a new shelf is wanted in `dir`, and not made yet.
+/// Whether `dir` is reserved for a shelf that is not created yet.
 #[must_use]
 pub fn is_reserved(dir: &Path) -> bool {
-    dir.join(UNFINISHED).is_file() && !is_there(dir)
+    dir.join(UNFINISHED_FILE).is_file() && !exists(dir)
 }
 
 const INIT: &str = "init shelf";
 
-/// Notes that an `init` has begun, and removes the database of an earlier one.
+/// Records that an `init` has begun, and removes the database of an earlier `init`.
 pub(crate) fn begin(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     mark_unfinished(label, dir)?;
     match fs::remove_dir_all(dir.join(DATABASE)) {
@@ -236,10 +236,11 @@ pub(crate) fn begin(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
 
 fn mark_unfinished(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     check_empty(label, dir)?;
-    crashsafe::write_file(dir, UNFINISHED, b"").map_err(|error| ShelfError::io(label, INIT, dir.display(), &error))
+    crashsafe::write_file(dir, UNFINISHED_FILE, b"").map_err(|error| ShelfError::io(label, INIT, dir.display(), &error))
 }
 
-/// The directory must be empty but for what an unfinished `init` left, and for `lost+found`, which every ext4 mount point has.
+/// Checks that the directory is empty, except for leftovers of an unfinished `init` and `lost+found`, which every ext4 mount
+/// point has.
 fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
     let io = |error: std::io::Error| ShelfError::io(label, INIT, dir.display(), &error);
     let mut names = Vec::new();
@@ -247,21 +248,21 @@ fn check_empty(label: &ShelfLabel, dir: &Path) -> Result<(), ShelfError> {
         names.push(entry.map_err(io)?.file_name());
     }
     let names: Vec<String> = names.iter().map(|name| name.to_string_lossy().into_owned()).collect();
-    let is_unfinished = names.iter().any(|name| name == UNFINISHED);
-    // Also one that was being written.
-    let ours = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
-        "lost+found" | UNFINISHED => true,
+    let is_unfinished = names.iter().any(|name| name == UNFINISHED_FILE);
+    // Also accept the temporary files of these names.
+    let is_allowed = |name: &&String| match name.strip_suffix(".tmp").unwrap_or(name) {
+        "lost+found" | UNFINISHED_FILE => true,
         DATABASE | clean_stop::FILE => is_unfinished,
         _ => false,
     };
-    if let Some(other) = names.iter().find(|name| !ours(name)) {
+    if let Some(other) = names.iter().find(|name| !is_allowed(name)) {
         let detail = format_args!("{} is not empty: it has {other}", dir.display());
         return Err(ShelfError::new(label, ErrorClass::Refused, INIT, detail));
     }
     Ok(())
 }
 
-/// Writes the identity: from now on this is a shelf.
+/// Writes the identity, which makes the directory a shelf.
 pub(crate) fn finish(label: &ShelfLabel, dir: &Path, identity: &ShelfIdentity) -> Result<(), ShelfError> {
     let record = IdentityRecord {
         format: FORMAT,
@@ -270,8 +271,8 @@ pub(crate) fn finish(label: &ShelfLabel, dir: &Path, identity: &ShelfIdentity) -
         shelf: identity.shelf.0,
     };
     let bytes = record::seal_twice(FILE.as_bytes(), &record);
-    crashsafe::write_file(dir, UNFINISHED, &bytes)
-        .and_then(|()| crashsafe::rename(dir, &dir.join(UNFINISHED), &dir.join(FILE)))
+    crashsafe::write_file(dir, UNFINISHED_FILE, &bytes)
+        .and_then(|()| crashsafe::rename(dir, &dir.join(UNFINISHED_FILE), &dir.join(FILE)))
         .map_err(|error| ShelfError::io(label, "init shelf", dir.display(), &error))
 }
 
@@ -280,9 +281,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_second_reservation_leaves_the_database_alone_that_is_being_made() {
+    fn repeated_reserve_does_not_touch_a_database_being_created() {
         let (label, dir) = (ShelfLabel::new("a", 0), tempfile::tempdir().unwrap());
-        may_reserve(&label, dir.path()).unwrap();
+        check_reservable(&label, dir.path()).unwrap();
         assert!(!is_reserved(dir.path()));
         reserve(&label, dir.path()).unwrap();
         fs::create_dir(dir.path().join(DATABASE)).unwrap();

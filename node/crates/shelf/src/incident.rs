@@ -1,11 +1,11 @@
-//! What a shelf read wrongly: the last of it in memory, with the evidence, and news for those who follow it.
+//! Records the recent misreads of a shelf in memory, with the evidence, and notifies subscribers.
 //!
-//! An incident is no verdict. Whether link or disk is to blame shows only from several of them, and from looks at the
-//! shelf itself (DESIGN D9, `verdict.rs`).
+//! One incident is not a verdict. Deciding whether the link or the disk is at fault takes several incidents, and an examination
+//! of the shelf (DESIGN D9, `verdict.rs`).
 //!
 //! Invariants
-//! - Numbers of incidents grow by one; a number is given once per opening.
-//! - At most [`INCIDENTS_KEPT`] are kept, and as many times of mended pieces as count.
+//! - Incident numbers increase by one, and are unique within an opening.
+//! - At most [`INCIDENTS_MAX`] incidents and `REPAIR_TIMES_MAX` repair times are retained.
 
 use std::collections::VecDeque;
 use std::time::{Duration, SystemTime};
@@ -15,117 +15,117 @@ use tokio::sync::watch;
 
 use crate::engine::Column;
 use crate::error::ShelfError;
-use crate::limits::{INCIDENTS_KEPT, MENDED_KEPT};
+use crate::limits::{INCIDENTS_MAX, REPAIR_TIMES_MAX};
 use crate::scrub::DamagedPiece;
 
-/// How often a piece was mended is asked for this long back.
-const DAY: Duration = Duration::from_secs(24 * 60 * 60);
+/// The window over which repaired pieces are counted.
+const REPAIR_COUNT_WINDOW: Duration = Duration::from_secs(24 * 60 * 60);
 
 /// A read that failed.
 #[derive(Clone, Debug)]
 pub struct Incident {
     /// Counts the incidents of this opening, from 1.
     pub number: u64,
-    /// When it was over.
-    pub at: SystemTime,
-    /// Where the bytes are.
+    /// When the last attempt ended.
+    pub time: SystemTime,
+    /// The column that was read.
     pub column: Column,
-    /// What was wrong: what was being done, and the file, if it is known ([`ShelfError::file`]).
+    /// The error, with the operation and, if known, the file ([`ShelfError::file`]).
     pub error: ShelfError,
-    /// How it ended.
+    /// The result of the retries.
     pub outcome: Reread,
 }
 
-/// What came of reading again, past what the kernel remembered.
+/// The result of retrying a read, bypassing the page cache.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reread {
-    /// The bytes were right at this reading, the first one counted.
+    /// The read succeeded at this attempt. The first read counts as attempt 1.
     RightAt(u32),
-    /// They were wrong each time.
+    /// Every attempt failed.
     WrongEachTime,
 }
 
 #[derive(Default)]
-struct Kept {
+struct IncidentLog {
     incidents: VecDeque<Incident>,
-    mended: VecDeque<SystemTime>,
-    /// What a scrub has found in its present page. It reports these itself.
-    scrubbed: Vec<DamagedPiece>,
+    repair_times: VecDeque<SystemTime>,
+    /// Damaged pieces in the current page of a scrub, which reports them itself.
+    scrub_damaged_pieces: Vec<DamagedPiece>,
 }
 
 /// The incidents of one opening.
 #[derive(Default)]
 pub(crate) struct Incidents {
-    kept: Mutex<Kept>,
-    /// The number of the last one.
-    last: watch::Sender<u64>,
-    /// How many pieces were mended that no scrub had found.
-    mended_in_use: watch::Sender<u64>,
+    log: Mutex<IncidentLog>,
+    /// The number of the last incident.
+    last_number: watch::Sender<u64>,
+    /// Number of repaired pieces that no scrub had found.
+    repaired_in_use: watch::Sender<u64>,
 }
 
 impl Incidents {
-    pub(crate) fn note(&self, column: Column, error: ShelfError, outcome: Reread) {
-        let mut kept = self.kept.lock();
-        let number = *self.last.borrow() + 1;
-        if kept.incidents.len() == INCIDENTS_KEPT {
-            kept.incidents.pop_front();
+    pub(crate) fn record(&self, column: Column, error: ShelfError, outcome: Reread) {
+        let mut log = self.log.lock();
+        let number = *self.last_number.borrow() + 1;
+        if log.incidents.len() == INCIDENTS_MAX {
+            log.incidents.pop_front();
         }
-        kept.incidents.push_back(Incident {
+        log.incidents.push_back(Incident {
             number,
-            at: SystemTime::now(),
+            time: SystemTime::now(),
             column,
             error,
             outcome,
         });
-        self.last.send_replace(number);
+        self.last_number.send_replace(number);
     }
 
-    /// Those after the one with this number.
-    pub(crate) fn after(&self, seen: u64) -> Vec<Incident> {
-        let kept = self.kept.lock();
-        let later = kept.incidents.iter().filter(|incident| incident.number > seen);
+    /// Returns the incidents with a number above `last_seen`.
+    pub(crate) fn after(&self, last_seen: u64) -> Vec<Incident> {
+        let log = self.log.lock();
+        let later = log.incidents.iter().filter(|incident| incident.number > last_seen);
         later.cloned().collect()
     }
 
-    /// As [`Incidents::after`], once there is one. Cancel safe.
-    pub(crate) async fn wait_after(&self, seen: u64) -> Vec<Incident> {
+    /// Like [`Incidents::after`], but waits until there is such an incident. Cancel safe.
+    pub(crate) async fn wait_after(&self, last_seen: u64) -> Vec<Incident> {
         // The sender lives as long as `self`.
-        let _ = self.last.subscribe().wait_for(|last| *last > seen).await;
-        self.after(seen)
+        let _ = self.last_number.subscribe().wait_for(|last| *last > last_seen).await;
+        self.after(last_seen)
     }
 
-    /// A scrub has read a page, and found these pieces damaged.
-    pub(crate) fn note_scrubbed(&self, damaged: &[DamagedPiece]) {
-        self.kept.lock().scrubbed = damaged.to_vec();
+    /// Records the damaged pieces in the page that a scrub has just read.
+    pub(crate) fn record_scrubbed(&self, damaged: &[DamagedPiece]) {
+        self.log.lock().scrub_damaged_pieces = damaged.to_vec();
     }
 
-    /// See [`crate::Shelf::mended_in_use`].
-    pub(crate) fn mended_in_use(&self) -> watch::Receiver<u64> {
-        self.mended_in_use.subscribe()
+    /// See [`crate::Shelf::repaired_in_use`].
+    pub(crate) fn repaired_in_use(&self) -> watch::Receiver<u64> {
+        self.repaired_in_use.subscribe()
     }
 
-    /// A damaged piece was replaced by a good one.
-    pub(crate) fn note_mended(&self, piece: DamagedPiece) {
-        let mut kept = self.kept.lock();
-        if !kept.scrubbed.contains(&piece) {
-            self.mended_in_use.send_modify(|count| *count += 1);
+    /// Records that a damaged piece was repaired.
+    pub(crate) fn record_repair(&self, piece: DamagedPiece) {
+        let mut log = self.log.lock();
+        if !log.scrub_damaged_pieces.contains(&piece) {
+            self.repaired_in_use.send_modify(|count| *count += 1);
         }
-        if kept.mended.len() == MENDED_KEPT {
-            kept.mended.pop_front();
+        if log.repair_times.len() == REPAIR_TIMES_MAX {
+            log.repair_times.pop_front();
         }
-        kept.mended.push_back(SystemTime::now());
+        log.repair_times.push_back(SystemTime::now());
     }
 
-    /// See [`crate::Shelf::reset_mended`].
-    pub(crate) fn reset_mended(&self) {
-        self.kept.lock().mended.clear();
+    /// See [`crate::Shelf::reset_repaired`].
+    pub(crate) fn reset_repaired(&self) {
+        self.log.lock().repair_times.clear();
     }
 
-    /// Pieces mended within a day.
-    pub(crate) fn mended_lately(&self) -> usize {
-        let kept = self.kept.lock();
-        let lately = |at: &&SystemTime| at.elapsed().is_ok_and(|age| age < DAY);
-        kept.mended.iter().filter(lately).count()
+    /// Number of pieces repaired within the last day.
+    pub(crate) fn repaired_recently(&self) -> usize {
+        let log = self.log.lock();
+        let is_recent = |time: &&SystemTime| time.elapsed().is_ok_and(|age| age < REPAIR_COUNT_WINDOW);
+        log.repair_times.iter().filter(is_recent).count()
     }
 }
 
@@ -134,29 +134,29 @@ mod tests {
     use super::*;
     use crate::error::ShelfLabel;
 
-    fn note(incidents: &Incidents) {
+    fn record_incident(incidents: &Incidents) {
         let error = ShelfError::damage(&ShelfLabel::new("s", 1), "read", "checksum mismatch");
-        incidents.note(Column::State, error, Reread::RightAt(2));
+        incidents.record(Column::State, error, Reread::RightAt(2));
     }
 
     #[test]
-    fn the_last_incidents_are_kept_and_numbers_go_on() {
+    fn only_recent_incidents_are_retained_and_numbering_continues() {
         let incidents = Incidents::default();
-        (0..INCIDENTS_KEPT + 5).for_each(|_| note(&incidents));
-        let kept = incidents.after(0);
-        assert_eq!(kept.len(), INCIDENTS_KEPT);
-        assert_eq!(kept.first().map(|incident| incident.number), Some(6));
-        assert_eq!(incidents.after(INCIDENTS_KEPT as u64 + 4).len(), 1);
+        (0..INCIDENTS_MAX + 5).for_each(|_| record_incident(&incidents));
+        let retained = incidents.after(0);
+        assert_eq!(retained.len(), INCIDENTS_MAX);
+        assert_eq!(retained.first().map(|incident| incident.number), Some(6));
+        assert_eq!(incidents.after(INCIDENTS_MAX as u64 + 4).len(), 1);
     }
 
     #[tokio::test]
-    async fn who_follows_misses_none() {
+    async fn subscriber_misses_no_incident() {
         let incidents = Incidents::default();
-        note(&incidents);
+        record_incident(&incidents);
         assert_eq!(incidents.wait_after(0).await.len(), 1);
         let later = incidents.wait_after(1);
-        note(&incidents);
-        note(&incidents);
+        record_incident(&incidents);
+        record_incident(&incidents);
         assert_eq!(later.await.last().map(|incident| incident.number), Some(3));
     }
 }

@@ -1,15 +1,15 @@
-//! Gathering the rows of a group snapshot next to a replica's present state, and switching over to them.
+//! Stages the rows of a group snapshot next to a replica's current state, and switches over to them.
 //!
 //! Invariants
-//! - Until the switch the replica is what it was; gathered rows stand under the next generation, where nothing reads.
-//! - The switch is one batch in the order of the replica's log operations: pointer, removal of the old rows, and the
-//!   blobs of entries that lie past the snapshot.
-//! - Rows are of one snapshot; blobs may be of earlier ones, which had the same entries, and none stays that the snapshot
-//!   does not refer to.
-//! - One step is taken at a time, and none while a whole snapshot waits for its switch.
-//! - Blobs go past the write-ahead log, and are flushed before the switch is queued. Rows are synced with the switch.
-//! - A crash before that may take any of the blobs, and the last rows. So gathering begins anew, with what is left, each time
-//!   that the shelf is opened.
+//! - The replica is unchanged until the switch. Staged rows are stored under the next generation, which nothing reads.
+//! - The switch is one batch, ordered with the replica's log operations. It updates the generation, removes the old rows, and
+//!   copies the blobs of entries past the snapshot.
+//! - Staged rows belong to one snapshot. Blobs may come from earlier snapshots with the same entries. Blobs that the snapshot
+//!   does not refer to are removed.
+//! - Only one step runs at a time, and none while a complete snapshot waits for its switch.
+//! - Blobs bypass the write-ahead log, and are flushed before the switch is queued. Rows are synced with the switch.
+//! - A crash before the switch may lose any of the blobs, and the last rows. So each time the shelf is opened, staging restarts
+//!   from the data that survived.
 
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
@@ -19,7 +19,7 @@ use bytes::Bytes;
 use mail_model::LogIndex;
 use parking_lot::MutexGuard;
 
-use crate::committer::Done;
+use crate::committer::Completion;
 use crate::encode::Op;
 use crate::engine::{Batch, Column, KeyRange};
 use crate::error::{ErrorClass, ShelfError};
@@ -29,71 +29,71 @@ use crate::record::{self, ReplicaRecord, ReplicaState};
 use crate::replica::ReplicaStore;
 use crate::state::StateView;
 
-/// A step of gathering rows for an install. The next one waits until this is dropped. All calls block.
+/// One step of staging a snapshot. The next step waits until this value is dropped. All calls block.
 pub struct Staging<'s> {
     store: &'s ReplicaStore,
     generation: Generation,
-    gathers: MutexGuard<'s, Option<Vec<u8>>>,
+    staging_tag: MutexGuard<'s, Option<Vec<u8>>>,
 }
 
-/// A snapshot that is gathered as a whole. While it waits to be installed, nothing else is gathered.
-pub struct Gathered {
+/// A completely staged snapshot. No other snapshot can be staged while it waits to be installed.
+pub struct StagedSnapshot {
     store: ReplicaStore,
     generation: Generation,
     is_queued: bool,
 }
 
 impl ReplicaStore {
-    /// Begins to gather the snapshot named by `tag`. What was gathered of it before stays. Of what was gathered for another
-    /// snapshot the blobs stay: whoever gathers sorts out those that this one needs ([`Staging::sort_blobs`]). Blocks.
+    /// Begins to stage the snapshot named by `tag`. Data already staged for this snapshot is kept. If another snapshot was being
+    /// staged, only its blobs are kept, and the caller selects those that it needs ([`Staging::retain_blobs`]). Blocks.
     ///
     /// # Errors
-    /// Refused while a snapshot waits to be installed; else what the engine reports.
+    /// `Refused` while a snapshot waits to be installed, or an engine error.
     pub fn stage(&self, tag: &[u8]) -> Result<Staging<'_>, ShelfError> {
-        let mut gathers = self.gathers()?;
-        *gathers = None;
+        let mut staging_tag = self.lock_staging_tag()?;
+        *staging_tag = None;
         if self.row()?.staging.as_deref() != Some(tag) {
             self.drop_staged(&[Column::State, Column::Log], Some(tag.to_vec()))?;
         }
-        *gathers = Some(tag.to_vec());
-        Ok(self.staging(gathers))
+        *staging_tag = Some(tag.to_vec());
+        Ok(self.staging(staging_tag))
     }
 
     /// The snapshot named by `tag`, if it is the last that [`ReplicaStore::stage`] began since the shelf was opened. Blocks.
     #[must_use]
     pub fn staged(&self, tag: &[u8]) -> Option<Staging<'_>> {
-        let gathers = self.gathers().ok()?;
-        let is_it = gathers.as_deref() == Some(tag);
-        is_it.then(|| self.staging(gathers))
+        let staging_tag = self.lock_staging_tag().ok()?;
+        let tag_matches = staging_tag.as_deref() == Some(tag);
+        tag_matches.then(|| self.staging(staging_tag))
     }
 
-    /// Drops all that was gathered: it is of another history than the log here will be. Blocks.
+    /// Drops all staged data, because its history differs from that of the future log. Blocks.
     ///
     /// # Errors
     /// As [`ReplicaStore::stage`].
-    pub fn forget_staged(&self) -> Result<(), ShelfError> {
-        let mut gathers = self.gathers()?;
-        *gathers = None;
+    pub fn discard_staged(&self) -> Result<(), ShelfError> {
+        let mut staging_tag = self.lock_staging_tag()?;
+        *staging_tag = None;
         self.drop_staged(&[Column::State, Column::Log, Column::Blob], None)
     }
 
-    /// Waits for the step that is being taken.
-    fn gathers(&self) -> Result<MutexGuard<'_, Option<Vec<u8>>>, ShelfError> {
-        let gathers = self.replica.gathers.lock();
-        if self.replica.installs.load(Ordering::Acquire) {
-            let detail = format_args!("replica {}: another one is being installed", self.id().0);
+    /// Waits for the running step to end.
+    fn lock_staging_tag(&self) -> Result<MutexGuard<'_, Option<Vec<u8>>>, ShelfError> {
+        let staging_tag = self.replica.staging_tag.lock();
+        if self.replica.is_installing.load(Ordering::Acquire) {
+            let detail = format_args!("replica {}: another snapshot is being installed", self.id().0);
             return Err(ShelfError::new(
                 &self.core.label,
                 ErrorClass::Refused,
-                "gather snapshot",
+                "stage snapshot",
                 detail,
             ));
         }
-        Ok(gathers)
+        Ok(staging_tag)
     }
 
     fn drop_staged(&self, columns: &[Column], tag: Option<Vec<u8>>) -> Result<(), ShelfError> {
-        let _one_at_a_time = self.core.one_replica_at_a_time.lock();
+        let _guard = self.core.replica_lifecycle_lock.lock();
         let row = self.row()?;
         let prefix = Prefix::new(self.id(), row.generation + 1);
         let mut batch = Batch::new();
@@ -111,40 +111,40 @@ impl ReplicaStore {
         load::row(&self.core, self.id())?.ok_or_else(missing)
     }
 
-    fn staging<'s>(&'s self, gathers: MutexGuard<'s, Option<Vec<u8>>>) -> Staging<'s> {
+    fn staging<'s>(&'s self, staging_tag: MutexGuard<'s, Option<Vec<u8>>>) -> Staging<'s> {
         Staging {
             store: self,
             generation: self.replica.generation() + 1,
-            gathers,
+            staging_tag,
         }
     }
 
-    /// Where the blobs are that retired or doubtful replicas of the same group have left on this shelf, the latest replica first.
-    /// Whether one is what the group has for that entry, only its checksum says. Blocks.
+    /// Returns views of the blobs that retired or doubtful replicas of the same group left on this shelf, latest replica first.
+    /// Only its checksum shows whether such a blob is the group's blob for that entry. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
-    pub fn left_behind(&self) -> Result<Vec<StateView>, ShelfError> {
+    /// If the engine fails.
+    pub fn inactive_replica_views(&self) -> Result<Vec<StateView>, ShelfError> {
         let others = self.shelf.replicas()?.into_iter().rev();
         let others = others.filter(|other| other.group == self.group() && other.state != ReplicaState::Active);
         let snapshot = self.core.engine()?.snapshot()?;
-        let mut left = Vec::new();
+        let mut views = Vec::new();
         for other in others {
             let Some(row) = load::row(&self.core, other.id)? else {
                 continue;
             };
             let prefix = Prefix::new(other.id, row.generation);
-            let mut is_there = false;
-            let looked = snapshot.scan(Column::Blob, &prefix.range(&KeyRange::all()), &mut |_, _| {
-                is_there = true;
+            let mut has_blobs = false;
+            let scanned = snapshot.scan(Column::Blob, &prefix.range(&KeyRange::all()), &mut |_, _| {
+                has_blobs = true;
                 ControlFlow::Break(())
             });
-            // Behind one that cannot be read others may be whole.
-            if is_there || looked.is_err() {
-                left.push(StateView::new(snapshot.clone(), prefix));
+            // Intact blobs may follow an unreadable one.
+            if has_blobs || scanned.is_err() {
+                views.push(StateView::new(snapshot.clone(), prefix));
             }
         }
-        Ok(left)
+        Ok(views)
     }
 }
 
@@ -156,7 +156,7 @@ impl Staging<'_> {
     /// Adds rows of state. Durable at the latest with the install.
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
+    /// An engine error, which fails the shelf.
     pub fn put_state<K: AsRef<[u8]>>(&self, rows: impl IntoIterator<Item = (K, Bytes)>) -> Result<(), ShelfError> {
         let mut batch = Batch::new();
         for (key, value) in rows {
@@ -168,7 +168,7 @@ impl Staging<'_> {
     /// Adds the stored records of blobs, which the caller has checked. Durable after [`Staging::complete`].
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
+    /// An engine error, which fails the shelf.
     pub fn put_blobs(&self, blobs: impl IntoIterator<Item = (LogIndex, Bytes)>) -> Result<(), ShelfError> {
         let mut batch = Batch::new();
         for (index, record) in blobs {
@@ -178,22 +178,22 @@ impl Staging<'_> {
         core.engine()?.write_unlogged(&batch).map_err(|error| core.fail(error))
     }
 
-    /// Goes through the gathered blobs of a range of entries and drops those that are not `wanted`, which gets index and
-    /// record. Returns those that stay. Where they cannot be read, the rest of the range is dropped.
+    /// Drops the staged blobs in a range of entries that `should_retain` rejects, given index and record. Returns the remaining
+    /// indexes. At an unreadable blob, drops the remainder of the range.
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
-    pub fn sort_blobs(
+    /// An engine error, which fails the shelf.
+    pub fn retain_blobs(
         &self,
         range: Range<LogIndex>,
-        mut wanted: impl FnMut(LogIndex, &[u8]) -> bool,
+        mut should_retain: impl FnMut(LogIndex, &[u8]) -> bool,
     ) -> Result<BTreeSet<LogIndex>, ShelfError> {
         let keys = KeyRange::new(self.prefix().blob(range.start), self.prefix().blob(range.end));
-        let (mut stay, mut batch, mut next) = (BTreeSet::new(), Batch::new(), keys.from.clone());
+        let (mut retained, mut batch, mut next) = (BTreeSet::new(), Batch::new(), keys.from.clone());
         let engine = self.store.core.engine()?;
-        let scanned = engine.scan_once(Column::Blob, &keys, &mut |key, record| {
-            match key::last_index(key).filter(|index| wanted(*index, record)) {
-                Some(index) => drop(stay.insert(index)),
+        let scanned = engine.scan_uncached(Column::Blob, &keys, &mut |key, record| {
+            match key::last_index(key).filter(|index| should_retain(*index, record)) {
+                Some(index) => drop(retained.insert(index)),
                 None => batch.delete(Column::Blob, key),
             }
             next = [key, &[0]].concat();
@@ -207,7 +207,7 @@ impl Staging<'_> {
         if !batch.is_empty() {
             self.write(&batch)?;
         }
-        Ok(stay)
+        Ok(retained)
     }
 
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
@@ -215,7 +215,7 @@ impl Staging<'_> {
         core.engine()?.write(batch).map_err(|error| core.fail(error))
     }
 
-    /// What is gathered so far: rows, and blobs by [`StateView::blob`].
+    /// A view of the data staged so far: rows, and blobs through [`StateView::blob`].
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
@@ -223,16 +223,16 @@ impl Staging<'_> {
         Ok(StateView::new(self.store.core.engine()?.snapshot()?, self.prefix()))
     }
 
-    /// All of it is here. Makes the blobs durable.
+    /// Ends staging, and makes the blobs durable.
     ///
     /// # Errors
-    /// What the engine reports; the shelf has failed then.
-    pub fn complete(mut self) -> Result<Gathered, ShelfError> {
+    /// An engine error, which fails the shelf.
+    pub fn complete(mut self) -> Result<StagedSnapshot, ShelfError> {
         let core = &self.store.core;
         core.engine()?.flush_blobs().map_err(|error| core.fail(error))?;
-        *self.gathers = None;
-        self.store.replica.installs.store(true, Ordering::Release);
-        Ok(Gathered {
+        *self.staging_tag = None;
+        self.store.replica.is_installing.store(true, Ordering::Release);
+        Ok(StagedSnapshot {
             store: self.store.clone(),
             generation: self.generation,
             is_queued: false,
@@ -240,12 +240,12 @@ impl Staging<'_> {
     }
 }
 
-impl Gathered {
-    /// Makes the gathered rows the replica's state, which then reflects the log up to `upto`. Returns at once; when
-    /// `done` says `Ok` the switch is durable and new views show it.
-    pub fn install(mut self, upto: LogIndex, done: Done) {
-        // It ends with the write. Where that never comes, nothing is to be gathered any more: the replica is retired, or the shelf
-        // has failed.
+impl StagedSnapshot {
+    /// Makes the staged rows the replica's state, which then reflects the log up to `upto`. Returns immediately. When `done` gets
+    /// `Ok`, the switch is durable and new views show it.
+    pub fn install(mut self, upto: LogIndex, done: Completion) {
+        // The write clears the `is_installing` flag. If the write never happens, the replica is retired or the shelf has failed, so
+        // nothing more will be staged.
         self.is_queued = true;
         let generation = self.generation;
         self.store
@@ -253,10 +253,10 @@ impl Gathered {
     }
 }
 
-impl Drop for Gathered {
+impl Drop for StagedSnapshot {
     fn drop(&mut self) {
         if !self.is_queued {
-            self.store.replica.installs.store(false, Ordering::Release);
+            self.store.replica.is_installing.store(false, Ordering::Release);
         }
     }
 }

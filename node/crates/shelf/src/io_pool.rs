@@ -1,9 +1,9 @@
-//! A few threads on which one shelf's blocking calls run, so that none ever runs on an async worker.
+//! A thread pool for one shelf's blocking calls, so that none runs on an async worker.
 //!
 //! Invariants
-//! - A job that panics ends that job alone.
-//! - While a job waits and a thread is idle, one thread is on its way to the queue. So no job waits behind one that hangs.
-//! - Closing lets queued jobs finish; failing drops them, and nobody waits for a thread that hangs in the disk.
+//! - A panic ends only its own job.
+//! - While a job waits and a thread is idle, one thread is being woken. So no job waits behind a hung job.
+//! - Closing lets queued jobs finish. Failing drops them, and does not wait for a thread that hangs on the disk.
 
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -23,19 +23,19 @@ struct Jobs {
     waiting: VecDeque<Job>,
     closing: bool,
     threads: usize,
-    /// Parked threads. The last one has run last: its stack and its allocator's cache are still warm.
+    /// Parked threads. The last in the list ran most recently, so its stack and its allocator's cache are still warm.
     idle: Vec<Thread>,
-    /// A thread was called and has not looked at the queue yet. It calls the next one if that is needed.
-    is_calling: bool,
+    /// A thread was woken and has not checked the queue yet. That thread wakes the next thread if needed.
+    is_waking: bool,
 }
 
-/// Unlocks the queue, and wakes a thread if a job needs one.
-fn call_thread(mut jobs: MutexGuard<'_, Jobs>) {
-    if !jobs.is_calling
+/// Unlocks the queue, and wakes an idle thread if a job is waiting.
+fn wake_thread(mut jobs: MutexGuard<'_, Jobs>) {
+    if !jobs.is_waking
         && !jobs.waiting.is_empty()
         && let Some(thread) = jobs.idle.pop()
     {
-        jobs.is_calling = true;
+        jobs.is_waking = true;
         drop(jobs);
         thread.unpark();
     }
@@ -43,7 +43,7 @@ fn call_thread(mut jobs: MutexGuard<'_, Jobs>) {
 
 struct Shared {
     jobs: Mutex<Jobs>,
-    ended: Condvar,
+    thread_ended: Condvar,
 }
 
 impl Shared {
@@ -58,17 +58,17 @@ pub(crate) struct IoPool {
 }
 
 impl IoPool {
-    /// Starts so many threads, whose names say what they are for.
+    /// Starts `threads` threads, named after the shelf and `name`.
     pub(crate) fn start(label: &ShelfLabel, name: &str, threads: usize) -> Result<Self, ShelfError> {
         let shared = Arc::new(Shared {
             jobs: Mutex::default(),
-            ended: Condvar::new(),
+            thread_ended: Condvar::new(),
         });
         for number in 0..threads {
-            let of_thread = shared.clone();
+            let thread_shared = shared.clone();
             shared.lock().threads += 1;
             let thread = std::thread::Builder::new().name(format!("{}-{name}{number}", label.name));
-            let started = thread.spawn(move || run(&of_thread));
+            let started = thread.spawn(move || run(&thread_shared));
             if let Err(error) = started {
                 shared.lock().threads -= 1;
                 Self { shared }.close();
@@ -94,11 +94,11 @@ impl IoPool {
                 label,
                 ErrorClass::Stalled,
                 "start i/o",
-                "too many calls wait for the shelf",
+                "too many calls are waiting for the shelf",
             ));
         }
         jobs.waiting.push_back(job);
-        call_thread(jobs);
+        wake_thread(jobs);
         Ok(())
     }
 
@@ -107,14 +107,14 @@ impl IoPool {
         !self.shared.lock().waiting.is_empty()
     }
 
-    /// Takes no more jobs; what is queued still runs.
+    /// Stops accepting jobs. Queued jobs still run.
     pub(crate) fn close(&self) {
         let mut jobs = self.shared.lock();
         jobs.closing = true;
         jobs.idle.drain(..).for_each(|thread| thread.unpark());
     }
 
-    /// Takes no more jobs and drops what is queued: those who wait for them are told by their dropped channel.
+    /// Stops accepting jobs and drops the queued ones. Their callers see a closed channel.
     pub(crate) fn fail(&self) {
         let dropped = {
             let mut jobs = self.shared.lock();
@@ -129,7 +129,7 @@ impl IoPool {
     pub(crate) fn wait_ended(&self, deadline: Instant) -> bool {
         let mut jobs = self.shared.lock();
         while jobs.threads > 0 {
-            if self.shared.ended.wait_until(&mut jobs, deadline).timed_out() {
+            if self.shared.thread_ended.wait_until(&mut jobs, deadline).timed_out() {
                 return jobs.threads == 0;
             }
         }
@@ -138,11 +138,11 @@ impl IoPool {
 }
 
 fn run(shared: &Shared) {
-    let this = std::thread::current();
+    let current_thread = std::thread::current();
     let mut jobs = shared.lock();
     loop {
         if let Some(job) = jobs.waiting.pop_front() {
-            call_thread(jobs);
+            wake_thread(jobs);
             if catch_unwind(AssertUnwindSafe(job)).is_err() {
                 tracing::error!("a call on a shelf's i/o thread panicked");
             }
@@ -150,15 +150,15 @@ fn run(shared: &Shared) {
         } else if jobs.closing {
             break;
         } else {
-            jobs.idle.push(this.clone());
-            while jobs.idle.iter().any(|idle| idle.id() == this.id()) {
+            jobs.idle.push(current_thread.clone());
+            while jobs.idle.iter().any(|idle| idle.id() == current_thread.id()) {
                 MutexGuard::unlocked(&mut jobs, std::thread::park);
             }
-            jobs.is_calling = false;
+            jobs.is_waking = false;
         }
     }
     jobs.threads -= 1;
-    shared.ended.notify_all();
+    shared.thread_ended.notify_all();
 }
 
 #[cfg(test)]
@@ -169,15 +169,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_job_waits_behind_those_that_hang_while_a_thread_is_idle() {
+    fn hung_jobs_do_not_delay_others_while_a_thread_is_idle() {
         const THREADS: usize = 4;
         let label = ShelfLabel::new("s", 1);
         let pool = IoPool::start(&label, "io", THREADS).expect("starts");
         for _ in 0..200 {
-            let (all, (done, ended)) = (Arc::new(std::sync::Barrier::new(THREADS)), mpsc::channel());
+            let (barrier, (done, ended)) = (Arc::new(std::sync::Barrier::new(THREADS)), mpsc::channel());
             for _ in 0..THREADS {
-                let (all, done) = (all.clone(), done.clone());
-                let job = move || done.send(all.wait()).expect("test waits");
+                let (barrier, done) = (barrier.clone(), done.clone());
+                let job = move || done.send(barrier.wait()).expect("test waits");
                 pool.submit(&label, Box::new(job)).expect("queued");
             }
             assert!((0..THREADS).all(|_| ended.recv_timeout(Duration::from_secs(20)).is_ok()));

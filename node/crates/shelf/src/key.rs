@@ -1,28 +1,28 @@
-//! The one registry of key layouts and of the numbers in them: never reused, never renumbered.
-//! `docs/developer/formats.md` is the same in prose.
+//! The registry of key layouts and their tags. Tags are never reused or renumbered. `docs/developer/formats.md` describes the
+//! same layouts.
 //!
 //! Invariants
 //! - Keys of a replica start with its id and a generation, big-endian, so that all rows of one generation of one
 //!   replica are one range in every column.
-//! - Generation 0 holds what outlives installs: log and vote. Applied state and blobs, and the records
-//!   of freed blobs, stand under the install generation, which starts at 1.
+//! - Generation 0 holds the data that survives snapshot installs: log and vote. Applied state, blobs and the records of freed
+//!   blobs are stored under the install generation, which starts at 1.
 
 use mail_model::{LogIndex, ReplicaId};
 
 use crate::engine::{KeyRange, prefix_end};
 
-/// Counts the snapshots installed into a replica. 0 is no install generation, see the module.
+/// Counts the snapshots installed into a replica. 0 is reserved for the log and the vote.
 pub(crate) type Generation = u32;
 
-/// Rows that outlive installs.
-pub(crate) const LASTING: Generation = 0;
+/// The generation of rows that survive snapshot installs.
+pub(crate) const PERMANENT_GENERATION: Generation = 0;
 /// The generation of a replica that has never installed a snapshot.
 pub(crate) const FIRST_GENERATION: Generation = 1;
 
 /// Bytes of replica id and generation before each key of a replica.
 pub(crate) const PREFIX_BYTES: usize = 12;
 
-/// Value of a freed-blob record: only a version, the key says it all.
+/// Value of a freed-blob record: only a version, since the key holds all data.
 pub(crate) const FREED_VERSION: u8 = 1;
 
 // Tags after the prefix in the log column.
@@ -30,7 +30,7 @@ const LOG_MARKER: u8 = 0x00;
 const LOG_ENTRY: u8 = 0x01;
 const LOG_FREED: u8 = 0x02;
 
-// Tags after the prefix in the vote column. 0x02 is taken: committed positions stood there.
+// Tags after the prefix in the vote column. 0x02 is reserved: it once held committed positions.
 const VOTE_VOTE: u8 = 0x01;
 
 // Tags at the start of keys in the shelf column.
@@ -40,7 +40,7 @@ const SHELF_VOTE_COPY: u8 = 0x03;
 const SHELF_SCRUB: u8 = 0x04;
 const SHELF_LAST_SCRUB: u8 = 0x05;
 
-/// Where the rows of one replica and generation stand.
+/// The key prefix of one replica and generation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Prefix([u8; PREFIX_BYTES]);
 
@@ -60,17 +60,17 @@ impl Prefix {
         joined
     }
 
-    fn tagged(self, tag: u8, rest: &[LogIndex]) -> Vec<u8> {
-        let mut key = Vec::with_capacity(PREFIX_BYTES + 1 + 8 * rest.len());
+    fn tagged(self, tag: u8, indexes: &[LogIndex]) -> Vec<u8> {
+        let mut key = Vec::with_capacity(PREFIX_BYTES + 1 + 8 * indexes.len());
         key.extend_from_slice(&self.0);
         key.push(tag);
-        for index in rest {
+        for index in indexes {
             key.extend_from_slice(&index.0.to_be_bytes());
         }
         key
     }
 
-    /// A range of state keys, moved under the prefix.
+    /// Prepends the prefix to both ends of a range of state keys.
     pub(crate) fn range(self, range: &KeyRange) -> KeyRange {
         let to = range.to.as_ref().map_or_else(|| self.end(), |to| self.join(to));
         KeyRange::new(self.join(&range.from), to)
@@ -83,7 +83,7 @@ impl Prefix {
 
     /// First key past the prefix.
     pub(crate) fn end(self) -> Vec<u8> {
-        // Only the last generation of the last replica id has no successor, and ids are given from 1 upwards.
+        // Only the last generation of the last replica id has no successor, and ids are assigned from 1 upwards.
         prefix_end(&self.0).unwrap_or_else(|| vec![0xFF; PREFIX_BYTES + 1])
     }
 
@@ -100,12 +100,12 @@ impl Prefix {
         self.tagged(LOG_MARKER, &[])
     }
 
-    /// The record that the entry at `freeing` gave up the blob of the entry at `blob`.
+    /// The key that records that the entry at `freeing` freed the blob of the entry at `blob`.
     pub(crate) fn freed(self, freeing: LogIndex, blob: LogIndex) -> Vec<u8> {
         self.tagged(LOG_FREED, &[freeing, blob])
     }
 
-    /// All records of blobs given up by entries up to and including `upto`.
+    /// All records of blobs freed by entries up to and including `upto`.
     pub(crate) fn freed_through(self, upto: LogIndex) -> KeyRange {
         let to = upto.0.checked_add(1).map_or_else(
             || self.tagged(LOG_FREED + 1, &[]),
@@ -134,7 +134,7 @@ pub(crate) fn last_index(key: &[u8]) -> Option<LogIndex> {
     Some(LogIndex(u64::from_be_bytes(*index)))
 }
 
-/// The first index whose blob can stand at `key` or after it, within the prefix that it begins with.
+/// The first index whose blob key is at or after `key`, within the prefix of `key`.
 pub(crate) fn index_at(key: &[u8]) -> LogIndex {
     match key.get(PREFIX_BYTES..).and_then(<[u8]>::split_first_chunk::<8>) {
         None => LogIndex(0),
@@ -142,32 +142,32 @@ pub(crate) fn index_at(key: &[u8]) -> LogIndex {
     }
 }
 
-/// The record of a replica.
+/// The key of a replica's record.
 pub(crate) fn replica_record(replica: ReplicaId) -> Vec<u8> {
     shelf_key(SHELF_REPLICA, replica)
 }
 
-/// All records of replicas.
+/// The key range of all replica records.
 pub(crate) fn replica_records() -> KeyRange {
     KeyRange::prefix(&[SHELF_REPLICA])
 }
 
-/// The number of the last batch.
+/// The key of the last batch number.
 pub(crate) fn sequence() -> Vec<u8> {
     vec![SHELF_SEQUENCE]
 }
 
-/// The second copy of a replica's vote, in a column of its own, so that one bad block cannot take both.
+/// The key of the second copy of a replica's vote. The copy is in a different column, so that one bad block cannot destroy both.
 pub(crate) fn vote_copy(replica: ReplicaId) -> Vec<u8> {
     shelf_key(SHELF_VOTE_COPY, replica)
 }
 
-/// How far the scrub under way is.
+/// The key of the running scrub's progress.
 pub(crate) fn scrub() -> Vec<u8> {
     vec![SHELF_SCRUB]
 }
 
-/// What the last whole scrub came to.
+/// The key of the last complete scrub's result.
 pub(crate) fn last_scrub() -> Vec<u8> {
     vec![SHELF_LAST_SCRUB]
 }
@@ -184,7 +184,7 @@ mod tests {
 
     #[test]
     fn entries_sort_by_index_between_marker_and_freed_records() {
-        let prefix = Prefix::new(ReplicaId(7), LASTING);
+        let prefix = Prefix::new(ReplicaId(7), PERMANENT_GENERATION);
         let keys = [
             prefix.start(),
             prefix.marker(),

@@ -1,10 +1,10 @@
-//! The level of a shelf: the highest one of which there may be anything on it. Its mark is a small file that is read before all
-//! else but the identity: a program that does not know the level would misread the rest without noticing.
+//! The level of a shelf: the highest level of any data that may be on it. The level mark is a small file that is read right after
+//! the identity, because a release that does not support the level would silently misread the shelf's other data.
 //!
 //! Invariants
-//! - The mark is durable before whoever raised it writes the first byte of its level. It never goes down.
-//! - No file means the first level. A file that cannot be read means that nobody knows, and the shelf is refused.
-//! - A shelf above what this program knows stays as it is, byte for byte.
+//! - A raised mark is durable before the first byte of data at that level is written. The mark never decreases.
+//! - A missing file means the first level. If the file is unreadable, the level is unknown and the shelf is refused.
+//! - A shelf at a higher level than this release supports is not modified at all.
 
 use std::fs;
 use std::io;
@@ -26,57 +26,58 @@ const READ: &str = "read level";
 /// The mark of the shelf in `dir`, which may be closed. Reads the identity, too, and changes nothing.
 ///
 /// # Errors
-/// As [`crate::read_identity`]: refused when there is no shelf, newer when its format is. Refused, too, when the mark is damaged in
-/// both of its copies.
+/// As [`crate::read_identity`]: `Refused` if there is no shelf, `Newer` if its format is newer. Also `Refused` if both copies of
+/// the mark are damaged.
 pub fn read_level(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     identity::read(label, dir)?;
     read(label, dir)
 }
 
-/// The mark of the shelf in `dir`, if this program may open that.
-pub(crate) fn check(label: &ShelfLabel, dir: &Path, knows: Level) -> Result<LevelMark, ShelfError> {
+/// Returns the mark of the shelf in `dir`, or an error if its level is too high for this release.
+pub(crate) fn check(label: &ShelfLabel, dir: &Path, max_level: Level) -> Result<LevelMark, ShelfError> {
     let mark = read(label, dir)?;
-    if mark.level > knows {
+    if mark.level > max_level {
         let detail = format_args!("the shelf is at {mark}");
         return Err(ShelfError::new(label, ErrorClass::Newer, "check level", detail));
     }
     Ok(mark)
 }
 
-/// Whether only a newer program can read the shelf in `dir`, as far as the shelf says.
-pub(crate) fn is_newer(dir: &Path, knows: Level) -> bool {
-    // Nobody sees these errors.
+/// Whether the identity or level mark of the shelf in `dir` says that only a newer release can read it.
+pub(crate) fn is_newer(dir: &Path, max_level: Level) -> bool {
+    // The errors are never shown, so the label is empty.
     let label = ShelfLabel::new("", 0);
-    let known = identity::read(&label, dir).and_then(|_| check(&label, dir, knows));
-    known.is_err_and(|error| error.class() == ErrorClass::Newer)
+    let checked = identity::read(&label, dir).and_then(|_| check(&label, dir, max_level));
+    checked.is_err_and(|error| error.class() == ErrorClass::Newer)
 }
 
 fn read(label: &ShelfLabel, dir: &Path) -> Result<LevelMark, ShelfError> {
     let path = dir.join(FILE);
-    let found = crashsafe::read_file(dir, FILE).and_then(|found| match found {
-        // A link that hides a name would make an old shelf of a new one, so it is asked in another way, too.
+    let contents = crashsafe::read_file(dir, FILE).and_then(|contents| match contents {
+        // If a faulty link hid the file, a newer shelf would be mistaken for an old one. So check the listing too.
         None if is_listed(dir)? => Err(io::Error::new(
             io::ErrorKind::StaleNetworkFileHandle,
-            "listed, and not there",
+            "the file is listed but cannot be found",
         )),
-        found => Ok(found),
+        contents => Ok(contents),
     });
-    let found = found.map_err(|error| {
-        // Such an error says nothing of the database, which must not be given up for it.
-        let class = match ErrorClass::of_io(&error) {
+    let contents = contents.map_err(|error| {
+        // This error says nothing about the database, so it must not count as damage.
+        let class = match ErrorClass::from_io(&error) {
             ErrorClass::Medium | ErrorClass::Bug => ErrorClass::Link,
             class => class,
         };
         ShelfError::new(label, class, READ, format_args!("{}: {error}", path.display()))
     })?;
-    let Some(bytes) = found else {
+    let Some(bytes) = contents else {
         return Ok(LevelMark::default());
     };
     let mark = record::unseal_either(label, READ, FILE.as_bytes(), &Bytes::from(bytes));
     mark.map_err(|error| match error.class() {
         ErrorClass::Newer => error,
-        // Not the first level: the file is written for higher ones only, and an older program would be let in. Nor damage, for which a
-        // shelf begins anew in the end: all else on it may be right. Only an administrator knows which programs were here.
+        // Do not assume the first level: the file exists only for higher levels, and an older release could then open the shelf.
+        // Do not report damage either: that leads to renewing the shelf, whose other data may be intact. Only an administrator
+        // knows which releases used the shelf.
         _ => {
             let detail = format_args!(
                 "{} is damaged in both copies. Install the release that used the shelf last, or a newer one, and remove the file",
@@ -104,42 +105,42 @@ pub(crate) fn write(label: &ShelfLabel, dir: &Path, mark: &LevelMark) -> Result<
 
 /// The level of an open shelf.
 pub(crate) struct OpenLevel {
-    /// Locked for a moment only.
+    /// Locked only briefly.
     mark: Mutex<LevelMark>,
-    /// Held while the mark is raised, over a call into the engine.
-    one_at_a_time: Mutex<()>,
+    /// Held while the mark is raised, across a call into the engine.
+    raise_lock: Mutex<()>,
 }
 
 impl OpenLevel {
     pub(crate) fn new(mark: LevelMark) -> Self {
         Self {
             mark: Mutex::new(mark),
-            one_at_a_time: Mutex::default(),
+            raise_lock: Mutex::default(),
         }
     }
 }
 
 impl Shelf {
-    /// The highest level of which there may be anything on this shelf. Never waits.
+    /// The highest level of any data that may be on this shelf. Never blocks.
     #[must_use]
     pub fn level(&self) -> LevelMark {
         self.core().level.mark.lock().clone()
     }
 
-    /// Notes that there will be something of this level on the shelf, durable when this returns. From then on no program opens it that
-    /// does not know the level. Does nothing when the shelf has that level or a higher one. Blocks.
+    /// Durably records that the shelf will hold data of this level. Releases that do not support the level then refuse to open
+    /// the shelf. Does nothing if the shelf has that level or a higher one. Blocks.
     ///
     /// # Errors
-    /// What the engine reports, which ends this opening: nothing of the level may be written.
+    /// An engine error, which fails the shelf. The caller must then write no data of the level.
     pub fn raise_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
         let core = self.core();
-        let _one_at_a_time = core.level.one_at_a_time.lock();
+        let _guard = core.level.raise_lock.lock();
         if self.level().level >= mark.level {
             return Ok(());
         }
         core.engine()?.write_level(mark).map_err(|error| core.fail(error))?;
         *core.level.mark.lock() = mark.clone();
-        tracing::info!(shelf = %core.label.name, level = %mark.level, "older programs cannot use this shelf any more");
+        tracing::info!(shelf = %core.label.name, level = %mark.level, "older releases cannot use this shelf any more");
         Ok(())
     }
 }
@@ -151,7 +152,7 @@ mod tests {
     fn mark() -> LevelMark {
         LevelMark {
             level: Level(2),
-            program: "0.3.0".to_owned(),
+            release: "0.3.0".to_owned(),
         }
     }
 
@@ -159,8 +160,8 @@ mod tests {
         ShelfLabel::new("sun0", 1)
     }
 
-    /// A directory with such a file.
-    fn marked(bytes: &[u8]) -> tempfile::TempDir {
+    /// A directory whose level file has these bytes.
+    fn dir_with_level_file(bytes: &[u8]) -> tempfile::TempDir {
         let dir = tempfile::tempdir().expect("temporary directory");
         fs::write(dir.path().join(FILE), bytes).expect("written");
         dir
@@ -170,15 +171,15 @@ mod tests {
     fn marks_of_the_first_version_stay_readable() {
         // As written by the first version: this literal must never change.
         let sealed = b"\x01\x82\x66\x23\xa5\x82\x02\x650.3.0";
-        let dir = marked(&sealed.repeat(2));
+        let dir = dir_with_level_file(&sealed.repeat(2));
         assert_eq!(read(&label(), dir.path()).expect("reads"), mark());
         write(&label(), dir.path(), &mark()).expect("written");
         assert_eq!(fs::read(dir.path().join(FILE)).expect("reads"), sealed.repeat(2));
     }
 
     #[test]
-    fn a_level_above_what_is_known_is_refused_with_the_release_that_it_needs() {
-        let dir = marked(&record::seal_twice(FILE.as_bytes(), &mark()));
+    fn unknown_level_is_refused_and_names_the_required_release() {
+        let dir = dir_with_level_file(&record::seal_twice(FILE.as_bytes(), &mark()));
         assert_eq!(check(&label(), dir.path(), Level(2)).expect("known"), mark());
         let error = check(&label(), dir.path(), Level(1)).expect_err("newer");
         assert_eq!(error.class(), ErrorClass::Newer);
@@ -187,27 +188,30 @@ mod tests {
     }
 
     #[test]
-    fn one_good_copy_is_enough_and_none_is_not_the_first_level() {
-        let good = record::seal_twice(FILE.as_bytes(), &mark());
-        let half = good.len() / 2;
-        for at in 0..half {
-            let mut bytes = good.clone();
-            bytes[at] ^= 1;
-            assert_eq!(read(&label(), marked(&bytes).path()).expect("reads"), mark());
-            bytes[half + at] ^= 1;
-            let error = read(&label(), marked(&bytes).path()).expect_err("damaged");
-            assert_eq!(error.class(), ErrorClass::Refused, "bit {at}: {error}");
+    fn one_intact_copy_suffices_and_two_damaged_copies_are_an_error() {
+        let intact = record::seal_twice(FILE.as_bytes(), &mark());
+        let half = intact.len() / 2;
+        for offset in 0..half {
+            let mut bytes = intact.clone();
+            bytes[offset] ^= 1;
+            assert_eq!(
+                read(&label(), dir_with_level_file(&bytes).path()).expect("reads"),
+                mark()
+            );
+            bytes[half + offset] ^= 1;
+            let error = read(&label(), dir_with_level_file(&bytes).path()).expect_err("damaged");
+            assert_eq!(error.class(), ErrorClass::Refused, "bit {offset}: {error}");
         }
-        for bytes in [&[][..], &good[..half], &[0; 64]] {
-            let error = read(&label(), marked(bytes).path()).expect_err("damaged");
+        for bytes in [&[][..], &intact[..half], &[0; 64]] {
+            let error = read(&label(), dir_with_level_file(bytes).path()).expect_err("damaged");
             assert_eq!(error.class(), ErrorClass::Refused, "{bytes:?}: {error}");
         }
-        let none = tempfile::tempdir().expect("temporary directory");
-        assert_eq!(read(&label(), none.path()).expect("reads"), LevelMark::default());
+        let empty_dir = tempfile::tempdir().expect("temporary directory");
+        assert_eq!(read(&label(), empty_dir.path()).expect("reads"), LevelMark::default());
     }
 
     #[test]
-    fn a_file_that_is_listed_and_cannot_be_read_is_the_links_fault() {
+    fn listed_but_unreadable_file_is_a_link_error() {
         let (hidden, other) = (tempfile::tempdir(), tempfile::tempdir());
         let (hidden, other) = (
             hidden.expect("temporary directory"),

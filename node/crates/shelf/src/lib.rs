@@ -1,25 +1,24 @@
-//! Durable bytes on one disk, the only crate that knows RocksDB.
+//! Durable storage on one disk. This is the only crate that uses RocksDB.
 //!
-//! A [`Shelf`] holds replicas of groups ([`ReplicaStore`]): an ordered log, a vote, applied state ([`StateView`],
-//! [`StateTxn`]) and the blobs that log entries carried. One committer per shelf turns what all replicas ask for into one
-//! batch and one fsync. [`Engine`] is the boundary below: ordered bytes, in RocksDB or, for simulation, in memory.
+//! A [`Shelf`] holds replicas of groups ([`ReplicaStore`]): an ordered log, a vote, applied state ([`StateView`], [`StateTxn`])
+//! and the blobs that log entries carried. One committer per shelf combines the writes of all replicas into one batch and one
+//! fsync. [`Engine`] is the layer below: an ordered key-value store, in RocksDB or, for simulation, in memory.
+//!
+//! An *opening* is the time from opening a shelf until it is closed or fails.
 //!
 //! Invariants
-//! - What a callback called durable survives the loss of power.
+//! - A write that a callback reported as durable survives a power failure.
 //! - After a crash a shelf holds a prefix of what was written to it, in order. Only a snapshot that is not installed yet may lack
 //!   earlier blobs.
-//! - The first failed write or sync ends an opening; nothing is retried in it.
+//! - The first failed write or sync ends an opening; nothing is retried within that opening.
 //!
 //! Must not know: consensus, mail, networks.
 #![cfg_attr(
     not(feature = "rocksdb"),
-    allow(dead_code, reason = "what only a shelf in a directory needs goes with its engine")
+    allow(dead_code, reason = "code for on-disk shelves is unused without the RocksDB engine")
 )]
 
 mod access;
-mod aside;
-#[cfg(feature = "rocksdb")]
-mod before;
 #[cfg(feature = "rocksdb")]
 mod blob_files;
 #[cfg(feature = "rocksdb")]
@@ -62,7 +61,10 @@ mod memory_log;
 mod mismatch;
 #[cfg(feature = "rocksdb")]
 mod open;
+#[cfg(feature = "rocksdb")]
+mod open_rollback;
 pub mod piece;
+mod quarantine;
 mod queue;
 mod record;
 #[cfg(feature = "rocksdb")]
@@ -88,32 +90,32 @@ mod watch;
 mod write_ahead_log;
 
 #[cfg(feature = "rocksdb")]
-pub use blob_garbage::{Collected, Collector};
-pub use bulk::{Bulk, BulkWork};
-pub use committer::Done;
+pub use blob_garbage::{CollectStep, Collector};
+pub use bulk::{BulkCoordinator, BulkProgress};
+pub use committer::Completion;
 pub use crashsafe::write_file;
 pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVisitor, prefix_end};
 pub use error::{ErrorClass, ShelfError, ShelfLabel};
 #[cfg(feature = "rocksdb")]
 pub use examine::{Examination, Finding, examine, probe};
-pub use identity::{ShelfIdentity, is_reserved, may_reserve, read as read_identity, reserve};
+pub use identity::{ShelfIdentity, check_reservable, is_reserved, read as read_identity, reserve};
 pub use incident::{Incident, Reread};
-pub use install::{Gathered, Staging};
+pub use install::{StagedSnapshot, Staging};
 pub use level::read_level;
-pub use mem_engine::{Crash, MemDisk, MemEngine, MemFaults, SYNCED_KEPT};
+pub use mem_engine::{Crash, MemDisk, MemEngine, MemFaults, UNDOABLE_BATCHES_MAX};
 pub use mismatch::Mismatch;
 #[cfg(feature = "rocksdb")]
-pub use open::{Doubtful, Opened, RestartVerdict, ShelfConfig, init, keep_copy, open};
+pub use open::{DoubtfulShelf, OpenOutcome, RestartVerdict, ShelfConfig, init, open, store_copy};
 pub use record::ReplicaState;
 #[cfg(feature = "rocksdb")]
 pub use renew::renew;
-pub use replica::{LogBounds, ReplicaStore, StateTurn};
+pub use replica::{LogBounds, ReplicaStore, StateGuard};
 #[cfg(feature = "rocksdb")]
 pub use rocks_engine::{RocksEngine, SharedPool};
-pub use scrub::{DamagedPiece, Scrub, ScrubReport, Scrubbed};
+pub use scrub::{DamagedPiece, Scrub, ScrubReport, ScrubStep};
 pub use shelf::{Shelf, StoredReplica};
 pub use state::{StateChanges, StateEvent, StateTxn, StateView};
 pub use tail::LogEntry;
 #[cfg(feature = "rocksdb")]
-pub use verdict::{Judgement, Next, Trial, Verdict, judge};
+pub use verdict::{Judgement, NextAction, RecoveryEvent, Verdict, judge};
 pub use watch::InFlight;

@@ -1,7 +1,7 @@
-//! Reading back what a shelf and its replicas were when they were last written.
+//! Loads the stored state of a shelf and its replicas.
 //!
 //! Invariants
-//! - A record that does not open is an error; it is never taken for one that was never written.
+//! - A record that cannot be decoded is an error. It is never treated as absent.
 
 use std::ops::ControlFlow;
 
@@ -11,7 +11,7 @@ use mail_model::{LogIndex, ReplicaId};
 use crate::committer::Core;
 use crate::engine::{Column, Engine, EngineSnapshot, KeyRange};
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
-use crate::key::{self, LASTING, Prefix};
+use crate::key::{self, PERMANENT_GENERATION, Prefix};
 use crate::log_reader;
 use crate::record::{self, MarkerRecord, ReplicaRecord};
 use crate::replica::{Inner, Replica};
@@ -24,11 +24,12 @@ pub(crate) fn sequence(label: &ShelfLabel, engine: &dyn Engine) -> Result<u64, S
         return Ok(0);
     };
     let body = record::unseal(label, READ, &key, &value)?;
-    let bytes = <[u8; 8]>::try_from(body.as_ref()).map_err(|_| ShelfError::damage(label, READ, "not 8 bytes"))?;
+    let bytes = <[u8; 8]>::try_from(body.as_ref())
+        .map_err(|_| ShelfError::damage(label, READ, "the value is not 8 bytes long"))?;
     Ok(u64::from_be_bytes(bytes))
 }
 
-/// What the shelf says about a replica.
+/// Reads the shelf's record of a replica.
 pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRecord>, ShelfError> {
     let key = key::replica_record(id);
     let value = core.engine()?.get(Column::Shelf, &key);
@@ -37,16 +38,16 @@ pub(crate) fn row(core: &Core, id: ReplicaId) -> Result<Option<ReplicaRecord>, S
             .map(|value| record::unseal_record(&core.label, "read replica record", &key, &value))
             .transpose()
     });
-    row.map_err(|error| core.lost(error))
+    row.map_err(|error| core.handle_read_error(error))
 }
 
-/// Everything that a replica keeps in memory.
+/// Loads the in-memory state of a replica.
 pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRecord) -> Result<Replica, ShelfError> {
     let snapshot = core.engine()?.snapshot()?;
-    let prefix = Prefix::new(id, LASTING);
+    let prefix = Prefix::new(id, PERMANENT_GENERATION);
     let purged = marker(core, snapshot.as_ref(), prefix)?;
     let last = last_entry(core, snapshot.as_ref(), prefix)?;
-    check_ends(core, snapshot.as_ref(), prefix, purged.as_ref().map(|(upto, _)| *upto))?;
+    check_first_entry(core, snapshot.as_ref(), prefix, purged.as_ref().map(|(upto, _)| *upto))?;
     let vote = vote(core, snapshot.as_ref(), id)?;
     let inner = Inner {
         generation: row.generation,
@@ -58,58 +59,70 @@ pub(crate) fn replica(core: &Core, id: ReplicaId, row: &ReplicaRecord) -> Result
     Ok(Replica::new(id, row.group(), inner))
 }
 
-fn sealed(core: &Core, from: &dyn EngineSnapshot, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-    let value = from.get(column, key)?;
+fn read_sealed(
+    core: &Core,
+    snapshot: &dyn EngineSnapshot,
+    column: Column,
+    key: &[u8],
+) -> Result<Option<Bytes>, ShelfError> {
+    let value = snapshot.get(column, key)?;
     value
         .map(|value| record::unseal(&core.label, "read vote", key, &value))
         .transpose()
 }
 
-/// The vote, of which there are two copies, always written in one batch. One bad copy is survivable; that a vote was
-/// given and cannot be read is not, since it could be given twice (DESIGN D10).
-fn vote(core: &Core, from: &dyn EngineSnapshot, id: ReplicaId) -> Result<Option<Bytes>, ShelfError> {
-    let first = sealed(core, from, Column::Vote, &Prefix::new(id, LASTING).vote());
-    let second = sealed(core, from, Column::Shelf, &key::vote_copy(id));
+/// Reads the vote from its two copies, which are always written in one batch. One bad copy is tolerated. An unreadable vote is an
+/// error, since the replica could otherwise vote twice (DESIGN D10).
+fn vote(core: &Core, snapshot: &dyn EngineSnapshot, id: ReplicaId) -> Result<Option<Bytes>, ShelfError> {
+    let first = read_sealed(
+        core,
+        snapshot,
+        Column::Vote,
+        &Prefix::new(id, PERMANENT_GENERATION).vote(),
+    );
+    let second = read_sealed(core, snapshot, Column::Shelf, &key::vote_copy(id));
     match (first, second) {
         (Ok(first), Ok(second)) if first == second => Ok(first),
         (Ok(_), Ok(_)) => Err(ShelfError::damage(&core.label, "read vote", "its two copies differ")),
-        (Ok(Some(good)), Err(error)) | (Err(error), Ok(Some(good))) if error.class() == ErrorClass::Medium => {
+        (Ok(Some(intact_vote)), Err(error)) | (Err(error), Ok(Some(intact_vote)))
+            if error.class() == ErrorClass::Medium =>
+        {
             tracing::warn!(shelf = %core.label.name, replica = id.0, %error, "one of two copies of a vote is bad");
-            Ok(Some(good))
+            Ok(Some(intact_vote))
         }
         (Err(error), _) | (_, Err(error)) => Err(error),
     }
 }
 
-fn marker(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<(LogIndex, Bytes)>, ShelfError> {
+fn marker(core: &Core, snapshot: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<(LogIndex, Bytes)>, ShelfError> {
     let key = prefix.marker();
-    let Some(value) = from.get(Column::Log, &key)? else {
+    let Some(value) = snapshot.get(Column::Log, &key)? else {
         return Ok(None);
     };
     let record: MarkerRecord = record::unseal_record(&core.label, "read purge marker", &key, &value)?;
     Ok(Some((record.upto(), record.marker.into())))
 }
 
-fn last_entry(core: &Core, from: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<LogIndex>, ShelfError> {
+fn last_entry(core: &Core, snapshot: &dyn EngineSnapshot, prefix: Prefix) -> Result<Option<LogIndex>, ShelfError> {
     let range = KeyRange::new(prefix.entry(LogIndex(0)), prefix.entries_end());
     let mut last = Ok(None);
-    from.scan_reverse(Column::Log, &range, &mut |key, value| {
+    snapshot.scan_reverse(Column::Log, &range, &mut |key, value| {
         last = check_entry(core, key, value).map(Some);
         ControlFlow::Break(())
     })?;
     last
 }
 
-/// The first entry must follow what was purged. Holes further up are found by whoever reads there.
-fn check_ends(
+/// Checks that the first entry follows the last purged entry. Later gaps are detected when they are read.
+fn check_first_entry(
     core: &Core,
-    from: &dyn EngineSnapshot,
+    snapshot: &dyn EngineSnapshot,
     prefix: Prefix,
     purged: Option<LogIndex>,
 ) -> Result<(), ShelfError> {
     let range = KeyRange::new(prefix.entry(LogIndex(0)), prefix.entries_end());
     let mut outcome = Ok(());
-    from.scan(Column::Log, &range, &mut |key, value| {
+    snapshot.scan(Column::Log, &range, &mut |key, value| {
         outcome = check_entry(core, key, value).and_then(|first| match purged {
             Some(purged) if purged.0.checked_add(1) != Some(first.0) => {
                 let detail = format_args!("entry {} comes first, but {} was purged last", first.0, purged.0);

@@ -1,11 +1,12 @@
 //! The file `log-lengths`: how much of the manifest and of the write-ahead logs is known to be durable.
 //!
-//! A log that was cut at the end of a record looks whole. This file is the evidence against that which does not depend on the log.
-//! It is written after each opening, after a flush of blobs that are in no write-ahead log, and at an orderly stop.
+//! A log that was truncated at a record boundary looks intact. This file provides independent evidence to detect that. It is
+//! written after each open, after a flush of unlogged blobs, and at a clean shutdown.
 //!
 //! Invariants
 //! - Each length is the end of a record, and is synced before it is recorded. So a power cut leaves no log shorter.
-//! - Lengths are lower bounds. A stale, damaged or missing file only proves less, so programs that do not know it may use the shelf.
+//! - Lengths are lower bounds. A stale, damaged or missing file only weakens detection, so releases that do not know the file may
+//!   use the shelf.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -29,19 +30,19 @@ pub(crate) const FILE: &str = "log-lengths";
 /// The content of the file.
 #[derive(Debug, Encode, Decode)]
 pub(crate) struct LogLengths {
-    /// RocksDB's id of the database: a renewed shelf counts its files from the start again.
+    /// RocksDB's id of the database. A renewed shelf restarts its file numbers.
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(crate) database_id: Vec<u8>,
     #[n(1)]
-    pub(crate) manifest: u64,
+    pub(crate) manifest_number: u64,
     #[n(2)]
     pub(crate) manifest_bytes: u64,
-    /// Lengths of write-ahead logs by their numbers, at an orderly stop.
+    /// Lengths of write-ahead logs by number, at a clean shutdown.
     #[n(3)]
     pub(crate) logs: BTreeMap<u64, u64>,
 }
 
-/// What was last recorded on the shelf in `dir`, if that is there and whole.
+/// Reads the lengths last recorded on the shelf in `dir`, if the file exists and is intact.
 pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Option<LogLengths>, ShelfError> {
     const READ: &str = "read log lengths";
     let bytes = crashsafe::read_file(dir, FILE).map_err(|error| ShelfError::io(label, READ, dir.display(), &error))?;
@@ -54,7 +55,7 @@ pub(crate) struct LengthRecorder {
     /// The shelf's directory.
     dir: PathBuf,
     database_id: Vec<u8>,
-    one_at_a_time: Mutex<()>,
+    write_lock: Mutex<()>,
 }
 
 impl LengthRecorder {
@@ -63,7 +64,7 @@ impl LengthRecorder {
             label: label.clone(),
             dir: dir.to_owned(),
             database_id,
-            one_at_a_time: Mutex::default(),
+            write_lock: Mutex::default(),
         }
     }
 
@@ -81,7 +82,7 @@ impl LengthRecorder {
                     continue;
                 };
                 match durable_length(&database.join(name)) {
-                    // A flush has made it obsolete meanwhile.
+                    // A flush has made this log obsolete in the meantime.
                     Err(error) if error.kind() == io::ErrorKind::NotFound => {}
                     length => drop(logs.insert(number, length?)),
                 }
@@ -91,23 +92,23 @@ impl LengthRecorder {
     }
 
     fn record(&self, logs: impl FnOnce(&Path) -> io::Result<BTreeMap<u64, u64>>) -> Result<(), ShelfError> {
-        let _turn = self.one_at_a_time.lock();
+        let _guard = self.write_lock.lock();
         let database = self.dir.join(DATABASE);
         let write = || {
-            // Before the manifest: that then has the flushes which have removed other logs.
+            // Measure the logs before the manifest, so that the manifest includes the flushes that removed other logs.
             let logs = logs(&database)?;
             let manifest = database_files::current_manifest(&fs::read(database.join(CURRENT))?);
             let manifest =
                 manifest.ok_or_else(|| io::Error::new(io::ErrorKind::NotFound, "CURRENT names no manifest"))?;
             let lengths = LogLengths {
                 database_id: self.database_id.clone(),
-                manifest,
+                manifest_number: manifest,
                 manifest_bytes: durable_length(&database.join(Kind::Manifest.name(manifest)))?,
                 logs,
             };
             crashsafe::write_file(&self.dir, FILE, &record::seal_record(FILE.as_bytes(), &lengths))
         };
-        write().map_err(|error| ShelfError::of_listed(&self.label, "record log lengths", &database, &error))
+        write().map_err(|error| ShelfError::listed_file_io(&self.label, "record log lengths", &database, &error))
     }
 }
 
@@ -116,8 +117,8 @@ fn durable_length(path: &Path) -> io::Result<u64> {
     let file = File::open(path)?;
     let mut end = file.metadata()?.len();
     file.sync_data()?;
-    // After a failed sync of RocksDB's, the cache has bytes that the disk lacks.
-    disk_bytes::forget(&file)?;
+    // If a sync by RocksDB has failed, the page cache holds bytes that are not on the disk.
+    disk_bytes::evict_from_cache(&file)?;
     while end > 0 {
         let start = (end - 1) / BLOCK_BYTES as u64 * BLOCK_BYTES as u64;
         let mut block = vec![0; (end - start) as usize];

@@ -1,10 +1,10 @@
-//! Reading a replica's log: from memory where it is there, else from the disk.
+//! Reads a replica's log from memory if possible, otherwise from the disk.
 //!
 //! Invariants
-//! - An answer is contiguous and starts at the first existing index of the range.
-//! - An entry that should be there and is not, or does not open, is an error; a blob is not, since replication can
-//!   fetch it from another replica (DESIGN D3).
-//! - A reader that was overtaken by a truncation or a purge looks again instead of reporting damage.
+//! - The returned entries are contiguous and start at the first existing index of the range.
+//! - A missing or undecodable entry is an error. A missing or unreadable blob is not, since replication can fetch it from another
+//!   replica (DESIGN D3).
+//! - A read that races with a truncation or a purge retries instead of reporting damage.
 
 use std::ops::{ControlFlow, Range};
 
@@ -14,7 +14,7 @@ use mail_model::LogIndex;
 use crate::committer::Core;
 use crate::engine::{Column, EngineSnapshot, KeyRange};
 use crate::error::ShelfError;
-use crate::key::{self, LASTING, Prefix};
+use crate::key::{self, PERMANENT_GENERATION, Prefix};
 use crate::record::{self, EntryRecord};
 use crate::replica::Replica;
 use crate::tail::{Budget, LogEntry};
@@ -30,7 +30,7 @@ pub(crate) fn read(
     let engine = core.engine()?;
     loop {
         let mut budget = Budget::new(byte_limit);
-        let (range, on_disk, generation, cuts) = {
+        let (range, on_disk, generation, log_edits) = {
             let inner = replica.lock();
             let range = inner.clamp(range);
             if range.is_empty() {
@@ -41,18 +41,18 @@ pub(crate) fn read(
                 return Ok(inner.tail.collect(range.start, range.end, &mut budget, with_blobs));
             }
             let on_disk = range.start..range.end.min(tail_start);
-            (range, on_disk, inner.generation, inner.cuts)
+            (range, on_disk, inner.generation, inner.log_edits)
         };
         let snapshot = engine.snapshot()?;
         let disk = DiskLog {
             core,
             replica,
             snapshot: snapshot.as_ref(),
-            blobs: Prefix::new(replica.id, generation),
+            blob_prefix: Prefix::new(replica.id, generation),
         };
         let outcome = disk.read(&on_disk, &mut budget, with_blobs);
         let inner = replica.lock();
-        if inner.cuts != cuts {
+        if inner.log_edits != log_edits {
             continue;
         }
         let mut entries = outcome?;
@@ -67,32 +67,37 @@ struct DiskLog<'a> {
     core: &'a Core,
     replica: &'a Replica,
     snapshot: &'a dyn EngineSnapshot,
-    blobs: Prefix,
+    blob_prefix: Prefix,
 }
 
 impl DiskLog<'_> {
-    /// Entries of `range`, all of which must exist, as far as the budget goes.
-    fn read(&self, range: &Range<LogIndex>, budget: &mut Budget, blobs: bool) -> Result<Vec<LogEntry>, ShelfError> {
+    /// Reads entries of `range`, all of which must exist, until the budget is exhausted.
+    fn read(
+        &self,
+        range: &Range<LogIndex>,
+        budget: &mut Budget,
+        with_blobs: bool,
+    ) -> Result<Vec<LogEntry>, ShelfError> {
         let mut entries = Vec::new();
         let mut next = range.start;
         let mut outcome = Ok(());
-        let prefix = Prefix::new(self.replica.id, LASTING);
+        let prefix = Prefix::new(self.replica.id, PERMANENT_GENERATION);
         let keys = KeyRange::new(prefix.entry(range.start), prefix.entry(range.end));
-        let mut full = false;
+        let mut is_budget_exhausted = false;
         self.snapshot.scan(Column::Log, &keys, &mut |key, value| {
-            match self.entry(key, value, next, blobs) {
+            match self.entry(key, value, next, with_blobs) {
                 Ok(entry) if budget.admit(entry.bytes()) => {
                     next = LogIndex(next.0 + 1);
                     entries.push(entry);
                     return ControlFlow::Continue(());
                 }
-                Ok(_) => full = true,
+                Ok(_) => is_budget_exhausted = true,
                 Err(error) => outcome = Err(error),
             }
             ControlFlow::Break(())
         })?;
         outcome?;
-        if !full && next < range.end {
+        if !is_budget_exhausted && next < range.end {
             return Err(self.missing(next));
         }
         Ok(entries)
@@ -110,7 +115,7 @@ impl DiskLog<'_> {
     }
 
     fn blob(&self, index: LogIndex) -> Option<Bytes> {
-        let read = self.snapshot.get(Column::Blob, &self.blobs.blob(index));
+        let read = self.snapshot.get(Column::Blob, &self.blob_prefix.blob(index));
         read.unwrap_or_else(|error| {
             tracing::warn!(shelf = %self.core.label.name, replica = self.replica.id.0, index = index.0, %error, "blob is unreadable");
             None
@@ -118,12 +123,12 @@ impl DiskLog<'_> {
     }
 
     fn missing(&self, index: LogIndex) -> ShelfError {
-        let detail = format_args!("replica {}: entry {} is not there", self.replica.id.0, index.0);
+        let detail = format_args!("replica {}: entry {} is missing", self.replica.id.0, index.0);
         ShelfError::damage(&self.core.label, "read log", detail)
     }
 }
 
-/// Opens a row of the log column.
+/// Decodes a row of the log column.
 pub(crate) fn decode_entry(core: &Core, index: LogIndex, key: &[u8], value: &[u8]) -> Result<LogEntry, ShelfError> {
     let body = record::unseal(&core.label, "read log", key, &Bytes::copy_from_slice(value))?;
     let record: EntryRecord<'_> = minicbor::decode(&body)

@@ -1,8 +1,8 @@
-//! What a RocksDB manifest says about the files of its database.
+//! Parses a RocksDB manifest to find the files of its database.
 //!
-//! A manifest begins with a snapshot of the state that its writer found, and goes on with edits. Each opening writes a new one:
-//! the snapshot, then one edit for each column with the tables that replaying the write-ahead logs made. An edit is a row of tagged
-//! fields (`db/version_edit.cc` of RocksDB 11.8, which a test in `rocks_options.rs` pins).
+//! A manifest begins with a snapshot of the state that its writer found, followed by edits. Each open writes a new manifest: the
+//! snapshot, then one edit per column with the tables that replaying the write-ahead logs produced. An edit is a sequence of
+//! tagged fields (`db/version_edit.cc` of RocksDB 11.8, which a test in `rocks_options.rs` pins).
 //!
 //! Must not know: files.
 
@@ -25,10 +25,10 @@ const BLOB_GARBAGE: u64 = 401;
 /// Fields with this bit begin with their length.
 const SKIPPABLE: u64 = 1 << 13;
 const DATABASE_ID: u64 = SKIPPABLE + 1;
-/// Stands in the last record of the snapshot.
+/// Appears in the last record of the snapshot.
 const SNAPSHOT_SIZE: u64 = SKIPPABLE + 11;
-/// What a blob file has beside its records: a header of 30 bytes and a footer of 32.
-const BLOB_FILE_FRAME: u64 = 62;
+/// Bytes of a blob file besides its records: a header of 30 and a footer of 32.
+const BLOB_FILE_OVERHEAD_BYTES: u64 = 62;
 
 /// Sizes of files in bytes, by their numbers.
 pub(crate) type Sizes = BTreeMap<u64, u64>;
@@ -41,11 +41,12 @@ pub(crate) struct Manifest {
     pub(crate) tables: Sizes,
     /// The tables that were live when the manifest was begun.
     pub(crate) initial_tables: Sizes,
-    /// The same for blob files. Which of those are live later takes RocksDB's own bookkeeping.
+    /// The blob files that were live when the manifest was begun. Only RocksDB's own bookkeeping knows which blob files are live
+    /// later.
     pub(crate) initial_blob_files: Sizes,
-    /// RocksDB's number of the last change that is in a table.
-    pub(crate) last_change: u64,
-    /// Of each column, the oldest write-ahead log that may have changes which its tables lack.
+    /// RocksDB's last sequence number that is in a table.
+    pub(crate) last_sequence: u64,
+    /// For each column, the oldest write-ahead log that may have changes which the column's tables lack.
     column_logs: BTreeMap<u64, u64>,
     oldest_log: u64,
     part: Part,
@@ -56,22 +57,22 @@ enum Part {
     #[default]
     Snapshot,
     AfterSnapshot,
-    /// The columns whose edit from the opening has not come yet.
+    /// The columns for which the edit written by the open has not been read yet.
     Edits(BTreeSet<u64>),
 }
 
-/// What has to be known of an edit once all its fields are read.
+/// The facts about an edit that are needed after all its fields are read.
 #[derive(Default)]
 struct Edit {
     column: u64,
     log: Option<u64>,
-    /// Whether it has more than counters.
+    /// Whether the edit changes more than counters.
     has_content: bool,
     ends_snapshot: bool,
 }
 
 impl Manifest {
-    /// Applies the next record. `None` if it is no edit.
+    /// Applies the next record. `None` if it is not a valid edit.
     pub(crate) fn apply(&mut self, record: &[u8]) -> Option<()> {
         let (mut fields, mut edit) = (Fields(record), Edit::default());
         while !fields.0.is_empty() {
@@ -83,8 +84,8 @@ impl Manifest {
             self.apply_field(tag, &mut fields, &mut edit)?;
         }
         if let Some(log) = edit.log {
-            let known = self.column_logs.entry(edit.column).or_default();
-            *known = log.max(*known);
+            let column_log = self.column_logs.entry(edit.column).or_default();
+            *column_log = log.max(*column_log);
         }
         match &mut self.part {
             Part::Snapshot if edit.ends_snapshot => {
@@ -92,13 +93,14 @@ impl Manifest {
                 self.part = Part::AfterSnapshot;
             }
             Part::Snapshot => {}
-            // An opening begins with an empty edit. A manifest that replaces an overlong one begins with a flush or a compaction.
+            // A manifest written by an open continues with an empty edit. A manifest that replaces an oversized manifest
+            // continues with a flush or a compaction.
             Part::AfterSnapshot if edit.has_content => self.part = Part::Edits(BTreeSet::new()),
-            // Column 0 is RocksDB's default one, which has no rows.
+            // Column 0 is RocksDB's default column family, which has no rows.
             Part::AfterSnapshot => {
                 self.part = Part::Edits(self.column_logs.keys().copied().filter(|column| *column != 0).collect());
             }
-            Part::Edits(awaited) => drop(awaited.remove(&edit.column)),
+            Part::Edits(pending_columns) => drop(pending_columns.remove(&edit.column)),
         }
         Some(())
     }
@@ -107,7 +109,7 @@ impl Manifest {
         match tag {
             LOG_NUMBER => edit.log = Some(fields.number()?),
             COLUMN => edit.column = fields.number()?,
-            LAST_SEQUENCE => self.last_change = self.last_change.max(fields.number()?),
+            LAST_SEQUENCE => self.last_sequence = self.last_sequence.max(fields.number()?),
             OLDEST_LOG => self.oldest_log = self.oldest_log.max(fields.number()?),
             DATABASE_ID => self.database_id = fields.bytes()?.to_vec(),
             DELETED_TABLE => {
@@ -127,7 +129,7 @@ impl Manifest {
                 fields.skip_until(0)?;
                 if matches!(self.part, Part::Snapshot) {
                     self.initial_blob_files
-                        .insert(number, size.checked_add(BLOB_FILE_FRAME)?);
+                        .insert(number, size.checked_add(BLOB_FILE_OVERHEAD_BYTES)?);
                 }
             }
             BLOB_GARBAGE => fields.numbers::<3>().and_then(|_| fields.skip_until(0))?,
@@ -143,24 +145,25 @@ impl Manifest {
         Some(())
     }
 
-    /// Whether it has all that was written before CURRENT named it. That was synced first, so no power cut takes any of it.
-    /// RocksDB does not check this: it would delete the tables of the missing edits, whose write-ahead logs are gone.
+    /// Whether the manifest has everything that was written before CURRENT named it. That part was synced first, so a power
+    /// failure cannot lose it. RocksDB does not check this: it would delete the tables of the missing edits, whose write-ahead
+    /// logs are gone.
     pub(crate) fn is_complete(&self) -> bool {
-        matches!(&self.part, Part::Edits(awaited) if awaited.is_empty())
+        matches!(&self.part, Part::Edits(pending_columns) if pending_columns.is_empty())
     }
 
-    /// The number from which on write-ahead logs are replayed.
+    /// The number of the first write-ahead log to replay.
     pub(crate) fn oldest_log(&self) -> u64 {
-        let of_columns = self.column_logs.values().min().copied();
-        self.oldest_log.max(of_columns.unwrap_or(0))
+        let oldest_column_log = self.column_logs.values().min().copied();
+        self.oldest_log.max(oldest_column_log.unwrap_or(0))
     }
 }
 
-/// The rest of a record.
+/// The unread bytes of a record.
 struct Fields<'r>(&'r [u8]);
 
 impl<'r> Fields<'r> {
-    /// A varint: seven bits a byte, the lowest first.
+    /// Reads a varint: seven bits per byte, least significant first.
     fn number(&mut self) -> Option<u64> {
         let last = self.0.iter().take(10).position(|byte| byte & 0x80 == 0)?;
         let bytes = self.0.split_off(..=last)?.iter().rev();

@@ -1,15 +1,15 @@
-//! A shelf's bytes in memory, for simulation: a disk that survives crashes of the process that uses it and forgets
-//! what was not synced, with faults that can be switched on.
+//! An in-memory engine for simulation. It models a disk that survives process crashes and loses unsynced data, and supports fault
+//! injection.
 //!
 //! Invariants
-//! - [`MemDisk`] is the medium, [`MemEngine`] one opening of it. A crash ends the opening: what its old handles still
-//!   say is an error, so that a dead process cannot write.
-//! - What survives a crash is what was synced and then a prefix of the batches written since, as a write-ahead log
-//!   leaves it. A batch that was torn by the crash is gone as a whole, because its checksum fails. Only
-//!   [`Crash::LoseSynced`] breaks this, as a damaged log does: it takes the end of what was synced as well.
-//! - Blobs that went past that log survive no crash before they are flushed.
-//! - The mark of the level is a file beside that log, which is synced at once: it outlives every crash.
-//! - No clocks, threads or own randomness: a seed given from outside decides.
+//! - [`MemDisk`] is the medium, [`MemEngine`] one opening of it. A crash ends the opening: its handles then return errors, so
+//!   that a dead process cannot write.
+//! - Synced batches and a prefix of the unsynced batches survive a crash, as with a write-ahead log. A torn batch is lost
+//!   entirely, because its checksum fails. Only [`Crash::LoseSynced`] breaks this rule: like a damaged log, it also loses the
+//!   last synced batches.
+//! - Unlogged blobs survive a crash only after they are flushed.
+//! - The level mark is a separate file that is synced immediately. It survives every crash.
+//! - No clocks, threads or internal randomness: the caller's seed determines the outcome.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ops::{Bound, ControlFlow};
@@ -26,54 +26,54 @@ type Rows = BTreeMap<Vec<u8>, Bytes>;
 type Row<'r> = (&'r Vec<u8>, &'r Bytes);
 type Columns = [Arc<Rows>; Column::ALL.len()];
 
-/// What a crash leaves of the batches that were written and not synced.
+/// Which unsynced batches survive a crash.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Crash {
-    /// None of them: power was cut before the page cache reached the disk.
+    /// No unsynced batch survives: power was cut before the page cache reached the disk.
     LoseUnsynced,
     /// A prefix chosen by the seed; the batch after it was torn and is gone.
     KeepPrefix {
         /// Decides how many survive.
         seed: u64,
     },
-    /// All of them: the process died, the machine did not.
+    /// All batches survive: the process died, but the machine kept running.
     KeepAll,
-    /// None of them, nor the last batches that were synced: the log on the disk was damaged, and recovery dropped what
-    /// follows the damage.
+    /// No unsynced batch survives, and the last synced batches are lost too: the log on the disk was damaged, and recovery
+    /// dropped everything after the damage.
     LoseSynced {
-        /// How many, at most [`SYNCED_KEPT`].
+        /// The number of batches to lose, at most [`UNDOABLE_BATCHES_MAX`].
         batches: usize,
     },
 }
 
-/// Synced batches that a disk can still forget.
-pub const SYNCED_KEPT: usize = 1_024;
+/// Number of synced batches that a disk can still lose.
+pub const UNDOABLE_BATCHES_MAX: usize = 1_024;
 
-/// What a batch replaced: put back in reverse order, it takes the batch back.
+/// The values that a batch replaced. Restoring them in reverse order undoes the batch.
 type Undo = Vec<(Column, Vec<u8>, Option<Bytes>)>;
 
-/// Faults of a [`MemDisk`], each on its own switch.
+/// The faults to inject into a [`MemDisk`]. Each can be enabled separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemFaults {
     /// Writes fail with this class.
     pub fail_writes: Option<ErrorClass>,
-    /// Syncs fail with this class; what they should have made durable is lost at the next crash.
+    /// Syncs fail with this class. The data that they should have made durable is lost at the next crash.
     pub fail_syncs: Option<ErrorClass>,
     /// Reads fail with this class.
     pub fail_reads: Option<ErrorClass>,
-    /// So many of the next reads fail their checksum, although what is stored is right; a scan fails half way.
+    /// This many of the next reads fail their checksum, although the stored data is intact. A scan fails halfway.
     pub misreads: u32,
-    /// Syncs say `Ok` and do nothing: a disk that lies about its cache.
+    /// Syncs return `Ok` and do nothing, like a disk that ignores cache flushes.
     pub lie_about_syncs: bool,
-    /// Syncs do not return; the shelf above does not pump while this is on.
+    /// Syncs do not return: the shelf that uses this disk is not pumped while this fault is enabled.
     pub stalled: bool,
-    /// Writes that put anything fail for want of space; deletes alone still pass.
+    /// Writes that put anything fail for lack of space. Pure deletes still succeed.
     pub full: bool,
 }
 
 impl MemFaults {
-    /// What a write fails with.
-    fn of_write(&self, grows: bool) -> Option<ErrorClass> {
+    /// The error class of a write, if it fails.
+    fn write_error_class(&self, grows: bool) -> Option<ErrorClass> {
         self.fail_writes.or((self.full && grows).then_some(ErrorClass::Full))
     }
 }
@@ -86,12 +86,12 @@ struct Medium {
     current: Columns,
     durable: Columns,
     unsynced: Vec<Batch>,
-    /// Of the last synced batches, the latest at the back.
+    /// Undo records of the last synced batches, the latest at the back.
     synced: VecDeque<Undo>,
     level: LevelMark,
     faults: MemFaults,
     damaged: Vec<(Column, Vec<u8>)>,
-    /// Each snapshot has a clone.
+    /// A reference counter: each snapshot holds a clone.
     snapshots: Arc<()>,
 }
 
@@ -99,16 +99,16 @@ impl Medium {
     fn make_durable(&mut self, batch: &Batch) {
         let undo = apply(&mut self.durable, batch);
         self.synced.push_back(undo);
-        if self.synced.len() > SYNCED_KEPT {
+        if self.synced.len() > UNDOABLE_BATCHES_MAX {
             self.synced.pop_front();
         }
     }
 
-    fn forget_synced(&mut self, batches: usize) {
+    fn undo_synced(&mut self, batches: usize) {
         for _ in 0..batches {
-            for (column, key, before) in self.synced.pop_back().unwrap_or_default().into_iter().rev() {
+            for (column, key, old_value) in self.synced.pop_back().unwrap_or_default().into_iter().rev() {
                 let rows = Arc::make_mut(&mut self.durable[column.index()]);
-                match before {
+                match old_value {
                     Some(value) => rows.insert(key, value),
                     None => rows.remove(&key),
                 };
@@ -136,7 +136,7 @@ impl MemDisk {
         }
     }
 
-    /// Opens the disk; any earlier opening is closed by that.
+    /// Opens the disk, and ends any earlier opening.
     #[must_use]
     pub fn open(&self) -> MemEngine {
         let mut medium = self.lock();
@@ -148,49 +148,50 @@ impl MemDisk {
         }
     }
 
-    /// Ends the current opening and forgets what `crash` says.
+    /// Ends the current opening and discards data as `crash` specifies.
     pub fn crash(&self, crash: Crash) {
         let mut medium = self.lock();
         medium.epoch += 1;
         let unsynced = std::mem::take(&mut medium.unsynced);
-        let kept = match crash {
+        let surviving = match crash {
             Crash::LoseUnsynced => 0,
             Crash::LoseSynced { batches } => {
-                medium.forget_synced(batches);
+                medium.undo_synced(batches);
                 0
             }
             Crash::KeepPrefix { seed } => usize::try_from(mix(seed) % (unsynced.len() as u64 + 1)).unwrap_or(0),
             Crash::KeepAll => unsynced.len(),
         };
-        for batch in &unsynced[..kept] {
+        for batch in &unsynced[..surviving] {
             medium.make_durable(batch);
         }
         medium.current = medium.durable.clone();
     }
 
-    /// The highest level of which there may be anything on the disk, open or not: whoever does not know it must not open the disk.
+    /// The highest level of any data that may be on the disk, open or not. A release that does not support this level must not
+    /// open the disk.
     #[must_use]
     pub fn level(&self) -> LevelMark {
         self.lock().level.clone()
     }
 
-    /// Changes which faults are on.
+    /// Sets the enabled faults.
     pub fn set_faults(&self, faults: MemFaults) {
         self.lock().faults = faults;
     }
 
-    /// The faults that are on.
+    /// The enabled faults.
     #[must_use]
     pub fn faults(&self) -> MemFaults {
         self.lock().faults.clone()
     }
 
-    /// Damages one stored value: reading it is an error from now on, until it is written anew.
+    /// Damages one stored value: reading it fails until it is rewritten.
     pub fn corrupt(&self, column: Column, key: &[u8]) {
         self.lock().damaged.push((column, key.to_vec()));
     }
 
-    /// Changes one stored value behind everybody's back, so that no checksum of the disk tells.
+    /// Silently changes one stored value, so that no checksum of the disk detects it.
     pub fn alter(&self, column: Column, key: &[u8], change: impl FnOnce(&mut Vec<u8>)) {
         let mut medium = self.lock();
         let Medium { current, durable, .. } = &mut *medium;
@@ -211,9 +212,9 @@ impl MemDisk {
         self.lock().current[column.index()].keys().cloned().collect()
     }
 
-    /// How many snapshots are open. Each would keep old data on a real disk.
+    /// The number of open snapshots. On a real disk, each would keep old data from being deleted.
     #[must_use]
-    pub fn snapshots(&self) -> usize {
+    pub fn snapshot_count(&self) -> usize {
         Arc::strong_count(&self.lock().snapshots) - 1
     }
 
@@ -246,22 +247,22 @@ fn apply(columns: &mut Columns, batch: &Batch) -> Undo {
     for op in batch.ops() {
         match op {
             BatchOp::Put { column, key, value } => {
-                let before = Arc::make_mut(&mut columns[column.index()]).insert(key.clone(), value.clone());
-                undo.push((*column, key.clone(), before));
+                let old_value = Arc::make_mut(&mut columns[column.index()]).insert(key.clone(), value.clone());
+                undo.push((*column, key.clone(), old_value));
             }
             BatchOp::Delete { column, key } => {
-                let before = Arc::make_mut(&mut columns[column.index()]).remove(key);
-                undo.push((*column, key.clone(), before));
+                let old_value = Arc::make_mut(&mut columns[column.index()]).remove(key);
+                undo.push((*column, key.clone(), old_value));
             }
             BatchOp::DeleteRange { column, from, to } => {
                 let rows = Arc::make_mut(&mut columns[column.index()]);
-                let gone: Vec<_> = rows
+                let deleted_keys: Vec<_> = rows
                     .range(from.clone()..to.clone())
                     .map(|(key, _)| key.clone())
                     .collect();
-                for key in gone {
-                    let before = rows.remove(&key);
-                    undo.push((*column, key, before));
+                for key in deleted_keys {
+                    let old_value = rows.remove(&key);
+                    undo.push((*column, key, old_value));
                 }
             }
         }
@@ -283,7 +284,7 @@ impl MemEngine {
         &self.label
     }
 
-    /// The medium below.
+    /// The underlying disk.
     #[must_use]
     pub fn disk(&self) -> &MemDisk {
         &self.disk
@@ -302,11 +303,11 @@ impl MemEngine {
         Ok(medium)
     }
 
-    /// Applies a batch to what readers see.
-    fn change(&self, batch: &Batch) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+    /// Applies a batch to the current state, which readers see.
+    fn apply_batch(&self, batch: &Batch) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let mut medium = self.medium("write batch")?;
         let grows = batch.ops().iter().any(|op| matches!(op, BatchOp::Put { .. }));
-        if let Some(class) = medium.faults.of_write(grows) {
+        if let Some(class) = medium.faults.write_error_class(grows) {
             return Err(ShelfError::new(&self.label, class, "write batch", "injected fault"));
         }
         apply(&mut medium.current, batch);
@@ -317,7 +318,7 @@ impl MemEngine {
     }
 
     /// Syncs the log.
-    fn synced(&self, operation: &'static str) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+    fn sync_log(&self, operation: &'static str) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let mut medium = self.medium(operation)?;
         if let Some(class) = medium.faults.fail_syncs {
             return Err(ShelfError::new(&self.label, class, operation, "injected fault"));
@@ -330,7 +331,7 @@ impl MemEngine {
         Ok(medium)
     }
 
-    fn readable(&self) -> Result<MutexGuard<'_, Medium>, ShelfError> {
+    fn lock_for_read(&self) -> Result<MutexGuard<'_, Medium>, ShelfError> {
         let medium = self.medium("read")?;
         match medium.faults.fail_reads {
             Some(class) => Err(ShelfError::new(&self.label, class, "read", "injected fault")),
@@ -338,8 +339,8 @@ impl MemEngine {
         }
     }
 
-    /// Whether this read is one that goes wrong.
-    fn misread(&self, medium: &mut Medium) -> Result<(), ShelfError> {
+    /// Fails if an injected misread is due.
+    fn inject_misread(&self, medium: &mut Medium) -> Result<(), ShelfError> {
         if medium.faults.misreads == 0 {
             return Ok(());
         }
@@ -347,7 +348,7 @@ impl MemEngine {
         Err(ShelfError::damage(&self.label, "read", "injected misread"))
     }
 
-    fn check(&self, medium: &Medium, column: Column, key: &[u8]) -> Result<(), ShelfError> {
+    fn check_damage(&self, medium: &Medium, column: Column, key: &[u8]) -> Result<(), ShelfError> {
         if medium.damaged.iter().any(|(c, k)| *c == column && k == key) {
             return Err(ShelfError::damage(
                 &self.label,
@@ -361,17 +362,17 @@ impl MemEngine {
 
 impl Engine for MemEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        self.change(batch)?.unsynced.push(batch.clone());
+        self.apply_batch(batch)?.unsynced.push(batch.clone());
         Ok(())
     }
 
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
-        self.change(blobs).map(drop)
+        self.apply_batch(blobs).map(drop)
     }
 
     /// Syncs the log first, as RocksDB does.
     fn flush_blobs(&self) -> Result<(), ShelfError> {
-        let mut medium = self.synced("flush blobs")?;
+        let mut medium = self.sync_log("flush blobs")?;
         if !medium.faults.lie_about_syncs {
             medium.durable[Column::Blob.index()] = medium.current[Column::Blob.index()].clone();
         }
@@ -379,17 +380,17 @@ impl Engine for MemEngine {
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        self.synced("sync log").map(drop)
+        self.sync_log("sync log").map(drop)
     }
 
-    fn level_found(&self) -> LevelMark {
+    fn level_at_open(&self) -> LevelMark {
         self.disk.level()
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
         const WRITE: &str = "write level";
         let mut medium = self.medium(WRITE)?;
-        if let Some(class) = medium.faults.of_write(true).or(medium.faults.fail_syncs) {
+        if let Some(class) = medium.faults.write_error_class(true).or(medium.faults.fail_syncs) {
             return Err(ShelfError::new(&self.label, class, WRITE, "injected fault"));
         }
         medium.level = mark.clone();
@@ -397,27 +398,27 @@ impl Engine for MemEngine {
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let mut medium = self.readable()?;
-        self.misread(&mut medium)?;
-        self.check(&medium, column, key)?;
+        let mut medium = self.lock_for_read()?;
+        self.inject_misread(&mut medium)?;
+        self.check_damage(&medium, column, key)?;
         Ok(medium.current[column.index()].get(key).cloned())
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        Ok(self.readable()?.current[column.index()].get(key).cloned())
+        Ok(self.lock_for_read()?.current[column.index()].get(key).cloned())
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         keys.iter().map(|key| self.get(column, key)).collect()
     }
 
-    /// Reads nothing, as in RocksDB: a disk that fails reads shows only when the snapshot is read.
+    /// Reads nothing, as in RocksDB: a read fault surfaces only when the snapshot is read.
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError> {
         let medium = self.medium("take snapshot")?;
         Ok(Arc::new(MemSnapshot {
             engine: self.clone(),
             columns: medium.current.clone(),
-            _counted: medium.snapshots.clone(),
+            _snapshot_count: medium.snapshots.clone(),
         }))
     }
 }
@@ -432,13 +433,13 @@ fn rewrites(op: &BatchOp, column: Column, key: &[u8]) -> bool {
 struct MemSnapshot {
     engine: MemEngine,
     columns: Columns,
-    _counted: Arc<()>,
+    _snapshot_count: Arc<()>,
 }
 
 impl MemSnapshot {
-    /// The rows of a range, and the error that comes half way, if one does.
+    /// The rows of a range, and the error to inject halfway, if any.
     fn rows(&self, column: Column, range: &KeyRange) -> Result<(Vec<Row<'_>>, Result<(), ShelfError>), ShelfError> {
-        let mut medium = self.engine.readable()?;
+        let mut medium = self.engine.lock_for_read()?;
         let to = match &range.to {
             Some(to) if *to <= range.from => return Ok((Vec::new(), Ok(()))),
             Some(to) => Bound::Excluded(to.clone()),
@@ -448,18 +449,18 @@ impl MemSnapshot {
         let rows: Vec<_> = rows.collect();
         for (column_damaged, key) in &medium.damaged {
             if *column_damaged == column && rows.iter().any(|(k, _)| *k == key) {
-                self.engine.check(&medium, column, key)?;
+                self.engine.check_damage(&medium, column, key)?;
             }
         }
-        Ok((rows, self.engine.misread(&mut medium)))
+        Ok((rows, self.engine.inject_misread(&mut medium)))
     }
 }
 
 impl EngineSnapshot for MemSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let mut medium = self.engine.readable()?;
-        self.engine.misread(&mut medium)?;
-        self.engine.check(&medium, column, key)?;
+        let mut medium = self.engine.lock_for_read()?;
+        self.engine.inject_misread(&mut medium)?;
+        self.engine.check_damage(&medium, column, key)?;
         Ok(self.columns[column.index()].get(key).cloned())
     }
 
@@ -468,7 +469,7 @@ impl EngineSnapshot for MemSnapshot {
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        // The rows are taken before any is visited: the visitor may read the shelf again.
+        // The rows are collected before any is visited, because the visitor may read the shelf again.
         let (rows, end) = self.rows(column, range)?;
         visit_all(rows.into_iter(), end, visit)
     }
@@ -479,7 +480,7 @@ impl EngineSnapshot for MemSnapshot {
     }
 }
 
-/// Visits all rows, or the first half of them when the scan does not end well.
+/// Visits all rows, or only the first half if `end` is an error.
 fn visit_all<'r>(
     rows: impl ExactSizeIterator<Item = Row<'r>>,
     end: Result<(), ShelfError>,
@@ -499,7 +500,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_disk_that_forgets_is_as_it_was_before_the_last_synced_batches() {
+    fn lose_synced_crash_undoes_the_last_synced_batches() {
         let disk = MemDisk::new("m");
         let engine = disk.open();
         let (mut first, mut second, mut third) = (Batch::new(), Batch::new(), Batch::new());

@@ -1,13 +1,13 @@
-//! Making a shelf, opening it, and deciding whether it still has what it acknowledged (DESIGN D10).
+//! Creates and opens a shelf, and decides whether it still has all acknowledged writes (DESIGN D10).
 //!
 //! Invariants
-//! - Only [`init`] makes a shelf; opening touches nothing before identity and level are checked.
-//! - A shelf that has lost acknowledged writes, or cannot show that it has not, is handed out as [`Doubtful`]: it takes no work
-//!   before it says of each of its replicas that this one is doubtful.
-//! - The mark of an orderly stop is removed, durably, before the shelf takes work.
-//! - Nothing is deleted before the opened state is proved (`recover.rs`).
-//! - A shelf of an older format gets the present one when its database is open, before it takes work. Until then the older program can
-//!   still use it.
+//! - Only [`init`] creates a shelf. Opening changes nothing before identity and level are checked.
+//! - A shelf that has lost acknowledged writes, or cannot prove that it has not, is returned as [`DoubtfulShelf`]. It accepts no
+//!   work until each of its replicas is marked as doubtful.
+//! - The clean shutdown marker is durably removed before the shelf accepts work.
+//! - Nothing is deleted before the opened state is verified (`recover.rs`).
+//! - A shelf of an older format is upgraded once its database is open, before it accepts work. Until then the older release can
+//!   still use the shelf.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -16,94 +16,94 @@ use std::time::Duration;
 
 use mail_model::{ClusterId, Level, NodeId, ShelfId};
 
-use crate::before;
 use crate::clean_stop;
 use crate::crashsafe;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::examine;
-use crate::high_water::{self, HighWater, MarkPlace};
+use crate::high_water::{self, HighWater, MarkLocation};
 use crate::identity::{self, DATABASE, ShelfIdentity};
 use crate::level;
 use crate::log_lengths::LengthRecorder;
+use crate::open_rollback;
 use crate::recover::Recovery;
 use crate::renew;
-use crate::rocks_engine::{self, Home, SharedPool};
-use crate::shelf::{AtStop, Shelf};
+use crate::rocks_engine::{self, OwningShelf, SharedPool};
+use crate::shelf::{Shelf, ShutdownResources};
 
 /// Which shelf to open, and where its high-water marks go.
 #[derive(Clone, Debug)]
 pub struct ShelfConfig {
-    /// The name that the operator gave it, for errors, traces and metrics.
+    /// The name that the operator gave the shelf, for errors, traces and metrics.
     pub name: String,
-    /// Its directory.
+    /// The shelf's directory.
     pub dir: PathBuf,
-    /// The cluster that it must belong to.
+    /// The cluster that the shelf must belong to.
     pub cluster: ClusterId,
-    /// The node that it must belong to.
+    /// The node that the shelf must belong to.
     pub node: NodeId,
-    /// The node's state directory; keeps a copy of its high-water mark.
+    /// The node's state directory, which stores a copy of the shelf's high-water mark.
     pub state_dir: PathBuf,
-    /// Directories of the node's other shelves; those that are there keep a copy each.
+    /// Directories of the node's other shelves. Each one that is present stores a copy of the mark.
     pub siblings: Vec<PathBuf>,
-    /// Number of this opening within the process: one more than that of the one before.
+    /// Number of this opening within the process: the previous number plus one.
     pub epoch: u64,
-    /// The highest level that may be on it: above that only a newer program can read what is there.
-    pub knows: Level,
+    /// The highest level that this release can read. A shelf above that level needs a newer release.
+    pub max_level: Level,
 }
 
 impl ShelfConfig {
-    /// Checks that the shelf is this node's, and that this program can read it. Changes nothing.
+    /// Checks that the shelf belongs to this node, and that this release can read it. Changes nothing.
     pub(crate) fn check(&self, label: &ShelfLabel) -> Result<(), ShelfError> {
         identity::check(label, &self.dir, self.cluster, self.node)?;
-        level::check(label, &self.dir, self.knows).map(drop)
+        level::check(label, &self.dir, self.max_level).map(drop)
     }
 
-    pub(crate) fn mark_places(&self) -> Vec<MarkPlace> {
-        let siblings = self.siblings.iter().map(|dir| MarkPlace {
+    pub(crate) fn mark_locations(&self) -> Vec<MarkLocation> {
+        let siblings = self.siblings.iter().map(|dir| MarkLocation {
             dir: dir.clone(),
-            shelf_up_to: Some(self.knows),
+            max_shelf_level: Some(self.max_level),
         });
-        std::iter::once(MarkPlace {
+        std::iter::once(MarkLocation {
             dir: self.state_dir.clone(),
-            shelf_up_to: None,
+            max_shelf_level: None,
         })
         .chain(siblings)
         .collect()
     }
 }
 
-/// What the high-water marks say about a shelf that was opened.
+/// The result of comparing an opened shelf with its high-water marks.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RestartVerdict {
-    /// It has everything that it had when it was stopped in order.
+    /// The shelf has all data that it had at its clean shutdown.
     CleanStop,
-    /// It was not stopped in order, and has everything up to the highest mark that survives.
+    /// The shelf was not shut down cleanly, but has every batch up to the highest surviving high-water mark.
     Intact {
-        /// The mark.
+        /// The high-water mark.
         mark: u64,
         /// The last batch found.
         recovered: u64,
     },
-    /// It has less than it acknowledged.
+    /// The shelf has lost acknowledged batches.
     LostAcknowledged {
-        /// What was acknowledged at least.
+        /// The last batch that is known to be acknowledged.
         mark: u64,
         /// The last batch found.
         recovered: u64,
     },
-    /// It was not stopped in order, and no mark survives to compare it with.
+    /// The shelf was not shut down cleanly, and no high-water mark survives to compare it with.
     NoMark {
         /// The last batch found.
         recovered: u64,
     },
-    /// It failed its checks on a file system without hard links, where an opening cannot be rolled back.
+    /// The shelf failed its checks on a file system without hard links, where an opening cannot be rolled back.
     Unproved,
 }
 
 impl fmt::Display for RestartVerdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::CleanStop => write!(f, "it has everything, as at its orderly stop"),
+            Self::CleanStop => write!(f, "it has all data that it had at its clean shutdown"),
             Self::Intact { mark, recovered } => {
                 write!(f, "it has {recovered} batches, and acknowledged {mark} at least")
             }
@@ -114,7 +114,7 @@ impl fmt::Display for RestartVerdict {
             Self::NoMark { recovered } => {
                 write!(
                     f,
-                    "it has {recovered} batches, and nothing is left that says how many it acknowledged"
+                    "it has {recovered} batches, and no high-water mark records how many it acknowledged"
                 )
             }
         }
@@ -122,13 +122,13 @@ impl fmt::Display for RestartVerdict {
 }
 
 impl RestartVerdict {
-    /// Whether replicas may go on under their ids.
+    /// Whether replicas may continue under their ids.
     #[must_use]
-    pub fn is_sound(&self) -> bool {
+    pub fn is_trusted(&self) -> bool {
         matches!(self, Self::CleanStop | Self::Intact { .. })
     }
 
-    fn of(clean_stop: Option<u64>, mark: Option<u64>, recovered: u64) -> Self {
+    fn from_marks(clean_stop: Option<u64>, mark: Option<u64>, recovered: u64) -> Self {
         match mark {
             Some(mark) if mark > recovered => Self::LostAcknowledged { mark, recovered },
             _ if clean_stop == Some(recovered) => Self::CleanStop,
@@ -139,16 +139,16 @@ impl RestartVerdict {
 }
 
 /// An opened shelf.
-pub enum Opened {
-    /// It may go on as it was.
-    Sound(Shelf, RestartVerdict),
-    /// Its replicas must not run as they are.
-    Doubtful(Doubtful),
+pub enum OpenOutcome {
+    /// The shelf is ready for use.
+    Trusted(Shelf, RestartVerdict),
+    /// The shelf's replicas must not run in their current state.
+    Doubtful(DoubtfulShelf),
 }
 
-/// A shelf that may have forgotten what its replicas acknowledged. It carries no marks and leaves no mark of an orderly
-/// stop until that is noted of each of them: those would make the next opening believe it.
-pub struct Doubtful {
+/// A shelf that may have lost writes that its replicas acknowledged. It writes no high-water marks and no clean shutdown marker
+/// until each replica is marked as doubtful, since those files would make the next open trust the shelf.
+pub struct DoubtfulShelf {
     shelf: Shelf,
     verdict: RestartVerdict,
     id: ShelfId,
@@ -156,34 +156,34 @@ pub struct Doubtful {
     lengths: Arc<LengthRecorder>,
 }
 
-impl Doubtful {
-    /// Why.
+impl DoubtfulShelf {
+    /// Why the shelf is doubtful.
     #[must_use]
     pub fn verdict(&self) -> RestartVerdict {
         self.verdict
     }
 
-    /// Lets go of it as it is. Returns whether every thread had let go of it within `wait`, as [`Shelf::close`] does.
+    /// Closes the shelf unchanged. Returns whether every thread released it within `timeout`, as [`Shelf::close`] does.
     #[must_use]
-    pub fn close(self, wait: Duration) -> bool {
-        self.shelf.close(wait)
+    pub fn close(self, timeout: Duration) -> bool {
+        self.shelf.close(timeout)
     }
 
-    /// Notes, durably, that every replica is doubtful, and returns the shelf, which may take new ones. What those have stays:
-    /// it may be the best that is left of a group. Blocks.
+    /// Durably marks every replica as doubtful, and returns the shelf, which can then accept new replicas. The old replicas' data
+    /// stays, since it may be the best remaining copy of a group. Blocks.
     ///
     /// # Errors
-    /// What the engine reports; then the shelf is doubtful still.
-    pub fn doubt_replicas(self) -> Result<Shelf, ShelfError> {
-        self.shelf.doubt_all()?;
-        trusted(self.shelf, self.id, &self.config, self.lengths)
+    /// An engine error. The shelf is then still doubtful.
+    pub fn mark_replicas_doubtful(self) -> Result<Shelf, ShelfError> {
+        self.shelf.mark_all_doubtful()?;
+        start_recording(self.shelf, self.id, &self.config, self.lengths)
     }
 }
 
-/// Makes a shelf in an empty directory that exists.
+/// Creates a shelf in an existing empty directory.
 ///
 /// # Errors
-/// Refused when the directory is not empty or is a shelf already; else what the system reports.
+/// `Refused` if the directory is not empty or is already a shelf, or an I/O error.
 pub fn init(name: &str, dir: &Path, identity: &ShelfIdentity, pool: &SharedPool) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(name, 0);
     identity::begin(&label, dir)?;
@@ -192,87 +192,93 @@ pub fn init(name: &str, dir: &Path, identity: &ShelfIdentity, pool: &SharedPool)
     identity::finish(&label, dir, identity)
 }
 
-/// Keeps a copy of a small file on a shelf, whole and durable, unless it has that already: for whoever has lost the file
-/// itself.
+/// Stores a backup copy of a small file on a shelf, atomically and durably, unless an identical copy exists.
 ///
 /// # Errors
-/// Refused when the directory is no shelf, or another node's; newer when only a newer program can read it; else what the system
-/// reports.
-pub fn keep_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
+/// `Refused` if the directory is not a shelf of this node, `Newer` if only a newer release can read it, or an I/O error.
+pub fn store_copy(config: &ShelfConfig, name: &str, bytes: &[u8]) -> Result<(), ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
     config.check(&label)?;
-    let there = crashsafe::read_file(&config.dir, name);
-    let kept = there.and_then(|there| match there.as_deref() == Some(bytes) {
+    let existing = crashsafe::read_file(&config.dir, name);
+    let stored = existing.and_then(|existing| match existing.as_deref() == Some(bytes) {
         true => Ok(()),
         false => crashsafe::write_file(&config.dir, name, bytes),
     });
-    kept.map_err(|error| ShelfError::io(&label, "keep a copy", config.dir.join(name).display(), &error))
+    stored.map_err(|error| ShelfError::io(&label, "store file copy", config.dir.join(name).display(), &error))
 }
 
 /// Opens a shelf. Blocks for as long as RocksDB takes to replay its log.
 ///
 /// # Errors
-/// Refused when the directory is no shelf, or another node's, or in use; newer when only a newer program can read it; link when it does
-/// not say the same twice; medium when it is damaged; else what the system reports. Whatever it is, nothing is lost by it.
-pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<Opened, ShelfError> {
+/// `Refused` if the directory is not a shelf of this node or is in use, `Newer` if only a newer release can read it, `Link` if
+/// two reads differ, `Medium` if it is damaged, or an I/O error. A failed open loses no data.
+pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, ShelfError> {
     let label = ShelfLabel::new(&config.name, config.epoch);
-    let found = identity::check(&label, &config.dir, config.cluster, config.node)?;
+    let shelf_identity = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let mut lock = identity::lock(&label, &config.dir)?;
-    let level = level::check(&label, &config.dir, config.knows)?;
-    let settled = before::settle(&config.dir).and_then(|()| renew::settle(&config.dir));
-    settled.map_err(|error| ShelfError::of_names(&label, "open shelf", &config.dir, &error))?;
-    examine::expect_fine(config)?;
+    let level = level::check(&label, &config.dir, config.max_level)?;
+    let cleaned_up = open_rollback::recover(&config.dir).and_then(|()| renew::finish_interrupted(&config.dir));
+    cleaned_up.map_err(|error| ShelfError::directory_io(&label, "open shelf", &config.dir, &error))?;
+    examine::require_intact_metadata(config)?;
 
-    let mark = high_water::highest(&label, found.shelf, config.mark_places());
+    let mark = high_water::highest_mark(&label, shelf_identity.shelf, config.mark_locations());
     let clean_stop = clean_stop::read(&label, &config.dir)?;
     let recovery = Recovery {
         label: &label,
         dir: &config.dir,
         pool,
         acknowledged: mark.max(clean_stop).unwrap_or(0),
-        was_stopped: clean_stop.is_some(),
+        was_clean_shutdown: clean_stop.is_some(),
     };
     let mut recovered = recovery.open()?;
     let lengths = Arc::new(LengthRecorder::new(&label, &config.dir, recovered.database_id));
-    if recovered.is_proved {
+    if recovered.is_verified {
         lengths.record_manifest()?;
     }
     identity::raise_format(&label, &config.dir, &mut lock)?;
-    recovered.engine.belong_to(Home {
+    recovered.engine.attach_to(OwningShelf {
         dir: config.dir.clone(),
         level,
         lengths: lengths.clone(),
         _lock: lock,
     });
-    let mark = mark.max(clean_stop.filter(|at_stop| *at_stop > recovered.batch));
-    let verdict = match recovered.is_proved {
-        true => RestartVerdict::of(clean_stop, mark, recovered.batch),
+    let mark = mark.max(clean_stop.filter(|shutdown_batch| *shutdown_batch > recovered.batch));
+    let verdict = match recovered.is_verified {
+        true => RestartVerdict::from_marks(clean_stop, mark, recovered.batch),
         false => RestartVerdict::Unproved,
     };
     let shelf = Shelf::start_numbered(label, Arc::new(recovered.engine), mark.unwrap_or(0))?;
-    shelf.keep_damage_in(&config.dir);
-    if verdict.is_sound() {
+    shelf.set_quarantine_dir(&config.dir);
+    if verdict.is_trusted() {
         tracing::info!(shelf = %config.name, ?verdict, "shelf opened");
-        return Ok(Opened::Sound(trusted(shelf, found.shelf, config, lengths)?, verdict));
+        return Ok(OpenOutcome::Trusted(
+            start_recording(shelf, shelf_identity.shelf, config, lengths)?,
+            verdict,
+        ));
     }
-    // A new shelf in the place of a lost one meets the marks of the old one.
+    // A new shelf that replaces a lost shelf finds the lost shelf's high-water marks, which is not worth an error.
     if clean_stop != Some(0) {
         tracing::error!(shelf = %config.name, ?verdict, "shelf may have lost what it acknowledged");
     }
-    Ok(Opened::Doubtful(Doubtful {
+    Ok(OpenOutcome::Doubtful(DoubtfulShelf {
         shelf,
         verdict,
-        id: found.shelf,
+        id: shelf_identity.shelf,
         config: config.clone(),
         lengths,
     }))
 }
 
-/// From now on the shelf says what it has: by marks while it runs, and at its stop.
-fn trusted(shelf: Shelf, id: ShelfId, config: &ShelfConfig, lengths: Arc<LengthRecorder>) -> Result<Shelf, ShelfError> {
+/// Starts recording the shelf's progress: high-water marks while it runs, and a marker at shutdown.
+fn start_recording(
+    shelf: Shelf,
+    id: ShelfId,
+    config: &ShelfConfig,
+    lengths: Arc<LengthRecorder>,
+) -> Result<Shelf, ShelfError> {
     clean_stop::remove(shelf.label(), &config.dir)?;
-    let marks = HighWater::start(shelf.label(), id, config.mark_places(), &shelf.acknowledged());
-    shelf.at_stop(AtStop {
+    let marks = HighWater::start(shelf.label(), id, config.mark_locations(), &shelf.acknowledged());
+    shelf.set_shutdown_resources(ShutdownResources {
         dir: config.dir.clone(),
         lengths,
         _marks: marks,
@@ -285,16 +291,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mark_above_the_recovered_number_outweighs_an_orderly_stop() {
+    fn mark_above_the_recovered_batch_overrides_a_clean_shutdown() {
         use RestartVerdict as V;
         let lost = V::LostAcknowledged { mark: 9, recovered: 8 };
-        assert_eq!(V::of(Some(8), Some(9), 8), lost);
-        assert_eq!(V::of(None, Some(9), 8), lost);
-        assert_eq!(V::of(Some(8), Some(8), 8), V::CleanStop);
-        assert_eq!(V::of(Some(8), None, 8), V::CleanStop);
-        assert_eq!(V::of(Some(7), None, 8), V::NoMark { recovered: 8 });
-        assert_eq!(V::of(None, None, 0), V::NoMark { recovered: 0 });
-        assert_eq!(V::of(None, Some(8), 8), V::Intact { mark: 8, recovered: 8 });
-        assert!(!lost.is_sound() && !V::NoMark { recovered: 8 }.is_sound() && V::CleanStop.is_sound());
+        assert_eq!(V::from_marks(Some(8), Some(9), 8), lost);
+        assert_eq!(V::from_marks(None, Some(9), 8), lost);
+        assert_eq!(V::from_marks(Some(8), Some(8), 8), V::CleanStop);
+        assert_eq!(V::from_marks(Some(8), None, 8), V::CleanStop);
+        assert_eq!(V::from_marks(Some(7), None, 8), V::NoMark { recovered: 8 });
+        assert_eq!(V::from_marks(None, None, 0), V::NoMark { recovered: 0 });
+        assert_eq!(V::from_marks(None, Some(8), 8), V::Intact { mark: 8, recovered: 8 });
+        assert!(!lost.is_trusted() && !V::NoMark { recovered: 8 }.is_trusted() && V::CleanStop.is_trusted());
     }
 }

@@ -1,10 +1,10 @@
-//! The stored record of a body piece: cutting, compressing, hashing, and checking on the way back (DESIGN D3, D19).
+//! The stored record of a body piece: splitting, compression, hashing, and verification on read (DESIGN D3, D19).
 //!
 //! Invariants
 //! - [`decode`] returns the bytes that were encoded or an error, never other bytes.
-//! - The values of all pieces of a body give the BLAKE3 of the body ([`root_of`]), so a partial read checks only its
-//!   pieces and the whole still has one hash.
-//! - A value holds for one place in the body: BLAKE3 counts the chunks before a subtree.
+//! - The values of all pieces of a body combine to the BLAKE3 of the body ([`root_of`]), so a partial read checks only the pieces
+//!   that it reads, while the whole body still has a single hash.
+//! - A value is valid for only one position in the body, because BLAKE3 counts the chunks before a subtree.
 //! - The layout is the one in `docs/developer/formats.md`, version 1.
 //!
 //! Must not know: where records are stored, who reads them.
@@ -21,67 +21,68 @@ use crate::limits::{PIECE_BYTES, PIECE_OVERHEAD_MAX};
 const VERSION: u8 = 1;
 const CODEC_RAW: u8 = 0;
 const CODEC_ZSTD: u8 = 1;
-/// No bytes: see [`lost`].
+/// The record is a placeholder without data: see [`lost`].
 const CODEC_LOST: u8 = 2;
-const KEY_CLEAR: u16 = 0;
-const PLACE_WHOLE: u32 = u32::MAX;
+const KEY_UNENCRYPTED: u16 = 0;
+const POSITION_WHOLE: u32 = u32::MAX;
 const HEADER_BYTES: usize = 44;
 
-/// Fast, and most of the gain: mail is text and base64. The front node pays this once per body.
+/// This level is fast and achieves most of the possible compression, since mail is text and base64. The node that receives a body
+/// compresses it once.
 const ZSTD_LEVEL: i32 = 1;
 
 const _: () = assert!(HEADER_BYTES <= PIECE_OVERHEAD_MAX);
 
 thread_local! {
-    // Their tables are large, and cost more to set up than a small message costs to compress.
+    // Reused per thread: the zstd contexts have large tables, which cost more to set up than a small message costs to compress.
     static COMPRESSOR: RefCell<io::Result<Compressor<'static>>> = RefCell::new(Compressor::new(ZSTD_LEVEL));
     static DECOMPRESSOR: RefCell<io::Result<Decompressor<'static>>> = RefCell::new(Decompressor::new());
 }
 
-/// Where a piece stands in its body.
+/// The position of a piece in its body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PiecePlace {
-    /// It is the whole body; its value is the body's BLAKE3.
+pub enum PiecePosition {
+    /// The piece is the whole body; its value is the body's BLAKE3.
     Whole,
-    /// The piece with this number, from 0, of a body that has more; its value is a subtree's chaining value.
+    /// The piece with this number, from 0, of a body with several pieces; its value is a subtree's chaining value.
     Part(u32),
 }
 
-/// What is known of a piece without its bytes.
+/// The metadata of a piece.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PieceSummary {
-    /// Where it stands.
-    pub place: PiecePlace,
+    /// The piece's position in the body.
+    pub position: PiecePosition,
     /// Bytes of plain text, at most [`PIECE_BYTES`].
     pub plain_len: u32,
-    /// See [`PiecePlace`].
+    /// The piece's BLAKE3 hash or chaining value. See [`PiecePosition`].
     pub value: [u8; 32],
 }
 
 /// A piece ready to be proposed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EncodedPiece {
-    /// What is stored.
+    /// The record to store.
     pub record: Bytes,
-    /// What the metadata of the body keeps.
+    /// The summary to store in the metadata of the body.
     pub summary: PieceSummary,
 }
 
-/// Why a record or a list of pieces is not what it should be.
+/// The error for an invalid record or list of pieces.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PieceError {
-    /// Shorter than its header.
+    /// The record is shorter than its header.
     #[error("piece record is cut short at {0} bytes")]
     Short(usize),
-    /// Written by a newer version.
+    /// The record was written by a newer release.
     #[error("piece record has {what} {value}, which this program does not know")]
     Unknown {
-        /// Which field.
+        /// The name of the field.
         what: &'static str,
-        /// What it says.
+        /// The field's value.
         value: u32,
     },
-    /// Plain length over the limit, or not the one that came out.
+    /// The plain length exceeds the limit, or differs from the decoded length.
     #[error("piece record has a wrong length")]
     Length,
     /// The codec refused the bytes.
@@ -90,53 +91,53 @@ pub enum PieceError {
     /// The bytes are not the ones that were stored.
     #[error("piece does not match its checksum")]
     Checksum,
-    /// No copy of it was whole when this one was made.
+    /// No intact copy existed when this record was written.
     #[error("the piece was lost in all copies before this one was made")]
     Lost,
-    /// More than [`PIECE_BYTES`] were given for one piece, or a part without bytes.
+    /// More than [`PIECE_BYTES`] were given for one piece, or a [`PiecePosition::Part`] is empty.
     #[error("a piece of {0} bytes cannot be encoded")]
     Size(usize),
-    /// Pieces that do not make one body: wrong order, a gap, a short piece in the middle.
+    /// The pieces do not form one body: they are in the wrong order, have a gap, or include a short piece in the middle.
     #[error("piece {0} does not fit its body")]
     Sequence(usize),
 }
 
-/// Encodes one piece. Compresses unless that gains less than a sixteenth.
+/// Encodes one piece. Compresses it unless compression saves less than a sixteenth.
 ///
 /// # Errors
-/// [`PieceError::Size`] for more than [`PIECE_BYTES`], or a part without bytes.
-pub fn encode(plain: &[u8], place: PiecePlace) -> Result<EncodedPiece, PieceError> {
+/// [`PieceError::Size`] for more than [`PIECE_BYTES`], or an empty [`PiecePosition::Part`].
+pub fn encode(plain: &[u8], position: PiecePosition) -> Result<EncodedPiece, PieceError> {
     let plain_len = u32::try_from(plain.len()).ok().filter(|_| plain.len() <= PIECE_BYTES);
     let plain_len = plain_len.ok_or(PieceError::Size(plain.len()))?;
-    let value = value_of(plain, place).ok_or(PieceError::Size(plain.len()))?;
-    let packed = COMPRESSOR.with_borrow_mut(|compressor| compressor.as_mut().ok()?.compress(plain).ok());
-    let packed = packed.filter(|packed| packed.len() < plain.len() - plain.len() / 16);
-    let (codec, body) = packed
+    let value = value_of(plain, position).ok_or(PieceError::Size(plain.len()))?;
+    let compressed = COMPRESSOR.with_borrow_mut(|compressor| compressor.as_mut().ok()?.compress(plain).ok());
+    let compressed = compressed.filter(|compressed| compressed.len() < plain.len() - plain.len() / 16);
+    let (codec, body) = compressed
         .as_deref()
-        .map_or((CODEC_RAW, plain), |packed| (CODEC_ZSTD, packed));
+        .map_or((CODEC_RAW, plain), |compressed| (CODEC_ZSTD, compressed));
     let mut record = BytesMut::with_capacity(HEADER_BYTES + body.len());
     record.put_u8(VERSION);
     record.put_u8(codec);
-    record.put_u16_le(KEY_CLEAR);
+    record.put_u16_le(KEY_UNENCRYPTED);
     record.put_u32_le(plain_len);
-    record.put_u32_le(match place {
-        PiecePlace::Whole => PLACE_WHOLE,
-        PiecePlace::Part(number) => number,
+    record.put_u32_le(match position {
+        PiecePosition::Whole => POSITION_WHOLE,
+        PiecePosition::Part(number) => number,
     });
     record.put_slice(&value);
     record.put_slice(body);
     Ok(EncodedPiece {
         record: record.freeze(),
         summary: PieceSummary {
-            place,
+            position,
             plain_len,
             value,
         },
     })
 }
 
-/// The record that stands for a piece of which no copy is whole, so that all the rest can be copied. [`decode`] answers
-/// [`PieceError::Lost`].
+/// The placeholder record for a piece without any intact copy, so that all other data can be copied. [`decode`] returns
+/// [`PieceError::Lost`] for it.
 #[must_use]
 pub fn lost() -> Bytes {
     let mut record = BytesMut::zeroed(HEADER_BYTES);
@@ -144,13 +145,13 @@ pub fn lost() -> Bytes {
     record.freeze()
 }
 
-/// The value of plain bytes at a place; `None` where BLAKE3 has none.
-fn value_of(plain: &[u8], place: PiecePlace) -> Option<[u8; 32]> {
-    match place {
-        PiecePlace::Whole => Some(*blake3::hash(plain).as_bytes()),
-        PiecePlace::Part(PLACE_WHOLE) => None,
-        PiecePlace::Part(_) if plain.is_empty() => None,
-        PiecePlace::Part(number) => {
+/// The BLAKE3 value of plain bytes at a position; `None` where BLAKE3 defines none.
+fn value_of(plain: &[u8], position: PiecePosition) -> Option<[u8; 32]> {
+    match position {
+        PiecePosition::Whole => Some(*blake3::hash(plain).as_bytes()),
+        PiecePosition::Part(POSITION_WHOLE) => None,
+        PiecePosition::Part(_) if plain.is_empty() => None,
+        PiecePosition::Part(number) => {
             let offset = u64::from(number) * PIECE_BYTES as u64;
             let mut hasher = blake3::Hasher::new();
             hasher.set_input_offset(offset).update(plain);
@@ -162,7 +163,7 @@ fn value_of(plain: &[u8], place: PiecePlace) -> Option<[u8; 32]> {
 /// Reads the header of a record, without checking the bytes that follow.
 ///
 /// # Errors
-/// When it is cut short, newer than this program, or says a length over the limit; or it is [`lost`].
+/// If the record is truncated, from a newer release or [`lost`], or its length exceeds the limit.
 pub fn summary(record: &[u8]) -> Result<PieceSummary, PieceError> {
     header(record).map(|(_, summary)| summary)
 }
@@ -184,34 +185,34 @@ fn header(mut record: &[u8]) -> Result<(u8, PieceSummary), PieceError> {
         return unknown("codec", codec.into());
     }
     let key = record.get_u16_le();
-    if key != KEY_CLEAR {
+    if key != KEY_UNENCRYPTED {
         return unknown("key id", key.into());
     }
     let plain_len = record.get_u32_le();
     if plain_len as usize > PIECE_BYTES {
         return Err(PieceError::Length);
     }
-    let place = match record.get_u32_le() {
-        PLACE_WHOLE => PiecePlace::Whole,
-        number => PiecePlace::Part(number),
+    let position = match record.get_u32_le() {
+        POSITION_WHOLE => PiecePosition::Whole,
+        number => PiecePosition::Part(number),
     };
     let mut value = [0; 32];
     record.copy_to_slice(&mut value);
     Ok((
         codec,
         PieceSummary {
-            place,
+            position,
             plain_len,
             value,
         },
     ))
 }
 
-/// The plain bytes of a record, checked against its value. Who knows the value from elsewhere compares it with the
-/// summary: that also notices a whole good record in the place of another.
+/// Returns the plain bytes of a record, verified against its value. A caller that knows the expected value should compare it with
+/// the summary, which also detects a valid record in the wrong position.
 ///
 /// # Errors
-/// When the record is damaged, newer than this program, or [`lost`].
+/// If the record is damaged, from a newer release, or [`lost`].
 pub fn decode(record: &Bytes) -> Result<(PieceSummary, Bytes), PieceError> {
     let (codec, summary) = header(record)?;
     let body = record.slice(HEADER_BYTES..);
@@ -223,17 +224,17 @@ pub fn decode(record: &Bytes) -> Result<(PieceSummary, Bytes), PieceError> {
     if plain.len() != plain_len {
         return Err(PieceError::Length);
     }
-    if value_of(&plain, summary.place) != Some(summary.value) {
+    if value_of(&plain, summary.position) != Some(summary.value) {
         return Err(PieceError::Checksum);
     }
     Ok((summary, plain))
 }
 
-/// The plain bytes, if they are at most `plain_len`.
-fn decompress(packed: &[u8], plain_len: usize) -> Option<Bytes> {
+/// Returns the plain bytes, if their length is at most `plain_len`.
+fn decompress(compressed: &[u8], plain_len: usize) -> Option<Bytes> {
     let plain = DECOMPRESSOR.with_borrow_mut(|decompressor| {
         let decompressor = decompressor.as_mut().ok()?;
-        decompressor.decompress(packed, plain_len).ok()
+        decompressor.decompress(compressed, plain_len).ok()
     });
     plain.map(Bytes::from)
 }
@@ -246,23 +247,24 @@ pub fn verify(record: &Bytes) -> Result<PieceSummary, PieceError> {
     decode(record).map(|(summary, _)| summary)
 }
 
-/// The BLAKE3 of the body that these pieces make.
+/// The BLAKE3 of the body that these pieces form.
 ///
 /// # Errors
-/// [`PieceError::Sequence`] when they do not make one body.
+/// [`PieceError::Sequence`] if the pieces do not form one body.
 pub fn root_of(pieces: &[PieceSummary]) -> Result<[u8; 32], PieceError> {
-    let (last, full) = pieces.split_last().ok_or(PieceError::Sequence(0))?;
-    if full.is_empty() {
-        return if last.place == PiecePlace::Whole {
+    let (last, full_pieces) = pieces.split_last().ok_or(PieceError::Sequence(0))?;
+    if full_pieces.is_empty() {
+        return if last.position == PiecePosition::Whole {
             Ok(last.value)
         } else {
             Err(PieceError::Sequence(0))
         };
     }
     for (number, piece) in pieces.iter().enumerate() {
-        let placed = u32::try_from(number).is_ok_and(|number| piece.place == PiecePlace::Part(number));
-        let sized = piece.plain_len > 0 && (number == full.len() || piece.plain_len as usize == PIECE_BYTES);
-        if !placed || !sized {
+        let is_in_position = u32::try_from(number).is_ok_and(|number| piece.position == PiecePosition::Part(number));
+        let has_valid_size =
+            piece.plain_len > 0 && (number == full_pieces.len() || piece.plain_len as usize == PIECE_BYTES);
+        if !is_in_position || !has_valid_size {
             return Err(PieceError::Sequence(number));
         }
     }
@@ -279,50 +281,50 @@ fn subtree(pieces: &[PieceSummary]) -> [u8; 32] {
     hazmat::merge_subtrees_non_root(&subtree(&pieces[..left]), &subtree(&pieces[left..]), Mode::Hash)
 }
 
-/// How many of `count` pieces, at least two, make the left subtree: the largest power of two below `count`.
+/// The number of pieces in the left subtree of `count` pieces (at least two): the largest power of two below `count`.
 fn left_pieces(count: usize) -> usize {
     count.next_power_of_two() / 2
 }
 
-/// Cuts a body that arrives bit by bit into encoded pieces, with at most one piece and one write in memory.
+/// Splits a streamed body into encoded pieces, with at most one piece and one write in memory.
 #[derive(Default)]
-pub struct PieceCutter {
-    held: BytesMut,
-    next: u32,
+pub struct PieceSplitter {
+    buffer: BytesMut,
+    next_number: u32,
 }
 
-impl PieceCutter {
-    /// Takes the next bytes and returns the pieces that they complete. A full piece is held back until a byte follows
-    /// it, since the last piece of a body is encoded differently if it is the only one.
+impl PieceSplitter {
+    /// Takes the next bytes and returns the pieces that they complete. A full piece is held back until a byte follows it, since
+    /// the last piece of a body is encoded differently if it is the body's only piece.
     ///
     /// # Errors
-    /// None for bodies below 2^50 bytes.
+    /// Never fails for bodies below 2^50 bytes.
     pub fn push(&mut self, mut bytes: &[u8]) -> Result<Vec<EncodedPiece>, PieceError> {
         let mut pieces = Vec::new();
         while !bytes.is_empty() {
-            if self.held.len() == PIECE_BYTES {
-                pieces.push(encode(&self.held, PiecePlace::Part(self.next))?);
-                self.next += 1;
-                self.held.clear();
+            if self.buffer.len() == PIECE_BYTES {
+                pieces.push(encode(&self.buffer, PiecePosition::Part(self.next_number))?);
+                self.next_number += 1;
+                self.buffer.clear();
             }
-            let taken = bytes.len().min(PIECE_BYTES - self.held.len());
-            self.held.extend_from_slice(&bytes[..taken]);
+            let taken = bytes.len().min(PIECE_BYTES - self.buffer.len());
+            self.buffer.extend_from_slice(&bytes[..taken]);
             bytes.advance(taken);
         }
         Ok(pieces)
     }
 
-    /// The last piece, of a body that has ended: the whole body if it is the only one.
+    /// Ends the body and returns its last piece, which is encoded as the whole body if it is the only piece.
     ///
     /// # Errors
-    /// None for bodies below 2^50 bytes.
+    /// Never fails for bodies below 2^50 bytes.
     pub fn finish(self) -> Result<EncodedPiece, PieceError> {
-        let place = if self.next == 0 {
-            PiecePlace::Whole
+        let position = if self.next_number == 0 {
+            PiecePosition::Whole
         } else {
-            PiecePlace::Part(self.next)
+            PiecePosition::Part(self.next_number)
         };
-        encode(&self.held, place)
+        encode(&self.buffer, position)
     }
 }
 
@@ -331,13 +333,13 @@ mod tests {
     use super::*;
     use proptest::prelude::*;
 
-    fn cut(body: &[u8], step: usize) -> Vec<EncodedPiece> {
-        let mut cutter = PieceCutter::default();
+    fn split_body(body: &[u8], step: usize) -> Vec<EncodedPiece> {
+        let mut splitter = PieceSplitter::default();
         let mut pieces = Vec::new();
         for part in body.chunks(step.max(1)) {
-            pieces.extend(cutter.push(part).expect("small"));
+            pieces.extend(splitter.push(part).expect("small"));
         }
-        pieces.push(cutter.finish().expect("small"));
+        pieces.push(splitter.finish().expect("small"));
         pieces
     }
 
@@ -352,30 +354,30 @@ mod tests {
     }
 
     #[test]
-    fn merged_values_are_the_hash_of_the_whole_at_every_boundary() {
+    fn merged_values_equal_the_body_hash_at_every_size_boundary() {
         for pieces in [0, 1, 2, 3, 4, 5, 7, 8, 9] {
-            for around in [-1_i64, 0, 1, 1024] {
-                let Ok(len) = usize::try_from(pieces * PIECE_BYTES as i64 + around) else {
+            for delta in [-1_i64, 0, 1, 1024] {
+                let Ok(len) = usize::try_from(pieces * PIECE_BYTES as i64 + delta) else {
                     continue;
                 };
                 let body = body(len, 7);
-                let summaries: Vec<_> = cut(&body, 100_000).iter().map(|piece| piece.summary).collect();
+                let summaries: Vec<_> = split_body(&body, 100_000).iter().map(|piece| piece.summary).collect();
                 assert_eq!(root_of(&summaries), Ok(*blake3::hash(&body).as_bytes()), "{len} bytes");
             }
         }
     }
 
     #[test]
-    fn a_flipped_bit_never_gives_other_bytes() {
+    fn flipped_bit_never_decodes_to_different_bytes() {
         let text = &b"some text, some text, some text, some text, some text"[..];
-        for (plain, place) in [(text, PiecePlace::Whole), (b"raw", PiecePlace::Part(3))] {
-            let record = encode(plain, place).expect("small").record;
+        for (plain, position) in [(text, PiecePosition::Whole), (b"raw", PiecePosition::Part(3))] {
+            let record = encode(plain, position).expect("small").record;
             for bit in 0..record.len() * 8 {
-                let mut bad = record.to_vec();
-                bad[bit / 8] ^= 1 << (bit % 8);
+                let mut corrupted = record.to_vec();
+                corrupted[bit / 8] ^= 1 << (bit % 8);
                 let header = bit / 8 < HEADER_BYTES;
-                match decode(&Bytes::from(bad)) {
-                    Ok((_, read)) => assert!(read == plain && !header, "bit {bit} of {place:?}"),
+                match decode(&Bytes::from(corrupted)) {
+                    Ok((_, read)) => assert!(read == plain && !header, "bit {bit} of {position:?}"),
                     Err(error) => assert!(!error.to_string().is_empty()),
                 }
             }
@@ -383,8 +385,8 @@ mod tests {
     }
 
     #[test]
-    fn pieces_in_the_wrong_order_make_no_body() {
-        let pieces: Vec<_> = cut(&body(3 * PIECE_BYTES, 1), 99_999)
+    fn pieces_in_the_wrong_order_are_rejected() {
+        let pieces: Vec<_> = split_body(&body(3 * PIECE_BYTES, 1), 99_999)
             .iter()
             .map(|piece| piece.summary)
             .collect();
@@ -404,8 +406,8 @@ mod tests {
         stored.extend_from_slice(blake3::hash(b"hi").as_bytes());
         stored.extend_from_slice(b"hi");
         let (summary, plain) = decode(&Bytes::from(stored.clone())).expect("decodes");
-        assert_eq!((summary.place, plain.as_ref()), (PiecePlace::Whole, &b"hi"[..]));
-        assert_eq!(encode(b"hi", PiecePlace::Whole).expect("small").record, stored);
+        assert_eq!((summary.position, plain.as_ref()), (PiecePosition::Whole, &b"hi"[..]));
+        assert_eq!(encode(b"hi", PiecePosition::Whole).expect("small").record, stored);
         stored[0] = 2;
         assert_eq!(
             verify(&Bytes::from(stored)),
@@ -417,15 +419,15 @@ mod tests {
     }
 
     #[test]
-    fn a_lost_piece_is_told_from_a_damaged_one() {
+    fn lost_piece_is_distinguished_from_a_damaged_one() {
         assert_eq!(verify(&lost()), Err(PieceError::Lost));
         assert_eq!(summary(&lost()), Err(PieceError::Lost));
     }
 
     #[test]
-    fn what_does_not_compress_is_kept_raw_within_the_overhead() {
+    fn incompressible_data_is_stored_raw_within_the_overhead_limit() {
         let noise = body(PIECE_BYTES, 2);
-        let record = encode(&noise, PiecePlace::Part(0)).expect("small").record;
+        let record = encode(&noise, PiecePosition::Part(0)).expect("small").record;
         assert!(record.len() <= PIECE_BYTES + PIECE_OVERHEAD_MAX);
         assert_eq!(decode(&record).expect("decodes").1, noise);
     }
@@ -433,9 +435,9 @@ mod tests {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(24))]
         #[test]
-        fn a_body_comes_back_however_it_arrives(len in 0_usize..1_200_000, step in 1_usize..400_000, seed: u32) {
+        fn body_round_trips_for_any_write_size(len in 0_usize..1_200_000, step in 1_usize..400_000, seed: u32) {
             let body = body(len, seed);
-            let pieces = cut(&body, step);
+            let pieces = split_body(&body, step);
             let mut back = Vec::new();
             for piece in &pieces {
                 let (summary, plain) = decode(&piece.record).expect("decodes");

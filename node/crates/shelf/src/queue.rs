@@ -1,40 +1,40 @@
-//! The order in which a committer takes up what waits for it.
+//! The queue that decides the order in which the committer writes operations.
 //!
 //! Invariants
-//! - Operations of one replica keep their order: raft breaks if a vote and an append change places.
-//! - A replica with a vote in its queue goes first, so that bulk of others never delays an election.
-//! - Otherwise replicas take turns, one operation each.
+//! - Operations of one replica keep their order: raft breaks if a vote and an append are reordered.
+//! - A replica with a queued vote goes first, so that bulk writes of other replicas never delay an election.
+//! - Otherwise replicas are served round-robin, one operation each.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use mail_model::ReplicaId;
 
 /// One waiting operation.
-pub(crate) struct Waiting<T> {
+pub(crate) struct QueueItem<T> {
     pub(crate) bytes: usize,
     /// Whether this is a vote.
-    pub(crate) urgent: bool,
+    pub(crate) is_urgent: bool,
     pub(crate) op: T,
 }
 
-struct Lane<T> {
-    waiting: VecDeque<Waiting<T>>,
-    urgent: usize,
+struct ReplicaQueue<T> {
+    waiting: VecDeque<QueueItem<T>>,
+    urgent_count: usize,
 }
 
 pub(crate) struct Queue<T> {
-    /// Only lanes with something in them.
-    lanes: BTreeMap<ReplicaId, Lane<T>>,
-    /// The same replicas, the next in turn first.
-    turns: VecDeque<ReplicaId>,
+    /// Only non-empty sub-queues.
+    sub_queues: BTreeMap<ReplicaId, ReplicaQueue<T>>,
+    /// The same replicas, in round-robin order.
+    round_robin: VecDeque<ReplicaId>,
     bytes: usize,
 }
 
 impl<T> Default for Queue<T> {
     fn default() -> Self {
         Self {
-            lanes: BTreeMap::new(),
-            turns: VecDeque::new(),
+            sub_queues: BTreeMap::new(),
+            round_robin: VecDeque::new(),
             bytes: 0,
         }
     }
@@ -42,80 +42,84 @@ impl<T> Default for Queue<T> {
 
 impl<T> Queue<T> {
     pub(crate) fn is_empty(&self) -> bool {
-        self.lanes.is_empty()
+        self.sub_queues.is_empty()
     }
 
-    /// Bytes that wait.
+    /// Total bytes queued.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    pub(crate) fn push(&mut self, replica: ReplicaId, waiting: Waiting<T>) {
-        let lane = self.lanes.entry(replica).or_insert_with(|| {
-            self.turns.push_back(replica);
-            Lane {
+    pub(crate) fn push(&mut self, replica: ReplicaId, item: QueueItem<T>) {
+        let sub_queue = self.sub_queues.entry(replica).or_insert_with(|| {
+            self.round_robin.push_back(replica);
+            ReplicaQueue {
                 waiting: VecDeque::new(),
-                urgent: 0,
+                urgent_count: 0,
             }
         });
-        self.bytes += waiting.bytes;
-        lane.urgent += usize::from(waiting.urgent);
-        lane.waiting.push_back(waiting);
+        self.bytes += item.bytes;
+        sub_queue.urgent_count += usize::from(item.is_urgent);
+        sub_queue.waiting.push_back(item);
     }
 
-    /// Takes operations of together at most `bytes_max`, and at least one if there is one.
+    /// Takes operations of at most `bytes_max` in total, but at least one unless the queue is empty.
     pub(crate) fn take(&mut self, bytes_max: usize) -> Vec<T> {
-        let mut taken = Taken {
+        let mut selection = Selection {
             ops: Vec::new(),
-            left: bytes_max,
+            bytes_left: bytes_max,
         };
-        for replica in self.turns.clone() {
-            while self.lanes.get(&replica).is_some_and(|lane| lane.urgent > 0) {
-                if !self.take_one(replica, &mut taken) {
-                    return taken.ops;
+        for replica in self.round_robin.clone() {
+            while self
+                .sub_queues
+                .get(&replica)
+                .is_some_and(|sub_queue| sub_queue.urgent_count > 0)
+            {
+                if !self.take_one(replica, &mut selection) {
+                    return selection.ops;
                 }
             }
         }
-        while let Some(replica) = self.turns.front().copied() {
-            if !self.take_one(replica, &mut taken) {
+        while let Some(replica) = self.round_robin.front().copied() {
+            if !self.take_one(replica, &mut selection) {
                 break;
             }
-            if self.turns.front() == Some(&replica) {
-                self.turns.rotate_left(1);
+            if self.round_robin.front() == Some(&replica) {
+                self.round_robin.rotate_left(1);
             }
         }
-        taken.ops
+        selection.ops
     }
 
     /// Takes the oldest operation of one replica, unless it does not fit any more.
-    fn take_one(&mut self, replica: ReplicaId, taken: &mut Taken<T>) -> bool {
-        let Some(lane) = self.lanes.get_mut(&replica) else {
+    fn take_one(&mut self, replica: ReplicaId, selection: &mut Selection<T>) -> bool {
+        let Some(sub_queue) = self.sub_queues.get_mut(&replica) else {
             return false;
         };
-        let fits = lane
+        let fits = sub_queue
             .waiting
             .front()
-            .is_some_and(|next| taken.ops.is_empty() || next.bytes <= taken.left);
+            .is_some_and(|next| selection.ops.is_empty() || next.bytes <= selection.bytes_left);
         if !fits {
             return false;
         }
-        if let Some(next) = lane.waiting.pop_front() {
-            lane.urgent -= usize::from(next.urgent);
+        if let Some(next) = sub_queue.waiting.pop_front() {
+            sub_queue.urgent_count -= usize::from(next.is_urgent);
             self.bytes -= next.bytes;
-            taken.left = taken.left.saturating_sub(next.bytes);
-            taken.ops.push(next.op);
+            selection.bytes_left = selection.bytes_left.saturating_sub(next.bytes);
+            selection.ops.push(next.op);
         }
-        if lane.waiting.is_empty() {
-            self.lanes.remove(&replica);
-            self.turns.retain(|turn| *turn != replica);
+        if sub_queue.waiting.is_empty() {
+            self.sub_queues.remove(&replica);
+            self.round_robin.retain(|other| *other != replica);
         }
         true
     }
 }
 
-struct Taken<T> {
+struct Selection<T> {
     ops: Vec<T>,
-    left: usize,
+    bytes_left: usize,
 }
 
 #[cfg(test)]
@@ -124,11 +128,18 @@ mod tests {
 
     fn push(queue: &mut Queue<&'static str>, replica: u64, op: &'static str, bytes: usize) {
         let urgent = op.starts_with("vote");
-        queue.push(ReplicaId(replica), Waiting { bytes, urgent, op });
+        queue.push(
+            ReplicaId(replica),
+            QueueItem {
+                bytes,
+                is_urgent: urgent,
+                op,
+            },
+        );
     }
 
     #[test]
-    fn replicas_take_turns() {
+    fn replicas_are_served_round_robin() {
         let mut queue = Queue::default();
         for op in ["a1", "a2", "a3"] {
             push(&mut queue, 1, op, 10);
@@ -152,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_larger_than_a_batch_goes_alone() {
+    fn oversized_operation_gets_its_own_batch() {
         let mut queue = Queue::default();
         push(&mut queue, 1, "big", 1000);
         push(&mut queue, 2, "b1", 1);
@@ -161,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_starves_behind_a_busy_replica() {
+    fn busy_replica_does_not_starve_others() {
         let mut queue = Queue::default();
         for _ in 0..10 {
             push(&mut queue, 1, "a", 10);

@@ -1,9 +1,10 @@
-//! Records of the shelf's own columns: how they are sealed, and the layouts that exist.
+//! The layouts of the records in the shelf's own columns, and how they are sealed with a checksum.
 //!
 //! Invariants
-//! - A sealed value is: version (1 byte), CRC-32C (4 bytes, little-endian) over version, key and body, then the body.
-//!   RocksDB checks its blocks too; this one also covers memory, and a value that stands under a wrong key.
-//! - A value that does not open is damage, never "missing" (DESIGN D10). One of a newer program is neither.
+//! - A sealed value is: version (1 byte), CRC-32C (4 bytes, little-endian) over version, key and body, then the body. RocksDB
+//!   also checks its blocks, but this checksum additionally covers memory errors and a value under the wrong key.
+//! - A value that cannot be unsealed is damaged, never "missing" (DESIGN D10). A value from a newer release is neither damaged
+//!   nor missing.
 //! - Field numbers are never reused; old versions stay readable.
 
 use bytes::{Buf, BufMut, Bytes, BytesMut};
@@ -63,7 +64,7 @@ pub(crate) fn seal_record<R: Encode<()>>(key: &[u8], record: &R) -> Bytes {
     seal(key, &body)
 }
 
-/// Opens and decodes a record.
+/// Unseals and decodes a record.
 pub(crate) fn unseal_record<R: for<'b> Decode<'b, ()>>(
     label: &ShelfLabel,
     operation: &'static str,
@@ -80,12 +81,12 @@ pub(crate) fn unseal_record<R: for<'b> Decode<'b, ()>>(
     })
 }
 
-/// A record for a small file of its own, where it stands twice: one bit that goes bad there must not cost the whole shelf.
+/// Encodes a record twice, for a small standalone file. One bad bit in such a file must not make the whole shelf unusable.
 pub(crate) fn seal_twice<R: Encode<()>>(key: &[u8], record: &R) -> Vec<u8> {
     seal_record(key, record).repeat(2)
 }
 
-/// Either of the two copies. If neither opens, the error of the first one.
+/// Decodes either of the two copies. If both fail, returns the error of the first.
 pub(crate) fn unseal_either<R: for<'b> Decode<'b, ()>>(
     label: &ShelfLabel,
     operation: &'static str,
@@ -100,7 +101,7 @@ pub(crate) fn unseal_either<R: for<'b> Decode<'b, ()>>(
 /// An entry of the log without its blob.
 #[derive(Encode, Decode)]
 pub(crate) struct EntryRecord<'a> {
-    /// What replication encoded; opaque here.
+    /// Encoded by replication; opaque here.
     #[cbor(b(0), with = "minicbor::bytes")]
     pub(crate) head: &'a [u8],
     /// Length of the blob under the same index, if the entry carried one.
@@ -108,12 +109,12 @@ pub(crate) struct EntryRecord<'a> {
     pub(crate) blob_len: Option<u32>,
 }
 
-/// Up to where a log was purged.
+/// The index up to which a log was purged.
 #[derive(Encode, Decode)]
 pub(crate) struct MarkerRecord {
     #[n(0)]
     pub(crate) upto: u64,
-    /// What replication wants to know about the last purged entry; opaque here.
+    /// Replication's data about the last purged entry; opaque here.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub(crate) marker: Vec<u8>,
 }
@@ -128,19 +129,19 @@ impl MarkerRecord {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum ReplicaState {
-    /// It may.
+    /// The replica may run.
     #[n(0)]
     Active,
-    /// Never again under this id (DESIGN D2); its rows may still be there.
+    /// The replica must never run again under this id (DESIGN D2). Its rows may still exist.
     #[n(1)]
     Retired,
-    /// Not as it is: it may have forgotten what it promised. Others take its place, or an administrator has its group go on from
-    /// it.
+    /// The replica must not run, because it may have lost acknowledged writes. Other replicas replace it, or an administrator
+    /// recovers its group from it.
     #[n(2)]
     Doubtful,
 }
 
-/// What the shelf column says about a replica.
+/// The record of a replica in the shelf column.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct ReplicaRecord {
     #[n(0)]
@@ -149,23 +150,23 @@ pub(crate) struct ReplicaRecord {
     pub(crate) generation: Generation,
     #[n(2)]
     pub(crate) state: ReplicaState,
-    /// Names the snapshot whose rows are being gathered under `generation + 1`.
+    /// Names the snapshot whose rows are being staged under `generation + 1`.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub(crate) staging: Option<Vec<u8>>,
 }
 
-/// How far a scrub is, or what it came to.
+/// The progress or the result of a scrub.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct ScrubRow {
     /// Unix time in seconds.
     #[n(0)]
-    pub(crate) began: u64,
-    /// The same; 0 while it goes on.
+    pub(crate) start_time: u64,
+    /// Unix time in seconds; 0 while the scrub runs.
     #[n(1)]
-    pub(crate) ended: u64,
-    /// What is read next, in the words of `scrub.rs`.
+    pub(crate) end_time: u64,
+    /// The next position to read, as `scrub.rs` encodes it.
     #[cbor(n(2), with = "minicbor::bytes")]
-    pub(crate) place: Vec<u8>,
+    pub(crate) position: Vec<u8>,
     #[n(3)]
     pub(crate) rows: u64,
     #[n(4)]
@@ -174,7 +175,7 @@ pub(crate) struct ScrubRow {
     pub(crate) damaged: u64,
     #[n(6)]
     #[cbor(default)]
-    pub(crate) mended: u64,
+    pub(crate) repaired: u64,
 }
 
 impl ReplicaRecord {
@@ -203,20 +204,20 @@ mod tests {
     }
 
     #[test]
-    fn every_flipped_bit_is_noticed() {
+    fn every_flipped_bit_is_detected() {
         let value = seal(b"key", b"body");
         for bit in 0..value.len() * 8 {
-            let mut bad = value.to_vec();
-            bad[bit / 8] ^= 1 << (bit % 8);
+            let mut corrupted = value.to_vec();
+            corrupted[bit / 8] ^= 1 << (bit % 8);
             assert!(
-                unseal(&label(), "read", b"key", &Bytes::from(bad)).is_err(),
+                unseal(&label(), "read", b"key", &Bytes::from(corrupted)).is_err(),
                 "bit {bit}"
             );
         }
     }
 
     #[test]
-    fn what_a_newer_program_wrote_is_not_called_damage() {
+    fn record_from_a_newer_release_is_not_classified_as_damage() {
         let mut value = seal(b"key", b"body").to_vec();
         let mut class_of_version = |version| {
             value[0] = version;
@@ -226,7 +227,7 @@ mod tests {
         assert_eq!(class_of_version(2), ErrorClass::Newer);
         assert_eq!(class_of_version(0), ErrorClass::Medium, "nobody ever wrote that");
 
-        // A fourth state of a replica.
+        // An unknown fourth replica state.
         let row = seal(b"key", &[0x84, 3, 2, 3, 0xF6]);
         let error = unseal_record::<ReplicaRecord>(&label(), "read", b"key", &row).expect_err("unknown state");
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
@@ -249,20 +250,20 @@ mod tests {
             [0x84, 0x03, 0x02, 0x01, 0x41, 0x09]
         );
         let scrub = ScrubRow {
-            began: 1,
-            ended: 2,
-            place: vec![3],
+            start_time: 1,
+            end_time: 2,
+            position: vec![3],
             rows: 4,
             bytes: 5,
             damaged: 6,
-            mended: 7,
+            repaired: 7,
         };
         assert_eq!(
             minicbor::to_vec(&scrub).expect("encodes"),
             [0x87, 1, 2, 0x41, 3, 4, 5, 6, 7]
         );
         let first: ScrubRow = minicbor::decode(&[0x86, 1, 2, 0x41, 3, 4, 5, 6]).expect("decodes");
-        assert_eq!(first, ScrubRow { mended: 0, ..scrub });
+        assert_eq!(first, ScrubRow { repaired: 0, ..scrub });
         let entry = EntryRecord {
             head: b"h",
             blob_len: Some(7),

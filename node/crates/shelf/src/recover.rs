@@ -1,40 +1,41 @@
-//! Opening a database so that nothing is deleted before the opened state is proved (DESIGN D35).
+//! Opens a database without deleting anything before the opened state is verified (DESIGN D35).
 //! `docs/developer/opening.md` lists what is trusted, and why.
 //!
 //! | step | after a failure or a crash |
 //! |---|---|
 //! | 1. Read and check the files ourselves (`inventory.rs`). | nothing has changed |
-//! | 2. Give each file a second name (`before.rs`). | the second names are removed |
+//! | 2. Hard-link each file (`open_rollback.rs`). | the links are removed |
 //! | 3. Let RocksDB replay checked copies of the logs (`memory_log.rs`). | the opening is rolled back |
-//! | 4. Compare what RocksDB found with step 1, and with what was acknowledged. | the same |
-//! | 5. Remove the second names. This is the first deletion. | the opening stands |
+//! | 4. Compare what RocksDB found with step 1, and with what was acknowledged. | the opening is rolled back |
+//! | 5. Remove the links. This is the first deletion. | the opening is committed |
 //!
-//! While RocksDB opens its lock file it holds a mutex of the whole process, so a disk that hangs there would keep all others from
-//! being opened and closed. The steps before see to it that it hangs earlier.
+//! RocksDB holds a process-wide mutex while it opens its lock file. A disk that hung at that point would block opening and
+//! closing all other shelves. The preceding steps make such a disk hang before RocksDB takes the mutex.
 //!
 //! Invariants
-//! - Nothing is retried here: a misread is an error of the link, and the caller opens again.
-//! - A log is never cut off before an acknowledged batch.
-//! - A database that is whole but older than what was acknowledged opens, and the files that this replaces are kept.
-//! - One opening at a time, in all processes: the shelf is locked before anything is settled or read.
+//! - Nothing is retried here: a misread is a link error, and the caller opens again.
+//! - A log is never truncated before an acknowledged batch.
+//! - An intact database that is older than the last acknowledged batch can be opened. The files that the open replaces are
+//!   quarantined.
+//! - Only one opening runs at a time, across all processes: the shelf is locked before any cleanup or read.
 
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::aside;
-use crate::before;
 use crate::crashsafe;
 use crate::database_files::{self, CURRENT, Kind};
 use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::DATABASE;
-use crate::inventory::{CHECK, Inventory, Shortfall};
+use crate::inventory::{CHECK, Inventory, MissingData};
 use crate::load;
 use crate::log_lengths;
 use crate::log_records::{self, Record};
 use crate::manifest::Manifest;
+use crate::open_rollback;
+use crate::quarantine;
 use crate::rocks_engine::{RocksEngine, SharedPool};
 
 const OPEN: &str = "open database";
@@ -45,124 +46,125 @@ pub(crate) struct Recovery<'r> {
     /// The shelf's directory.
     pub(crate) dir: &'r Path,
     pub(crate) pool: &'r SharedPool,
-    /// The highest number of a batch that was acknowledged, as far as anybody remembers.
+    /// The highest acknowledged batch number of which a record survives.
     pub(crate) acknowledged: u64,
-    /// Whether the shelf says that it was stopped in order.
-    pub(crate) was_stopped: bool,
+    /// Whether the shelf has a clean shutdown marker.
+    pub(crate) was_clean_shutdown: bool,
 }
 
 /// An opened database.
 pub(crate) struct Recovered {
     pub(crate) engine: RocksEngine,
     pub(crate) database_id: Vec<u8>,
-    /// The number of its last batch.
+    /// The number of the database's last batch.
     pub(crate) batch: u64,
-    /// `false` if RocksDB found something else than we did, on a file system where that cannot be rolled back.
-    pub(crate) is_proved: bool,
+    /// `false` if what RocksDB read differs from our inventory, on a file system where the open cannot be rolled back.
+    pub(crate) is_verified: bool,
 }
 
 impl Recovery<'_> {
-    /// Opens it. The caller has locked the shelf.
+    /// Opens the database. The caller has locked the shelf.
     pub(crate) fn open(&self) -> Result<Recovered, ShelfError> {
         let opened = self.check_and_open();
         if opened.is_err() {
-            // Or the next opening would get a misread page from the cache. It reports what fails here.
-            let _ = disk_bytes::forget_all(&self.database(), Duration::MAX);
+            // Otherwise the next opening would get a misread page from the cache. If this fails, that opening reports the cause.
+            let _ = disk_bytes::evict_dir_from_cache(&self.database(), Duration::MAX);
         }
         opened
     }
 
     fn check_and_open(&self) -> Result<Recovered, ShelfError> {
         let inventory = Inventory::read(self.label, &self.database())?;
-        let older = self.older_than_recorded(&inventory)?;
-        if !before::keep(self.dir, inventory.files.keys()).map_err(|error| self.io(&error))? {
-            return self.open_in_place(&inventory, older);
+        let staleness = self.older_than_recorded(&inventory)?;
+        if !open_rollback::create_links(self.dir, inventory.files.keys()).map_err(|error| self.io_error(&error))? {
+            return self.open_in_place(&inventory, staleness);
         }
-        let opened = self.open_from_memory(&inventory, older);
-        let settled = match &opened {
-            Ok(_) => before::forget(self.dir),
-            Err(_) => before::take_back(self.dir),
+        let opened = self.open_from_memory(&inventory, staleness);
+        let cleaned_up = match &opened {
+            Ok(_) => open_rollback::remove_links(self.dir),
+            Err(_) => open_rollback::roll_back(self.dir),
         };
-        settled.map_err(|error| self.io(&error)).and(opened)
+        cleaned_up.map_err(|error| self.io_error(&error)).and(opened)
     }
 
-    /// Compares the logs with their recorded lengths. Returns in words what shows that the state is an older one.
+    /// Compares the logs with their recorded lengths. If the state is older than recorded, returns the evidence as text.
     fn older_than_recorded(&self, inventory: &Inventory) -> Result<Option<String>, ShelfError> {
         let Some(mut recorded) = log_lengths::read(self.label, self.dir)? else {
             return Ok(None);
         };
-        if !self.was_stopped {
+        if !self.was_clean_shutdown {
             recorded.logs.clear();
         }
-        match inventory.shortfall(&recorded) {
-            Some(Shortfall::Edits(fault)) => Err(ShelfError::damage(self.label, CHECK, fault)),
-            Some(Shortfall::OlderState(fault)) => Ok(Some(fault)),
+        match inventory.find_missing_data(&recorded) {
+            Some(MissingData::Edits(fault)) => Err(ShelfError::damage(self.label, CHECK, fault)),
+            Some(MissingData::OlderState(fault)) => Ok(Some(fault)),
             None => Ok(None),
         }
     }
 
-    /// Steps 3 and 4.
-    fn open_from_memory(&self, inventory: &Inventory, older: Option<String>) -> Result<Recovered, ShelfError> {
+    /// Runs steps 3 and 4 of the table in the module documentation.
+    fn open_from_memory(&self, inventory: &Inventory, staleness: Option<String>) -> Result<Recovered, ShelfError> {
         let database = self.database();
         for log in &inventory.logs {
-            if !log.link(&database).map_err(|error| self.io(&error))? && inventory.is_torn(log) {
-                log.write(&database).map_err(|error| self.io(&error))?;
+            if !log.link(&database).map_err(|error| self.io_error(&error))? && inventory.is_torn(log) {
+                log.write(&database).map_err(|error| self.io_error(&error))?;
             }
         }
         let recovered = self.replay(inventory)?;
-        let written = self.expect_same_reading(inventory, &recovered.engine)?;
-        self.expect_blob_files(inventory, &written)?;
+        let new_manifest = self.verify_against_inventory(inventory, &recovered.engine)?;
+        self.verify_blob_files(inventory, &new_manifest)?;
         let (batch, acknowledged) = (recovered.batch, self.acknowledged);
-        match (inventory.torn(), older) {
+        match (inventory.first_torn_log(), staleness) {
             (Some(log), _) if batch < acknowledged => {
                 let name = &log.name;
                 let detail =
                     format_args!("{name} is unreadable after batch {batch}, and {acknowledged} were acknowledged");
                 return Err(ShelfError::damage(self.label, CHECK, detail));
             }
-            // The marks make the shelf doubtful. A new shelf in the place of a lost one meets them too, and has nothing to keep.
-            _ if batch < acknowledged && (batch > 0 || !self.was_stopped) => {
-                self.keep_replaced(inventory, &written)?;
+            // The high-water marks make the shelf doubtful. A new shelf that replaces a lost shelf also finds such marks, but has
+            // no files to save.
+            _ if batch < acknowledged && (batch > 0 || !self.was_clean_shutdown) => {
+                self.quarantine_replaced(inventory, &new_manifest)?;
             }
             (_, Some(fault)) if batch >= acknowledged => return Err(ShelfError::damage(self.label, CHECK, fault)),
             _ => {}
         }
-        // RocksDB leaves a link that its listing missed.
+        // RocksDB does not delete a link that its directory listing missed.
         for log in &inventory.logs {
             match fs::remove_file(database.join(&log.name)) {
-                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(self.io(&error)),
+                Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(self.io_error(&error)),
                 _ => {}
             }
         }
-        crashsafe::sync_dir(&database).map_err(|error| self.io(&error))?;
+        crashsafe::sync_dir(&database).map_err(|error| self.io_error(&error))?;
         Ok(recovered)
     }
 
-    /// Opens it on a file system without hard links, where nothing can be rolled back.
-    fn open_in_place(&self, inventory: &Inventory, older: Option<String>) -> Result<Recovered, ShelfError> {
+    /// Opens the database on a file system without hard links, where nothing can be rolled back.
+    fn open_in_place(&self, inventory: &Inventory, staleness: Option<String>) -> Result<Recovered, ShelfError> {
         tracing::warn!(shelf = %self.label.name, "the file system has no hard links, so a misread opening cannot be rolled back");
         let database = self.database();
-        let cut_off = || {
-            let folder = aside::make_folder_for_files(self.dir)?;
+        let truncate_torn_logs = || {
+            let folder = quarantine::make_folder_for_files(self.dir)?;
             for log in inventory.logs.iter().filter(|log| inventory.is_torn(log)) {
                 crashsafe::write_file(&folder, &log.name, &fs::read(database.join(&log.name))?)?;
                 log.write(&database)?;
             }
             io::Result::Ok(())
         };
-        if inventory.torn().is_some() {
-            cut_off().map_err(|error| self.io(&error))?;
+        if inventory.first_torn_log().is_some() {
+            truncate_torn_logs().map_err(|error| self.io_error(&error))?;
         }
         let mut recovered = self.replay(inventory)?;
-        // Twice, since our read of the new manifest may be the wrong one.
-        let same = || self.expect_same_reading(inventory, &recovered.engine);
-        let doubt = match same().or_else(|_| same()) {
-            Ok(written) => self.expect_blob_files(inventory, &written).map(|()| older)?,
+        // Check twice, since our own read of the new manifest may be the misread.
+        let verify = || self.verify_against_inventory(inventory, &recovered.engine);
+        let doubt = match verify().or_else(|_| verify()) {
+            Ok(new_manifest) => self.verify_blob_files(inventory, &new_manifest).map(|()| staleness)?,
             Err(error) => Some(error.to_string()),
         };
         if let Some(doubt) = doubt {
-            tracing::error!(shelf = %self.label.name, doubt, "failed to prove the opened state, and cannot roll it back");
-            recovered.is_proved = false;
+            tracing::error!(shelf = %self.label.name, doubt, "failed to verify the opened state, and cannot roll it back");
+            recovered.is_verified = false;
         }
         Ok(recovered)
     }
@@ -173,33 +175,33 @@ impl Recovery<'_> {
             batch: load::sequence(self.label, &engine)?,
             engine,
             database_id: inventory.manifest.database_id.clone(),
-            is_proved: true,
+            is_verified: true,
         })
     }
 
-    /// Fails unless RocksDB has found the tables and logs that we found. Its new manifest says so, which is returned.
-    fn expect_same_reading(&self, inventory: &Inventory, engine: &RocksEngine) -> Result<Manifest, ShelfError> {
-        let written = self.read_new_manifest()?;
+    /// Fails unless RocksDB found the same tables and logs as we did, according to its new manifest. Returns that manifest.
+    fn verify_against_inventory(&self, inventory: &Inventory, engine: &RocksEngine) -> Result<Manifest, ShelfError> {
+        let new_manifest = self.read_new_manifest()?;
         let newest_log = inventory.logs.last().and_then(|log| Kind::Log.number(&log.name));
-        let difference = if !written.is_complete() {
+        let difference = if !new_manifest.is_complete() {
             "the new manifest does not read back"
-        } else if written.initial_tables != inventory.manifest.tables {
+        } else if new_manifest.initial_tables != inventory.manifest.tables {
             "RocksDB found other tables than the manifest names"
-        } else if Some(written.oldest_log()) <= newest_log || engine.last_change() < inventory.last_change {
+        } else if Some(new_manifest.oldest_log()) <= newest_log || engine.last_sequence() < inventory.last_sequence {
             "RocksDB did not replay all of the write-ahead log"
         } else {
-            return Ok(written);
+            return Ok(new_manifest);
         };
         Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, difference))
     }
 
-    /// As far as it is intact: a compaction may be appending to it.
+    /// Reads the intact prefix of the new manifest. A compaction may be appending to it.
     fn read_new_manifest(&self) -> Result<Manifest, ShelfError> {
         let database = self.database();
-        let read = |name: &str| disk_bytes::read(&database.join(name)).map_err(|error| self.io(&error));
+        let read = |name: &str| disk_bytes::read(&database.join(name)).map_err(|error| self.io_error(&error));
         let mut manifest = Manifest::default();
         if let Some(number) = database_files::current_manifest(&read(CURRENT)?) {
-            // What is wrong before its edits are complete shows as that.
+            // Damage before the last required edit shows up as an incomplete manifest.
             let _ = log_records::scan(&read(&Kind::Manifest.name(number))?, |record| {
                 if let Record::Data(edit) = record {
                     manifest.apply(edit);
@@ -209,13 +211,13 @@ impl Recovery<'_> {
         Ok(manifest)
     }
 
-    /// RocksDB opens a blob file only when a body in it is read.
-    fn expect_blob_files(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
-        let wanted = &written.initial_blob_files;
-        let Some((number, fault)) = inventory.incomplete(Kind::Blobs, wanted) else {
+    /// Checks that the blob files exist and have the right size. RocksDB opens a blob file only when a body in it is read.
+    fn verify_blob_files(&self, inventory: &Inventory, new_manifest: &Manifest) -> Result<(), ShelfError> {
+        let expected_sizes = &new_manifest.initial_blob_files;
+        let Some((number, fault)) = inventory.find_incomplete(Kind::Blobs, expected_sizes) else {
             return Ok(());
         };
-        let (size, path) = (wanted[&number], self.database().join(Kind::Blobs.name(number)));
+        let (size, path) = (expected_sizes[&number], self.database().join(Kind::Blobs.name(number)));
         let path = path.display();
         let detail = format_args!(
             "{fault} (to go on without the message bodies that it lacks, as the node's user: truncate -s {size} {path})"
@@ -223,31 +225,34 @@ impl Recovery<'_> {
         Err(ShelfError::damage(self.label, CHECK, detail))
     }
 
-    /// Keeps the files that are no part of the opened database: the old logs, and tables that the manifest does not name.
-    fn keep_replaced(&self, inventory: &Inventory, written: &Manifest) -> Result<(), ShelfError> {
+    /// Quarantines the files that are not part of the opened database: the old logs, and tables that the manifest does not name.
+    fn quarantine_replaced(&self, inventory: &Inventory, new_manifest: &Manifest) -> Result<(), ShelfError> {
         let is_live = |name: &str| {
             let table = Kind::Table
                 .number(name)
-                .and_then(|number| written.initial_tables.get(&number));
+                .and_then(|number| new_manifest.initial_tables.get(&number));
             let blobs = Kind::Blobs
                 .number(name)
-                .and_then(|number| written.initial_blob_files.get(&number));
+                .and_then(|number| new_manifest.initial_blob_files.get(&number));
             table.or(blobs).is_some()
         };
-        let keep = || {
-            let (from, to) = (self.dir.join(before::BEFORE), aside::make_folder_for_files(self.dir)?);
+        let link_replaced = || {
+            let (from, to) = (
+                self.dir.join(open_rollback::ROLLBACK_DIR),
+                quarantine::make_folder_for_files(self.dir)?,
+            );
             let mut replaced = inventory.files.keys().filter(|name| !is_live(name));
             replaced.try_for_each(|name| fs::hard_link(from.join(name), to.join(name)))?;
             crashsafe::sync_dir(&to)
         };
-        keep().map_err(|error| self.io(&error))
+        link_replaced().map_err(|error| self.io_error(&error))
     }
 
     fn database(&self) -> PathBuf {
         self.dir.join(DATABASE)
     }
 
-    fn io(&self, error: &io::Error) -> ShelfError {
-        ShelfError::of_names(self.label, OPEN, self.dir, error)
+    fn io_error(&self, error: &io::Error) -> ShelfError {
+        ShelfError::directory_io(self.label, OPEN, self.dir, error)
     }
 }

@@ -1,21 +1,19 @@
-//! Beginning anew on a shelf whose database is damaged: the same shelf, with nothing on it.
+//! Renewal: replaces the damaged database of a shelf with an empty one. The shelf keeps its identity.
 //!
-//! | found | what it means | what is done |
+//! | found | meaning | action |
 //! |---|---|---|
-//! | `db`, `db.new` | the new database was being made | a renewal makes it again; an opening uses `db` |
-//! | `db.new` alone | the damaged one is put aside, the new one complete | it gets its name, by whoever comes first |
+//! | `db`, `db.new` | the new database was being created | a renewal recreates it; an opening uses `db` |
+//! | `db.new` alone | the damaged database is quarantined, the new database is complete | the next renewal or opening renames it to `db` |
 //!
 //! Invariants
 //! - The damaged database is moved, never changed.
-//! - Batch numbers go on far above those that anybody remembers, so that no mark of the old database makes the new one
-//!   doubtful, not even one that a sibling still had and could not show.
+//! - Batch numbers continue far above all recorded numbers. So no high-water mark of the old database makes the new database
+//!   doubtful, not even a mark on a sibling shelf that was unreachable.
 
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::aside;
-use crate::before;
 use crate::clean_stop;
 use crate::crashsafe;
 use crate::engine::{Batch, Column, Engine};
@@ -26,52 +24,54 @@ use crate::key;
 use crate::level;
 use crate::limits::RENEWAL_BATCHES;
 use crate::open::ShelfConfig;
+use crate::open_rollback;
+use crate::quarantine;
 use crate::record;
 use crate::rocks_engine::{self, RocksEngine, SharedPool};
 
-pub(crate) const NEW: &str = "db.new";
+pub(crate) const NEW_DATABASE: &str = "db.new";
 
-/// Puts the database of a closed shelf aside, and an empty one in its place; the next opening is sound and has no
-/// replicas. Returns where the old one is now. Blocks.
+/// Quarantines the database of a closed shelf, and replaces it with an empty database. The next opening is trusted and has no
+/// replicas. Returns the new path of the old database. Blocks.
 ///
 /// # Errors
-/// Refused when the shelf is not ours, or in use; newer when only a newer program can read it; else what the system reports. It may be
-/// tried again.
+/// `Refused` if the shelf belongs to another node or is in use, `Newer` if only a newer release can read it, or an I/O error. The
+/// call is safe to retry.
 pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfError> {
     const RENEW: &str = "renew shelf";
     let label = ShelfLabel::new(&config.name, config.epoch);
     let io = |error: io::Error| ShelfError::io(&label, RENEW, config.dir.display(), &error);
-    let found = identity::check(&label, &config.dir, config.cluster, config.node)?;
+    let shelf_identity = identity::check(&label, &config.dir, config.cluster, config.node)?;
     let _lock = identity::lock(&label, &config.dir)?;
-    level::check(&label, &config.dir, config.knows)?;
-    before::settle(&config.dir)
-        .and_then(|()| settle(&config.dir))
+    level::check(&label, &config.dir, config.max_level)?;
+    open_rollback::recover(&config.dir)
+        .and_then(|()| finish_interrupted(&config.dir))
         .map_err(io)?;
 
-    let mark = high_water::highest(&label, found.shelf, config.mark_places());
-    let remembered = mark.max(clean_stop::read(&label, &config.dir)?).unwrap_or(0);
-    let first = (remembered / RENEWAL_BATCHES + 1) * RENEWAL_BATCHES;
-    make(&label, &config.dir.join(NEW), first, pool)?;
-    clean_stop::write(&label, &config.dir, first)?;
+    let mark = high_water::highest_mark(&label, shelf_identity.shelf, config.mark_locations());
+    let recorded = mark.max(clean_stop::read(&label, &config.dir)?).unwrap_or(0);
+    let first_batch = (recorded / RENEWAL_BATCHES + 1) * RENEWAL_BATCHES;
+    create_database(&label, &config.dir.join(NEW_DATABASE), first_batch, pool)?;
+    clean_stop::write(&label, &config.dir, first_batch)?;
 
-    let old = aside::place_for_database(&config.dir).map_err(io)?;
+    let old = quarantine::path_for_database(&config.dir).map_err(io)?;
     crashsafe::move_to(&config.dir.join(DATABASE), &old).map_err(io)?;
-    settle(&config.dir).map_err(io)?;
-    tracing::warn!(shelf = %config.name, old = %old.display(), "the shelf begins anew");
+    finish_interrupted(&config.dir).map_err(io)?;
+    tracing::warn!(shelf = %config.name, old = %old.display(), "replaced the shelf's database with an empty one");
     Ok(old)
 }
 
-/// Ends a renewal that had put the old database aside.
-pub(crate) fn settle(shelf: &Path) -> io::Result<()> {
-    let (new, database) = (shelf.join(NEW), shelf.join(DATABASE));
+/// Completes an interrupted renewal that had already moved the old database.
+pub(crate) fn finish_interrupted(shelf: &Path) -> io::Result<()> {
+    let (new, database) = (shelf.join(NEW_DATABASE), shelf.join(DATABASE));
     if new.try_exists()? && !database.try_exists()? {
         crashsafe::rename(shelf, &new, &database)?;
     }
     Ok(())
 }
 
-/// An empty database whose last batch has the number `last`.
-fn make(label: &ShelfLabel, dir: &Path, last: u64, pool: &SharedPool) -> Result<(), ShelfError> {
+/// Creates an empty database whose last batch has the number `last`.
+fn create_database(label: &ShelfLabel, dir: &Path, last: u64, pool: &SharedPool) -> Result<(), ShelfError> {
     match fs::remove_dir_all(dir) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => {
             return Err(ShelfError::io(

@@ -1,11 +1,11 @@
-//! One replica's durable bytes: its log, vote, applied state and blobs.
+//! One replica's durable data: its log, vote, applied state and blobs.
 //!
 //! Invariants
-//! - What `append`, `truncate_after`, `purge` and `save_vote` change is visible to readers when the call returns and
-//!   durable when its callback says so; the order of calls is the order on disk.
-//! - The log has no holes: the entries from past the purge marker to the last one are all there, or reading is an error.
+//! - Changes by `append`, `truncate_after`, `purge` and `save_vote` are visible to readers when the call returns, and durable
+//!   when its callback reports success. They reach the disk in call order.
+//! - The log has no gaps: all entries from the purge marker to the last entry exist, or reading returns an error.
 //! - Applied state never precedes its log entries on disk: [`ReplicaStore::write_state`] waits for them to be written.
-//! - Blocking calls say so; they belong on the shelf's I/O threads ([`crate::Shelf::run_io`]).
+//! - Blocking calls are documented as such, and belong on the shelf's I/O threads ([`crate::Shelf::run_io`]).
 //!
 //! Must not know: what heads, markers, votes and state mean.
 
@@ -17,14 +17,14 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use parking_lot::{Condvar, Mutex, MutexGuard};
 
-use crate::aside;
-use crate::committer::{Core, Done, Queued};
+use crate::committer::{Completion, Core, QueuedOp};
 use crate::encode::Op;
 use crate::engine::{Batch, Column};
 use crate::error::{ErrorClass, ShelfError};
 use crate::key::{Generation, Prefix};
 use crate::limits::{BLOB_BYTES_MAX, HEAD_BYTES_MAX};
 use crate::log_reader;
+use crate::quarantine;
 use crate::scrub::DamagedPiece;
 use crate::shelf::Shelf;
 use crate::state::StateView;
@@ -34,35 +34,35 @@ use crate::tail::{Budget, LogEntry, Tail};
 /// The ends of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LogBounds {
-    /// The last purged index, with the marker that replication gave.
+    /// The last purged index, with the marker that replication supplied.
     pub purged: Option<(LogIndex, Bytes)>,
     /// The last entry's index and head; `None` when no entry is left.
     pub last: Option<(LogIndex, Bytes)>,
 }
 
-/// What changes in a replica while it runs.
+/// The mutable state of a running replica.
 #[derive(Default)]
 pub(crate) struct Inner {
     pub(crate) generation: Generation,
     pub(crate) tail: Tail,
     /// Number of the last operation queued.
-    pub(crate) queued: u64,
+    pub(crate) last_queued_op: u64,
     /// Number of the last operation written.
-    pub(crate) written: u64,
+    pub(crate) last_written_op: u64,
     pub(crate) purged: Option<(LogIndex, Bytes)>,
-    /// The last entry, unless all are purged or cut off.
+    /// The last entry, unless all entries are purged or truncated.
     pub(crate) last: Option<LogIndex>,
-    /// Counts purges, truncations and installs, so that a reader that was overtaken by one can tell.
-    pub(crate) cuts: u64,
+    /// Counts purges, truncations and installs, so that a reader can detect that it raced with one of them.
+    pub(crate) log_edits: u64,
     pub(crate) vote: Option<Bytes>,
     pub(crate) retired: bool,
-    /// An install is being written: what stands under which generation cannot be told.
-    pub(crate) switching: bool,
+    /// An install is being written, so the current generation is uncertain.
+    pub(crate) is_switching: bool,
 }
 
 impl Inner {
-    /// First index that may be appended next, if the log knows.
-    fn next(&self) -> Option<LogIndex> {
+    /// The index that must be appended next, if known.
+    fn next_index(&self) -> Option<LogIndex> {
         let purged = self.purged.as_ref().map(|(upto, _)| *upto);
         self.last
             .max(purged)
@@ -71,7 +71,7 @@ impl Inner {
     }
 
     /// First index that was not purged.
-    pub(crate) fn first(&self) -> LogIndex {
+    pub(crate) fn first_index(&self) -> LogIndex {
         self.purged
             .as_ref()
             .map_or(LogIndex(0), |(upto, _)| LogIndex(upto.0.saturating_add(1)))
@@ -82,25 +82,25 @@ impl Inner {
         let Some(last) = self.last else {
             return LogIndex(0)..LogIndex(0);
         };
-        range.start.max(self.first())..range.end.min(LogIndex(last.0.saturating_add(1)))
+        range.start.max(self.first_index())..range.end.min(LogIndex(last.0.saturating_add(1)))
     }
 }
 
-/// What all handles of a replica share.
+/// The state that all handles of a replica share.
 pub(crate) struct Replica {
     pub(crate) id: ReplicaId,
     pub(crate) group: GroupId,
     inner: Mutex<Inner>,
     changed: Condvar,
     pub(crate) cache: StateCache,
-    /// Held by whoever changes the applied state.
-    changing: Mutex<()>,
-    /// Held while a blob is put back.
-    mending: Mutex<()>,
-    /// Name of the snapshot that is gathered since this opening of the shelf; held during each step.
-    pub(crate) gathers: Mutex<Option<Vec<u8>>>,
-    /// A whole snapshot waits to be installed.
-    pub(crate) installs: AtomicBool,
+    /// Held while the applied state is changed.
+    state_lock: Mutex<()>,
+    /// Held while a blob is repaired.
+    repair_lock: Mutex<()>,
+    /// The tag of the snapshot being staged in this opening of the shelf. Locked during each step.
+    pub(crate) staging_tag: Mutex<Option<Vec<u8>>>,
+    /// A completely staged snapshot waits to be installed.
+    pub(crate) is_installing: AtomicBool,
 }
 
 impl Replica {
@@ -111,10 +111,10 @@ impl Replica {
             inner: Mutex::new(inner),
             changed: Condvar::new(),
             cache: StateCache::default(),
-            changing: Mutex::default(),
-            mending: Mutex::default(),
-            gathers: Mutex::default(),
-            installs: AtomicBool::default(),
+            state_lock: Mutex::default(),
+            repair_lock: Mutex::default(),
+            staging_tag: Mutex::default(),
+            is_installing: AtomicBool::default(),
         }
     }
 
@@ -126,39 +126,39 @@ impl Replica {
         self.lock().generation
     }
 
-    /// The operation `number` and all before it are written.
-    pub(crate) fn note_written(&self, number: u64) {
+    /// Records that operation `number` and all before it are written.
+    pub(crate) fn mark_written(&self, number: u64) {
         let mut inner = self.lock();
-        inner.written = inner.written.max(number);
-        let written = inner.written;
+        inner.last_written_op = inner.last_written_op.max(number);
+        let written = inner.last_written_op;
         inner.tail.evict(written);
         self.changed.notify_all();
     }
 
-    /// An install is about to be written.
-    pub(crate) fn note_installing(&self) {
-        self.lock().switching = true;
+    /// Records that an install is about to be written.
+    pub(crate) fn mark_installing(&self) {
+        self.lock().is_switching = true;
     }
 
-    /// It is written.
-    pub(crate) fn note_installed(&self, generation: Generation) {
+    /// Records that the install is written.
+    pub(crate) fn mark_installed(&self, generation: Generation) {
         let mut inner = self.lock();
         inner.generation = generation;
-        inner.switching = false;
-        inner.cuts += 1;
-        self.installs.store(false, Ordering::Release);
+        inner.is_switching = false;
+        inner.log_edits += 1;
+        self.is_installing.store(false, Ordering::Release);
         self.changed.notify_all();
     }
 
-    /// Whether what was read under `generation` is what counted then.
-    fn is_still(&self, generation: Generation) -> bool {
+    /// Whether `generation` is still current, so that data read under it is valid.
+    fn is_current(&self, generation: Generation) -> bool {
         let inner = self.lock();
-        inner.generation == generation && !inner.switching
+        inner.generation == generation && !inner.is_switching
     }
 
-    /// Lets those who wait look at the shelf's failure.
+    /// Wakes waiting threads so that they see the shelf's failure.
     pub(crate) fn wake(&self) {
-        // Under the lock, so that nobody is between looking at the failure and waiting.
+        // Hold the lock, so that no thread is between checking for the failure and waiting.
         let _inner = self.lock();
         self.changed.notify_all();
     }
@@ -185,7 +185,7 @@ impl ReplicaStore {
         self.replica.group
     }
 
-    /// The shelf that it is on.
+    /// The shelf that holds this replica.
     #[must_use]
     pub fn shelf(&self) -> &Shelf {
         &self.shelf
@@ -197,53 +197,59 @@ impl ReplicaStore {
         self.core.label.epoch
     }
 
-    /// Appends entries that follow the last one. Returns at once; they can be read when it does. `done` is told when
-    /// they are durable, on the committer's thread (or inside [`crate::Shelf::pump`]).
+    /// Appends entries after the last one. Returns immediately, and the entries are then readable. `done` is called when they are
+    /// durable, on the committer's thread (or inside [`crate::Shelf::pump`]).
     ///
-    /// Back-pressure: the queue takes what it is given, up to [`crate::limits::QUEUE_BYTES_MAX`] per shelf; whoever
-    /// proposes looks at [`crate::Shelf::queued_bytes`] first. Over the bound `done` gets an error of class stalled.
-    pub fn append(&self, entries: Vec<LogEntry>, done: Done) {
+    /// Back-pressure: the queue accepts up to [`crate::limits::QUEUE_BYTES_MAX`] per shelf, so proposers should check
+    /// [`crate::Shelf::queued_bytes`] first. Above the limit, `done` gets an error of class `Stalled`.
+    pub fn append(&self, entries: Vec<LogEntry>, done: Completion) {
         if entries.is_empty() {
-            // Nothing to make durable by itself, but what was asked for before comes first.
+            // There is nothing to write, but the callback must still come after those of earlier operations.
             return self.queue(Op::Append(entries), Some(done), |_, _| Ok(()));
         }
-        let for_tail = entries.clone();
+        let tail_entries = entries.clone();
         self.queue(Op::Append(entries), Some(done), move |inner, number| {
-            let mut next = inner.next();
-            for entry in &for_tail {
+            let mut next = inner.next_index();
+            for entry in &tail_entries {
                 check_entry(entry, next)?;
                 next = entry.index.0.checked_add(1).map(LogIndex);
             }
-            inner.last = for_tail.last().map(|entry| entry.index);
-            for_tail.into_iter().for_each(|entry| inner.tail.push(entry, number));
+            inner.last = tail_entries.last().map(|entry| entry.index);
+            tail_entries
+                .into_iter()
+                .for_each(|entry| inner.tail.push(entry, number));
             Ok(())
         });
     }
 
-    /// Cuts off everything that follows `after`; the whole log for `None`. Never below the purge marker.
-    pub fn truncate_after(&self, after: Option<LogIndex>, done: Done) {
+    /// Removes all entries after `after`, or the whole log for `None`. Never truncates below the purge marker.
+    pub fn truncate_after(&self, after: Option<LogIndex>, done: Completion) {
         self.queue(Op::Truncate(after), Some(done), |inner, _| {
             if inner.purged.as_ref().is_some_and(|(upto, _)| after < Some(*upto)) {
                 return Err("truncation below the purge marker".to_owned());
             }
-            inner.cuts += 1;
+            inner.log_edits += 1;
             inner.tail.truncate_after(after);
-            let first = inner.first();
+            let first = inner.first_index();
             inner.last = inner.last.min(after).filter(|last| *last >= first);
             Ok(())
         });
     }
 
-    /// Removes everything up to and including `upto`, and the blobs that removed entries had given up. `marker` is kept
-    /// to describe the last removed entry. May reach past the last entry; what was purged before stays purged.
-    pub fn purge(&self, upto: LogIndex, marker: Bytes, done: Done) {
-        let kept = marker.clone();
+    /// Removes all entries up to and including `upto`, and the blobs that they had freed. Stores `marker` to describe the last
+    /// removed entry. `upto` may be past the last entry. Earlier purges are never undone.
+    pub fn purge(&self, upto: LogIndex, marker: Bytes, done: Completion) {
+        let stored_marker = marker.clone();
         self.queue(Op::Purge { upto, marker }, Some(done), move |inner, _| {
-            if inner.purged.as_ref().is_some_and(|(before, _)| *before > upto) {
+            if inner
+                .purged
+                .as_ref()
+                .is_some_and(|(purged_upto, _)| *purged_upto > upto)
+            {
                 return Err(format!("purge up to {} below the purge marker", upto.0));
             }
-            inner.cuts += 1;
-            inner.purged = Some((upto, kept));
+            inner.log_edits += 1;
+            inner.purged = Some((upto, stored_marker));
             inner.tail.purge(upto);
             inner.last = inner.last.filter(|last| *last > upto);
             Ok(())
@@ -254,21 +260,21 @@ impl ReplicaStore {
     ///
     /// # Errors
     /// When the log cannot be read.
-    pub fn has_given_up(&self, upto: LogIndex) -> Result<bool, ShelfError> {
+    pub fn has_freed_blobs(&self, upto: LogIndex) -> Result<bool, ShelfError> {
         let range = Prefix::new(self.replica.id, self.replica.generation()).freed_through(upto);
-        let mut any = false;
+        let mut has_freed = false;
         self.core.engine()?.snapshot()?.scan(Column::Log, &range, &mut |_, _| {
-            any = true;
+            has_freed = true;
             ControlFlow::Break(())
         })?;
-        Ok(any)
+        Ok(has_freed)
     }
 
-    /// Stores the vote. [`ReplicaStore::vote`] returns it at once; only `done` says that it may be relied on.
-    pub fn save_vote(&self, vote: Bytes, done: Done) {
-        let kept = vote.clone();
+    /// Stores the vote. [`ReplicaStore::vote`] returns it immediately, but it is durable only once `done` reports success.
+    pub fn save_vote(&self, vote: Bytes, done: Completion) {
+        let stored_vote = vote.clone();
         self.queue(Op::Vote(vote), Some(done), move |inner, _| {
-            inner.vote = Some(kept);
+            inner.vote = Some(stored_vote);
             Ok(())
         });
     }
@@ -279,11 +285,16 @@ impl ReplicaStore {
         self.replica.lock().vote.clone()
     }
 
-    /// Changes the memory by `change` and queues `op`, both under the replica's lock.
-    pub(crate) fn queue(&self, op: Op, done: Option<Done>, change: impl FnOnce(&mut Inner, u64) -> Result<(), String>) {
+    /// Applies `change` to the in-memory state and queues `op`, both under the replica's lock.
+    pub(crate) fn queue(
+        &self,
+        op: Op,
+        done: Option<Completion>,
+        change: impl FnOnce(&mut Inner, u64) -> Result<(), String>,
+    ) {
         let refused = {
             let mut inner = self.replica.lock();
-            let number = inner.queued + 1;
+            let number = inner.last_queued_op + 1;
             let checked = if inner.retired {
                 Err("the replica is retired".to_owned())
             } else {
@@ -291,12 +302,12 @@ impl ReplicaStore {
             };
             match checked {
                 Ok(()) => {
-                    inner.queued = number;
-                    let queued = Queued {
+                    inner.last_queued_op = number;
+                    let queued = QueuedOp {
                         replica: self.replica.clone(),
                         number,
                         op,
-                        done,
+                        completion: done,
                     };
                     self.core.enqueue(queued).err()
                 }
@@ -314,7 +325,7 @@ impl ReplicaStore {
         match refused {
             None => self.core.write_inline(),
             Some((done, error)) => {
-                // The memory is ahead of the queue now, or the caller broke the contract: nothing may go on from here.
+                // The in-memory state is now ahead of the queue, or the caller broke the contract. Work must not continue.
                 let error = if error.class() == ErrorClass::Stalled {
                     self.core.fail(error)
                 } else {
@@ -333,9 +344,9 @@ impl ReplicaStore {
     /// When the last entry cannot be read.
     pub fn bounds(&self) -> Result<LogBounds, ShelfError> {
         loop {
-            let (purged, last, cuts) = {
+            let (purged, last, log_edits) = {
                 let inner = self.replica.lock();
-                (inner.purged.clone(), inner.last, inner.cuts)
+                (inner.purged.clone(), inner.last, inner.log_edits)
             };
             let Some(last) = last else {
                 return Ok(LogBounds { purged, last: None });
@@ -347,18 +358,18 @@ impl ReplicaStore {
                     last: Some((last, entry.head)),
                 });
             }
-            if self.replica.lock().cuts == cuts {
-                let detail = format_args!("replica {}: entry {} is not there", self.replica.id.0, last.0);
+            if self.replica.lock().log_edits == log_edits {
+                let detail = format_args!("replica {}: entry {} is missing", self.replica.id.0, last.0);
                 return Err(ShelfError::damage(&self.core.label, "read log", detail));
             }
         }
     }
 
-    /// Entries of `range` from its start on, as many as fit into `byte_limit` and at least one; fewer are at the end
-    /// of the log. Empty only when the log has nothing in `range`. Blocks on the disk.
+    /// Reads entries from the start of `range`: as many as fit into `byte_limit` and at least one, unless the log ends. Empty
+    /// only if the log has nothing in `range`. Blocks on the disk.
     ///
-    /// A blob that is missing or unreadable comes as `blob: None` with `blob_len: Some`: to be fetched elsewhere.
-    /// Blobs are returned as stored; whoever sends them on checks them first ([`crate::piece`]).
+    /// A missing or unreadable blob is returned as `blob: None` with `blob_len: Some`, and must be fetched elsewhere. Blobs are
+    /// returned as stored. The caller verifies them before forwarding them ([`crate::piece`]).
     ///
     /// # Errors
     /// When an entry that should be there is missing or damaged.
@@ -369,10 +380,10 @@ impl ReplicaStore {
         with_blobs: bool,
     ) -> Result<Vec<LogEntry>, ShelfError> {
         log_reader::read(&self.core, &self.replica, &range, byte_limit, with_blobs)
-            .map_err(|error| self.core.lost(error))
+            .map_err(|error| self.core.handle_read_error(error))
     }
 
-    /// As [`ReplicaStore::read_log`], from memory alone: never blocks. `None` when the disk has to be asked, or the
+    /// Like [`ReplicaStore::read_log`], but reads only from memory and never blocks. `None` if a disk read is needed, or the
     /// shelf has failed.
     #[must_use]
     pub fn try_read_tail(&self, range: Range<LogIndex>, byte_limit: usize, with_blobs: bool) -> Option<Vec<LogEntry>> {
@@ -393,7 +404,7 @@ impl ReplicaStore {
     /// The stored bytes of the blob that the entry at `index` carried, also after that entry was purged. Blocks.
     ///
     /// # Errors
-    /// When they cannot be read or fail their checksum.
+    /// If the blob cannot be read or fails its checksum.
     pub fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
         Ok(self.blobs(&[index])?.pop().flatten())
     }
@@ -401,12 +412,12 @@ impl ReplicaStore {
     /// Several blobs in one read, in the order of `indexes`. Blocks.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any blob cannot be read or fails its checksum.
     pub fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         let engine = self.core.engine()?;
         loop {
             let (mut found, generation) = {
-                let inner = self.wait_switched()?;
+                let inner = self.wait_for_install()?;
                 let found: Vec<_> = indexes
                     .iter()
                     .map(|index| inner.tail.get(*index)?.blob.clone())
@@ -414,38 +425,39 @@ impl ReplicaStore {
                 (found, inner.generation)
             };
             let prefix = Prefix::new(self.replica.id, generation);
-            let missing: Vec<_> = (0..found.len()).filter(|at| found[*at].is_none()).collect();
-            let keys: Vec<_> = missing.iter().map(|at| prefix.blob(indexes[*at])).collect();
-            for (at, value) in missing.into_iter().zip(engine.multi_get(Column::Blob, &keys)?) {
-                found[at] = value;
+            let missing: Vec<_> = (0..found.len()).filter(|position| found[*position].is_none()).collect();
+            let keys: Vec<_> = missing.iter().map(|position| prefix.blob(indexes[*position])).collect();
+            for (position, value) in missing.into_iter().zip(engine.multi_get(Column::Blob, &keys)?) {
+                found[position] = value;
             }
-            // An install may have moved the blobs while we looked.
-            if self.replica.is_still(generation) {
+            // An install may have moved the blobs during the read.
+            if self.replica.is_current(generation) {
                 return Ok(found);
             }
         }
     }
 
-    /// Puts back the bytes of a blob that was found missing or damaged, after they were fetched from another replica
-    /// and checked. What stands here in their place, if anything, is kept aside. Blocks; durable when it returns.
+    /// Repairs a missing or damaged blob with a verified record from another replica. Quarantines the existing bytes, if any.
+    /// Blocks; durable on return.
     ///
     /// # Errors
-    /// When they cannot be written; the shelf has failed then.
+    /// If the write fails, which fails the shelf.
     pub fn restore_blob(&self, index: LogIndex, record: Bytes) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
-        // Several readers may have met the same damage. A second one would count it again, and keep the good bytes aside.
-        let _turn = self.replica.mending.lock();
+        // Several readers may have hit the same damage. Without the lock, a second reader would count the damage again and
+        // quarantine the repaired bytes.
+        let _guard = self.replica.repair_lock.lock();
         if self.has_blob(&key, &record)? {
             return Ok(());
         }
-        // What came as lost was never this disk's to keep.
-        let is_disks_fault = aside::keep_damaged(&self.core, self.id(), index, &key)?;
+        // A blob that arrived marked as lost is not this disk's fault.
+        let is_disks_fault = quarantine::quarantine_blob(&self.core, self.id(), index, &key)?;
         let mut batch = Batch::new();
         batch.put(Column::Blob, key, record);
         self.core.write_synced(&batch)?;
         if is_disks_fault {
             let replica = self.id();
-            self.core.note_mended(DamagedPiece { replica, index });
+            self.core.record_repair(DamagedPiece { replica, index });
         }
         Ok(())
     }
@@ -454,17 +466,17 @@ impl ReplicaStore {
     fn has_blob(&self, key: &[u8], record: &Bytes) -> Result<bool, ShelfError> {
         let engine = self.core.engine()?;
         let is_same = |found: Result<Option<Bytes>, _>| found.is_ok_and(|found| found.as_ref() == Some(record));
-        // Unchecked first: a checked read of damage is slow, and counts as an incident.
+        // Read unchecked first: a checked read of a damaged blob is slow, and counts as an incident.
         Ok(is_same(engine.get_unchecked(Column::Blob, key)) && is_same(engine.get(Column::Blob, key)))
     }
 
-    /// Keeps a damaged blob aside, of which nobody has a better copy: its replica may be given up one day. Blocks.
+    /// Quarantines a damaged blob of which no better copy exists, because its replica may be abandoned later. Blocks.
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
-    pub fn keep_lost(&self, index: LogIndex) -> Result<(), ShelfError> {
+    pub fn quarantine_lost(&self, index: LogIndex) -> Result<(), ShelfError> {
         let key = Prefix::new(self.replica.id, self.replica.generation()).blob(index);
-        aside::keep_damaged(&self.core, self.id(), index, &key).map(drop)
+        quarantine::quarantine_blob(&self.core, self.id(), index, &key).map(drop)
     }
 
     /// The applied state as it is now. Blocks.
@@ -474,47 +486,50 @@ impl ReplicaStore {
     pub fn state_view(&self) -> Result<StateView, ShelfError> {
         let engine = self.core.engine()?;
         loop {
-            let generation = self.wait_switched()?.generation;
-            let edition = self.replica.cache.edition();
+            let generation = self.wait_for_install()?.generation;
+            let version = self.replica.cache.version();
             let snapshot = engine.snapshot()?;
-            if !self.replica.is_still(generation) {
+            if !self.replica.is_current(generation) {
                 continue;
             }
             let view = StateView::new(snapshot, Prefix::new(self.replica.id, generation));
-            return Ok(match edition {
-                Some(edition) if self.replica.cache.edition() == Some(edition) => {
-                    view.with_cache(self.replica.clone(), edition)
+            return Ok(match version {
+                Some(version) if self.replica.cache.version() == Some(version) => {
+                    view.with_cache(self.replica.clone(), version)
                 }
                 _ => view,
             });
         }
     }
 
-    /// What is in memory of the applied state as it is now, if that can be told: a read of anything else is an error of
-    /// class [`ErrorClass::NotInMemory`]. Never waits for the disk, so it may be asked anywhere.
+    /// A view of the cached part of the current applied state, if available. Reading any other row fails with
+    /// [`ErrorClass::NotInMemory`]. Never waits for the disk, so it is safe to call anywhere.
     #[must_use]
     pub fn memory_view(&self) -> Option<StateView> {
         self.core.check().ok()?;
-        let edition = self.replica.cache.edition()?;
-        let nothing = Arc::new(NotInMemory(self.core.label.clone()));
-        let view = StateView::new(nothing, Prefix::new(self.replica.id, self.replica.generation()));
-        Some(view.with_cache(self.replica.clone(), edition))
+        let version = self.replica.cache.version()?;
+        let empty_snapshot = Arc::new(NotInMemory(self.core.label.clone()));
+        let view = StateView::new(empty_snapshot, Prefix::new(self.replica.id, self.replica.generation()));
+        Some(view.with_cache(self.replica.clone(), version))
     }
 
     /// Waits until the entry at `index` is written, though maybe not synced. Blocks.
     ///
     /// # Errors
-    /// When the shelf fails before.
+    /// If the shelf fails first.
     pub fn wait_written(&self, index: LogIndex) -> Result<(), ShelfError> {
         let mut inner = self.replica.lock();
         loop {
             self.core.check()?;
-            // An entry that is not in the tail is written, or was cut off or purged: then whatever did that decides.
-            let op = inner
-                .tail
-                .op_of(index)
-                .unwrap_or_else(|| if inner.first() > index { inner.queued } else { 0 });
-            if inner.written >= op {
+            // An entry that is not in the tail is written, truncated or purged. For a purged one, wait for the queued operations.
+            let op = inner.tail.op_of(index).unwrap_or_else(|| {
+                if inner.first_index() > index {
+                    inner.last_queued_op
+                } else {
+                    0
+                }
+            });
+            if inner.last_written_op >= op {
                 return Ok(());
             }
             self.replica.changed.wait(&mut inner);
@@ -522,40 +537,40 @@ impl ReplicaStore {
     }
 
     /// Waits while an install is being written.
-    fn wait_switched(&self) -> Result<MutexGuard<'_, Inner>, ShelfError> {
+    fn wait_for_install(&self) -> Result<MutexGuard<'_, Inner>, ShelfError> {
         let mut inner = self.replica.lock();
-        while inner.switching {
+        while inner.is_switching {
             self.core.check()?;
             self.replica.changed.wait(&mut inner);
         }
         Ok(inner)
     }
 
-    /// Waits until nobody else changes the applied state. Held from the view that a change rests on until that is written: a
-    /// state machine that was stopped may still be at it when the next one begins. Blocks.
+    /// Locks the applied state. Hold the lock from taking the view that a change is based on until the change is written: a
+    /// stopped state machine may still be writing when the next one starts. Blocks.
     #[must_use]
-    pub fn state_turn(&self) -> StateTurn<'_> {
-        StateTurn {
-            _changing: self.replica.changing.lock(),
+    pub fn lock_state(&self) -> StateGuard<'_> {
+        StateGuard {
+            _guard: self.replica.state_lock.lock(),
         }
     }
 
     /// Waits until everything queued so far is written. Blocks.
     pub(crate) fn wait_drained(&self) -> Result<(), ShelfError> {
         let mut inner = self.replica.lock();
-        let queued = inner.queued;
-        while inner.written < queued {
+        let queued = inner.last_queued_op;
+        while inner.last_written_op < queued {
             self.core.check()?;
             self.replica.changed.wait(&mut inner);
         }
         Ok(())
     }
 
-    /// Writes applied state (from [`crate::StateTxn::finish`]) once the entry at `after`, the last one that it
-    /// reflects, is written. Not synced: the log below it is what is durable. Blocks.
+    /// Writes applied state (from [`crate::StateTxn::finish`]) once the entry at `after`, the last entry that the state reflects,
+    /// is written. Does not sync, since the log provides durability. Blocks.
     ///
     /// # Errors
-    /// When it cannot be written; the shelf has failed then.
+    /// If the write fails, which fails the shelf.
     pub fn write_state(&self, after: LogIndex, batch: &Batch) -> Result<(), ShelfError> {
         self.wait_written(after)?;
         let engine = self.core.engine()?;
@@ -566,9 +581,9 @@ impl ReplicaStore {
     }
 }
 
-/// The right to change the applied state of a replica, until it is dropped.
-pub struct StateTurn<'s> {
-    _changing: MutexGuard<'s, ()>,
+/// A lock guard that permits changing the applied state of a replica.
+pub struct StateGuard<'s> {
+    _guard: MutexGuard<'s, ()>,
 }
 
 fn check_entry(entry: &LogEntry, next: Option<LogIndex>) -> Result<(), String> {

@@ -2,12 +2,12 @@
 //!
 //! Invariants
 //! - Only the bodies of a snapshot are written without the write-ahead log. `sync` is one sync of that log.
-//! - A background error stays until the shelf is closed (`max_bgerror_resume_count=0`): RocksDB's own resume can report success
-//!   without having done anything. That option does not cover a full disk: RocksDB flushes again once there is room. The log
-//!   still has all that was acknowledged, and a write that fails meanwhile ends the opening.
-//! - Recovery refuses a log that it cannot read to its end. What may be cut off, and whether something acknowledged is missing, is
-//!   decided above (`recover.rs`, DESIGN D10).
-//! - A database is made by [`create`] alone; opening never makes one.
+//! - A background error persists until the shelf is closed (`max_bgerror_resume_count=0`), because RocksDB's own resume can
+//!   report success without having done anything. That option does not cover a full disk: RocksDB flushes again once there is
+//!   free space. The log still has all acknowledged writes, and a write that fails meanwhile fails the shelf.
+//! - Recovery refuses a log that it cannot read to its end. A higher layer decides what may be truncated, and whether
+//!   acknowledged writes are missing (`recover.rs`, DESIGN D10).
+//! - Only [`create`] creates a database. Opening never does.
 
 use std::fs::File;
 use std::ops::ControlFlow;
@@ -29,15 +29,15 @@ use crate::engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, Ro
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::ShelfLock;
 use crate::level;
-use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, RECLAIM_EVERY};
+use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, RECLAIM_INTERVAL};
 use crate::log_lengths::LengthRecorder;
 use crate::rocks_options::{columns, database_options, memtables};
 use crate::rocks_snapshot::RocksSnapshot;
 
 pub(crate) type Db = DBWithThreadMode<SingleThreaded>;
 
-/// What the shelves of one process share: background threads and the block cache. Memtables are not shared, so that a
-/// hung shelf cannot hold what its sibling needs to flush.
+/// The resources that the shelves of one process share: background threads and the block cache. Memtables are not shared, so that
+/// a hung shelf cannot hold memory that its sibling needs to flush.
 #[derive(Clone)]
 pub struct SharedPool {
     pub(crate) env: Env,
@@ -45,11 +45,11 @@ pub struct SharedPool {
 }
 
 impl SharedPool {
-    /// For `shelves` shelves with one block cache of `cache_bytes`. The threads are sized so that one shelf whose jobs
-    /// all hang leaves the others theirs.
+    /// Creates a pool for `shelves` shelves with one block cache of `cache_bytes`. It has enough threads that one shelf whose
+    /// jobs all hang does not starve the others.
     ///
     /// # Errors
-    /// When RocksDB has no environment to offer.
+    /// If RocksDB cannot create its environment.
     pub fn new(shelves: usize, cache_bytes: usize) -> Result<Self, ShelfError> {
         let label = ShelfLabel::new("all", 0);
         let env = Env::new().map_err(|error| ShelfError::rocks(&label, "start background threads", &error))?;
@@ -59,7 +59,7 @@ impl SharedPool {
         Ok(pool)
     }
 
-    /// Sizes the threads for another number of shelves.
+    /// Resizes the thread pools for a new number of shelves.
     pub fn resize(&self, shelves: usize) {
         let mut env = self.env.clone();
         let shelves = i32::try_from(shelves).unwrap_or(i32::MAX / BACKGROUND_JOBS);
@@ -67,7 +67,7 @@ impl SharedPool {
         env.set_low_priority_background_threads(shelves.saturating_mul(BACKGROUND_JOBS - BACKGROUND_FLUSHES));
     }
 
-    /// Memory, in bytes, that the block cache has.
+    /// Bytes of memory that the block cache uses.
     #[must_use]
     pub fn cache_used_bytes(&self) -> u64 {
         self.cache.get_usage() as u64
@@ -80,16 +80,16 @@ pub struct RocksEngine {
     db: Arc<Db>,
     memtables: WriteBufferManager,
     blob_files: BlobFiles,
-    /// When deletions were last written to a file for their own sake.
-    reclaimed: Mutex<Option<Instant>>,
-    /// Goes after the database.
-    home: Option<Home>,
+    /// When deletions were last flushed only to reclaim space.
+    last_reclaim: Mutex<Option<Instant>>,
+    /// Dropped after the database.
+    owner: Option<OwningShelf>,
 }
 
-/// The shelf whose database it is.
-pub(crate) struct Home {
+/// The shelf that a database belongs to.
+pub(crate) struct OwningShelf {
     pub(crate) dir: PathBuf,
-    /// What it was at when it was opened.
+    /// The shelf's level when it was opened.
     pub(crate) level: LevelMark,
     pub(crate) lengths: Arc<LengthRecorder>,
     /// Held for as long as the database is open.
@@ -109,10 +109,11 @@ pub(crate) fn create(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Resul
 }
 
 impl RocksEngine {
-    /// Opens a database that [`create`] made. RocksDB trusts its own reading of the files: [`crate::open`] checks that.
+    /// Opens a database that [`create`] made. RocksDB trusts what it reads from the files, so [`crate::open`] verifies the
+    /// result.
     ///
     /// # Errors
-    /// When it is not there, in use, damaged, or cannot be reached, or when its log ends in the middle of a record.
+    /// If the database is missing, in use, damaged or unreachable, or if its log ends in the middle of a record.
     pub fn open(label: &ShelfLabel, dir: &Path, pool: &SharedPool) -> Result<Self, ShelfError> {
         let memtables = memtables();
         let options = database_options(label, pool, &memtables)?;
@@ -123,22 +124,22 @@ impl RocksEngine {
             blob_files: BlobFiles::new(label.clone(), db.clone()),
             db,
             memtables,
-            reclaimed: Mutex::default(),
-            home: None,
+            last_reclaim: Mutex::default(),
+            owner: None,
         })
     }
 
-    /// Says whose database it is.
-    pub(crate) fn belong_to(&mut self, home: Home) {
-        self.home = Some(home);
+    /// Attaches the database to its shelf.
+    pub(crate) fn attach_to(&mut self, owner: OwningShelf) {
+        self.owner = Some(owner);
     }
 
-    /// The database's own number of its last change.
-    pub(crate) fn last_change(&self) -> u64 {
+    /// RocksDB's latest sequence number.
+    pub(crate) fn last_sequence(&self) -> u64 {
         self.db.latest_sequence_number()
     }
 
-    fn write_as(&self, batch: &Batch, options: &WriteOptions) -> Result<(), ShelfError> {
+    fn write_with_options(&self, batch: &Batch, options: &WriteOptions) -> Result<(), ShelfError> {
         let mut rows = WriteBatch::with_capacity_bytes(batch.approximate_bytes());
         for op in batch.ops() {
             match op {
@@ -149,7 +150,7 @@ impl RocksEngine {
                 }
             }
         }
-        let _until_written = self.blob_files.before_write(batch);
+        let _copy_guard = self.blob_files.before_write(batch);
         self.db
             .write_opt(rows, options)
             .map_err(|error| self.error("write batch", &error))
@@ -160,7 +161,7 @@ impl RocksEngine {
         flushed.map_err(|error| self.error("flush blobs", &error))
     }
 
-    fn get_as(&self, column: Column, key: &[u8], options: &ReadOptions) -> Result<Option<Bytes>, ShelfError> {
+    fn get_with_options(&self, column: Column, key: &[u8], options: &ReadOptions) -> Result<Option<Bytes>, ShelfError> {
         let family = family(&self.label, &self.db, column)?;
         let value = self.db.get_pinned_cf_opt(family, key, options);
         let value = value.map_err(|error| self.error("read", &error))?;
@@ -172,7 +173,7 @@ impl RocksEngine {
     }
 }
 
-/// The family of a column. Every open database has all of them, or opening would have failed.
+/// The column family of a column. Every open database has all column families, or opening would have failed.
 pub(crate) fn family<'d>(label: &ShelfLabel, db: &'d Db, column: Column) -> Result<&'d ColumnFamily, ShelfError> {
     let missing = || ShelfError::new(label, ErrorClass::Bug, "find column", column.name());
     db.cf_handle(column.name()).ok_or_else(missing)
@@ -180,19 +181,21 @@ pub(crate) fn family<'d>(label: &ShelfLabel, db: &'d Db, column: Column) -> Resu
 
 impl Engine for RocksEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        self.write_as(batch, &WriteOptions::default())
+        self.write_with_options(batch, &WriteOptions::default())
     }
 
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
         let mut options = WriteOptions::default();
         options.disable_wal(true);
-        self.write_as(blobs, &options)
+        self.write_with_options(blobs, &options)
     }
 
     fn flush_blobs(&self) -> Result<(), ShelfError> {
         self.flush_blob_column()?;
-        // Only the manifest knows of blobs that are in no write-ahead log.
-        self.home.as_ref().map_or(Ok(()), |home| home.lengths.record_manifest())
+        // Blobs that bypassed the write-ahead log are recorded only in the manifest.
+        self.owner
+            .as_ref()
+            .map_or(Ok(()), |owner| owner.lengths.record_manifest())
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
@@ -200,14 +203,14 @@ impl Engine for RocksEngine {
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        self.get_as(column, key, &ReadOptions::default())
+        self.get_with_options(column, key, &ReadOptions::default())
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let mut options = ReadOptions::default();
         options.set_verify_checksums(false);
         options.fill_cache(false);
-        self.get_as(column, key, &options)
+        self.get_with_options(column, key, &options)
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
@@ -225,22 +228,22 @@ impl Engine for RocksEngine {
         Ok(Arc::new(RocksSnapshot::take(self.label.clone(), self.db.clone())))
     }
 
-    fn level_found(&self) -> LevelMark {
-        self.home
+    fn level_at_open(&self) -> LevelMark {
+        self.owner
             .as_ref()
-            .map_or_else(LevelMark::default, |home| home.level.clone())
+            .map_or_else(LevelMark::default, |owner| owner.level.clone())
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
-        let alone = || ShelfError::new(&self.label, ErrorClass::Bug, "write level", "the database has no shelf");
-        level::write(&self.label, &self.home.as_ref().ok_or_else(alone)?.dir, mark)
+        let no_shelf = || ShelfError::new(&self.label, ErrorClass::Bug, "write level", "the database has no shelf");
+        level::write(&self.label, &self.owner.as_ref().ok_or_else(no_shelf)?.dir, mark)
     }
 
     fn write_buffer_bytes(&self) -> u64 {
         self.memtables.get_usage() as u64
     }
 
-    fn scan_once(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+    fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
         let mut options = ReadOptions::default();
         options.fill_cache(false);
         options.set_iterate_lower_bound(range.from.as_slice());
@@ -261,15 +264,15 @@ impl Engine for RocksEngine {
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
-        let Some(mut reclaimed) = self.reclaimed.try_lock() else {
+        let Some(mut last_reclaim) = self.last_reclaim.try_lock() else {
             return Ok(false);
         };
-        if reclaimed.is_some_and(|at| at.elapsed() < RECLAIM_EVERY) {
+        if last_reclaim.is_some_and(|at| at.elapsed() < RECLAIM_INTERVAL) {
             return Ok(false);
         }
-        // RocksDB merges what is mostly deletions by itself, once it is in a file.
+        // RocksDB automatically compacts a table that is mostly deletions, once it is flushed.
         self.flush_blob_column()?;
-        *reclaimed = Some(Instant::now());
+        *last_reclaim = Some(Instant::now());
         Ok(true)
     }
 
@@ -277,7 +280,7 @@ impl Engine for RocksEngine {
         let Ok(blobs) = family(&self.label, &self.db, Column::Blob) else {
             return;
         };
-        // RocksDB does not count what a range deletes.
+        // RocksDB does not count the keys that a range deletion removes.
         let mut options = CompactOptions::default();
         options.set_exclusive_manual_compaction(false);
         let (from, to) = (Some(&deleted.from), deleted.to.as_ref());
@@ -288,15 +291,15 @@ impl Engine for RocksEngine {
         Some(&self.blob_files)
     }
 
-    fn forget_cached(&self, file: Option<&str>, within: Duration) {
+    fn drop_page_cache(&self, file: Option<&str>, timeout: Duration) {
         let dir = self.db.path();
-        let forgotten = match file {
-            Some(name) => File::open(dir.join(name)).and_then(|file| disk_bytes::forget(&file)),
-            None => disk_bytes::forget_all(dir, within),
+        let evicted = match file {
+            Some(name) => File::open(dir.join(name)).and_then(|file| disk_bytes::evict_from_cache(&file)),
+            None => disk_bytes::evict_dir_from_cache(dir, timeout),
         };
-        if let Err(error) = forgotten {
-            // The next reading tells what that means.
-            tracing::debug!(shelf = %self.label.name, %error, "cached pages stay");
+        if let Err(error) = evicted {
+            // The next read will show whether this matters.
+            tracing::debug!(shelf = %self.label.name, %error, "failed to drop cached pages");
         }
     }
 }
@@ -307,7 +310,7 @@ pub(crate) mod tests {
     use crate::limits::{BLOB_WRITE_BUFFER_BYTES, PIECE_BYTES};
 
     /// An empty database, open, and its directory.
-    pub(crate) fn scratch() -> (tempfile::TempDir, RocksEngine) {
+    pub(crate) fn temp_engine() -> (tempfile::TempDir, RocksEngine) {
         let dir = tempfile::tempdir().expect("temporary directory");
         let (label, pool) = (ShelfLabel::new("s", 1), SharedPool::new(1, 1 << 20).expect("pool"));
         create(&label, dir.path(), &pool).expect("created");
@@ -315,10 +318,10 @@ pub(crate) mod tests {
         (dir, engine)
     }
 
-    /// A tenth of what a delivery costs: lost when somebody builds with flags of their own.
+    /// Hardware checksums save a tenth of the cost of a delivery. A build with custom compiler flags can lose them.
     #[test]
     #[cfg(target_arch = "x86_64")]
-    fn checksums_are_those_of_the_processor() {
+    fn hardware_crc32_is_enabled() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
         create(&label, dir.path(), &SharedPool::new(1, 1 << 20).expect("pool")).expect("created");
@@ -327,7 +330,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn what_is_written_shows_in_the_write_buffers() {
+    fn writes_increase_write_buffer_usage() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
         let pool = SharedPool::new(1, 1 << 20).expect("pool");
@@ -342,7 +345,7 @@ pub(crate) mod tests {
 
     #[test]
     fn deleted_bodies_count_as_garbage_without_any_further_write() {
-        let (_dir, engine) = scratch();
+        let (_dir, engine) = temp_engine();
         let mut batch = Batch::new();
         (0..4_u8).for_each(|body| batch.put(Column::Blob, [body], vec![body; 64 << 10]));
         engine.write(&batch).expect("written");
@@ -355,12 +358,12 @@ pub(crate) mod tests {
             .db
             .wait_for_compact(&rocksdb::WaitForCompactOptions::default())
             .expect("compacted");
-        assert_eq!(engine.blob_files.held().expect("told").garbage / (64 << 10), 3);
+        assert_eq!(engine.blob_files.usage().expect("told").garbage_bytes / (64 << 10), 3);
     }
 
     #[test]
     fn deleted_bodies_of_one_write_buffer_count_as_garbage_among_many_new_ones() {
-        let (_dir, engine) = scratch();
+        let (_dir, engine) = temp_engine();
         let pieces = u16::try_from(BLOB_WRITE_BUFFER_BYTES / PIECE_BYTES).expect("some hundreds");
         let mut batch = Batch::new();
         (0..=pieces).for_each(|piece| batch.put(Column::Blob, piece.to_be_bytes(), vec![1; 1_000]));
@@ -373,11 +376,11 @@ pub(crate) mod tests {
         engine.flush_blobs().expect("flushed");
         let compacted = engine.db.wait_for_compact(&rocksdb::WaitForCompactOptions::default());
         compacted.expect("compacted");
-        assert!(engine.blob_files.held().expect("told").garbage >= u64::from(pieces) * 1_000);
+        assert!(engine.blob_files.usage().expect("told").garbage_bytes >= u64::from(pieces) * 1_000);
     }
 
     #[test]
-    fn the_room_of_a_range_that_was_deleted_comes_back_at_once() {
+    fn reclaim_range_frees_deleted_space_immediately() {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
         let pool = SharedPool::new(1, 1 << 20).expect("pool");
@@ -388,19 +391,19 @@ pub(crate) mod tests {
         engine.write(&batch).expect("written");
         let blobs = family(&label, &engine.db, Column::Blob).expect("there");
         engine.db.flush_cf(blobs).expect("flushed");
-        let held = || {
+        let live_blob_bytes = || {
             engine
                 .db
                 .property_int_value_cf(blobs, "rocksdb.live-blob-file-size")
                 .expect("asked")
         };
-        assert!(held() > Some(8 * (64 << 10)));
+        assert!(live_blob_bytes() > Some(8 * (64 << 10)));
         let deleted = KeyRange::new([0], [8]);
         let mut batch = Batch::new();
         batch.delete_range(Column::Blob, [0], [8]);
         engine.write(&batch).expect("written");
         engine.reclaim_range(&deleted);
-        assert_eq!(held(), Some(0));
+        assert_eq!(live_blob_bytes(), Some(0));
     }
 
     #[test]

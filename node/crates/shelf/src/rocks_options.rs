@@ -1,4 +1,4 @@
-//! The options of a shelf's database: what safety rests on, what its files look like, and how much memory it takes.
+//! The RocksDB options of a shelf: those that safety depends on, the file formats, and memory use.
 
 use rocksdb::{
     BlockBasedOptions, ColumnFamilyDescriptor, DBCompressionType, DBRecoveryMode, Options, WriteBufferManager,
@@ -7,27 +7,28 @@ use rocksdb::{
 use crate::engine::Column;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::limits::{
-    BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, DELETIONS_TOGETHER, MEMTABLE_BYTES_MAX,
+    BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, COMPACTION_TRIGGER_DELETIONS, MEMTABLE_BYTES_MAX,
     MEMTABLE_FILTER_BYTES, OPEN_FILES_MAX, WAL_BYTES_MAX, WRITE_BUFFER_BYTES,
 };
 use crate::rocks_engine::SharedPool;
 
 /// Options that the bindings have no setter for are given as text.
 ///
-/// Each log says how long the one before it was (`track_and_verify_wals`): a power cut may take the end of one and leave
-/// the next, and a listing may lack one, and what is recovered must have no hole.
+/// Each log records the length of the previous log (`track_and_verify_wals`). A power failure may lose the end of one log but
+/// preserve the next, or a listing may miss a log, and the recovered state must have no gap.
 ///
-/// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `before.rs` could not take it back.
+/// An opening must not append to the old manifest (`reuse_manifest_on_open`), or `open_rollback.rs` could not roll it back.
 ///
 /// A shelf that closes writes no table (`avoid_flush_during_shutdown`): it may have failed, or its disk may be unmounted.
 ///
-/// A flush has at most two mebibytes on their way to the disk (`strict_bytes_per_sync`), so a sync of the log waits for no more.
+/// A flush has at most two mebibytes in flight to the disk (`strict_bytes_per_sync`), so a sync of the log waits for no more than
+/// that.
 const TEXT_OPTIONS: &str = "max_bgerror_resume_count=0;track_and_verify_wals=true;reuse_manifest_on_open=false;\
                             avoid_flush_during_shutdown=true;strict_bytes_per_sync=true;\
                             file_checksum_gen_factory=FileChecksumGenCrc32cFactory";
 
-/// The same for columns. A row's place in a memtable is looked for from where the last one went that begins with the same 13
-/// bytes, which are replica, generation and table. Without that a write costs a third more.
+/// Text options for columns. A memtable insert starts its search at the last row with the same first 13 bytes, which are replica,
+/// generation and table. Without this hint a write costs a third more.
 const TEXT_COLUMN_OPTIONS: &str = "memtable_insert_with_hint_prefix_extractor=rocksdb.FixedPrefix.13";
 
 /// The budget of one database's memtables.
@@ -45,20 +46,20 @@ pub(crate) fn database_options(
     options.set_env(&pool.env);
     options.set_paranoid_checks(true);
     options.set_wal_recovery_mode(DBRecoveryMode::AbsoluteConsistency);
-    // A recycled log file holds old records past its end, which recovery could take for new ones.
+    // A recycled log file holds old records past its end, which recovery could mistake for new records.
     options.set_recycle_log_file_num(0);
     options.set_track_and_verify_wals_in_manifest(true);
     options.set_max_total_wal_size(WAL_BYTES_MAX);
     options.set_write_buffer_manager(memtables);
     options.set_max_background_jobs(BACKGROUND_JOBS);
     options.set_max_open_files(OPEN_FILES_MAX);
-    // Several threads would report now this damaged table, now that one. A verdict needs the same error again.
+    // With several threads, which damaged table is reported would vary. A verdict needs the same error to recur.
     options.set_max_file_opening_threads(1);
     options.set_skip_stats_update_on_db_open(true);
-    // Bodies that came together lie side by side. The kernel reads ahead where it sees such a run, unless it is told not to.
+    // Bodies that arrived together are adjacent. The kernel reads ahead on such sequences, unless it is advised of random access.
     options.set_advise_random_on_open(false);
     options.set_bytes_per_sync(1 << 20);
-    // A copy of a group is synced once it is whole: whoever syncs then must not have to write all of it.
+    // A copy of a group is synced once it is complete. That sync must not have to write the whole copy.
     options.set_wal_bytes_per_sync(1 << 20);
     options.set_max_log_file_size(16 << 20);
     options.set_keep_log_file_num(4);
@@ -66,13 +67,13 @@ pub(crate) fn database_options(
 }
 
 pub(crate) fn columns(label: &ShelfLabel, pool: &SharedPool) -> Result<Vec<ColumnFamilyDescriptor>, ShelfError> {
-    // RocksDB insists on its default family; nothing is stored in it.
+    // RocksDB requires its default column family; nothing is stored in it.
     let default = ColumnFamilyDescriptor::new("default", Options::default());
-    let ours = Column::ALL.iter().map(|column| {
+    let shelf_columns = Column::ALL.iter().map(|column| {
         let options = column_options(*column, pool).map_err(|error| ShelfError::rocks(label, "set options", &error))?;
         Ok(ColumnFamilyDescriptor::new(column.name(), options))
     });
-    std::iter::once(Ok(default)).chain(ours).collect()
+    std::iter::once(Ok(default)).chain(shelf_columns).collect()
 }
 
 fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb::Error> {
@@ -85,20 +86,26 @@ fn column_options(column: Column, pool: &SharedPool) -> Result<Options, rocksdb:
     options.set_write_buffer_size(WRITE_BUFFER_BYTES);
     options.set_compression_type(DBCompressionType::Lz4);
     if column == Column::State {
-        // Most rows that a delivery asks for are not there: who has seen this message before?
+        // Most lookups of a delivery miss, such as the check whether a message was seen before.
         options.set_memtable_whole_key_filtering(true);
         options.set_memtable_prefix_bloom_ratio(MEMTABLE_FILTER_BYTES as f64 / WRITE_BUFFER_BYTES as f64);
     }
     if column == Column::Blob {
         options.set_write_buffer_size(BLOB_WRITE_BUFFER_BYTES);
-        // Bodies go to blob files, written once and left alone by compaction; the front node has compressed them.
+        // Bodies go to blob files, which are written once and not rewritten by compaction. The node that received the bodies has
+        // already compressed them.
         options.set_enable_blob_files(true);
         options.set_min_blob_size(0);
         options.set_blob_file_size(BLOB_FILE_BYTES);
         options.set_blob_compression_type(DBCompressionType::None);
-        // Deletions give no room back before they are merged with what they delete, and a full shelf gets nothing else to merge.
-        options.add_compact_on_deletion_collector_factory(DELETIONS_TOGETHER, DELETIONS_TOGETHER, 0.75);
-        // A compaction that meets a damaged body would stop all writes. `blob_garbage.rs` collects instead.
+        // Deletions free no space until they are compacted with the rows they delete, and a full shelf triggers no other
+        // compaction.
+        options.add_compact_on_deletion_collector_factory(
+            COMPACTION_TRIGGER_DELETIONS,
+            COMPACTION_TRIGGER_DELETIONS,
+            0.75,
+        );
+        // A compaction that hits a damaged body would stop all writes. `blob_garbage.rs` collects the garbage instead.
         options.set_enable_blob_gc(false);
     }
     Ok(options)
@@ -109,8 +116,8 @@ mod tests {
     use super::*;
     use crate::rocks_engine::{RocksEngine, create};
 
-    /// What the files of every column look like.
-    const OF_COLUMNS: &[&str] = &[
+    /// The options that determine the file format of every column.
+    const COLUMN_FORMAT_OPTIONS: &[&str] = &[
         "comparator=leveldb.BytewiseComparator",
         "merge_operator=nullptr",
         "prefix_extractor=nullptr",
@@ -130,8 +137,8 @@ mod tests {
         "table_factory=BlockBasedTable",
     ];
 
-    /// The same, for their tables.
-    const OF_TABLES: &[&str] = &[
+    /// The options that determine the format of tables.
+    const TABLE_FORMAT_OPTIONS: &[&str] = &[
         "format_version=6",
         "checksum=kXXH3",
         "filter_policy=bloomfilter",
@@ -149,8 +156,8 @@ mod tests {
         "super_block_alignment_size=0",
     ];
 
-    /// The same, for logs and the manifest.
-    const OF_DATABASE: &[&str] = &[
+    /// The options that determine the format of logs and the manifest.
+    const DATABASE_FORMAT_OPTIONS: &[&str] = &[
         "wal_compression=kNoCompression",
         "recycle_log_file_num=0",
         "track_and_verify_wals=true",
@@ -167,7 +174,7 @@ mod tests {
         "reuse_manifest_on_open=false",
     ];
 
-    /// RocksDB writes what it really uses to an OPTIONS file; that, not what we asked for, is what counts.
+    /// Reads the OPTIONS file, in which RocksDB records the options that are really in effect.
     fn options_in_use() -> String {
         let dir = tempfile::tempdir().expect("temporary directory");
         let label = ShelfLabel::new("s", 1);
@@ -180,19 +187,19 @@ mod tests {
         std::fs::read_to_string(newest.expect("written")).expect("reads")
     }
 
-    /// One section of that file has these lines.
-    fn assert_has(options: &str, section: &str, wanted: &[&str]) {
+    /// Asserts that one section of the OPTIONS file has these lines.
+    fn assert_has(options: &str, section: &str, expected: &[&str]) {
         let (_, lines) = options.split_once(&format!("[{section}]")).expect("it is there");
         let lines: Vec<_> = lines.lines().skip(1).map(str::trim).collect();
         let lines = lines.split(|line| line.starts_with('[')).next().unwrap_or_default();
-        let missing: Vec<_> = wanted.iter().filter(|wanted| !lines.contains(wanted)).collect();
+        let missing: Vec<_> = expected.iter().filter(|expected| !lines.contains(expected)).collect();
         assert!(missing.is_empty(), "{section} lacks {missing:?}: {lines:#?}");
     }
 
     #[test]
-    fn the_database_uses_the_options_that_safety_rests_on() {
+    fn safety_critical_options_are_in_effect() {
         let options = options_in_use();
-        let of_database = [
+        let database_lines = [
             "max_bgerror_resume_count=0",
             "file_checksum_gen_factory=FileChecksumGenCrc32cFactory",
             "paranoid_checks=true",
@@ -206,15 +213,15 @@ mod tests {
             "track_and_verify_wals=true",
             "max_total_wal_size=268435456",
         ];
-        assert_has(&options, "DBOptions", &of_database);
-        let of_blobs = [
+        assert_has(&options, "DBOptions", &database_lines);
+        let blob_lines = [
             "enable_blob_files=true",
             "min_blob_size=0",
             "blob_compression_type=kNoCompression",
             "write_buffer_size=67108864",
             "enable_blob_garbage_collection=false",
         ];
-        assert_has(&options, "CFOptions \"blob\"", &of_blobs);
+        assert_has(&options, "CFOptions \"blob\"", &blob_lines);
     }
 
     #[test]
@@ -222,21 +229,25 @@ mod tests {
         assert_has(&options_in_use(), "DBOptions", &["advise_random_on_open=false"]);
     }
 
-    /// A program that comes back after an upgrade reads these files with an older library, which calls what it does not know damage.
-    /// So a value changes here only when the oldest program that may still come back can read the result.
+    /// After a downgrade, an older RocksDB reads these files, and it reports unknown features as damage. So change a value here
+    /// only if the oldest release that a downgrade may return to can read the result.
     #[test]
-    fn files_look_as_older_programs_know_them() {
+    fn file_format_options_stay_compatible_with_older_releases() {
         let options = options_in_use();
-        // Another library may have new options that change files: they belong to the lists above.
+        // Another RocksDB version may have new options that change the file formats. Add those options to the lists above.
         assert_has(&options, "Version", &["rocksdb_version=11.8.1"]);
-        assert_has(&options, "DBOptions", OF_DATABASE);
+        assert_has(&options, "DBOptions", DATABASE_FORMAT_OPTIONS);
         for column in Column::ALL {
             let name = column.name();
-            let of_column = format!("CFOptions \"{name}\"");
-            assert_has(&options, &of_column, OF_COLUMNS);
+            let section = format!("CFOptions \"{name}\"");
+            assert_has(&options, &section, COLUMN_FORMAT_OPTIONS);
             let has_blob_files = format!("enable_blob_files={}", column == Column::Blob);
-            assert_has(&options, &of_column, &[&has_blob_files]);
-            assert_has(&options, &format!("TableOptions/BlockBasedTable \"{name}\""), OF_TABLES);
+            assert_has(&options, &section, &[&has_blob_files]);
+            assert_has(
+                &options,
+                &format!("TableOptions/BlockBasedTable \"{name}\""),
+                TABLE_FORMAT_OPTIONS,
+            );
         }
     }
 }

@@ -1,12 +1,12 @@
-//! A RocksDB snapshot that can be handed around.
+//! An owned RocksDB snapshot that can be shared between threads.
 //!
 //! RocksDB's bindings tie a snapshot to a borrow of the database. Here a suspended future owns the database and the
 //! snapshot that borrows it, and is polled once per request; so the compiler keeps the two together, without unsafe.
 //!
 //! Invariants
 //! - The future is suspended only while it waits for a request: one poll answers one request.
-//! - Reads of one snapshot take turns. A visitor runs between pages, with nothing locked.
-//! - A scan that fails has visited every row before the one that cannot be read.
+//! - Reads of one snapshot are serialized. A visitor runs between pages, with no lock held.
+//! - A scan that fails has visited every row before the unreadable row.
 
 use std::future::{Future, poll_fn};
 use std::ops::ControlFlow;
@@ -34,7 +34,7 @@ enum Request {
     },
 }
 
-enum Answer {
+enum Response {
     Value(Option<Bytes>),
     Values(Vec<Option<Bytes>>),
     Page(Page),
@@ -43,10 +43,10 @@ enum Answer {
 /// Rows in one buffer: scans copy, but do not allocate per row.
 struct Page {
     bytes: Vec<u8>,
-    /// Ends of key and value of each row.
+    /// The end offsets of each row's key and value.
     rows: Vec<(usize, usize)>,
-    /// Whether the range goes on after this page, or why the next row cannot be read.
-    more: Result<bool, ShelfError>,
+    /// Whether the range continues after this page, or the error for the next row.
+    has_more: Result<bool, ShelfError>,
 }
 
 impl Page {
@@ -67,11 +67,11 @@ impl Page {
     }
 }
 
-/// What passes between a caller and the future.
+/// The request and the reply that pass between a caller and the future.
 #[derive(Default)]
 struct Exchange {
     request: Option<Request>,
-    answer: Option<Result<Answer, ShelfError>>,
+    response: Option<Result<Response, ShelfError>>,
 }
 
 type Reader = Pin<Box<dyn Future<Output = ()> + Send>>;
@@ -87,7 +87,7 @@ impl RocksSnapshot {
         let exchange = Arc::new(Mutex::new(Exchange::default()));
         let mut reader: Reader = Box::pin(serve(label.clone(), db, exchange.clone()));
         // The first poll takes the snapshot, and then waits for requests.
-        let _waits = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
+        let _pending = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
         Self {
             label,
             exchange,
@@ -95,15 +95,15 @@ impl RocksSnapshot {
         }
     }
 
-    fn ask(&self, request: Request) -> Result<Answer, ShelfError> {
+    fn send_request(&self, request: Request) -> Result<Response, ShelfError> {
         let mut reader = self.reader.lock();
         self.exchange.lock().request = Some(request);
-        let _waits = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
-        let answer = self.exchange.lock().answer.take();
-        answer.unwrap_or_else(|| Err(self.bug()))
+        let _pending = reader.as_mut().poll(&mut Context::from_waker(Waker::noop()));
+        let answer = self.exchange.lock().response.take();
+        answer.unwrap_or_else(|| Err(self.no_response_error()))
     }
 
-    fn bug(&self) -> ShelfError {
+    fn no_response_error(&self) -> ShelfError {
         ShelfError::new(
             &self.label,
             ErrorClass::Bug,
@@ -112,7 +112,7 @@ impl RocksSnapshot {
         )
     }
 
-    fn pages(
+    fn scan_pages(
         &self,
         column: Column,
         range: &KeyRange,
@@ -131,52 +131,52 @@ impl RocksSnapshot {
                 reverse,
                 rows_max,
             };
-            let Answer::Page(page) = self.ask(request)? else {
-                return Err(self.bug());
+            let Response::Page(page) = self.send_request(request)? else {
+                return Err(self.no_response_error());
             };
-            let mut last: &[u8] = &[];
+            let mut last_key: &[u8] = &[];
             for (key, value) in page.rows() {
                 if let ControlFlow::Break(()) = visit(key, value) {
                     return Ok(());
                 }
-                last = key;
+                last_key = key;
             }
-            if !page.more.clone()? {
+            if !page.has_more.clone()? {
                 return Ok(());
             }
             if reverse {
-                range.to = Some(last.to_vec());
+                range.to = Some(last_key.to_vec());
             } else {
-                range.from = [last, &[0]].concat();
+                range.from = [last_key, &[0]].concat();
             }
             rows_max = (rows_max * 4).min(SCAN_PAGE_ROWS);
         }
     }
 }
 
-/// Holds the snapshot and answers one request after the other, for ever.
+/// Holds the snapshot and answers requests one at a time. Never returns.
 async fn serve(label: ShelfLabel, db: Arc<Db>, exchange: Arc<Mutex<Exchange>>) {
     let snapshot = db.snapshot();
     loop {
         let request = poll_fn(|_| exchange.lock().request.take().map_or(Poll::Pending, Poll::Ready)).await;
-        let answer = answer(&label, &db, &snapshot, request);
-        exchange.lock().answer = Some(answer);
+        let answer = handle_request(&label, &db, &snapshot, request);
+        exchange.lock().response = Some(answer);
     }
 }
 
-fn answer(
+fn handle_request(
     label: &ShelfLabel,
     db: &Db,
     snapshot: &SnapshotWithThreadMode<'_, Db>,
     request: Request,
-) -> Result<Answer, ShelfError> {
-    let failed = |operation| move |error: rocksdb::Error| ShelfError::rocks(label, operation, &error);
+) -> Result<Response, ShelfError> {
+    let to_error = |operation| move |error: rocksdb::Error| ShelfError::rocks(label, operation, &error);
     match request {
         Request::Get(column, key) => {
             let value = snapshot
                 .get_pinned_cf(family(label, db, column)?, key)
-                .map_err(failed("read"))?;
-            Ok(Answer::Value(value.map(|value| Bytes::copy_from_slice(&value))))
+                .map_err(to_error("read"))?;
+            Ok(Response::Value(value.map(|value| Bytes::copy_from_slice(&value))))
         }
         Request::MultiGet(column, keys) => {
             let mut options = ReadOptions::default();
@@ -186,11 +186,11 @@ fn answer(
             for value in values {
                 copies.push(
                     value
-                        .map_err(failed("read many"))?
+                        .map_err(to_error("read many"))?
                         .map(|value| Bytes::copy_from_slice(&value)),
                 );
             }
-            Ok(Answer::Values(copies))
+            Ok(Response::Values(copies))
         }
         Request::Page {
             column,
@@ -212,42 +212,42 @@ fn answer(
             let mut page = Page {
                 bytes: Vec::with_capacity(FIRST_PAGE_BYTES),
                 rows: Vec::with_capacity(FIRST_PAGE_ROWS),
-                more: Ok(false),
+                has_more: Ok(false),
             };
             while let Some((key, value)) = rows.item() {
                 if page.rows.len() >= rows_max || page.bytes.len() >= SCAN_PAGE_BYTES {
-                    page.more = Ok(true);
+                    page.has_more = Ok(true);
                     break;
                 }
                 page.push(key, value);
                 if reverse { rows.prev() } else { rows.next() }
             }
-            page.more = rows.status().map_err(failed("scan")).and(page.more);
-            Ok(Answer::Page(page))
+            page.has_more = rows.status().map_err(to_error("scan")).and(page.has_more);
+            Ok(Response::Page(page))
         }
     }
 }
 
 impl EngineSnapshot for RocksSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        match self.ask(Request::Get(column, key.to_vec()))? {
-            Answer::Value(value) => Ok(value),
-            _ => Err(self.bug()),
+        match self.send_request(Request::Get(column, key.to_vec()))? {
+            Response::Value(value) => Ok(value),
+            _ => Err(self.no_response_error()),
         }
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        match self.ask(Request::MultiGet(column, keys.to_vec()))? {
-            Answer::Values(values) => Ok(values),
-            _ => Err(self.bug()),
+        match self.send_request(Request::MultiGet(column, keys.to_vec()))? {
+            Response::Values(values) => Ok(values),
+            _ => Err(self.no_response_error()),
         }
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        self.pages(column, range, false, visit)
+        self.scan_pages(column, range, false, visit)
     }
 
     fn scan_reverse(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        self.pages(column, range, true, visit)
+        self.scan_pages(column, range, true, visit)
     }
 }

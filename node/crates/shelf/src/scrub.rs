@@ -1,15 +1,15 @@
-//! Reading everything that a shelf has, so that what rots is found while other replicas still have it (DESIGN D14).
+//! Scrubbing: reads all data of a shelf, to find bit rot while other replicas still have good copies (DESIGN D14).
 //!
-//! A scrub goes on where it was after a restart. What it reads comes from the disk: the kernel forgets the files when it
-//! begins, and nothing that it reads stays in a cache. Not covered: blocks that the database's own cache holds at that
-//! moment, the write-ahead log (an opening reads it), blobs of retired replicas and of snapshots being gathered, and files
-//! put aside.
+//! A scrub resumes at its position after a restart. It reads from the disk: it drops the files from the page cache when it
+//! begins, and caches nothing that it reads. It does not cover blocks that are in the database's own cache at that moment, the
+//! write-ahead log (an opening reads it), blobs of retired replicas and of snapshots being staged, or quarantined files.
 //!
 //! Invariants
-//! - Damage in a blob is reported, and the scrub goes on after it; any other damage ends the opening. A blob of a newer program is not
-//!   damaged.
-//! - It takes turns: while calls wait for the shelf it pauses, for a while after each page.
-//! - Its place on the disk is behind what was mended, so that damage is counted once, and as mended only if it was.
+//! - A damaged blob is reported, and the scrub continues after it. Any other damage fails the shelf. A blob from a newer release
+//!   does not count as damaged.
+//! - After each page, the scrub pauses for a limited time while other calls wait for the shelf.
+//! - The saved position advances only after the repairs of a page. So damage is counted once, and is counted as repaired only if
+//!   the repair happened.
 
 use std::ops::ControlFlow;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -27,42 +27,42 @@ use crate::piece::{self, PieceError};
 use crate::record::{self, ReplicaState, ScrubRow};
 use crate::shelf::Shelf;
 
-/// What a scrub has read.
+/// The result of a complete scrub.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ScrubReport {
-    /// When it began, in whole seconds.
+    /// When the scrub began, in whole seconds.
     pub began: SystemTime,
-    /// When it had read everything.
+    /// When the scrub finished reading.
     pub ended: SystemTime,
     /// Rows read.
     pub rows: u64,
-    /// Their bytes, keys included.
+    /// Bytes read, keys included.
     pub bytes: u64,
     /// Damaged pieces found.
     pub damaged: u64,
-    /// Those of them that do no harm any more, as far as [`Scrub::note_mended`] was told.
-    pub mended: u64,
+    /// How many of the damaged pieces were repaired or are no longer referenced, as reported to [`Scrub::record_repair`].
+    pub repaired: u64,
 }
 
-/// A piece whose bytes are wrong at every reading.
+/// A piece that is corrupt at every read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct DamagedPiece {
-    /// Whose it is.
+    /// The replica that holds the piece.
     pub replica: ReplicaId,
-    /// The entry that carried it.
+    /// The entry that carried the piece.
     pub index: LogIndex,
 }
 
-/// What one step of a scrub came to.
+/// The result of one scrub step.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Scrubbed {
-    /// There is more to read. These were found damaged.
+pub enum ScrubStep {
+    /// There is more to read. These pieces of the page are damaged.
     Page(Vec<DamagedPiece>),
     /// Everything was read.
-    Whole(ScrubReport),
+    Finished(ScrubReport),
 }
 
-/// A scrub under way. It goes on where it was when it is dropped and asked for again.
+/// A running scrub. After it is dropped, the next scrub resumes at the same position.
 pub struct Scrub {
     shelf: Shelf,
     bytes_per_second: u64,
@@ -70,12 +70,11 @@ pub struct Scrub {
 }
 
 impl Shelf {
-    /// Notes durably that everything is to be read, unless that is under way: [`Shelf::scrub`] does it, now or in another
-    /// opening. Blocks.
+    /// Durably requests a scrub, unless one is in progress. [`Shelf::scrub`] runs it, now or after a reopen. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
-    pub fn ask_for_scrub(&self) -> Result<(), ShelfError> {
+    /// If the engine fails.
+    pub fn request_scrub(&self) -> Result<(), ShelfError> {
         self.scrub_row().map(drop)
     }
 
@@ -84,7 +83,7 @@ impl Shelf {
             return Ok(row);
         }
         let row = ScrubRow {
-            began: now(),
+            start_time: unix_seconds(),
             ..ScrubRow::default()
         };
         let mut batch = Batch::new();
@@ -93,21 +92,21 @@ impl Shelf {
         Ok(row)
     }
 
-    /// Whether a scrub was asked for or begun, and has not come to its end. Blocks.
+    /// Whether a scrub was requested or started, and has not finished. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
-    pub fn is_scrub_under_way(&self) -> Result<bool, ShelfError> {
+    /// If the engine fails.
+    pub fn is_scrub_in_progress(&self) -> Result<bool, ShelfError> {
         Ok(read_row(self.core(), key::scrub())?.is_some())
     }
 
-    /// Goes on with the scrub that is under way, or begins one, at this rate at most. Blocks.
+    /// Resumes the scrub in progress, or starts one. It reads at most `bytes_per_second`. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
+    /// If the engine fails.
     pub fn scrub(&self, bytes_per_second: u64) -> Result<Scrub, ShelfError> {
         let row = self.scrub_row()?;
-        self.core().engine()?.forget_cached(None, Duration::MAX);
+        self.core().engine()?.drop_page_cache(None, Duration::MAX);
         Ok(Scrub {
             shelf: self.clone(),
             bytes_per_second,
@@ -118,7 +117,7 @@ impl Shelf {
     /// The last scrub that read everything. Blocks.
     ///
     /// # Errors
-    /// What the engine reports.
+    /// If the engine fails.
     pub fn last_scrub(&self) -> Result<Option<ScrubReport>, ShelfError> {
         Ok(read_row(self.core(), key::last_scrub())?.map(|row| row.report()))
     }
@@ -128,17 +127,17 @@ impl ScrubRow {
     fn report(&self) -> ScrubReport {
         let time = |seconds| UNIX_EPOCH + Duration::from_secs(seconds);
         ScrubReport {
-            began: time(self.began),
-            ended: time(self.ended),
+            began: time(self.start_time),
+            ended: time(self.end_time),
             rows: self.rows,
             bytes: self.bytes,
             damaged: self.damaged,
-            mended: self.mended,
+            repaired: self.repaired,
         }
     }
 }
 
-fn now() -> u64 {
+fn unix_seconds() -> u64 {
     SystemTime::now()
         .duration_since(UNIX_EPOCH)
         .unwrap_or_default()
@@ -148,104 +147,104 @@ fn now() -> u64 {
 fn read_row(core: &Core, key: Vec<u8>) -> Result<Option<ScrubRow>, ShelfError> {
     let value = core.engine()?.get(Column::Shelf, &key)?;
     let read = value.map(|value| record::unseal_record(&core.label, "read scrub record", &key, &value));
-    read.transpose().map_err(|error| core.lost(error))
+    read.transpose().map_err(|error| core.handle_read_error(error))
 }
 
-/// In the order in which they are read; the last one by replica.
+/// The columns in scrub order. The last column is read replica by replica.
 const COLUMNS: [Column; 5] = [Column::Shelf, Column::Vote, Column::Log, Column::State, Column::Blob];
 
-/// A part of the shelf that is read from its start to its end. Places are the number of the column in [`COLUMNS`], then
-/// the key.
-struct Part {
+/// A key range that a scrub reads from start to end. A position is the number of the column in [`COLUMNS`], then the key.
+struct ScrubRange {
     column: Column,
     start: Vec<u8>,
     end: Vec<u8>,
-    /// Whose blobs they are, and where they stand.
+    /// For a range of blobs, their replica and key prefix.
     blobs: Option<(ReplicaId, Prefix)>,
 }
 
-impl Part {
-    /// The keys from `place` to the end.
-    fn from(&self, place: &[u8]) -> KeyRange {
+impl ScrubRange {
+    /// The keys from `position` to the end.
+    fn keys_from(&self, position: &[u8]) -> KeyRange {
         KeyRange {
-            from: place.max(&self.start)[1..].to_vec(),
+            from: position.max(&self.start)[1..].to_vec(),
             to: Some(self.end[1..].to_vec()).filter(|to| !to.is_empty()),
         }
     }
 }
 
-fn place(column: Column, key: &[u8]) -> Vec<u8> {
+fn encode_position(column: Column, key: &[u8]) -> Vec<u8> {
     let number = COLUMNS.iter().take_while(|other| **other != column).count();
-    let mut place = vec![u8::try_from(number).unwrap_or(u8::MAX)];
-    place.extend_from_slice(key);
-    place
+    let mut position = vec![u8::try_from(number).unwrap_or(u8::MAX)];
+    position.extend_from_slice(key);
+    position
 }
 
 impl Scrub {
-    /// One of the pieces that were found damaged was replaced, or nobody refers to it any more.
-    pub fn note_mended(&mut self) {
-        self.row.mended += 1;
+    /// Records that one of the damaged pieces was repaired, or is no longer referenced.
+    pub fn record_repair(&mut self) {
+        self.row.repaired += 1;
     }
 
-    /// Reads the next page, and waits as long as the rate and others ask for. Blocks.
+    /// Reads the next page, then waits for the rate limit and for other work on the shelf. Blocks.
     ///
     /// # Errors
-    /// When the shelf is closed or has failed, for instance because of what was found.
-    pub fn step(&mut self) -> Result<Scrubbed, ShelfError> {
-        // Only now: what the last page had damaged is mended by now, or found again after a crash.
-        self.note(key::scrub())?;
+    /// If the shelf is closed or has failed, for instance because of damage that the scrub found.
+    pub fn step(&mut self) -> Result<ScrubStep, ShelfError> {
+        // Save the position only now, when the last page's damage is repaired. If the node crashes before this point, the damage
+        // is found again.
+        self.save_row(key::scrub())?;
         let (began, bytes_before) = (Instant::now(), self.row.bytes);
-        let parts = self.parts()?;
-        let Some(part) = parts.into_iter().find(|part| part.end > self.row.place) else {
-            return self.end();
+        let ranges = self.ranges()?;
+        let Some(range) = ranges.into_iter().find(|range| range.end > self.row.position) else {
+            return self.finish();
         };
-        let damaged = self.read(&part)?;
-        self.shelf.core().incidents.note_scrubbed(&damaged);
+        let damaged = self.read(&range)?;
+        self.shelf.core().incidents.record_scrubbed(&damaged);
         self.row.damaged += damaged.len() as u64;
         self.shelf
-            .keep_pace(began, self.row.bytes - bytes_before, self.bytes_per_second)?;
-        Ok(Scrubbed::Page(damaged))
+            .throttle(began, self.row.bytes - bytes_before, self.bytes_per_second)?;
+        Ok(ScrubStep::Page(damaged))
     }
 
-    /// All that there is to read, in order.
-    fn parts(&self) -> Result<Vec<Part>, ShelfError> {
+    /// Lists all ranges to read, in order.
+    fn ranges(&self) -> Result<Vec<ScrubRange>, ShelfError> {
         let core = self.shelf.core();
-        let whole = COLUMNS.windows(2).map(|columns| Part {
+        let whole_columns = COLUMNS.windows(2).map(|columns| ScrubRange {
             column: columns[0],
-            start: place(columns[0], &[]),
-            end: place(columns[1], &[]),
+            start: encode_position(columns[0], &[]),
+            end: encode_position(columns[1], &[]),
             blobs: None,
         });
-        let mut parts: Vec<_> = whole.collect();
+        let mut ranges: Vec<_> = whole_columns.collect();
         for replica in self.shelf.replicas()? {
             let row = load::row(core, replica.id)?.filter(|row| row.state == ReplicaState::Active);
-            parts.extend(row.map(|row| {
+            ranges.extend(row.map(|row| {
                 let prefix = Prefix::new(replica.id, row.generation);
-                Part {
+                ScrubRange {
                     column: Column::Blob,
-                    start: place(Column::Blob, &prefix.start()),
-                    end: place(Column::Blob, &prefix.end()),
+                    start: encode_position(Column::Blob, &prefix.start()),
+                    end: encode_position(Column::Blob, &prefix.end()),
                     blobs: Some((replica.id, prefix)),
                 }
             }));
         }
-        Ok(parts)
+        Ok(ranges)
     }
 
-    /// Reads one page of a part, and goes to the place after it. Returns what is damaged in it.
-    fn read(&mut self, part: &Part) -> Result<Vec<DamagedPiece>, ShelfError> {
+    /// Reads one page of a range, and advances past it. Returns its damaged pieces.
+    fn read(&mut self, range: &ScrubRange) -> Result<Vec<DamagedPiece>, ShelfError> {
         let core = self.shelf.core().clone();
         let mut damaged = Vec::new();
         let (mut rows, mut bytes) = (0, 0);
-        let mut next = self.row.place.clone().max(part.start.clone());
+        let mut next = self.row.position.clone().max(range.start.clone());
         let scanned = core
             .engine()?
-            .scan_once(part.column, &part.from(&next), &mut |key, value| {
+            .scan_uncached(range.column, &range.keys_from(&next), &mut |key, value| {
                 rows += 1;
                 bytes += key.len() + value.len();
-                next = place(part.column, key);
+                next = encode_position(range.column, key);
                 next.push(0);
-                damaged.extend(part.blobs.and_then(|(replica, _)| check(replica, key, value)));
+                damaged.extend(range.blobs.and_then(|(replica, _)| check_piece(replica, key, value)));
                 if bytes < SCRUB_PAGE_BYTES {
                     ControlFlow::Continue(())
                 } else {
@@ -254,32 +253,32 @@ impl Scrub {
             });
         self.row.rows += rows;
         self.row.bytes += bytes as u64;
-        self.row.place = match (scanned, part.blobs) {
-            (Ok(()), _) if bytes < SCRUB_PAGE_BYTES => part.end.clone(),
+        self.row.position = match (scanned, range.blobs) {
+            (Ok(()), _) if bytes < SCRUB_PAGE_BYTES => range.end.clone(),
             (Ok(()), _) => next,
             (Err(error), Some((replica, prefix))) if error.is_damaged_blob() => {
                 let first = key::index_at(&next[1..]);
-                place(
-                    part.column,
+                encode_position(
+                    range.column,
                     &find_damaged(&core, (replica, prefix), first, &mut damaged)?,
                 )
             }
-            (Err(error), _) => return Err(core.lost(error)),
+            (Err(error), _) => return Err(core.handle_read_error(error)),
         };
         Ok(damaged)
     }
 
-    fn end(&mut self) -> Result<Scrubbed, ShelfError> {
-        self.shelf.core().incidents.note_scrubbed(&[]);
-        self.row.ended = now();
-        self.note(key::last_scrub())?;
+    fn finish(&mut self) -> Result<ScrubStep, ShelfError> {
+        self.shelf.core().incidents.record_scrubbed(&[]);
+        self.row.end_time = unix_seconds();
+        self.save_row(key::last_scrub())?;
         let mut batch = Batch::new();
         batch.delete(Column::Shelf, key::scrub());
         self.write(&batch)?;
-        Ok(Scrubbed::Whole(self.row.report()))
+        Ok(ScrubStep::Finished(self.row.report()))
     }
 
-    fn note(&self, key: Vec<u8>) -> Result<(), ShelfError> {
+    fn save_row(&self, key: Vec<u8>) -> Result<(), ShelfError> {
         let mut batch = Batch::new();
         let value = record::seal_record(&key, &self.row);
         batch.put(Column::Shelf, key, value);
@@ -292,21 +291,21 @@ impl Scrub {
     }
 }
 
-fn check(replica: ReplicaId, key: &[u8], record: &[u8]) -> Option<DamagedPiece> {
+fn check_piece(replica: ReplicaId, key: &[u8], record: &[u8]) -> Option<DamagedPiece> {
     let index = key::last_index(key)?;
     match piece::verify(&Bytes::copy_from_slice(record)) {
         Ok(_) => None,
-        // Not to be replaced: it may be right. What follows is read all the same.
+        // Do not replace the piece, since it may be valid. Continue with the next piece.
         Err(error @ PieceError::Unknown { .. }) => {
-            tracing::error!(%replica, %index, %error, "a scrub passes over a piece that it cannot check");
+            tracing::error!(%replica, %index, %error, "scrub skipped a piece in an unknown format");
             None
         }
         Err(_) => Some(DamagedPiece { replica, index }),
     }
 }
 
-/// A scan stops at a blob that it cannot read, without its key. So blobs are asked for one by one from there on, until one
-/// is damaged. Returns the key after it.
+/// A scan stops at an unreadable blob without reporting its key. So this function reads blobs individually from `first`, until a
+/// blob is unreadable. Returns the key after that blob.
 fn find_damaged(
     core: &Core,
     (replica, prefix): (ReplicaId, Prefix),
@@ -319,7 +318,7 @@ fn find_damaged(
         let found = core.engine()?.get(Column::Blob, &key);
         let is_unreadable = found.is_err();
         match found {
-            Ok(record) => damaged.extend(record.and_then(|record| check(replica, &key, &record))),
+            Ok(record) => damaged.extend(record.and_then(|record| check_piece(replica, &key, &record))),
             Err(error) if error.class() == ErrorClass::Medium => damaged.push(DamagedPiece { replica, index }),
             Err(error) => return Err(error),
         }

@@ -1,9 +1,9 @@
 //! The handle to one open shelf: engine, committer and I/O threads, and the replicas on it.
 //!
 //! Invariants
-//! - The first failed write or sync ends this opening: every later call gets that error. What is on disk stays as it is.
-//! - Closing and failing never wait for a thread that hangs in the disk; such threads are left behind.
-//! - A replica id is used once: one that was retired is never opened again (DESIGN D2).
+//! - The first failed write or sync fails the shelf: every later call gets that error. Data on disk is left unchanged.
+//! - Closing and failing never wait for a thread that hangs on the disk. Such threads are abandoned.
+//! - A replica id is used once: a retired replica is never opened again (DESIGN D2).
 
 use std::collections::BTreeMap;
 use std::future::Future;
@@ -18,7 +18,7 @@ use mail_model::{GroupId, ReplicaId};
 use parking_lot::{Mutex, MutexGuard};
 use tokio::sync::oneshot;
 
-use crate::bulk::Bulk;
+use crate::bulk::BulkCoordinator;
 use crate::clean_stop;
 use crate::committer::Core;
 use crate::engine::{Batch, Column, Engine, KeyRange};
@@ -27,8 +27,8 @@ use crate::high_water::HighWater;
 use crate::identity;
 use crate::incident::Incident;
 use crate::io_pool::IoPool;
-use crate::key::{self, FIRST_GENERATION, LASTING, Prefix};
-use crate::limits::{GIVE_WAY_PAUSE, GIVE_WAY_PAUSES_MAX, IO_THREADS, RELEASE_POLL};
+use crate::key::{self, FIRST_GENERATION, PERMANENT_GENERATION, Prefix};
+use crate::limits::{BACKGROUND_YIELD_DELAY, BACKGROUND_YIELDS_MAX, IO_THREADS, RELEASE_POLL_INTERVAL};
 use crate::load;
 use crate::log_lengths::LengthRecorder;
 use crate::mem_engine::MemEngine;
@@ -39,36 +39,36 @@ use crate::watch::InFlight;
 /// One row of a shelf's list of replicas.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredReplica {
-    /// Its id, given once and never again.
+    /// The replica's id, which is never reused.
     pub id: ReplicaId,
-    /// The group whose replica it is.
+    /// The replica's group.
     pub group: GroupId,
-    /// Whether it may run.
+    /// Whether the replica may run.
     pub state: ReplicaState,
 }
 
-/// What a shelf in a directory does at its stop.
-pub(crate) struct AtStop {
-    /// Gets the mark of an orderly stop.
+/// The resources that an on-disk shelf uses at shutdown.
+pub(crate) struct ShutdownResources {
+    /// The directory for the clean shutdown marker.
     pub(crate) dir: PathBuf,
     pub(crate) lengths: Arc<LengthRecorder>,
-    /// End when dropped.
+    /// The threads that write high-water marks. They stop when this is dropped.
     pub(crate) _marks: HighWater,
 }
 
 /// The threads on which a shelf's blocking calls run.
 struct Threads {
-    /// For what somebody waits for.
+    /// For foreground calls.
     io: IoPool,
-    /// One thread, for long work that may take its time.
-    aside: IoPool,
+    /// One thread for long background work.
+    background: IoPool,
 }
 
 impl Threads {
     fn start(label: &ShelfLabel) -> Result<Self, ShelfError> {
         let io = IoPool::start(label, "io", IO_THREADS)?;
         match IoPool::start(label, "aside", 1) {
-            Ok(aside) => Ok(Self { io, aside }),
+            Ok(aside) => Ok(Self { io, background: aside }),
             Err(error) => {
                 io.close();
                 Err(error)
@@ -76,10 +76,10 @@ impl Threads {
         }
     }
 
-    /// Calls that somebody waits for are still made; the others are not worth it.
+    /// Queued foreground calls still run. Queued background work is dropped.
     fn close(&self) {
         self.io.close();
-        self.aside.fail();
+        self.background.fail();
     }
 }
 
@@ -87,13 +87,13 @@ struct Handle {
     core: Arc<Core>,
     /// `None` in a simulation.
     threads: Option<Threads>,
-    at_stop: Mutex<Option<AtStop>>,
+    shutdown_resources: Mutex<Option<ShutdownResources>>,
 }
 
 impl Handle {
-    /// Lets all threads finish what is there and end. The ones for long work first: what they do ends as soon as the
-    /// shelf is being closed, and the next in their queue must not begin then.
-    fn take_no_more(&self) {
+    /// Lets all threads finish their work and exit. Closes the background thread first: its current job ends as soon as the shelf
+    /// is closing, and the next queued job must not start then.
+    fn begin_shutdown(&self) {
         if let Some(threads) = &self.threads {
             threads.close();
         }
@@ -104,7 +104,7 @@ impl Handle {
 impl Drop for Handle {
     fn drop(&mut self) {
         // The last handle is gone, so nobody can queue anything.
-        self.take_no_more();
+        self.begin_shutdown();
     }
 }
 
@@ -123,17 +123,17 @@ impl Shelf {
         Self::start_numbered(label, engine, 0)
     }
 
-    /// As [`Shelf::start`], numbering batches above `at_least`.
+    /// Like [`Shelf::start`], but numbers batches above `min_sequence`.
     pub(crate) fn start_numbered(
         label: ShelfLabel,
         engine: Arc<dyn Engine>,
-        at_least: u64,
+        min_sequence: u64,
     ) -> Result<Self, ShelfError> {
-        let core = new_core(label, engine, at_least, false)?;
+        let core = new_core(label, engine, min_sequence, false)?;
         let threads = Threads::start(&core.label)?;
-        let for_thread = core.clone();
+        let thread_core = core.clone();
         let thread = std::thread::Builder::new().name(format!("{}-commit", core.label.name));
-        thread.spawn(move || for_thread.run()).map_err(|error| {
+        thread.spawn(move || thread_core.run()).map_err(|error| {
             threads.close();
             ShelfError::io(&core.label, "start thread", "committer", &error)
         })?;
@@ -141,13 +141,13 @@ impl Shelf {
             handle: Arc::new(Handle {
                 core,
                 threads: Some(threads),
-                at_stop: Mutex::default(),
+                shutdown_resources: Mutex::default(),
             }),
         })
     }
 
-    /// A shelf in memory without threads: I/O runs where it is asked for, queued operations are written at once, and
-    /// [`Shelf::pump`] syncs them and completes their callbacks.
+    /// Creates an in-memory shelf without threads. I/O runs on the caller's thread, queued operations are written immediately,
+    /// and [`Shelf::pump`] syncs them and completes their callbacks.
     ///
     /// # Errors
     /// When the engine reports an error.
@@ -157,13 +157,13 @@ impl Shelf {
             handle: Arc::new(Handle {
                 core,
                 threads: None,
-                at_stop: Mutex::default(),
+                shutdown_resources: Mutex::default(),
             }),
         })
     }
 
-    /// In a simulation: syncs what is written and completes its callbacks. Returns whether there was anything to do.
-    /// Always `false` on a shelf with threads.
+    /// In a simulation, syncs the written batches and completes their callbacks. Returns whether any callback was waiting. Always
+    /// `false` on a shelf with threads.
     pub fn pump(&self) -> bool {
         self.core().pump()
     }
@@ -182,7 +182,7 @@ impl Shelf {
     /// dropping the future does not stop it. Works under any executor.
     ///
     /// # Errors
-    /// What `call` returns; or, without waiting for it any longer, the error that made the shelf fail.
+    /// The error of `call`. If the shelf fails first, returns the shelf's error without waiting for `call`.
     pub fn run_io<T, F>(&self, call: F) -> impl Future<Output = Result<T, ShelfError>> + Send + 'static + use<T, F>
     where
         T: Send + 'static,
@@ -212,70 +212,69 @@ impl Shelf {
                     core.check()?;
                     Err(ShelfError::new(&core.label, ErrorClass::Bug, "run i/o", "the call ended without an answer"))
                 }),
-                _ = failed.wait_for(|failed| *failed) => Err(core.check().err().unwrap_or_else(|| core.closed("run i/o"))),
+                _ = failed.wait_for(|failed| *failed) => Err(core.check().err().unwrap_or_else(|| core.closed_error("run i/o"))),
             }
         }
     }
 
-    /// Has long work done that nobody waits for, on a thread of its own, one after the other. It calls
-    /// [`Shelf::give_way`] now and then. What has not begun when the shelf is closed never does.
+    /// Queues long background work on a dedicated thread, which runs one job at a time. The work should call [`Shelf::yield_to_foreground`]
+    /// periodically. Jobs that have not started when the shelf closes are dropped.
     ///
     /// # Errors
     /// When the shelf is closed or has failed.
-    pub fn run_aside(&self, work: impl FnOnce() + Send + 'static) -> Result<(), ShelfError> {
+    pub fn run_background(&self, job: impl FnOnce() + Send + 'static) -> Result<(), ShelfError> {
         let core = self.core();
         core.check()?;
         match &self.handle.threads {
-            Some(threads) => threads.aside.submit(&core.label, Box::new(work)),
+            Some(threads) => threads.background.submit(&core.label, Box::new(job)),
             None => {
-                work();
+                job();
                 Ok(())
             }
         }
     }
 
-    /// Lets calls go first that somebody waits for: pauses while there are any, [`GIVE_WAY_PAUSES_MAX`] times at most.
-    /// Blocks.
+    /// Yields to foreground calls: pauses while any are waiting, at most [`BACKGROUND_YIELDS_MAX`] times. Blocks.
     ///
     /// # Errors
-    /// When the shelf is being closed or has failed, so that long work comes to its end.
-    pub fn give_way(&self) -> Result<(), ShelfError> {
+    /// If the shelf is closing or has failed, so that background work stops.
+    pub fn yield_to_foreground(&self) -> Result<(), ShelfError> {
         let core = self.core();
-        for _ in 0..GIVE_WAY_PAUSES_MAX {
+        for _ in 0..BACKGROUND_YIELDS_MAX {
             core.check_open()?;
             if !self.is_busy() {
                 break;
             }
-            core.pause(GIVE_WAY_PAUSE);
+            core.pause(BACKGROUND_YIELD_DELAY);
         }
         Ok(())
     }
 
-    /// Pauses long work that has moved so many bytes since it `began`, as its rate demands. Then gives way. Blocks.
-    pub(crate) fn keep_pace(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
-        let due = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
-        self.core().pause(due.saturating_sub(began.elapsed()));
-        self.give_way()
+    /// Throttles background work that has transferred `bytes` since it `began`. Then yields to foreground calls. Blocks.
+    pub(crate) fn throttle(&self, began: Instant, bytes: u64, bytes_per_second: u64) -> Result<(), ShelfError> {
+        let min_duration = Duration::from_micros(bytes.saturating_mul(1_000_000) / bytes_per_second.max(1));
+        self.core().pause(min_duration.saturating_sub(began.elapsed()));
+        self.yield_to_foreground()
     }
 
-    /// What those share who move much to or from this shelf.
+    /// The state shared by bulk transfers to and from this shelf.
     #[must_use]
-    pub fn bulk(&self) -> &Bulk {
-        &self.core().bulk
+    pub fn bulk(&self) -> &BulkCoordinator {
+        &self.core().bulk_transfers
     }
 
-    /// Bytes that wait for the committer: what a leader looks at before it takes more work.
+    /// Bytes queued for the committer. A leader checks this before it accepts more work.
     #[must_use]
     pub fn queued_bytes(&self) -> usize {
         self.core().queued_bytes()
     }
 
-    /// Whether calls wait for it.
+    /// Whether writes or I/O jobs are queued.
     fn is_busy(&self) -> bool {
         self.core().queued_bytes() > 0 || self.handle.threads.as_ref().is_some_and(|threads| threads.io.is_busy())
     }
 
-    /// Memory, in bytes, that holds what is written and not yet in a file of its own. Never waits.
+    /// Bytes of memory that hold unflushed writes. Never blocks.
     #[must_use]
     pub fn write_buffer_bytes(&self) -> u64 {
         self.core().engine().map_or(0, |engine| engine.write_buffer_bytes())
@@ -284,54 +283,54 @@ impl Shelf {
     /// The call into the engine that has been running for the longest time (DESIGN D11).
     #[must_use]
     pub fn oldest_in_flight(&self) -> Option<InFlight> {
-        self.core().watch.oldest()
+        self.core().call_tracker.oldest()
     }
 
-    /// What was misread lately, the oldest first.
+    /// The recent misreads, oldest first.
     #[must_use]
     pub fn incidents(&self) -> Vec<Incident> {
         self.core().incidents.after(0)
     }
 
-    /// The incidents after the one with the number `seen`, as soon as there is one. Cancel safe.
-    pub async fn incidents_after(&self, seen: u64) -> Vec<Incident> {
+    /// Waits for incidents with a number above `last_seen`, and returns them. Cancel safe.
+    pub async fn incidents_after(&self, last_seen: u64) -> Vec<Incident> {
         let core = self.core().clone();
-        core.incidents.wait_after(seen).await
+        core.incidents.wait_after(last_seen).await
     }
 
-    /// Makes all that is written durable, applied state included. Blocks.
+    /// Makes all written data durable, applied state included. Blocks.
     ///
     /// # Errors
-    /// When that fails; the shelf has failed then.
+    /// If the sync fails, which fails the shelf.
     pub fn sync(&self) -> Result<(), ShelfError> {
         self.core().sync()
     }
 
-    /// Has what was deleted give its room back soon, and not when enough else was written. Returns whether that was done: it is not
-    /// done all the time. Blocks.
+    /// Reclaims the space of deleted data soon, without waiting for further writes. Returns whether it ran: calls are rate
+    /// limited. Blocks.
     ///
     /// # Errors
-    /// When something cannot be written.
+    /// If a write fails.
     pub fn reclaim(&self) -> Result<bool, ShelfError> {
         self.core().engine()?.reclaim()
     }
 
-    /// Damaged pieces that were replaced by good ones within a day. More than [`crate::limits::MENDED_PER_DAY_MAX`] mean
-    /// that the disk rots.
+    /// Number of damaged pieces repaired within the last day. More than [`crate::limits::REPAIRS_PER_DAY_MAX`] indicate a failing
+    /// disk.
     #[must_use]
-    pub fn mended_lately(&self) -> usize {
-        self.core().incidents.mended_lately()
+    pub fn repaired_recently(&self) -> usize {
+        self.core().incidents.repaired_recently()
     }
 
-    /// Has [`Shelf::mended_lately`] count from zero again.
-    pub fn reset_mended(&self) {
-        self.core().incidents.reset_mended();
+    /// Resets [`Shelf::repaired_recently`] to zero.
+    pub fn reset_repaired(&self) {
+        self.core().incidents.reset_repaired();
     }
 
-    /// Counts the damaged pieces of this opening that were replaced and are in no scrub's report.
+    /// Counts the pieces repaired during this opening that no scrub reported.
     #[must_use]
-    pub fn mended_in_use(&self) -> tokio::sync::watch::Receiver<u64> {
-        self.core().incidents.mended_in_use()
+    pub fn repaired_in_use(&self) -> tokio::sync::watch::Receiver<u64> {
+        self.core().incidents.repaired_in_use()
     }
 
     /// The error that ended this opening, if one did.
@@ -344,19 +343,21 @@ impl Shelf {
     pub async fn failed(&self) -> ShelfError {
         let core = self.core().clone();
         let mut failed = core.failed.subscribe();
-        // The sender lives in `core`, so waiting ends with a failure only.
+        // The sender lives in `core`, so the wait ends only when the shelf fails.
         let _ = failed.wait_for(|failed| *failed).await;
-        core.check().err().unwrap_or_else(|| core.closed("wait for failure"))
+        core.check()
+            .err()
+            .unwrap_or_else(|| core.closed_error("wait for failure"))
     }
 
-    /// Ends this opening because of something seen from outside, such as a watchdog: every call that waits gets an
-    /// error of `class` at once, whether or not the disk ever answers. An earlier failure stays the one that counts.
+    /// Fails the shelf for an external reason, such as a watchdog. Every waiting call immediately gets an error of `class`, even
+    /// if the disk never answers. An earlier failure takes precedence.
     pub fn fail(&self, class: ErrorClass, detail: &str) {
         let core = self.core();
         core.fail(ShelfError::new(&core.label, class, "use shelf", detail));
         if let Some(threads) = &self.handle.threads {
             threads.io.fail();
-            threads.aside.fail();
+            threads.background.fail();
         }
     }
 
@@ -366,14 +367,14 @@ impl Shelf {
         self.core().acknowledged.load(Ordering::Acquire)
     }
 
-    /// The number behind [`Shelf::high_water`].
+    /// The shared counter that [`Shelf::high_water`] reads.
     pub(crate) fn acknowledged(&self) -> Arc<AtomicU64> {
         self.core().acknowledged.clone()
     }
 
-    /// Notes of all active replicas that they are doubtful, durable when this returns. Only before any replica is open. It is one
-    /// batch, since its number is above the marks: the next opening is sound.
-    pub(crate) fn doubt_all(&self) -> Result<(), ShelfError> {
+    /// Durably marks all active replicas as doubtful. Call it only before any replica is open. The change must be one batch: that
+    /// batch's number is above the high-water marks, so the next opening trusts the shelf.
+    pub(crate) fn mark_all_doubtful(&self) -> Result<(), ShelfError> {
         let (core, mut batch) = (self.core(), Batch::new());
         for replica in self.replicas()? {
             if let Some(row) = load::row(core, replica.id)?.filter(|row| row.state == ReplicaState::Active) {
@@ -385,46 +386,46 @@ impl Shelf {
         core.write_synced(&batch)
     }
 
-    /// Names the directory below which damaged pieces are kept. Once, before anybody else has a handle.
-    pub(crate) fn keep_damage_in(&self, dir: &Path) {
+    /// Sets the directory below which damaged pieces are quarantined. Call it once, before the handle is shared.
+    pub(crate) fn set_quarantine_dir(&self, dir: &Path) {
         let _first = self.core().dir.set(dir.to_owned());
     }
 
-    pub(crate) fn at_stop(&self, at_stop: AtStop) {
-        *self.handle.at_stop.lock() = Some(at_stop);
+    pub(crate) fn set_shutdown_resources(&self, resources: ShutdownResources) {
+        *self.handle.shutdown_resources.lock() = Some(resources);
     }
 
-    /// Takes no more work, commits what is queued, and lets go of the engine. Returns whether every thread and view
-    /// had let go of it within `wait`: only then may the same shelf be opened again in this process.
+    /// Stops accepting work, commits what is queued, and releases the engine. Returns whether every thread and view released the
+    /// engine within `timeout`. Only then may this process open the same shelf again.
     #[must_use]
-    pub fn close(&self, wait: Duration) -> bool {
-        let deadline = Instant::now() + wait;
+    pub fn close(&self, timeout: Duration) -> bool {
+        let deadline = Instant::now() + timeout;
         let core = self.core();
-        self.handle.take_no_more();
+        self.handle.begin_shutdown();
         let mut ended = core.wait_ended(deadline);
         if let Some(threads) = &self.handle.threads {
-            ended &= threads.io.wait_ended(deadline) && threads.aside.wait_ended(deadline);
+            ended &= threads.io.wait_ended(deadline) && threads.background.wait_ended(deadline);
         }
-        let at_stop = self.handle.at_stop.lock().take();
+        let resources = self.handle.shutdown_resources.lock().take();
         let Some(engine) = core.take_engine() else {
-            // An earlier call took it out, and its thread may still wait for the last view.
+            // An earlier call removed the engine, and that call's thread may still be waiting for the last view.
             return ended && core.wait_released(deadline);
         };
-        // The last sync and the end of RocksDB may hang like any other call, so nobody waits for them past the deadline.
+        // The last sync and closing RocksDB may hang like any other call, so do not wait for them past the deadline.
         let (sender, receiver) = mpsc::channel();
-        let of_thread = core.clone();
-        let orderly = ended && core.check().is_ok();
-        let last = move || {
-            let at_stop = at_stop.filter(|_| orderly);
-            release(&of_thread, engine, at_stop.as_ref());
-            // The one who waits may have gone.
+        let thread_core = core.clone();
+        let is_clean = ended && core.check().is_ok();
+        let finish_close = move || {
+            let resources = resources.filter(|_| is_clean);
+            release(&thread_core, engine, resources.as_ref());
+            // The caller may have timed out.
             let _ = sender.send(());
         };
         let thread = std::thread::Builder::new()
             .name(format!("{}-close", core.label.name))
-            .spawn(last);
-        let left = deadline.saturating_duration_since(Instant::now());
-        thread.is_ok() && receiver.recv_timeout(left).is_ok() && ended
+            .spawn(finish_close);
+        let remaining = deadline.saturating_duration_since(Instant::now());
+        thread.is_ok() && receiver.recv_timeout(remaining).is_ok() && ended
     }
 
     /// The replicas that this shelf has or had. Blocks.
@@ -444,7 +445,7 @@ impl Shelf {
                     ControlFlow::Continue(())
                 }
                 Err(error) => {
-                    outcome = Err(core.lost(error));
+                    outcome = Err(core.handle_read_error(error));
                     ControlFlow::Break(())
                 }
             },
@@ -455,14 +456,14 @@ impl Shelf {
     /// Adds an empty replica, durable when this returns. Blocks.
     ///
     /// # Errors
-    /// Refused when the id was ever used on this shelf; else what the engine reports.
+    /// `Refused` if the id was ever used on this shelf, or an engine error.
     pub fn create_replica(&self, id: ReplicaId, group: GroupId) -> Result<ReplicaStore, ShelfError> {
         let core = self.core();
         {
-            let _one_at_a_time = core.one_replica_at_a_time.lock();
+            let _guard = core.replica_lifecycle_lock.lock();
             let key = key::replica_record(id);
             if core.engine()?.get(Column::Shelf, &key)?.is_some() {
-                return Err(self.refused("create replica", id, "this id was given before"));
+                return Err(self.refused("create replica", id, "this id has already been used"));
             }
             let row = ReplicaRecord {
                 group: group.0,
@@ -480,19 +481,19 @@ impl Shelf {
     /// Opens a replica, or returns another handle to it when it is open. Reads the ends of its log. Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica or it is retired; of class medium when vote or log are damaged.
+    /// `Refused` if the replica does not exist or is retired, `Medium` if its vote or log is damaged.
     pub fn replica(&self, id: ReplicaId) -> Result<ReplicaStore, ShelfError> {
         let core = self.core();
-        let _one_at_a_time = core.one_replica_at_a_time.lock();
-        let open = self.open_replicas().get(&id).cloned();
-        let replica = match open {
+        let _guard = core.replica_lifecycle_lock.lock();
+        let open_replica = self.open_replicas().get(&id).cloned();
+        let replica = match open_replica {
             Some(replica) => replica,
             None => {
                 let row = load::row(core, id)?.ok_or_else(|| self.refused("open replica", id, "no such replica"))?;
                 if row.state == ReplicaState::Retired {
                     return Err(self.refused("open replica", id, "it is retired"));
                 }
-                let replica = load::replica(core, id, &row).map_err(|error| core.lost(error))?;
+                let replica = load::replica(core, id, &row).map_err(|error| core.handle_read_error(error))?;
                 let replica = Arc::new(replica);
                 self.open_replicas().insert(id, replica.clone());
                 replica
@@ -504,42 +505,42 @@ impl Shelf {
         Ok(self.store_of(replica))
     }
 
-    /// Notes for ever that this id must not run again, durable when this returns. Its rows stay. Blocks.
+    /// Durably and permanently marks this id as retired. Its rows stay. Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica; else what the engine reports.
+    /// `Refused` if the replica does not exist, or an engine error.
     pub fn retire_replica(&self, id: ReplicaId) -> Result<(), ShelfError> {
         self.set_state("retire replica", id, ReplicaState::Retired)
     }
 
-    /// Notes that a replica may have forgotten what it promised, durable when this returns. Blocks.
+    /// Durably marks a replica as doubtful: it may have lost acknowledged writes. Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica or it is retired; else what the engine reports.
-    pub fn doubt_replica(&self, id: ReplicaId) -> Result<(), ShelfError> {
+    /// `Refused` if the replica does not exist or is retired, or an engine error.
+    pub fn mark_replica_doubtful(&self, id: ReplicaId) -> Result<(), ShelfError> {
         self.set_state("doubt replica", id, ReplicaState::Doubtful)
     }
 
-    /// Lets a doubtful replica run again, durable when this returns: whoever calls this has seen to it that nothing counts any more
-    /// that it promised. Blocks.
+    /// Durably lets a doubtful replica run again. The caller must ensure that nothing relies on the replica's earlier votes and
+    /// acknowledgements any more. Blocks.
     ///
     /// # Errors
-    /// Refused when there is no such replica or it is retired; else what the engine reports.
+    /// `Refused` if the replica does not exist or is retired, or an engine error.
     pub fn trust_replica(&self, id: ReplicaId) -> Result<(), ShelfError> {
         self.set_state("trust replica", id, ReplicaState::Active)
     }
 
     fn set_state(&self, operation: &'static str, id: ReplicaId, state: ReplicaState) -> Result<(), ShelfError> {
         let core = self.core();
-        let _one_at_a_time = core.one_replica_at_a_time.lock();
+        let _guard = core.replica_lifecycle_lock.lock();
         let row = || load::row(core, id)?.ok_or_else(|| self.refused(operation, id, "no such replica"));
         if row()?.state == ReplicaState::Retired && state != ReplicaState::Retired {
             return Err(self.refused(operation, id, "it is retired"));
         }
-        let open = self.open_replicas().get(&id).cloned();
-        if let Some(replica) = open {
+        let open_replica = self.open_replicas().get(&id).cloned();
+        if let Some(replica) = open_replica {
             replica.lock().retired = state == ReplicaState::Retired;
-            // An install that is queued writes the record, too.
+            // A queued install also writes the replica's record.
             self.store_of(replica).wait_drained()?;
         }
         let row = row()?;
@@ -550,30 +551,33 @@ impl Shelf {
         core.write_synced(&batch)
     }
 
-    /// Deletes the log, state and blobs of a retired replica; the record that its id is used up stays. Blocks.
+    /// Deletes the log, state and blobs of a retired replica. The replica's record stays, so that its id is not reused. Blocks.
     ///
     /// # Errors
-    /// Refused when the replica is not retired; else what the engine reports.
+    /// `Refused` if the replica is not retired, or an engine error.
     pub fn remove_retired(&self, id: ReplicaId) -> Result<(), ShelfError> {
         let core = self.core();
-        let one_at_a_time = core.one_replica_at_a_time.lock();
+        let guard = core.replica_lifecycle_lock.lock();
         if load::row(core, id)?.is_none_or(|row| row.state != ReplicaState::Retired) {
             return Err(self.refused("remove replica", id, "it is not retired"));
         }
-        let open = self.open_replicas().remove(&id);
-        if let Some(replica) = open {
-            // Whatever is still queued for it is written before its rows go.
+        let open_replica = self.open_replicas().remove(&id);
+        if let Some(replica) = open_replica {
+            // Write its queued operations before deleting its rows.
             self.store_of(replica).wait_drained()?;
         }
         let mut batch = Batch::new();
-        let (from, to) = (Prefix::new(id, LASTING).start(), Prefix::new(id, u32::MAX).end());
+        let (from, to) = (
+            Prefix::new(id, PERMANENT_GENERATION).start(),
+            Prefix::new(id, u32::MAX).end(),
+        );
         for column in [Column::Log, Column::Vote, Column::State, Column::Blob] {
             batch.delete_range(column, from.clone(), to.clone());
         }
         batch.delete(Column::Shelf, key::vote_copy(id));
         core.write_synced(&batch)?;
-        drop(one_at_a_time);
-        // It may have moved away for want of room.
+        drop(guard);
+        // The replica may have been moved away to free space.
         core.engine()?.reclaim_range(&KeyRange::new(from, to));
         Ok(())
     }
@@ -590,42 +594,42 @@ impl Shelf {
         self.core().replicas.lock()
     }
 
-    fn refused(&self, operation: &'static str, id: ReplicaId, why: &str) -> ShelfError {
+    fn refused(&self, operation: &'static str, id: ReplicaId, reason: &str) -> ShelfError {
         ShelfError::new(
             self.label(),
             ErrorClass::Refused,
             operation,
-            format_args!("replica {}: {why}", id.0),
+            format_args!("replica {}: {reason}", id.0),
         )
     }
 }
 
-/// Notes an orderly stop, and lets go of the engine once the last view has.
-fn release(core: &Core, engine: Arc<dyn Engine>, at_stop: Option<&AtStop>) {
-    // The disk may have been unmounted a moment ago. An empty mount point stays empty.
-    if let Some(at_stop) = at_stop.filter(|at_stop| identity::is_there(&at_stop.dir)) {
+/// Records a clean shutdown, drops the engine, and waits until the last view has released it.
+fn release(core: &Core, engine: Arc<dyn Engine>, resources: Option<&ShutdownResources>) {
+    // The disk may have been unmounted a moment ago. An empty mount point must stay empty.
+    if let Some(resources) = resources.filter(|resources| identity::exists(&resources.dir)) {
         let sequence = core.sequence();
-        let noted = engine
+        let recorded = engine
             .sync()
-            .and_then(|()| at_stop.lengths.record_all())
-            .and_then(|()| clean_stop::write(&core.label, &at_stop.dir, sequence));
-        if let Err(error) = noted {
-            tracing::warn!(shelf = %core.label.name, %error, "an orderly stop could not be noted");
+            .and_then(|()| resources.lengths.record_all())
+            .and_then(|()| clean_stop::write(&core.label, &resources.dir, sequence));
+        if let Err(error) = recorded {
+            tracing::warn!(shelf = %core.label.name, %error, "failed to record the clean shutdown");
         }
     }
     drop(engine);
     while !core.is_released() {
-        std::thread::sleep(RELEASE_POLL);
+        std::thread::sleep(RELEASE_POLL_INTERVAL);
     }
 }
 
 fn new_core(
     label: ShelfLabel,
     engine: Arc<dyn Engine>,
-    at_least: u64,
+    min_sequence: u64,
     simulated: bool,
 ) -> Result<Arc<Core>, ShelfError> {
-    let sequence = load::sequence(&label, engine.as_ref())?.max(at_least);
+    let sequence = load::sequence(&label, engine.as_ref())?.max(min_sequence);
     Ok(Core::new(label, engine, sequence, simulated))
 }
 

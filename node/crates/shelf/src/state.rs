@@ -2,8 +2,7 @@
 //!
 //! Invariants
 //! - Keys here are relative to a replica and its install generation; nothing reaches another replica's rows.
-//! - A transaction reads its own writes and otherwise the one view that it began with, so what `apply` sees depends on
-//!   the log alone.
+//! - A transaction reads its own writes and otherwise the view that it began with, so what `apply` sees depends only on the log.
 //! - Nothing is written before [`StateTxn::finish`]; then everything is one batch.
 
 use std::collections::BTreeMap;
@@ -17,15 +16,15 @@ use crate::engine::{Batch, Column, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::ShelfError;
 use crate::key::{self, Prefix};
 use crate::replica::Replica;
-use crate::state_cache::Edition;
+use crate::state_cache::CacheVersion;
 
 /// The state of one replica at one instant. Cheap to clone; holding it keeps old data on disk.
 #[derive(Clone)]
 pub struct StateView {
     snapshot: Arc<dyn EngineSnapshot>,
     prefix: Prefix,
-    /// What is in memory of this state, while it is the present one.
-    cached: Option<(Arc<Replica>, Edition)>,
+    /// The replica's cache, valid while this state is the current one.
+    cache: Option<(Arc<Replica>, CacheVersion)>,
 }
 
 impl StateView {
@@ -34,37 +33,37 @@ impl StateView {
         Self {
             snapshot,
             prefix,
-            cached,
+            cache: cached,
         }
     }
 
-    /// The same state, of which `edition` of the replica's cache is part.
-    pub(crate) fn with_cache(self, replica: Arc<Replica>, edition: Edition) -> Self {
-        let cached = Some((replica, edition));
-        Self { cached, ..self }
+    /// Attaches `version` of the replica's cache, which must match this state.
+    pub(crate) fn with_cache(self, replica: Arc<Replica>, version: CacheVersion) -> Self {
+        let cached = Some((replica, version));
+        Self { cache: cached, ..self }
     }
 
     /// The value of `key`.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         let key = self.prefix.join(key);
-        let Some((replica, edition)) = &self.cached else {
+        let Some((replica, version)) = &self.cache else {
             return self.snapshot.get(Column::State, &key);
         };
-        if let Some(value) = replica.cache.get(*edition, &key) {
+        if let Some(value) = replica.cache.get(*version, &key) {
             return Ok(value);
         }
         let value = self.snapshot.get(Column::State, &key)?;
-        replica.cache.fill(*edition, key, value.clone());
+        replica.cache.fill(*version, key, value.clone());
         Ok(value)
     }
 
     /// The values of `keys`, in their order, in one read.
     ///
     /// # Errors
-    /// When one of them cannot be read or fails its checksum.
+    /// If any value cannot be read or fails its checksum.
     pub fn multi_get<K: AsRef<[u8]>>(&self, keys: &[K]) -> Result<Vec<Option<Bytes>>, ShelfError> {
         let keys: Vec<_> = keys.iter().map(|key| self.prefix.join(key.as_ref())).collect();
         self.snapshot.multi_get(Column::State, &keys)
@@ -92,27 +91,27 @@ impl StateView {
         })
     }
 
-    /// The stored bytes of a blob that this state refers to, also while later entries free it.
+    /// The stored bytes of a blob that this state refers to, even if later entries have freed the blob.
     ///
     /// # Errors
-    /// When they cannot be read or fail their checksum.
+    /// If the blob cannot be read or fails its checksum.
     pub fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
         self.snapshot.get(Column::Blob, &self.prefix.blob(index))
     }
 }
 
-/// Something that `apply` announced, to be delivered once its batch is written.
+/// An event that `apply` emitted, to be delivered once its batch is written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StateEvent {
-    /// The entry whose `apply` announced it.
+    /// The entry whose `apply` emitted it.
     pub index: LogIndex,
-    /// What it is about.
+    /// The topic that subscribers follow.
     pub topic: u64,
-    /// What happened, in the words of the state machine.
+    /// The payload, as the state machine encodes it.
     pub event: Vec<u8>,
 }
 
-/// What a finished transaction asks for.
+/// The writes and events of a finished transaction.
 #[derive(Debug, Default)]
 pub struct StateChanges {
     /// To be written by [`crate::ReplicaStore::write_state`].
@@ -133,7 +132,7 @@ pub struct StateTxn<'v> {
 }
 
 impl<'v> StateTxn<'v> {
-    /// Begins with the entry at `index`, on top of `view`, which must hold everything before it.
+    /// Begins with the entry at `index`, on top of `view`, which must reflect all earlier entries.
     #[must_use]
     pub fn new(view: &'v StateView, index: LogIndex) -> Self {
         Self {
@@ -146,7 +145,7 @@ impl<'v> StateTxn<'v> {
         }
     }
 
-    /// Goes on with the entry at `index`; changes so far stay visible.
+    /// Advances to the entry at `index`. The changes so far stay visible.
     pub fn set_index(&mut self, index: LogIndex) {
         self.index = index;
     }
@@ -157,13 +156,13 @@ impl<'v> StateTxn<'v> {
         self.index
     }
 
-    /// The value of `key`, own writes included.
+    /// The value of `key`, including this transaction's writes.
     ///
     /// # Errors
-    /// When it cannot be read or fails its checksum.
+    /// If the value cannot be read or fails its checksum.
     pub fn get(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
         match self.overlay.get(key) {
-            Some(own) => Ok(own.clone()),
+            Some(written) => Ok(written.clone()),
             None => self.view.get(key),
         }
     }
@@ -183,12 +182,12 @@ impl<'v> StateTxn<'v> {
         self.overlay.insert(key, value);
     }
 
-    /// Gives up the blob of the entry at `blob`. Its bytes go once the log is purged past the entry being applied.
+    /// Frees the blob of the entry at `blob`. It is deleted once the log is purged past the entry being applied.
     pub fn free_blob(&mut self, blob: LogIndex) {
         self.freed.push((self.index, blob));
     }
 
-    /// Announces something to those who follow `topic`, after the batch is written.
+    /// Emits an event to the subscribers of `topic`, after the batch is written.
     pub fn emit(&mut self, topic: u64, event: impl Into<Vec<u8>>) {
         self.events.push(StateEvent {
             index: self.index,
@@ -197,13 +196,13 @@ impl<'v> StateTxn<'v> {
         });
     }
 
-    /// Roughly the bytes changed so far: when to finish and begin anew.
+    /// Approximate bytes changed so far. The caller uses it to decide when to start a new transaction.
     #[must_use]
     pub fn approximate_bytes(&self) -> usize {
         self.overlay_bytes
     }
 
-    /// Visits the rows of `range` in ascending order, own writes included.
+    /// Visits the rows of `range` in ascending order, including this transaction's writes.
     ///
     /// # Errors
     /// When a row cannot be read or fails its checksum.
@@ -211,7 +210,7 @@ impl<'v> StateTxn<'v> {
         self.merge(range, visit, false)
     }
 
-    /// Visits the rows of `range` in descending order, own writes included.
+    /// Visits the rows of `range` in descending order, including this transaction's writes.
     ///
     /// # Errors
     /// When a row cannot be read or fails its checksum.
@@ -219,32 +218,32 @@ impl<'v> StateTxn<'v> {
         self.merge(range, visit, true)
     }
 
-    /// Merges two ordered sources. `own` runs ahead of the stored rows; an own row hides a stored one with its key.
+    /// Merges the overlay with the stored rows, in key order. An overlay row hides the stored row with the same key.
     fn merge(&self, range: &KeyRange, visit: &mut RowVisitor<'_>, reverse: bool) -> Result<(), ShelfError> {
         if range.to.as_ref().is_some_and(|to| *to <= range.from) {
             return Ok(());
         }
         let to = range.to.as_ref().map_or(Bound::Unbounded, Bound::Excluded);
         let rows = self.overlay.range::<Vec<u8>, _>((Bound::Included(&range.from), to));
-        let mut own: Box<dyn Iterator<Item = _>> = if reverse { Box::new(rows.rev()) } else { Box::new(rows) };
-        let mut ahead = own.next();
+        let mut overlay_rows: Box<dyn Iterator<Item = _>> = if reverse { Box::new(rows.rev()) } else { Box::new(rows) };
+        let mut next_overlay_row = overlay_rows.next();
         let mut flow = ControlFlow::Continue(());
-        let mut stored = |key: &[u8], value: &[u8]| {
-            while let Some((own_key, own_value)) = ahead {
-                let before = if reverse {
-                    own_key.as_slice() > key
+        let mut visit_stored = |key: &[u8], value: &[u8]| {
+            while let Some((overlay_key, overlay_value)) = next_overlay_row {
+                let comes_first = if reverse {
+                    overlay_key.as_slice() > key
                 } else {
-                    own_key.as_slice() < key
+                    overlay_key.as_slice() < key
                 };
-                let hides = own_key == key;
-                if !before && !hides {
+                let hides_stored = overlay_key == key;
+                if !comes_first && !hides_stored {
                     break;
                 }
-                ahead = own.next();
-                if let Some(own_value) = own_value {
-                    flow = visit(own_key, own_value);
+                next_overlay_row = overlay_rows.next();
+                if let Some(overlay_value) = overlay_value {
+                    flow = visit(overlay_key, overlay_value);
                 }
-                if hides || flow.is_break() {
+                if hides_stored || flow.is_break() {
                     return flow;
                 }
             }
@@ -252,15 +251,15 @@ impl<'v> StateTxn<'v> {
             flow
         };
         if reverse {
-            self.view.scan_reverse(range, &mut stored)?;
+            self.view.scan_reverse(range, &mut visit_stored)?;
         } else {
-            self.view.scan(range, &mut stored)?;
+            self.view.scan(range, &mut visit_stored)?;
         }
-        while let (ControlFlow::Continue(()), Some((own_key, own_value))) = (flow, ahead) {
-            if let Some(own_value) = own_value {
-                flow = visit(own_key, own_value);
+        while let (ControlFlow::Continue(()), Some((overlay_key, overlay_value))) = (flow, next_overlay_row) {
+            if let Some(overlay_value) = overlay_value {
+                flow = visit(overlay_key, overlay_value);
             }
-            ahead = own.next();
+            next_overlay_row = overlay_rows.next();
         }
         Ok(())
     }

@@ -1,15 +1,15 @@
-//! Rows of one replica's applied state that were asked for lately, in memory, so that `apply` and short questions find
-//! them without a call into the database.
+//! A cache of recently read rows of one replica's applied state, so that `apply` and short queries avoid a call into the
+//! database.
 //!
-//! There is one writer, `apply`; what it writes is announced before ([`StateCache::begin`]) and taken over after
-//! ([`StateCache::publish`]). Between the two nothing here is believed.
+//! The only writer is `apply`. It calls [`StateCache::begin`] before a write and [`StateCache::publish`] after it. Between the
+//! two, the cache is bypassed.
 //!
 //! Invariants
-//! - What [`StateCache::get`] finds for an edition is what a snapshot taken during that edition holds.
-//! - A row is taken over from a snapshot only while the edition during which it was taken lasts.
-//! - Keys are whole, with the generation in them, so an install needs no word here: what it replaced ages out.
-//! - Rows that nobody asked for are not taken up because they are written.
-//! - At most [`STATE_CACHE_BYTES`] are held: what was not used while half of that was used is forgotten.
+//! - For a given version, [`StateCache::get`] returns the same data as a snapshot taken during that version.
+//! - A row from a snapshot is cached only while the snapshot's version is current.
+//! - Keys include the generation, so an install needs no invalidation: the replaced rows age out.
+//! - A write updates cached rows, but adds no new ones.
+//! - The cache holds at most [`STATE_CACHE_BYTES`]. A row is evicted if it goes unused while half that many bytes are used.
 //!
 //! Must not know: what keys and values mean.
 
@@ -23,96 +23,96 @@ use crate::engine::{Batch, BatchOp, Column, EngineSnapshot, KeyRange, RowVisitor
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::limits::STATE_CACHE_BYTES;
 
-/// What a row costs beside its key and value, roughly.
+/// Approximate overhead of a row besides its key and value.
 const ROW_OVERHEAD_BYTES: usize = 96;
 
-/// Counts the states that the cache has stood for. A state lasts from one write to the next.
+/// The version of the cached state. Each write starts a new one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Edition(u64);
+pub(crate) struct CacheVersion(u64);
 
 struct Row {
-    /// `None` for a row that is known not to be there.
+    /// `None` for a row that is known to be absent.
     value: Option<Bytes>,
-    /// The era in which it was last used.
-    used: u64,
+    /// The era in which the row was last used.
+    last_used_era: u64,
 }
 
 #[derive(Default)]
 struct Rows {
-    edition: u64,
+    version: u64,
     /// A write is under way, or has failed.
-    is_open: bool,
-    /// By whole key.
-    known: HashMap<Vec<u8>, Row, RandomState>,
-    /// An era ends when half of the bytes have been used in it.
+    is_writing: bool,
+    /// The cached rows, by full key.
+    by_key: HashMap<Vec<u8>, Row, RandomState>,
+    /// The current era. An era ends when rows totalling half of the cache size have been used in it.
     era: u64,
     era_bytes: usize,
 }
 
-/// Bytes that a row takes, roughly.
+/// The approximate number of bytes that a cached row occupies.
 fn cost(key: &[u8], value: Option<&Bytes>) -> usize {
     ROW_OVERHEAD_BYTES + key.len() + value.map_or(0, Bytes::len)
 }
 
-/// See the module.
+/// The row cache of one replica.
 #[derive(Default)]
 pub(crate) struct StateCache {
     rows: Mutex<Rows>,
 }
 
 impl StateCache {
-    /// The present edition, unless a write is under way. Ask before taking the snapshot that it is to stand for, and
-    /// again afterwards: it stands for it when both answers are equal.
-    pub(crate) fn edition(&self) -> Option<Edition> {
+    /// The current version, unless a write is in progress. Call it before and after taking a snapshot. If both results are equal,
+    /// the version matches the snapshot.
+    pub(crate) fn version(&self) -> Option<CacheVersion> {
         let rows = self.rows.lock();
-        (!rows.is_open).then_some(Edition(rows.edition))
+        (!rows.is_writing).then_some(CacheVersion(rows.version))
     }
 
-    /// What is known of a row: `Some(None)` when it is not there.
-    pub(crate) fn get(&self, edition: Edition, key: &[u8]) -> Option<Option<Bytes>> {
+    /// Looks up a row: `None` on a cache miss, `Some(None)` if the row is known to be absent.
+    pub(crate) fn get(&self, version: CacheVersion, key: &[u8]) -> Option<Option<Bytes>> {
         let mut rows = self.rows.lock();
-        if !rows.lasts(edition) {
+        if !rows.is_current(version) {
             return None;
         }
         rows.use_row(key)
     }
 
-    /// Takes a row over from the snapshot that `edition` stands for.
-    pub(crate) fn fill(&self, edition: Edition, key: Vec<u8>, value: Option<Bytes>) {
+    /// Caches a row that was read from the snapshot of `version`.
+    pub(crate) fn fill(&self, version: CacheVersion, key: Vec<u8>, value: Option<Bytes>) {
         let mut rows = self.rows.lock();
-        if rows.lasts(edition) {
+        if rows.is_current(version) {
             rows.insert(key, value);
         }
     }
 
-    /// The state is about to change.
+    /// Marks the start of a write.
     pub(crate) fn begin(&self) {
-        self.rows.lock().is_open = true;
+        self.rows.lock().is_writing = true;
     }
 
-    /// The state is what it was, with `batch`.
+    /// Applies a written batch to the cache, and starts a new version.
     pub(crate) fn publish(&self, batch: &Batch) {
         let mut rows = self.rows.lock();
-        rows.edition += 1;
-        rows.is_open = false;
+        rows.version += 1;
+        rows.is_writing = false;
         for op in batch.ops() {
             match op {
                 BatchOp::Put { column, key, value } if *column == Column::State => rows.replace(key, Some(value)),
                 BatchOp::Delete { column, key } if *column == Column::State => rows.replace(key, None),
-                BatchOp::DeleteRange { column, .. } if *column == Column::State => rows.forget(),
+                BatchOp::DeleteRange { column, .. } if *column == Column::State => rows.clear(),
                 _ => {}
             }
         }
     }
 }
 
-/// Stands where a snapshot would, for those who may not wait for one.
+/// A stand-in snapshot for callers that must not block. Every read fails.
 pub(crate) struct NotInMemory(pub(crate) ShelfLabel);
 
 impl NotInMemory {
     fn refuse<T>(&self) -> Result<T, ShelfError> {
         let class = ErrorClass::NotInMemory;
-        Err(ShelfError::new(&self.0, class, "read memory", "it is on the disk"))
+        Err(ShelfError::new(&self.0, class, "read memory", "the row is not cached"))
     }
 }
 
@@ -135,15 +135,15 @@ impl EngineSnapshot for NotInMemory {
 }
 
 impl Rows {
-    fn lasts(&self, edition: Edition) -> bool {
-        !self.is_open && Edition(self.edition) == edition
+    fn is_current(&self, version: CacheVersion) -> bool {
+        !self.is_writing && CacheVersion(self.version) == version
     }
 
     fn use_row(&mut self, key: &[u8]) -> Option<Option<Bytes>> {
-        let row = self.known.get_mut(key)?;
+        let row = self.by_key.get_mut(key)?;
         let value = row.value.clone();
-        if row.used != self.era {
-            row.used = self.era;
+        if row.last_used_era != self.era {
+            row.last_used_era = self.era;
             self.era_bytes += cost(key, value.as_ref());
             self.end_era_if_full();
         }
@@ -155,10 +155,15 @@ impl Rows {
         if bytes > STATE_CACHE_BYTES / 8 {
             return;
         }
-        let used = self.era;
-        // Two may fill the same row; it is the same then.
-        if let Some(before) = self.known.insert(key, Row { value, used })
-            && before.used == used
+        let era = self.era;
+        // Two readers may fill the same row, with the same value.
+        if let Some(replaced) = self.by_key.insert(
+            key,
+            Row {
+                value,
+                last_used_era: era,
+            },
+        ) && replaced.last_used_era == era
         {
             return;
         }
@@ -166,19 +171,19 @@ impl Rows {
         self.end_era_if_full();
     }
 
-    /// Takes a written row over if it is known.
+    /// Updates a written row if it is cached.
     fn replace(&mut self, key: &[u8], value: Option<&Bytes>) {
-        let Some(row) = self.known.get_mut(key) else { return };
-        if row.used == self.era {
+        let Some(row) = self.by_key.get_mut(key) else { return };
+        if row.last_used_era == self.era {
             self.era_bytes -= cost(key, row.value.as_ref());
         }
         if cost(key, value) > STATE_CACHE_BYTES / 8 {
-            self.known.remove(key);
+            self.by_key.remove(key);
             return;
         }
         *row = Row {
             value: value.cloned(),
-            used: self.era,
+            last_used_era: self.era,
         };
         self.era_bytes += cost(key, value);
         self.end_era_if_full();
@@ -187,14 +192,14 @@ impl Rows {
     fn end_era_if_full(&mut self) {
         if self.era_bytes >= STATE_CACHE_BYTES / 2 {
             let era = self.era;
-            self.known.retain(|_, row| row.used == era);
+            self.by_key.retain(|_, row| row.last_used_era == era);
             self.era += 1;
             self.era_bytes = 0;
         }
     }
 
-    fn forget(&mut self) {
-        self.known.clear();
+    fn clear(&mut self) {
+        self.by_key.clear();
         self.era_bytes = 0;
     }
 }
@@ -213,16 +218,16 @@ mod tests {
         batch
     }
 
-    fn write(cache: &StateCache, batch: &Batch) -> Edition {
+    fn write(cache: &StateCache, batch: &Batch) -> CacheVersion {
         cache.begin();
         cache.publish(batch);
-        cache.edition().expect("nothing is under way")
+        cache.version().expect("nothing is under way")
     }
 
     #[test]
-    fn a_row_that_was_asked_for_follows_what_is_written() {
+    fn cached_row_is_updated_by_writes() {
         let cache = StateCache::default();
-        let first = cache.edition().expect("nothing is under way");
+        let first = cache.version().expect("nothing is under way");
         cache.fill(first, b"k".to_vec(), value("v1"));
         assert_eq!(cache.get(first, b"k"), Some(value("v1")));
         let second = write(&cache, &put("k", "v2"));
@@ -234,25 +239,25 @@ mod tests {
     }
 
     #[test]
-    fn an_edition_is_over_once_a_write_begins() {
+    fn version_is_invalid_once_a_write_begins() {
         let cache = StateCache::default();
-        let first = cache.edition().expect("nothing is under way");
+        let first = cache.version().expect("nothing is under way");
         cache.fill(first, b"k".to_vec(), value("v1"));
         cache.begin();
-        assert_eq!(cache.edition(), None);
+        assert_eq!(cache.version(), None);
         assert_eq!(cache.get(first, b"k"), None);
         cache.fill(first, b"j".to_vec(), value("late"));
         cache.publish(&put("j", "new"));
-        let second = cache.edition().expect("nothing is under way");
+        let second = cache.version().expect("nothing is under way");
         assert_eq!(cache.get(first, b"k"), None, "of an edition that is over");
         cache.fill(first, b"j".to_vec(), value("later"));
         assert_eq!(cache.get(second, b"j"), None, "nobody asked for it");
     }
 
     #[test]
-    fn another_column_is_none_of_its_business() {
+    fn writes_to_other_columns_are_ignored() {
         let cache = StateCache::default();
-        let first = cache.edition().expect("nothing is under way");
+        let first = cache.version().expect("nothing is under way");
         cache.fill(first, b"k".to_vec(), value("v1"));
         let mut batch = Batch::new();
         batch.put(Column::Log, b"k".as_slice(), b"other".as_slice());
@@ -261,23 +266,23 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_used_is_forgotten_and_what_is_used_stays() {
+    fn unused_rows_are_evicted_and_used_rows_stay() {
         let cache = StateCache::default();
-        let edition = cache.edition().expect("nothing is under way");
-        cache.fill(edition, b"used".to_vec(), value("v"));
-        cache.fill(edition, b"unused".to_vec(), value("v"));
+        let version = cache.version().expect("nothing is under way");
+        cache.fill(version, b"used".to_vec(), value("v"));
+        cache.fill(version, b"unused".to_vec(), value("v"));
         for number in 0..STATE_CACHE_BYTES / ROW_OVERHEAD_BYTES {
-            cache.fill(edition, number.to_be_bytes().to_vec(), None);
-            assert_eq!(cache.get(edition, b"used"), Some(value("v")));
+            cache.fill(version, number.to_be_bytes().to_vec(), None);
+            assert_eq!(cache.get(version, b"used"), Some(value("v")));
         }
-        assert_eq!(cache.get(edition, b"unused"), None);
-        let edition = write(&cache, &put("used", "and grown"));
-        assert_eq!(cache.get(edition, b"used"), Some(value("and grown")));
+        assert_eq!(cache.get(version, b"unused"), None);
+        let version = write(&cache, &put("used", "and grown"));
+        assert_eq!(cache.get(version, b"used"), Some(value("and grown")));
         let rows = cache.rows.lock();
-        let bytes: usize = rows.known.iter().map(|(key, row)| cost(key, row.value.as_ref())).sum();
+        let bytes: usize = rows.by_key.iter().map(|(key, row)| cost(key, row.value.as_ref())).sum();
         assert!(bytes <= STATE_CACHE_BYTES + STATE_CACHE_BYTES / 4, "{bytes}");
-        let of_era = rows.known.iter().filter(|(_, row)| row.used == rows.era);
-        let of_era: usize = of_era.map(|(key, row)| cost(key, row.value.as_ref())).sum();
-        assert_eq!(of_era, rows.era_bytes);
+        let current_era_usage = rows.by_key.iter().filter(|(_, row)| row.last_used_era == rows.era);
+        let current_era_usage: usize = current_era_usage.map(|(key, row)| cost(key, row.value.as_ref())).sum();
+        assert_eq!(current_era_usage, rows.era_bytes);
     }
 }

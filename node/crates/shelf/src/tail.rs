@@ -1,8 +1,8 @@
-//! The newest entries of one replica's log, in memory: what readers see before the disk has it.
+//! The newest entries of one replica's log, in memory. Readers see them before they reach the disk.
 //!
 //! Invariants
-//! - Entries are contiguous. Every entry that the committer has not written yet is here.
-//! - An entry below the first one here has been written, or is gone.
+//! - Entries are contiguous. Every entry that the committer has not written yet is in the tail.
+//! - An entry below the tail's first entry has been written or removed.
 
 use std::collections::VecDeque;
 
@@ -14,14 +14,14 @@ use crate::limits::TAIL_BYTES_MAX;
 /// One entry of a replica's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogEntry {
-    /// Its place in the log.
+    /// The entry's index in the log.
     pub index: LogIndex,
-    /// What replication encoded: everything but the blob. Opaque here.
+    /// Everything except the blob, as replication encoded it. Opaque here.
     pub head: Bytes,
-    /// The stored record of a body piece, kept apart from the entry. A reader that did not ask for blobs gets `None`;
-    /// one that did gets `None` when the bytes are missing or unreadable and must be fetched from another replica.
+    /// The stored record of a body piece, kept apart from the entry. A reader that did not ask for blobs gets `None`. A reader
+    /// that asked for blobs gets `None` when the bytes are missing or unreadable and must be fetched from another replica.
     pub blob: Option<Bytes>,
-    /// Length of the blob that this entry carries, whether or not it is at hand here.
+    /// Length of the blob that this entry carries, even if `blob` is `None`.
     pub blob_len: Option<u32>,
 }
 
@@ -39,13 +39,13 @@ impl LogEntry {
         }
     }
 
-    /// Bytes that this entry counts for, its blob included if at hand.
+    /// Size of this entry in bytes, including its blob if loaded.
     #[must_use]
     pub fn bytes(&self) -> usize {
         self.head.len() + self.blob.as_ref().map_or(0, Bytes::len)
     }
 
-    fn shown(&self, with_blob: bool) -> Self {
+    fn clone_for_reader(&self, with_blob: bool) -> Self {
         Self {
             blob: self.blob.clone().filter(|_| with_blob),
             ..self.clone()
@@ -55,7 +55,7 @@ impl LogEntry {
 
 struct Slot {
     entry: LogEntry,
-    /// The queued operation that writes it.
+    /// The number of the queued operation that writes the entry.
     op: u64,
 }
 
@@ -74,7 +74,7 @@ impl Tail {
         self.slot(index).map(|slot| &slot.entry)
     }
 
-    /// The operation that writes the entry at `index`; `None` when it is not here.
+    /// The operation that writes the entry at `index`; `None` if the entry is not in the tail.
     pub(crate) fn op_of(&self, index: LogIndex) -> Option<u64> {
         self.slot(index).map(|slot| slot.op)
     }
@@ -84,7 +84,7 @@ impl Tail {
         self.slots.get(usize::try_from(offset).ok()?)
     }
 
-    /// Adds the next entry; the caller has checked that it is the next one.
+    /// Adds the next entry. The caller has checked that its index follows the last entry.
     pub(crate) fn push(&mut self, entry: LogEntry, op: u64) {
         assert!(
             self.slots
@@ -95,7 +95,7 @@ impl Tail {
         self.slots.push_back(Slot { entry, op });
     }
 
-    /// Drops what follows `after`; everything for `None`.
+    /// Drops the entries after `after`, or all entries for `None`.
     pub(crate) fn truncate_after(&mut self, after: Option<LogIndex>) {
         while self.slots.back().is_some_and(|slot| Some(slot.entry.index) > after) {
             self.drop_slot(VecDeque::pop_back);
@@ -109,7 +109,7 @@ impl Tail {
         }
     }
 
-    /// Drops the oldest entries while they are over the bound and written, `written` being the last finished operation.
+    /// Evicts the oldest written entries while the tail exceeds its limit. `written` is the last finished operation.
     pub(crate) fn evict(&mut self, written: u64) {
         while self.bytes > TAIL_BYTES_MAX && self.slots.front().is_some_and(|slot| slot.op <= written) {
             self.drop_slot(VecDeque::pop_front);
@@ -122,13 +122,13 @@ impl Tail {
         }
     }
 
-    /// Entries from `from` to before `to`: at least one if it is here, then as many as fit into `budget` bytes.
+    /// Returns entries of `from..to`: at least one if the tail has it, then as many as fit into `budget`.
     pub(crate) fn collect(&self, from: LogIndex, to: LogIndex, budget: &mut Budget, with_blobs: bool) -> Vec<LogEntry> {
         let mut entries = Vec::new();
         let mut index = from;
         while index < to {
             let Some(entry) = self.get(index) else { break };
-            let entry = entry.shown(with_blobs);
+            let entry = entry.clone_for_reader(with_blobs);
             if !budget.admit(entry.bytes()) {
                 break;
             }
@@ -139,28 +139,28 @@ impl Tail {
     }
 }
 
-/// Counts bytes of an answer that has a limit but is never empty.
+/// The byte limit of a result that always admits its first item.
 pub(crate) struct Budget {
-    left: usize,
-    used: bool,
+    bytes_left: usize,
+    has_admitted: bool,
 }
 
 impl Budget {
     pub(crate) fn new(bytes: usize) -> Self {
         Self {
-            left: bytes,
-            used: false,
+            bytes_left: bytes,
+            has_admitted: false,
         }
     }
 
-    /// Whether one more item of `bytes` still belongs to the answer. Says no for good once it has said no.
+    /// Whether one more item of `bytes` fits. A refusal uses up the rest of the budget.
     pub(crate) fn admit(&mut self, bytes: usize) -> bool {
-        if self.used && bytes > self.left {
-            self.left = 0;
+        if self.has_admitted && bytes > self.bytes_left {
+            self.bytes_left = 0;
             return false;
         }
-        self.used = true;
-        self.left = self.left.saturating_sub(bytes);
+        self.has_admitted = true;
+        self.bytes_left = self.bytes_left.saturating_sub(bytes);
         true
     }
 }
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_is_bounded_and_never_empty() {
+    fn read_respects_the_budget_but_returns_at_least_one_entry() {
         let mut tail = Tail::default();
         (1..=4).for_each(|index| tail.push(entry(index, 100), index));
         assert_eq!(indexes(&tail, 0), [1]);

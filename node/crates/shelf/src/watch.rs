@@ -1,8 +1,9 @@
-//! Start times of engine calls in flight, so that a watchdog above can tell a slow shelf from a hung one (DESIGN D11).
+//! Start times of engine calls in flight, so that a watchdog in a higher layer can distinguish a slow shelf from a hung shelf
+//! (DESIGN D11).
 //!
 //! Invariants
-//! - Every call of the engine below goes through here; a call that never returns stays visible for ever.
-//! - Time that a scan's visitor takes is not held against the disk.
+//! - Every call to the wrapped engine goes through this module; a call that never returns stays visible forever.
+//! - Time spent in a scan's visitor is not attributed to the disk.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -16,30 +17,30 @@ use parking_lot::Mutex;
 
 use crate::engine::{Batch, Column, Engine, EngineSnapshot, KeyRange, RowVisitor};
 use crate::error::ShelfError;
-use crate::limits::ROWS_PER_TOUCH;
+use crate::limits::ROWS_PER_TIMER_RESET;
 
 /// A call that has not returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InFlight {
-    /// Which call.
+    /// The name of the operation.
     pub operation: &'static str,
-    /// For how long it has been running.
+    /// How long the call has been running.
     pub age: Duration,
 }
 
 #[derive(Default)]
 struct Slots {
-    next: u64,
+    last_id: u64,
     running: BTreeMap<u64, (&'static str, Arc<AtomicU64>)>,
 }
 
 /// The calls in flight of one shelf.
-pub(crate) struct Watch {
+pub(crate) struct CallTracker {
     base: Instant,
     slots: Mutex<Slots>,
 }
 
-impl Watch {
+impl CallTracker {
     pub(crate) fn new() -> Arc<Self> {
         Arc::new(Self {
             base: Instant::now(),
@@ -67,31 +68,35 @@ impl Watch {
     fn enter(&self, operation: &'static str) -> Call<'_> {
         let start = Arc::new(AtomicU64::new(self.now()));
         let mut slots = self.slots.lock();
-        slots.next += 1;
-        let id = slots.next;
+        slots.last_id += 1;
+        let id = slots.last_id;
         slots.running.insert(id, (operation, start.clone()));
-        Call { watch: self, id, start }
+        Call {
+            tracker: self,
+            id,
+            start,
+        }
     }
 }
 
-/// Leaves the list when dropped.
+/// Removes the call from the list when dropped.
 struct Call<'w> {
-    watch: &'w Watch,
+    tracker: &'w CallTracker,
     id: u64,
     start: Arc<AtomicU64>,
 }
 
 impl Call<'_> {
-    fn touch(&self) {
-        self.start.store(self.watch.now(), Ordering::Relaxed);
+    fn reset_start_time(&self) {
+        self.start.store(self.tracker.now(), Ordering::Relaxed);
     }
 
-    /// Runs a scan's visitor on a row and renews the start time of the scan now and then.
-    fn visited(&self, visit: &mut RowVisitor<'_>, rows: &mut u32, key: &[u8], value: &[u8]) -> ControlFlow<()> {
+    /// Runs a scan's visitor on a row, and periodically resets the start time of the scan.
+    fn visit_row(&self, visit: &mut RowVisitor<'_>, rows: &mut u32, key: &[u8], value: &[u8]) -> ControlFlow<()> {
         let flow = visit(key, value);
         *rows = rows.wrapping_add(1);
-        if rows.is_multiple_of(ROWS_PER_TOUCH) {
-            self.touch();
+        if rows.is_multiple_of(ROWS_PER_TIMER_RESET) {
+            self.reset_start_time();
         }
         flow
     }
@@ -99,69 +104,69 @@ impl Call<'_> {
 
 impl Drop for Call<'_> {
     fn drop(&mut self) {
-        self.watch.slots.lock().running.remove(&self.id);
+        self.tracker.slots.lock().running.remove(&self.id);
     }
 }
 
 /// An engine whose calls are listed while they run.
 pub(crate) struct WatchedEngine {
     pub(crate) engine: Arc<dyn Engine>,
-    pub(crate) watch: Arc<Watch>,
+    pub(crate) tracker: Arc<CallTracker>,
 }
 
 impl Engine for WatchedEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("write batch");
+        let _call = self.tracker.enter("write batch");
         self.engine.write(batch)
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("sync log");
+        let _call = self.tracker.enter("sync log");
         self.engine.sync()
     }
 
     fn write_unlogged(&self, blobs: &Batch) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("write blobs");
+        let _call = self.tracker.enter("write blobs");
         self.engine.write_unlogged(blobs)
     }
 
-    /// Not watched: a good disk may take seconds for it, and no client waits for it.
+    /// Not watched: a healthy disk may take seconds to flush, and no client waits for the flush.
     fn flush_blobs(&self) -> Result<(), ShelfError> {
         self.engine.flush_blobs()
     }
 
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let _call = self.watch.enter("read");
+        let _call = self.tracker.enter("read");
         self.engine.get(column, key)
     }
 
     fn get_unchecked(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let _call = self.watch.enter("read what is damaged");
+        let _call = self.tracker.enter("read unchecked");
         self.engine.get_unchecked(column, key)
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        let _call = self.watch.enter("read many");
+        let _call = self.tracker.enter("read many");
         self.engine.multi_get(column, keys)
     }
 
     fn snapshot(&self) -> Result<Arc<dyn EngineSnapshot>, ShelfError> {
-        let _call = self.watch.enter("take snapshot");
+        let _call = self.tracker.enter("take snapshot");
         let snapshot = self.engine.snapshot()?;
-        let (engine, watch) = (self.engine.clone(), self.watch.clone());
+        let (engine, watch) = (self.engine.clone(), self.tracker.clone());
         Ok(Arc::new(WatchedSnapshot {
             snapshot,
-            watch,
+            tracker: watch,
             _engine: engine,
         }))
     }
 
-    fn level_found(&self) -> LevelMark {
-        self.engine.level_found()
+    fn level_at_open(&self) -> LevelMark {
+        self.engine.level_at_open()
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
-        let _call = self.watch.enter("write level");
+        let _call = self.tracker.enter("write level");
         self.engine.write_level(mark)
     }
 
@@ -169,17 +174,17 @@ impl Engine for WatchedEngine {
         self.engine.write_buffer_bytes()
     }
 
-    fn scan_once(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let call = self.watch.enter("scan");
+    fn scan_uncached(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+        let call = self.tracker.enter("scan");
         let mut rows = 0;
-        self.engine.scan_once(column, range, &mut |key, value| {
-            call.visited(visit, &mut rows, key, value)
+        self.engine.scan_uncached(column, range, &mut |key, value| {
+            call.visit_row(visit, &mut rows, key, value)
         })
     }
 
-    /// Not watched, like the next ones: it takes as long as the shelf is large, and nobody waits for it.
-    fn forget_cached(&self, file: Option<&str>, within: Duration) {
-        self.engine.forget_cached(file, within);
+    /// Not watched, like the following methods: its duration grows with the shelf, and no client waits for it.
+    fn drop_page_cache(&self, file: Option<&str>, timeout: Duration) {
+        self.engine.drop_page_cache(file, timeout);
     }
 
     fn reclaim(&self) -> Result<bool, ShelfError> {
@@ -198,35 +203,35 @@ impl Engine for WatchedEngine {
 
 struct WatchedSnapshot {
     snapshot: Arc<dyn EngineSnapshot>,
-    watch: Arc<Watch>,
-    /// Shows that somebody still holds the engine; dropped after the snapshot.
+    tracker: Arc<CallTracker>,
+    /// Keeps the engine counted as in use. Dropped after the snapshot.
     _engine: Arc<dyn Engine>,
 }
 
 impl EngineSnapshot for WatchedSnapshot {
     fn get(&self, column: Column, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
-        let _call = self.watch.enter("read");
+        let _call = self.tracker.enter("read");
         self.snapshot.get(column, key)
     }
 
     fn multi_get(&self, column: Column, keys: &[Vec<u8>]) -> Result<Vec<Option<Bytes>>, ShelfError> {
-        let _call = self.watch.enter("read many");
+        let _call = self.tracker.enter("read many");
         self.snapshot.multi_get(column, keys)
     }
 
     fn scan(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let call = self.watch.enter("scan");
+        let call = self.tracker.enter("scan");
         let mut rows = 0;
         self.snapshot.scan(column, range, &mut |key, value| {
-            call.visited(visit, &mut rows, key, value)
+            call.visit_row(visit, &mut rows, key, value)
         })
     }
 
     fn scan_reverse(&self, column: Column, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
-        let call = self.watch.enter("scan");
+        let call = self.tracker.enter("scan");
         let mut rows = 0;
         self.snapshot.scan_reverse(column, range, &mut |key, value| {
-            call.visited(visit, &mut rows, key, value)
+            call.visit_row(visit, &mut rows, key, value)
         })
     }
 }
@@ -237,11 +242,11 @@ mod tests {
 
     #[test]
     fn the_oldest_call_is_the_one_reported_until_it_returns() {
-        let watch = Watch::new();
+        let watch = CallTracker::new();
         assert_eq!(watch.oldest(), None);
         let sync = watch.enter("sync log");
         let read = watch.enter("read");
-        read.touch();
+        read.reset_start_time();
         assert_eq!(watch.oldest().map(|call| call.operation), Some("sync log"));
         drop(sync);
         assert_eq!(watch.oldest().map(|call| call.operation), Some("read"));

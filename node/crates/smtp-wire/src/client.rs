@@ -1,9 +1,9 @@
-//! The client's side of one SMTP connection: replies in, commands out, and a [`Step`] that says what the caller does next.
+//! The client side of one SMTP connection: replies in, commands out, and a [`Step`] that tells the caller what to do next.
 //!
 //! Invariants
-//! - A reply answers only a command that had left before it came. Any other reply ends the connection.
-//! - Nothing that came in clear text counts after STARTTLS: neither bytes nor extensions (RFC 3207 4.2).
-//! - A password or token leaves only under TLS. With [`Tls::Required`], so does the envelope.
+//! - A reply is matched only to a command that was sent before the reply arrived. Any other reply ends the connection.
+//! - After STARTTLS, everything received in clear text is discarded, both bytes and extensions (RFC 3207 4.2).
+//! - A password or token is sent only over TLS. With [`Tls::Required`], so is the envelope.
 //! - Each transaction ends with one [`Outcome`] for each recipient, however the connection ends.
 //!
 //! Must not know: sockets, clocks, certificates, which host is tried next.
@@ -24,49 +24,49 @@ use mail_model::{Domain, Secret};
 
 pub use self::envelope::Envelope;
 use self::extensions::Extensions;
-pub use self::outcome::{Failure, Lack, Outcome};
+pub use self::outcome::{Failure, Outcome, UnmetRequirement};
 pub use self::reply::Reply;
 use self::reply::ReplyReader;
 use self::transaction::Transaction;
-use crate::limits::{FINAL_REPLY_WITHIN, REPLY_WITHIN};
+use crate::limits::{FINAL_REPLY_TIMEOUT, REPLY_TIMEOUT};
 
-/// What one connection begins with.
+/// The initial settings of a connection.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// The name that EHLO says.
+    /// The name to send in EHLO.
     pub helo: Domain,
-    /// What is done about TLS.
+    /// The TLS policy.
     pub tls: Tls,
-    /// With it the connection fails unless it gets TLS and logs in.
+    /// If set, the connection fails unless it gets TLS and logs in.
     pub login: Option<Login>,
 }
 
-/// How a client logs in: the name of the account, and its secret.
+/// The client's credentials: an account name and its secret.
 #[derive(Clone, Debug)]
 pub enum Login {
-    /// By PLAIN or LOGIN.
+    /// A password, sent with PLAIN or LOGIN.
     Password(String, Secret),
-    /// By XOAUTH2, with an access token.
+    /// An access token, sent with XOAUTH2.
     Token(String, Secret),
 }
 
-/// What a client does about TLS.
+/// The TLS policy of a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tls {
-    /// It stays in clear text.
+    /// Stay in clear text.
     Never,
-    /// It starts TLS if the server can.
+    /// Start TLS if the server supports it.
     IfOffered,
-    /// It starts TLS, or fails.
+    /// Start TLS, or fail.
     Required,
     /// The connection has TLS already.
     Active,
 }
 
-/// What the caller does next. Before each step it sends [`Client::take_output`].
+/// What the caller does next. Before each step the caller sends the bytes from [`Client::take_output`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Read, and call [`Client::receive`]. The server has so much time for all replies that are due.
+    /// Read, and call [`Client::receive`]. The duration is the timeout for all outstanding replies.
     Read(Duration),
     /// Negotiate TLS, and call [`Client::tls_started`].
     StartTls,
@@ -80,7 +80,7 @@ pub enum Step {
     Failed(Failure),
 }
 
-/// See the module.
+/// The client-side protocol state machine of one SMTP connection.
 #[derive(Debug)]
 pub struct Client {
     config: Config,
@@ -90,13 +90,13 @@ pub struct Client {
     reader: ReplyReader,
     output: BytesMut,
     /// Commands without a reply, oldest first.
-    due: VecDeque<Due>,
-    /// How many of the last ones are still in `output`.
-    unsent: usize,
+    pending_commands: VecDeque<PendingCommand>,
+    /// How many of the newest commands in `pending_commands` are still in `output`.
+    unsent_count: usize,
     /// Whether the server may still hold a transaction that got no message.
     needs_reset: bool,
-    /// What [`Step::Done`] has yet to report.
-    done: Option<Vec<Outcome>>,
+    /// Outcomes that [`Step::Done`] has not reported yet.
+    unreported_outcomes: Option<Vec<Outcome>>,
 }
 
 #[derive(Debug)]
@@ -108,15 +108,15 @@ enum Phase {
     Failed(Failure),
 }
 
-/// A command whose reply is due.
+/// A command that awaits its reply.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Due {
+enum PendingCommand {
     Opening(opening::Command),
     Transaction(transaction::Command),
 }
 
 impl Client {
-    /// A connection that has just been made. It waits for the greeting.
+    /// Creates the state of a new connection, which waits for the greeting.
     #[must_use]
     pub fn new(config: Config) -> Self {
         Self {
@@ -126,14 +126,14 @@ impl Client {
             extensions: Extensions::default(),
             reader: ReplyReader::default(),
             output: BytesMut::new(),
-            due: [Due::Opening(opening::Command::Connect)].into(),
-            unsent: 0,
+            pending_commands: [PendingCommand::Opening(opening::Command::Connect)].into(),
+            unsent_count: 0,
             needs_reset: false,
-            done: None,
+            unreported_outcomes: None,
         }
     }
 
-    /// The same for a server that closes the connection at EHLO: the client says HELO at once (RFC 1869 4.7).
+    /// Like [`Client::new`], but sends HELO directly. For servers that close the connection at EHLO (RFC 1869 4.7).
     #[must_use]
     pub fn without_ehlo(config: Config) -> Self {
         Self {
@@ -144,42 +144,42 @@ impl Client {
 
     /// What to do next.
     pub fn step(&mut self) -> Step {
-        if let Some(outcomes) = self.done.take() {
+        if let Some(outcomes) = self.unreported_outcomes.take() {
             return Step::Done(outcomes);
         }
         match &self.phase {
-            Phase::Opening => Step::Read(REPLY_WITHIN),
+            Phase::Opening => Step::Read(REPLY_TIMEOUT),
             Phase::Handshake => Step::StartTls,
             Phase::Ready => Step::Ready,
             Phase::Sending(transaction) if self.wants_content(transaction) => Step::Content,
-            Phase::Sending(transaction) if transaction.is_complete => Step::Read(FINAL_REPLY_WITHIN),
-            Phase::Sending(_) => Step::Read(REPLY_WITHIN),
+            Phase::Sending(transaction) if transaction.is_complete => Step::Read(FINAL_REPLY_TIMEOUT),
+            Phase::Sending(_) => Step::Read(REPLY_TIMEOUT),
             Phase::Failed(failure) => Step::Failed(failure.clone()),
         }
     }
 
     /// The bytes to be sent to the server. Empty when there are none.
     pub fn take_output(&mut self) -> Bytes {
-        self.unsent = 0;
+        self.unsent_count = 0;
         // An idle connection keeps no buffer.
         std::mem::take(&mut self.output).freeze()
     }
 
-    /// Takes bytes from the server.
+    /// Processes bytes from the server.
     pub fn receive(&mut self, mut bytes: &[u8]) {
         while !bytes.is_empty() && !matches!(self.phase, Phase::Handshake | Phase::Failed(_)) {
             match self.reader.read(&mut bytes) {
                 Ok(None) => {}
-                Ok(Some(reply)) => self.take_reply(reply),
+                Ok(Some(reply)) => self.handle_reply(reply),
                 Err(failure) => self.fail(failure),
             }
         }
     }
 
-    /// The connection is broken, or the caller gives it up. An open transaction is done with what is known.
+    /// Call when the connection breaks or the caller abandons it. An open transaction ends with the outcomes known so far.
     pub fn fail(&mut self, failure: Failure) {
         match std::mem::replace(&mut self.phase, Phase::Failed(failure.clone())) {
-            Phase::Sending(transaction) => self.done = Some(transaction.cut_off(&failure)),
+            Phase::Sending(transaction) => self.unreported_outcomes = Some(transaction.abort(&failure)),
             first @ Phase::Failed(_) => self.phase = first,
             Phase::Opening | Phase::Handshake | Phase::Ready => {}
         }
@@ -189,62 +189,62 @@ impl Client {
     /// Whether [`Client::begin`] may be called.
     #[must_use]
     pub fn is_ready(&self) -> bool {
-        matches!(self.phase, Phase::Ready) && self.done.is_none()
+        matches!(self.phase, Phase::Ready) && self.unreported_outcomes.is_none()
     }
 
-    /// Whether the server sends notices as the envelope asks (RFC 3461).
+    /// Whether the server supports the DSN extension (RFC 3461).
     #[must_use]
     pub fn has_dsn(&self) -> bool {
         self.extensions.dsn
     }
 
-    /// Whether the server takes 8-bit text (RFC 6152). If not, the caller converts the message.
+    /// Whether the server accepts 8-bit text (RFC 6152). If not, the caller converts the message.
     #[must_use]
     pub fn has_eight_bit(&self) -> bool {
         self.extensions.eight_bit
     }
 
-    /// Whether it never says EHLO, and so does not know what the server offers.
+    /// Whether the client skips EHLO, and so does not know the server's extensions.
     #[must_use]
     pub fn skips_ehlo(&self) -> bool {
         self.skips_ehlo
     }
 
-    /// Whether the connection was lost while the reply to EHLO was due. A timeout does not count.
+    /// Whether the connection was lost while waiting for the reply to EHLO. A timeout does not count.
     #[must_use]
     pub fn is_lost_at_ehlo(&self) -> bool {
         matches!(self.phase, Phase::Failed(Failure::Lost(_)))
-            && self.due.front() == Some(&Due::Opening(opening::Command::Ehlo))
+            && self.pending_commands.front() == Some(&PendingCommand::Opening(opening::Command::Ehlo))
     }
 
-    /// The last bytes of the connection. The caller need not wait for their reply. They are empty unless the client is ready.
+    /// Returns the final bytes to send, which are empty unless the client is ready. The caller need not wait for a reply.
     pub fn quit(&mut self) -> &'static [u8] {
-        let last: &[u8] = if self.is_ready() { b"QUIT\r\n" } else { b"" };
+        let final_bytes: &[u8] = if self.is_ready() { b"QUIT\r\n" } else { b"" };
         self.fail(Failure::Lost("the client has quit".to_owned()));
-        last
+        final_bytes
     }
 
-    fn take_reply(&mut self, reply: Reply) {
-        // RFC 5321 3.8: it may come at any time.
+    fn handle_reply(&mut self, reply: Reply) {
+        // RFC 5321 3.8: 421 may arrive at any time.
         if reply.code() == 421 {
             return self.fail(Failure::Refused(reply));
         }
-        let is_asked = self.due.len() > self.unsent;
-        match self.due.pop_front().filter(|_| is_asked) {
-            Some(Due::Opening(command)) => self.open_on(command, reply),
-            Some(Due::Transaction(command)) => self.send_on(command, reply),
+        let is_solicited = self.pending_commands.len() > self.unsent_count;
+        match self.pending_commands.pop_front().filter(|_| is_solicited) {
+            Some(PendingCommand::Opening(command)) => self.handle_opening_reply(command, reply),
+            Some(PendingCommand::Transaction(command)) => self.handle_transaction_reply(command, reply),
             None => self.fail(Failure::OutOfTurn(reply)),
         }
     }
 
-    fn say(&mut self, line: &str, due: Due) {
+    fn write_command(&mut self, line: &str, command: PendingCommand) {
         self.output.put_slice(line.as_bytes());
         self.output.put_slice(b"\r\n");
-        self.expect(due);
+        self.expect_reply(command);
     }
 
-    fn expect(&mut self, due: Due) {
-        self.due.push_back(due);
-        self.unsent += 1;
+    fn expect_reply(&mut self, command: PendingCommand) {
+        self.pending_commands.push_back(command);
+        self.unsent_count += 1;
     }
 }

@@ -1,4 +1,4 @@
-//! Command lines, read into commands (RFC 5321 4.1.1); one file for each with an argument of its own.
+//! Parses command lines (RFC 5321 4.1.1). Each command with its own argument syntax has a file.
 //!
 //! Must not know: whether a command is allowed now.
 
@@ -43,22 +43,22 @@ pub(crate) enum Command {
     Auth(AuthCommand),
 }
 
-/// Why a line is no command.
+/// Why a line is not a valid command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum BadCommand {
     Unknown,
-    /// Another protocol, led here by a web page perhaps: what follows is not to be read at all.
+    /// The line belongs to another protocol, and was perhaps sent by a web page. The following input must not be read.
     OtherProtocol,
     ControlCharacter,
     HelloArgument,
     NoArgumentAllowed,
-    /// Shown with how it should look.
+    /// Invalid arguments. Holds the usage text for the reply.
     Usage(&'static str),
-    /// How many octets follow is not known, so nothing after it can be read.
+    /// The chunk size is unknown, so no further input can be parsed.
     Bdat,
     Sender,
     Recipient,
-    /// An address beyond ASCII in a transaction without SMTPUTF8.
+    /// A non-ASCII address in a transaction without SMTPUTF8.
     NeedsUtf8,
     ParameterValue,
     UnknownParameter,
@@ -107,16 +107,16 @@ impl Command {
             b"LHLO" => hello::read(HelloVerb::Lhlo, argument),
             b"MAIL" => mail::read(argument),
             b"RCPT" => rcpt::read(argument),
-            b"DATA" => alone(Self::Data, argument),
+            b"DATA" => without_argument(Self::Data, argument),
             b"BDAT" => bdat::read(argument),
-            b"RSET" => alone(Self::Reset, argument),
+            b"RSET" => without_argument(Self::Reset, argument),
             b"NOOP" => Ok(Self::Noop),
-            b"QUIT" => alone(Self::Quit, argument),
+            b"QUIT" => without_argument(Self::Quit, argument),
             b"VRFY" if argument.is_empty() => Err(BadCommand::Usage("VRFY name")),
             b"VRFY" => Ok(Self::Verify),
             b"EXPN" => Ok(Self::Expand),
             b"HELP" => Ok(Self::Help),
-            b"STARTTLS" => alone(Self::StartTls, argument),
+            b"STARTTLS" => without_argument(Self::StartTls, argument),
             b"AUTH" => auth::read(argument),
             other if OTHER_PROTOCOLS.contains(&other) => Err(BadCommand::OtherProtocol),
             _ => Err(BadCommand::Unknown),
@@ -124,7 +124,7 @@ impl Command {
     }
 }
 
-fn alone(command: Command, argument: &[u8]) -> Result<Command, BadCommand> {
+fn without_argument(command: Command, argument: &[u8]) -> Result<Command, BadCommand> {
     if argument.is_empty() {
         Ok(command)
     } else {
@@ -132,26 +132,26 @@ fn alone(command: Command, argument: &[u8]) -> Result<Command, BadCommand> {
     }
 }
 
-/// The text after `prefix` and a colon, around which some clients put spaces; `prefix` in any case.
+/// The text after `prefix` and a colon. Ignores the case of `prefix`, and the spaces that some clients put around the colon.
 fn after_prefix<'a>(argument: &'a [u8], prefix: &[u8]) -> Option<&'a [u8]> {
     let (found, rest) = argument.split_at_checked(prefix.len())?;
     let rest = rest.trim_ascii_start().strip_prefix(b":")?;
     found.eq_ignore_ascii_case(prefix).then(|| rest.trim_ascii_start())
 }
 
-/// `KEY` or `KEY=value` pairs behind a path (RFC 5321 4.1.2). `None` when they do not begin with a space.
+/// `KEY` or `KEY=value` pairs after a path (RFC 5321 4.1.2). `None` if they do not begin with a space.
 fn parameters(rest: &[u8]) -> Option<impl Iterator<Item = (Vec<u8>, Option<&[u8]>)>> {
     if !rest.is_empty() && !rest.starts_with(b" ") {
         return None;
     }
-    let words = rest.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
-    Some(words.map(|word| match word.iter().position(|byte| *byte == b'=') {
+    let tokens = rest.split(|byte| *byte == b' ').filter(|word| !word.is_empty());
+    Some(tokens.map(|word| match word.iter().position(|byte| *byte == b'=') {
         Some(at) => (word[..at].to_ascii_uppercase(), Some(&word[at + 1..])),
         None => (word.to_ascii_uppercase(), None),
     }))
 }
 
-/// A number in decimal digits alone.
+/// Parses a number of decimal digits only.
 fn number(text: &[u8]) -> Option<u64> {
     if text.is_empty() || !text.iter().all(u8::is_ascii_digit) {
         return None;
@@ -164,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn verbs_are_read_in_any_case_and_with_spaces_behind() {
+    fn verbs_are_case_insensitive_and_allow_trailing_spaces() {
         assert_eq!(Command::read(b"daTa  "), Ok(Command::Data));
         assert_eq!(Command::read(b"NOOP and so on"), Ok(Command::Noop));
         assert_eq!(Command::read(b"RSET now"), Err(BadCommand::NoArgumentAllowed));

@@ -1,14 +1,14 @@
 //! Reads the paths of MAIL and RCPT (RFC 5321 4.1.2), with UTF-8 (RFC 6531 3.3).
 //!
-//! Lenient where others are: dots may stand anywhere in an unquoted local part, since whole providers once gave out such
-//! addresses; brackets may be missing, and a name may stand alone, as old devices have it. Source routes are read and dropped
-//! (RFC 5321 appendix C).
+//! Lenient where other servers are. Dots may appear anywhere in an unquoted local part, because some providers once issued such
+//! addresses. Brackets or the domain may be missing, as old devices send them. Source routes are parsed and dropped (RFC 5321
+//! appendix C).
 
 use std::net::IpAddr;
 
 use mail_model::{Domain, Host, LOCAL_BYTES_MAX, Mailbox, is_atom_byte};
 
-/// What stood between the angle brackets, or before a space.
+/// A path, written in angle brackets or terminated by a space.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Path {
     Null,
@@ -18,7 +18,7 @@ pub(crate) enum Path {
     Mailbox(Mailbox),
 }
 
-/// What was read is no path.
+/// The input is not a valid path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct BadPath;
 
@@ -41,7 +41,7 @@ pub(crate) fn read_path(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     }
 }
 
-/// Reads what may stand between brackets, and returns what follows it.
+/// Parses the content of the brackets, and returns the remaining input.
 fn read_inside(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     let (local, rest) = read_local(skip_source_route(input)?)?;
     let Some(rest) = rest.strip_prefix(b"@") else {
@@ -54,7 +54,7 @@ fn read_inside(input: &[u8]) -> Result<(Path, &[u8]), BadPath> {
     Ok((Path::Mailbox(mailbox), rest))
 }
 
-/// `@a,@b:` in front of the mailbox.
+/// Skips a source route, `@a,@b:`, in front of the mailbox.
 fn skip_source_route(input: &[u8]) -> Result<&[u8], BadPath> {
     if !input.starts_with(b"@") {
         return Ok(input);
@@ -83,7 +83,7 @@ fn read_local(input: &[u8]) -> Result<(String, &[u8]), BadPath> {
     Ok((String::from_utf8(local).map_err(|_| BadPath)?, rest))
 }
 
-/// What follows an opening quote, up to the closing one.
+/// Reads the text after an opening quote, up to the closing quote.
 fn read_quoted(input: &[u8]) -> Result<(Vec<u8>, &[u8]), BadPath> {
     let mut local = Vec::new();
     let mut bytes = input.iter().enumerate();
@@ -133,7 +133,7 @@ fn read_domain(input: &[u8]) -> Result<Domain, BadPath> {
 mod tests {
     use super::*;
 
-    fn shown(text: &str) -> String {
+    fn parse_and_format(text: &str) -> String {
         match read_path(text.as_bytes()) {
             Ok((Path::Null, rest)) => format!("null|{}", String::from_utf8_lossy(rest)),
             Ok((Path::Postmaster, rest)) => format!("postmaster|{}", String::from_utf8_lossy(rest)),
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn paths_are_read_into_what_they_mean() {
+    fn valid_paths_are_parsed() {
         for (text, expected) in [
             ("<>", "null|"),
             ("<> SIZE=1", "null| SIZE=1"),
@@ -163,12 +163,12 @@ mod tests {
             ("<a@[192.0.2.1]>", "a@[192.0.2.1]|"),
             ("<a@[IPv6:2001:DB8::1]>", "a@[IPv6:2001:db8::1]|"),
         ] {
-            assert_eq!(shown(text), expected, "{text}");
+            assert_eq!(parse_and_format(text), expected, "{text}");
         }
     }
 
     #[test]
-    fn what_is_no_path_is_refused() {
+    fn invalid_paths_are_refused() {
         for text in [
             "",
             "a",
@@ -191,10 +191,10 @@ mod tests {
             "<a@b..c>",
             "<a\u{9b}@b>",
         ] {
-            assert_eq!(shown(text), "BadPath", "{text}");
+            assert_eq!(parse_and_format(text), "BadPath", "{text}");
         }
         assert_eq!(read_path(b"<\xe4@b>"), Err(BadPath));
         let long = format!("<{}@b>", "x".repeat(LOCAL_BYTES_MAX + 1));
-        assert_eq!(shown(&long), "BadPath");
+        assert_eq!(parse_and_format(&long), "BadPath");
     }
 }

@@ -1,25 +1,25 @@
-//! What a connection speaks, as header fields and logs name it.
+//! The protocol name of a connection, for header fields and logs.
 
 use std::fmt;
 
 /// The protocol of a connection as RFC 3848 names it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Protocol {
-    /// LMTP.
+    /// The connection uses LMTP.
     pub is_lmtp: bool,
-    /// The client said EHLO. LMTP always counts as extended.
+    /// The client sent EHLO. LMTP always counts as extended.
     pub is_extended: bool,
-    /// TLS.
+    /// The connection uses TLS.
     pub is_encrypted: bool,
-    /// AUTH.
+    /// The client has logged in with AUTH.
     pub is_authenticated: bool,
-    /// SMTPUTF8 (RFC 6531 4.3).
+    /// The transaction uses SMTPUTF8 (RFC 6531 4.3).
     pub is_utf8: bool,
 }
 
 impl fmt::Display for Protocol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // RFC 3848 has no name for plain SMTP with TLS or AUTH, both of which take EHLO.
+        // RFC 3848 has no name for plain SMTP with TLS or AUTH, both of which require EHLO.
         f.write_str(match (self.is_lmtp, self.is_extended) {
             (true, _) if self.is_utf8 => "UTF8LMTP",
             (false, _) if self.is_utf8 => "UTF8SMTP",
@@ -38,7 +38,7 @@ mod tests {
 
     #[test]
     fn protocols_have_their_registered_names() {
-        let named = |is_lmtp, is_extended, is_encrypted, is_authenticated| {
+        let protocol_name = |is_lmtp, is_extended, is_encrypted, is_authenticated| {
             Protocol {
                 is_lmtp,
                 is_extended,
@@ -48,11 +48,11 @@ mod tests {
             }
             .to_string()
         };
-        assert_eq!(named(false, false, false, false), "SMTP");
-        assert_eq!(named(false, true, false, false), "ESMTP");
-        assert_eq!(named(false, true, false, true), "ESMTPA");
-        assert_eq!(named(false, true, true, true), "ESMTPSA");
-        assert_eq!(named(true, true, false, false), "LMTP");
-        assert_eq!(named(true, true, true, false), "LMTPS");
+        assert_eq!(protocol_name(false, false, false, false), "SMTP");
+        assert_eq!(protocol_name(false, true, false, false), "ESMTP");
+        assert_eq!(protocol_name(false, true, false, true), "ESMTPA");
+        assert_eq!(protocol_name(false, true, true, true), "ESMTPSA");
+        assert_eq!(protocol_name(true, true, false, false), "LMTP");
+        assert_eq!(protocol_name(true, true, true, false), "LMTPS");
     }
 }

@@ -1,13 +1,13 @@
 //! Replies and their form on the wire (RFC 5321 4.2), with enhanced codes (RFC 2034, RFC 3463).
 //!
-//! Invariants: the class of an enhanced code is that of the reply code; a text holds printable ASCII only, so that
-//! nothing from outside can begin a new reply; no line is over the limit.
+//! Invariants: the class of an enhanced code matches the reply code. The text is printable ASCII, so untrusted input cannot
+//! inject a reply. No line exceeds the length limit.
 
 use bytes::{BufMut, BytesMut};
 
 use crate::limits::{REPLY_LINE_BYTES_MAX, REPLY_TEXT_BYTES_MAX};
 
-/// Code, hyphen, enhanced code at its longest (`5.999.999`), space and CR LF.
+/// The bytes of a reply line besides its text: code, hyphen, the longest enhanced code (`5.999.999`), space and CR LF.
 const LINE_OVERHEAD_BYTES: usize = 4 + 10 + 2;
 const TEXT_BYTES_MAX: usize = REPLY_LINE_BYTES_MAX - LINE_OVERHEAD_BYTES;
 
@@ -24,18 +24,17 @@ pub struct Reply {
 }
 
 impl Reply {
-    /// A reply with an enhanced code. Whatever in `text` is not printable ASCII becomes `?`; line feeds and an
-    /// overlong line begin a further line of the same reply. Called by the catalogue alone (`replies.rs`), with the
-    /// codes of RFC 5321 4.2.2.
+    /// A reply with an enhanced code. Characters in `text` other than printable ASCII become `?`. Line feeds and overlong lines
+    /// start a new line of the same reply. Only the catalogue (`replies.rs`) calls this, with the codes of RFC 5321 4.2.2.
     pub(crate) fn new(code: u16, detail: Detail, text: &str) -> Self {
         let detail = Some(detail);
-        let lines = lines_of(text);
+        let lines = split_into_lines(text);
         Self { code, detail, lines }
     }
 
-    /// A reply without an enhanced code: the greeting, those to HELO, EHLO and LHLO, and 3xx (RFC 2034 4).
+    /// A reply without an enhanced code: the greeting, the replies to HELO, EHLO and LHLO, and 3xx replies (RFC 2034 4).
     pub(crate) fn plain(code: u16, text: &str) -> Self {
-        let lines = lines_of(text);
+        let lines = split_into_lines(text);
         Self {
             code,
             detail: None,
@@ -74,11 +73,11 @@ impl Reply {
         self.lines.join(" ")
     }
 
-    /// Appends the wire form, CR LF at its end.
+    /// Appends the wire form, including the final CR LF.
     pub fn write_to(&self, output: &mut BytesMut) {
         let enhanced = self.enhanced();
-        for (at, line) in self.lines.iter().enumerate() {
-            let is_last = at + 1 == self.lines.len();
+        for (index, line) in self.lines.iter().enumerate() {
+            let is_last = index + 1 == self.lines.len();
             output.put_slice(self.code.to_string().as_bytes());
             output.put_u8(if is_last { b' ' } else { b'-' });
             if let Some(enhanced) = &enhanced {
@@ -91,30 +90,30 @@ impl Reply {
     }
 }
 
-fn lines_of(text: &str) -> Vec<String> {
+fn split_into_lines(text: &str) -> Vec<String> {
     let mut lines = Vec::new();
-    let mut room = REPLY_TEXT_BYTES_MAX;
+    let mut bytes_left = REPLY_TEXT_BYTES_MAX;
     for line in text.split('\n') {
         let clean: String = line
             .chars()
             .map(|c| if matches!(c, ' '..='~') { c } else { '?' })
-            .take(room)
+            .take(bytes_left)
             .collect();
-        room -= clean.len();
+        bytes_left -= clean.len();
         wrap(&clean, &mut lines);
     }
     lines
 }
 
-/// Puts `line`, which is ASCII, into `lines`, broken at spaces where it is too long.
+/// Appends `line`, which is ASCII, to `lines`, and wraps it at spaces if it is too long.
 fn wrap(mut line: &str, lines: &mut Vec<String>) {
     while line.len() > TEXT_BYTES_MAX {
-        let at = line[..TEXT_BYTES_MAX]
+        let break_offset = line[..TEXT_BYTES_MAX]
             .rfind(' ')
-            .filter(|at| *at > 0)
+            .filter(|break_offset| *break_offset > 0)
             .unwrap_or(TEXT_BYTES_MAX);
-        lines.push(line[..at].to_owned());
-        line = line[at..].trim_start_matches(' ');
+        lines.push(line[..break_offset].to_owned());
+        line = line[break_offset..].trim_start_matches(' ');
     }
     lines.push(line.to_owned());
 }
@@ -145,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn an_overlong_text_is_continued_and_an_endless_one_cut() {
+    fn long_text_is_wrapped_and_truncated_at_the_limit() {
         let text = "word ".repeat(2_000);
         let sent = wire(&Reply::new(451, Detail(999, 999), &text));
         assert!(sent.len() < REPLY_TEXT_BYTES_MAX + 20 * LINE_OVERHEAD_BYTES);

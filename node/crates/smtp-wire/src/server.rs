@@ -1,8 +1,8 @@
-//! The machine of one connection: bytes in, events and replies out.
+//! The state machine of one connection: bytes in, events and replies out.
 //!
 //! Invariants: those of [`Lines`], and a transaction exists only after a greeting and an accepted MAIL.
 //!
-//! Must not know: sockets, clocks, who exists, where messages go.
+//! Must not know: sockets, clocks, which recipients exist, where messages go.
 
 mod dispatch;
 mod login;
@@ -17,10 +17,10 @@ use crate::command::{Hello, HelloVerb};
 use crate::config::{Config, Profile, Tls};
 use crate::dots::DotDecoder;
 use crate::event::{CloseReason, Event};
-use crate::intake::Intake;
+use crate::intake::MessageValidator;
 use crate::limits::{
     AUTH_FAILURES_MAX, AUTH_LINE_BYTES_MAX, COMMAND_BYTES_MAX, COMMAND_TIMEOUT, DATA_TIMEOUT, ERRORS_MAX,
-    FRUITLESS_COMMANDS_MAX, INPUT_BYTES_MAX, MESSAGE_TIMEOUT, REFUSED_RECIPIENTS_MAX, UNKNOWN_COMMANDS_MAX,
+    INPUT_BYTES_MAX, JUNK_COMMANDS_MAX, MESSAGE_TIMEOUT, REFUSED_RECIPIENTS_MAX, UNKNOWN_COMMANDS_MAX,
 };
 use crate::protocol::Protocol;
 use crate::replies;
@@ -31,13 +31,13 @@ static RULES: Rules = Rules {
     auth_line_bytes_max: AUTH_LINE_BYTES_MAX,
     auth_verb: "AUTH ",
     input_bytes_max: INPUT_BYTES_MAX,
-    // Replies are short: the input bounds them.
+    // Replies are short, so the input limit bounds them.
     output_bytes_pause: usize::MAX,
     errors_max: ERRORS_MAX,
     unknown_commands_max: UNKNOWN_COMMANDS_MAX,
     auth_failures_max: AUTH_FAILURES_MAX,
     // 421 may come at any time (RFC 5321 3.8).
-    speaks_unasked: true,
+    allows_unsolicited: true,
 };
 
 /// The server's side of one SMTP, LMTP or submission connection.
@@ -48,14 +48,14 @@ pub struct Server {
     hello: Option<Hello>,
     is_authenticated: bool,
     offers_dsn: bool,
-    /// Whether the last MAIL said SMTPUTF8.
+    /// Whether the last MAIL had the SMTPUTF8 parameter.
     is_utf8: bool,
     transaction: Option<Transaction>,
-    tally: Tally,
+    counters: SessionCounters,
     is_final_reply_unseen: bool,
 }
 
-/// What is read other than lines.
+/// The message data that is being read instead of command lines.
 #[derive(Debug)]
 enum Body {
     Data(DotDecoder),
@@ -66,69 +66,68 @@ enum Body {
 #[derive(Debug)]
 struct Chunk {
     bytes: u64,
-    left: u64,
+    bytes_left: u64,
     is_last: bool,
-    /// The chunk belongs to no message that could be stored: it is swallowed, and this is said.
+    /// If set, the chunk belongs to no message that can be stored. It is discarded, and this reply is sent.
     refusal: Option<Reply>,
 }
 
-/// What the session has been asked.
+/// The pending question to the session.
 #[derive(Debug)]
 enum Question {
     Mail,
     Rcpt,
     StartData,
     StartChunk(Chunk),
-    /// Replies that are still due after the data.
+    /// The number of replies that must still be sent after the data.
     Final(usize),
     Auth,
     StartTls,
 }
 
-/// From an accepted MAIL to the end of its message, or RSET.
+/// The state from an accepted MAIL until the end of its message, or until RSET.
 #[derive(Debug, Default)]
 struct Transaction {
-    /// Accepted ones.
+    /// The number of accepted recipients.
     recipients: usize,
-    /// The message, once its first byte may come.
-    intake: Option<Intake>,
-    /// Why the message has failed. Stays until the transaction ends, for BDAT chunks that are under way
-    /// (RFC 3030 2).
+    /// The message validator. Set once message data may begin.
+    validator: Option<MessageValidator>,
+    /// Why the message has failed. Kept until the transaction ends, for BDAT chunks that are in flight (RFC 3030 2).
     failure: Option<Reply>,
 }
 
-/// What one connection has used up of the limits that only SMTP has.
+/// One connection's counters for the SMTP-specific limits.
 #[derive(Debug, Default)]
-struct Tally {
+struct SessionCounters {
     refused_recipients: u32,
     transactions: u32,
-    fruitless_commands: u32,
+    junk_commands: u32,
     discarded_bytes: u64,
 }
 
 impl Machine for Server {
     type Event = Event;
 
-    fn room(&self) -> usize {
-        self.lines.room()
+    fn input_capacity(&self) -> usize {
+        self.lines.input_capacity()
     }
 
     fn receive(&mut self, bytes: &[u8], now: Instant) -> usize {
-        let taken = self.lines.receive(bytes, now);
-        if taken > 0 && self.lines.output.is_empty() {
+        let consumed = self.lines.receive(bytes, now);
+        if consumed > 0 && self.lines.output.is_empty() {
             self.is_final_reply_unseen = false;
         }
-        taken
+        consumed
     }
 
     fn next_event(&mut self) -> Option<Event> {
         while self.lines.events.is_empty() {
             match self.lines.read()? {
-                Read::Command(line) => self.take_command(&line),
+                Read::Command(line) => self.handle_command(&line),
                 Read::Response(response) => self
                     .lines
                     .ask(Question::Auth, Event::Auth(SaslStep::Response(response))),
-                Read::Fault(fault) => self.fail(&replies::bad_line(fault)),
+                Read::Fault(fault) => self.reply_with_error(&replies::bad_line(fault)),
                 Read::Skipped(bytes) => self.discard(bytes),
                 Read::Body => {
                     if !self.step_body() {
@@ -165,7 +164,7 @@ impl Machine for Server {
 
     fn reject_response(&mut self) -> Result<(), WrongAnswer> {
         self.take_auth_question()?;
-        self.fail(&replies::bad_response());
+        self.reply_with_error(&replies::bad_response());
         Ok(())
     }
 
@@ -192,7 +191,7 @@ impl Machine for Server {
 }
 
 impl Server {
-    /// A connection that has just been opened; the greeting waits in the output.
+    /// Creates the state of a new connection, with the greeting in the output.
     #[must_use]
     pub fn new(config: Config, now: Instant) -> Self {
         let service = match config.profile {
@@ -206,23 +205,23 @@ impl Server {
             offers_dsn: false,
             is_utf8: false,
             transaction: None,
-            tally: Tally::default(),
+            counters: SessionCounters::default(),
             is_final_reply_unseen: false,
             config,
         };
-        server.say(&replies::greeting(&server.config.host, service));
+        server.write_reply(&replies::greeting(&server.config.host, service));
         server
     }
 
-    /// Offers DSN (RFC 3461) from now on. The session then owes the client the notices that it asks for.
+    /// Offers DSN (RFC 3461) from now on. The session must then send the notifications that the client requests.
     pub fn offer_dsn(&mut self) {
         self.offers_dsn = true;
     }
 
-    /// Answers the open question with yes.
+    /// Accepts the pending question.
     ///
     /// # Errors
-    /// When no question is open, or it is [`DataEnd`](Event::DataEnd).
+    /// Fails if no question is pending, or if it is [`DataEnd`](Event::DataEnd).
     pub fn accept(&mut self) -> Result<(), WrongAnswer> {
         match self.lines.question.take() {
             Some(Question::Mail) => self.begin_transaction(),
@@ -239,10 +238,10 @@ impl Server {
         Ok(())
     }
 
-    /// Answers the open question with no. A reply of 421 closes the connection.
+    /// Refuses the pending question. A 421 reply closes the connection.
     ///
     /// # Errors
-    /// When no question is open, it is [`DataEnd`](Event::DataEnd), or the reply is a positive one.
+    /// Fails if no question is pending, if it is [`DataEnd`](Event::DataEnd), or if the reply is positive.
     pub fn refuse(&mut self, reply: Reply) -> Result<(), WrongAnswer> {
         if reply.is_positive() || matches!(self.lines.question, None | Some(Question::Final(_))) {
             return Err(WrongAnswer);
@@ -256,40 +255,40 @@ impl Server {
             Some(Question::StartChunk(chunk)) => self.refuse_chunks(chunk, reply),
             Some(Question::Auth) => self.refuse_login(&reply),
             Some(Question::Rcpt) if reply.is_permanent() => self.refuse_recipient(&reply),
-            _ => self.say(&reply),
+            _ => self.write_reply(&reply),
         }
         Ok(())
     }
 
-    /// Answers [`DataEnd`](Event::DataEnd), for the next recipient where the profile has a reply for each. Returns how
-    /// many answers are still due. The only place where the end of a message is answered with 250.
+    /// Answers [`DataEnd`](Event::DataEnd). In a profile with one reply per recipient, answers for the next recipient. Returns
+    /// how many answers are still required. This is the only place where the end of a message is answered with 250.
     ///
     /// # Errors
-    /// When that question is not open.
+    /// Fails if that question is not pending.
     pub fn conclude(&mut self, reply: &Reply) -> Result<usize, WrongAnswer> {
-        let Some(Question::Final(due)) = &mut self.lines.question else {
+        let Some(Question::Final(remaining_replies)) = &mut self.lines.question else {
             return Err(WrongAnswer);
         };
-        *due -= 1;
-        let due = *due;
-        self.say(reply);
-        if due == 0 {
+        *remaining_replies -= 1;
+        let remaining_replies = *remaining_replies;
+        self.write_reply(reply);
+        if remaining_replies == 0 {
             self.lines.question = None;
             self.transaction = None;
-            self.tally.fruitless_commands = 0;
+            self.counters.junk_commands = 0;
             self.is_final_reply_unseen = true;
         }
-        Ok(due)
+        Ok(remaining_replies)
     }
 
-    /// Whether the client has sent nothing since the last reply after data went out: if the connection ends so, the
-    /// client may not have seen that reply, and may send the message again (DESIGN M14).
+    /// Whether the client has sent nothing since the last end-of-data reply was sent. If the connection ends in this state, the
+    /// client may have missed that reply and may resend the message (DESIGN M14).
     #[must_use]
     pub fn is_final_reply_unseen(&self) -> bool {
         self.is_final_reply_unseen
     }
 
-    /// What the client called itself last.
+    /// The client's most recent greeting.
     #[must_use]
     pub fn hello(&self) -> Option<&Hello> {
         self.hello.as_ref()
@@ -307,28 +306,28 @@ impl Server {
         }
     }
 
-    fn say(&mut self, reply: &Reply) {
+    fn write_reply(&mut self, reply: &Reply) {
         reply.write_to(&mut self.lines.output);
     }
 
     /// Answers a command that the client should not have sent.
-    fn fail(&mut self, reply: &Reply) {
-        self.say(reply);
+    fn reply_with_error(&mut self, reply: &Reply) {
+        self.write_reply(reply);
         self.lines.count_error();
     }
 
     /// Counts a command that leads to no message.
-    fn count_fruitless(&mut self) {
-        self.tally.fruitless_commands += 1;
-        if self.tally.fruitless_commands > FRUITLESS_COMMANDS_MAX {
+    fn count_junk_command(&mut self) {
+        self.counters.junk_commands += 1;
+        if self.counters.junk_commands > JUNK_COMMANDS_MAX {
             self.close(&replies::too_many_commands(), CloseReason::TooManyCommands);
         }
     }
 
     fn refuse_recipient(&mut self, reply: &Reply) {
-        self.say(reply);
-        self.tally.refused_recipients += 1;
-        if self.tally.refused_recipients > REFUSED_RECIPIENTS_MAX {
+        self.write_reply(reply);
+        self.counters.refused_recipients += 1;
+        if self.counters.refused_recipients > REFUSED_RECIPIENTS_MAX {
             self.close(&replies::too_many_errors(), CloseReason::TooManyRefusedRecipients);
         }
     }
@@ -346,7 +345,7 @@ impl Server {
 
     fn close(&mut self, reply: &Reply, reason: CloseReason) {
         if !self.lines.is_closed() {
-            self.say(reply);
+            self.write_reply(reply);
             self.lines.close(Event::Closed(reason));
         }
     }

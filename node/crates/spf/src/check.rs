@@ -8,7 +8,7 @@ use crate::macros::{MacroString, Values, Variable};
 use crate::record::{Mechanism, Prefixes, Qualifier, Record, is_record};
 use crate::{Decision, Dns, Error, Invalid, Sender};
 
-/// What the records of the sender's domain say. `None` if it has no record.
+/// Evaluates the SPF policy of the sender's domain. Returns `None` if the domain has no record.
 ///
 /// # Errors
 /// When the DNS fails, or the records are invalid.
@@ -33,7 +33,7 @@ pub async fn check<D: Dns>(dns: &D, sender: Sender<'_>) -> Result<Option<Decisio
 
 type Evaluated<T, D> = Result<T, Error<<D as Dns>::Error>>;
 
-/// One check, with all the records that it includes. An error ends it, however deep it is.
+/// The state of one check, across all included records. An error at any depth ends the check.
 struct Evaluation<'a, D> {
     dns: &'a D,
     sender: Sender<'a>,
@@ -44,7 +44,7 @@ struct Evaluation<'a, D> {
 
 impl<D: Dns> Evaluation<'_, D> {
     async fn check_host(&mut self, domain: &str) -> Evaluated<Option<Decision>, D> {
-        let Some(text) = self.record_of(domain).await? else {
+        let Some(text) = self.fetch_record(domain).await? else {
             return Ok(None);
         };
         let record = Record::parse(&text).map_err(|term| Invalid::Syntax {
@@ -57,7 +57,7 @@ impl<D: Dns> Evaluation<'_, D> {
             }
         }
         Ok(Some(match &record.redirect {
-            Some(target) => self.follow(target, domain).await?,
+            Some(target) => self.evaluate_target(target, domain).await?,
             None => self.decision(Qualifier::Neutral, None),
         }))
     }
@@ -70,12 +70,12 @@ impl<D: Dns> Evaluation<'_, D> {
         }
     }
 
-    /// Sections 4.3 to 4.5.
-    async fn record_of(&self, domain: &str) -> Evaluated<Option<String>, D> {
-        if !is_name(domain) || !domain.contains('.') {
+    /// Fetches the SPF record of `domain` (sections 4.3 to 4.5).
+    async fn fetch_record(&self, domain: &str) -> Evaluated<Option<String>, D> {
+        if !is_valid_name(domain) || !domain.contains('.') {
             return Ok(None);
         }
-        let mut texts = self.dns.texts(domain).await.map_err(Error::Temporary)?;
+        let mut texts = self.dns.txt_records(domain).await.map_err(Error::Temporary)?;
         texts.retain(|text| is_record(text));
         match &texts[..] {
             [_, _, ..] => Err(Invalid::SeveralRecords(domain.to_owned(), texts.len()).into()),
@@ -85,13 +85,13 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 
     /// Evaluates the record that `include` or `redirect` names.
-    fn follow<'a>(
+    fn evaluate_target<'a>(
         &'a mut self,
         target: &'a MacroString<'a>,
         domain: &'a str,
     ) -> Pin<Box<dyn Future<Output = Evaluated<Decision, D>> + Send + 'a>> {
         Box::pin(async move {
-            let target = self.target(Some(target), domain).await?;
+            let target = self.resolve_target(Some(target), domain).await?;
             let decision = self.check_host(&target).await?;
             Ok(decision.ok_or(Invalid::MissingRecord(target))?)
         })
@@ -102,24 +102,24 @@ impl<D: Dns> Evaluation<'_, D> {
         match mechanism {
             Mechanism::All => Ok(true),
             Mechanism::Network(address, prefixes) => Ok(prefixes.matches(*address, client)),
-            Mechanism::Include(target) => Ok(self.follow(target, domain).await?.qualifier == Qualifier::Pass),
+            Mechanism::Include(target) => Ok(self.evaluate_target(target, domain).await?.qualifier == Qualifier::Pass),
             Mechanism::A(target, prefixes) => {
-                let target = self.target(target.as_ref(), domain).await?;
+                let target = self.resolve_target(target.as_ref(), domain).await?;
                 let addresses = self.addresses(target, client.is_ipv6()).await?;
                 Ok(addresses.into_iter().any(|address| prefixes.matches(address, client)))
             }
             Mechanism::Exists(target) => {
-                let target = self.target(Some(target), domain).await?;
+                let target = self.resolve_target(Some(target), domain).await?;
                 Ok(!self.addresses(target, false).await?.is_empty())
             }
             Mechanism::Mx(target, prefixes) => {
-                let target = self.target(target.as_ref(), domain).await?;
-                self.is_exchange(target, *prefixes).await
+                let target = self.resolve_target(target.as_ref(), domain).await?;
+                self.matches_mx(target, *prefixes).await
             }
             Mechanism::Ptr(target) => {
-                let target = self.target(target.as_ref(), domain).await?;
-                // A failure of the DNS is no error here (section 5.5).
-                let Ok(mut names) = self.dns.names(client).await else {
+                let target = self.resolve_target(target.as_ref(), domain).await?;
+                // A DNS failure is not an error here (section 5.5).
+                let Ok(mut names) = self.dns.ptr_names(client).await else {
                     return Ok(false);
                 };
                 self.count_void(&names, &target)?;
@@ -131,7 +131,7 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 
     async fn addresses(&mut self, name: String, is_ipv6: bool) -> Evaluated<Vec<IpAddr>, D> {
-        if !is_name(&name) {
+        if !is_valid_name(&name) {
             return Ok(Vec::new());
         }
         let addresses = self.dns.addresses(&name, is_ipv6).await.map_err(Error::Temporary)?;
@@ -139,19 +139,19 @@ impl<D: Dns> Evaluation<'_, D> {
         Ok(addresses)
     }
 
-    async fn is_exchange(&mut self, name: String, prefixes: Prefixes) -> Evaluated<bool, D> {
-        if !is_name(&name) {
+    async fn matches_mx(&mut self, name: String, prefixes: Prefixes) -> Evaluated<bool, D> {
+        if !is_valid_name(&name) {
             return Ok(false);
         }
         let client = self.sender.client;
-        let hosts = self.dns.exchanges(&name).await.map_err(Error::Temporary)?;
+        let hosts = self.dns.mx_hosts(&name).await.map_err(Error::Temporary)?;
         self.count_void(&hosts, &name)?;
         if hosts.len() > SPF_HOSTS_MAX {
             return Err(Invalid::TooManyExchanges(name).into());
         }
         for host in hosts {
             // A null MX names no host.
-            if !is_name(&host) {
+            if !is_valid_name(&host) {
                 continue;
             }
             let addresses = self.dns.addresses(&host, client.is_ipv6()).await;
@@ -163,7 +163,7 @@ impl<D: Dns> Evaluation<'_, D> {
         Ok(false)
     }
 
-    /// The first name that leads back to the client.
+    /// The first name that resolves back to the client's address.
     async fn first_validated(&self, names: Vec<String>) -> Option<String> {
         let client = self.sender.client;
         for name in names {
@@ -177,14 +177,14 @@ impl<D: Dns> Evaluation<'_, D> {
 
     /// The value of `%{p}`. It prefers `domain`, and then names below it (section 7.3).
     async fn validated_name(&self, domain: &str) -> Option<String> {
-        let mut names = self.dns.names(self.sender.client).await.ok()?;
+        let mut names = self.dns.ptr_names(self.sender.client).await.ok()?;
         names.truncate(SPF_HOSTS_MAX);
         names.sort_by_key(|name| (name != domain, !is_within(name, domain)));
         self.first_validated(names).await
     }
 
-    /// Counts a term that asks the DNS, and returns the name that it asks for.
-    async fn target(&mut self, target: Option<&MacroString<'_>>, domain: &str) -> Result<String, Invalid> {
+    /// Counts a term that needs a DNS lookup, and returns the name to look up.
+    async fn resolve_target(&mut self, target: Option<&MacroString<'_>>, domain: &str) -> Result<String, Invalid> {
         let uses = |variable| target.is_some_and(|target| target.uses(variable));
         let needs_ptr = uses(Variable::ValidatedName);
         self.depends_on_local_part |= uses(Variable::LocalPart) || uses(Variable::Sender);
@@ -206,7 +206,7 @@ impl<D: Dns> Evaluation<'_, D> {
         }
     }
 
-    /// Counts the term for `name` if it has found nothing.
+    /// Counts a void lookup for `name` if `records` is empty.
     fn count_void<T>(&mut self, records: &[T], name: &str) -> Result<(), Invalid> {
         self.void_terms += usize::from(records.is_empty());
         match self.void_terms > SPF_VOID_TERMS_MAX {
@@ -216,12 +216,12 @@ impl<D: Dns> Evaluation<'_, D> {
     }
 }
 
-/// Whether the DNS can have it. Any other name matches nothing, and is not looked up (section 4.8).
-fn is_name(name: &str) -> bool {
+/// Whether `name` is a valid DNS name. An invalid name matches nothing and is not looked up (section 4.8).
+fn is_valid_name(name: &str) -> bool {
     name.split('.').all(|label| (1..=63).contains(&label.len()))
 }
 
 fn is_within(name: &str, domain: &str) -> bool {
-    let front = name.strip_suffix(domain);
-    front.is_some_and(|front| front.is_empty() || front.ends_with('.'))
+    let prefix = name.strip_suffix(domain);
+    prefix.is_some_and(|prefix| prefix.is_empty() || prefix.ends_with('.'))
 }

@@ -12,15 +12,15 @@ pub(crate) struct MacroString<'t>(Vec<Piece<'t>>);
 
 enum Piece<'t> {
     Literal(&'t str),
-    /// What `%%`, `%_` or `%-` stands for.
+    /// The expansion of `%%`, `%_` or `%-`.
     Escape(&'static str),
     Macro(Macro<'t>),
 }
 
-/// What stands in `%{...}`.
+/// The content of `%{...}`.
 struct Macro<'t> {
     variable: Variable,
-    /// An upper-case letter asks for URL escapes.
+    /// An upper-case letter requests URL escaping.
     is_escaped: bool,
     /// How many parts are kept, from the right.
     parts: usize,
@@ -88,18 +88,18 @@ impl<'t> MacroString<'t> {
     }
 
     pub(crate) fn uses(&self, variable: Variable) -> bool {
-        let is_it = |piece: &Piece<'_>| matches!(piece, Piece::Macro(it) if it.variable == variable);
-        self.0.iter().any(is_it)
+        let uses_variable = |piece: &Piece<'_>| matches!(piece, Piece::Macro(item) if item.variable == variable);
+        self.0.iter().any(uses_variable)
     }
 
-    /// The name to look up: in lower case, without a final dot, and cut from the left until it fits (section 7.3).
+    /// Returns the name to look up: in lower case, without a final dot, and truncated from the left to fit (section 7.3).
     pub(crate) fn expand(&self, values: &Values<'_>) -> String {
         let mut text = String::new();
         for piece in &self.0 {
             match piece {
                 Piece::Literal(literal) => text.push_str(literal),
                 Piece::Escape(meaning) => text.push_str(meaning),
-                Piece::Macro(it) => text.push_str(&it.expand(values)),
+                Piece::Macro(item) => text.push_str(&item.expand(values)),
             }
         }
         let mut name = text.strip_suffix('.').unwrap_or(&text);
@@ -132,7 +132,7 @@ impl<'t> Macro<'t> {
             _ => return None,
         };
         let (digits, rest) = rest.split_at(rest.find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len()));
-        // No number, and one that overflows, both keep all parts.
+        // A missing or overflowing number keeps all parts.
         let parts = digits.parse().unwrap_or(usize::MAX);
         let delimiters = rest.strip_prefix(['r', 'R']).unwrap_or(rest);
         (parts > 0 && delimiters.chars().all(|c| ".-+,/_=".contains(c))).then(|| Self {
@@ -145,18 +145,18 @@ impl<'t> Macro<'t> {
     }
 
     fn expand(&self, values: &Values<'_>) -> String {
-        let value = values.of(self.variable);
+        let value = values.get(self.variable);
         let mut parts = Vec::from_iter(value.split(|c| self.delimiters.contains(c)));
         if self.is_reversed {
             parts.reverse();
         }
-        let kept = parts[parts.len().saturating_sub(self.parts)..].join(".");
-        if self.is_escaped { url_escaped(&kept) } else { kept }
+        let joined = parts[parts.len().saturating_sub(self.parts)..].join(".");
+        if self.is_escaped { url_escaped(&joined) } else { joined }
     }
 }
 
 impl Values<'_> {
-    fn of(&self, variable: Variable) -> String {
+    fn get(&self, variable: Variable) -> String {
         let sender = &self.sender;
         match (variable, sender.client) {
             (Variable::Sender, _) => format!("{}@{}", sender.local, sender.domain),

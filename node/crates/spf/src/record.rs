@@ -4,10 +4,10 @@ use std::net::IpAddr;
 
 use crate::macros::MacroString;
 
-/// What a match means.
+/// The result when a mechanism matches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Qualifier {
-    /// `+`, or none.
+    /// `+`, or no qualifier.
     Pass,
     /// `-`.
     Fail,
@@ -30,7 +30,7 @@ pub(crate) struct Directive<'t> {
     pub(crate) mechanism: Mechanism<'t>,
 }
 
-/// Without a name, a mechanism is about the domain of its record.
+/// A mechanism without a domain name applies to the domain of its record.
 pub(crate) enum Mechanism<'t> {
     All,
     Include(MacroString<'t>),
@@ -59,7 +59,7 @@ impl Prefixes {
     }
 }
 
-/// Whether a TXT record is one of SPF (section 4.5).
+/// Whether a TXT record is an SPF record (section 4.5).
 pub(crate) fn is_record(text: &str) -> bool {
     let version = text.split(' ').next();
     version.is_some_and(|version| version.eq_ignore_ascii_case("v=spf1"))
@@ -74,7 +74,7 @@ impl<'t> Record<'t> {
                 record.directives.push(directive(term).ok_or(term)?);
                 continue;
             };
-            let known = match name.to_ascii_lowercase().as_str() {
+            let modifier_slot = match name.to_ascii_lowercase().as_str() {
                 "redirect" => &mut record.redirect,
                 "exp" => &mut explanation,
                 _ => {
@@ -82,8 +82,8 @@ impl<'t> Record<'t> {
                     continue;
                 }
             };
-            // Each of the two may stand once (section 6).
-            if known.replace(MacroString::domain(value).ok_or(term)?).is_some() {
+            // `redirect` and `exp` may each appear only once (section 6).
+            if modifier_slot.replace(MacroString::domain(value).ok_or(term)?).is_some() {
                 return Err(term);
             }
         }
@@ -110,8 +110,8 @@ fn directive(text: &str) -> Option<Directive<'_>> {
         "include" => Mechanism::Include(optional_domain(argument)??),
         "exists" => Mechanism::Exists(optional_domain(argument)??),
         "ptr" => Mechanism::Ptr(optional_domain(argument)?),
-        "a" => host(argument).map(|(name, prefixes)| Mechanism::A(name, prefixes))?,
-        "mx" => host(argument).map(|(name, prefixes)| Mechanism::Mx(name, prefixes))?,
+        "a" => domain_and_prefixes(argument).map(|(name, prefixes)| Mechanism::A(name, prefixes))?,
+        "mx" => domain_and_prefixes(argument).map(|(name, prefixes)| Mechanism::Mx(name, prefixes))?,
         "ip4" => {
             let (address, v4) = split_prefix(argument.strip_prefix(':')?, "/", 32)?;
             Mechanism::Network(IpAddr::V4(address.parse().ok()?), Prefixes { v4, v6: 128 })
@@ -138,18 +138,18 @@ fn optional_domain(text: &str) -> Option<Option<MacroString<'_>>> {
 }
 
 /// `[ ":" domain-spec ] [ dual-cidr-length ]`.
-fn host(text: &str) -> Option<(Option<MacroString<'_>>, Prefixes)> {
+fn domain_and_prefixes(text: &str) -> Option<(Option<MacroString<'_>>, Prefixes)> {
     let (text, v6) = split_prefix(text, "//", 128)?;
     let (text, v4) = split_prefix(text, "/", 32)?;
     Some((optional_domain(text)?, Prefixes { v4, v6 }))
 }
 
-/// Takes `mark` and a number off the end, if they are there. A name may have slashes of its own. The default is `bits_max`.
-fn split_prefix<'t>(text: &'t str, mark: &str, bits_max: u32) -> Option<(&'t str, u32)> {
+/// Strips a trailing `separator` and prefix length, if present. The name itself may contain slashes. The default is `bits_max`.
+fn split_prefix<'t>(text: &'t str, separator: &str, bits_max: u32) -> Option<(&'t str, u32)> {
     let is_number = |digits: &str| !digits.is_empty() && digits.bytes().all(|digit| digit.is_ascii_digit());
-    let Some((front, digits)) = text.rsplit_once(mark).filter(|(_, digits)| is_number(digits)) else {
+    let Some((head, digits)) = text.rsplit_once(separator).filter(|(_, digits)| is_number(digits)) else {
         return Some((text, bits_max));
     };
     let bits = digits.parse().ok().filter(|bits| *bits <= bits_max)?;
-    (digits == "0" || !digits.starts_with('0')).then_some((front, bits))
+    (digits == "0" || !digits.starts_with('0')).then_some((head, bits))
 }

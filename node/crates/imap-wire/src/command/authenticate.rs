@@ -1,6 +1,6 @@
 //! AUTHENTICATE (RFC 3501 6.2.2) with initial response (RFC 4959), and the lines of its exchange.
 //!
-//! Must not know: what a mechanism says. The session reads responses and makes challenges.
+//! Must not know: the contents of a mechanism's messages. The session parses responses and creates challenges.
 
 use std::fmt;
 
@@ -11,12 +11,12 @@ use crate::limits::MECHANISM_BYTES_MAX;
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
-/// What the client answers in a SASL exchange, freed of base64. Never printed.
+/// A client's SASL response, decoded from base64. Never printed.
 #[derive(Clone, PartialEq, Eq)]
 pub struct AuthResponse(Vec<u8>);
 
 impl AuthResponse {
-    /// The octets, for the one place that reads them.
+    /// Returns the secret octets, for the one caller that parses them.
     #[must_use]
     pub fn expose(&self) -> &[u8] {
         &self.0
@@ -34,8 +34,8 @@ impl fmt::Debug for AuthResponse {
 pub struct Authenticate {
     /// The name of the mechanism, in upper case.
     pub mechanism: String,
-    /// What would be the answer to an empty first challenge; `=` on the wire is an empty one.
-    pub initial: Option<AuthResponse>,
+    /// The initial response, which answers an empty first challenge. `=` on the wire means an empty response.
+    pub initial_response: Option<AuthResponse>,
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Authenticate> {
@@ -57,11 +57,11 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Authenticate> {
     };
     Ok(Authenticate {
         mechanism: mechanism.to_ascii_uppercase(),
-        initial,
+        initial_response: initial,
     })
 }
 
-/// Reads a line of the exchange; `None` when the client cancels it.
+/// Reads a line of the SASL exchange; `None` when the client cancels the exchange.
 pub(crate) fn read_auth_line(line: &[u8]) -> Parse<Option<AuthResponse>> {
     if line == b"*" {
         return Ok(None);
@@ -91,13 +91,19 @@ mod tests {
     #[test]
     fn an_initial_response_may_be_missing_or_empty() {
         assert_eq!(read("AUTHENTICATE plain").mechanism, "PLAIN");
-        assert_eq!(read("AUTHENTICATE PLAIN").initial, None);
-        assert_eq!(read("AUTHENTICATE EXTERNAL =").initial, Some(AuthResponse(Vec::new())));
-        assert_eq!(read("AUTHENTICATE PLAIN AGEAYg==").initial.unwrap().expose(), b"\0a\0b");
+        assert_eq!(read("AUTHENTICATE PLAIN").initial_response, None);
+        assert_eq!(
+            read("AUTHENTICATE EXTERNAL =").initial_response,
+            Some(AuthResponse(Vec::new()))
+        );
+        assert_eq!(
+            read("AUTHENTICATE PLAIN AGEAYg==").initial_response.unwrap().expose(),
+            b"\0a\0b"
+        );
     }
 
     #[test]
-    fn what_is_no_base64_is_refused() {
+    fn invalid_base64_is_rejected() {
         for text in [
             "AUTHENTICATE PLAIN ***",
             "AUTHENTICATE PLAIN AGEAYg",
@@ -110,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn a_star_cancels() {
+    fn asterisk_cancels_the_exchange() {
         assert_eq!(read_auth_line(b"*"), Ok(None));
         assert_eq!(read_auth_line(b""), Ok(Some(AuthResponse(Vec::new()))));
         assert!(read_auth_line(b"**").is_err());

@@ -11,13 +11,13 @@ use crate::syntax::{Cursor, SequenceSet, read_sequence_set};
 /// The arguments of FETCH.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fetch {
-    /// What the numbers are. With UIDs every answer has its UID, asked for or not.
+    /// Whether `set` holds sequence numbers or UIDs. With UIDs, every response includes the UID even if it was not requested.
     pub numbering: Numbering,
-    /// Which messages.
+    /// The messages to fetch.
     pub set: SequenceSet,
-    /// What of them, each once, at least one; macros are resolved.
+    /// The data items: at least one, without duplicates, with macros expanded.
     pub items: Vec<FetchItem>,
-    /// CHANGEDSINCE (RFC 7162 3.1.4.1): only messages with a higher MODSEQ. `items` has MODSEQ then.
+    /// CHANGEDSINCE (RFC 7162 3.1.4.1): only messages with a higher MODSEQ. If set, `items` includes MODSEQ.
     pub changed_since: Option<ModSeq>,
     /// VANISHED (RFC 7162 3.2.6); only with UIDs and `changed_since`.
     pub vanished: bool,
@@ -25,7 +25,7 @@ pub struct Fetch {
     pub window: Option<Window>,
 }
 
-/// One thing about a message.
+/// A FETCH data item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FetchItem {
     /// FLAGS
@@ -61,17 +61,17 @@ pub enum FetchItem {
 /// Octets of a message: `BODY[…]`, `BODY.PEEK[…]` and the RFC822 forms.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SectionItem {
-    /// Which octets.
+    /// The section to return.
     pub section: Section,
-    /// Which range of them; else all.
+    /// The octet range. `None` means the whole section.
     pub partial: Option<Partial>,
-    /// Whether `\Seen` stays as it is.
+    /// If true, `\Seen` is not set.
     pub peek: bool,
-    /// What the answer calls them.
+    /// The item name to use in the response.
     pub form: SectionForm,
 }
 
-/// Under which name octets are asked for and answered.
+/// The item name under which a section is requested and returned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SectionForm {
     /// `BODY[…]`
@@ -87,7 +87,7 @@ pub enum SectionForm {
 }
 
 impl Fetch {
-    /// Whether it sets `\Seen` on what it returns.
+    /// Whether the command sets `\Seen` on the messages that it returns.
     #[must_use]
     pub fn sets_seen(&self) -> bool {
         let sets_seen = |item: &FetchItem| matches!(item, FetchItem::Section(section) if !section.peek);
@@ -113,7 +113,7 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Fetch
         window: None,
     };
     if cursor.has_more() {
-        cursor.filled_list(|cursor| read_modifier(cursor, &mut fetch))?;
+        cursor.nonempty_list(|cursor| read_modifier(cursor, &mut fetch))?;
     }
     if fetch.vanished && fetch.changed_since.is_none() {
         return Err(Refusal::bad("VANISHED needs CHANGEDSINCE"));
@@ -139,7 +139,7 @@ fn read_modifier(cursor: &mut Cursor<'_>, fetch: &mut Fetch) -> Parse<()> {
     Ok(())
 }
 
-/// What follows the opening parenthesis of a list of items.
+/// Parses a list of items, after its opening parenthesis.
 pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<Vec<FetchItem>> {
     let mut items = Vec::new();
     loop {
@@ -196,26 +196,26 @@ fn read_item(cursor: &mut Cursor<'_>) -> Parse<FetchItem> {
         b"THREADID" => FetchItem::ThreadId,
         b"SAVEDATE" => FetchItem::SaveDate,
         b"PREVIEW" => read_preview(cursor),
-        b"RFC822" => older(SectionForm::Rfc822, false),
-        b"RFC822.PEEK" => older(SectionForm::Rfc822, true),
-        b"RFC822.HEADER" => older(SectionForm::Rfc822Header, true),
-        b"RFC822.TEXT" => older(SectionForm::Rfc822Text, false),
-        b"RFC822.TEXT.PEEK" => older(SectionForm::Rfc822Text, true),
+        b"RFC822" => rfc822_item(SectionForm::Rfc822, false),
+        b"RFC822.PEEK" => rfc822_item(SectionForm::Rfc822, true),
+        b"RFC822.HEADER" => rfc822_item(SectionForm::Rfc822Header, true),
+        b"RFC822.TEXT" => rfc822_item(SectionForm::Rfc822Text, false),
+        b"RFC822.TEXT.PEEK" => rfc822_item(SectionForm::Rfc822Text, true),
         _ => return Err(start.unexpected("a FETCH item")),
     };
     Ok(item)
 }
 
-/// A list behind PREVIEW may also be the modifiers of the command.
+/// A list after PREVIEW may be the command's modifier list instead, so this function looks ahead.
 fn read_preview(cursor: &mut Cursor<'_>) -> FetchItem {
-    let mut ahead = cursor.clone();
-    if ahead.has_more() && ahead.filled_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
-        *cursor = ahead;
+    let mut lookahead = cursor.clone();
+    if lookahead.has_more() && lookahead.nonempty_list(|cursor| cursor.one_of(&[("LAZY", ())])).is_ok() {
+        *cursor = lookahead;
     }
     FetchItem::Preview
 }
 
-/// `section-binary` (RFC 3516 7).
+/// Parses `section-binary` (RFC 3516 7).
 fn read_part(cursor: &mut Cursor<'_>) -> Parse<Section> {
     let start = cursor.clone();
     let section = Some(read_section(cursor)?).filter(|section| section.text == SectionText::Whole);
@@ -235,8 +235,8 @@ fn read_body(cursor: &mut Cursor<'_>, form: SectionForm, peek: bool) -> Parse<Fe
     }))
 }
 
-/// The RFC822 items of RFC 3501 and the peeking ones of RFC 1730 (RFC 2062).
-fn older(form: SectionForm, peek: bool) -> FetchItem {
+/// Builds one of the RFC822 items of RFC 3501, or one of their PEEK variants from RFC 1730 (RFC 2062).
+fn rfc822_item(form: SectionForm, peek: bool) -> FetchItem {
     let text = match form {
         SectionForm::Body | SectionForm::Binary | SectionForm::Rfc822 => SectionText::Whole,
         SectionForm::Rfc822Header => SectionText::Header,
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn macros_stand_for_their_items() {
+    fn macros_expand_to_their_items() {
         use FetchItem::{Body, Envelope, Flags, InternalDate, Size};
         assert_eq!(read("FETCH 1 FAST").items, [Flags, InternalDate, Size]);
         assert_eq!(read("FETCH 1 all").items, [Flags, InternalDate, Size, Envelope]);
@@ -272,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn items_come_alone_or_listed_each_once() {
+    fn single_items_and_lists_parse_without_duplicates() {
         assert_eq!(read("UID FETCH 1:* uid").items, [FetchItem::Uid]);
         assert_eq!(
             read("FETCH 1 (UID FLAGS UID)").items,
@@ -285,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn sections_say_whether_they_set_seen() {
+    fn only_non_peek_sections_set_seen() {
         for (item, sets_seen) in [
             ("BODY[]", true),
             ("BODY.PEEK[]<0.10>", false),
@@ -304,13 +304,13 @@ mod tests {
             panic!()
         };
         assert_eq!(
-            section.partial.map(|partial| (partial.first, partial.len.get())),
+            section.partial.map(|partial| (partial.offset, partial.len.get())),
             Some((5, 10))
         );
     }
 
     #[test]
-    fn broken_items_are_refused() {
+    fn malformed_items_are_rejected() {
         for text in [
             "FETCH 1",
             "FETCH 1 ()",
@@ -327,7 +327,7 @@ mod tests {
         ] {
             assert!(read_for_test(text).is_err(), "{text}");
         }
-        let many: Vec<String> = (1..=FETCH_ITEMS_MAX + 1).map(|n| format!("BODY[{n}]")).collect();
-        assert!(read_for_test(&format!("FETCH 1 ({})", many.join(" "))).is_err());
+        let too_many_items: Vec<String> = (1..=FETCH_ITEMS_MAX + 1).map(|n| format!("BODY[{n}]")).collect();
+        assert!(read_for_test(&format!("FETCH 1 ({})", too_many_items.join(" "))).is_err());
     }
 }

@@ -1,7 +1,6 @@
 //! LIST and LSUB (RFC 3501 6.3.8, 6.3.9), and the options of LIST (RFC 5258 3, RFC 5819, RFC 6154 2, RFC 9590).
 //!
-//! The reference is simply put before the pattern: with one hierarchy there is no other meaning that a user could
-//! want.
+//! The reference is prepended to the pattern. With a single hierarchy, no other interpretation is useful.
 
 use mail_model::EntryName;
 
@@ -15,9 +14,9 @@ use crate::syntax::{Cursor, Encoding, ListPattern, is_list_char};
 /// The arguments of LIST.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListCommand {
-    /// What is asked for.
+    /// The names to list.
     pub target: ListTarget,
-    /// Which of those names, and what about them.
+    /// Selection and return options.
     pub options: ListOptions,
 }
 
@@ -26,21 +25,21 @@ pub struct ListCommand {
 pub enum ListTarget {
     /// An empty pattern without options: the separator, and the root of the reference.
     Separator,
-    /// The names that match one of these. LSUB has exactly one.
+    /// The names that match one of these patterns. LSUB has exactly one pattern.
     Matching(Vec<ListPattern>),
 }
 
-/// The options of LIST that make a difference: children and special uses are always returned, and nothing is remote.
+/// The LIST options that have an effect. Children and special uses are always returned, and there are no remote mailboxes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListOptions {
     /// Only mailboxes with a special use.
     pub only_special: bool,
-    /// Subscribed names in place of mailboxes.
+    /// List subscribed names instead of mailboxes.
     pub only_subscribed: bool,
-    /// RECURSIVEMATCH: also the names above those. Only with `only_subscribed`.
+    /// RECURSIVEMATCH: also list the ancestors of subscribed names. Requires `only_subscribed`.
     pub recursive: bool,
     /// Subscribed names get `\Subscribed`.
-    pub tells_subscribed: bool,
+    pub marks_subscribed: bool,
     /// Each mailbox gets a STATUS with these items, if there are any.
     pub status: Vec<StatusItem>,
     /// Each mailbox gets a METADATA with these entries, if there are any.
@@ -61,7 +60,7 @@ pub(super) fn read_list(cursor: &mut Cursor<'_>) -> Parse<ListCommand> {
     let mut patterns = Vec::new();
     if cursor.peek() == Some(b'(') {
         is_extended = true;
-        cursor.filled_list(|cursor| read_pattern(cursor, &reference, &mut patterns))?;
+        cursor.nonempty_list(|cursor| read_pattern(cursor, &reference, &mut patterns))?;
     } else {
         read_pattern(cursor, &reference, &mut patterns)?;
     }
@@ -96,7 +95,7 @@ fn plain_target(patterns: Vec<ListPattern>) -> ListTarget {
 fn read_selection(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> {
     let start = cursor.clone();
     match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
-        "SUBSCRIBED" => (options.only_subscribed, options.tells_subscribed) = (true, true),
+        "SUBSCRIBED" => (options.only_subscribed, options.marks_subscribed) = (true, true),
         "RECURSIVEMATCH" => options.recursive = true,
         "SPECIAL-USE" => options.only_special = true,
         "REMOTE" => {}
@@ -108,7 +107,7 @@ fn read_selection(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<(
 fn read_return(cursor: &mut Cursor<'_>, options: &mut ListOptions) -> Parse<()> {
     let start = cursor.clone();
     match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
-        "SUBSCRIBED" => options.tells_subscribed = true,
+        "SUBSCRIBED" => options.marks_subscribed = true,
         "STATUS" => options.status = cursor.space().and_then(|()| read_items(cursor))?,
         "METADATA" => options.metadata = cursor.space().and_then(|()| read_names(cursor))?,
         "CHILDREN" | "SPECIAL-USE" => {}
@@ -138,7 +137,7 @@ fn read_pattern(cursor: &mut Cursor<'_>, reference: &str, patterns: &mut Vec<Lis
     Ok(())
 }
 
-/// A pattern makes no mailbox. So one that is not encoded, such as `R&D*`, can stand for what it says.
+/// A pattern never creates a mailbox, so an incorrectly encoded pattern, such as `R&D*`, can safely be taken literally.
 fn decode(wire: &[u8], encoding: Encoding) -> String {
     encoding
         .decode(wire)
@@ -151,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reference_and_pattern_are_one() {
+    fn reference_is_prepended_to_the_pattern() {
         let Ok(Command::List(list)) = read_for_test("LIST Entw&APw-rfe/ %]*") else {
             panic!("a list")
         };
@@ -174,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_always_returned_may_be_asked_for() {
+    fn return_options_that_are_always_on_are_accepted() {
         let plain = read_for_test("LIST \"\" %").unwrap();
         for options in ["(SPECIAL-USE)", "(children special-use)", "()"] {
             assert_eq!(read_for_test(&format!("LIST \"\" % RETURN {options}")).unwrap(), plain);
@@ -189,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_patterns_are_refused() {
+    fn malformed_patterns_are_rejected() {
         for text in ["LIST \"\"", "LIST \"\" (", "LIST * *", "LIST \"\" * x"] {
             assert!(read_for_test(text).is_err(), "{text}");
         }

@@ -1,7 +1,7 @@
 //! GETMETADATA and SETMETADATA (RFC 5464 4.2, 4.3).
 //!
-//! The examples of the RFC differ from its grammar: they have the options behind the mailbox, and entries without parentheses.
-//! Clients follow either, so both are taken.
+//! The RFC's examples differ from its grammar: they put the options after the mailbox, and list entries without parentheses.
+//! Clients use both forms, so both are accepted.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -11,7 +11,7 @@ use mail_model::{EntryName, InvalidEntryName, MailboxName};
 
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
-use crate::syntax::{Cursor, Naming, read_mailbox};
+use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
 /// The verb whose literals may be large, in upper case.
 pub(crate) const SET_VERB: &str = "SETMETADATA";
@@ -19,29 +19,29 @@ pub(crate) const SET_VERB: &str = "SETMETADATA";
 /// The arguments of GETMETADATA.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GetMetadata {
-    /// Of which mailbox; `None` for the server.
+    /// The mailbox, or `None` for server entries.
     pub mailbox: Option<MailboxName>,
-    /// Which entries.
+    /// The requested entries.
     pub request: EntryRequest,
 }
 
-/// Which entries a client wants.
+/// The entries that a client requests.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct EntryRequest {
-    /// Each once.
+    /// Entry names, without duplicates.
     pub names: Vec<EntryName>,
     /// DEPTH: how many levels below these names; `usize::MAX` for all.
     pub depth: usize,
-    /// MAXSIZE: values of more octets are left out.
+    /// MAXSIZE: values longer than this many octets are omitted.
     pub value_bytes_max: Option<u32>,
 }
 
 /// The arguments of SETMETADATA.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SetMetadata {
-    /// Of which mailbox; `None` for the server.
+    /// The mailbox, or `None` for server entries.
     pub mailbox: Option<MailboxName>,
-    /// At least one. `None` removes an entry. Of two values for one name the last one counts.
+    /// At least one entry. `None` removes the entry. If a name is repeated, the last value wins.
     pub entries: BTreeMap<EntryName, Option<Vec<u8>>>,
 }
 
@@ -64,7 +64,7 @@ pub(super) fn read_get(cursor: &mut Cursor<'_>) -> Parse<GetMetadata> {
 pub(super) fn read_set(cursor: &mut Cursor<'_>) -> Parse<SetMetadata> {
     let mailbox = read_owner(cursor)?;
     let mut entries = BTreeMap::new();
-    cursor.filled_list(|cursor| {
+    cursor.nonempty_list(|cursor| {
         let name = read_name(cursor)?;
         if name.is_scope() {
             return Err(Refusal::bad("only entries below /private and /shared have values"));
@@ -84,25 +84,25 @@ pub(super) fn read_set(cursor: &mut Cursor<'_>) -> Parse<SetMetadata> {
     Ok(SetMetadata { mailbox, entries })
 }
 
-/// `mailbox SP`, where the empty string is the server.
+/// Parses `mailbox SP`. The empty string denotes the server.
 fn read_owner(cursor: &mut Cursor<'_>) -> Parse<Option<MailboxName>> {
-    let mut ahead = cursor.clone();
-    let mailbox = if ahead.astring("a mailbox name")?.is_empty() {
-        *cursor = ahead;
+    let mut lookahead = cursor.clone();
+    let mailbox = if lookahead.astring("a mailbox name")?.is_empty() {
+        *cursor = lookahead;
         None
     } else {
-        Some(read_mailbox(cursor, Naming::Existing)?)
+        Some(read_mailbox(cursor, NameUsage::Existing)?)
     };
     cursor.space().map(|()| mailbox)
 }
 
-/// `getmetadata-options SP`, if they are there. An option begins with a letter, and no entry does.
+/// Parses `getmetadata-options SP`, if present. An option begins with a letter, and an entry name never does.
 fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()> {
-    let mut ahead = cursor.clone();
-    if ahead.open().is_err() || !ahead.peek().is_some_and(|byte| byte.is_ascii_alphabetic()) {
+    let mut lookahead = cursor.clone();
+    if lookahead.open().is_err() || !lookahead.peek().is_some_and(|byte| byte.is_ascii_alphabetic()) {
         return Ok(());
     }
-    cursor.filled_list(|cursor| {
+    cursor.nonempty_list(|cursor| {
         let is_depth = cursor.one_of(&[("DEPTH", true), ("MAXSIZE", false)])?;
         cursor.space()?;
         if is_depth {
@@ -115,10 +115,10 @@ fn read_options(cursor: &mut Cursor<'_>, request: &mut EntryRequest) -> Parse<()
     cursor.space()
 }
 
-/// Entries in parentheses.
+/// Parses a parenthesized list of entry names.
 pub(super) fn read_names(cursor: &mut Cursor<'_>) -> Parse<Vec<EntryName>> {
     let mut names = Vec::new();
-    cursor.filled_list(|cursor| add_name(cursor, &mut names))?;
+    cursor.nonempty_list(|cursor| add_name(cursor, &mut names))?;
     Ok(names)
 }
 

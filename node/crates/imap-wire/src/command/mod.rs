@@ -1,9 +1,9 @@
-//! Commands (RFC 3501 6 and the extensions that are served), one file for each that has arguments.
+//! Commands (RFC 3501 6 and the supported extensions). Each command with arguments has its own file.
 //!
-//! Invariant: a [`Command`] that exists is legal in itself; whether it is legal now says [`Command::allowed_in`].
-//! APPEND is not among them: its message streams, so the machine announces it as an event of its own.
+//! Invariant: every [`Command`] is syntactically valid. [`Command::allowed_in`] decides whether the session state allows it.
+//! APPEND is not a [`Command`]: its message is streamed, so the state machine reports it as a separate event.
 //!
-//! Must not know: sessions, mailboxes that exist, time.
+//! Must not know: sessions, which mailboxes exist, time.
 
 pub(crate) mod append;
 mod authenticate;
@@ -46,30 +46,30 @@ pub use metadata::{EntryRequest, GetMetadata, SetMetadata};
 pub use notify::{Events, Notify, SelectedEvents};
 pub use quota::QuotaCommand;
 pub use rename::Rename;
-pub use search::{Returns, Search};
+pub use search::{ReturnOptions, Search};
 pub use search_key::{FieldName, SearchKey};
 pub use section::{Partial, Section, SectionText};
 pub use select::{Qresync, Select};
-pub use sort::{Sort, SortCriterion, SortKey};
+pub use sort::Sort;
 pub use status::{StatusCommand, StatusItem};
 pub use store::{Store, StoreAction};
-pub use thread::{Thread, Threading};
+pub use thread::Thread;
 pub use window::Window;
 
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::{Cursor, Encoding, GivenName, Naming, SequenceSet, read_given_name, read_mailbox};
+use crate::syntax::{Cursor, Encoding, GivenName, NameUsage, SequenceSet, read_given_name, read_mailbox};
 use crate::tag::Tag;
 
 /// A command with its tag.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Tagged {
-    /// The tag to answer under.
+    /// The tag for the response.
     pub tag: Tag,
     /// The command.
     pub command: Command,
 }
 
-/// What the numbers of a command, and of its untagged answers to SEARCH, are.
+/// Whether a command, and its untagged SEARCH responses, use sequence numbers or UIDs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Numbering {
     /// Sequence numbers.
@@ -78,7 +78,7 @@ pub enum Numbering {
     Uid,
 }
 
-/// A command with its arguments. Commands that come with `UID` too say so in their [`Numbering`].
+/// A command with its arguments. Commands that have a `UID` form record it in their [`Numbering`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
     /// CAPABILITY
@@ -158,7 +158,7 @@ pub enum Command {
 }
 
 impl Command {
-    /// Which messages SEARCH, SORT or THREAD is about.
+    /// Returns the search criteria of SEARCH, SORT or THREAD.
     #[must_use]
     pub fn search(&self) -> Option<&Search> {
         match self {
@@ -169,7 +169,7 @@ impl Command {
         }
     }
 
-    /// Whether it uses CONDSTORE, and so turns it on (RFC 7162 3.1).
+    /// Whether the command uses CONDSTORE, and so enables it (RFC 7162 3.1).
     #[must_use]
     pub fn uses_condstore(&self) -> bool {
         match self {
@@ -186,7 +186,7 @@ impl Command {
         }
     }
 
-    /// Whether it needs `ENABLE QRESYNC` before it (RFC 7162 3.2.3).
+    /// Whether the command requires a prior `ENABLE QRESYNC` (RFC 7162 3.2.3).
     #[must_use]
     pub fn uses_qresync(&self) -> bool {
         match self {
@@ -197,8 +197,8 @@ impl Command {
     }
 }
 
-/// Tag and verb of a command, and where its arguments begin.
-pub(crate) struct Head<'a> {
+/// The tag and verb of a command, and a cursor at the start of its arguments.
+pub(crate) struct CommandHead<'a> {
     pub(crate) tag: Tag,
     pub(crate) verb: String,
     pub(crate) arguments: Cursor<'a>,
@@ -207,8 +207,8 @@ pub(crate) struct Head<'a> {
 /// Reads `tag SP verb`.
 ///
 /// # Errors
-/// The tag, as far as it could be read, and why there is no command.
-pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<Head<'_>, (Option<Tag>, Refusal)> {
+/// Returns the tag, if it could be parsed, and the reason for the failure.
+pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<CommandHead<'_>, (Option<Tag>, Refusal)> {
     let mut cursor = Cursor::new(bytes);
     cursor.encoding = encoding;
     let tag = cursor
@@ -217,7 +217,7 @@ pub(crate) fn read_head(bytes: &[u8], encoding: Encoding) -> Result<Head<'_>, (O
     let tag = Tag::new(tag).ok_or_else(|| (None, Refusal::bad("this is no tag")))?;
     let verb = cursor.space().and_then(|()| cursor.atom("a command"));
     match verb {
-        Ok(verb) => Ok(Head {
+        Ok(verb) => Ok(CommandHead {
             tag,
             verb: verb.to_ascii_uppercase(),
             arguments: cursor,
@@ -248,16 +248,16 @@ pub(crate) fn read_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Comma
 }
 
 fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
-    let read: fn(&mut Cursor<'_>) -> Parse<Command> = match verb {
+    let parse: fn(&mut Cursor<'_>) -> Parse<Command> = match verb {
         "AUTHENTICATE" => |cursor| authenticate::read(cursor).map(Command::Authenticate),
         "LOGIN" => |cursor| login::read(cursor).map(Command::Login),
         "SELECT" => |cursor| select::read(cursor).map(Command::Select),
         "EXAMINE" => |cursor| select::read(cursor).map(Command::Examine),
         "CREATE" => |cursor| create::read(cursor).map(|(name, uses)| Command::Create(name, uses)),
-        "DELETE" => |cursor| read_given_name(cursor, Naming::Existing).map(Command::Delete),
+        "DELETE" => |cursor| read_given_name(cursor, NameUsage::Existing).map(Command::Delete),
         "RENAME" => |cursor| rename::read(cursor).map(Command::Rename),
-        "SUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::New).map(Command::Subscribe),
-        "UNSUBSCRIBE" => |cursor| read_mailbox(cursor, Naming::Existing).map(Command::Unsubscribe),
+        "SUBSCRIBE" => |cursor| read_mailbox(cursor, NameUsage::New).map(Command::Subscribe),
+        "UNSUBSCRIBE" => |cursor| read_mailbox(cursor, NameUsage::Existing).map(Command::Unsubscribe),
         "LIST" => |cursor| list::read_list(cursor).map(Command::List),
         "LSUB" => |cursor| list::read_lsub(cursor).map(Command::Lsub),
         "STATUS" => |cursor| status::read(cursor).map(Command::Status),
@@ -272,7 +272,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "THREAD" => |cursor| thread::read(cursor, Numbering::Sequence).map(Command::Thread),
         "GETQUOTA" => |cursor| quota::read_get(cursor).map(Command::Quota),
         "GETQUOTAROOT" => |cursor| {
-            read_mailbox(cursor, Naming::Existing)
+            read_mailbox(cursor, NameUsage::Existing)
                 .map(QuotaCommand::GetRoot)
                 .map(Command::Quota)
         },
@@ -285,13 +285,13 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         _ => return Err(Refusal::bad("unknown command")),
     };
     cursor.space()?;
-    read(cursor)
+    parse(cursor)
 }
 
-/// What follows `UID SP` (RFC 3501 6.4.8).
+/// Parses the command after `UID SP` (RFC 3501 6.4.8).
 fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
     let verb = cursor.atom("a command")?.to_ascii_uppercase();
-    let read: fn(&mut Cursor<'_>) -> Parse<Command> = match verb.as_str() {
+    let parse: fn(&mut Cursor<'_>) -> Parse<Command> = match verb.as_str() {
         "SEARCH" => |cursor| search::read(cursor, Numbering::Uid).map(Command::Search),
         "FETCH" => |cursor| fetch::read(cursor, Numbering::Uid).map(Command::Fetch),
         "STORE" => |cursor| store::read(cursor, Numbering::Uid).map(Command::Store),
@@ -303,7 +303,7 @@ fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
         _ => return Err(Refusal::bad("unknown command after UID")),
     };
     cursor.space()?;
-    read(cursor)
+    parse(cursor)
 }
 
 /// Reads a whole command in a test.
@@ -319,7 +319,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn superfluous_blanks_change_no_command() {
+    fn extra_spaces_do_not_change_the_parsed_command() {
         for plain in [
             "NOOP",
             "LOGIN a b",
@@ -342,8 +342,8 @@ mod tests {
             "LIST (SUBSCRIBED REMOTE) \"\" (a b) RETURN (STATUS (SIZE) CHILDREN)",
             "SEARCH CHARSET UTF-8 OR (SEEN) (NEW TO a) ALL",
         ] {
-            let wide = plain.replace(' ', "   ").replace('(', "( ").replace(')', " )") + " ";
-            assert_eq!(read_for_test(&wide), Ok(read_for_test(plain).unwrap()), "{wide}");
+            let padded = plain.replace(' ', "   ").replace('(', "( ").replace(')', " )") + " ";
+            assert_eq!(read_for_test(&padded), Ok(read_for_test(plain).unwrap()), "{padded}");
         }
     }
 }

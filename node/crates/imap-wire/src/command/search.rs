@@ -1,4 +1,4 @@
-//! SEARCH (RFC 3501 6.4.4): what to return (RFC 4731, RFC 5182, RFC 9394), charset, and the keys, all of which have to hold.
+//! SEARCH (RFC 3501 6.4.4): return options (RFC 4731, RFC 5182, RFC 9394), charset, and the keys, all of which must match.
 
 use super::search_key::{KeyReader, SearchKey};
 use super::{Numbering, Window};
@@ -9,17 +9,17 @@ use crate::syntax::Cursor;
 /// The arguments of SEARCH.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Search {
-    /// What the answer counts in.
+    /// Whether the results are sequence numbers or UIDs.
     pub numbering: Numbering,
-    /// With RETURN the answer is ESEARCH.
-    pub returns: Option<Returns>,
-    /// What has to hold.
+    /// The RETURN options. If present, the response is ESEARCH.
+    pub returns: Option<ReturnOptions>,
+    /// The search criteria.
     pub key: SearchKey,
 }
 
 /// The options of RETURN: at least one, and not both ALL and PARTIAL.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Returns {
+pub struct ReturnOptions {
     /// MIN: the first result.
     pub min: bool,
     /// MAX: the last result.
@@ -34,22 +34,22 @@ pub struct Returns {
     pub save: bool,
 }
 
-impl Returns {
-    /// Whether the client gets no ESEARCH, since it asks for SAVE alone.
+impl ReturnOptions {
+    /// Whether the client asks only for SAVE, and so gets no ESEARCH response.
     #[must_use]
     pub fn is_silent(self) -> bool {
         Self { save: false, ..self } == Self::default()
     }
 
-    /// The results that SAVE keeps and that MODSEQ is about (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2).
+    /// Returns the results that SAVE stores and that MODSEQ covers (RFC 4731 3.2, RFC 5182 2.4, RFC 9394 3.2).
     #[must_use]
-    pub fn chosen<T: Copy>(self, results: &[T]) -> Vec<T> {
+    pub fn selected_results<T: Copy>(self, results: &[T]) -> Vec<T> {
         if self.all || self.count || self.is_silent() {
             return results.to_vec();
         }
         let first = results.first().filter(|_| self.min);
         let last = results.last().filter(|_| self.max);
-        let window = self.partial.map_or(&[][..], |window| window.of(results));
+        let window = self.partial.map_or(&[][..], |window| window.slice(results));
         first.into_iter().chain(window).chain(last).copied().collect()
     }
 }
@@ -68,8 +68,12 @@ pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Searc
     })
 }
 
-/// `charset SP search-key *(SP search-key)`, as SORT and THREAD end.
-pub(super) fn read_criteria(cursor: &mut Cursor<'_>, numbering: Numbering, returns: Option<Returns>) -> Parse<Search> {
+/// Parses `charset SP search-key *(SP search-key)`, the last arguments of SORT and THREAD.
+pub(super) fn read_criteria(
+    cursor: &mut Cursor<'_>,
+    numbering: Numbering,
+    returns: Option<ReturnOptions>,
+) -> Parse<Search> {
     read_charset(cursor, returns)?;
     let key = KeyReader::default().read_all(cursor, 0)?;
     Ok(Search {
@@ -79,13 +83,13 @@ pub(super) fn read_criteria(cursor: &mut Cursor<'_>, numbering: Numbering, retur
     })
 }
 
-/// `RETURN (…) SP`, if it is there.
-pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<Returns>> {
+/// Parses `RETURN (…) SP`, if present.
+pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<ReturnOptions>> {
     if !cursor.eat_word("RETURN ") {
         return Ok(None);
     }
     cursor.skip_blanks();
-    let mut returns = Returns::default();
+    let mut returns = ReturnOptions::default();
     let options = cursor.list(|cursor| {
         let start = cursor.clone();
         match cursor.atom("an option")?.to_ascii_uppercase().as_str() {
@@ -107,14 +111,14 @@ pub(super) fn read_returns(cursor: &mut Cursor<'_>) -> Parse<Option<Returns>> {
     Ok(Some(returns))
 }
 
-/// `charset SP`. Search strings are taken as UTF-8 in any case, of which US-ASCII is a part.
-fn read_charset(cursor: &mut Cursor<'_>, returns: Option<Returns>) -> Parse<()> {
+/// Parses `charset SP`. Search strings are always treated as UTF-8, which is a superset of US-ASCII.
+fn read_charset(cursor: &mut Cursor<'_>, returns: Option<ReturnOptions>) -> Parse<()> {
     let charset = cursor.astring("a charset")?;
     if charset.eq_ignore_ascii_case(b"US-ASCII") || charset.eq_ignore_ascii_case(b"UTF-8") {
         return cursor.space();
     }
     Err(Refusal {
-        empties_saved: returns.is_some_and(|returns| returns.save),
+        clears_saved_result: returns.is_some_and(|returns| returns.save),
         ..Refusal::no(Code::BadCharset, "search strings are US-ASCII or UTF-8")
     })
 }
@@ -126,7 +130,7 @@ mod tests {
     use crate::refusal::RefusalKind;
 
     #[test]
-    fn charsets_other_than_two_are_refused_with_their_names() {
+    fn unsupported_charset_is_rejected_with_badcharset() {
         for text in [
             "SEARCH CHARSET utf-8 ALL",
             "UID SEARCH CHARSET \"US-ASCII\" ALL",
@@ -142,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn a_search_has_a_key() {
+    fn search_without_a_key_is_rejected() {
         for text in ["SEARCH", "SEARCH ", "SEARCH CHARSET UTF-8", "SEARCH CHARSET UTF-8 "] {
             assert!(read_for_test(text).is_err(), "{text}");
         }

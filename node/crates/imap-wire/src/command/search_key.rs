@@ -1,38 +1,38 @@
 //! Search keys (RFC 3501 `search-key`).
 //!
-//! Invariants: a key is nested at most [`SEARCH_DEPTH_MAX`] deep and has at most [`SEARCH_KEYS_MAX`] members, so that
-//! reading, evaluating and dropping it may recurse.
+//! Invariants: a key is nested at most [`SEARCH_DEPTH_MAX`] deep and has at most [`SEARCH_KEYS_MAX`] members, so recursion is
+//! safe when parsing, evaluating and dropping it.
 
-use mail_model::{Keyword, ModSeq, SystemFlags};
+use mail_model::{CalendarDate, Keyword, ModSeq, SystemFlags};
 
 use crate::limits::{SEARCH_DEPTH_MAX, SEARCH_KEYS_MAX};
 use crate::refusal::{Parse, Refusal};
-use crate::syntax::{CalendarDate, Cursor, SequenceSet, is_astring_char, is_atom_char, read_date, read_sequence_set};
+use crate::syntax::{Cursor, SequenceSet, is_astring_char, is_atom_char, read_date, read_sequence_set};
 
-/// What a message has to be like. Texts are compared without regard to case, as substrings.
+/// A condition on a message. Strings match as case-insensitive substrings.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SearchKey {
     /// Every message.
     All,
-    /// All of these hold; at least two.
+    /// All of these keys match. There are at least two.
     And(Vec<SearchKey>),
-    /// One of the two holds.
+    /// At least one of the two keys matches.
     Or(Box<SearchKey>, Box<SearchKey>),
-    /// It does not hold.
+    /// The key does not match.
     Not(Box<SearchKey>),
-    /// It has this one system flag.
+    /// The message has this system flag (exactly one).
     Has(SystemFlags),
-    /// It lacks this one system flag.
+    /// The message lacks this system flag (exactly one).
     Lacks(SystemFlags),
-    /// It is `\Recent`.
+    /// The message is `\Recent`.
     Recent,
-    /// It is not `\Recent`.
+    /// The message is not `\Recent`.
     Old,
-    /// It is `\Recent` and lacks `\Seen`.
+    /// The message is `\Recent` and lacks `\Seen`.
     New,
-    /// It has this keyword.
+    /// The message has this keyword.
     HasKeyword(Keyword),
-    /// It lacks this keyword.
+    /// The message lacks this keyword.
     LacksKeyword(Keyword),
     /// Received before that day.
     Before(CalendarDate),
@@ -40,51 +40,51 @@ pub enum SearchKey {
     On(CalendarDate),
     /// Received on that day or later.
     Since(CalendarDate),
-    /// Its Date field lies before that day.
+    /// The Date field is before that day.
     SentBefore(CalendarDate),
-    /// Its Date field lies on that day.
+    /// The Date field is on that day.
     SentOn(CalendarDate),
-    /// Its Date field lies on that day or later.
+    /// The Date field is on that day or later.
     SentSince(CalendarDate),
     /// RFC822.SIZE is over that many octets.
     Larger(u64),
     /// RFC822.SIZE is under that many octets.
     Smaller(u64),
-    /// The field is there and has that text in it; an empty text asks only for the field.
+    /// The field exists and contains the text. An empty text only tests that the field exists.
     Header(FieldName, String),
-    /// In the BCC of its envelope.
+    /// The envelope's BCC contains the text.
     Bcc(String),
-    /// In the CC of its envelope.
+    /// The envelope's CC contains the text.
     Cc(String),
-    /// In the FROM of its envelope.
+    /// The envelope's FROM contains the text.
     From(String),
-    /// In the SUBJECT of its envelope.
+    /// The envelope's SUBJECT contains the text.
     Subject(String),
-    /// In the TO of its envelope.
+    /// The envelope's TO contains the text.
     To(String),
-    /// In its body.
+    /// The body contains the text.
     Body(String),
-    /// In its header or its body.
+    /// The header or the body contains the text.
     Text(String),
-    /// Its sequence number is in the set.
+    /// The sequence number is in the set.
     Sequence(SequenceSet),
-    /// Its UID is in the set.
+    /// The UID is in the set.
     Uid(SequenceSet),
-    /// Its MODSEQ is at least this (RFC 7162 3.1.5).
+    /// The MODSEQ is at least this value (RFC 7162 3.1.5).
     ModSeq(ModSeq),
-    /// Received at least so many seconds ago (RFC 5032).
+    /// Received at least this many seconds ago (RFC 5032).
     Older(u32),
-    /// Received at most so many seconds ago.
+    /// Received at most this many seconds ago.
     Younger(u32),
-    /// It came into this mailbox before that day (RFC 8514 4.3).
+    /// Saved to this mailbox before that day (RFC 8514 4.3).
     SavedBefore(CalendarDate),
-    /// It came into this mailbox on that day.
+    /// Saved to this mailbox on that day.
     SavedOn(CalendarDate),
-    /// It came into this mailbox on that day or later.
+    /// Saved to this mailbox on that day or later.
     SavedSince(CalendarDate),
-    /// It has this EMAILID (RFC 8474 6).
+    /// The message has this EMAILID (RFC 8474 6).
     EmailId(String),
-    /// It has this THREADID.
+    /// The message has this THREADID.
     ThreadId(String),
 }
 
@@ -101,29 +101,29 @@ impl SearchKey {
         self.any(|key| matches!(key, Self::Sequence(set) if !set.is_saved()))
     }
 
-    fn any(&self, is: fn(&Self) -> bool) -> bool {
+    fn any(&self, predicate: fn(&Self) -> bool) -> bool {
         match self {
-            Self::And(keys) => keys.iter().any(|key| key.any(is)),
-            Self::Or(one, other) => one.any(is) || other.any(is),
-            Self::Not(key) => key.any(is),
-            key => is(key),
+            Self::And(keys) => keys.iter().any(|key| key.any(predicate)),
+            Self::Or(left, right) => left.any(predicate) || right.any(predicate),
+            Self::Not(key) => key.any(predicate),
+            key => predicate(key),
         }
     }
 }
 
-/// The name of a header field: printable ASCII without colon (RFC 5322 2.2). Compares without regard to case.
+/// The name of a header field: printable ASCII without colon (RFC 5322 2.2). Comparison is case-insensitive.
 #[derive(Clone, Debug)]
 pub struct FieldName(Box<str>);
 
 impl FieldName {
-    /// `None` when `name` cannot name a field.
+    /// Returns `None` if `name` is not a valid field name.
     #[must_use]
     pub fn new(name: &str) -> Option<Self> {
         let is_legal = !name.is_empty() && name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b':');
         is_legal.then(|| Self(name.into()))
     }
 
-    /// As the client wrote it.
+    /// The name as the client wrote it.
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.0
@@ -147,11 +147,11 @@ impl Eq for FieldName {}
 /// Reads keys and counts them.
 #[derive(Default)]
 pub(super) struct KeyReader {
-    keys: usize,
+    key_count: usize,
 }
 
 impl KeyReader {
-    /// `search-key *(SP search-key)`, as one key.
+    /// Parses `search-key *(SP search-key)` into one key.
     pub(super) fn read_all(&mut self, cursor: &mut Cursor<'_>, depth: usize) -> Parse<SearchKey> {
         let first = self.read(cursor, depth)?;
         if !cursor.has_more() {
@@ -165,8 +165,8 @@ impl KeyReader {
     }
 
     fn read(&mut self, cursor: &mut Cursor<'_>, depth: usize) -> Parse<SearchKey> {
-        self.keys += 1;
-        if self.keys > SEARCH_KEYS_MAX {
+        self.key_count += 1;
+        if self.key_count > SEARCH_KEYS_MAX {
             return Err(Refusal::bad(format!("SEARCH has at most {SEARCH_KEYS_MAX} keys")));
         }
         if depth > SEARCH_DEPTH_MAX {
@@ -195,10 +195,10 @@ impl KeyReader {
             }
             "OR" => {
                 cursor.space()?;
-                let one = self.read(cursor, depth + 1)?;
+                let left = self.read(cursor, depth + 1)?;
                 cursor.space()?;
-                let other = self.read(cursor, depth + 1)?;
-                Ok(SearchKey::Or(Box::new(one), Box::new(other)))
+                let right = self.read(cursor, depth + 1)?;
+                Ok(SearchKey::Or(Box::new(left), Box::new(right)))
             }
             _ => match plain_key(&name) {
                 Some(key) => Ok(key),
@@ -208,7 +208,7 @@ impl KeyReader {
     }
 }
 
-/// Keys without an argument.
+/// Returns the key for a name that takes no argument.
 fn plain_key(name: &str) -> Option<SearchKey> {
     Some(match name {
         "ALL" | "SAVEDATESUPPORTED" => SearchKey::All,
@@ -230,7 +230,7 @@ fn plain_key(name: &str) -> Option<SearchKey> {
 }
 
 fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_>) -> Parse<SearchKey> {
-    let read: fn(&mut Cursor<'_>) -> Parse<SearchKey> = match name {
+    let parse: fn(&mut Cursor<'_>) -> Parse<SearchKey> = match name {
         "KEYWORD" => |cursor| read_keyword(cursor).map(SearchKey::HasKeyword),
         "UNKEYWORD" => |cursor| read_keyword(cursor).map(SearchKey::LacksKeyword),
         "BEFORE" => |cursor| read_date(cursor).map(SearchKey::Before),
@@ -261,16 +261,16 @@ fn read_key_with_argument(name: &str, cursor: &mut Cursor<'_>, start: &Cursor<'_
         _ => return Err(start.unexpected("a search key")),
     };
     cursor.space()?;
-    read(cursor)
+    parse(cursor)
 }
 
-/// Libraries that quote nothing send a word in UTF-8 as an atom.
+/// Accepts non-ASCII atoms, because client libraries that never quote send UTF-8 words that way.
 fn read_text(cursor: &mut Cursor<'_>) -> Parse<String> {
     let text = cursor.string_or("a search string", |byte| is_astring_char(byte) || !byte.is_ascii())?;
     String::from_utf8(text.into_owned()).map_err(|_| Refusal::bad("a search string is not UTF-8"))
 }
 
-/// A message has one MODSEQ for all its flags, so the name of a flag does not count (RFC 7162 3.1.5).
+/// A message has one MODSEQ for all its flags, so the flag name is ignored (RFC 7162 3.1.5).
 fn read_modseq(cursor: &mut Cursor<'_>) -> Parse<SearchKey> {
     if cursor.peek() == Some(b'"') {
         cursor.string("the entry of a flag")?;
@@ -311,18 +311,22 @@ mod tests {
     }
 
     #[test]
-    fn keys_in_a_row_are_all_meant() {
+    fn consecutive_keys_are_combined_with_and() {
         let key = read("FLAGGED SINCE 1-Feb-1994 NOT FROM \"Smith\"").unwrap();
         let since = CalendarDate::new(1994, 2, 1).unwrap();
-        let not = SearchKey::Not(Box::new(SearchKey::From("Smith".to_owned())));
+        let negated = SearchKey::Not(Box::new(SearchKey::From("Smith".to_owned())));
         assert_eq!(
             key,
-            SearchKey::And(vec![SearchKey::Has(SystemFlags::FLAGGED), SearchKey::Since(since), not])
+            SearchKey::And(vec![
+                SearchKey::Has(SystemFlags::FLAGGED),
+                SearchKey::Since(since),
+                negated
+            ])
         );
     }
 
     #[test]
-    fn or_takes_two_and_parentheses_group() {
+    fn or_takes_two_keys_and_parentheses_group_keys() {
         let key = read("OR (SEEN DRAFT) UNSEEN").unwrap();
         let both = SearchKey::And(vec![
             SearchKey::Has(SystemFlags::SEEN),
@@ -335,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn every_key_is_known() {
+    fn every_key_parses() {
         for text in [
             "ALL",
             "ANSWERED",
@@ -382,7 +386,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_keys_are_refused() {
+    fn malformed_keys_are_rejected() {
         for text in [
             "",
             "NOTHING",
@@ -414,7 +418,7 @@ mod tests {
     }
 
     #[test]
-    fn depth_and_number_are_bounded() {
+    fn nesting_depth_and_key_count_are_limited() {
         let nested = |depth: usize| format!("{}ALL{}", "(".repeat(depth), ")".repeat(depth));
         assert!(read(&nested(SEARCH_DEPTH_MAX)).is_ok());
         assert!(read(&nested(SEARCH_DEPTH_MAX + 1)).is_err());

@@ -7,19 +7,19 @@ use crate::limits::{FIELD_NAMES_MAX, SECTION_DEPTH_MAX};
 use crate::refusal::{Parse, Refusal};
 use crate::syntax::Cursor;
 
-/// What stands between the brackets of `BODY[…]`.
+/// The specification between the brackets of `BODY[…]`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Section {
-    /// Part numbers, from the outside; empty for the message itself.
+    /// Part numbers, outermost first. Empty for the message itself.
     pub part: Vec<NonZeroU32>,
-    /// What of that part.
+    /// The portion of that part.
     pub text: SectionText,
 }
 
-/// What of a part.
+/// A portion of a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum SectionText {
-    /// All of it: the whole message, or the content of the part.
+    /// The whole message, or the whole content of the part.
     Whole,
     /// HEADER
     Header,
@@ -44,13 +44,13 @@ impl Section {
 /// A range of octets: `<first.len>`. IMAP4rev2 allows numbers above 32 bits here.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Partial {
-    /// The first octet, from 0; the answer names it.
-    pub first: u64,
-    /// How many octets at most.
+    /// Offset of the first octet, from 0. The response repeats it.
+    pub offset: u64,
+    /// The maximum number of octets.
     pub len: NonZeroU64,
 }
 
-/// `section`, brackets included.
+/// Parses `section`, brackets included.
 pub(super) fn read_section(cursor: &mut Cursor<'_>) -> Parse<Section> {
     cursor.expect(b'[')?;
     let mut part = Vec::new();
@@ -95,7 +95,7 @@ fn read_section_text(cursor: &mut Cursor<'_>, is_part: bool) -> Parse<SectionTex
     Err(cursor.unexpected("a section"))
 }
 
-/// `SP header-list`
+/// Parses `SP header-list`.
 fn read_field_names(cursor: &mut Cursor<'_>) -> Parse<Vec<FieldName>> {
     cursor.space()?;
     cursor.open()?;
@@ -115,7 +115,7 @@ fn read_field_names(cursor: &mut Cursor<'_>) -> Parse<Vec<FieldName>> {
     Ok(names)
 }
 
-/// `<first.len>`, if it is there.
+/// Parses `<first.len>`, if present.
 pub(super) fn read_partial(cursor: &mut Cursor<'_>) -> Parse<Option<Partial>> {
     if !cursor.eat(b'<') {
         return Ok(None);
@@ -126,7 +126,7 @@ pub(super) fn read_partial(cursor: &mut Cursor<'_>) -> Parse<Option<Partial>> {
     let len = NonZeroU64::new(cursor.number64("a number of octets")?).filter(|_| start.peek() != Some(b'0'));
     let len = len.ok_or_else(|| start.unexpected("a number of octets"))?;
     cursor.expect(b'>')?;
-    Ok(Some(Partial { first, len }))
+    Ok(Some(Partial { offset: first, len }))
 }
 
 #[cfg(test)]
@@ -165,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_sections_are_refused() {
+    fn malformed_sections_are_rejected() {
         for text in [
             "[",
             "[MIME]",
@@ -189,9 +189,9 @@ mod tests {
     }
 
     #[test]
-    fn a_range_has_a_length_that_is_not_zero() {
+    fn partial_range_requires_a_nonzero_length() {
         let partial = read_partial(&mut Cursor::new(b"<0.2048>")).unwrap().unwrap();
-        assert_eq!((partial.first, partial.len.get()), (0, 2_048));
+        assert_eq!((partial.offset, partial.len.get()), (0, 2_048));
         for text in ["<0>", "<0.0>", "<.1>", "<0.1", "<-1.1>", "<18446744073709551616.1>"] {
             assert!(read_partial(&mut Cursor::new(text.as_bytes())).is_err(), "{text}");
         }

@@ -3,18 +3,18 @@
 use mail_model::MailboxName;
 
 use crate::refusal::Parse;
-use crate::syntax::{Cursor, Naming, read_mailbox};
+use crate::syntax::{Cursor, NameUsage, read_mailbox};
 
 /// The arguments of STATUS.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StatusCommand {
-    /// Of which mailbox.
+    /// The mailbox to report on.
     pub mailbox: MailboxName,
-    /// What is asked for, each once, at least one.
+    /// The requested items: at least one, without duplicates.
     pub items: Vec<StatusItem>,
 }
 
-/// One fact of a mailbox.
+/// A STATUS data item.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StatusItem {
     /// MESSAGES
@@ -33,7 +33,7 @@ pub enum StatusItem {
     Size,
     /// DELETED (RFC 9208): messages with `\Deleted`.
     Deleted,
-    /// DELETED-STORAGE (RFC 9208): their octets.
+    /// DELETED-STORAGE (RFC 9208): the total octets of messages with `\Deleted`.
     DeletedStorage,
     /// MAILBOXID (RFC 8474)
     MailboxId,
@@ -77,18 +77,18 @@ impl StatusItem {
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<StatusCommand> {
-    let mailbox = read_mailbox(cursor, Naming::Existing)?;
+    let mailbox = read_mailbox(cursor, NameUsage::Existing)?;
     cursor.space()?;
     let items = read_items(cursor)?;
     Ok(StatusCommand { mailbox, items })
 }
 
-/// The list of items.
+/// Parses the parenthesized list of items.
 pub(super) fn read_items(cursor: &mut Cursor<'_>) -> Parse<Vec<StatusItem>> {
-    let known = StatusItem::ALL.map(|item| (item.name(), item));
+    let items_by_name = StatusItem::ALL.map(|item| (item.name(), item));
     let mut items = Vec::new();
-    cursor.filled_list(|cursor| {
-        let item = cursor.one_of(&known)?;
+    cursor.nonempty_list(|cursor| {
+        let item = cursor.one_of(&items_by_name)?;
         if !items.contains(&item) {
             items.push(item);
         }
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn items_come_once_and_in_order() {
+    fn items_are_deduplicated_and_keep_their_order() {
         let Ok(Command::Status(status)) = read_for_test("STATUS inbox (UNSEEN messages UNSEEN)") else {
             panic!()
         };
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn broken_items_are_refused() {
+    fn malformed_items_are_rejected() {
         for text in [
             "STATUS a",
             "STATUS a ()",

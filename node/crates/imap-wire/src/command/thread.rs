@@ -1,5 +1,7 @@
 //! THREAD (RFC 5256 3).
 
+use mail_model::Threading;
+
 use super::Numbering;
 use super::search::{Search, read_criteria};
 use crate::refusal::Parse;
@@ -8,21 +10,10 @@ use crate::syntax::Cursor;
 /// The arguments of THREAD.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Thread {
-    /// What makes a thread.
+    /// The threading algorithm.
     pub algorithm: Threading,
-    /// Which messages. It has no RETURN.
+    /// The search criteria. THREAD has no RETURN options.
     pub search: Search,
-}
-
-/// What makes a thread.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Threading {
-    /// The base subject.
-    OrderedSubject,
-    /// References, and then the base subject.
-    References,
-    /// References alone. The thread with the newest message comes last (draft-ietf-morg-inthread).
-    Refs,
 }
 
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Thread> {

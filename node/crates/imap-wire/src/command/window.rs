@@ -6,38 +6,41 @@ use std::num::NonZeroU32;
 use crate::refusal::Parse;
 use crate::syntax::Cursor;
 
-/// `partial-range`: places that count from 1, both included, in either order.
+/// `partial-range`: an inclusive range of 1-based positions, with its ends in either order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Window {
     ends: [NonZeroU32; 2],
-    /// Place 1 is the last result.
+    /// Whether positions count from the end, so that position 1 is the last result.
     from_end: bool,
 }
 
 impl Window {
-    /// Those of `results` that lie in it.
+    /// Returns the part of `results` that is within the range.
     #[must_use]
-    pub fn of<T>(self, results: &[T]) -> &[T] {
-        let [one, other] = self.ends.map(|end| end.get() as usize);
+    pub fn slice<T>(self, results: &[T]) -> &[T] {
+        let [first_end, second_end] = self.ends.map(|end| end.get() as usize);
         let len = results.len();
-        let (near, far) = ((one.min(other) - 1).min(len), one.max(other).min(len));
+        let (start, stop) = (
+            (first_end.min(second_end) - 1).min(len),
+            first_end.max(second_end).min(len),
+        );
         if self.from_end {
-            &results[len - far..len - near]
+            &results[len - stop..len - start]
         } else {
-            &results[near..far]
+            &results[start..stop]
         }
     }
 
-    /// `SP partial-range`
+    /// Parses `SP partial-range`.
     pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Self> {
         cursor.space()?;
         let from_end = cursor.eat(b'-');
-        let one = cursor.nz_number("the place of a result")?;
+        let first_end = cursor.nz_number("the place of a result")?;
         cursor.expect(b':')?;
         if from_end {
             cursor.expect(b'-')?;
         }
-        let ends = [one, cursor.nz_number("the place of a result")?];
+        let ends = [first_end, cursor.nz_number("the place of a result")?];
         Ok(Self { ends, from_end })
     }
 }

@@ -1,6 +1,6 @@
-//! CAPABILITY (RFC 3501 7.2.1): the one place that says what is offered, and when.
+//! CAPABILITY (RFC 3501 7.2.1): the only place that decides which capabilities are advertised, and when.
 //!
-//! Invariant: STARTTLS is offered only before log-in; no way to send a password is offered where none is accepted.
+//! Invariant: STARTTLS is advertised only before login. No authentication method is advertised where passwords are not accepted.
 
 use bytes::{BufMut as _, BytesMut};
 
@@ -8,39 +8,40 @@ use super::put;
 use crate::command::Enable;
 use crate::limits::AppendLimit;
 
-/// What decides over the capabilities.
+/// The state that determines the advertised capabilities.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Capabilities {
-    /// Whether somebody has logged in.
+    /// Whether the client has logged in.
     pub authenticated: bool,
-    /// Whether STARTTLS can be given now.
+    /// Whether STARTTLS is available now.
     pub starttls: bool,
-    /// The names of the SASL mechanisms. None where no password is accepted on this connection.
+    /// The names of the SASL mechanisms. Empty if this connection does not accept passwords.
     pub mechanisms: &'static [&'static str],
-    /// Whether CREATE takes special uses for this account.
-    pub create_uses: bool,
-    /// Whether STORE takes a condition for this account: CONDSTORE and QRESYNC.
+    /// Whether CREATE accepts special uses for this account.
+    pub create_special_use: bool,
+    /// Whether this account supports conditional STORE: CONDSTORE and QRESYNC.
     pub condstore: bool,
     /// Whether the account has METADATA.
     pub metadata: bool,
-    /// The largest message of APPEND.
+    /// The maximum message size for APPEND.
     pub append_limit: AppendLimit,
 }
 
-/// Some clients read the capabilities once, before they log in, and look for IDLE and ENABLE there.
-const ALWAYS: &str = " IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
-const NO_PASSWORDS: &str = " LOGINDISABLED";
-const AUTHENTICATED: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \
+/// The capabilities that are always advertised. Some clients read the capabilities only once, before they log in, and look for
+/// IDLE and ENABLE in that list.
+const BASE_CAPABILITIES: &str = " IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE";
+const LOGIN_DISABLED_CAPABILITY: &str = " LOGINDISABLED";
+const AUTHENTICATED_CAPABILITIES: &str = " NAMESPACE UIDPLUS MULTIAPPEND UNSELECT MOVE CHILDREN SPECIAL-USE \
     LIST-EXTENDED LIST-STATUS STATUS=SIZE QUOTA QUOTA=RES-STORAGE ESEARCH SEARCHRES PARTIAL WITHIN SORT SORT=DISPLAY ESORT \
     THREAD=ORDEREDSUBJECT THREAD=REFERENCES THREAD=REFS OBJECTID SAVEDATE PREVIEW BINARY COMPRESS=DEFLATE NOTIFY";
 
 /// Appends the names, each after a space.
 pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) {
-    out.put_slice(ALWAYS.as_bytes());
+    out.put_slice(BASE_CAPABILITIES.as_bytes());
     if capabilities.authenticated {
-        out.put_slice(AUTHENTICATED.as_bytes());
+        out.put_slice(AUTHENTICATED_CAPABILITIES.as_bytes());
         put(out, format_args!(" APPENDLIMIT={}", capabilities.append_limit.0));
-        if capabilities.create_uses {
+        if capabilities.create_special_use {
             out.put_slice(b" CREATE-SPECIAL-USE");
         }
         if capabilities.condstore {
@@ -55,7 +56,7 @@ pub(super) fn put_capabilities(out: &mut BytesMut, capabilities: &Capabilities) 
         out.put_slice(b" STARTTLS");
     }
     if capabilities.mechanisms.is_empty() {
-        out.put_slice(NO_PASSWORDS.as_bytes());
+        out.put_slice(LOGIN_DISABLED_CAPABILITY.as_bytes());
     }
     for mechanism in capabilities.mechanisms {
         put(out, format_args!(" AUTH={mechanism}"));
@@ -89,22 +90,22 @@ pub fn write_enabled(out: &mut BytesMut, enabled: Enable) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
 
     #[test]
-    fn what_is_offered_follows_the_connection() {
+    fn advertised_capabilities_depend_on_connection_state() {
         let line = |authenticated, starttls, passwords| {
             let capabilities = Capabilities {
                 authenticated,
                 starttls,
                 mechanisms: if passwords { &["PLAIN", "LOGIN"] } else { &[] },
-                create_uses: false,
+                create_special_use: false,
                 condstore: false,
                 metadata: false,
                 append_limit: AppendLimit(1),
             };
-            written(|out| write_capability(out, &capabilities))
+            output_of(|out| write_capability(out, &capabilities))
         };
         assert_eq!(
             line(false, true, false),
@@ -114,10 +115,12 @@ mod tests {
             line(false, false, true),
             "* CAPABILITY IMAP4rev1 IMAP4rev2 LITERAL+ SASL-IR ENABLE UTF8=ACCEPT ID IDLE AUTH=PLAIN AUTH=LOGIN\r\n"
         );
-        let after = line(true, true, true);
+        let after_login = line(true, true, true);
         assert!(
-            after.contains(" UIDPLUS MULTIAPPEND ") && !after.contains("STARTTLS") && !after.contains("AUTH="),
-            "{after}"
+            after_login.contains(" UIDPLUS MULTIAPPEND ")
+                && !after_login.contains("STARTTLS")
+                && !after_login.contains("AUTH="),
+            "{after_login}"
         );
     }
 }

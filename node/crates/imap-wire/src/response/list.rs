@@ -10,21 +10,21 @@ use crate::syntax::Encoding;
 /// An attribute of a name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ListAttribute {
-    /// No mailbox can be below it.
+    /// The mailbox cannot have children.
     NoInferiors,
-    /// It is a level of the hierarchy, not a mailbox.
+    /// The name is only a level of the hierarchy, not a mailbox.
     NoSelect,
-    /// It may have new messages.
+    /// The mailbox may have new messages.
     Marked,
-    /// It has none.
+    /// The mailbox has no new messages.
     Unmarked,
-    /// Mailboxes are below it.
+    /// The name has child mailboxes.
     HasChildren,
-    /// None is.
+    /// The name has no child mailboxes.
     HasNoChildren,
-    /// What it is for.
+    /// The mailbox's special use.
     SpecialUse(SpecialUse),
-    /// It is subscribed (RFC 5258).
+    /// The name is subscribed (RFC 5258).
     Subscribed,
     /// No mailbox has this name (RFC 5258).
     NonExistent,
@@ -88,7 +88,7 @@ pub fn write_lsub(out: &mut BytesMut, attributes: &[ListAttribute], name: &Mailb
     out.put_slice(b"\r\n");
 }
 
-/// Appends the answer to a LIST or LSUB, which is `verb`, with an empty pattern: the separator, and a root that is empty.
+/// Appends the response to a LIST or LSUB (`verb`) with an empty pattern: the separator and an empty root.
 pub fn write_separator(out: &mut BytesMut, verb: &str) {
     put_head(out, verb, &[ListAttribute::NoSelect]);
     out.put_slice(b"\"\"\r\n");
@@ -96,8 +96,8 @@ pub fn write_separator(out: &mut BytesMut, verb: &str) {
 
 fn put_head(out: &mut BytesMut, verb: &str, attributes: &[ListAttribute]) {
     put(out, format_args!("* {verb} ("));
-    for (at, attribute) in attributes.iter().enumerate() {
-        if at > 0 {
+    for (index, attribute) in attributes.iter().enumerate() {
+        if index > 0 {
             out.put_u8(b' ');
         }
         out.put_slice(attribute.name().as_bytes());
@@ -107,7 +107,7 @@ fn put_head(out: &mut BytesMut, verb: &str, attributes: &[ListAttribute]) {
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
 
     #[test]
@@ -118,19 +118,19 @@ mod tests {
             ListAttribute::SpecialUse(SpecialUse::Sent),
         ];
         assert_eq!(
-            written(|out| write_list(out, &attributes, &name, Encoding::Ascii)),
+            output_of(|out| write_list(out, &attributes, &name, Encoding::Ascii)),
             "* LIST (\\HasNoChildren \\Sent) \"/\" Sent\r\n"
         );
         assert_eq!(
-            written(|out| write_lsub(out, &[ListAttribute::NoSelect], &name, Encoding::Ascii)),
+            output_of(|out| write_lsub(out, &[ListAttribute::NoSelect], &name, Encoding::Ascii)),
             "* LSUB (\\Noselect) \"/\" Sent\r\n"
         );
         assert_eq!(
-            written(|out| write_list(out, &[], &MailboxName::inbox(), Encoding::Ascii)),
+            output_of(|out| write_list(out, &[], &MailboxName::inbox(), Encoding::Ascii)),
             "* LIST () \"/\" INBOX\r\n"
         );
         assert_eq!(
-            written(|out| write_separator(out, "LIST")),
+            output_of(|out| write_separator(out, "LIST")),
             "* LIST (\\Noselect) \"/\" \"\"\r\n"
         );
     }

@@ -1,9 +1,9 @@
-//! Replies, appended to a buffer as octets (RFC 3501 7).
+//! Serializes replies into a buffer (RFC 3501 7).
 //!
 //! Invariants
-//! - Whatever the arguments are, what is written is one well-formed reply: texts lose their control characters, strings
-//!   that cannot be quoted become literals, names are in the client's encoding.
-//! - Nothing is kept: a reply is in the buffer or it is not.
+//! - The output is one well-formed reply for any arguments. Control characters are removed from texts, strings that cannot be
+//!   quoted become literals, and names use the client's encoding.
+//! - The writers hold no state: all output goes directly to the buffer.
 //!
 //! Must not know: what the reply means for the session, and when it may be sent.
 
@@ -38,7 +38,11 @@ pub use metadata::{write_changed_entries, write_metadata};
 pub use namespace::write_namespace;
 pub use object_id::MailboxObjectId;
 pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};
-pub use search::{Found, ThreadToken, write_esearch, write_search, write_sort, write_thread};
+pub use search::SearchResults;
+pub use search::write_esearch;
+pub use search::write_search;
+pub use search::write_sort;
+pub use search::write_thread;
 pub use status::{
     Status, write_bye, write_challenge, write_continuation, write_greeting, write_rejected, write_tagged,
     write_untagged,
@@ -50,16 +54,16 @@ fn put_number(out: &mut BytesMut, number: impl Into<u64>) {
     put(out, format_args!("{}", number.into()));
 }
 
-/// Appends a `sequence-set` of `numbers` in the order given, runs of ascending neighbors as ranges.
+/// Appends a `sequence-set` of `numbers` in the given order, writing consecutive ascending numbers as ranges.
 fn put_set<T: Copy>(out: &mut BytesMut, numbers: &[T], get: fn(T) -> u32) {
-    let runs = numbers.chunk_by(|one, other| get(*one).checked_add(1) == Some(get(*other)));
+    let runs = numbers.chunk_by(|previous, other| get(*previous).checked_add(1) == Some(get(*other)));
     put_ranges(out, runs.map(|run| get(run[0])..=get(run[run.len() - 1])));
 }
 
 /// Appends a `sequence-set` of `ranges`.
 fn put_ranges(out: &mut BytesMut, ranges: impl Iterator<Item = RangeInclusive<u32>>) {
-    for (at, range) in ranges.enumerate() {
-        if at > 0 {
+    for (index, range) in ranges.enumerate() {
+        if index > 0 {
             out.put_u8(b',');
         }
         match range.into_inner() {
@@ -75,25 +79,25 @@ fn put(out: &mut BytesMut, text: std::fmt::Arguments<'_>) {
     let _ = out.write_fmt(text);
 }
 
-/// Appends a flag list in parentheses; `more` holds what is not in a `FlagSet`: `\Recent`, `\*`.
-fn put_flag_list(out: &mut BytesMut, flags: &mail_model::FlagSet, more: Option<&str>) {
+/// Appends a flag list in parentheses. `extra_flag` is a flag that a `FlagSet` cannot hold: `\Recent` or `\*`.
+fn put_flag_list(out: &mut BytesMut, flags: &mail_model::FlagSet, extra_flag: Option<&str>) {
     out.put_u8(b'(');
-    let first = out.len();
+    let list_start = out.len();
     let mut add = |name: &str| {
-        if out.len() > first {
+        if out.len() > list_start {
             out.put_u8(b' ');
         }
         out.put_slice(name.as_bytes());
     };
     flags.system.names().for_each(&mut add);
     flags.keywords.iter().for_each(|keyword| add(keyword.as_str()));
-    more.into_iter().for_each(add);
+    extra_flag.into_iter().for_each(add);
     out.put_u8(b')');
 }
 
-/// What a reply looks like, in a test.
+/// Returns the output of `write` as a string, for tests.
 #[cfg(test)]
-fn written(write: impl FnOnce(&mut BytesMut)) -> String {
+fn output_of(write: impl FnOnce(&mut BytesMut)) -> String {
     let mut out = BytesMut::new();
     write(&mut out);
     String::from_utf8_lossy(&out).into_owned()

@@ -1,58 +1,53 @@
 //! SEARCH (RFC 3501 7.2.5), ESEARCH (RFC 4731 3.1, RFC 9394 3.1), SORT and THREAD (RFC 5256 4).
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::ModSeq;
+use mail_model::{ModSeq, ThreadToken};
 
 use super::string::write_string;
 use super::{put, put_number, put_set};
-use crate::command::{Numbering, Returns};
+use crate::command::{Numbering, ReturnOptions};
 use crate::tag::Tag;
 
 /// The result of SEARCH or SORT.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Found<'a> {
-    /// Sequence numbers or UIDs, in the order of the answer.
+pub struct SearchResults<'a> {
+    /// Sequence numbers or UIDs, in response order.
     pub numbers: &'a [u32],
-    /// The highest MODSEQ of the messages in the answer, if the keys name MODSEQ (RFC 7162 3.1.6).
+    /// The highest MODSEQ of the returned messages, if the search keys include MODSEQ (RFC 7162 3.1.6).
     pub modseq: Option<ModSeq>,
 }
 
-/// A piece of the answer to THREAD.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ThreadToken {
-    /// A thread begins, or one of several branches.
-    Open,
-    /// A sequence number or UID.
-    Message(u32),
-    /// The thread or branch ends.
-    Close,
-}
-
 /// Appends SEARCH.
-pub fn write_search(out: &mut BytesMut, found: Found<'_>) {
-    put_plain(out, "SEARCH", found);
+pub fn write_search(out: &mut BytesMut, results: SearchResults<'_>) {
+    put_plain(out, "SEARCH", results);
 }
 
 /// Appends SORT.
-pub fn write_sort(out: &mut BytesMut, found: Found<'_>) {
-    put_plain(out, "SORT", found);
+pub fn write_sort(out: &mut BytesMut, results: SearchResults<'_>) {
+    put_plain(out, "SORT", results);
 }
 
-fn put_plain(out: &mut BytesMut, verb: &str, found: Found<'_>) {
+fn put_plain(out: &mut BytesMut, verb: &str, results: SearchResults<'_>) {
     put(out, format_args!("* {verb}"));
-    for number in found.numbers {
+    for number in results.numbers {
         out.put_u8(b' ');
         put_number(out, *number);
     }
-    if let Some(modseq) = found.modseq {
+    if let Some(modseq) = results.modseq {
         put(out, format_args!(" (MODSEQ {modseq})"));
     }
     out.put_slice(b"\r\n");
 }
 
 /// Appends ESEARCH with what `returns` asks for.
-pub fn write_esearch(out: &mut BytesMut, tag: &Tag, numbering: Numbering, returns: Returns, found: Found<'_>) {
-    let Found { numbers, modseq } = found;
+pub fn write_esearch(
+    out: &mut BytesMut,
+    tag: &Tag,
+    numbering: Numbering,
+    returns: ReturnOptions,
+    results: SearchResults<'_>,
+) {
+    let SearchResults { numbers, modseq } = results;
     out.put_slice(b"* ESEARCH (TAG ");
     write_string(out, tag.to_string().as_bytes());
     out.put_u8(b')');
@@ -71,7 +66,7 @@ pub fn write_esearch(out: &mut BytesMut, tag: &Tag, numbering: Numbering, return
     }
     if let Some(window) = returns.partial {
         put(out, format_args!(" PARTIAL ({window} "));
-        match window.of(numbers) {
+        match window.slice(numbers) {
             [] => out.put_slice(b"NIL"),
             numbers => put_set(out, numbers, u32::from),
         }
@@ -86,7 +81,7 @@ pub fn write_esearch(out: &mut BytesMut, tag: &Tag, numbering: Numbering, return
     out.put_slice(b"\r\n");
 }
 
-/// Appends THREAD. The parentheses among `tokens` have to match.
+/// Appends THREAD. The parentheses in `tokens` must be balanced.
 pub fn write_thread(out: &mut BytesMut, tokens: impl IntoIterator<Item = ThreadToken>) {
     out.put_slice(b"* THREAD");
     let mut is_after_word = true;

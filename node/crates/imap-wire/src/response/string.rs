@@ -1,4 +1,4 @@
-//! Strings of replies: quoted where that is possible, else literals (RFC 3501 4.3).
+//! Strings in replies: quoted where possible, otherwise literals (RFC 3501 4.3).
 
 use bytes::{BufMut as _, BytesMut};
 use mail_model::MailboxName;
@@ -37,7 +37,7 @@ pub fn write_nstring(out: &mut BytesMut, octets: Option<&[u8]>) {
     }
 }
 
-/// Appends `astring`: an atom where that cannot be taken for something else.
+/// Appends `astring`, as an atom where that is unambiguous.
 pub fn write_astring(out: &mut BytesMut, octets: &[u8]) {
     let is_plain = !octets.is_empty() && octets.iter().all(|byte| is_astring_char(*byte));
     if is_plain && !octets.eq_ignore_ascii_case(b"NIL") {
@@ -52,42 +52,43 @@ pub fn write_mailbox(out: &mut BytesMut, name: &MailboxName, encoding: Encoding)
     put_name(out, name.as_str(), encoding);
 }
 
-/// The same for a name in any spelling.
+/// Appends a mailbox name that need not be normalized.
 pub(super) fn put_name(out: &mut BytesMut, name: &str, encoding: Encoding) {
     match encoding {
         Encoding::Ascii => write_astring(out, encode_mutf7(name).as_bytes()),
         Encoding::Utf8 if name.is_ascii() => write_astring(out, name.as_bytes()),
-        // Some clients read UTF-8 in quotes only, not in a literal. A name has no control characters.
+        // Some clients accept UTF-8 only in a quoted string, not in a literal. Quoting is safe, because a name has no control
+        // characters.
         Encoding::Utf8 => put_quoted(out, name.as_bytes()),
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::super::written;
+    use super::super::output_of;
     use super::*;
-    use crate::syntax::{Cursor, Naming, read_mailbox};
+    use crate::syntax::{Cursor, NameUsage, read_mailbox};
     use proptest::prelude::*;
 
     #[test]
-    fn a_string_takes_the_simplest_form_that_holds_it() {
-        assert_eq!(written(|out| write_string(out, b"a \"b\" \\")), r#""a \"b\" \\""#);
-        assert_eq!(written(|out| write_string(out, b"")), "\"\"");
+    fn strings_use_the_simplest_valid_encoding() {
+        assert_eq!(output_of(|out| write_string(out, b"a \"b\" \\")), r#""a \"b\" \\""#);
+        assert_eq!(output_of(|out| write_string(out, b"")), "\"\"");
         assert_eq!(
-            written(|out| write_string(out, "\u{e9}\0\r\n".as_bytes())),
+            output_of(|out| write_string(out, "\u{e9}\0\r\n".as_bytes())),
             "{4}\r\n\u{e9}\r\n"
         );
-        assert_eq!(written(|out| write_nstring(out, None)), "NIL");
-        assert_eq!(written(|out| write_astring(out, b"nil")), "\"nil\"");
-        assert_eq!(written(|out| write_astring(out, b"a b")), "\"a b\"");
-        assert_eq!(written(|out| write_astring(out, b"a]b")), "a]b");
+        assert_eq!(output_of(|out| write_nstring(out, None)), "NIL");
+        assert_eq!(output_of(|out| write_astring(out, b"nil")), "\"nil\"");
+        assert_eq!(output_of(|out| write_astring(out, b"a b")), "\"a b\"");
+        assert_eq!(output_of(|out| write_astring(out, b"a]b")), "a]b");
     }
 
     #[test]
     fn a_mailbox_is_written_in_modified_utf7() {
         let name = MailboxName::new("Entw\u{fc}rfe & mehr").unwrap();
         assert_eq!(
-            written(|out| write_mailbox(out, &name, Encoding::Ascii)),
+            output_of(|out| write_mailbox(out, &name, Encoding::Ascii)),
             "\"Entw&APw-rfe &- mehr\""
         );
     }
@@ -110,7 +111,7 @@ mod tests {
             if let Ok(name) = MailboxName::new(&text) {
                 let mut out = BytesMut::new();
                 write_mailbox(&mut out, &name, Encoding::Ascii);
-                prop_assert_eq!(read_mailbox(&mut Cursor::new(&out), Naming::New), Ok(name));
+                prop_assert_eq!(read_mailbox(&mut Cursor::new(&out), NameUsage::New), Ok(name));
             }
         }
     }

@@ -7,7 +7,7 @@ use super::mutf7::decode_mutf7;
 use crate::refusal::{Parse, Refusal};
 use crate::response::Code;
 
-/// How a client writes and reads text.
+/// The text encoding that a client uses.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Encoding {
     /// Mailbox names are in modified UTF-7.
@@ -17,7 +17,7 @@ pub enum Encoding {
 }
 
 impl Encoding {
-    /// The text of a name or pattern, or why there is none.
+    /// Decodes a name or pattern. The error is the reply text.
     pub(crate) fn decode(self, wire: &[u8]) -> Result<String, String> {
         match self {
             Self::Ascii => decode_mutf7(wire).map_err(|error| error.to_string()),
@@ -26,35 +26,36 @@ impl Encoding {
     }
 }
 
-/// What the name is for. Decides the reply when it can never name a mailbox (RFC 5530).
+/// How the command uses the name. Selects the response code for an invalid name (RFC 5530).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Naming {
-    /// A mailbox that should be there: `NO [NONEXISTENT]`.
+pub(crate) enum NameUsage {
+    /// A mailbox that should exist: `NO [NONEXISTENT]`.
     Existing,
-    /// A mailbox to be made, or into which messages go: `NO [CANNOT]`, not TRYCREATE, since CREATE would fail too.
+    /// A mailbox to create, or a destination for messages: `NO [CANNOT]`, not TRYCREATE, since CREATE would fail too.
     New,
 }
 
-/// A name, and how the client has written it.
+/// A mailbox name together with the client's spelling of it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GivenName {
-    /// Its normal form.
+    /// The normalized name.
     pub name: MailboxName,
-    /// The client's text, if that is not the normal form: OLDNAME (RFC 9051 6.3.9.7). It has no control characters.
+    /// The client's text, if it differs from the normalized name; used for OLDNAME (RFC 9051 6.3.9.7). The text has no control
+    /// characters.
     pub spelling: Option<Box<str>>,
 }
 
 /// `mailbox`
-pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<MailboxName> {
-    read_given_name(cursor, naming).map(|given| given.name)
+pub(crate) fn read_mailbox(cursor: &mut Cursor<'_>, usage: NameUsage) -> Parse<MailboxName> {
+    read_given_name(cursor, usage).map(|given| given.name)
 }
 
-/// The same with its spelling.
-pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, naming: Naming) -> Parse<GivenName> {
+/// `mailbox`, keeping the client's spelling.
+pub(crate) fn read_given_name(cursor: &mut Cursor<'_>, usage: NameUsage) -> Parse<GivenName> {
     let wire = cursor.astring("a mailbox name")?;
-    let code = match naming {
-        Naming::Existing => Code::NonExistent,
-        Naming::New => Code::Cannot,
+    let code = match usage {
+        NameUsage::Existing => Code::NonExistent,
+        NameUsage::New => Code::Cannot,
     };
     let text = cursor
         .encoding
@@ -72,18 +73,18 @@ mod tests {
     use crate::refusal::RefusalKind;
 
     #[test]
-    fn a_name_comes_decoded() {
-        let name = read_mailbox(&mut Cursor::new(b"inbox/Entw&APw-rfe"), Naming::New).unwrap();
+    fn name_is_decoded() {
+        let name = read_mailbox(&mut Cursor::new(b"inbox/Entw&APw-rfe"), NameUsage::New).unwrap();
         assert_eq!(name.as_str(), "INBOX/Entw\u{fc}rfe");
     }
 
     #[test]
-    fn a_name_that_no_mailbox_can_have_gets_no() {
+    fn invalid_name_gets_a_no_response() {
         for (wire, naming, code) in [
-            ("\"\"", Naming::New, Code::Cannot),
-            ("\"\"", Naming::Existing, Code::NonExistent),
-            ("&AGE-", Naming::New, Code::Cannot),
-            ("#shared/x", Naming::New, Code::Cannot),
+            ("\"\"", NameUsage::New, Code::Cannot),
+            ("\"\"", NameUsage::Existing, Code::NonExistent),
+            ("&AGE-", NameUsage::New, Code::Cannot),
+            ("#shared/x", NameUsage::New, Code::Cannot),
         ] {
             let refusal = read_mailbox(&mut Cursor::new(wire.as_bytes()), naming).unwrap_err();
             assert_eq!((refusal.kind, refusal.code), (RefusalKind::No, Some(code)), "{wire}");

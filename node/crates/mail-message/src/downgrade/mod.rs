@@ -1,36 +1,37 @@
-//! The downgraded form of a message with UTF-8 in its headers, for programs that expect ASCII there (RFC 6858).
+//! Downgrades a message with UTF-8 in its headers, for clients that expect ASCII headers (RFC 6858).
 //!
-//! It is worked out once, while the message arrives, and stored as [`Edits`] with a structure of its own. So it never changes with
-//! the program, and any range of it can be read without the rest.
+//! The downgraded form is computed once, while the message arrives, and stored as [`Edits`] with its own structure. It therefore
+//! stays the same across software versions, and any range of it can be read independently.
 //!
 //! Invariants
-//! - Only header fields change, those of parts and of attached messages too. The message keeps its parts.
-//! - A field stays as it is if it is not UTF-8, is longer than [`FIELD_BYTES_MAX`], or comes when [`EDITS_BYTES_MAX`] is used up.
+//! - Only header fields change, including those of parts and attached messages. The message keeps its parts.
+//! - A field is left unchanged if it is not UTF-8, is longer than [`FIELD_BYTES_MAX`], or comes after [`EDITS_BYTES_MAX`] is used
+//!   up.
 
 mod edits;
 mod field;
 
 pub use edits::Edits;
-use field::in_ascii;
-pub(crate) use field::in_ascii_for_sending;
+use field::to_ascii;
+pub(crate) use field::to_ascii_for_sending;
 
 use crate::limits::{EDITS_BYTES_MAX, FIELD_BYTES_MAX, VALUE_OVERHEAD};
 use crate::part::Structure;
 use crate::reader::StructureReader;
 
-/// Downgrades a message that streams by.
+/// Downgrades a message as a stream.
 #[derive(Debug)]
 pub struct Downgrader {
-    /// Reads what leaves, and so knows where headers are.
+    /// Parses the output, to track where headers are.
     reader: StructureReader,
-    /// The field that may still go on.
+    /// The current field, which may have more continuation lines.
     field: Vec<u8>,
-    /// Bytes that have come.
+    /// Input bytes consumed.
     offset: u64,
     is_at_line_start: bool,
     edits: Edits,
-    /// What is left of [`EDITS_BYTES_MAX`]. It bounds the work, too: at zero no field is looked at.
-    room: usize,
+    /// The remainder of [`EDITS_BYTES_MAX`]. It also bounds the work: at zero, no more fields are examined.
+    edit_budget: usize,
 }
 
 impl Default for Downgrader {
@@ -41,19 +42,19 @@ impl Default for Downgrader {
             offset: 0,
             is_at_line_start: true,
             edits: Edits::default(),
-            room: EDITS_BYTES_MAX,
+            edit_budget: EDITS_BYTES_MAX,
         }
     }
 }
 
 impl Downgrader {
-    /// Bytes of memory that it holds.
+    /// Returns the memory in use, in bytes.
     #[must_use]
     pub fn state_bytes(&self) -> usize {
-        self.reader.state_bytes() + self.field.len() + (EDITS_BYTES_MAX - self.room)
+        self.reader.state_bytes() + self.field.len() + (EDITS_BYTES_MAX - self.edit_budget)
     }
 
-    /// Takes the next bytes, and gives those of the downgraded form to `sink`.
+    /// Consumes the next chunk and passes the downgraded bytes to `sink`.
     pub fn push(&mut self, chunk: &[u8], sink: &mut impl FnMut(&[u8])) {
         let mut rest = chunk;
         while let Some(first) = rest.first() {
@@ -62,21 +63,21 @@ impl Downgrader {
             if self.is_at_line_start && !matches!(first, b' ' | b'\t') {
                 self.end_field(sink);
             }
-            // Neither the empty line nor a delimiter is held: they end a header.
+            // Do not buffer the empty line or a delimiter, since they end a header.
             let begins_field = self.is_at_line_start && self.reader.is_in_header() && first.is_ascii_alphanumeric();
             if (begins_field || !self.field.is_empty()) && self.field.len() + piece.len() <= FIELD_BYTES_MAX {
                 self.field.extend_from_slice(piece);
             } else {
                 let too_long = std::mem::take(&mut self.field);
-                self.pass(&too_long, sink);
-                self.pass(piece, sink);
+                self.emit(&too_long, sink);
+                self.emit(piece, sink);
             }
             self.offset += piece.len() as u64;
             self.is_at_line_start = piece.ends_with(b"\n");
         }
     }
 
-    /// The message has ended: what has changed, and the structure of the result.
+    /// Ends the message. Returns the edits and the structure of the downgraded form.
     pub fn finish(mut self, sink: &mut impl FnMut(&[u8])) -> (Edits, Structure) {
         self.end_field(sink);
         (self.edits, self.reader.finish())
@@ -84,25 +85,27 @@ impl Downgrader {
 
     fn end_field(&mut self, sink: &mut impl FnMut(&[u8])) {
         let field = std::mem::take(&mut self.field);
-        match self.edited(&field) {
+        match self.downgrade_field(&field) {
             Some(ascii) => {
-                self.pass(&ascii, sink);
+                self.emit(&ascii, sink);
                 self.edits.push(self.offset - field.len() as u64..self.offset, ascii);
             }
-            None => self.pass(&field, sink),
+            None => self.emit(&field, sink),
         }
     }
 
-    fn edited(&mut self, field: &[u8]) -> Option<Vec<u8>> {
-        if self.room == 0 {
+    fn downgrade_field(&mut self, field: &[u8]) -> Option<Vec<u8>> {
+        if self.edit_budget == 0 {
             return None;
         }
-        let ascii = in_ascii(field)?;
-        self.room = self.room.saturating_sub(VALUE_OVERHEAD + ascii.len().max(field.len()));
-        (self.room > 0).then_some(ascii)
+        let ascii = to_ascii(field)?;
+        self.edit_budget = self
+            .edit_budget
+            .saturating_sub(VALUE_OVERHEAD + ascii.len().max(field.len()));
+        (self.edit_budget > 0).then_some(ascii)
     }
 
-    fn pass(&mut self, bytes: &[u8], sink: &mut impl FnMut(&[u8])) {
+    fn emit(&mut self, bytes: &[u8], sink: &mut impl FnMut(&[u8])) {
         if !bytes.is_empty() {
             self.reader.push(bytes);
             sink(bytes);
@@ -110,9 +113,10 @@ impl Downgrader {
     }
 }
 
-/// The downgraded form of a small message, or of the fields that a delivery puts before one.
+/// Downgrades a small message, or the fields that a delivery prepends to one.
 ///
-/// Those fields are downgraded at each reading, and their size is stored: what becomes of them must never change.
+/// Those fields are downgraded on every read, but their downgraded size is stored. The output for them must therefore never
+/// change.
 #[must_use]
 pub fn downgraded(message: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(message.len());
@@ -130,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn trace_fields_are_downgraded_as_ever() {
+    fn trace_field_downgrade_output_is_stable() {
         let trace = "Return-Path: <jörg@a.example>\r\nDelivered-To: ann+ä@b.example\r\nReceived: by b\r\n\tfor <ann+ä@b.example>; now\r\n";
         assert_eq!(
             String::from_utf8(downgraded(trace.as_bytes())).unwrap(),
@@ -140,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn bodies_other_charsets_and_what_is_beyond_the_bounds_stay() {
+    fn bodies_other_charsets_and_oversized_fields_are_unchanged() {
         let long = format!("Subject: ä\r\n{}\r\n", " ä\r\n".repeat(FIELD_BYTES_MAX / 4));
         for message in [
             "A: b\r\n\r\n ä\r\nSubject: ä\r\n".as_bytes(),
@@ -150,8 +154,8 @@ mod tests {
         ] {
             assert!(downgraded(message) == message, "{}", message[..10].escape_ascii());
         }
-        let many = downgraded("A: ä\r\n".repeat(EDITS_BYTES_MAX / 20).as_bytes());
-        assert!(many.starts_with(b"A: %C3%A4\r\n") && many.ends_with("A: ä\r\n".as_bytes()));
+        let many_fields = downgraded("A: ä\r\n".repeat(EDITS_BYTES_MAX / 20).as_bytes());
+        assert!(many_fields.starts_with(b"A: %C3%A4\r\n") && many_fields.ends_with("A: ä\r\n".as_bytes()));
     }
 
     const PIECES: &[&str] = &[
@@ -169,7 +173,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_edits_give_the_same_form_however_it_is_cut(
+        fn edits_are_independent_of_chunking(
             pieces in prop::collection::vec(prop::sample::select(PIECES), 0..20),
             cut in 1_usize..30,
         ) {

@@ -1,13 +1,14 @@
-//! Makes a message fit for SMTP while it streams through. A submitted one is completed (RFC 6409 section 8): it gets Date,
-//! Message-ID and From where they are missing, and loses Bcc. In every message, lines end with CR LF and long lines are encoded.
+//! Rewrites a streamed message so that it is valid for SMTP. A submitted message is completed (RFC 6409 section 8): missing Date,
+//! Message-ID and From fields are added, and Bcc is removed. In every message, lines end with CR LF and long lines are encoded.
 //! For a server without 8BITMIME, 8-bit text is encoded too (RFC 6152 section 3).
 //!
 //! Invariants
-//! - A message that needs none of this comes out byte for byte.
-//! - Nothing is encoded inside `multipart/signed` or `multipart/encrypted`, or under a DKIM signature. Only the conversion to 7 bits
-//!   does that, because the message could not be delivered otherwise.
-//! - Memory holds one header and [`SUBMITTED_HELD_BYTES_MAX`] of its body. The header names the encoding, so a part without one
-//!   stays as it is if its first long line comes later. The conversion to 7 bits encodes every part that is so large.
+//! - A message that needs none of this is passed through byte for byte.
+//! - Nothing is encoded inside `multipart/signed` or `multipart/encrypted`, or under a DKIM signature. The exception is the
+//!   conversion to 7 bits, because the message could not be delivered otherwise.
+//! - One header and [`SUBMITTED_BUFFER_BYTES_MAX`] of its body are buffered. The header declares the encoding, so an unencoded
+//!   part stays unchanged if its first long line comes after that limit. The conversion to 7 bits encodes every part that exceeds
+//!   the limit.
 
 #[cfg(test)]
 mod tests;
@@ -21,10 +22,10 @@ use super::date::rfc5322_date;
 use super::long_lines::{Piece, Recoder, Recoding, append_broken, append_folded};
 use super::raw_header::{add_missing, fields, indent_stray_lines, lines, remove, value_of};
 use crate::budget::Budget;
-use crate::downgrade::in_ascii_for_sending;
+use crate::downgrade::to_ascii_for_sending;
 use crate::limits::{
-    BOUNDARY_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, SUBMITTED_HEADER_BYTES_MAX, SUBMITTED_HELD_BYTES_MAX,
-    WRITTEN_LINE_BYTES_MAX,
+    BOUNDARY_BYTES_MAX, MIME_TEXT_BYTES_MAX, NEST_MAX, OUTPUT_LINE_BYTES_MAX, SUBMITTED_BUFFER_BYTES_MAX,
+    SUBMITTED_HEADER_BYTES_MAX,
 };
 use crate::params::{content_type, single_token};
 
@@ -33,25 +34,25 @@ const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
 
 /// Values for the fields that a message may lack.
 #[derive(Clone, Debug)]
-pub struct Additions {
-    /// When it is submitted.
+pub struct DefaultFields {
+    /// The submission time.
     pub date: InternalDate,
-    /// With angle brackets.
+    /// The Message-ID, with angle brackets.
     pub message_id: String,
-    /// The sender of the envelope, if there is one.
+    /// The envelope sender, if there is one.
     pub from: Option<String>,
 }
 
-/// A header has more than [`SUBMITTED_HEADER_BYTES_MAX`].
+/// A header is larger than [`SUBMITTED_HEADER_BYTES_MAX`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a header is too large")]
 pub struct HeaderTooLarge;
 
-/// What a message is made fit for.
+/// The purpose of the rewrite.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Goal {
+enum Mode {
     Submission,
-    /// A submission that gets a signature, so the next server must find nothing to change.
+    /// A submission that will be signed, so the next server must find nothing to change.
     Signing,
     ShortLines,
     SevenBit,
@@ -62,14 +63,14 @@ enum Goal {
 enum Entity {
     Message,
     Part,
-    /// A part of a digest holds a message, unless it says otherwise (RFC 2046 5.1.5).
+    /// A part of a digest, whose default type is a message (RFC 2046 5.1.5).
     DigestPart,
 }
 
 enum State {
     Header(Entity),
     /// In a body without a transfer encoding, which has had no long line so far.
-    Holding(Entity),
+    Buffering(Entity),
     Body(Recoder),
     Failed,
 }
@@ -81,76 +82,77 @@ impl State {
 }
 
 /// Rewrites one message.
-pub struct Completion {
-    goal: Goal,
-    /// Of a submitted message, until its own header has ended.
-    additions: Option<Additions>,
+pub struct MessageRewriter {
+    mode: Mode,
+    /// Set for a submitted message, until its top-level header has ended.
+    default_fields: Option<DefaultFields>,
     authors: Vec<Author>,
     state: State,
-    /// The header that is not written yet, and what is held of its body.
+    /// The header that is not written yet, and the buffered start of its body.
     header: Vec<u8>,
-    held: Vec<u8>,
+    buffered_body: Vec<u8>,
     /// The boundary of each open multipart, and the kind of its parts.
     multiparts: Vec<(Vec<u8>, Entity)>,
-    /// What has come of the current line and was not passed on.
+    /// The buffered part of the current line.
     line: Vec<u8>,
     is_in_long_line: bool,
 }
 
-impl Completion {
-    /// For a submitted message.
+impl MessageRewriter {
+    /// Creates a rewriter for a submitted message.
     #[must_use]
-    pub fn new(additions: Additions) -> Self {
-        Self::with(Goal::Submission, Some(additions))
+    pub fn new(additions: DefaultFields) -> Self {
+        Self::with_mode(Mode::Submission, Some(additions))
     }
 
-    /// For a submitted message that will be signed. A header line that cannot be folded is broken, as the next server would do.
+    /// Creates a rewriter for a submitted message that will be signed. A header line that cannot be folded is broken, as the next
+    /// server would do.
     #[must_use]
-    pub fn for_signing(additions: Additions) -> Self {
-        Self::with(Goal::Signing, Some(additions))
+    pub fn for_signing(additions: DefaultFields) -> Self {
+        Self::with_mode(Mode::Signing, Some(additions))
     }
 
-    /// For somebody else's message: only its long lines change.
+    /// Creates a rewriter for a message from another sender. Only its long lines change.
     #[must_use]
     pub fn for_short_lines() -> Self {
-        Self::with(Goal::ShortLines, None)
+        Self::with_mode(Mode::ShortLines, None)
     }
 
-    /// For a server without 8BITMIME. Bytes above 127 stay only where no encoding is possible, such as in a header field that is
-    /// not UTF-8.
+    /// Creates a rewriter for a server without 8BITMIME. Bytes above 127 stay only where no encoding is possible, such as in a
+    /// header field that is not UTF-8.
     #[must_use]
     pub fn for_seven_bits() -> Self {
-        Self::with(Goal::SevenBit, None)
+        Self::with_mode(Mode::SevenBit, None)
     }
 
-    fn with(goal: Goal, additions: Option<Additions>) -> Self {
+    fn with_mode(goal: Mode, additions: Option<DefaultFields>) -> Self {
         Self {
-            goal,
-            additions,
+            mode: goal,
+            default_fields: additions,
             authors: Vec::new(),
             state: State::Header(Entity::Message),
             header: Vec::new(),
-            held: Vec::new(),
+            buffered_body: Vec::new(),
             multiparts: Vec::new(),
             line: Vec::new(),
             is_in_long_line: false,
         }
     }
 
-    /// Takes the next bytes, and appends to `out` what is ready.
+    /// Consumes the next bytes and appends the completed output to `out`.
     pub fn push(&mut self, mut bytes: &[u8], out: &mut Vec<u8>) {
-        let full = WRITTEN_LINE_BYTES_MAX + "\r\n".len();
+        let line_capacity = OUTPUT_LINE_BYTES_MAX + "\r\n".len();
         let mut line = take(&mut self.line);
         while !bytes.is_empty() {
-            let room = bytes.len().min(full - line.len());
-            let end = memchr::memchr(b'\n', &bytes[..room]);
-            line.extend_from_slice(&bytes[..end.unwrap_or(room)]);
-            bytes = &bytes[end.map_or(room, |end| end + 1)..];
+            let available = bytes.len().min(line_capacity - line.len());
+            let end = memchr::memchr(b'\n', &bytes[..available]);
+            line.extend_from_slice(&bytes[..end.unwrap_or(available)]);
+            bytes = &bytes[end.map_or(available, |end| end + 1)..];
             let ends_line = end.is_some();
-            if ends_line || line.len() == full {
+            if ends_line || line.len() == line_capacity {
                 let text = line.strip_suffix(b"\r").unwrap_or(&line);
-                let is_long = replace(&mut self.is_in_long_line, !ends_line) || text.len() > WRITTEN_LINE_BYTES_MAX;
-                self.take_piece(
+                let is_long = replace(&mut self.is_in_long_line, !ends_line) || text.len() > OUTPUT_LINE_BYTES_MAX;
+                self.push_piece(
                     Piece {
                         text,
                         is_long,
@@ -158,24 +160,24 @@ impl Completion {
                     },
                     out,
                 );
-                // A last CR waits for its LF.
-                let done = if ends_line { line.len() } else { text.len() };
-                line.drain(..done);
+                // Keep a trailing CR, since its LF may follow.
+                let consumed_len = if ends_line { line.len() } else { text.len() };
+                line.drain(..consumed_len);
             }
         }
         self.line = line;
     }
 
-    /// The bytes that it holds back now.
+    /// The number of bytes currently buffered.
     #[must_use]
-    pub fn held_bytes(&self) -> usize {
-        self.header.len() + self.held.len()
+    pub fn buffered_bytes(&self) -> usize {
+        self.header.len() + self.buffered_body.len()
     }
 
-    /// Appends the rest to `out`, and returns the authors that the client has named.
+    /// Appends the remaining output to `out`, and returns the authors that the client has named.
     ///
     /// # Errors
-    /// Only for a submitted message. The output is incomplete then, and the message has to be refused.
+    /// Fails only for a submitted message. The output is then incomplete, and the message must be rejected.
     pub fn finish(mut self, out: &mut Vec<u8>) -> Result<Vec<Author>, HeaderTooLarge> {
         if !self.line.is_empty() || self.is_in_long_line {
             self.push(b"\n", out);
@@ -187,77 +189,77 @@ impl Completion {
         }
     }
 
-    fn take_piece(&mut self, piece: Piece<'_>, out: &mut Vec<u8>) {
-        if let Some((open, next)) = self.delimiter(piece) {
+    fn push_piece(&mut self, piece: Piece<'_>, out: &mut Vec<u8>) {
+        if let Some((open_multipart_count, next_state)) = self.delimiter(piece) {
             self.end_part(out);
-            self.multiparts.truncate(open);
-            self.state = next;
+            self.multiparts.truncate(open_multipart_count);
+            self.state = next_state;
             return piece.append_to(out);
         }
-        let is_seven_bit = self.goal == Goal::SevenBit;
-        let is_hold_full = self.held.len() + piece.text.len() + 2 > SUBMITTED_HELD_BYTES_MAX;
+        let is_seven_bit = self.mode == Mode::SevenBit;
+        let is_buffer_full = self.buffered_body.len() + piece.text.len() + 2 > SUBMITTED_BUFFER_BYTES_MAX;
         match self.state {
             State::Header(entity) if piece.text.is_empty() && !piece.is_long => self.end_header(entity, out),
-            State::Header(_) if self.header.len() > SUBMITTED_HEADER_BYTES_MAX => match self.goal {
-                Goal::Submission | Goal::Signing => {
+            State::Header(_) if self.header.len() > SUBMITTED_HEADER_BYTES_MAX => match self.mode {
+                Mode::Submission | Mode::Signing => {
                     self.multiparts.clear();
                     self.state = State::Failed;
                 }
-                // The message has been accepted, so this part passes as it is.
-                Goal::ShortLines | Goal::SevenBit => {
+                // The message has already been accepted, so this part is passed through unchanged.
+                Mode::ShortLines | Mode::SevenBit => {
                     out.extend(take(&mut self.header));
                     self.state = State::body(Recoding::Keep);
                     piece.append_to(out);
                 }
             },
             State::Header(_) => piece.append_to(&mut self.header),
-            State::Holding(entity) if piece.is_long || is_seven_bit && (is_hold_full || !piece.text.is_ascii()) => {
-                self.quote_held(entity, piece.text, out);
-                self.take_piece(piece, out);
+            State::Buffering(entity) if piece.is_long || is_seven_bit && (is_buffer_full || !piece.text.is_ascii()) => {
+                self.switch_to_quoted_printable(entity, piece.text, out);
+                self.push_piece(piece, out);
             }
-            State::Holding(_) if is_hold_full => {
+            State::Buffering(_) if is_buffer_full => {
                 self.end_part(out);
                 self.state = State::body(Recoding::Keep);
                 piece.append_to(out);
             }
-            State::Holding(_) => piece.append_to(&mut self.held),
+            State::Buffering(_) => piece.append_to(&mut self.buffered_body),
             State::Body(ref mut recoder) => recoder.push(piece, out),
             State::Failed => {}
         }
     }
 
-    /// If the line is a delimiter: how many multiparts stay open, and what follows it.
+    /// If the line is a delimiter, returns how many multiparts stay open, and the next state.
     fn delimiter(&self, piece: Piece<'_>) -> Option<(usize, State)> {
         let text = piece.text.strip_prefix(b"--").filter(|_| !piece.is_long)?;
-        let mut open = self.multiparts.iter().enumerate().rev();
-        open.find_map(
-            |(depth, (boundary, parts))| match text.strip_prefix(&boundary[..])?.trim_ascii_end() {
+        let mut open_multiparts = self.multiparts.iter().enumerate().rev();
+        open_multiparts.find_map(|(depth, (boundary, parts))| {
+            match text.strip_prefix(&boundary[..])?.trim_ascii_end() {
                 b"" => Some((depth + 1, State::Header(*parts))),
                 b"--" => Some((depth, self.between_parts())),
                 _ => None,
-            },
-        )
+            }
+        })
     }
 
     /// The state for the text before the first part of a multipart and after the last one, which readers skip.
     fn between_parts(&self) -> State {
-        State::body(match self.goal {
-            Goal::SevenBit => Recoding::EscapeQuoted,
+        State::body(match self.mode {
+            Mode::SevenBit => Recoding::EscapeQuoted,
             _ => Recoding::Keep,
         })
     }
 
-    /// Writes what is held back.
+    /// Flushes the buffered header and body.
     fn end_part(&mut self, out: &mut Vec<u8>) {
         match self.state {
             State::Header(_) => {
                 self.complete_header();
                 self.write_header(out);
             }
-            State::Holding(_) => {
+            State::Buffering(_) => {
                 self.write_header(out);
                 out.extend_from_slice(b"\r\n");
-                out.extend(take(&mut self.held));
+                out.extend(take(&mut self.buffered_body));
             }
             State::Body(_) | State::Failed => {}
         }
@@ -266,28 +268,32 @@ impl Completion {
     fn end_header(&mut self, entity: Entity, out: &mut Vec<u8>) {
         self.complete_header();
         self.state = self.begin_body(entity);
-        if !matches!(self.state, State::Holding(_)) {
+        if !matches!(self.state, State::Buffering(_)) {
             self.write_header(out);
             out.extend_from_slice(b"\r\n");
         }
     }
 
-    /// Changes only the header of the message itself.
+    /// Completes the top-level header. Other headers are left unchanged.
     fn complete_header(&mut self) {
-        let Some(additions) = self.additions.take() else { return };
+        let Some(additions) = self.default_fields.take() else {
+            return;
+        };
         let header = &mut self.header;
-        // It would hide the first field from us, but not from every reader.
+        // A byte order mark would hide the first field from this parser, but not from every client.
         if header.starts_with(BYTE_ORDER_MARK) {
             header.drain(..BYTE_ORDER_MARK.len());
         }
         remove(header, |field| {
-            let is_needed = ["Date", "Message-ID", "From"].iter().any(|name| field.is(name));
-            field.is("Bcc") || field.is("Resent-Bcc") || is_needed && matches!(&field.value()[..], b"" | b"<>")
+            let is_needed = ["Date", "Message-ID", "From"].iter().any(|name| field.has_name(name));
+            field.has_name("Bcc")
+                || field.has_name("Resent-Bcc")
+                || is_needed && matches!(&field.value()[..], b"" | b"<>")
         });
         if value_of(header, "DKIM-Signature").is_none() {
             indent_stray_lines(header);
         }
-        self.authors = self.written_authors();
+        self.authors = self.output_authors();
         let header = &mut self.header;
         if let Some(from) = &additions.from {
             add_missing(header, "From", from);
@@ -296,12 +302,12 @@ impl Completion {
         add_missing(header, "Message-ID", &additions.message_id);
     }
 
-    /// The authors of the header as it will be written: an added blank can change where a quoted name ends.
-    fn written_authors(&self) -> Vec<Author> {
-        let mut written = Vec::new();
-        self.append_header(&mut written);
-        let mut found = authors(&written);
-        // A break before the colon hides a field from us, but not from a reader that unfolds first.
+    /// The authors of the header as it will be written, because an inserted space can change where a quoted name ends.
+    fn output_authors(&self) -> Vec<Author> {
+        let mut output_header = Vec::new();
+        self.append_header(&mut output_header);
+        let mut found = authors(&output_header);
+        // A line break before the colon hides a field from this parser, but not from a client that unfolds first.
         for author in authors(&self.header) {
             if !found.contains(&author) {
                 found.push(author);
@@ -312,7 +318,7 @@ impl Completion {
 
     /// Whether a DKIM signature in the current header has to be kept valid.
     fn keeps_signature(&self) -> bool {
-        self.goal != Goal::SevenBit && value_of(&self.header, "DKIM-Signature").is_some()
+        self.mode != Mode::SevenBit && value_of(&self.header, "DKIM-Signature").is_some()
     }
 
     fn write_header(&mut self, out: &mut Vec<u8>) {
@@ -322,27 +328,27 @@ impl Completion {
 
     fn append_header(&self, out: &mut Vec<u8>) {
         let header = &self.header;
-        match self.goal {
+        match self.mode {
             _ if self.keeps_signature() => out.extend_from_slice(header),
-            Goal::Submission | Goal::ShortLines => append_folded(header, out),
-            Goal::Signing => {
+            Mode::Submission | Mode::ShortLines => append_folded(header, out),
+            Mode::Signing => {
                 let mut folded = Vec::with_capacity(header.len());
                 append_folded(header, &mut folded);
                 append_broken(&folded, out);
             }
-            Goal::SevenBit => {
+            Mode::SevenBit => {
                 for field in fields(header) {
-                    append_folded(in_ascii_for_sending(field.0).as_deref().unwrap_or(field.0), out);
+                    append_folded(to_ascii_for_sending(field.0).as_deref().unwrap_or(field.0), out);
                 }
             }
         }
     }
 
-    /// Decides by the header how its body is treated.
+    /// Decides from the header how to process its body.
     fn begin_body(&mut self, entity: Entity) -> State {
-        let keep = State::body(Recoding::Keep);
+        let passthrough = State::body(Recoding::Keep);
         if self.keeps_signature() {
-            return keep;
+            return passthrough;
         }
         let kind = value_of(&self.header, "Content-Type")
             .and_then(|value| content_type(&value, &mut Budget::new(MIME_TEXT_BYTES_MAX)));
@@ -357,20 +363,20 @@ impl Completion {
         };
         let encoding = value_of(&self.header, ENCODING).unwrap_or_else(|| b"7bit".to_vec());
         let encoding = single_token(&encoding).to_ascii_lowercase();
-        let is_seven_bit = self.goal == Goal::SevenBit;
+        let is_seven_bit = self.mode == Mode::SevenBit;
         let state = match (&media_type[..], &subtype[..], &encoding[..]) {
-            (b"multipart", b"signed" | b"encrypted", _) if !is_seven_bit => return keep,
+            (b"multipart", b"signed" | b"encrypted", _) if !is_seven_bit => return passthrough,
             (b"multipart", ..) => {
-                let parts = if subtype == b"digest" {
+                let part_entity = if subtype == b"digest" {
                     Entity::DigestPart
                 } else {
                     Entity::Part
                 };
                 let boundary = boundary.as_deref().unwrap_or_default().trim_ascii_end();
                 if !(1..=BOUNDARY_BYTES_MAX).contains(&boundary.len()) || self.multiparts.len() >= NEST_MAX {
-                    return keep;
+                    return passthrough;
                 }
-                self.multiparts.push((boundary.to_vec(), parts));
+                self.multiparts.push((boundary.to_vec(), part_entity));
                 self.between_parts()
             }
             (.., b"base64") => State::body(Recoding::BreakBase64),
@@ -378,13 +384,13 @@ impl Completion {
             (.., b"quoted-printable") => State::body(Recoding::BreakQuoted),
             // RFC 6532 3.7 and RFC 6533 allow an encoding for these.
             (b"message", kind, b"7bit" | b"8bit" | b"binary") if is_seven_bit && kind.starts_with(b"global") => {
-                State::Holding(entity)
+                State::Buffering(entity)
             }
             (b"message", b"rfc822" | b"global", _) => State::Header(Entity::Message),
-            // RFC 2045 6.4 allows them no encoding.
-            (b"message", ..) => return keep,
-            (.., b"7bit" | b"8bit" | b"binary") => State::Holding(entity),
-            _ => return keep,
+            // RFC 2045 6.4 forbids encoding these.
+            (b"message", ..) => return passthrough,
+            (.., b"7bit" | b"8bit" | b"binary") => State::Buffering(entity),
+            _ => return passthrough,
         };
         if is_seven_bit && matches!(&encoding[..], b"8bit" | b"binary") {
             self.set_encoding("7bit");
@@ -393,17 +399,20 @@ impl Completion {
     }
 
     fn set_encoding(&mut self, name: &str) {
-        remove(&mut self.header, |field| field.is(ENCODING));
+        remove(&mut self.header, |field| field.has_name(ENCODING));
         add_missing(&mut self.header, ENCODING, name);
     }
 
-    /// Makes the part quoted-printable. `next` is the text that follows what is held.
-    fn quote_held(&mut self, entity: Entity, next: &[u8], out: &mut Vec<u8>) {
+    /// Switches the part to quoted-printable. `next_text` is the text that follows the buffered body.
+    fn switch_to_quoted_printable(&mut self, entity: Entity, next_text: &[u8], out: &mut Vec<u8>) {
         if entity == Entity::Message {
             add_missing(&mut self.header, "MIME-Version", "1.0");
         }
         // Readers guess the charset of a text without MIME fields. With them, the default is ASCII.
-        if let Some(sample) = [&self.held[..], next].into_iter().find(|text| !text.is_ascii()) {
+        if let Some(sample) = [&self.buffered_body[..], next_text]
+            .into_iter()
+            .find(|text| !text.is_ascii())
+        {
             let is_utf8 = str::from_utf8(sample)
                 .err()
                 .is_none_or(|error| error.error_len().is_none());
@@ -418,7 +427,7 @@ impl Completion {
         self.write_header(out);
         out.extend_from_slice(b"\r\n");
         let mut recoder = Recoder::new(Recoding::Quote);
-        for line in lines(&take(&mut self.held)) {
+        for line in lines(&take(&mut self.buffered_body)) {
             let text = line.strip_suffix(b"\r\n").unwrap_or(line);
             recoder.push(
                 Piece {

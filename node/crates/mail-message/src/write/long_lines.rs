@@ -4,12 +4,12 @@
 //! [`append_broken`].
 
 use super::raw_header::{RawField, fields, lines};
-use crate::limits::{ENCODED_LINE_BYTES_MAX, WRITTEN_LINE_BYTES_MAX};
+use crate::limits::{ENCODED_LINE_BYTES_MAX, OUTPUT_LINE_BYTES_MAX};
 
-/// Fields in which a blank between two items means nothing.
-const LISTS: [&str; 5] = ["To", "Cc", "Reply-To", "References", "In-Reply-To"];
+/// Fields in which whitespace between items is insignificant.
+const LIST_FIELDS: [&str; 5] = ["To", "Cc", "Reply-To", "References", "In-Reply-To"];
 
-/// What is done to the lines of a body.
+/// How the lines of a body are re-encoded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Recoding {
     Keep,
@@ -17,7 +17,7 @@ pub(super) enum Recoding {
     BreakBase64,
     /// Long lines of quoted-printable get soft line breaks.
     BreakQuoted,
-    /// The same, and bytes above 127 that were left in quoted-printable are escaped.
+    /// Long lines of quoted-printable get soft line breaks, and raw bytes above 127 are escaped.
     EscapeQuoted,
     /// All lines become quoted-printable.
     Quote,
@@ -45,7 +45,7 @@ pub(super) struct Recoder {
     recoding: Recoding,
     column: usize,
     /// Digits of an escape that are still to come.
-    digits_due: u8,
+    digits_remaining: u8,
 }
 
 impl Recoder {
@@ -53,7 +53,7 @@ impl Recoder {
         Self {
             recoding,
             column: 0,
-            digits_due: 0,
+            digits_remaining: 0,
         }
     }
 
@@ -73,9 +73,9 @@ impl Recoder {
     }
 
     fn quote(&mut self, text: &[u8], out: &mut Vec<u8>) {
-        for (at, &byte) in text.iter().enumerate() {
-            // Readers drop a blank at the end of a line.
-            let is_inner_blank = byte == b' ' && at + 1 < text.len();
+        for (index, &byte) in text.iter().enumerate() {
+            // Decoders drop a space at the end of a line.
+            let is_inner_blank = byte == b' ' && index + 1 < text.len();
             if is_inner_blank || byte.is_ascii_graphic() && byte != b'=' {
                 self.put_quoted(byte, out);
             } else {
@@ -102,15 +102,15 @@ impl Recoder {
     }
 
     fn put_quoted(&mut self, byte: u8, out: &mut Vec<u8>) {
-        if self.digits_due > 0 {
-            self.digits_due -= 1;
+        if self.digits_remaining > 0 {
+            self.digits_remaining -= 1;
             return self.put(&[byte], out);
         }
         if self.column + "=XX=".len() > ENCODED_LINE_BYTES_MAX {
             out.extend_from_slice(b"=\r\n");
             self.column = 0;
         }
-        self.digits_due = if byte == b'=' { 2 } else { 0 };
+        self.digits_remaining = if byte == b'=' { 2 } else { 0 };
         match (self.column, byte) {
             // The new line must not look like a delimiter.
             (0, b'-') => self.put(&escape(byte), out),
@@ -131,14 +131,14 @@ fn escape(byte: u8) -> [u8; 3] {
 
 /// Whether a line with its CR LF is too long.
 fn is_long(line: &[u8]) -> bool {
-    line.len() > WRITTEN_LINE_BYTES_MAX + 2
+    line.len() > OUTPUT_LINE_BYTES_MAX + 2
 }
 
 /// Writes a header, and folds the lines that are too long.
 pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
     for field in fields(header) {
         let start = out.len();
-        let is_list = LISTS.iter().any(|name| field.is(name));
+        let is_list = LIST_FIELDS.iter().any(|name| field.has_name(name));
         for line in lines(field.0) {
             match is_long(line) {
                 true => fold(line, is_list, out),
@@ -154,23 +154,25 @@ pub(super) fn append_folded(header: &[u8], out: &mut Vec<u8>) {
     }
 }
 
-/// Writes a header, and breaks the lines that are too long wherever they reach the limit. Each break adds a blank to the value.
+/// Writes a header, and breaks overlong lines wherever they reach the limit. Each break adds a space to the value.
 pub(super) fn append_broken(header: &[u8], out: &mut Vec<u8>) {
     for mut line in lines(header) {
         let mut indent = 0;
-        while line.len() + indent > WRITTEN_LINE_BYTES_MAX + 2 {
-            let room = WRITTEN_LINE_BYTES_MAX - indent;
-            // Not within a character of UTF-8.
-            let cut = (room - 3..=room).rfind(|at| line[*at] & 0xc0 != 0x80).unwrap_or(room);
-            out.extend_from_slice(&line[..cut]);
+        while line.len() + indent > OUTPUT_LINE_BYTES_MAX + 2 {
+            let available = OUTPUT_LINE_BYTES_MAX - indent;
+            // Do not split a UTF-8 character.
+            let break_offset = (available - 3..=available)
+                .rfind(|at| line[*at] & 0xc0 != 0x80)
+                .unwrap_or(available);
+            out.extend_from_slice(&line[..break_offset]);
             out.extend_from_slice(b"\r\n ");
-            (line, indent) = (&line[cut..], 1);
+            (line, indent) = (&line[break_offset..], 1);
         }
         out.extend_from_slice(line);
     }
 }
 
-/// Folds before blanks, and in a list also between its items.
+/// Folds before whitespace, and in a list also between its items.
 fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
     let is_blank = |byte: u8| matches!(byte, b' ' | b'\t');
     let mut is_quoted = false;
@@ -181,8 +183,8 @@ fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
     });
     let mut column = 0;
     for word in words {
-        // A word that fits on no line stays where it is.
-        if column > 0 && column + word.len() > WRITTEN_LINE_BYTES_MAX && word.len() < WRITTEN_LINE_BYTES_MAX {
+        // A word that is too long for any line is not moved to a new line.
+        if column > 0 && column + word.len() > OUTPUT_LINE_BYTES_MAX && word.len() < OUTPUT_LINE_BYTES_MAX {
             let blank: &[u8] = if is_blank(word[0]) { b"" } else { b" " };
             out.extend_from_slice(b"\r\n");
             out.extend_from_slice(blank);
@@ -191,28 +193,28 @@ fn fold(line: &[u8], is_list: bool, out: &mut Vec<u8>) {
         out.extend_from_slice(word);
         column += word.len();
     }
-    // A line of blanks must not become the empty line that ends the header.
+    // A whitespace-only line must not become the empty line that ends the header.
     out.extend_from_slice(if column == 0 { b" \r\n" } else { b"\r\n" });
 }
 
-/// A Subject field as encoded words (RFC 2047), between which a fold adds no blank.
+/// Rewrites a Subject field as encoded words (RFC 2047), because folding between them adds no space to the text.
 fn encoded_subject(field: RawField<'_>) -> Option<Vec<u8>> {
     let value = field.value();
-    if !field.is("Subject") || str::from_utf8(&value).is_err() {
+    if !field.has_name("Subject") || str::from_utf8(&value).is_err() {
         return None;
     }
     let text = crate::decode_text(&value);
     if text.is_empty() || text.contains(char::REPLACEMENT_CHARACTER) {
         return None;
     }
-    let room = (ENCODED_LINE_BYTES_MAX - "Subject: =?utf-8?q??=".len()) / "=XX".len();
+    let word_bytes_max = (ENCODED_LINE_BYTES_MAX - "Subject: =?utf-8?q??=".len()) / "=XX".len();
     let (mut out, mut rest) = (b"Subject:".to_vec(), &text[..]);
     while !rest.is_empty() {
-        let (word, later) = rest.split_at(rest.floor_char_boundary(room));
+        let (word, remainder) = rest.split_at(rest.floor_char_boundary(word_bytes_max));
         out.extend_from_slice(b" =?utf-8?q?");
         out.extend(word.bytes().flat_map(escape));
         out.extend_from_slice(b"?=\r\n");
-        rest = later;
+        rest = remainder;
     }
     Some(out)
 }

@@ -1,18 +1,18 @@
-//! Writing mail: dates, the fields that a delivery puts before a message, and notices about what became of
-//! a message. `completion` makes a message fit for SMTP.
+//! Writes mail: dates, the trace fields that a delivery prepends, and delivery status notifications (DSNs). `completion` makes a
+//! message valid for SMTP.
 //!
-//! Invariant: nothing from outside can end a field. Lines end with CR LF.
+//! Invariant: untrusted input cannot terminate a field. Lines end with CR LF.
 
 mod authors;
 mod completion;
 mod date;
+mod dsn;
 mod long_lines;
-mod notice;
 mod raw_header;
 mod trace;
 
 pub use authors::{Author, authors};
-pub use completion::{Additions, Completion, HeaderTooLarge};
+pub use completion::{DefaultFields, HeaderTooLarge, MessageRewriter};
 pub use date::rfc5322_date;
-pub use notice::{Notice, NoticeAction, Reported};
+pub use dsn::{Dsn, DsnAction, ReportedRecipient};
 pub use trace::{Received, delivered_to_field, return_path_field, was_authenticated};

@@ -1,4 +1,4 @@
-//! A whole header in memory, as it was written. Its lines end with CR LF, and the empty line is not part of it.
+//! Helpers for a complete, unparsed header in memory. Its lines end with CR LF, and it excludes the empty line.
 
 use crate::header_filter::continues_list;
 
@@ -15,25 +15,25 @@ impl<'a> RawField<'a> {
         is_name.then(|| (name, &self.0[colon + 1..]))
     }
 
-    pub(super) fn is(self, wanted: &str) -> bool {
+    pub(super) fn has_name(self, wanted: &str) -> bool {
         self.split()
             .is_some_and(|(name, _)| name.eq_ignore_ascii_case(wanted.as_bytes()))
     }
 
-    /// Its lines from the first one that is neither a fold nor part of an address list.
+    /// Returns the field's lines, starting from the first line that is neither a fold nor part of an address list.
     fn stray_text(self) -> &'a [u8] {
-        let (mut len, mut last) = (0, 0);
+        let (mut len, mut last_byte) = (0, 0);
         for line in lines(self.0) {
-            if len > 0 && !matches!(line.first(), Some(b' ' | b'\t')) && !continues_list(last, line) {
+            if len > 0 && !matches!(line.first(), Some(b' ' | b'\t')) && !continues_list(last_byte, line) {
                 break;
             }
-            last = line.trim_ascii_end().last().copied().unwrap_or(last);
+            last_byte = line.trim_ascii_end().last().copied().unwrap_or(last_byte);
             len += line.len();
         }
         &self.0[len..]
     }
 
-    /// Unfolded and trimmed.
+    /// Returns the value, unfolded and trimmed.
     pub(super) fn value(self) -> Vec<u8> {
         let (_, value) = self.split().unwrap_or_default();
         let mut value = value.trim_ascii().to_vec();
@@ -47,13 +47,14 @@ pub(super) fn lines(bytes: &[u8]) -> impl Iterator<Item = &[u8]> {
     bytes.split_inclusive(|byte| *byte == b'\n')
 }
 
-/// The fields of a header. A line that is no field belongs to the one before it, because some programs fold without a blank.
+/// The fields of a header. A non-field line belongs to the preceding field, because some programs fold without leading
+/// whitespace.
 pub(super) fn fields(mut header: &[u8]) -> impl Iterator<Item = RawField<'_>> {
     std::iter::from_fn(move || {
         let mut lines = lines(header);
-        let first = lines.next()?.len();
+        let first_line_len = lines.next()?.len();
         let folds = lines.take_while(|line| RawField(line).split().is_none());
-        let (field, rest) = header.split_at(first + folds.map(<[u8]>::len).sum::<usize>());
+        let (field, rest) = header.split_at(first_line_len + folds.map(<[u8]>::len).sum::<usize>());
         header = rest;
         Some(RawField(field))
     })
@@ -61,19 +62,19 @@ pub(super) fn fields(mut header: &[u8]) -> impl Iterator<Item = RawField<'_>> {
 
 /// The value of the first field of that name.
 pub(super) fn value_of(header: &[u8], name: &str) -> Option<Vec<u8>> {
-    fields(header).find(|field| field.is(name)).map(RawField::value)
+    fields(header).find(|field| field.has_name(name)).map(RawField::value)
 }
 
-/// Removes the fields that `is_unwanted` names. Text that follows one without an empty line stays.
+/// Removes the fields for which `is_unwanted` is true. Keeps body text that follows such a field without an empty line.
 pub(super) fn remove(header: &mut Vec<u8>, is_unwanted: impl Fn(RawField<'_>) -> bool) {
-    let kept = fields(header).flat_map(|field| {
+    let retained = fields(header).flat_map(|field| {
         if is_unwanted(field) {
             field.stray_text()
         } else {
             field.0
         }
     });
-    *header = kept.copied().collect();
+    *header = retained.copied().collect();
 }
 
 /// Adds a field at the end, unless the header has one of that name.
@@ -83,7 +84,7 @@ pub(super) fn add_missing(header: &mut Vec<u8>, name: &str, value: &str) {
     }
 }
 
-/// Puts a blank before each line that is neither a field nor a fold. Other servers would end the header at such a line.
+/// Prepends a space to each line that is neither a field nor a fold. Other servers would end the header at such a line.
 pub(super) fn indent_stray_lines(header: &mut Vec<u8>) {
     let mut indented = Vec::with_capacity(header.len());
     for line in lines(header) {
@@ -101,9 +102,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_removed_field_loses_its_addresses_and_leaves_text() {
+    fn removing_a_field_drops_stray_addresses_but_keeps_body_text() {
         let mut header = b"To: a@x\r\nBcc: b@x,\r\nc@x,\r\n d@x\r\nBackup failed,\r\nask e@x\r\n".to_vec();
-        remove(&mut header, |field| field.is("Bcc"));
+        remove(&mut header, |field| field.has_name("Bcc"));
         assert_eq!(header, b"To: a@x\r\nBackup failed,\r\nask e@x\r\n");
     }
 }

@@ -1,4 +1,4 @@
-//! Odd and damaged messages and what becomes of them.
+//! Parsing of unusual and malformed messages.
 
 use crate::support::{check, outline, section};
 use mail_message::{SectionText, Structure};
@@ -6,9 +6,9 @@ use mail_message::{SectionText, Structure};
 const MIXED: &str = "Content-Type: multipart/mixed; boundary=b\r\n\r\n";
 
 fn part<'a>(structure: &Structure, message: &'a str, index: usize) -> (&'a str, &'a str) {
-    let at = |range: std::ops::Range<u64>| &message[range.start as usize..range.end as usize];
+    let slice = |range: std::ops::Range<u64>| &message[range.start as usize..range.end as usize];
     let header = structure.header_range(index, 0).expect("part");
-    (at(header), at(structure.body_range(index, 0).expect("part")))
+    (slice(header), slice(structure.body_range(index, 0).expect("part")))
 }
 
 #[test]
@@ -90,12 +90,12 @@ fn every_message_has_a_structure() {
             "Content-Type: multipart/mixed; boundary=o\r\n\r\n--o\r\nContent-Type: multipart/mixed; boundary=i\r\n\r\n--i\r\n\r\nx\r\n--o\r\nContent-Type: a/b\r\n\r\ny\r\n--o--\r\n",
             "multipart/mixed(multipart/mixed(text/plain) a/b)",
         ),
-        // The same boundary inside: the innermost takes the delimiter.
+        // A nested multipart has the same boundary: the delimiter belongs to the innermost multipart.
         (
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\n\r\nx\r\n--b--\r\n--b--\r\n",
             "multipart/mixed(multipart/mixed(text/plain))",
         ),
-        // One boundary is the start of the other.
+        // One boundary is a prefix of the other.
         (
             "Content-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: multipart/mixed; boundary=bb\r\n\r\n--bb\r\n\r\nx\r\n--bb--\r\n--b\r\n\r\n--b--\r\n",
             "multipart/mixed(multipart/mixed(text/plain) text/plain)",
@@ -117,7 +117,7 @@ fn every_message_has_a_structure() {
 }
 
 #[test]
-fn the_line_end_before_a_delimiter_belongs_to_it() {
+fn line_ending_before_a_delimiter_belongs_to_the_delimiter() {
     for (body, expected) in [
         ("x\r\n", "x"),
         ("x\n", "x"),
@@ -137,7 +137,7 @@ fn the_line_end_before_a_delimiter_belongs_to_it() {
 }
 
 #[test]
-fn a_last_delimiter_without_line_end_is_a_line_of_the_body_around_it() {
+fn unterminated_last_delimiter_counts_as_a_line_of_the_parent() {
     for (message, lines) in [
         (format!("{MIXED}--b--"), 1),
         (format!("{MIXED}\r\n--b--"), 2),
@@ -173,7 +173,7 @@ fn an_epilogue_belongs_to_its_multipart_and_to_no_part() {
 }
 
 #[test]
-fn bare_carriage_returns_end_nothing() {
+fn bare_cr_does_not_end_a_line() {
     let message = "Subject: a\rb\r\r\n\r\rc\r\n\r\nbody\r";
     let structure = check(message.as_bytes());
     assert_eq!(part(&structure, message, 0).1, "body\r");
@@ -185,7 +185,7 @@ fn bare_carriage_returns_end_nothing() {
 }
 
 #[test]
-fn sections_answer_as_rfc_3501_numbers_them() {
+fn section_numbers_follow_rfc_3501() {
     // The example of RFC 3501 6.4.5, with a message of one part as part 3.
     let message = "Subject: top\r\nTo: you\r\nContent-Type: multipart/mixed; boundary=m\r\n\r\n--m\r\n\r\none\r\n--m\r\n\
         Content-Type: application/x\r\n\r\ntwo\r\n--m\r\nContent-Type: message/rfc822\r\nX: mime\r\n\r\n\

@@ -1,11 +1,21 @@
-//! Messages of other programs, where a collection of them stands beside the workspace; and mail-parser as a second
-//! opinion on the types of parts.
+//! Compares the part types with mail-parser: for some typical messages, and for a corpus if one exists next to the workspace.
 
 use std::path::{Path, PathBuf};
 
 use crate::support::check;
 use mail_message::{PartKind, SearchScope, Structure, TextSearch};
 use mail_parser::{Message, MessageParser, MimeHeaders, PartType};
+
+/// The MIME shapes that mail clients usually write.
+const TYPICAL: [&str; 4] = [
+    "Subject: plain\r\n\r\ntext\r\n",
+    "Content-Type: multipart/alternative; boundary=a\r\n\r\n--a\r\nContent-Type: text/plain\r\n\r\ntext\r\n\
+     --a\r\nContent-Type: text/html\r\n\r\n<p>text</p>\r\n--a--\r\n",
+    "Content-Type: multipart/mixed; boundary=a\r\n\r\n--a\r\nContent-Type: text/plain\r\n\r\ntext\r\n\
+     --a\r\nContent-Type: application/pdf\r\nContent-Transfer-Encoding: base64\r\n\r\nJVBERg==\r\n--a--\r\n",
+    "Content-Type: multipart/mixed; boundary=a\r\n\r\n--a\r\nContent-Type: message/rfc822\r\n\r\n\
+     Content-Type: text/plain\r\n\r\nforwarded\r\n--a--\r\n",
+];
 
 fn messages(dir: &Path, found: &mut Vec<PathBuf>) {
     let Ok(entries) = std::fs::read_dir(dir) else { return };
@@ -19,8 +29,8 @@ fn messages(dir: &Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// Types of all parts in order, as mail-parser sees them. A part to which it gives no type is text.
-fn other_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
+/// Collects the types of all parts in order, as mail-parser sees them. A part without a type counts as text.
+fn mail_parser_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
     let Some(part) = message.parts.get(index) else { return };
     let name = part
         .content_type()
@@ -29,12 +39,12 @@ fn other_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
         PartType::Multipart(children) => {
             out.push(name.unwrap_or_default());
             for child in children {
-                other_types(message, *child as usize, out);
+                mail_parser_types(message, *child as usize, out);
             }
         }
         PartType::Message(inner) => {
             out.push("message/rfc822".to_owned());
-            other_types(inner, 0, out);
+            mail_parser_types(inner, 0, out);
         }
         // A multipart without parts is text here, since IMAP cannot show one.
         _ => out.push(
@@ -44,7 +54,7 @@ fn other_types(message: &Message<'_>, index: usize, out: &mut Vec<String>) {
     }
 }
 
-fn own_types(structure: &Structure) -> Vec<String> {
+fn parsed_types(structure: &Structure) -> Vec<String> {
     let name = |raw: &[u8]| String::from_utf8_lossy(raw).into_owned();
     structure
         .parts
@@ -53,33 +63,43 @@ fn own_types(structure: &Structure) -> Vec<String> {
         .collect()
 }
 
-fn agrees(bytes: &[u8], structure: &Structure) -> bool {
-    // It panics on some damaged messages: then it has no opinion.
+fn matches_mail_parser(bytes: &[u8], structure: &Structure) -> bool {
+    // mail-parser panics on some malformed messages. There is nothing to compare for those.
     let parsed = std::panic::catch_unwind(|| MessageParser::default().parse(bytes));
     let Ok(Some(message)) = parsed else {
         return false;
     };
     let mut other = Vec::new();
-    other_types(&message, 0, &mut other);
+    mail_parser_types(&message, 0, &mut other);
     let lower = |types: Vec<String>| -> Vec<String> { types.iter().map(|name| name.to_lowercase()).collect() };
-    lower(other) == lower(own_types(structure))
+    lower(other) == lower(parsed_types(structure))
 }
 
 #[test]
-fn real_messages_are_read_like_any_others() {
+fn real_messages_parse_to_valid_structures() {
+    for message in TYPICAL {
+        assert!(
+            matches_mail_parser(message.as_bytes(), &check(message.as_bytes())),
+            "{message}"
+        );
+    }
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
     let mut paths = Vec::new();
     messages(&root, &mut paths);
     paths.sort();
-    let mut agreed = 0;
+    let mut match_count = 0;
     for path in &paths {
         let bytes = std::fs::read(path).expect("read message");
         let structure = check(&bytes);
         search_everything(&structure, &bytes);
-        agreed += usize::from(agrees(&bytes, &structure));
+        match_count += usize::from(matches_mail_parser(&bytes, &structure));
     }
-    // Where they differ, the message is damaged, or mail-parser looks into what is encoded.
-    assert!(agreed * 100 >= paths.len() * 95, "{agreed} of {} agree", paths.len());
+    // Where they differ, the message is malformed, or mail-parser descends into encoded parts.
+    assert!(
+        match_count * 100 >= paths.len() * 95,
+        "{match_count} of {} agree",
+        paths.len()
+    );
 }
 
 fn search_everything(structure: &Structure, bytes: &[u8]) {
@@ -87,9 +107,9 @@ fn search_everything(structure: &Structure, bytes: &[u8]) {
         (SearchScope::Text, "e"),
         (SearchScope::Body, "no such text in any of them"),
     ];
-    let run = |cut: usize| {
+    let run = |chunk_size: usize| {
         let mut search = TextSearch::new(structure, 0, &keys);
-        bytes.chunks(cut).for_each(|chunk| {
+        bytes.chunks(chunk_size).for_each(|chunk| {
             search.push(chunk);
         });
         search.finish()
@@ -98,7 +118,7 @@ fn search_everything(structure: &Structure, bytes: &[u8]) {
 }
 
 #[test]
-fn a_second_reader_sees_the_same_parts() {
+fn independent_parser_finds_the_same_parts() {
     let messages = [
         "Subject: x\r\n\r\nbody\r\n",
         "Content-Type: text/html\r\n\r\n<p>\r\n",
@@ -111,7 +131,7 @@ fn a_second_reader_sees_the_same_parts() {
     ];
     for message in messages {
         let structure = check(message.as_bytes());
-        assert!(agrees(message.as_bytes(), &structure), "{message}");
+        assert!(matches_mail_parser(message.as_bytes(), &structure), "{message}");
         assert!(
             structure
                 .parts

@@ -7,23 +7,23 @@ use crate::command::GroupCommand;
 use crate::id::{IdSeed, ThreadKey};
 use crate::record::Pop3Identity;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, BodySource, NewInstance, adopt, keyword_bits, thread_of};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, BodySource, NewMailboxMessage, adopt_body, keyword_bits, thread_of};
 use crate::uid_set::UidRange;
 
-/// See the module.
+/// Appends messages to a mailbox atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AppendMessages {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Where to.
+    /// The target mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// Makes the ids of the new messages.
+    /// Seed for the ids of the new messages.
     #[n(2)]
     pub seed: IdSeed,
-    /// At least one. At most one of them is inline, since an entry has one blob.
+    /// At least one message. At most one message may be inline, since a log entry has only one blob.
     #[n(3)]
     pub messages: Vec<AppendItem>,
 }
@@ -43,7 +43,7 @@ pub struct AppendItem {
     /// As in [`crate::command::Deliver`].
     #[n(3)]
     pub thread_keys: Vec<ThreadKey>,
-    /// What another server called it, for import.
+    /// Its POP3 identity on the previous server, for import.
     #[n(4)]
     pub pop3: Option<Pop3Identity>,
     /// As in [`crate::command::DeliverTo`].
@@ -51,7 +51,7 @@ pub struct AppendItem {
     pub downgraded_size: Option<u32>,
 }
 
-/// Where the messages are: APPENDUID (RFC 4315, section 3).
+/// The UIDs of the appended messages: APPENDUID (RFC 4315, section 3).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Appended {
     /// UIDVALIDITY of the mailbox.
@@ -75,19 +75,19 @@ impl GroupCommand for AppendMessages {
         }
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Appended, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Appended, Failure> {
         let mut uids: Option<UidRange> = None;
         let mut emails = Vec::with_capacity(self.messages.len());
         let mut prepared = Vec::with_capacity(self.messages.len());
-        for (number, item) in (0..).zip(&self.messages) {
-            prepared.push(self.prepare(work, number, item)?);
+        for (message_index, item) in (0..).zip(&self.messages) {
+            prepared.push(self.prepare(buffer, message_index, item)?);
         }
-        let mut account = AccountWork::begin(work, self.account)?;
-        let uid_validity = account.selectable(self.mailbox)?.uid_validity;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        let uid_validity = account.selectable_mailbox(self.mailbox)?.uid_validity;
         for (item, (body, thread, email)) in self.messages.iter().zip(prepared) {
             account.charge_append(self.mailbox, body.facts.size)?;
-            let keywords = keyword_bits(account.work, self.account, self.mailbox, &item.flags.keywords)?;
-            let new = NewInstance {
+            let keywords = keyword_bits(account.buffer, self.account, self.mailbox, &item.flags.keywords)?;
+            let new_message = NewMailboxMessage {
                 flags: item.flags.system,
                 keywords,
                 date: item.date,
@@ -98,14 +98,14 @@ impl GroupCommand for AppendMessages {
                 downgraded_size: item.downgraded_size,
                 body,
             };
-            let uid = account.add(self.mailbox, new)?;
+            let uid = account.add(self.mailbox, new_message)?;
             uids = Some(UidRange {
-                first: uids.map_or(uid, |before| before.first),
+                first: uids.map_or(uid, |previous| previous.first),
                 last: uid,
             });
             emails.push(email);
         }
-        account.check_sent_room(self.mailbox)?;
+        account.check_sent_allowance(self.mailbox)?;
         account.finish();
         let uids = uids.ok_or(Rejection::Malformed)?;
         Ok(Appended {
@@ -119,13 +119,13 @@ impl GroupCommand for AppendMessages {
 impl AppendMessages {
     fn prepare(
         &self,
-        work: &mut Work<'_, '_>,
-        number: u64,
+        buffer: &mut WriteBuffer<'_, '_>,
+        message_index: u64,
         item: &AppendItem,
     ) -> Result<(crate::state::StoredBody, ThreadId, EmailId), Failure> {
-        let body = adopt(work, &item.source)?;
-        let new_thread = || self.seed.thread(self.account, number);
-        let thread = thread_of(work, self.account, &item.thread_keys, new_thread)?;
-        Ok((body, thread, self.seed.email(self.account, number)))
+        let body = adopt_body(buffer, &item.source)?;
+        let new_thread = || self.seed.thread(self.account, message_index);
+        let thread = thread_of(buffer, self.account, &item.thread_keys, new_thread)?;
+        Ok((body, thread, self.seed.email(self.account, message_index)))
     }
 }

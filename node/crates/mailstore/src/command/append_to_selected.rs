@@ -1,12 +1,12 @@
-//! AppendToSelected: APPEND by a session that has selected the mailbox. It takes `\Recent` in the same entry (DESIGN M8).
+//! AppendToSelected: APPEND by a session that has selected the mailbox. It claims `\Recent` in the same entry (DESIGN M8).
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
 use crate::command::{AdvanceRecent, AppendMessages, Appended, ClaimedRecent, GroupCommand};
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 
-/// See the module.
+/// [`AppendMessages`] followed by [`AdvanceRecent`].
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AppendToSelected(#[n(0)] pub AppendMessages);
 
@@ -17,8 +17,8 @@ impl GroupCommand for AppendToSelected {
         self.0.level().max(Level::SHARED_FRAMES)
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Self::Reply, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Self::Reply, Failure> {
         let AppendMessages { account, mailbox, .. } = self.0;
-        Ok((self.0.apply(work)?, AdvanceRecent { account, mailbox }.apply(work)?))
+        Ok((self.0.apply(buffer)?, AdvanceRecent { account, mailbox }.apply(buffer)?))
     }
 }

@@ -1,111 +1,123 @@
-//! ChangeOutbound: an administrator steers rows of the outbound queue.
+//! ChangeOutbound: administrator actions on rows of the outbound queue.
 //!
-//! No change ends a claim: an attempt that has begun may still deliver the message.
+//! No action ends a claim: an attempt in progress may still deliver the message.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
-use super::undeliverable::keep_bounced;
+use super::undeliverable::retain_bounced;
 use crate::command::GroupCommand;
 use crate::limits::OUTBOUND_ROWS_PER_COMMAND;
-use crate::record::{Hold, OutboundName, OutboundRow, Progress};
+use crate::record::{Hold, OutboundRow, OutboundRowId, Progress};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{OutboundWork, forget_allowance, outbound_message, outbound_row};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{OutboundTxn, outbound_message, outbound_row, reset_allowance};
 
-/// See the module.
+/// Applies one administrator action to outbound rows.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ChangeOutbound {
-    /// What is done.
+    /// The action.
     #[n(0)]
     pub change: OutboundChange,
-    /// To which rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
+    /// The ids of the rows; at most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(1)]
-    pub names: Vec<OutboundName>,
+    pub ids: Vec<OutboundRowId>,
 }
 
-/// What an administrator does to a row.
+/// An administrator action on a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum OutboundChange {
     /// Makes the next attempt due now, unless the row is held.
     #[n(0)]
     Retry,
-    /// Stops attempts. A held row is never given up.
+    /// Stops delivery attempts. A held row never expires.
     #[n(1)]
     Hold,
-    /// Ends a hold. The row has its whole time again. If an allowance held it, its originator begins a new hour and day.
+    /// Ends a hold and restarts the row's queue lifetime. If a rate limit caused the hold, resets the originator's hourly and
+    /// daily counters.
     #[n(2)]
     Release,
-    /// Gives up the recipients who wait, and tells the sender.
+    /// Fails the pending recipients and sends a bounce.
     #[n(3)]
     Bounce,
-    /// Removes the row, and tells nobody.
+    /// Removes the row without a bounce.
     #[n(4)]
     Remove,
 }
 
 impl GroupCommand for ChangeOutbound {
-    /// For each row, whether it was there and the change applied to it.
+    /// For each row, whether it existed and the action applied to it.
     type Reply = Vec<bool>;
 
     fn level(&self) -> Level {
-        Level::MAIL_OUT
+        Level::OUTBOUND_MAIL
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<bool>, Failure> {
-        if self.names.len() > OUTBOUND_ROWS_PER_COMMAND {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
+        if self.ids.len() > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        let now_ms = work.now_ms();
-        let mut queue = OutboundWork::begin(work)?;
-        let mut applied = Vec::with_capacity(self.names.len());
-        for name in &self.names {
+        let now_ms = buffer.now_ms();
+        let mut queue = OutboundTxn::begin(buffer)?;
+        let mut applied = Vec::with_capacity(self.ids.len());
+        for row_id in &self.ids {
             if self.change == OutboundChange::Release {
-                renew_allowance(queue.work, *name)?;
+                reset_allowance_if_held(queue.buffer, *row_id)?;
             }
-            if self.change.gives_up(queue.work, *name)? {
-                keep_bounced(queue.work, *name)?;
+            if self.change.abandons_delivery(queue.buffer, *row_id)? {
+                retain_bounced(queue.buffer, *row_id)?;
             }
-            applied.push(queue.change(*name, |row| self.change.make(row, now_ms))? == Some(true));
+            applied.push(queue.change(*row_id, |row| self.change.apply_to_row(row, now_ms))? == Some(true));
         }
         queue.finish()?;
         Ok(applied)
     }
 }
 
-/// An administrator who releases what an allowance has held vouches for the originator.
-fn renew_allowance(work: &mut Work<'_, '_>, name: OutboundName) -> Result<(), Failure> {
-    match outbound_row(work, name)?.and_then(|row| row.hold) {
+/// Resets the originator's rate limit if that limit caused the hold: by releasing the row, the administrator vouches for the
+/// originator.
+fn reset_allowance_if_held(buffer: &mut WriteBuffer<'_, '_>, row_id: OutboundRowId) -> Result<(), Failure> {
+    match outbound_row(buffer, row_id)?.and_then(|row| row.hold) {
         Some(Hold::HourlyAllowance | Hold::DailyAllowance) => {
-            let originator = outbound_message(work, name)?.envelope.originator;
-            forget_allowance(work, &originator)
+            let originator = outbound_message(buffer, row_id)?.envelope.originator;
+            reset_allowance(buffer, &originator)
         }
         Some(Hold::Administrator | Hold::Restored) | None => Ok(()),
     }
 }
 
 impl OutboundChange {
-    /// Whether it ends the attempts for a recipient of the row. The administrator means the row, and not a message that it bounces.
-    fn gives_up(self, rows: &impl Rows, name: OutboundName) -> Result<bool, Failure> {
+    /// Whether the action ends delivery attempts for a recipient of the row. The action targets only the row: if the row is a
+    /// bounce, the bounced message must be retained.
+    fn abandons_delivery(self, rows: &impl Rows, row_id: OutboundRowId) -> Result<bool, Failure> {
         Ok(match self {
-            Self::Bounce => outbound_row(rows, name)?.is_some_and(|row| row.waiting().next().is_some()),
-            Self::Remove => outbound_row(rows, name)?.is_some(),
+            Self::Bounce => outbound_row(rows, row_id)?.is_some_and(|row| row.pending_recipients().next().is_some()),
+            Self::Remove => outbound_row(rows, row_id)?.is_some(),
             Self::Retry | Self::Hold | Self::Release => false,
         })
     }
 
-    /// Returns whether it applies to the row.
-    fn make(self, row: &mut OutboundRow, now_ms: u64) -> bool {
+    /// Applies the action. Returns `false` if it is not applicable to the row.
+    fn apply_to_row(self, row: &mut OutboundRow, now_ms: u64) -> bool {
         match self {
-            Self::Retry if row.is_active() => row.attempt_ms = row.attempt_ms.min(now_ms),
+            Self::Retry if row.is_active() => row.next_attempt_ms = row.next_attempt_ms.min(now_ms),
             Self::Hold if row.is_active() => row.hold = Some(Hold::Administrator),
-            Self::Release if row.hold.is_some() => (row.hold, row.attempt_ms, row.since_ms) = (None, now_ms, now_ms),
-            Self::Bounce if row.waiting().next().is_some() => {
-                for to in row.recipients.iter_mut().filter(|to| to.progress.waits()) {
-                    (to.progress, to.owed) = (Progress::Bounced, to.dsn.wanted().failure.then_some(row.notices));
+            Self::Release if row.hold.is_some() => {
+                (row.hold, row.next_attempt_ms, row.lifetime_start_ms) = (None, now_ms, now_ms)
+            }
+            Self::Bounce if row.pending_recipients().next().is_some() => {
+                for recipient in row
+                    .recipients
+                    .iter_mut()
+                    .filter(|recipient| recipient.progress.is_pending())
+                {
+                    (recipient.progress, recipient.pending_dsn) = (
+                        Progress::Bounced,
+                        recipient.dsn.effective_notify().failure.then_some(row.dsn_count),
+                    );
                 }
-                (row.hold, row.notices, row.notice_ms) = (None, row.notices.saturating_add(1), now_ms);
+                (row.hold, row.dsn_count, row.dsn_due_ms) = (None, row.dsn_count.saturating_add(1), now_ms);
             }
             Self::Remove => row.recipients.clear(),
             Self::Retry | Self::Hold | Self::Release | Self::Bounce => return false,

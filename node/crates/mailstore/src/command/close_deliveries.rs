@@ -1,5 +1,5 @@
-//! CloseDeliveries: the clients of these deliveries went on after our `250`, so they know of them; what looks the same
-//! from now on is another message (DESIGN M14).
+//! CloseDeliveries: records that the clients of these deliveries received our `250`, because they sent another command. From now
+//! on an identical message counts as new and not as a retry (DESIGN M14).
 
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
@@ -9,15 +9,15 @@ use crate::command::GroupCommand;
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
 use crate::limits::{CLOSES_PER_COMMAND, QUEUED_PER_COMMAND};
-use crate::record::{Due, QueuedRow, TakenRow};
+use crate::record::{Due, OutboundDedupRow, QueuedRow};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{Redelivery, due_row};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{DeliveryDedup, due_row};
 
-/// See the module.
+/// Ends duplicate detection for deliveries.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CloseDeliveries {
-    /// At most [`CLOSES_PER_COMMAND`]. What is closed or forgotten already is passed over.
+    /// At most [`CLOSES_PER_COMMAND`]. Deliveries that are already closed or expired are skipped.
     #[n(0)]
     pub deliveries: Vec<ClosedDelivery>,
 }
@@ -28,95 +28,99 @@ pub struct ClosedDelivery {
     /// The recipient.
     #[n(0)]
     pub account: AccountId,
-    /// What it looks like.
+    /// The key for duplicate detection.
     #[n(1)]
     pub key: DeliveryKey,
     /// The transaction that delivered it.
     #[n(2)]
     pub delivery: DeliveryId,
-    /// What else there may be of it.
+    /// Where other attempts at this delivery may be queued.
     #[n(3)]
-    pub reach: Reach,
-    /// When the attempt began that got our reply, in milliseconds since 1970.
+    pub scope: CloseScope,
+    /// Start of the attempt whose reply the client received, in milliseconds since 1970.
     #[n(4)]
-    pub heard_ms: u64,
+    pub acknowledged_ms: u64,
 }
 
-/// What the group has to do with the recipient, and whether the message may wait anywhere.
+/// The group's role in the delivery, and whether the message may still be queued anywhere.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
-pub enum Reach {
-    /// It is the recipient's group, and the transaction left nothing in any queue.
+pub enum CloseScope {
+    /// The recipient's group. The transaction left nothing in any queue.
     #[n(0)]
-    Alone,
-    /// It is the recipient's group; an attempt, this one or an earlier one, may wait in another group's queue.
+    TargetOnly,
+    /// The recipient's group. This attempt or an earlier one may be in another group's queue.
     #[n(1)]
     Target,
-    /// It is such another group.
+    /// Another group, whose queue may hold an attempt.
     #[n(2)]
     Source,
-    /// From level 7: the recipient is at another site, and this group has queued the message. The account means nothing.
+    /// From level 7: the recipient is at another site, and this group has queued the message. The account is ignored.
     #[n(3)]
-    Elsewhere,
+    Outbound,
 }
 
 impl GroupCommand for CloseDeliveries {
     type Reply = ();
 
     fn level(&self) -> Level {
-        match self.deliveries.iter().any(|closed| closed.reach == Reach::Elsewhere) {
-            true => Level::MAIL_OUT,
+        match self
+            .deliveries
+            .iter()
+            .any(|closed| closed.scope == CloseScope::Outbound)
+        {
+            true => Level::OUTBOUND_MAIL,
             false => Level::FIRST,
         }
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.deliveries.len() > CLOSES_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         for closed in &self.deliveries {
-            if closed.reach == Reach::Source {
-                close_queued(work, closed)?;
+            if closed.scope == CloseScope::Source {
+                close_queued(buffer, closed)?;
                 continue;
             }
-            if closed.reach == Reach::Elsewhere {
-                close_taken(work, closed)?;
+            if closed.scope == CloseScope::Outbound {
+                close_outbound(buffer, closed)?;
                 continue;
             }
-            // This alone makes a row where none was.
-            if closed.reach == Reach::Target && work.bytes(&key::erased(closed.account))?.is_some() {
+            // Only `Target` can create a row, so only that scope must check for an erased account.
+            if closed.scope == CloseScope::Target && buffer.bytes(&key::erased(closed.account))?.is_some() {
                 continue;
             }
-            let mut redelivery = Redelivery::read(work, closed.account, closed.key)?;
-            if closed.reach == Reach::Target {
-                redelivery.close(work.now_ms(), closed.heard_ms);
+            let mut dedup_state = DeliveryDedup::read(buffer, closed.account, closed.key)?;
+            if closed.scope == CloseScope::Target {
+                dedup_state.close(buffer.now_ms(), closed.acknowledged_ms);
             } else {
-                redelivery.close_own(closed.delivery);
+                dedup_state.close_unqueued(closed.delivery);
             }
-            redelivery.write(work);
+            dedup_state.write(buffer);
         }
         Ok(())
     }
 }
 
-/// Every attempt at this message that waits here is one that the client knows of.
-fn close_queued(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
-    for (row_key, bytes) in work.rows(&key::queued_like(closed.key), QUEUED_PER_COMMAND)? {
-        let row: QueuedRow = codec::open("queue row", &bytes)?;
-        if row.heard_ms.is_none() && row.received_ms <= closed.heard_ms {
-            let heard_ms = Some(closed.heard_ms);
-            work.put(row_key, &QueuedRow { heard_ms, ..row });
+/// Marks the queued attempts at this message as acknowledged by the client.
+fn close_queued(buffer: &mut WriteBuffer<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
+    for (row_key, bytes) in buffer.rows(&key::queued_with_key(closed.key), QUEUED_PER_COMMAND)? {
+        let row: QueuedRow = codec::decode("queue row", &bytes)?;
+        if row.acknowledged_ms.is_none() && row.received_ms <= closed.acknowledged_ms {
+            let acknowledged_ms = Some(closed.acknowledged_ms);
+            buffer.put(row_key, &QueuedRow { acknowledged_ms, ..row });
         }
     }
     Ok(())
 }
 
-/// The client knows that the message is on its way. One that it sent later stays open.
-fn close_taken(work: &mut Work<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
-    let row: Option<TakenRow> = work.row("taken row", &key::taken(closed.key))?;
-    if let Some(row) = row.filter(|row| row.received_ms <= closed.heard_ms) {
-        work.delete(key::taken(closed.key));
-        work.delete(due_row(row.due_ms, &Due::Taken(closed.key)));
+/// Ends duplicate detection for a remote recipient. An identical message that the client sent later stays open.
+fn close_outbound(buffer: &mut WriteBuffer<'_, '_>, closed: &ClosedDelivery) -> Result<(), Failure> {
+    let row: Option<OutboundDedupRow> = buffer.row("taken row", &key::outbound_dedup(closed.key))?;
+    if let Some(row) = row.filter(|row| row.received_ms <= closed.acknowledged_ms) {
+        buffer.delete(key::outbound_dedup(closed.key));
+        buffer.delete(due_row(row.due_ms, &Due::OutboundDedup(closed.key)));
     }
     Ok(())
 }

@@ -1,17 +1,17 @@
-//! CreateMailbox: CREATE (RFC 3501, section 6.3.3), with the mailboxes above that are missing.
+//! CreateMailbox: CREATE (RFC 3501, section 6.3.3), including missing parent mailboxes.
 
 use mail_model::{AccountId, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, TOP, child, find};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, TOP, child, find};
 
-/// See the module. Answers the id of the new mailbox: MAILBOXID (RFC 8474).
+/// Creates a mailbox. Replies with its id: MAILBOXID (RFC 8474).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CreateMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// Its name.
@@ -22,24 +22,27 @@ pub struct CreateMailbox {
 impl GroupCommand for CreateMailbox {
     type Reply = MailboxId;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<MailboxId, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<MailboxId, Failure> {
         check_name(&self.name)?;
-        let mut account = AccountWork::begin(work, self.account)?;
-        let id = make(&mut account, &self.name)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        let id = create_selectable(&mut account, &self.name)?;
         account.finish();
         Ok(id)
     }
 }
 
-/// Makes a mailbox that can hold messages, with everything above it.
-pub(super) fn make(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
-    let parent = make_parents(account, name)?;
-    let special_use = account.use_of_name(parent, name.leaf())?;
-    match child(account.work, account.account, parent, name.leaf())? {
+/// Creates a selectable mailbox and its missing parents.
+pub(super) fn create_selectable(
+    account: &mut AccountTxn<'_, '_, '_>,
+    name: &MailboxName,
+) -> Result<MailboxId, Failure> {
+    let parent = create_parents(account, name)?;
+    let special_use = account.special_use_for_name(parent, name.leaf())?;
+    match child(account.buffer, account.account, parent, name.leaf())? {
         None => account.create(parent, name.leaf(), special_use),
-        // It was deleted while mailboxes lay below it; its id and UIDVALIDITY are new since then.
+        // The mailbox was deleted while it had children, and got a new id and UIDVALIDITY at that time.
         Some(id) if account.mailbox(id)?.no_select => {
-            account.check_open(id)?;
+            account.check_writable(id)?;
             let row = account.touch(id)?;
             (row.no_select, row.special_use) = (false, special_use);
             Ok(id)
@@ -48,28 +51,29 @@ pub(super) fn make(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) ->
     }
 }
 
-/// The mailbox for mail that comes back, made if it is not there. Many mail programs show only what is subscribed.
-pub(super) fn find_or_make(
-    account: &mut AccountWork<'_, '_, '_>,
+/// Finds or creates the target mailbox of a restore or undelete. If `subscribes` is set, new mailboxes are subscribed, because
+/// many mail clients show only subscribed mailboxes.
+pub(super) fn find_or_create(
+    account: &mut AccountTxn<'_, '_, '_>,
     to: &MailboxName,
     subscribes: bool,
 ) -> Result<MailboxId, Failure> {
-    let mut new = Vec::new();
+    let mut missing_names = Vec::new();
     for name in std::iter::successors(Some(to.clone()), MailboxName::parent) {
-        match find(account.work, account.account, &name) {
-            Ok(id) if name == *to && !account.mailbox(id)?.no_select => return account.check_open(id).map(|()| id),
+        match find(account.buffer, account.account, &name) {
+            Ok(id) if name == *to && !account.mailbox(id)?.no_select => return account.check_writable(id).map(|()| id),
             Ok(_) if name != *to => break,
-            Ok(_) | Err(Failure::Rejected(Rejection::NoSuchMailbox)) => new.push(name),
+            Ok(_) | Err(Failure::Rejected(Rejection::NoSuchMailbox)) => missing_names.push(name),
             Err(failure) => return Err(failure),
         }
     }
-    for name in new.iter().filter(|_| subscribes) {
-        account.subscribe_if_it_can(name.as_str())?;
+    for name in missing_names.iter().filter(|_| subscribes) {
+        account.try_subscribe(name.as_str())?;
     }
-    make(account, to)
+    create_selectable(account, to)
 }
 
-/// A name that was decoded was not checked by that.
+/// Validates a name from a decoded command, because decoding does not validate it.
 pub(super) fn check_name(name: &MailboxName) -> Result<(), Rejection> {
     match MailboxName::new(name.as_str()) {
         Ok(checked) if checked == *name => Ok(()),
@@ -77,21 +81,21 @@ pub(super) fn check_name(name: &MailboxName) -> Result<(), Rejection> {
     }
 }
 
-/// The mailbox above `name`, made with everything above it if need be.
-pub(super) fn make_parents(account: &mut AccountWork<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
-    let mut at = TOP;
+/// Returns the parent of `name`, creating missing ancestors.
+pub(super) fn create_parents(account: &mut AccountTxn<'_, '_, '_>, name: &MailboxName) -> Result<MailboxId, Failure> {
+    let mut parent = TOP;
     let leaves: Vec<_> = name.leaves().collect();
     for leaf in &leaves[..leaves.len().saturating_sub(1)] {
-        at = match child(account.work, account.account, at, leaf)? {
+        parent = match child(account.buffer, account.account, parent, leaf)? {
             Some(id) => {
-                account.check_open(id)?;
+                account.check_writable(id)?;
                 id
             }
             None => {
-                let special_use = account.use_of_name(at, leaf)?;
-                account.create(at, leaf, special_use)?
+                let special_use = account.special_use_for_name(parent, leaf)?;
+                account.create(parent, leaf, special_use)?
             }
         };
     }
-    Ok(at)
+    Ok(parent)
 }

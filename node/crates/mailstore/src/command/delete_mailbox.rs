@@ -1,22 +1,22 @@
-//! DeleteMailbox: DELETE (RFC 3501, section 6.3.4). With mailboxes below it, a name stays that only holds those. The
-//! messages are gone at once; their rows go in steps, now and by sweeps.
+//! DeleteMailbox: DELETE (RFC 3501, section 6.3.4). If the mailbox has children, its name remains as `\Noselect`. The messages
+//! disappear at once; their rows are removed in batches, by this command and by later sweeps.
 
 use mail_model::{AccountId, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
 
 use crate::codec;
-use crate::command::{Deleting, GroupCommand};
+use crate::command::{DeleteCommand, GroupCommand};
 use crate::key;
 use crate::limits::MAILBOXES_MAX;
 use crate::record::Amount;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, Fate, INBOX, find, leave_to_sweeps};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{AccountTxn, DeletedMailFate, INBOX, begin_mailbox_cleanup, find};
 
-/// See the module.
+/// Deletes a mailbox by name.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeleteMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// Its name.
@@ -27,61 +27,65 @@ pub struct DeleteMailbox {
 impl GroupCommand for DeleteMailbox {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        self.delete(work, Fate::Gone)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        self.delete(buffer, DeletedMailFate::Discarded)
     }
 }
 
-impl Deleting for DeleteMailbox {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<(), Failure> {
-        let id = find(work, self.account, &self.name)?;
+impl DeleteCommand for DeleteMailbox {
+    fn delete(&self, buffer: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<(), Failure> {
+        let id = find(buffer, self.account, &self.name)?;
         if id == INBOX {
             return Err(Rejection::InboxStays.into());
         }
-        delete_mailbox(work, self.account, id, fate)
+        delete_mailbox(buffer, self.account, id, fate)
     }
 }
 
 /// Deletes a mailbox that is not INBOX.
 pub(super) fn delete_mailbox(
-    work: &mut Work<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     owner: AccountId,
     id: MailboxId,
-    fate: Fate,
+    fate: DeletedMailFate,
 ) -> Result<(), Failure> {
-    let children = work.rows(&key::children(owner, id), MAILBOXES_MAX)?;
-    let mut account = AccountWork::begin(work, owner)?;
+    let children = buffer.rows(&key::children(owner, id), MAILBOXES_MAX)?;
+    let mut account = AccountTxn::begin(buffer, owner)?;
     let row = account.mailbox(id)?.clone();
     if row.no_select && !children.is_empty() {
         return Err(Rejection::HasChildren.into());
     }
     account.row.messages = account.row.messages.saturating_sub(u64::from(row.messages));
     account.row.used_bytes = account.row.used_bytes.saturating_sub(row.bytes);
-    let held = Amount {
+    let mailbox_usage = Amount {
         messages: row.messages.into(),
         bytes: row.bytes,
     };
-    account.pay_back(held);
-    account.count_restored(id, |sum| sum.minus(held))?;
-    let fate = if account.is_restored(id)? { Fate::Gone } else { fate };
-    if fate == Fate::Kept && !row.no_select {
-        account.keep_mailbox(id, held)?;
-    }
-    account.forget(id)?;
-    if children.is_empty() {
-        account.forget_hollow(row.parent)?;
+    account.repay_overdraft(mailbox_usage);
+    account.update_restored_total(id, |sum| sum.minus(mailbox_usage))?;
+    let fate = if account.is_restored(id)? {
+        DeletedMailFate::Discarded
     } else {
-        let stand_in = account.create(row.parent, &row.leaf, None)?;
-        account.touch(stand_in)?.no_select = true;
+        fate
+    };
+    if fate == DeletedMailFate::Retained && !row.no_select {
+        account.retain_mailbox(id, mailbox_usage)?;
+    }
+    account.remove_mailbox(id)?;
+    if children.is_empty() {
+        account.remove_empty_parents(row.parent)?;
+    } else {
+        let placeholder = account.create(row.parent, &row.leaf, None)?;
+        account.touch(placeholder)?.no_select = true;
         for (child_key, bytes) in children {
-            let child = codec::open("name row", &bytes)?;
-            account.work.delete(child_key);
+            let child = codec::decode("name row", &bytes)?;
+            account.buffer.delete(child_key);
             let child_row = account.touch(child)?;
-            child_row.parent = stand_in;
-            let new_key = key::name(owner, stand_in, &child_row.leaf);
-            account.work.put(new_key, &child);
+            child_row.parent = placeholder;
+            let new_key = key::name(owner, placeholder, &child_row.leaf);
+            account.buffer.put(new_key, &child);
         }
     }
     account.finish();
-    leave_to_sweeps(work, owner, id, held, fate)
+    begin_mailbox_cleanup(buffer, owner, id, mailbox_usage, fate)
 }

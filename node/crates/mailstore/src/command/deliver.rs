@@ -1,14 +1,16 @@
-//! Deliver: one message for one or more accounts of the group, into INBOX or Junk. The recipients share the body,
-//! each has its own prefix, and each gets its own answer.
+//! Deliver: stores one message for one or more accounts of the group, in INBOX or Junk. The recipients share the body. Each has
+//! its own prefix and its own outcome.
 //!
-//! A recipient's quota may be overrun by this one message (DESIGN M13). The detail of `user+detail` is part of the
-//! envelope only: without rules, mail goes to INBOX, where its owner looks.
+//! A delivery may push a recipient over quota by this one message (DESIGN M13). The detail of `user+detail` is part of the
+//! envelope only: it
+//! does not select a mailbox, so without rules the mail goes to INBOX.
 //!
-//! The same message sent again, by a client that may not know of the first delivery, is answered with that one and
-//! stored once (DESIGN M14): a delivery stays open until its client is known to have taken our reply.
+//! A client that missed our reply may send the message again. The retry gets the result of the first delivery, and the message is
+//! stored once (DESIGN M14). A delivery stays open for this duplicate detection until its client is known to have received the
+//! reply.
 //!
-//! A delivery over several groups may come more than once, from its front node and from the queue of another group
-//! (DESIGN D17): by the same rows it is placed once.
+//! A delivery that spans several groups may arrive more than once: from the node that received the message, and from another
+//! group's queue (DESIGN D17). The same duplicate detection rows cover both cases.
 
 use mail_model::{AccountId, EmailId, InternalDate, Level, LogIndex, MailboxId, SystemFlags, Uid, UidValidity};
 use minicbor::{Decode, Encode};
@@ -18,57 +20,60 @@ use crate::id::{DeliveryId, DeliveryKey, IdSeed, ThreadKey};
 use crate::limits::{PREFIX_BYTES_MAX, RECIPIENTS_PER_COMMAND};
 use crate::record::{Amount, KeywordBits, Placement};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 use crate::state::{
-    AccountWork, Attempt, BodySource, INBOX, NewInstance, Redelivery, StoredBody, account_row, adopt, check_counts,
-    give_up_upload, mailbox_row, thread_of,
+    AccountTxn, Attempt, BodySource, DeliveryDedup, INBOX, NewMailboxMessage, StoredBody, account_row, adopt_body,
+    check_counts, discard_upload, mailbox_row, thread_of,
 };
 
-/// See the module.
+/// Delivers one message to recipients of this group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Deliver {
-    /// Makes the ids of the new messages.
+    /// Seed for the ids of the new messages.
     #[n(0)]
     pub seed: IdSeed,
     /// The message without its prefixes.
     #[n(1)]
     pub source: BodySource,
-    /// Message-ID first, then what it refers to.
+    /// Message-ID first, then the ids that the message refers to.
     #[n(2)]
     pub thread_keys: Vec<ThreadKey>,
     /// When it was received.
     #[n(3)]
     pub date: InternalDate,
-    /// Who gets it.
+    /// The recipients.
     #[n(4)]
     pub recipients: Vec<DeliverTo>,
     /// The mail transaction.
     #[n(5)]
     pub delivery: DeliveryId,
-    /// How it may come here once more; `None` where it cannot.
+    /// The route of a delivery that may arrive again; `None` if it cannot.
     #[n(6)]
-    pub spanning: Option<Spanning>,
-    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    pub cross_group: Option<CrossGroupDelivery>,
+    /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(7)]
     pub received_ms: u64,
 }
 
-/// The way of a delivery whose transaction has recipients in several groups.
+/// The route of a delivery whose transaction has recipients in several groups.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum Spanning {
-    /// From the front node. The upload that it names stays when nobody here needs it: it may be queued.
+pub enum CrossGroupDelivery {
+    /// Directly from the receiving node. The upload is retained even if no recipient in this group needs it, because the message
+    /// may still be queued.
     #[n(0)]
     Direct,
     /// From a queue.
     #[n(1)]
     Queued {
-        /// The client went on after our reply to an attempt that began then: what it sent later is another message.
+        /// The start of an attempt whose reply the client received. An identical message that the client sent later counts as
+        /// new.
         #[n(0)]
-        heard_ms: Option<u64>,
-        /// It waited for room. Otherwise quota was looked at before the message was taken.
+        acknowledged_ms: Option<u64>,
+        /// The message was queued because the account was over quota. Otherwise the quota was checked before the message was
+        /// accepted.
         #[n(1)]
         #[cbor(default)]
-        heeds_quota: bool,
+        enforces_quota: bool,
     },
 }
 
@@ -81,21 +86,21 @@ pub struct DeliverTo {
     /// Trace headers of this delivery.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub prefix: Vec<u8>,
-    /// What the same message sent again looks like; `None` where no client could send it again.
+    /// The key for duplicate detection; `None` if no client can retry.
     #[n(2)]
     pub key: Option<DeliveryKey>,
-    /// From level 3: the message has a downgraded form, of which POP3 sends so many bytes.
+    /// From level 3: the POP3 size of the message's downgraded form in bytes, if it has one.
     #[n(3)]
     pub downgraded_size: Option<u32>,
-    /// From level 8: it goes to Junk, if the account has such a mailbox or can get one.
+    /// From level 8: the message goes to Junk, if the account has a Junk mailbox or one can be created.
     #[cbor(n(4), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
 }
 
-/// What became of the recipients, in their order.
+/// The outcome for each recipient, in order.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Delivered {
-    /// The stored body, if anybody got the message: further commands may refer to it.
+    /// The stored body, if any recipient got the message. Further commands may refer to this body.
     #[n(0)]
     pub body: Option<LogIndex>,
     /// One per recipient.
@@ -103,10 +108,10 @@ pub struct Delivered {
     pub outcomes: Vec<RecipientOutcome>,
 }
 
-/// What became of one recipient.
+/// The outcome for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum RecipientOutcome {
-    /// It is in the mailbox.
+    /// The message is stored in the mailbox.
     #[n(0)]
     Stored {
         /// The mailbox.
@@ -122,19 +127,19 @@ pub enum RecipientOutcome {
         #[n(3)]
         email: EmailId,
     },
-    /// This recipient did not get it.
+    /// The message was rejected for this recipient.
     #[n(1)]
     Rejected(#[n(0)] Rejection),
-    /// An earlier transaction put it there.
+    /// A duplicate: an earlier transaction stored the message.
     #[n(2)]
-    Repeated(#[n(0)] Placement),
+    Duplicate(#[n(0)] Placement),
 }
 
 impl GroupCommand for Deliver {
     type Reply = Delivered;
 
     fn level(&self) -> Level {
-        let level = |to: &DeliverTo| match to {
+        let level = |recipient: &DeliverTo| match recipient {
             DeliverTo { is_junk: true, .. } => Level::SCREENING,
             DeliverTo {
                 downgraded_size: Some(_),
@@ -145,29 +150,31 @@ impl GroupCommand for Deliver {
         self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Delivered, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Delivered, Failure> {
         if self.recipients.len() > RECIPIENTS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        let mut decided = Vec::with_capacity(self.recipients.len());
-        for to in &self.recipients {
-            decided.push(self.look(work, to)?);
+        let mut checks = Vec::with_capacity(self.recipients.len());
+        for recipient in &self.recipients {
+            checks.push(self.check_recipient(buffer, recipient)?);
         }
-        if decided.iter().all(|before| matches!(before, Before::Decided(_))) {
-            if let (BodySource::Upload { upload, .. }, None | Some(Spanning::Queued { .. })) =
-                (&self.source, self.spanning)
+        if checks.iter().all(|check| matches!(check, RecipientCheck::Decided(_))) {
+            if let (BodySource::Upload { upload, .. }, None | Some(CrossGroupDelivery::Queued { .. })) =
+                (&self.source, self.cross_group)
             {
-                give_up_upload(work, *upload)?;
+                discard_upload(buffer, *upload)?;
             }
-            let outcomes = decided.into_iter().filter_map(Before::decided).collect();
+            let outcomes = checks.into_iter().filter_map(RecipientCheck::decided).collect();
             return Ok(Delivered { body: None, outcomes });
         }
-        let body = adopt(work, &self.source)?;
+        let body = adopt_body(buffer, &self.source)?;
         let mut outcomes = Vec::with_capacity(self.recipients.len());
-        for (number, (to, decided)) in (0..).zip(self.recipients.iter().zip(decided)) {
-            outcomes.push(match decided {
-                Before::Decided(outcome) => outcome,
-                Before::Open(redelivery) => self.deliver(work, number, to, body, redelivery)?,
+        for (recipient_index, (recipient, checks)) in (0..).zip(self.recipients.iter().zip(checks)) {
+            outcomes.push(match checks {
+                RecipientCheck::Decided(outcome) => outcome,
+                RecipientCheck::Open(redelivery) => {
+                    self.deliver(buffer, recipient_index, recipient, body, redelivery)?
+                }
             });
         }
         Ok(Delivered {
@@ -177,15 +184,15 @@ impl GroupCommand for Deliver {
     }
 }
 
-/// What the rows say of a recipient before anything is stored for anybody.
-enum Before {
-    /// Nothing is to be done any more.
+/// The result of checking a recipient, before anything is stored.
+enum RecipientCheck {
+    /// The outcome is final; nothing is to be stored.
     Decided(RecipientOutcome),
-    /// To be stored; with what is known of the same message.
-    Open(Option<Box<Redelivery>>),
+    /// The message must be stored. Holds the duplicate detection state.
+    Open(Option<Box<DeliveryDedup>>),
 }
 
-impl Before {
+impl RecipientCheck {
     fn decided(self) -> Option<RecipientOutcome> {
         match self {
             Self::Decided(outcome) => Some(outcome),
@@ -194,19 +201,23 @@ impl Before {
     }
 }
 
-/// Everything that can stand in a recipient's way.
-fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Option<Rejection>, Failure> {
-    let row = match account_row(work, to.account) {
+/// Returns the reason to reject a recipient, if any.
+fn rejection_reason(
+    buffer: &WriteBuffer<'_, '_>,
+    recipient: &DeliverTo,
+    enforces_quota: bool,
+) -> Result<Option<Rejection>, Failure> {
+    let row = match account_row(buffer, recipient.account) {
         Err(Failure::Rejected(rejection)) => return Ok(Some(rejection)),
         row => row?,
     };
-    let inbox = mailbox_row(work, to.account, INBOX)?;
-    // For a sender, too many messages are a full mailbox like any other.
-    let has_room = row.has_room_after(work.level(), Amount::default())
-        && check_counts(work.level(), row.messages + 1, u64::from(inbox.messages) + 1).is_ok();
-    Ok(if heeds_quota && !has_room {
+    let inbox = mailbox_row(buffer, recipient.account, INBOX)?;
+    // A sender sees the message count limit as an ordinary full mailbox.
+    let has_free_quota = row.has_free_quota_after(buffer.level(), Amount::default())
+        && check_counts(buffer.level(), row.messages + 1, u64::from(inbox.messages) + 1).is_ok();
+    Ok(if enforces_quota && !has_free_quota {
         Some(Rejection::OverQuota)
-    } else if to.prefix.len() > PREFIX_BYTES_MAX {
+    } else if recipient.prefix.len() > PREFIX_BYTES_MAX {
         Some(Rejection::Limit(LimitKind::Size))
     } else {
         (inbox.next_uid() > u64::from(u32::MAX)).then_some(Rejection::Limit(LimitKind::Uids))
@@ -214,71 +225,85 @@ fn refusal(work: &Work<'_, '_>, to: &DeliverTo, heeds_quota: bool) -> Result<Opt
 }
 
 impl Deliver {
-    fn look(&self, work: &mut Work<'_, '_>, to: &DeliverTo) -> Result<Before, Failure> {
+    fn check_recipient(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        recipient: &DeliverTo,
+    ) -> Result<RecipientCheck, Failure> {
         let mut redelivery = None;
-        if let Some(key) = to.key {
-            let mut known = Redelivery::read(work, to.account, key)?;
-            if let Some(placed) = known.stands_for(self.attempt()) {
-                let mut account = match AccountWork::begin(work, to.account) {
-                    // It is being erased, and this row is still there. Other recipients get theirs.
+        if let Some(key) = recipient.key {
+            let mut dedup_state = DeliveryDedup::read(buffer, recipient.account, key)?;
+            if let Some(placement) = dedup_state.duplicate_of(self.attempt()) {
+                let mut account = match AccountTxn::begin(buffer, recipient.account) {
+                    // The account is being erased, and this row is not removed yet. Other recipients are unaffected.
                     Err(Failure::Rejected(rejection)) => {
-                        return Ok(Before::Decided(RecipientOutcome::Rejected(rejection)));
+                        return Ok(RecipientCheck::Decided(RecipientOutcome::Rejected(rejection)));
                     }
-                    begun => begun?,
+                    result => result?,
                 };
                 account.row.suppressed += 1;
                 account.finish_quietly();
-                known.repeat(work.now_ms(), self.attempt());
-                known.write(work);
-                return Ok(Before::Decided(RecipientOutcome::Repeated(placed)));
+                dedup_state.record_duplicate(buffer.now_ms(), self.attempt());
+                dedup_state.write(buffer);
+                return Ok(RecipientCheck::Decided(RecipientOutcome::Duplicate(placement)));
             }
-            redelivery = Some(Box::new(known));
+            redelivery = Some(Box::new(dedup_state));
         }
-        let heeds_quota = !matches!(self.spanning, Some(Spanning::Queued { heeds_quota: false, .. }));
-        let refusal = refusal(work, to, heeds_quota)?.map(RecipientOutcome::Rejected);
-        Ok(refusal.map_or(Before::Open(redelivery), Before::Decided))
+        let is_quota_enforced = !matches!(
+            self.cross_group,
+            Some(CrossGroupDelivery::Queued {
+                enforces_quota: false,
+                ..
+            })
+        );
+        let refusal = rejection_reason(buffer, recipient, is_quota_enforced)?.map(RecipientOutcome::Rejected);
+        Ok(refusal.map_or(RecipientCheck::Open(redelivery), RecipientCheck::Decided))
     }
 
     fn attempt(&self) -> Attempt {
         Attempt {
             received_ms: self.received_ms,
-            heard_ms: match self.spanning {
-                Some(Spanning::Queued { heard_ms, .. }) => heard_ms,
-                None | Some(Spanning::Direct) => None,
+            acknowledged_ms: match self.cross_group {
+                Some(CrossGroupDelivery::Queued { acknowledged_ms, .. }) => acknowledged_ms,
+                None | Some(CrossGroupDelivery::Direct) => None,
             },
         }
     }
 
     fn deliver(
         &self,
-        work: &mut Work<'_, '_>,
-        number: u64,
-        to: &DeliverTo,
+        buffer: &mut WriteBuffer<'_, '_>,
+        recipient_index: u64,
+        recipient: &DeliverTo,
         body: StoredBody,
-        redelivery: Option<Box<Redelivery>>,
+        dedup_state: Option<Box<DeliveryDedup>>,
     ) -> Result<RecipientOutcome, Failure> {
-        let new_thread = || self.seed.thread(to.account, number);
-        let thread = thread_of(work, to.account, &self.thread_keys, new_thread)?;
-        let email = self.seed.email(to.account, number);
-        let mut account = AccountWork::begin(work, to.account)?;
-        let new = NewInstance {
+        let new_thread = || self.seed.thread(recipient.account, recipient_index);
+        let thread = thread_of(buffer, recipient.account, &self.thread_keys, new_thread)?;
+        let email = self.seed.email(recipient.account, recipient_index);
+        let mut account = AccountTxn::begin(buffer, recipient.account)?;
+        let new_message = NewMailboxMessage {
             flags: SystemFlags::NONE,
             keywords: KeywordBits::default(),
             date: self.date,
             email,
             thread,
-            prefix: to.prefix.clone(),
+            prefix: recipient.prefix.clone(),
             pop3: None,
-            downgraded_size: to.downgraded_size,
+            downgraded_size: recipient.downgraded_size,
             body,
         };
-        let junk = if to.is_junk { account.junk()? } else { None };
+        let junk = if recipient.is_junk {
+            account.junk_mailbox()?
+        } else {
+            None
+        };
         let mailbox = junk.unwrap_or(INBOX);
-        let uid = account.add(mailbox, new)?;
+        let uid = account.add(mailbox, new_message)?;
         let uid_validity = account.mailbox(mailbox)?.uid_validity;
         account.finish();
-        if let Some(mut redelivery) = redelivery {
-            let placed = Placement {
+        if let Some(mut dedup_state) = dedup_state {
+            let placement = Placement {
                 delivery: self.delivery,
                 mailbox,
                 uid_validity,
@@ -286,8 +311,8 @@ impl Deliver {
                 email,
                 received_ms: self.received_ms,
             };
-            redelivery.place(work.now_ms(), self.attempt(), placed);
-            redelivery.write(work);
+            dedup_state.record_stored(buffer.now_ms(), self.attempt(), placement);
+            dedup_state.write(buffer);
         }
         Ok(RecipientOutcome::Stored {
             mailbox,

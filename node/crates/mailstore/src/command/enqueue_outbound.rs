@@ -1,6 +1,6 @@
-//! EnqueueOutbound: takes a message for all its recipients at other sites, in one entry (DESIGN D28).
+//! EnqueueOutbound: queues a message for all its recipients at other sites, in one entry (DESIGN D28).
 //!
-//! A recipient for whom the same message is taken already is passed over, until its client is known to have heard of that
+//! A recipient for whom the same message was already accepted is skipped, until the client is known to have received that reply
 //! (DESIGN M14).
 
 use std::collections::HashMap;
@@ -8,24 +8,25 @@ use std::collections::HashMap;
 use mail_model::{DOMAIN_BYTES_MAX, Host, InternalDate, Level, Mailbox, NodeId, RecipientDsn};
 use minicbor::{Decode, Encode};
 
-use crate::command::{GroupCommand, SomeRecipients};
+use crate::command::{GroupCommand, RecipientSelection};
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
 use crate::limits::{
-    OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, PATH_BYTES_MAX, REDELIVERY_MS,
+    DEDUP_WINDOW_MS, OUTBOUND_PREFIX_BYTES_MAX, OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, PATH_BYTES_MAX,
 };
 use crate::record::path::mailbox;
 use crate::record::{
-    Due, Forwarded, Hold, Originator, OutboundEnvelope, OutboundMessage, OutboundName, OutboundRecipient, OutboundRow,
-    Progress, StoredSender, TakenRow,
+    Due, Forwarded, Hold, Originator, OutboundDedupRow, OutboundEnvelope, OutboundMessage, OutboundRecipient,
+    OutboundRow, OutboundRowId, Progress, StoredSender,
 };
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
-    Allowance, BodySource, OutboundWork, adopt, due_row, give_up_upload, spend, store_sender, undeliverable_of,
+    Allowance, BodySource, OutboundTxn, adopt_body, charge_allowance, discard_upload, due_row, store_sender,
+    undeliverable_of,
 };
 
-/// See the module.
+/// Adds a message to the outbound queue.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EnqueueOutbound {
     /// The message without its prefix.
@@ -37,7 +38,7 @@ pub struct EnqueueOutbound {
     /// When the message was received.
     #[n(2)]
     pub date: InternalDate,
-    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(3)]
     pub received_ms: u64,
     /// The Message-ID without brackets.
@@ -46,49 +47,50 @@ pub struct EnqueueOutbound {
     /// What all recipients have in common.
     #[n(5)]
     pub envelope: OutboundEnvelope,
-    /// Each with what the same message sent again looks like.
+    /// The recipients, each with its key for duplicate detection.
     #[n(6)]
-    pub recipients: Vec<(OutgoingTo, DeliveryKey)>,
-    /// What it costs its originator, if anything.
+    pub recipients: Vec<(RemoteRecipient, DeliveryKey)>,
+    /// The charge against the originator's rate limit, if any.
     #[n(7)]
     pub allowance: Option<Allowance>,
     /// From level 11 on: the sender behind the reverse path, if that is a short SRS address.
     #[n(8)]
     pub stored_sender: Option<StoredSender>,
-    /// From level 11 on: it is the bounce for these recipients, for whom a message would be lost if it fails too.
+    /// From level 11 on: the message is the bounce for these recipients. Their original message would be lost if the bounce fails
+    /// too.
     #[n(9)]
-    pub bounces: Option<SomeRecipients>,
+    pub bounce_for: Option<RecipientSelection>,
 }
 
 /// One recipient at another site.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct OutgoingTo {
+pub struct RemoteRecipient {
     /// The forward path.
     #[cbor(n(0), with = "mailbox")]
     pub mailbox: Mailbox,
     /// The DSN parameters of RCPT.
     #[n(1)]
     pub dsn: RecipientDsn,
-    /// The node that sends to its host; `None` leaves that to any sender.
+    /// The node that sends to the recipient's host; `None` allows any sending node.
     #[n(2)]
     pub node: Option<NodeId>,
-    /// From level 11 on: an address here forwards to it.
+    /// From level 11 on: set if a local address forwards to this recipient.
     #[n(3)]
     pub forwarded: Option<Forwarded>,
 }
 
-/// What the queue has made of a message.
+/// The result of queueing a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Enqueued {
-    /// It leaves as soon as can be.
+    /// The message will be sent as soon as possible.
     #[n(0)]
-    Leaves,
-    /// It waits for an administrator.
+    Queued,
+    /// The message is held for an administrator.
     #[n(1)]
     Held(#[n(0)] Hold),
-    /// Earlier transactions have brought it for all these recipients. This is one of them.
+    /// Earlier transactions queued the message for all these recipients. Contains the id of one of those transactions.
     #[n(2)]
-    Repeated(#[n(0)] DeliveryId),
+    Duplicate(#[n(0)] DeliveryId),
 }
 
 impl GroupCommand for EnqueueOutbound {
@@ -96,46 +98,46 @@ impl GroupCommand for EnqueueOutbound {
 
     fn level(&self) -> Level {
         let is_forwarded = self.recipients.iter().any(|(to, _)| to.forwarded.is_some());
-        match is_forwarded || self.stored_sender.is_some() || self.bounces.is_some() {
+        match is_forwarded || self.stored_sender.is_some() || self.bounce_for.is_some() {
             true => Level::FORWARDING,
-            false => Level::MAIL_OUT,
+            false => Level::OUTBOUND_MAIL,
         }
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Enqueued, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Enqueued, Failure> {
         self.check()?;
-        let (mut new, mut first) = (Vec::new(), self.delivery);
+        let (mut new_recipients, mut original_delivery) = (Vec::new(), self.delivery);
         for (to, key) in &self.recipients {
-            match self.take(work, *key)? {
-                Some(earlier) => first = earlier,
-                None => new.push(to),
+            match self.record_recipient(buffer, *key)? {
+                Some(earlier) => original_delivery = earlier,
+                None => new_recipients.push(to),
             }
         }
-        if new.is_empty() {
+        if new_recipients.is_empty() {
             if let BodySource::Upload { upload, .. } = self.source {
-                give_up_upload(work, upload)?;
+                discard_upload(buffer, upload)?;
             }
-            return Ok(Enqueued::Repeated(first));
+            return Ok(Enqueued::Duplicate(original_delivery));
         }
-        let name = OutboundName {
-            queued_ms: work.now_ms(),
+        let row_id = OutboundRowId {
+            queued_ms: buffer.now_ms(),
             delivery: self.delivery,
             number: 0,
         };
-        if work.bytes(&key::outbound_message(name))?.is_some() {
+        if buffer.bytes(&key::outbound_message(row_id))?.is_some() {
             return Err(Rejection::Malformed.into());
         }
         let hold = match self.allowance {
-            Some(allowance) => spend(work, &self.envelope.originator, allowance)?,
+            Some(allowance) => charge_allowance(buffer, &self.envelope.originator, allowance)?,
             None => None,
         };
-        let rows = rows_for(&new, hold, name.queued_ms);
-        let body = adopt(work, &self.source)?;
+        let rows = rows_for(&new_recipients, hold, row_id.queued_ms);
+        let body = adopt_body(buffer, &self.source)?;
         if let Some(stored) = &self.stored_sender {
-            store_sender(work, stored)?;
+            store_sender(buffer, stored)?;
         }
-        let bounced = match &self.bounces {
-            Some(failed) => undeliverable_of(work, failed)?.map(Box::new),
+        let bounced = match &self.bounce_for {
+            Some(failed) => undeliverable_of(buffer, failed)?.map(Box::new),
             None => None,
         };
         let message = OutboundMessage {
@@ -147,10 +149,10 @@ impl GroupCommand for EnqueueOutbound {
             rows: u16::try_from(rows.len()).map_err(|_| Rejection::Malformed)?,
             bounced,
         };
-        let mut queue = OutboundWork::begin(work)?;
-        queue.add(name, &message, &rows)?;
+        let mut queue = OutboundTxn::begin(buffer)?;
+        queue.add(row_id, &message, &rows)?;
         queue.finish()?;
-        Ok(hold.map_or(Enqueued::Leaves, Enqueued::Held))
+        Ok(hold.map_or(Enqueued::Queued, Enqueued::Held))
     }
 }
 
@@ -160,20 +162,20 @@ impl EnqueueOutbound {
             Originator::Forwarding(name) => Some(name),
             Originator::Account(_) | Originator::Host(_) | Originator::Cluster => None,
         };
-        let own = [
+        let message_texts = [
             self.message_id.as_ref(),
             self.envelope.dsn.envelope_id.as_ref(),
             forwarder,
         ];
         let originals = self.recipients.iter().map(|(to, _)| to.dsn.original.as_ref());
-        let mut texts = originals.chain(own).flatten();
-        let is_legal = |to: &OutgoingTo| match to.mailbox.host() {
+        let mut texts = originals.chain(message_texts).flatten();
+        let is_valid_host = |to: &RemoteRecipient| match to.mailbox.host() {
             Host::Domain(domain) => domain.as_str().len() <= DOMAIN_BYTES_MAX,
             Host::Literal(_) => true,
         };
-        let are_legal =
-            self.recipients.iter().all(|(to, _)| is_legal(to)) && self.bounces.iter().all(SomeRecipients::is_legal);
-        if self.recipients.is_empty() || !are_legal || texts.any(|text| text.len() > PATH_BYTES_MAX) {
+        let are_recipients_valid = self.recipients.iter().all(|(to, _)| is_valid_host(to))
+            && self.bounce_for.iter().all(RecipientSelection::is_valid);
+        if self.recipients.is_empty() || !are_recipients_valid || texts.any(|text| text.len() > PATH_BYTES_MAX) {
             return Err(Rejection::Malformed);
         }
         if self.recipients.len() > OUTBOUND_RECIPIENTS_MAX || self.envelope.prefix.len() > OUTBOUND_PREFIX_BYTES_MAX {
@@ -182,51 +184,55 @@ impl EnqueueOutbound {
         Ok(())
     }
 
-    /// Remembers one recipient. Returns the transaction that has brought the message for it before, if one has.
-    fn take(&self, work: &mut Work<'_, '_>, key: DeliveryKey) -> Result<Option<DeliveryId>, Failure> {
-        if let Some(row) = work.row::<TakenRow>("taken row", &key::taken(key))? {
+    /// Records a recipient for duplicate detection. Returns the earlier transaction that queued the message for it, if any.
+    fn record_recipient(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        key: DeliveryKey,
+    ) -> Result<Option<DeliveryId>, Failure> {
+        if let Some(row) = buffer.row::<OutboundDedupRow>("taken row", &key::outbound_dedup(key))? {
             return Ok(Some(row.delivery));
         }
-        let row = TakenRow {
+        let row = OutboundDedupRow {
             delivery: self.delivery,
             received_ms: self.received_ms,
-            due_ms: work.now_ms().saturating_add(REDELIVERY_MS),
+            due_ms: buffer.now_ms().saturating_add(DEDUP_WINDOW_MS),
         };
-        work.put(key::taken(key), &row);
-        work.put_bytes(due_row(row.due_ms, &Due::Taken(key)), Vec::new());
+        buffer.put(key::outbound_dedup(key), &row);
+        buffer.put_bytes(due_row(row.due_ms, &Due::OutboundDedup(key)), Vec::new());
         Ok(None)
     }
 }
 
-/// One row for each host, in the order in which they are named. A host with many recipients gets several.
-fn rows_for(recipients: &[&OutgoingTo], hold: Option<Hold>, now_ms: u64) -> Vec<OutboundRow> {
+/// Builds one row for each host, in the order in which the hosts first appear. A host with many recipients gets several rows.
+fn rows_for(recipients: &[&RemoteRecipient], hold: Option<Hold>, now_ms: u64) -> Vec<OutboundRow> {
     let mut rows: Vec<OutboundRow> = Vec::new();
-    let mut with_room = HashMap::new();
-    for to in recipients {
-        let at = *with_room.entry(to.mailbox.host()).or_insert(rows.len());
-        if at == rows.len() {
+    let mut open_rows = HashMap::new();
+    for recipient in recipients {
+        let row_index = *open_rows.entry(recipient.mailbox.host()).or_insert(rows.len());
+        if row_index == rows.len() {
             rows.push(OutboundRow {
                 recipients: Vec::new(),
-                node: to.node,
+                node: recipient.node,
                 claim: None,
                 hold,
                 attempts: 0,
-                attempt_ms: now_ms,
-                notice_ms: 0,
-                notices: 0,
-                since_ms: now_ms,
+                next_attempt_ms: now_ms,
+                dsn_due_ms: 0,
+                dsn_count: 0,
+                lifetime_start_ms: now_ms,
             });
         }
-        rows[at].recipients.push(OutboundRecipient {
-            mailbox: to.mailbox.clone(),
-            dsn: to.dsn.clone(),
+        rows[row_index].recipients.push(OutboundRecipient {
+            mailbox: recipient.mailbox.clone(),
+            dsn: recipient.dsn.clone(),
             progress: Progress::Waiting,
-            last: None,
-            owed: None,
-            forwarded: to.forwarded,
+            last_outcome: None,
+            pending_dsn: None,
+            forwarded: recipient.forwarded,
         });
-        if rows[at].recipients.len() == OUTBOUND_ROW_RECIPIENTS_MAX {
-            with_room.remove(to.mailbox.host());
+        if rows[row_index].recipients.len() == OUTBOUND_ROW_RECIPIENTS_MAX {
+            open_rows.remove(recipient.mailbox.host());
         }
     }
     rows

@@ -1,5 +1,5 @@
-//! EnsureAccount: makes an account with its first mailboxes, or finds that it is there. Applied twice it changes nothing. One that
-//! is erased is not made again.
+//! EnsureAccount: creates an account with its initial mailboxes, unless it exists. Idempotent. An erased account is never created
+//! again.
 
 use mail_model::{AccountId, MailboxName, SpecialUse};
 use minicbor::{Decode, Encode};
@@ -8,16 +8,16 @@ use crate::command::GroupCommand;
 use crate::key;
 use crate::record::AccountRow;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, INBOX, TOP};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{AccountTxn, INBOX, TOP};
 
-/// See the module. Answers whether the account is new.
+/// Creates an account if it is missing. Replies whether it is new.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EnsureAccount {
     /// Its id, given by the directory.
     #[n(0)]
     pub account: AccountId,
-    /// The quota of a new account, in bytes; `None` for any number.
+    /// The quota of a new account, in bytes; `None` for no limit.
     #[n(1)]
     pub quota_bytes: Option<u64>,
 }
@@ -25,28 +25,28 @@ pub struct EnsureAccount {
 impl GroupCommand for EnsureAccount {
     type Reply = bool;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
-        if work.bytes(&key::account(self.account))?.is_some() {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+        if buffer.bytes(&key::account(self.account))?.is_some() {
             return Ok(false);
         }
-        if work.bytes(&key::erased(self.account))?.is_some() {
+        if buffer.bytes(&key::erased(self.account))?.is_some() {
             return Err(Rejection::NoSuchAccount.into());
         }
         let row = AccountRow {
             quota_bytes: self.quota_bytes,
-            // The address may have had another account: what mail programs remember of that must not fit this one.
-            uid_validity: u32::try_from(work.now_ms() / 1_000).unwrap_or_default(),
-            created_ms: work.now_ms(),
+            // The address may have belonged to another account. Mail clients must not reuse what they cached for it.
+            uid_validity: u32::try_from(buffer.now_ms() / 1_000).unwrap_or_default(),
+            created_ms: buffer.now_ms(),
             ..AccountRow::default()
         };
-        let mut account = AccountWork::with_row(work, self.account, row);
+        let mut account = AccountTxn::with_row(buffer, self.account, row);
         let inbox = account.create(TOP, MailboxName::inbox().as_str(), None)?;
         assert_eq!(inbox, INBOX, "the first id of an account");
-        // Some mail programs show only what is subscribed.
+        // Some mail clients show only subscribed mailboxes.
         account.subscribe(MailboxName::inbox().as_str());
-        for special in SpecialUse::ALL {
-            let name = special.mailbox();
-            account.create(TOP, name, Some(special))?;
+        for special_use in SpecialUse::ALL {
+            let name = special_use.mailbox();
+            account.create(TOP, name, Some(special_use))?;
             account.subscribe(name);
         }
         account.finish();

@@ -1,25 +1,25 @@
-//! EraseAccount: an account that cannot come back goes with all its mail, a bounded number of rows each time. Sent again until
-//! nothing is left; whoever repeats it, goes on where the last one stopped.
+//! EraseAccount: permanently removes an account and all its mail, a bounded number of rows per entry. The caller repeats it until
+//! nothing is left. Each entry resumes where the last one stopped, whichever node sent it.
 //!
-//! The account's own row is the first to go, so nobody finds the account any more while the others are still there.
+//! The account row is removed first, so lookups fail while the other rows still exist.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::key;
-use crate::limits::ERASED_ROWS;
+use crate::limits::ERASE_BATCH_ROWS;
 use crate::record::ErasedRow;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::erase_some;
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::erase_batch;
 
-/// See the module. Answers whether nothing is left.
+/// Erases one batch of an account's rows. Replies whether the erasure is complete.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct EraseAccount {
-    /// Which one.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Rows that go at once, at most [`ERASED_ROWS`].
+    /// The batch size in rows, at most [`ERASE_BATCH_ROWS`].
     #[n(1)]
     pub rows: u32,
 }
@@ -27,17 +27,24 @@ pub struct EraseAccount {
 impl GroupCommand for EraseAccount {
     type Reply = bool;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
-        let mark = key::erased(self.account);
-        let reached = match work.row("mark of an erased account", &mark)? {
-            Some(ErasedRow { reached: None }) => return Ok(true),
-            Some(ErasedRow { reached: Some(reached) }) => reached,
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+        let marker_key = key::erased(self.account);
+        let resume_key = match buffer.row("mark of an erased account", &marker_key)? {
+            Some(ErasedRow { last_removed_key: None }) => return Ok(true),
+            Some(ErasedRow {
+                last_removed_key: Some(resume_key),
+            }) => resume_key,
             None => Vec::new(),
         };
-        let rows = self.rows.clamp(1, ERASED_ROWS);
-        let reached = erase_some(work, self.account, reached, rows as usize)?;
-        let is_done = reached.is_none();
-        work.put(mark, &ErasedRow { reached });
+        let rows = self.rows.clamp(1, ERASE_BATCH_ROWS);
+        let resume_key = erase_batch(buffer, self.account, resume_key, rows as usize)?;
+        let is_done = resume_key.is_none();
+        buffer.put(
+            marker_key,
+            &ErasedRow {
+                last_removed_key: resume_key,
+            },
+        );
         Ok(is_done)
     }
 }

@@ -3,22 +3,23 @@
 use mail_model::{AccountId, MailboxId, ModSeq, SystemFlags};
 use minicbor::{Decode, Encode};
 
-use crate::command::{Deleting, GroupCommand};
+use crate::command::{DeleteCommand, GroupCommand};
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, Fate, hot_rows};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, DeletedMailFate, hot_rows};
 use crate::uid_set::UidSet;
 
-/// See the module.
+/// Expunges messages that have `\Deleted`.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Expunge {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// Which messages, at most [`MESSAGES_PER_COMMAND`]; of these only those that have `\Deleted` when it is applied.
+    /// The candidate messages, at most [`MESSAGES_PER_COMMAND`]. Only those that have `\Deleted` when the command is applied are
+    /// expunged.
     #[n(2)]
     pub uids: UidSet,
 }
@@ -29,7 +30,7 @@ pub struct Expunged {
     /// The messages.
     #[n(0)]
     pub uids: UidSet,
-    /// The change that did it.
+    /// The modseq of the expunge.
     #[n(1)]
     pub modseq: ModSeq,
 }
@@ -37,24 +38,24 @@ pub struct Expunged {
 impl GroupCommand for Expunge {
     type Reply = Expunged;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Expunged, Failure> {
-        self.delete(work, Fate::Gone)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Expunged, Failure> {
+        self.delete(buffer, DeletedMailFate::Discarded)
     }
 }
 
-impl Deleting for Expunge {
-    fn delete(&self, work: &mut Work<'_, '_>, fate: Fate) -> Result<Expunged, Failure> {
-        let mut found = hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
-        let mut account = AccountWork::begin(work, self.account)?;
-        account.selectable(self.mailbox)?;
+impl DeleteCommand for Expunge {
+    fn delete(&self, buffer: &mut WriteBuffer<'_, '_>, fate: DeletedMailFate) -> Result<Expunged, Failure> {
+        let mut messages = hot_rows(buffer, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.selectable_mailbox(self.mailbox)?;
         let modseq = account.modseq;
-        found.retain(|(_, hot)| hot.flags.contains(SystemFlags::DELETED));
-        account.delete(self.mailbox, &found, fate)?;
-        if !found.is_empty() {
+        messages.retain(|(_, hot)| hot.flags.contains(SystemFlags::DELETED));
+        account.delete(self.mailbox, &messages, fate)?;
+        if !messages.is_empty() {
             account.finish();
         }
         Ok(Expunged {
-            uids: found.iter().map(|(uid, _)| *uid).collect(),
+            uids: messages.iter().map(|(uid, _)| *uid).collect(),
             modseq,
         })
     }

@@ -1,5 +1,5 @@
-//! The maildrop lock (RFC 1939, section 8; DESIGN M9): a lease on log time that its session renews, so that it is free
-//! again within 15 s of its node's death.
+//! The maildrop lock (RFC 1939, section 8; DESIGN M9): a lease that its session renews, measured in log time (the replicated
+//! clock of the group's log). The lease expires within 15 s after the session's node fails.
 
 use mail_model::AccountId;
 use minicbor::{Decode, Encode};
@@ -10,19 +10,19 @@ use crate::key;
 use crate::limits::MAILDROP_LEASE_MS;
 use crate::record::MaildropRow;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::account_row;
 
-/// Takes or renews the lock. Answers until when it holds, in milliseconds of log time.
+/// Acquires or renews the lock. Replies with its expiry, in milliseconds of log time.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct LockMaildrop {
-    /// Whose maildrop.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The session.
     #[n(1)]
     pub holder: LockId,
-    /// It believes that it holds the lock. A lock that was lost is not taken again behind the session's back.
+    /// The session expects to hold the lock already. A lost lock is never silently reacquired.
     #[n(2)]
     pub renew: bool,
 }
@@ -30,28 +30,28 @@ pub struct LockMaildrop {
 impl GroupCommand for LockMaildrop {
     type Reply = u64;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<u64, Failure> {
-        account_row(work, self.account)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<u64, Failure> {
+        account_row(buffer, self.account)?;
         let key = key::maildrop(self.account);
-        let held: Option<MaildropRow> = work.row("maildrop lock", &key)?;
-        let own = held.is_some_and(|row| row.holder == self.holder);
-        if self.renew && !own {
+        let current_lock: Option<MaildropRow> = buffer.row("maildrop lock", &key)?;
+        let is_holder = current_lock.is_some_and(|row| row.holder == self.holder);
+        if self.renew && !is_holder {
             return Err(Rejection::MaildropLockLost.into());
         }
-        if held.is_some_and(|row| !own && row.until_ms > work.now_ms()) {
+        if current_lock.is_some_and(|row| !is_holder && row.until_ms > buffer.now_ms()) {
             return Err(Rejection::MaildropInUse.into());
         }
-        let until_ms = work.now_ms().saturating_add(MAILDROP_LEASE_MS);
+        let until_ms = buffer.now_ms().saturating_add(MAILDROP_LEASE_MS);
         let holder = self.holder;
-        work.put(key, &MaildropRow { holder, until_ms });
+        buffer.put(key, &MaildropRow { holder, until_ms });
         Ok(until_ms)
     }
 }
 
-/// Gives the lock back if it is still held.
+/// Releases the lock if the session still holds it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct UnlockMaildrop {
-    /// Whose maildrop.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The session.
@@ -62,16 +62,16 @@ pub struct UnlockMaildrop {
 impl GroupCommand for UnlockMaildrop {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        unlock(work, self.account, self.holder)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        unlock(buffer, self.account, self.holder)
     }
 }
 
-pub(super) fn unlock(work: &mut Work<'_, '_>, account: AccountId, holder: LockId) -> Result<(), Failure> {
+pub(super) fn unlock(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, holder: LockId) -> Result<(), Failure> {
     let key = key::maildrop(account);
-    let held: Option<MaildropRow> = work.row("maildrop lock", &key)?;
-    if held.is_some_and(|row| row.holder == holder) {
-        work.delete(key);
+    let current_lock: Option<MaildropRow> = buffer.row("maildrop lock", &key)?;
+    if current_lock.is_some_and(|row| row.holder == holder) {
+        buffer.delete(key);
     }
     Ok(())
 }

@@ -6,24 +6,24 @@ use minicbor::{Decode, Encode};
 
 use crate::command::{Copied, GroupCommand};
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::record::Leaving;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, hot_rows};
+use crate::record::ExpungeReason;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, hot_rows};
 use crate::uid_set::UidSet;
 
-/// See the module.
+/// Moves messages atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct MoveMessages {
-    /// Whose mailboxes.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Where from.
+    /// The source mailbox.
     #[n(1)]
     pub from: MailboxId,
-    /// Which messages, at most [`MESSAGES_PER_COMMAND`]. Those that are gone by now are passed over.
+    /// The messages, at most [`MESSAGES_PER_COMMAND`]. Those that no longer exist are skipped.
     #[n(2)]
     pub uids: UidSet,
-    /// Where to.
+    /// The target mailbox.
     #[n(3)]
     pub to: MailboxId,
 }
@@ -31,15 +31,15 @@ pub struct MoveMessages {
 impl GroupCommand for MoveMessages {
     type Reply = Copied;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Copied, Failure> {
-        let found = hot_rows(work, self.account, self.from, &self.uids, MESSAGES_PER_COMMAND)?;
-        let mut account = AccountWork::begin(work, self.account)?;
-        account.selectable(self.from)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Copied, Failure> {
+        let messages = hot_rows(buffer, self.account, self.from, &self.uids, MESSAGES_PER_COMMAND)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.selectable_mailbox(self.from)?;
         if self.from != self.to {
-            account.check_move(self.to, found.len() as u64)?;
+            account.check_move(self.to, messages.len() as u64)?;
         }
-        let moved = super::copy::copy_all(&mut account, self.from, &found, self.to)?;
-        account.expunge(self.from, &found, Leaving::Moved)?;
+        let moved = super::copy::copy_all(&mut account, self.from, &messages, self.to)?;
+        account.expunge(self.from, &messages, ExpungeReason::Moved)?;
         if moved.target.is_some() {
             account.finish();
         }

@@ -1,4 +1,4 @@
-//! The queue (DESIGN M13): deliveries that this group holds for recipients in other groups, until those can be reached.
+//! The queue (DESIGN M13): deliveries that this group holds for recipients in other groups, until those groups can be reached.
 //! `docs/developer/delivery.md` has the protocol.
 
 use mail_model::{AccountId, GroupId, InternalDate, Level, LogIndex};
@@ -11,12 +11,12 @@ use crate::limits::{
     PATH_BYTES_MAX, PREFIX_BYTES_MAX, QUEUE_RETRY_MS_MAX, QUEUE_RETRY_MS_MIN, QUEUED_PER_COMMAND,
     RECIPIENTS_PER_COMMAND,
 };
-use crate::record::{AskedNotices, QueuedRow};
+use crate::record::{QueuedRow, RequestedDsn};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{BodySource, StoredBody, adopt, reference, release};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{BodySource, StoredBody, add_body_reference, adopt_body, release};
 
-/// Takes a message for recipients whose groups are out of reach, or who have no room.
+/// Queues a message for recipients whose groups are unreachable, or who are over quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Enqueue {
     /// The message without its prefixes.
@@ -34,71 +34,73 @@ pub struct Enqueue {
     /// The Message-ID without brackets.
     #[n(4)]
     pub message_id: Option<String>,
-    /// Who is to get it.
+    /// The recipients.
     #[n(5)]
-    pub recipients: Vec<EnqueueFor>,
-    /// When the transaction began, in milliseconds since 1970 by the clock of its front node.
+    pub recipients: Vec<QueuedRecipient>,
+    /// When the transaction began, in milliseconds since 1970 by the clock of the receiving node.
     #[n(6)]
     pub received_ms: u64,
 }
 
 /// One recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct EnqueueFor {
+pub struct QueuedRecipient {
     /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// The group that holds it.
+    /// The group that holds the account.
     #[n(1)]
     pub group: GroupId,
     /// Trace headers of this delivery.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub prefix: Vec<u8>,
-    /// What the same message sent again looks like.
+    /// The key for duplicate detection.
     #[n(3)]
     pub key: DeliveryKey,
     /// The forward path without brackets, as the client gave it.
     #[n(4)]
     pub recipient: String,
-    /// The account has no room: it gets the message once it has.
+    /// The account is over quota. It gets the message once it has free quota.
     #[n(5)]
     #[cbor(default)]
-    pub heeds_quota: bool,
-    /// The notices that the sender has asked for.
+    pub enforces_quota: bool,
+    /// The DSNs that the sender requested.
     #[n(6)]
-    pub asked: Option<AskedNotices>,
-    /// From level 8: it goes to Junk.
+    pub requested_dsn: Option<RequestedDsn>,
+    /// From level 8: the message goes to Junk.
     #[cbor(n(7), skip_if = "std::ops::Not::not")]
     pub is_junk: bool,
 }
 
 impl GroupCommand for Enqueue {
-    /// The body, if anybody was not queued yet: further commands may refer to it.
+    /// The stored body, if any recipient was newly queued. Further commands may refer to it.
     type Reply = Option<LogIndex>;
 
     fn level(&self) -> Level {
-        let level = |to: &EnqueueFor| match to {
-            EnqueueFor { is_junk: true, .. } => Level::SCREENING,
-            EnqueueFor { asked: Some(_), .. } => Level::MAIL_OUT,
+        let level = |recipient: &QueuedRecipient| match recipient {
+            QueuedRecipient { is_junk: true, .. } => Level::SCREENING,
+            QueuedRecipient {
+                requested_dsn: Some(_), ..
+            } => Level::OUTBOUND_MAIL,
             _ => Level::FIRST,
         };
         self.recipients.iter().map(level).max().unwrap_or(Level::FIRST)
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Option<LogIndex>, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Option<LogIndex>, Failure> {
         self.check()?;
-        let mut new = Vec::with_capacity(self.recipients.len());
-        for to in &self.recipients {
-            if work.bytes(&key::queued(to.key, self.delivery))?.is_none() {
-                new.push(to);
+        let mut new_recipients = Vec::with_capacity(self.recipients.len());
+        for recipient in &self.recipients {
+            if buffer.bytes(&key::queued(recipient.key, self.delivery))?.is_none() {
+                new_recipients.push(recipient);
             }
         }
-        if new.is_empty() {
+        if new_recipients.is_empty() {
             return Ok(None);
         }
-        let body = adopt(work, &self.source)?;
-        for to in new {
-            self.put(work, to, body)?;
+        let body = adopt_body(buffer, &self.source)?;
+        for recipient in new_recipients {
+            self.put(buffer, recipient, body)?;
         }
         Ok(Some(body.id))
     }
@@ -106,13 +108,19 @@ impl GroupCommand for Enqueue {
 
 impl Enqueue {
     fn check(&self) -> Result<(), Rejection> {
-        let is_path = |path: &str| path.len() <= PATH_BYTES_MAX;
-        let asked = self.recipients.iter().flat_map(|to| &to.asked);
-        let mut parameters = asked.flat_map(|asked| asked.message.envelope_id.iter().chain(&asked.recipient.original));
-        let paths_fit = is_path(&self.sender)
-            && parameters.all(|text| is_path(text))
-            && self.message_id.as_deref().is_none_or(is_path)
-            && self.recipients.iter().all(|to| is_path(&to.recipient));
+        let fits_path_limit = |path: &str| path.len() <= PATH_BYTES_MAX;
+        let dsn_requests = self.recipients.iter().flat_map(|to| &to.requested_dsn);
+        let mut parameters = dsn_requests.flat_map(|dsn_requests| {
+            dsn_requests
+                .message
+                .envelope_id
+                .iter()
+                .chain(&dsn_requests.recipient.original)
+        });
+        let paths_fit = fits_path_limit(&self.sender)
+            && parameters.all(|text| fits_path_limit(text))
+            && self.message_id.as_deref().is_none_or(fits_path_limit)
+            && self.recipients.iter().all(|to| fits_path_limit(&to.recipient));
         if self.recipients.is_empty() || self.recipients.len() > RECIPIENTS_PER_COMMAND || !paths_fit {
             return Err(Rejection::Malformed);
         }
@@ -122,38 +130,43 @@ impl Enqueue {
         Ok(())
     }
 
-    fn put(&self, work: &mut Work<'_, '_>, to: &EnqueueFor, body: StoredBody) -> Result<(), Failure> {
-        let next_ms = work.now_ms().saturating_add(QUEUE_RETRY_MS_MIN);
+    fn put(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        recipient: &QueuedRecipient,
+        body: StoredBody,
+    ) -> Result<(), Failure> {
+        let next_ms = buffer.now_ms().saturating_add(QUEUE_RETRY_MS_MIN);
         let row = QueuedRow {
-            account: to.account,
-            group: to.group,
+            account: recipient.account,
+            group: recipient.group,
             body: body.id,
-            prefix: to.prefix.clone(),
+            prefix: recipient.prefix.clone(),
             date: self.date,
             sender: self.sender.clone(),
-            recipient: to.recipient.clone(),
+            recipient: recipient.recipient.clone(),
             message_id: self.message_id.clone(),
-            queued_ms: work.now_ms(),
+            queued_ms: buffer.now_ms(),
             attempts: 0,
-            next_ms,
-            heard_ms: None,
+            next_attempt_ms: next_ms,
+            acknowledged_ms: None,
             received_ms: self.received_ms,
-            heeds_quota: to.heeds_quota,
-            asked: to.asked.clone(),
-            is_junk: to.is_junk,
+            enforces_quota: recipient.enforces_quota,
+            requested_dsn: recipient.requested_dsn.clone(),
+            is_junk: recipient.is_junk,
             is_restored: false,
         };
-        reference(work, body.id)?;
-        work.put(key::queued(to.key, self.delivery), &row);
-        work.put_bytes(key::queue_due(next_ms, to.key, self.delivery), Vec::new());
+        add_body_reference(buffer, body.id)?;
+        buffer.put(key::queued(recipient.key, self.delivery), &row);
+        buffer.put_bytes(key::queue_due(next_ms, recipient.key, self.delivery), Vec::new());
         Ok(())
     }
 }
 
-/// One queued delivery.
+/// Identifies one queued delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
-pub struct QueueName {
-    /// What the same message sent again looks like.
+pub struct QueueEntryId {
+    /// The key for duplicate detection.
     #[n(0)]
     pub key: DeliveryKey,
     /// The transaction.
@@ -161,21 +174,21 @@ pub struct QueueName {
     pub delivery: DeliveryId,
 }
 
-/// Puts deliveries off that could not be made.
+/// Defers failed deliveries.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RetryQueued {
-    /// At most [`QUEUED_PER_COMMAND`]. What is gone, or was put off by somebody else, is passed over.
+    /// At most [`QUEUED_PER_COMMAND`]. Rows that are gone or already deferred by another node are skipped.
     #[n(0)]
     pub retries: Vec<Retry>,
 }
 
-/// One delivery that could not be made.
+/// One failed delivery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Retry {
-    /// Which one.
+    /// The queued delivery.
     #[n(0)]
-    pub name: QueueName,
-    /// Attempts that it had before this one.
+    pub id: QueueEntryId,
+    /// The number of attempts before this one.
     #[n(1)]
     pub attempts: u32,
     /// The group that holds its account now.
@@ -186,55 +199,60 @@ pub struct Retry {
 impl GroupCommand for RetryQueued {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         if self.retries.len() > QUEUED_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        for Retry { name, attempts, group } in &self.retries {
+        for Retry {
+            id: name,
+            attempts,
+            group,
+        } in &self.retries
+        {
             let key = key::queued(name.key, name.delivery);
-            let row: Option<QueuedRow> = work.row("queue row", &key)?;
+            let row: Option<QueuedRow> = buffer.row("queue row", &key)?;
             let Some(mut row) = row.filter(|row| row.attempts == *attempts) else {
                 continue;
             };
-            work.delete(key::queue_due(row.next_ms, name.key, name.delivery));
+            buffer.delete(key::queue_due(row.next_attempt_ms, name.key, name.delivery));
             row.attempts = row.attempts.saturating_add(1);
             row.group = *group;
-            row.next_ms = work.now_ms().saturating_add(pause_ms(row.attempts));
-            work.put_bytes(key::queue_due(row.next_ms, name.key, name.delivery), Vec::new());
-            work.put(key, &row);
+            row.next_attempt_ms = buffer.now_ms().saturating_add(retry_delay_ms(row.attempts));
+            buffer.put_bytes(key::queue_due(row.next_attempt_ms, name.key, name.delivery), Vec::new());
+            buffer.put(key, &row);
         }
         Ok(())
     }
 }
 
-/// How long a delivery waits after this many attempts, in milliseconds.
-fn pause_ms(attempts: u32) -> u64 {
+/// The retry delay after this many attempts, in milliseconds.
+fn retry_delay_ms(attempts: u32) -> u64 {
     let doubled = QUEUE_RETRY_MS_MIN.checked_mul(1_u64.checked_shl(attempts).unwrap_or(u64::MAX));
     doubled.unwrap_or(u64::MAX).min(QUEUE_RETRY_MS_MAX)
 }
 
-/// Takes deliveries out of the queue: they are made, or their senders are told that they cannot be.
+/// Removes deliveries from the queue after they were delivered or bounced.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CompleteQueued {
-    /// At most [`QUEUED_PER_COMMAND`]. What is gone already is passed over.
+    /// At most [`QUEUED_PER_COMMAND`]. Rows that are already gone are skipped.
     #[n(0)]
-    pub done: Vec<QueueName>,
+    pub ids: Vec<QueueEntryId>,
 }
 
 impl GroupCommand for CompleteQueued {
     type Reply = ();
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        if self.done.len() > QUEUED_PER_COMMAND {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        if self.ids.len() > QUEUED_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
-        for name in &self.done {
-            let key = key::queued(name.key, name.delivery);
-            let row: Option<QueuedRow> = work.row("queue row", &key)?;
+        for id in &self.ids {
+            let key = key::queued(id.key, id.delivery);
+            let row: Option<QueuedRow> = buffer.row("queue row", &key)?;
             if let Some(row) = row {
-                work.delete(key);
-                work.delete(key::queue_due(row.next_ms, name.key, name.delivery));
-                release(work, row.body)?;
+                buffer.delete(key);
+                buffer.delete(key::queue_due(row.next_attempt_ms, id.key, id.delivery));
+                release(buffer, row.body)?;
             }
         }
         Ok(())
@@ -246,8 +264,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_double_up_to_their_bound() {
-        assert_eq!([0, 1, 2, 3].map(pause_ms), [5_000, 10_000, 20_000, 40_000]);
-        assert_eq!([6, 63, 64, u32::MAX].map(pause_ms), [QUEUE_RETRY_MS_MAX; 4]);
+    fn retry_delay_doubles_up_to_the_maximum() {
+        assert_eq!([0, 1, 2, 3].map(retry_delay_ms), [5_000, 10_000, 20_000, 40_000]);
+        assert_eq!([6, 63, 64, u32::MAX].map(retry_delay_ms), [QUEUE_RETRY_MS_MAX; 4]);
     }
 }

@@ -1,26 +1,26 @@
-//! Reopen: the first command of a group that a new cluster has got from a backup. `docs/developer/backup.md` has the reasons.
+//! Reopen: the first command of a group that a new cluster has restored from a backup. See `docs/developer/backup.md`.
 //!
-//! The former cluster may have gone on after that state. So numbers skip, as with [`super::GoOn`], and mail for other sites waits
-//! for an administrator: it may have been sent.
+//! The former cluster may have kept running after the backup. So the counters jump ahead, as with [`super::ResumeAfterRecovery`]. Outbound mail
+//! is held for an administrator, because it may already have been sent.
 
 use bytes::Bytes;
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
 
-use super::go_on::{Skip, skip_numbers};
+use super::resume_after_recovery::{SkipVisibility, advance_counters};
 use crate::command::{Answer, AnyCommand, EnsureAccount, GroupCommand};
 use crate::record::{Hold, OutboundRow, QueuedRow};
-use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::OutboundWork;
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::OutboundTxn;
 use crate::{codec, key};
 
-/// See the module.
+/// Prepares a group for service after a restore from backup.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Reopen {
-    /// How many UIDs, changes, mailbox ids and UIDVALIDITYs are left out.
+    /// How many UIDs, modseqs, mailbox ids and UIDVALIDITYs to skip.
     #[n(0)]
-    pub skipped: u32,
-    /// The accounts that the directory has in this group. Its backup may end later than the group's.
+    pub skip_count: u32,
+    /// The accounts that the directory assigns to this group. The directory's backup may be newer than the group's.
     #[n(1)]
     pub accounts: Vec<EnsureAccount>,
 }
@@ -28,27 +28,27 @@ pub struct Reopen {
 /// Where the group and the directory differed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Reopened {
-    /// The group lacked these accounts, and has them now, without mail.
+    /// Accounts that the group lacked and has now created, without mail.
     #[n(0)]
-    pub made: Vec<AccountId>,
-    /// The group has erased these for good.
+    pub created: Vec<AccountId>,
+    /// Accounts that the group has permanently erased.
     #[n(1)]
     pub erased: Vec<AccountId>,
 }
 
 impl Reopen {
-    /// The command as a log holds it.
+    /// Encodes the command as a log payload.
     #[must_use]
     pub fn into_payload(self) -> Bytes {
-        codec::seal(&AnyCommand::from(self)).into()
+        codec::encode(&AnyCommand::from(self)).into()
     }
 }
 
 impl Reopened {
-    /// Reads the reply to [`Reopen`]; `None` if that was not done.
+    /// Decodes the reply to [`Reopen`]; `None` if the command did not succeed.
     #[must_use]
     pub fn from_reply(reply: &[u8]) -> Option<Self> {
-        match codec::open("reply", reply).ok()? {
+        match codec::decode("reply", reply).ok()? {
             Answer::Done(reopened) => Some(reopened),
             Answer::Rejected(_) => None,
         }
@@ -62,37 +62,38 @@ impl GroupCommand for Reopen {
         Level::BACKUP
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Reopened, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Reopened, Failure> {
         let mut reopened = Reopened::default();
         for ensure in &self.accounts {
-            match ensure.apply(work) {
-                Ok(is_new) => reopened.made.extend(is_new.then_some(ensure.account)),
+            match ensure.apply(buffer) {
+                Ok(is_new) => reopened.created.extend(is_new.then_some(ensure.account)),
                 Err(Failure::Rejected(_)) => reopened.erased.push(ensure.account),
                 Err(failure) => return Err(failure),
             }
         }
-        skip_numbers(work, self.skipped, Skip::WithNextMessage)?;
-        for (name, bytes) in work.rows(&key::all_queued(), usize::MAX)? {
-            let mut row: QueuedRow = codec::open("queued row", &bytes)?;
-            // The time in the backup is no time of attempts.
-            (row.is_restored, row.queued_ms) = (true, work.now_ms());
-            work.put(name, &row);
+        advance_counters(buffer, self.skip_count, SkipVisibility::WithNextMessage)?;
+        for (row_key, bytes) in buffer.rows(&key::all_queued(), usize::MAX)? {
+            let mut row: QueuedRow = codec::decode("queued row", &bytes)?;
+            // Time spent in the backup does not count toward the queue lifetime.
+            (row.is_restored, row.queued_ms) = (true, buffer.now_ms());
+            buffer.put(row_key, &row);
         }
-        let rows = work.rows(&key::outbound_rows_from(0), usize::MAX)?;
-        let mut queue = OutboundWork::begin(work)?;
+        let rows = buffer.rows(&key::outbound_rows_from(0), usize::MAX)?;
+        let mut queue = OutboundTxn::begin(buffer)?;
         for (row, _) in rows {
-            let name = key::outbound_name_of(&row).ok_or_else(|| missing("name of an outbound row"))?;
-            queue.change(name, hold)?;
+            let row_key = key::outbound_id_of(&row).ok_or_else(|| missing("name of an outbound row"))?;
+            queue.change(row_key, hold_restored_row)?;
         }
         queue.finish()?;
         Ok(reopened)
     }
 }
 
-fn hold(row: &mut OutboundRow) {
+fn hold_restored_row(row: &mut OutboundRow) {
     (row.claim, row.node) = (None, None);
-    // Spam that an allowance holds must not leave with the rest. But no other hold stops a notice.
-    if row.hold.is_none() || row.owes_notice() {
+    // Keep a rate limit hold, so that spam is not released together with the other restored rows. However, only `Hold::Restored`
+    // stops a pending DSN.
+    if row.hold.is_none() || row.has_pending_dsn() {
         row.hold = Some(Hold::Restored);
     }
 }

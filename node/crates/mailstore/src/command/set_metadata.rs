@@ -6,21 +6,21 @@ use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use mail_model::{AccountId, EntryName, Level, MailboxName, SpecialUse};
 use minicbor::{Decode, Encode};
 
-use super::choose_use::{OtherUses, choose};
+use super::special_use::{OtherUses, assign_uses};
 use crate::command::GroupCommand;
 use crate::key;
 use crate::record::EntryValue;
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Rows, Work};
-use crate::state::{AccountWork, TOP, find, metadata_row};
+use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::{AccountTxn, TOP, find, metadata_row};
 
-/// See the module.
+/// Sets or removes metadata entries atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SetMetadata {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Of which mailbox; `None` for the server.
+    /// The mailbox; `None` for server entries.
     #[n(1)]
     pub mailbox: Option<MailboxName>,
     /// The new values; `None` removes an entry.
@@ -38,23 +38,23 @@ impl GroupCommand for SetMetadata {
         Level::METADATA
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         self.check()?;
-        let mut account = AccountWork::begin(work, self.account)?;
+        let mut account = AccountTxn::begin(buffer, self.account)?;
         let mailbox = match &self.mailbox {
-            Some(name) => find(account.work, self.account, name)?,
+            Some(name) => find(account.buffer, self.account, name)?,
             None => TOP,
         };
         for (name, value) in &self.entries {
             account.set_entry(mailbox, name, value.as_ref())?;
         }
         let range = key::entries(self.account, Some(mailbox));
-        if account.work.rows(&range, ENTRIES_PER_MAILBOX + 1)?.len() > ENTRIES_PER_MAILBOX {
+        if account.buffer.rows(&range, ENTRIES_PER_MAILBOX + 1)?.len() > ENTRIES_PER_MAILBOX {
             return Err(Rejection::TooManyEntries.into());
         }
-        metadata_row(account.work, self.account)?.check()?;
+        metadata_row(account.buffer, self.account)?.check()?;
         if let Some(uses) = &self.uses {
-            choose(&mut account, uses, Some(mailbox), OtherUses::End)?;
+            assign_uses(&mut account, uses, Some(mailbox), OtherUses::Clear)?;
         }
         account.metadata = Some(mailbox);
         account.finish();
@@ -63,9 +63,9 @@ impl GroupCommand for SetMetadata {
 }
 
 impl SetMetadata {
-    /// Decoding has checked neither names nor sizes.
+    /// Validates names and sizes, because decoding does not validate them.
     fn check(&self) -> Result<(), Rejection> {
-        let is_legal = |(name, value): (&EntryName, &Option<EntryValue>)| {
+        let is_valid_entry = |(name, value): (&EntryName, &Option<EntryValue>)| {
             EntryName::new(name.as_str().as_bytes()).is_ok_and(|checked| checked == *name)
                 && !name.is_scope()
                 && value
@@ -75,7 +75,7 @@ impl SetMetadata {
         if self.entries.len() > ENTRIES_PER_MAILBOX {
             return Err(Rejection::TooManyEntries);
         }
-        if !self.entries.iter().all(is_legal) || (self.uses.is_some() && self.mailbox.is_none()) {
+        if !self.entries.iter().all(is_valid_entry) || (self.uses.is_some() && self.mailbox.is_none()) {
             return Err(Rejection::Malformed);
         }
         Ok(())

@@ -1,81 +1,81 @@
-//! SettleOutbound: what came of claims. It ends them, and decides when the next attempt is due, when a recipient is given up, and
-//! which notices are owed (RFC 3461, section 5.2).
+//! SettleOutbound: records the results of claims and ends them. It schedules the next attempt, and decides when a recipient
+//! expires and which DSNs are owed (RFC 3461, section 5.2).
 //!
-//! Invariant: of a claim that is lost, only facts count: that the far side has taken the message, and that a notice was placed.
-//! So the command may be repeated.
+//! Invariant: for a lost claim only two results are recorded: that the remote server accepted the message, and that a DSN was
+//! queued or delivered. So the command is safe to retry.
 
 use mail_model::{DOMAIN_BYTES_MAX, Level, LogIndex, NodeId};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
 use crate::limits::{
-    DELAY_TOLD_AFTER_MS, LAST_WORDS_BYTES_MAX, NOTICE_RETRY_MS, OUTBOUND_RETRY_MS_MAX, OUTBOUND_RETRY_MS_MIN,
-    OUTBOUND_ROWS_PER_COMMAND,
+    DELAY_NOTIFICATION_AGE_MS, DSN_RETRY_DELAY_MS, OUTBOUND_RETRY_MS_MAX, OUTBOUND_RETRY_MS_MIN,
+    OUTBOUND_ROWS_PER_COMMAND, REMOTE_REPLY_BYTES_MAX,
 };
-use crate::record::{LastWords, LocalCopy, OutboundName, OutboundRow, Progress, Purpose};
+use crate::record::{ClaimPurpose, LocalCopy, OutboundRow, OutboundRowId, Progress, RemoteOutcome};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::OutboundWork;
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::OutboundTxn;
 
-/// See the module.
+/// Records delivery results for claimed outbound rows.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct SettleOutbound {
-    /// At most [`OUTBOUND_ROWS_PER_COMMAND`]. Rows that are gone are passed over.
+    /// At most [`OUTBOUND_ROWS_PER_COMMAND`]. Rows that are gone are skipped.
     #[n(0)]
     pub settlements: Vec<Settlement>,
 }
 
-/// What came of one claim.
+/// The result of one claim.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Settlement {
     /// The row.
     #[n(0)]
-    pub name: OutboundName,
+    pub id: OutboundRowId,
     /// The entry that granted the claim.
     #[n(1)]
     pub claim: LogIndex,
-    /// The node that sends the row from now on; `None` leaves it to any sender.
+    /// The node that sends the row from now on; `None` allows any sending node.
     #[n(2)]
     pub node: Option<NodeId>,
-    /// The numbers of the notices that are placed.
+    /// The numbers of the DSNs that were queued or delivered.
     #[n(3)]
-    pub told: Vec<u32>,
+    pub completed_dsns: Vec<u32>,
     /// How the attempt ended. Empty if none was made.
     #[n(4)]
     pub results: Vec<RecipientResult>,
-    /// If none was made: none is due for so many milliseconds.
+    /// If no attempt was made: the minimum delay until the next one, in milliseconds.
     #[n(5)]
-    pub pause_ms: u32,
+    pub retry_delay_ms: u32,
 }
 
 /// How an attempt ended for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RecipientResult {
-    /// Its place in the row.
+    /// Its index in the row.
     #[n(0)]
     pub recipient: u16,
-    /// Whether it is done with.
+    /// The outcome.
     #[n(1)]
     pub verdict: Verdict,
-    /// Why.
+    /// The reason for the outcome.
     #[n(2)]
-    pub words: LastWords,
+    pub outcome: RemoteOutcome,
 }
 
-/// Whether a recipient is done with.
+/// The outcome of an attempt for one recipient.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub enum Verdict {
-    /// The far side has taken the message.
+    /// The remote server accepted the message.
     #[n(0)]
     Sent {
-        /// Whether it speaks DSN, and so sends the notice of success itself.
+        /// Whether the remote server supports DSN, and so sends the success notification itself.
         #[n(0)]
-        far_side_notifies: bool,
+        remote_sends_dsn: bool,
     },
     /// Try again later.
     #[n(1)]
     Deferred,
-    /// Another attempt would end the same way.
+    /// Permanent failure.
     #[n(2)]
     Failed,
 }
@@ -84,22 +84,25 @@ impl GroupCommand for SettleOutbound {
     type Reply = ();
 
     fn level(&self) -> Level {
-        Level::MAIL_OUT
+        Level::OUTBOUND_MAIL
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        let fits = |RecipientResult { words, .. }: &RecipientResult| {
-            words.text.len() <= LAST_WORDS_BYTES_MAX
-                && words.remote.as_ref().is_none_or(|name| name.len() <= DOMAIN_BYTES_MAX)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let fits = |RecipientResult { outcome, .. }: &RecipientResult| {
+            outcome.text.len() <= REMOTE_REPLY_BYTES_MAX
+                && outcome
+                    .remote
+                    .as_ref()
+                    .is_none_or(|name| name.len() <= DOMAIN_BYTES_MAX)
         };
         let mut results = self.settlements.iter().flat_map(|settlement| &settlement.results);
         if self.settlements.len() > OUTBOUND_ROWS_PER_COMMAND || !results.all(fits) {
             return Err(Rejection::Malformed.into());
         }
-        let now_ms = work.now_ms();
-        let mut queue = OutboundWork::begin(work)?;
+        let now_ms = buffer.now_ms();
+        let mut queue = OutboundTxn::begin(buffer)?;
         for settlement in &self.settlements {
-            queue.change(settlement.name, |row| settlement.settle(row, now_ms))?;
+            queue.change(settlement.id, |row| settlement.settle(row, now_ms))?;
         }
         queue.finish().map(drop)
     }
@@ -107,58 +110,67 @@ impl GroupCommand for SettleOutbound {
 
 impl Settlement {
     fn settle(&self, row: &mut OutboundRow, now_ms: u64) {
-        for to in &mut row.recipients {
-            to.owed = to.owed.filter(|number| !self.told.contains(number));
+        for recipient in &mut row.recipients {
+            recipient.pending_dsn = recipient
+                .pending_dsn
+                .filter(|number| !self.completed_dsns.contains(number));
         }
         let Some(claim) = row.claim.take_if(|claim| claim.entry == self.claim) else {
             let is_sent = |result: &&RecipientResult| matches!(result.verdict, Verdict::Sent { .. });
-            return record(row, self.results.iter().filter(is_sent), false, now_ms);
+            return record_results(row, self.results.iter().filter(is_sent), false, now_ms);
         };
         row.node = self.node;
-        if row.owes_notice() {
-            row.notice_ms = now_ms.saturating_add(NOTICE_RETRY_MS);
+        if row.has_pending_dsn() {
+            row.dsn_due_ms = now_ms.saturating_add(DSN_RETRY_DELAY_MS);
         }
         if self.results.is_empty() {
-            row.attempt_ms = row.attempt_ms.max(now_ms.saturating_add(self.pause_ms.into()));
+            row.next_attempt_ms = row
+                .next_attempt_ms
+                .max(now_ms.saturating_add(self.retry_delay_ms.into()));
             return;
         }
-        let is_last = claim.purpose == Purpose::LastAttempt && row.hold.is_none();
-        record(row, self.results.iter(), is_last, now_ms);
-        row.attempt_ms = now_ms.saturating_add(pause_ms(row.attempts));
+        let is_last_attempt = claim.purpose == ClaimPurpose::LastAttempt && row.hold.is_none();
+        record_results(row, self.results.iter(), is_last_attempt, now_ms);
+        row.next_attempt_ms = now_ms.saturating_add(retry_delay_ms(row.attempts));
         row.attempts = row.attempts.saturating_add(1);
     }
 }
 
-/// Moves recipients on. One new notice tells of all whose sender wants to know.
-fn record<'r>(row: &mut OutboundRow, results: impl Iterator<Item = &'r RecipientResult>, is_last: bool, now_ms: u64) {
-    let (age_ms, notice) = (now_ms.saturating_sub(row.since_ms), row.notices);
+/// Updates the recipients' progress. One new DSN covers all recipients for whom the sender requested a notification.
+fn record_results<'r>(
+    row: &mut OutboundRow,
+    results: impl Iterator<Item = &'r RecipientResult>,
+    is_last_attempt: bool,
+    now_ms: u64,
+) {
+    let (age_ms, dsn_number) = (now_ms.saturating_sub(row.lifetime_start_ms), row.dsn_count);
     for result in results {
-        let to = row.recipients.get_mut(usize::from(result.recipient));
-        let Some(to) = to.filter(|to| to.progress.waits()) else {
+        let recipient = row.recipients.get_mut(usize::from(result.recipient));
+        let Some(recipient) = recipient.filter(|recipient| recipient.progress.is_pending()) else {
             continue;
         };
-        let wanted = to.dsn.wanted();
-        // The row must stay until a node has kept the message, even if the sender wants no bounce.
-        let owes_failure = wanted.failure || to.copy() == Some(LocalCopy::Missing);
-        let (progress, is_told) = match result.verdict {
-            Verdict::Sent { far_side_notifies } => (Progress::Sent, wanted.success && !far_side_notifies),
-            Verdict::Failed => (Progress::Refused, owes_failure),
-            Verdict::Deferred if is_last => (Progress::Expired, owes_failure),
-            Verdict::Deferred if age_ms >= DELAY_TOLD_AFTER_MS => (Progress::Delayed, wanted.delay),
-            Verdict::Deferred => (to.progress, false),
+        let notify = recipient.dsn.effective_notify();
+        // The row must stay until a node has saved the message as undeliverable, even if the sender wants no bounce.
+        let needs_failure_dsn = notify.failure || recipient.copy() == Some(LocalCopy::Missing);
+        let (progress, needs_dsn) = match result.verdict {
+            Verdict::Sent { remote_sends_dsn } => (Progress::Sent, notify.success && !remote_sends_dsn),
+            Verdict::Failed => (Progress::Refused, needs_failure_dsn),
+            Verdict::Deferred if is_last_attempt => (Progress::Expired, needs_failure_dsn),
+            Verdict::Deferred if age_ms >= DELAY_NOTIFICATION_AGE_MS => (Progress::Delayed, notify.delay),
+            Verdict::Deferred => (recipient.progress, false),
         };
-        to.last = Some(result.words.clone());
-        if progress != to.progress {
-            (to.progress, to.owed) = (progress, is_told.then_some(notice));
-            if is_told {
-                (row.notices, row.notice_ms) = (notice.saturating_add(1), now_ms);
+        recipient.last_outcome = Some(result.outcome.clone());
+        if progress != recipient.progress {
+            (recipient.progress, recipient.pending_dsn) = (progress, needs_dsn.then_some(dsn_number));
+            if needs_dsn {
+                (row.dsn_count, row.dsn_due_ms) = (dsn_number.saturating_add(1), now_ms);
             }
         }
     }
 }
 
-/// How long a row waits, in milliseconds, if so many attempts came before the one that has just failed.
-fn pause_ms(attempts: u32) -> u64 {
+/// The retry delay in milliseconds. `attempts` excludes the attempt that just failed.
+fn retry_delay_ms(attempts: u32) -> u64 {
     let doubled = OUTBOUND_RETRY_MS_MIN.saturating_mul(2_u64.saturating_pow(attempts));
     doubled.min(OUTBOUND_RETRY_MS_MAX)
 }

@@ -7,35 +7,35 @@ use crate::command::GroupCommand;
 use crate::limits::{KEYWORDS_PER_MESSAGE, MESSAGES_PER_COMMAND};
 use crate::record::{HotRow, KeywordBits};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, hot_rows, keyword_bits, known_bits};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, hot_rows, keyword_bits, registered_bits};
 use crate::uid_set::UidSet;
 
 /// What to do with the flags named.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum StoreMode {
-    /// Set them, leave others alone.
+    /// Set them and leave the others unchanged.
     #[n(0)]
     Add,
-    /// Take them away, leave others alone.
+    /// Clear them and leave the others unchanged.
     #[n(1)]
     Remove,
-    /// Have these and no others.
+    /// Set them and clear all others.
     #[n(2)]
     Replace,
 }
 
-/// See the module.
+/// Changes the flags of messages atomically.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StoreFlags {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
-    /// Which messages, at most [`MESSAGES_PER_COMMAND`]. Those that are gone by now are passed over.
+    /// The messages, at most [`MESSAGES_PER_COMMAND`]. Those that no longer exist are skipped.
     #[n(2)]
     pub uids: UidSet,
     /// See [`StoreMode`].
@@ -49,7 +49,7 @@ pub struct StoreFlags {
 /// What STORE changed.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Stored {
-    /// Messages that have other flags now.
+    /// Messages whose flags changed.
     #[n(0)]
     pub changed: UidSet,
     /// Their modseq.
@@ -60,30 +60,34 @@ pub struct Stored {
 impl GroupCommand for StoreFlags {
     type Reply = Stored;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Stored, Failure> {
-        let found = self.find(work)?;
-        self.apply_to(work, &found)
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Stored, Failure> {
+        let messages = self.find(buffer)?;
+        self.apply_to(buffer, &messages)
     }
 }
 
 impl StoreFlags {
-    /// The named messages that are there.
-    pub(super) fn find(&self, work: &Work<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
-        hot_rows(work, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)
+    /// Returns those of the requested messages that exist.
+    pub(super) fn find(&self, buffer: &WriteBuffer<'_, '_>) -> Result<Vec<(Uid, HotRow)>, Failure> {
+        hot_rows(buffer, self.account, self.mailbox, &self.uids, MESSAGES_PER_COMMAND)
     }
 
-    pub(super) fn apply_to(&self, work: &mut Work<'_, '_>, found: &[(Uid, HotRow)]) -> Result<Stored, Failure> {
-        let mut account = AccountWork::begin(work, self.account)?;
-        account.selectable(self.mailbox)?;
+    pub(super) fn apply_to(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        messages: &[(Uid, HotRow)],
+    ) -> Result<Stored, Failure> {
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        account.selectable_mailbox(self.mailbox)?;
         let keywords = &self.flags.keywords;
-        let named = match self.mode {
-            StoreMode::Remove => known_bits(account.work, self.account, self.mailbox, keywords)?,
-            _ if found.is_empty() => KeywordBits::default(),
-            _ => keyword_bits(account.work, self.account, self.mailbox, keywords)?,
+        let requested_keywords = match self.mode {
+            StoreMode::Remove => registered_bits(account.buffer, self.account, self.mailbox, keywords)?,
+            _ if messages.is_empty() => KeywordBits::default(),
+            _ => keyword_bits(account.buffer, self.account, self.mailbox, keywords)?,
         };
         let mut changed = Vec::new();
-        for (uid, hot) in found {
-            let (flags, keywords) = self.after(hot, &named);
+        for (uid, hot) in messages {
+            let (flags, keywords) = self.new_flags(hot, &requested_keywords);
             if keywords.len() > KEYWORDS_PER_MESSAGE {
                 return Err(Rejection::Limit(LimitKind::KeywordsOfMessage).into());
             }
@@ -101,19 +105,19 @@ impl StoreFlags {
         })
     }
 
-    fn after(&self, hot: &HotRow, named: &KeywordBits) -> (SystemFlags, KeywordBits) {
+    fn new_flags(&self, hot: &HotRow, requested_keywords: &KeywordBits) -> (SystemFlags, KeywordBits) {
         let mut keywords = hot.keywords.clone();
         let system = self.flags.system;
         match self.mode {
             StoreMode::Add => {
-                named.iter().for_each(|number| keywords.insert(number));
+                requested_keywords.iter().for_each(|number| keywords.insert(number));
                 (hot.flags | system, keywords)
             }
             StoreMode::Remove => {
-                named.iter().for_each(|number| keywords.remove(number));
+                requested_keywords.iter().for_each(|number| keywords.remove(number));
                 (hot.flags.without(system), keywords)
             }
-            StoreMode::Replace => (system, named.clone()),
+            StoreMode::Replace => (system, requested_keywords.clone()),
         }
     }
 }

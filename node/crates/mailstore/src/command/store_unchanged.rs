@@ -1,15 +1,15 @@
 //! StoreUnchanged: STORE with UNCHANGEDSINCE (RFC 7162, section 3.1.3).
 //!
-//! Invariant: one entry compares and stores. So of all sessions that change a message on the same condition, one succeeds.
+//! Invariant: one entry compares and stores. If several sessions change a message on the same condition, only one succeeds.
 
 use mail_model::{Level, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::command::{GroupCommand, StoreFlags};
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 use crate::uid_set::UidSet;
 
-/// See the module.
+/// A conditional STORE.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StoreUnchanged {
     /// What to store.
@@ -28,10 +28,10 @@ impl GroupCommand for StoreUnchanged {
         Level::SCREENING
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<UidSet, Failure> {
-        let found = self.store.find(work)?.into_iter();
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<UidSet, Failure> {
+        let found = self.store.find(buffer)?.into_iter();
         let (unchanged, modified): (Vec<_>, Vec<_>) = found.partition(|(_, hot)| hot.modseq <= self.since);
-        self.store.apply_to(work, &unchanged)?;
+        self.store.apply_to(buffer, &unchanged)?;
         Ok(modified.into_iter().map(|(uid, _)| uid).collect())
     }
 }

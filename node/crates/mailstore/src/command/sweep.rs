@@ -1,6 +1,6 @@
-//! Sweep: does what log time has made due: idle uploads, kept bodies, tombstones, open deliveries, allowances, stored senders, rows of deleted
-//! mailboxes, deleted mail beyond its bound, restored mailboxes. Proposed by the node that leads the group;
-//! a bounded number of rows each time.
+//! Sweep: cleans up what is due by log time: idle uploads, retained bodies, tombstones, open deliveries, rate limit counters,
+//! stored senders, rows of deleted mailboxes, deleted mail over its limit, and restored mailboxes. The group's leader proposes
+//! it. Each entry handles a bounded number of rows.
 
 use std::collections::BTreeMap;
 
@@ -12,72 +12,72 @@ use crate::command::GroupCommand;
 use crate::command::restore::expire;
 use crate::id::UploadId;
 use crate::key;
-use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_MS};
+use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_TIMEOUT_MS};
 use crate::record::{Due, UploadRow};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
-    AccountWork, credit_kept, drop_kept_body, drop_tombstone, due_row, forget_allowance, give_up_upload, sweep_mailbox,
-    trim_deleted,
+    AccountTxn, credit_retention, discard_upload, drop_tombstone, due_row, release_retained_body, reset_allowance,
+    sweep_mailbox, trim_deleted,
 };
 
-/// See the module.
+/// Runs one batch of cleanup.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Sweep;
 
 /// What a sweep did.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Swept {
-    /// Things done.
+    /// The number of items handled.
     #[n(0)]
-    pub done: u32,
-    /// More may be due by now.
+    pub items_handled: u32,
+    /// Whether more items may be due by now.
     #[n(1)]
-    pub more: bool,
+    pub has_more: bool,
 }
 
 impl GroupCommand for Sweep {
     type Reply = Swept;
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Swept, Failure> {
-        let due = work.rows(&key::due_by(work.now_ms()), SWEEP_ROWS)?;
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Swept, Failure> {
+        let due = buffer.rows(&key::due_by(buffer.now_ms()), SWEEP_ROWS)?;
         let mut done = 0;
         let mut more = due.len() == SWEEP_ROWS;
-        let is_bounded = work.level() >= Level::BOUNDED_REMAINS;
-        let mut made_bare = BTreeMap::new();
+        let is_bounded = buffer.level() >= Level::BOUNDED_DELETION_RECORDS;
+        let mut bodies_released = BTreeMap::new();
         for (key, value) in due {
-            let what: Due = codec::open("due row", key::due_of(&key))?;
+            let item: Due = codec::decode("due row", key::due_of(&key))?;
             done += 1;
-            if let Due::DeletedMailbox(account, mailbox) = what {
-                // One mailbox has up to a thousand rows for this entry, which is enough.
-                if !sweep_mailbox(work, account, mailbox, key, &value)? || is_bounded {
+            if let Due::DeletedMailbox(account, mailbox) = item {
+                // One mailbox removes up to a thousand rows, which is enough for one entry.
+                if !sweep_mailbox(buffer, account, mailbox, key, &value)? || is_bounded {
                     more = true;
                     break;
                 }
                 continue;
             }
-            work.delete(key);
-            match what {
-                Due::KeptBody(account, mailbox, uid) => {
-                    let bytes = drop_kept_body(work, account, mailbox, uid)?;
-                    credit_kept(work, account, bytes)?;
-                    *made_bare.entry(account).or_default() += 1;
+            buffer.delete(key);
+            match item {
+                Due::RetainedBody(account, mailbox, uid) => {
+                    let bytes = release_retained_body(buffer, account, mailbox, uid)?;
+                    credit_retention(buffer, account, bytes)?;
+                    *bodies_released.entry(account).or_default() += 1;
                 }
-                Due::Tombstone(account, mailbox, uid) => drop_tombstone(work, account, mailbox, uid)?,
-                Due::Upload(upload) => sweep_upload(work, upload)?,
-                Due::Delivery(account, delivery) => work.delete(key::delivery(account, delivery)),
-                Due::Taken(delivery) => work.delete(key::taken(delivery)),
-                Due::Allowance(originator) => forget_allowance(work, &originator)?,
-                Due::StoredSender(token) => work.delete(key::stored_sender(token)),
+                Due::Tombstone(account, mailbox, uid) => drop_tombstone(buffer, account, mailbox, uid)?,
+                Due::Upload(upload) => sweep_upload(buffer, upload)?,
+                Due::Delivery(account, delivery) => buffer.delete(key::delivery(account, delivery)),
+                Due::OutboundDedup(delivery) => buffer.delete(key::outbound_dedup(delivery)),
+                Due::Allowance(originator) => reset_allowance(buffer, &originator)?,
+                Due::StoredSender(token) => buffer.delete(key::stored_sender(token)),
                 Due::DeletedMailbox(..) => {}
                 Due::Restored(account, top) => {
-                    expire(work, account, top)?;
+                    expire(buffer, account, top)?;
                     more = true;
                     break;
                 }
                 Due::DeletedSurplus(account) => {
                     // An account that is being erased has no row.
-                    if let Some(row) = work.row("account row", &key::account(account))? {
-                        trim_deleted(work, account, &row, SWEEP_ROWS)?;
+                    if let Some(row) = buffer.row("account row", &key::account(account))? {
+                        trim_deleted(buffer, account, &row, SWEEP_ROWS)?;
                     }
                     more = true;
                     break;
@@ -85,18 +85,24 @@ impl GroupCommand for Sweep {
             }
         }
         if is_bounded {
-            trim_tombstones(work, made_bare)?;
+            trim_tombstones(buffer, bodies_released)?;
         }
-        Ok(Swept { done, more })
+        Ok(Swept {
+            items_handled: done,
+            has_more: more,
+        })
     }
 }
 
-/// Removes up to two old tombstones for each that became bare, so an account also comes down to a lowered bound.
-fn trim_tombstones(work: &mut Work<'_, '_>, made_bare: BTreeMap<AccountId, usize>) -> Result<(), Failure> {
-    for (account, count) in made_bare {
+/// Removes up to two old tombstones for each tombstone that lost its body, so that an account also converges to a lowered limit.
+fn trim_tombstones(
+    buffer: &mut WriteBuffer<'_, '_>,
+    bodies_released: BTreeMap<AccountId, usize>,
+) -> Result<(), Failure> {
+    for (account, count) in bodies_released {
         // An account that is being erased has no row.
-        if let Some(row) = work.row("account row", &key::account(account))? {
-            let mut account = AccountWork::with_row(work, account, row);
+        if let Some(row) = buffer.row("account row", &key::account(account))? {
+            let mut account = AccountTxn::with_row(buffer, account, row);
             account.trim_tombstones(2 * count)?;
             account.finish_quietly();
         }
@@ -104,18 +110,18 @@ fn trim_tombstones(work: &mut Work<'_, '_>, made_bare: BTreeMap<AccountId, usize
     Ok(())
 }
 
-/// Gives up an upload that is idle, or notes when to look again.
-fn sweep_upload(work: &mut Work<'_, '_>, upload: UploadId) -> Result<(), Failure> {
+/// Aborts an idle upload, or schedules the next check.
+fn sweep_upload(buffer: &mut WriteBuffer<'_, '_>, upload: UploadId) -> Result<(), Failure> {
     let key = key::upload(upload);
-    let Some(mut row) = work.row::<UploadRow>("upload row", &key)? else {
+    let Some(mut row) = buffer.row::<UploadRow>("upload row", &key)? else {
         return Ok(());
     };
-    let idle_at = row.active_ms.saturating_add(UPLOAD_IDLE_MS);
-    if idle_at <= work.now_ms() {
-        return give_up_upload(work, upload);
+    let idle_at = row.active_ms.saturating_add(UPLOAD_IDLE_TIMEOUT_MS);
+    if idle_at <= buffer.now_ms() {
+        return discard_upload(buffer, upload);
     }
     row.due_ms = idle_at;
-    work.put(key, &row);
-    work.put_bytes(due_row(idle_at, &Due::Upload(upload)), Vec::new());
+    buffer.put(key, &row);
+    buffer.put_bytes(due_row(idle_at, &Due::Upload(upload)), Vec::new());
     Ok(())
 }

@@ -1,7 +1,7 @@
-//! Undelete and ForgetDeleted: an administrator brings kept mail back, or drops it (DESIGN M15).
+//! Undelete and PurgeMessages: an administrator recovers or purges mail that is retained for undelete (DESIGN M15).
 //!
-//! Invariant: a message leaves what is kept in the entry that brings it back. Both commands pass over what is no longer kept, so
-//! a repetition changes nothing.
+//! Invariant: the entry that recovers a message also removes it from the retained mail. Both commands skip messages that are no
+//! longer retained, so they are idempotent.
 
 use std::collections::BTreeMap;
 
@@ -9,36 +9,37 @@ use mail_model::{AccountId, Level, MailboxName, ModSeq};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
-use crate::command::create_mailbox::{check_name, find_or_make};
+use crate::command::create_mailbox::{check_name, find_or_create};
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::record::{Amount, DeletedName};
+use crate::record::{Amount, DeletedItemId};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, Deletion, account_row, check_counts, release};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, Deletion, account_row, check_counts, release};
 
-/// See the module. Answers what came back. No quota refuses it: the front node asks the administrator before.
+/// Recovers deleted messages and replies with their count and size. Ignores the quota, because the proposing node asks the
+/// administrator first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Undelete {
-    /// Whose mail.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// At most [`MESSAGES_PER_COMMAND`]. They get new UIDs in this order.
     #[n(1)]
-    pub names: Vec<DeletedName>,
-    /// Where to. A mailbox that is not there is made and subscribed, with those above it.
+    pub ids: Vec<DeletedItemId>,
+    /// The target mailbox. If it is missing, it is created and subscribed, with its parents.
     #[n(2)]
     pub to: MailboxName,
 }
 
-/// See the module. Answers what went.
+/// Purges deleted messages and replies with their count and size.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct ForgetDeleted {
-    /// Whose mail.
+pub struct PurgeMessages {
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// At most [`MESSAGES_PER_COMMAND`]. A deleted mailbox goes only if it has no message left.
+    /// At most [`MESSAGES_PER_COMMAND`]. A deleted mailbox is purged only if it has no message left.
     #[n(1)]
-    pub names: Vec<DeletedName>,
+    pub ids: Vec<DeletedItemId>,
 }
 
 impl GroupCommand for Undelete {
@@ -48,69 +49,77 @@ impl GroupCommand for Undelete {
         Level::UNDELETE
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Amount, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
         check_name(&self.to)?;
-        let mut deletions = open(work, self.account, &self.names)?;
-        let mut back = Amount::default();
+        let mut deletions = open_deletions(buffer, self.account, &self.ids)?;
+        let mut recovered = Amount::default();
         if deletions.is_empty() {
-            return Ok(back);
+            return Ok(recovered);
         }
-        let mut account = AccountWork::begin(work, self.account)?;
-        let to = find_or_make(&mut account, &self.to, true)?;
-        for name in &self.names {
-            if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
-                && let Some((hot, cold)) = deletion.message(account.work, uid)?
+        let mut account = AccountTxn::begin(buffer, self.account)?;
+        let to = find_or_create(&mut account, &self.to, true)?;
+        for id in &self.ids {
+            if let Some((deletion, uid)) = deletions.get_mut(&id.deletion).zip(id.uid)
+                && let Some((hot, cold)) = deletion.message(account.buffer, uid)?
             {
-                account.bring_back(to, &hot, cold, &deletion.keywords(&hot))?;
-                deletion.remove(account.work, uid, &hot);
-                release(account.work, hot.body)?;
-                back = back.plus(Amount::of(&hot));
+                account.recover_message(to, &hot, cold, &deletion.keywords(&hot))?;
+                deletion.remove(account.buffer, uid, &hot);
+                release(account.buffer, hot.body)?;
+                recovered = recovered.plus(Amount::of(&hot));
             }
         }
         let in_mailbox = account.mailbox(to)?.messages.into();
-        check_counts(account.work.level(), account.row.messages, in_mailbox)?;
+        check_counts(account.buffer.level(), account.row.messages, in_mailbox)?;
         account.finish();
-        deletions.into_values().try_for_each(|deletion| deletion.close(work))?;
-        Ok(back)
+        deletions
+            .into_values()
+            .try_for_each(|deletion| deletion.close(buffer))?;
+        Ok(recovered)
     }
 }
 
-impl GroupCommand for ForgetDeleted {
+impl GroupCommand for PurgeMessages {
     type Reply = Amount;
 
     fn level(&self) -> Level {
         Level::UNDELETE
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Amount, Failure> {
-        let mut deletions = open(work, self.account, &self.names)?;
-        let mut gone = Amount::default();
-        for name in &self.names {
-            if let Some((deletion, uid)) = deletions.get_mut(&name.deletion).zip(name.uid)
-                && let Some((hot, _)) = deletion.message(work, uid)?
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Amount, Failure> {
+        let mut deletions = open_deletions(buffer, self.account, &self.ids)?;
+        let mut purged = Amount::default();
+        for id in &self.ids {
+            if let Some((deletion, uid)) = deletions.get_mut(&id.deletion).zip(id.uid)
+                && let Some((hot, _)) = deletion.message(buffer, uid)?
             {
-                deletion.remove(work, uid, &hot);
-                release(work, hot.body)?;
-                gone = gone.plus(Amount::of(&hot));
+                deletion.remove(buffer, uid, &hot);
+                release(buffer, hot.body)?;
+                purged = purged.plus(Amount::of(&hot));
             }
         }
-        deletions.into_values().try_for_each(|deletion| deletion.close(work))?;
-        Ok(gone)
+        deletions
+            .into_values()
+            .try_for_each(|deletion| deletion.close(buffer))?;
+        Ok(purged)
     }
 }
 
-/// The deletions that a command names, as far as they are kept.
-fn open(work: &Work<'_, '_>, account: AccountId, names: &[DeletedName]) -> Result<BTreeMap<ModSeq, Deletion>, Failure> {
-    if names.len() > MESSAGES_PER_COMMAND {
+/// Opens those of the named deletions that are still retained.
+fn open_deletions(
+    buffer: &WriteBuffer<'_, '_>,
+    account: AccountId,
+    ids: &[DeletedItemId],
+) -> Result<BTreeMap<ModSeq, Deletion>, Failure> {
+    if ids.len() > MESSAGES_PER_COMMAND {
         return Err(Rejection::Limit(LimitKind::Messages).into());
     }
-    account_row(work, account)?;
+    account_row(buffer, account)?;
     let mut deletions = BTreeMap::new();
-    for name in names {
-        if !deletions.contains_key(&name.deletion)
-            && let Some(deletion) = Deletion::open(work, account, name.deletion)?
+    for id in ids {
+        if !deletions.contains_key(&id.deletion)
+            && let Some(deletion) = Deletion::open(buffer, account, id.deletion)?
         {
-            deletions.insert(name.deletion, deletion);
+            deletions.insert(id.deletion, deletion);
         }
     }
     Ok(deletions)

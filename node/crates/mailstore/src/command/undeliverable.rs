@@ -1,5 +1,5 @@
-//! KeepUndeliverable and RemoveUndeliverable: forwarded mail that nobody has received outlives its outbound row, until an
-//! administrator or the policy removes it. Both may be repeated.
+//! RetainUndeliverable and RemoveUndeliverable: forwarded mail that no recipient received is retained after its outbound row is
+//! gone, until an administrator or the policy removes it. Both commands are safe to retry.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -7,77 +7,77 @@ use minicbor::{Decode, Encode};
 use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::{OUTBOUND_ROW_RECIPIENTS_MAX, OUTBOUND_ROWS_PER_COMMAND};
-use crate::record::{LocalCopy, Originator, OutboundName};
+use crate::record::{LocalCopy, Originator, OutboundRowId};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
+use crate::rows::{Failure, WriteBuffer};
 use crate::state::{
-    OutboundWork, keep_undeliverable, outbound_message, release, remove_undeliverable, undeliverable_of,
+    OutboundTxn, outbound_message, release, remove_undeliverable, retain_undeliverable, undeliverable_of,
 };
 
 /// Recipients of one outbound row, or of one undeliverable message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct SomeRecipients {
+pub struct RecipientSelection {
     /// The row or the message.
     #[n(0)]
-    pub name: OutboundName,
-    /// Their places in the outbound row; at most [`OUTBOUND_ROW_RECIPIENTS_MAX`].
+    pub id: OutboundRowId,
+    /// Their indexes in the outbound row; at most [`OUTBOUND_ROW_RECIPIENTS_MAX`].
     #[n(1)]
-    pub places: Vec<u16>,
+    pub indexes: Vec<u16>,
 }
 
-impl SomeRecipients {
-    pub(super) fn is_legal(&self) -> bool {
-        self.places.len() <= OUTBOUND_ROW_RECIPIENTS_MAX
+impl RecipientSelection {
+    pub(super) fn is_valid(&self) -> bool {
+        self.indexes.len() <= OUTBOUND_ROW_RECIPIENTS_MAX
     }
 }
 
-/// Keeps the message for those of these recipients for whom it would be lost. Of a bounce it keeps the bounced message.
+/// Retains the message for the selected recipients who would otherwise lose it. For a bounce, retains the bounced message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct KeepUndeliverable(#[n(0)] pub SomeRecipients);
+pub struct RetainUndeliverable(#[n(0)] pub RecipientSelection);
 
-impl GroupCommand for KeepUndeliverable {
-    /// Whether this entry has kept anything.
+impl GroupCommand for RetainUndeliverable {
+    /// Whether this entry retained anything.
     type Reply = bool;
 
     fn level(&self) -> Level {
         Level::FORWARDING
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<bool, Failure> {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
         let failed = &self.0;
-        if !failed.is_legal() {
+        if !failed.is_valid() {
             return Err(Rejection::Malformed.into());
         }
-        let Some(lost) = undeliverable_of(work, failed)? else {
+        let Some(undeliverable) = undeliverable_of(buffer, failed)? else {
             return Ok(false);
         };
-        let mut queue = OutboundWork::begin(work)?;
-        queue.change(failed.name, |row| {
-            let is_lost = |place: &u16| lost.recipients.iter().any(|to| to.place == *place);
-            for (_, to) in (0..).zip(&mut row.recipients).filter(|(place, _)| is_lost(place)) {
+        let mut queue = OutboundTxn::begin(buffer)?;
+        queue.change(failed.id, |row| {
+            let is_lost = |index: &u16| undeliverable.recipients.iter().any(|to| to.index == *index);
+            for (_, to) in (0..).zip(&mut row.recipients).filter(|(index, _)| is_lost(index)) {
                 to.forwarded
                     .iter_mut()
                     .for_each(|forwarded| forwarded.copy = LocalCopy::Kept);
             }
         })?;
         queue.finish()?;
-        match lost.envelope.originator {
-            Originator::Cluster => keep_bounced(work, failed.name),
-            _ => keep_undeliverable(work, lost).map(|()| true),
+        match undeliverable.envelope.originator {
+            Originator::Cluster => retain_bounced(buffer, failed.id),
+            _ => retain_undeliverable(buffer, undeliverable).map(|()| true),
         }
     }
 }
 
-/// Keeps the message that a bounce is about, if it is the last to have it. Only the first call for a bounce does.
-pub(super) fn keep_bounced(work: &mut Work<'_, '_>, bounce: OutboundName) -> Result<bool, Failure> {
-    let mut message = outbound_message(work, bounce)?;
+/// Retains the original message of a bounce, if the bounce holds its last copy. Only the first call for a bounce has an effect.
+pub(super) fn retain_bounced(buffer: &mut WriteBuffer<'_, '_>, bounce: OutboundRowId) -> Result<bool, Failure> {
+    let mut message = outbound_message(buffer, bounce)?;
     let Some(bounced) = message.bounced.take() else {
         return Ok(false);
     };
-    work.put(key::outbound_message(bounce), &message);
+    buffer.put(key::outbound_message(bounce), &message);
     let body = bounced.body;
-    keep_undeliverable(work, *bounced)?;
-    release(work, body).map(|_| true)
+    retain_undeliverable(buffer, *bounced)?;
+    release(buffer, body).map(|_| true)
 }
 
 /// Removes undeliverable mail.
@@ -85,10 +85,10 @@ pub(super) fn keep_bounced(work: &mut Work<'_, '_>, bounce: OutboundName) -> Res
 pub struct RemoveUndeliverable {
     /// At most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(0)]
-    pub messages: Vec<SomeRecipients>,
-    /// Only mail goes that has been kept for so many milliseconds of log time, whatever the clock of the proposer says.
+    pub messages: Vec<RecipientSelection>,
+    /// Minimum age of the mail to remove, in milliseconds of log time. Independent of the proposer's clock.
     #[n(1)]
-    pub kept_ms: u64,
+    pub retention_ms: u64,
 }
 
 impl GroupCommand for RemoveUndeliverable {
@@ -99,13 +99,13 @@ impl GroupCommand for RemoveUndeliverable {
         Level::FORWARDING
     }
 
-    fn apply(&self, work: &mut Work<'_, '_>) -> Result<Vec<bool>, Failure> {
-        if self.messages.len() > OUTBOUND_ROWS_PER_COMMAND || !self.messages.iter().all(SomeRecipients::is_legal) {
+    fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<Vec<bool>, Failure> {
+        if self.messages.len() > OUTBOUND_ROWS_PER_COMMAND || !self.messages.iter().all(RecipientSelection::is_valid) {
             return Err(Rejection::Malformed.into());
         }
-        let remove = |message: &SomeRecipients| {
-            let is_due = work.now_ms().saturating_sub(message.name.queued_ms) >= self.kept_ms;
-            Ok(is_due && remove_undeliverable(work, message)?)
+        let remove = |message: &RecipientSelection| {
+            let is_due = buffer.now_ms().saturating_sub(message.id.queued_ms) >= self.retention_ms;
+            Ok(is_due && remove_undeliverable(buffer, message)?)
         };
         self.messages.iter().map(remove).collect()
     }

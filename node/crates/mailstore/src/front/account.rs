@@ -8,24 +8,24 @@ use bytes::Bytes;
 use mail_model::{AccountId, FlagSet, GroupId, Level, MailboxId, MailboxName, SpecialUse, Uid};
 use replication::Token;
 
-use super::{Freshness, Mailstore, Shared, StoreError};
+use super::{AccountState, Freshness, Mailstore, StoreError};
 use crate::codec::CodecError;
 use crate::command::{
-    ChooseUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, GroupCommand, MoveMessages, SetQuota,
-    SetSubscription, StoreFlags, StoreMode, Stored,
+    AssignSpecialUse, Copied, CreateMailbox, CreateWithUses, EnsureAccount, Expunge, GroupCommand, MoveMessages,
+    SetQuota, SetSubscription, StoreFlags, StoreMode, Stored,
 };
-use crate::limits::{COMMAND_WITHIN, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_WITHIN};
+use crate::limits::{COMMAND_TIMEOUT, DETAILS_PER_QUERY, MESSAGES_PER_COMMAND, READ_TIMEOUT};
 use crate::query::{
     CheckAccount, CheckReport, DetailRows, Details, GetAccount, GetDetails, GetHotPage, GetListing, GetMailbox,
     GroupQuery, HotPage, ListMailboxes, Listing, MailboxList, MailboxRef, Quota, Selected, Summary,
 };
 use crate::uid_set::UidSet;
 
-/// Handle to one account. Cheap to clone; clones on one node share what they have seen.
+/// Handle to one account. Cheap to clone; clones on one node share the newest token seen.
 #[derive(Clone)]
 pub struct Account {
     store: Mailstore,
-    shared: Arc<Shared>,
+    shared: Arc<AccountState>,
 }
 
 impl fmt::Debug for Account {
@@ -35,7 +35,7 @@ impl fmt::Debug for Account {
 }
 
 impl Account {
-    pub(super) fn new(store: Mailstore, shared: Arc<Shared>) -> Self {
+    pub(super) fn new(store: Mailstore, shared: Arc<AccountState>) -> Self {
         Self { store, shared }
     }
 
@@ -53,7 +53,7 @@ impl Account {
 
     /// Whether its group is known to have reached [`Level::ACCOUNT_RULES`].
     #[must_use]
-    pub fn has_account_rules(&self) -> bool {
+    pub fn supports_account_rules(&self) -> bool {
         self.store.client().level(self.group()) >= Level::ACCOUNT_RULES
     }
 
@@ -65,29 +65,29 @@ impl Account {
         &self.shared.trackers
     }
 
-    /// Reads from now on cover `token`.
-    pub(super) fn saw(&self, token: Token) {
-        self.shared.saw(token);
+    /// Makes later reads reflect at least `token`.
+    pub(super) fn observe_token(&self, token: Token) {
+        self.shared.observe_token(token);
     }
 
     pub(super) async fn run<C: GroupCommand>(&self, command: C, blob: Option<Bytes>) -> Result<C::Reply, StoreError> {
-        let (reply, token) = self.store.run(self.group(), command, blob, COMMAND_WITHIN).await?;
-        self.saw(token);
+        let (reply, token) = self.store.run(self.group(), command, blob, COMMAND_TIMEOUT).await?;
+        self.observe_token(token);
         Ok(reply)
     }
 
-    pub(super) async fn ask<Q: GroupQuery>(&self, freshness: Freshness, query: Q) -> Result<Q::Reply, StoreError> {
+    pub(super) async fn query<Q: GroupQuery>(&self, freshness: Freshness, query: Q) -> Result<Q::Reply, StoreError> {
         if freshness == Freshness::Latest {
-            let latest = self.store.client().read_index(self.group(), READ_WITHIN).await?;
-            self.saw(latest);
+            let latest = self.store.client().read_index(self.group(), READ_TIMEOUT).await?;
+            self.observe_token(latest);
         }
-        let (reply, token) = self.store.ask(self.group(), self.shared.token(), query).await?;
-        self.saw(token);
+        let (reply, token) = self.store.query(self.group(), self.shared.token(), query).await?;
+        self.observe_token(token);
         Ok(reply)
     }
 
-    /// Makes the account in its group, with INBOX and the mailboxes of special use. Returns whether it is new; the quota
-    /// of one that exists stays.
+    /// Creates the account in its group, with INBOX and the special-use mailboxes. Returns whether it is new. The quota of an
+    /// existing account is unchanged.
     ///
     /// # Errors
     /// See [`StoreError`]; safe to repeat.
@@ -96,13 +96,13 @@ impl Account {
         self.run(EnsureAccount { account, quota_bytes }, None).await
     }
 
-    /// What it holds and may hold.
+    /// Returns its usage and quota.
     ///
     /// # Errors
-    /// See [`StoreError`]; `NoSuchAccount` when its group does not know it.
+    /// See [`StoreError`]; `NoSuchAccount` if the account's group does not have the account.
     pub async fn quota(&self, freshness: Freshness) -> Result<Quota, StoreError> {
         let account = self.id();
-        self.ask(freshness, GetAccount { account }).await
+        self.query(freshness, GetAccount { account }).await
     }
 
     /// Sets its quota; `None` for no limit.
@@ -120,10 +120,10 @@ impl Account {
     /// See [`StoreError`].
     pub async fn list(&self, freshness: Freshness) -> Result<MailboxList, StoreError> {
         let account = self.id();
-        self.ask(freshness, ListMailboxes { account }).await
+        self.query(freshness, ListMailboxes { account }).await
     }
 
-    /// What LIST says of one name, as far as this node has seen the account.
+    /// Returns the LIST data for one name, at least as fresh as this node's last access to the account.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -132,7 +132,7 @@ impl Account {
             return Ok(self.list(Freshness::Seen).await?.listing(name.as_str()));
         }
         let (account, name) = (self.id(), name.clone());
-        self.ask(Freshness::Seen, GetListing { account, name }).await
+        self.query(Freshness::Seen, GetListing { account, name }).await
     }
 
     /// One mailbox (STATUS, and the first half of SELECT).
@@ -141,7 +141,7 @@ impl Account {
     /// See [`StoreError`].
     pub async fn mailbox(&self, mailbox: impl Into<MailboxRef>, freshness: Freshness) -> Result<Selected, StoreError> {
         let (account, mailbox) = (self.id(), mailbox.into());
-        self.ask(freshness, GetMailbox { account, mailbox }).await
+        self.query(freshness, GetMailbox { account, mailbox }).await
     }
 
     /// CREATE. Returns MAILBOXID.
@@ -153,7 +153,7 @@ impl Account {
         self.run(CreateMailbox { account, name }, None).await
     }
 
-    /// CREATE with special uses, which other mailboxes lose. Needs [`Account::has_account_rules`].
+    /// CREATE with special uses, which other mailboxes lose. Needs [`Account::supports_account_rules`].
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -167,16 +167,20 @@ impl Account {
         self.run(CreateWithUses { create, uses }, None).await
     }
 
-    /// Chooses the mailbox of a special use; `None` lets the names decide. Needs [`Account::has_account_rules`].
+    /// Assigns a special use to a mailbox; `None` reverts to detection by name. Needs [`Account::supports_account_rules`].
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn choose_use(&self, special: SpecialUse, mailbox: Option<MailboxName>) -> Result<(), StoreError> {
+    pub async fn assign_special_use(
+        &self,
+        special: SpecialUse,
+        mailbox: Option<MailboxName>,
+    ) -> Result<(), StoreError> {
         let account = self.id();
         self.run(
-            ChooseUse {
+            AssignSpecialUse {
                 account,
-                special,
+                special_use: special,
                 mailbox,
             },
             None,
@@ -201,8 +205,8 @@ impl Account {
         .await
     }
 
-    /// STORE, and the `\Seen` of a FETCH. Entries of at most [`MESSAGES_PER_COMMAND`] messages; an error may leave the
-    /// first of them done, as RFC 3501 allows. `uids` ascend.
+    /// STORE, and the `\Seen` of a FETCH. Each entry covers at most [`MESSAGES_PER_COMMAND`] messages. After an error the earlier
+    /// entries may remain applied, as RFC 3501 allows. `uids` must be ascending.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -227,24 +231,24 @@ impl Account {
         Ok(stored)
     }
 
-    /// EXPUNGE of those of `uids` that have `\Deleted`. Returns what went. Chunks as in [`Account::store_flags`].
+    /// Expunges those of `uids` that have `\Deleted`, and returns them. Chunks as in [`Account::store_flags`].
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn expunge(&self, mailbox: MailboxId, uids: &[Uid]) -> Result<UidSet, StoreError> {
-        let mut gone = Vec::new();
+        let mut expunged_ranges = Vec::new();
         for uids in uids.chunks(MESSAGES_PER_COMMAND) {
             let (account, uids) = (self.id(), uids.iter().copied().collect());
             let expunged = self.run_deleting(Expunge { account, mailbox, uids }).await?;
-            gone.extend(expunged.uids.ranges().iter().map(|range| (range.first, range.last)));
+            expunged_ranges.extend(expunged.uids.ranges().iter().map(|range| (range.first, range.last)));
         }
-        Ok(UidSet::of_ranges(gone))
+        Ok(UidSet::from_ranges(expunged_ranges))
     }
 
-    /// MOVE, in entries as [`Account::store_flags`]. On an error the messages of `Ok` entries before it are moved.
+    /// MOVE, in chunks as in [`Account::store_flags`]. After an error the earlier chunks remain moved.
     ///
     /// # Errors
-    /// See [`StoreError`], with what was moved before.
+    /// See [`StoreError`]. The error comes with the chunks that were moved before it.
     pub async fn move_messages(
         &self,
         from: MailboxId,
@@ -273,9 +277,9 @@ impl Account {
         Ok(moved)
     }
 
-    /// Everything about some messages, in the order of `uids`. Those that are gone for good are left out; expunged ones
-    /// that are still kept are there (DESIGN M11). At most [`DETAILS_PER_QUERY`] are asked for; fewer may come, with
-    /// `true` when the rest has to be asked for again.
+    /// Returns the details of messages, in the order of `uids`. Permanently removed messages are omitted; expunged ones that are
+    /// still retained are included (DESIGN M11). Queries at most [`DETAILS_PER_QUERY`] and may return fewer. The returned flag is
+    /// `true` if the caller must ask again for the remaining UIDs.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -289,7 +293,7 @@ impl Account {
             .await
     }
 
-    /// The same without what only leads to octets, for half the price.
+    /// Like [`Account::details`], without the fields that are only needed to read the message's bytes. Costs half as much.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -309,19 +313,19 @@ impl Account {
         uids: &[Uid],
         structure: bool,
         brief: bool,
-        read: fn(&DetailRows) -> Result<T, CodecError>,
+        decode_row: fn(&DetailRows) -> Result<T, CodecError>,
     ) -> Result<(Vec<T>, bool), StoreError> {
         let query = GetDetails {
             account: self.id(),
             mailbox,
             uids: uids.iter().copied().take(DETAILS_PER_QUERY).collect(),
             structure,
-            brief,
+            summary_only: brief,
         };
-        let page = self.ask(Freshness::Seen, query).await?;
-        let more = uids.len() > DETAILS_PER_QUERY || page.contains(&None);
-        let found = page.iter().flatten().map(read);
-        Ok((found.collect::<Result<_, _>>()?, more))
+        let page = self.query(Freshness::Seen, query).await?;
+        let has_more = uids.len() > DETAILS_PER_QUERY || page.contains(&None);
+        let found = page.iter().flatten().map(decode_row);
+        Ok((found.collect::<Result<_, _>>()?, has_more))
     }
 
     /// Flags, dates and sizes of the messages with UIDs from `from` to `to`, as one page; [`HotPage::next`] says where
@@ -337,13 +341,13 @@ impl Account {
             from,
             to,
         };
-        self.ask(Freshness::Seen, query).await
+        self.query(Freshness::Seen, query).await
     }
 
-    /// The consistency check.
+    /// Runs the consistency check.
     ///
     /// # Errors
-    /// See [`StoreError`]; what is wrong with the account is in the report.
+    /// See [`StoreError`]. Inconsistencies are in the report and are not errors.
     pub async fn check(&self) -> Result<CheckReport, StoreError> {
         let account = self.id();
         self.store.check(self.group(), CheckAccount { account }).await

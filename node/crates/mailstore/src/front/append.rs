@@ -1,11 +1,10 @@
-//! APPEND and MULTIAPPEND: messages that come one after the other become messages of a mailbox by one command.
+//! APPEND and MULTIAPPEND: collects messages one by one and adds them to a mailbox with one command.
 //!
 //! Invariants
-//! - All messages are there, or none (RFC 3502): one entry makes them messages. An entry has one blob, so the body of the
-//!   last message goes with it; those before are uploaded while the next ones come.
-//! - Of bodies that are on their way at most [`APPEND_BYTES_IN_FLIGHT`] are in memory, beside one body writer's.
-//! - What is said of all messages together fits into one entry: at most [`MESSAGES_PER_APPEND`] of them, and
-//!   [`APPEND_BYTES_MAX`].
+//! - Either all messages are appended or none (RFC 3502), because one entry adds them. An entry has one blob, which carries the
+//!   last message's body. Earlier bodies are uploaded while the next ones arrive.
+//! - Uploads in flight hold at most [`APPEND_BYTES_IN_FLIGHT`] of memory, in addition to one body writer.
+//! - The metadata of all messages fits into one entry: at most [`MESSAGES_PER_APPEND`] messages and [`APPEND_BYTES_MAX`].
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
@@ -18,7 +17,7 @@ use crate::id::IdSeed;
 use crate::limits::{
     APPEND_BYTES_IN_FLIGHT, APPEND_BYTES_MAX, APPEND_ITEM_BYTES, APPENDS_IN_FLIGHT, MESSAGES_PER_APPEND,
 };
-use crate::query::{HasSentRoom, Quota};
+use crate::query::{FitsSentAllowance, Quota};
 use crate::record::{Amount, Pop3Identity};
 use crate::rejection::{LimitKind, Rejection};
 
@@ -35,37 +34,37 @@ pub struct NewMessage {
 }
 
 impl NewMessage {
-    /// Bytes of what the entry says of it, or more.
+    /// An upper bound on the size of its metadata in the entry.
     fn entry_bytes(&self) -> usize {
         let flags = self.flags.keywords.iter().map(|keyword| keyword.as_str().len() + 4);
         APPEND_ITEM_BYTES + self.body.structure().bytes.len() + flags.sum::<usize>()
     }
 }
 
-/// Messages on their way into one mailbox. Without [`Appending::finish`] none of them gets there; what was uploaded of
-/// them is freed by [`Appending::abort`], else swept in an hour.
-pub struct Appending {
+/// An APPEND in progress. No message is added before [`PendingAppend::finish`]. [`PendingAppend::abort`] frees the uploads; otherwise a
+/// sweep does after an hour.
+pub struct PendingAppend {
     account: Account,
     mailbox: MailboxId,
     messages: Vec<NewMessage>,
-    /// Bytes of what the entry will say of them.
+    /// The size of their metadata in the entry.
     entry_bytes: usize,
     uploads: JoinSet<(usize, Result<(), StoreError>)>,
-    /// Bytes that those hold.
-    in_flight: usize,
+    /// Bytes held by `uploads`.
+    bytes_in_flight: usize,
 }
 
 impl Account {
     /// Begins to append messages.
     #[must_use]
-    pub fn appending(&self, mailbox: MailboxId) -> Appending {
-        Appending {
+    pub fn begin_append(&self, mailbox: MailboxId) -> PendingAppend {
+        PendingAppend {
             account: self.clone(),
             mailbox,
             messages: Vec::new(),
             entry_bytes: 0,
             uploads: JoinSet::new(),
-            in_flight: 0,
+            bytes_in_flight: 0,
         }
     }
 
@@ -74,48 +73,53 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn append(&self, mailbox: MailboxId, message: NewMessage) -> Result<Appended, StoreError> {
-        self.appending(mailbox).finish(message).await
+        self.begin_append(mailbox).finish(message).await
     }
 }
 
-impl Appending {
-    /// Checks that `more` may come, before the client sends it. `quota` and `in_mailbox` are from before the first message.
+impl PendingAppend {
+    /// Checks that the additional amount `more` fits, before the client sends it. `quota` and `in_mailbox` are the values from
+    /// before the first message.
     ///
     /// # Errors
-    /// The limit that it would pass; else see [`StoreError`].
-    pub async fn check_room(&self, mut quota: Quota, in_mailbox: u32, more: Amount) -> Result<(), StoreError> {
+    /// The limit that would be exceeded; otherwise see [`StoreError`].
+    pub async fn check_capacity(&self, mut quota: Quota, in_mailbox: u32, more: Amount) -> Result<(), StoreError> {
         let (account, mailbox) = (self.account.id(), self.mailbox);
-        let query = HasSentRoom { account, mailbox, more };
+        let query = FitsSentAllowance {
+            account,
+            mailbox,
+            additional: more,
+        };
         if quota.check_append(in_mailbox, more) == Err(Rejection::OverQuota)
-            && self.account.store().client().level(self.account.group()) >= Level::BOUNDED_REMAINS
-            && self.account.ask(Freshness::Seen, query).await?
+            && self.account.store().client().level(self.account.group()) >= Level::BOUNDED_DELETION_RECORDS
+            && self.account.query(Freshness::Seen, query).await?
         {
             quota.quota_bytes = None;
         }
         Ok(quota.check_append(in_mailbox, more)?)
     }
 
-    /// What takes the bytes of the next message.
+    /// Returns a writer for the next message's body.
     #[must_use]
     pub fn writer(&self) -> BodyWriter {
         self.account.store().body_writer([self.account.group()])
     }
 
-    /// A message after which others come. Waits while too much is on its way. Not cancel safe, and after an error only
-    /// [`Appending::abort`] helps.
+    /// Adds a message that is not the last. Waits while too much data is in flight. Not cancel safe. After an error, call only
+    /// [`PendingAppend::abort`].
     ///
     /// # Errors
-    /// `Limit(Messages)` when one command cannot carry so much; else why an upload failed.
+    /// `Limit(Messages)` if the messages do not fit into one command; otherwise the error of a failed upload.
     pub async fn push(&mut self, mut message: NewMessage) -> Result<(), StoreError> {
         let upload = message.body.make_upload(self.account.group());
-        self.take(message)?;
+        self.add_message(message)?;
         match upload {
             Some((bytes, upload)) => self.upload(bytes, upload).await,
             None => Ok(()),
         }
     }
 
-    fn take(&mut self, message: NewMessage) -> Result<(), StoreError> {
+    fn add_message(&mut self, message: NewMessage) -> Result<(), StoreError> {
         self.entry_bytes += message.entry_bytes();
         self.messages.push(message);
         if self.messages.len() > MESSAGES_PER_APPEND || self.entry_bytes > APPEND_BYTES_MAX {
@@ -129,46 +133,48 @@ impl Appending {
         bytes: usize,
         upload: BoxFuture<'static, Result<(), StoreError>>,
     ) -> Result<(), StoreError> {
-        while self.in_flight + bytes > APPEND_BYTES_IN_FLIGHT || self.uploads.len() >= APPENDS_IN_FLIGHT {
-            if !self.settle_one().await? {
+        while self.bytes_in_flight + bytes > APPEND_BYTES_IN_FLIGHT || self.uploads.len() >= APPENDS_IN_FLIGHT {
+            if !self.wait_for_upload().await? {
                 break;
             }
         }
-        self.in_flight += bytes;
+        self.bytes_in_flight += bytes;
         self.uploads.spawn(async move { (bytes, upload.await) });
         Ok(())
     }
 
     /// Waits for one upload; `false` when there is none.
-    async fn settle_one(&mut self) -> Result<bool, StoreError> {
+    async fn wait_for_upload(&mut self) -> Result<bool, StoreError> {
         let Some(joined) = self.uploads.join_next().await else {
             return Ok(false);
         };
-        let (bytes, outcome) = joined.map_err(|error| StoreError::Broken(format!("upload task ended: {error}")))?;
-        self.in_flight -= bytes;
-        outcome.map(|()| true).map_err(StoreError::of_upload)
+        let (bytes, outcome) =
+            joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))?;
+        self.bytes_in_flight -= bytes;
+        outcome.map(|()| true).map_err(StoreError::into_upload_error)
     }
 
-    async fn settle_all(&mut self) -> Result<(), StoreError> {
-        while self.settle_one().await? {}
+    async fn wait_for_all_uploads(&mut self) -> Result<(), StoreError> {
+        while self.wait_for_upload().await? {}
         Ok(())
     }
 
-    /// Makes them and a last one messages of the mailbox. If that is refused, what was uploaded is freed.
+    /// Adds the last message and appends all of them to the mailbox. On rejection, frees the uploads.
     ///
     /// # Errors
-    /// See [`StoreError`]; whatever it is, none was appended, but for an uncertain one.
+    /// See [`StoreError`]. No message was appended, unless the error is `Uncertain`.
     pub async fn finish(self, last: NewMessage) -> Result<Appended, StoreError> {
         self.finish_as(last, |command| command).await
     }
 
-    /// The same in a session that has this view. If it shows their mailbox, the messages become recent in it at once.
+    /// Like [`PendingAppend::finish`], for a session with `view`. If the view shows the target mailbox, the messages become recent in
+    /// it at once.
     ///
     /// # Errors
-    /// See [`Appending::finish`].
+    /// See [`PendingAppend::finish`].
     pub async fn finish_in(self, view: &mut MailboxView, last: NewMessage) -> Result<Appended, StoreError> {
         let level = self.account.store().client().level(self.account.group());
-        if (view.mailbox(), view.claiming()) != (self.mailbox, Some(SelectMode::ReadWrite))
+        if (view.mailbox(), view.recent_mode()) != (self.mailbox, Some(SelectMode::ReadWrite))
             || level < Level::SHARED_FRAMES
         {
             return self.finish(last).await;
@@ -186,8 +192,8 @@ impl Appending {
     where
         C::Reply: Send,
     {
-        let ready = match self.take(last) {
-            Ok(()) => self.settle_all().await,
+        let ready = match self.add_message(last) {
+            Ok(()) => self.wait_for_all_uploads().await,
             Err(error) => Err(error),
         };
         if let Err(error) = ready {
@@ -231,7 +237,7 @@ impl Appending {
         Ok((command, blob))
     }
 
-    /// Gives the messages up and frees what was uploaded, as long as the group can be reached; the rest is swept in an
+    /// Discards the messages and frees the uploads while the group is reachable. A sweep frees any remaining uploads after an
     /// hour.
     pub async fn abort(mut self) {
         self.uploads.shutdown().await;
@@ -252,16 +258,16 @@ mod tests {
     use crate::codec;
     use crate::command::AnyCommand;
     use crate::limits::{KEYWORDS_PER_MESSAGE, THREAD_KEYS_MAX, UIDL_BYTES_MAX};
-    use crate::testing::{ANN, Cluster, DATE, ONE, flags, keyword, name, noise};
+    use crate::testing::{ANN, Cluster, DATE, ONE, flags, incompressible_bytes, keyword, name};
 
-    /// A message of which there is as much to say as can be, but for its structure.
-    fn wordy(body: Body) -> NewMessage {
-        let long = |at: usize| keyword(&format!("{at:0width$}", width = KEYWORD_BYTES_MAX));
-        let mut all = flags(SystemFlags::SEEN | SystemFlags::DRAFT, &[]);
-        all.keywords = (0..KEYWORDS_PER_MESSAGE).map(long).collect();
+    /// A message with the largest possible metadata, apart from its structure.
+    fn message_with_max_metadata(body: Body) -> NewMessage {
+        let long_keyword = |at: usize| keyword(&format!("{at:0width$}", width = KEYWORD_BYTES_MAX));
+        let mut all_flags = flags(SystemFlags::SEEN | SystemFlags::DRAFT, &[]);
+        all_flags.keywords = (0..KEYWORDS_PER_MESSAGE).map(long_keyword).collect();
         NewMessage {
             body,
-            flags: all,
+            flags: all_flags,
             date: DATE,
             pop3: Some(Pop3Identity {
                 uidl: "u".repeat(UIDL_BYTES_MAX),
@@ -270,8 +276,8 @@ mod tests {
         }
     }
 
-    /// Refers to many others, and has parts to tell of.
-    fn referring(parts: usize) -> Vec<u8> {
+    /// A message with many references and MIME parts.
+    fn message_with_references(parts: usize) -> Vec<u8> {
         let references: String = (0..2 * THREAD_KEYS_MAX)
             .map(|at| format!(" <{at}@test.example>\r\n"))
             .collect();
@@ -281,68 +287,70 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_entry_of_many_messages_is_bounded() {
+    async fn multiappend_entry_size_is_bounded() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
-        let mut appending = ann.appending(inbox.unwrap().info.id);
-        let mut taken = 0;
+        let mut appending = ann.begin_append(inbox.unwrap().info.id);
+        let mut accepted_count = 0;
         let error = loop {
-            let message = wordy(cluster.body(&[ONE], &referring(500)).await);
+            let message = message_with_max_metadata(cluster.body(&[ONE], &message_with_references(500)).await);
             match appending.push(message).await {
-                Ok(()) => taken += 1,
+                Ok(()) => accepted_count += 1,
                 Err(error) => break error,
             }
         };
         assert_eq!(error.rejection(), Some(Rejection::Limit(LimitKind::Messages)));
-        assert!(taken > 5, "{taken}");
+        assert!(accepted_count > 5, "{accepted_count}");
         appending.messages.pop();
         let (command, _) = appending.command().unwrap();
-        let sealed = codec::seal(&AnyCommand::from(command)).len();
+        let sealed = codec::encode(&AnyCommand::from(command)).len();
         assert!(sealed <= PAYLOAD_BYTES_MAX, "{sealed}");
-        // What is counted is not far from what is there.
+        // The estimate is close to the real size.
         assert!(sealed > PAYLOAD_BYTES_MAX / 2, "{sealed}");
     }
 
     #[tokio::test]
-    async fn what_is_said_of_a_message_is_no_more_than_is_counted() {
+    async fn metadata_size_estimate_is_an_upper_bound() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         for parts in [0, 1, 100] {
-            let mut appending = ann.appending(inbox.as_ref().unwrap().info.id);
+            let mut appending = ann.begin_append(inbox.as_ref().unwrap().info.id);
             appending
-                .push(wordy(cluster.body(&[ONE], &referring(parts)).await))
+                .push(message_with_max_metadata(
+                    cluster.body(&[ONE], &message_with_references(parts)).await,
+                ))
                 .await
                 .unwrap();
             let (command, _) = appending.command().unwrap();
             assert_eq!(command.messages[0].thread_keys.len(), THREAD_KEYS_MAX);
-            let item = codec::seal(&command.messages[0]).len();
+            let item = codec::encode(&command.messages[0]).len();
             assert!(item <= appending.entry_bytes, "{item} of {}", appending.entry_bytes);
         }
     }
 
     #[tokio::test]
-    async fn bodies_on_their_way_are_bounded() {
+    async fn uploads_in_flight_are_bounded() {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await;
         let inbox = inbox.unwrap().info.id;
-        for (len, most) in [(200_000, 3), (10, APPENDS_IN_FLIGHT)] {
-            let mut appending = ann.appending(inbox);
-            let mut seen = 0;
+        for (len, max_uploads) in [(200_000, 3), (10, APPENDS_IN_FLIGHT)] {
+            let mut appending = ann.begin_append(inbox);
+            let mut peak_uploads = 0;
             for _ in 0..2 * APPENDS_IN_FLIGHT {
                 let message = NewMessage {
-                    body: cluster.body(&[ONE], &noise(len)).await,
+                    body: cluster.body(&[ONE], &incompressible_bytes(len)).await,
                     flags: flags(SystemFlags::NONE, &[]),
                     date: DATE,
                     pop3: None,
                 };
                 appending.push(message).await.unwrap();
-                assert!(appending.in_flight <= APPEND_BYTES_IN_FLIGHT);
+                assert!(appending.bytes_in_flight <= APPEND_BYTES_IN_FLIGHT);
                 assert!(appending.uploads.len() <= APPENDS_IN_FLIGHT);
-                seen = seen.max(appending.uploads.len());
+                peak_uploads = peak_uploads.max(appending.uploads.len());
             }
-            assert_eq!(seen, most);
-            appending.settle_all().await.unwrap();
-            assert_eq!(appending.in_flight, 0);
+            assert_eq!(peak_uploads, max_uploads);
+            appending.wait_for_all_uploads().await.unwrap();
+            assert_eq!(appending.bytes_in_flight, 0);
             appending.abort().await;
         }
         cluster.check(ONE, &[ANN]);

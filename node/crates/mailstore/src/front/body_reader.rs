@@ -1,9 +1,9 @@
-//! The bytes of a message on their way out: prefix, then body, any range of them, piece by piece (DESIGN D3).
+//! Streams any byte range of a message (prefix, then body), piece by piece (DESIGN D3).
 //!
 //! Invariants
-//! - No byte leaves that was not checked against the value that the group's metadata has of its piece (P3).
-//! - At most [`PIECES_READ_AHEAD`] pieces and the one being sent are in memory. [`Account::read_checked`] holds as many again
-//!   until it returns.
+//! - Every piece is verified against its checksum in the group's metadata before any of its bytes is returned (P3).
+//! - At most [`PIECES_READ_AHEAD`] pieces and the piece being sent are in memory. [`Account::read_checked`] holds twice that
+//!   number until it returns.
 
 use std::borrow::Cow;
 use std::ops::Range;
@@ -15,11 +15,11 @@ use futures::{StreamExt, TryStreamExt};
 use mail_message::{Edits, StructureReader};
 use mail_model::{BlobId, GroupId, LogIndex};
 use replication::CheckedPiece;
-use replication::piece::{PiecePlace, PieceSummary};
+use replication::piece::{PiecePosition, PieceSummary};
 
-use super::analysis::Analysis;
+use super::analysis::MessageAnalyzer;
 use super::{Account, Freshness, Mailstore, StoreError};
-use crate::limits::{PIECES_READ_AHEAD, READ_WITHIN};
+use crate::limits::{PIECES_READ_AHEAD, READ_TIMEOUT};
 use crate::query::{Details, GetBody, Summary};
 use crate::record::{BodyRow, Piece};
 use crate::rejection::Rejection;
@@ -28,12 +28,12 @@ use crate::rejection::Rejection;
 pub struct BodyReader {
     prefix: Option<Bytes>,
     pieces: BoxStream<'static, Result<Bytes, StoreError>>,
-    left: u64,
+    remaining: u64,
 }
 
 impl Account {
-    /// Reads `range` of a message, prefix and body counted as one; what lies beyond the end is not there. For the whole
-    /// message give `0..u64::MAX`.
+    /// Reads `range` of a message, counting prefix and body together. The range is clamped to the message's end. Pass
+    /// `0..u64::MAX` for the whole message.
     #[must_use]
     pub fn read(&self, details: &Details, range: Range<u64>) -> BodyReader {
         let prefix = Bytes::copy_from_slice(&details.cold.prefix);
@@ -41,75 +41,88 @@ impl Account {
             .read_body(self.group(), prefix, &details.body, details.edits.clone(), range)
     }
 
-    /// As [`Account::read`], after every piece of `range` has been read once. A protocol that cannot take back a reply that it has
-    /// begun learns here that the message is unreadable. The first pieces stay in memory, and the others are read twice.
+    /// Like [`Account::read`], but first verifies every piece of `range`. A protocol that cannot abort a started reply thus
+    /// detects an unreadable message in advance. The first pieces stay in memory, and the others are read twice.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn read_checked(&self, details: &Details, range: Range<u64>) -> Result<BodyReader, StoreError> {
         let mut reader = self.read(details, range.clone());
-        let (left, prefix) = (reader.left, reader.prefix.take());
-        let mut kept = Vec::new();
+        let (total_len, prefix) = (reader.remaining, reader.prefix.take());
+        let mut buffered = Vec::new();
         while let Some(piece) = reader.next().await? {
-            if kept.len() <= PIECES_READ_AHEAD {
-                kept.push(piece);
+            if buffered.len() <= PIECES_READ_AHEAD {
+                buffered.push(piece);
             }
         }
-        let kept_bytes: u64 = prefix.iter().chain(&kept).map(|bytes| bytes.len() as u64).sum();
-        let rest = (kept_bytes < left).then(|| self.read(details, range.start + kept_bytes..range.end).pieces);
-        let pieces = stream::iter(kept).map(Ok).chain(stream::iter(rest).flatten()).boxed();
-        Ok(BodyReader { prefix, pieces, left })
+        let buffered_bytes: u64 = prefix.iter().chain(&buffered).map(|bytes| bytes.len() as u64).sum();
+        let unbuffered_pieces =
+            (buffered_bytes < total_len).then(|| self.read(details, range.start + buffered_bytes..range.end).pieces);
+        let pieces = stream::iter(buffered)
+            .map(Ok)
+            .chain(stream::iter(unbuffered_pieces).flatten())
+            .boxed();
+        Ok(BodyReader {
+            prefix,
+            pieces,
+            remaining: total_len,
+        })
     }
 
-    /// Whole bodies of one piece, as far as a replica of this node has them, in one read. `None` says nothing about a
-    /// message: read it alone.
+    /// Reads the single-piece bodies that a local replica has, in one batch. For a `None`, the caller must read that message
+    /// separately.
     pub async fn read_bodies(&self, messages: &[&Details]) -> Vec<Option<Bytes>> {
         let pieces = messages.iter().map(|details| match details.body.pieces.as_slice() {
             [piece] if details.edits.is_none() => Some(*piece),
             _ => None,
         });
         let pieces: Vec<Option<Piece>> = pieces.collect();
-        let asked = pieces.iter().flatten().map(|piece| piece.blob).collect();
-        let mut read = self.store().client().read_blobs(self.group(), asked).await.into_iter();
-        let whole = pieces
+        let blob_ids = pieces.iter().flatten().map(|piece| piece.blob).collect();
+        let mut blobs = self
+            .store()
+            .client()
+            .read_blobs(self.group(), blob_ids)
+            .await
+            .into_iter();
+        let verified_bodies = pieces
             .into_iter()
-            .map(|piece| as_expected(&piece?, PiecePlace::Whole, read.next()??));
-        whole.collect()
+            .map(|piece| verify_piece(&piece?, PiecePosition::Whole, blobs.next()??));
+        verified_bodies.collect()
     }
 
-    /// The structure of a message in the form of [`mail_message::StructureRow`]: as stored, or read again where it was too
-    /// large to keep.
+    /// Returns the structure of a message as an encoded [`mail_message::StructureRow`]. Parses the message again if the structure
+    /// was too large to store.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn structure<'s>(&self, summary: &'s Summary) -> Result<Cow<'s, [u8]>, StoreError> {
         match &summary.structure {
             Some(row) if !row.bytes.is_empty() => Ok(Cow::Borrowed(&row.bytes)),
-            // Boxed, so that the others need no room for what hardly any message needs.
+            // Boxed, so that this rare case does not enlarge the future.
             _ => Box::pin(self.read_structure(summary.hot.body, StructureReader::new()))
                 .await
                 .map(Cow::Owned),
         }
     }
 
-    /// The same, read again by `parser` in any case.
+    /// Like [`Account::structure`], but always parses the message again, with `parser`.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn read_structure(&self, body: LogIndex, parser: StructureReader) -> Result<Vec<u8>, StoreError> {
-        let body = match self.ask(Freshness::Seen, GetBody { body }).await {
-            // It was there a moment ago: its message was expunged and its time is over.
+        let body = match self.query(Freshness::Seen, GetBody { body }).await {
+            // The body existed a moment ago: its message was expunged and its retention period has ended.
             Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),
             body => body?,
         };
         let mut reader = self
             .store()
             .read_body(self.group(), Bytes::new(), &body, None, 0..u64::MAX);
-        let mut analysis = Analysis::by(parser);
+        let mut analyzer = MessageAnalyzer::with_reader(parser);
         while let Some(bytes) = reader.next().await? {
-            analysis.push(&bytes);
+            analyzer.push(&bytes);
         }
-        Ok(analysis.into_row())
+        Ok(analyzer.into_row())
     }
 }
 
@@ -127,28 +140,28 @@ impl Mailstore {
         let total = prefix_len + body.facts.size;
         let (from, to) = (range.start.min(total), range.end.min(total));
         let prefix = slice(&prefix, 0, &(from..to));
-        let mut wanted = Vec::new();
-        let (mut start, mut stored) = (prefix_len, 0);
+        let mut pieces_in_range = Vec::new();
+        let (mut start, mut stored_start) = (prefix_len, 0);
         let count = body.pieces.len();
         for (number, piece) in (0..).zip(&body.pieces) {
-            let stored_end = stored + u64::from(piece.plain_len);
+            let stored_end = stored_start + u64::from(piece.plain_len);
             let end = prefix_len + edits.as_ref().map_or(stored_end, |edits| edits.position(stored_end));
             if start < to && from < end {
-                let place = if count == 1 {
-                    PiecePlace::Whole
+                let position = if count == 1 {
+                    PiecePosition::Whole
                 } else {
-                    PiecePlace::Part(number)
+                    PiecePosition::Part(number)
                 };
-                wanted.push((*piece, place, start, stored));
+                pieces_in_range.push((*piece, position, start, stored_start));
             }
-            (start, stored) = (end, stored_end);
+            (start, stored_start) = (end, stored_end);
         }
         let store = self.clone();
-        let pieces = stream::iter(wanted).map(move |(piece, place, start, stored)| {
+        let pieces = stream::iter(pieces_in_range).map(move |(piece, position, start, stored_start)| {
             let (store, edits) = (store.clone(), edits.clone());
             async move {
-                let plain = store.piece(group, &piece, place).await?;
-                let edited = edits.and_then(|edits| edits.apply(&plain, stored));
+                let plain = store.piece(group, &piece, position).await?;
+                let edited = edits.and_then(|edits| edits.apply(&plain, stored_start));
                 let plain = edited.map_or(plain, Bytes::from);
                 Ok(slice(&plain, start, &(from..to)).unwrap_or_default())
             }
@@ -156,59 +169,66 @@ impl Mailstore {
         BodyReader {
             prefix,
             pieces: pieces.buffered(PIECES_READ_AHEAD + 1).boxed(),
-            left: to.saturating_sub(from),
+            remaining: to.saturating_sub(from),
         }
     }
 
-    pub(super) async fn piece(&self, group: GroupId, piece: &Piece, place: PiecePlace) -> Result<Bytes, StoreError> {
+    pub(super) async fn piece(
+        &self,
+        group: GroupId,
+        piece: &Piece,
+        position: PiecePosition,
+    ) -> Result<Bytes, StoreError> {
         let id = BlobId {
             group,
             index: piece.blob,
         };
-        let read = self.client().read_blob(id, READ_WITHIN).await?;
-        let wrong = || StoreError::Broken(format!("blob {id} is not the piece that its message has"));
-        as_expected(piece, place, read).ok_or_else(wrong)
+        let checked_piece = self.client().read_blob(id, READ_TIMEOUT).await?;
+        let mismatch_error =
+            || StoreError::Inconsistent(format!("blob {id} does not match the piece in the message's metadata"));
+        verify_piece(piece, position, checked_piece).ok_or_else(mismatch_error)
     }
 }
 
-/// The bytes of a piece that were found to be what its record says, if that is what the metadata says, too.
-pub(super) fn as_expected(piece: &Piece, place: PiecePlace, (found, plain): CheckedPiece) -> Option<Bytes> {
+/// Returns the bytes of a verified piece if its record also matches the metadata.
+pub(super) fn verify_piece(piece: &Piece, place: PiecePosition, (found, plain): CheckedPiece) -> Option<Bytes> {
     let expected = PieceSummary {
-        place,
+        position: place,
         plain_len: piece.plain_len,
-        value: piece.value,
+        value: piece.checksum,
     };
     (found == expected).then_some(plain)
 }
 
-/// The part of `bytes`, which stand at `start`, that lies in `range`; `None` when that is nothing.
+/// Returns the part of `bytes` that lies in `range`, or `None` if it is empty. `start` is the offset of `bytes`.
 fn slice(bytes: &Bytes, start: u64, range: &Range<u64>) -> Option<Bytes> {
-    let at =
-        |position: u64| usize::try_from(position.saturating_sub(start)).map_or(bytes.len(), |at| at.min(bytes.len()));
-    let (from, to) = (at(range.start), at(range.end));
+    let index_of = |position: u64| {
+        usize::try_from(position.saturating_sub(start)).map_or(bytes.len(), |index_of| index_of.min(bytes.len()))
+    };
+    let (from, to) = (index_of(range.start), index_of(range.end));
     (from < to).then(|| bytes.slice(from..to))
 }
 
 impl BodyReader {
-    /// How many bytes are still to come.
+    /// The number of bytes remaining.
     #[must_use]
-    pub fn left(&self) -> u64 {
-        self.left
+    pub fn remaining(&self) -> u64 {
+        self.remaining
     }
 
-    /// The first bytes, at most so many.
+    /// Reads up to `bytes_max` bytes from the start.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn beginning(mut self, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
-        let mut beginning = Vec::new();
-        while beginning.len() < bytes_max
+    pub async fn read_head(mut self, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
+        let mut head = Vec::new();
+        while head.len() < bytes_max
             && let Some(bytes) = self.next().await?
         {
-            beginning.extend_from_slice(&bytes);
+            head.extend_from_slice(&bytes);
         }
-        beginning.truncate(bytes_max);
-        Ok(beginning)
+        head.truncate(bytes_max);
+        Ok(head)
     }
 
     /// The next bytes; `None` at the end. Cancel safe.
@@ -221,7 +241,7 @@ impl BodyReader {
             None => self.pieces.try_next().await?,
         };
         if let Some(bytes) = &next {
-            self.left -= (bytes.len() as u64).min(self.left);
+            self.remaining -= (bytes.len() as u64).min(self.remaining);
         }
         Ok(next)
     }

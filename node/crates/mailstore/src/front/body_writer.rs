@@ -1,10 +1,11 @@
-//! A message that arrives: cut into pieces, read for its structure and proposed while it still comes (DESIGN D3).
+//! Writes an incoming message: splits it into pieces, parses its structure and proposes the pieces while it still arrives (DESIGN
+//! D3).
 //!
 //! Invariants
-//! - A body of one piece goes inline with the command that makes it a message; a longer one is uploaded to every group
-//!   concerned before.
-//! - At most [`PIECES_IN_FLIGHT`] pieces wait for their groups; then pushing waits.
-//! - A group that cannot take a piece fails for itself; the others go on.
+//! - A single-piece body travels inline with the command that stores the message. A longer one is first uploaded to every target
+//!   group.
+//! - At most [`PIECES_IN_FLIGHT`] pieces are in flight; beyond that, `push` waits.
+//! - If a group fails to accept a piece, only that group fails.
 
 use bytes::Bytes;
 use futures::FutureExt;
@@ -12,25 +13,25 @@ use futures::future::BoxFuture;
 use mail_model::limits::MESSAGE_BYTES_MAX;
 use mail_model::{GroupId, Level, LogIndex};
 use replication::PIECE_BYTES;
-use replication::piece::{self, EncodedPiece, PieceCutter, PieceError, PieceSummary};
+use replication::piece::{self, EncodedPiece, PieceError, PieceSplitter, PieceSummary};
 use tokio::task::JoinSet;
 
-use super::analysis::Analysis;
-use super::downgrade::{DowngradeFacts, Downgrading};
+use super::analysis::MessageAnalyzer;
+use super::downgrade::{DowngradeBuilder, DowngradeFacts};
 use super::{Mailstore, Pop3Counter, StoreError};
 use crate::command::{AbortUpload, UploadPiece};
 use crate::id::{ThreadKey, UploadId};
-use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, PIECES_IN_FLIGHT};
+use crate::limits::{COMMAND_TIMEOUT, DIRECT_DELIVERY_TIMEOUT, PIECES_IN_FLIGHT};
 use crate::record::{BodyFacts, StructureRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::state::BodySource;
 
 struct Target {
     group: GroupId,
-    failed: Option<StoreError>,
+    error: Option<StoreError>,
 }
 
-/// What a message holds before it is in a mailbox.
+/// The resources that a message uses before it is stored in a mailbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Footprint {
     /// Memory of this node.
@@ -39,14 +40,14 @@ pub struct Footprint {
     pub disk_bytes: u64,
 }
 
-/// Takes the bytes of one message.
+/// A streaming writer for one message.
 pub struct BodyWriter {
     store: Mailstore,
     upload: UploadId,
     targets: Vec<Target>,
-    cutter: PieceCutter,
-    analysis: Analysis,
-    downgrading: Option<Box<Downgrading>>,
+    splitter: PieceSplitter,
+    analyzer: MessageAnalyzer,
+    downgrade_builder: Option<Box<DowngradeBuilder>>,
     pop3: Pop3Counter,
     size: u64,
     pieces: Vec<PieceSummary>,
@@ -64,10 +65,10 @@ impl Mailstore {
         BodyWriter {
             store: self.clone(),
             upload: UploadId::random(),
-            targets: groups.into_iter().map(|group| Target { group, failed: None }).collect(),
-            cutter: PieceCutter::default(),
-            analysis: Analysis::default(),
-            downgrading: None,
+            targets: groups.into_iter().map(|group| Target { group, error: None }).collect(),
+            splitter: PieceSplitter::default(),
+            analyzer: MessageAnalyzer::default(),
+            downgrade_builder: None,
             pop3: Pop3Counter::default(),
             size: 0,
             pieces: Vec::new(),
@@ -78,11 +79,11 @@ impl Mailstore {
 }
 
 impl BodyWriter {
-    /// Says, before the first byte, whether the sender has announced UTF-8 in headers. If so, the message gets a downgraded form.
+    /// Sets whether the sender announced UTF-8 headers. If so, the message gets a downgraded form. Call before the first byte.
     #[must_use]
     pub fn with_utf8(mut self, is_utf8: bool) -> Self {
-        let keeps_mark = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
-        self.downgrading = (is_utf8 && self.targets.iter().all(keeps_mark)).then(Box::default);
+        let supports_downgrade = |target: &Target| self.store.client().level(target.group) >= Level::ACCOUNT_RULES;
+        self.downgrade_builder = (is_utf8 && self.targets.iter().all(supports_downgrade)).then(Box::default);
         self
     }
 
@@ -92,38 +93,43 @@ impl BodyWriter {
         self.size
     }
 
-    /// What the message holds now, if all the pieces that may be in flight are.
+    /// The current resource use, assuming the maximum number of pieces in flight.
     #[must_use]
     pub fn footprint(&self) -> Footprint {
         let pieces_bytes = self.size.min(((PIECES_IN_FLIGHT + 1) * PIECE_BYTES) as u64);
-        let state_bytes = self.analysis.state_bytes() + self.downgrading.as_deref().map_or(0, Downgrading::state_bytes);
+        let state_bytes = self.analyzer.state_bytes()
+            + self
+                .downgrade_builder
+                .as_deref()
+                .map_or(0, DowngradeBuilder::state_bytes);
         Footprint {
             memory_bytes: pieces_bytes + state_bytes as u64,
             disk_bytes: (self.pieces.len() * self.targets.len()) as u64 * PIECE_BYTES as u64,
         }
     }
 
-    /// For a message that was changed on its way: a repetition is recognized by this BLAKE3 hash of what the client sent
-    /// (DESIGN M14).
+    /// Sets the BLAKE3 hash of what the client sent, for a message that was modified afterwards. Duplicate detection uses this
+    /// hash (DESIGN M14).
     pub fn set_sent_hash(&mut self, hash: [u8; 32]) {
         self.sent_hash = Some(hash);
     }
 
-    /// The next bytes. Waits while too much is on its way. Not cancel safe: afterwards only [`BodyWriter::abort`] helps.
+    /// Writes the next bytes. Waits while too much data is in flight. Not cancel safe: after cancellation, call only
+    /// [`BodyWriter::abort`].
     ///
     /// # Errors
-    /// `Limit(Size)` beyond [`MESSAGE_BYTES_MAX`]; the error of the last group when none is left.
+    /// `Limit(Size)` beyond [`MESSAGE_BYTES_MAX`]; the last group's error if all groups have failed.
     pub async fn push(&mut self, bytes: &[u8]) -> Result<(), StoreError> {
         self.size += bytes.len() as u64;
         if self.size > MESSAGE_BYTES_MAX {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
         self.pop3.push(bytes);
-        self.analysis.push(bytes);
-        if let Some(downgrading) = &mut self.downgrading {
+        self.analyzer.push(bytes);
+        if let Some(downgrading) = &mut self.downgrade_builder {
             downgrading.push(bytes);
         }
-        for piece in self.cutter.push(bytes).map_err(|error| broken(&error))? {
+        for piece in self.splitter.push(bytes).map_err(|error| piece_error(&error))? {
             self.upload(piece).await?;
         }
         Ok(())
@@ -132,34 +138,34 @@ impl BodyWriter {
     /// Ends the message. Every piece is durable in every group that did not fail when this returns.
     ///
     /// # Errors
-    /// The error of the last group when none is left.
+    /// The last group's error if all groups have failed.
     pub async fn finish(mut self) -> Result<Body, StoreError> {
-        let last = std::mem::take(&mut self.cutter)
+        let last = std::mem::take(&mut self.splitter)
             .finish()
-            .map_err(|error| broken(&error))?;
-        let (mut structure, thread_keys) = std::mem::take(&mut self.analysis).finish();
+            .map_err(|error| piece_error(&error))?;
+        let (mut structure, thread_keys) = std::mem::take(&mut self.analyzer).finish();
         let downgrade = self
-            .downgrading
+            .downgrade_builder
             .take()
             .and_then(|form| form.finish(&mut structure.bytes));
         let parts = if self.pieces.is_empty() {
             self.pieces.push(last.summary);
-            Parts::Inline {
+            BodyStorage::Inline {
                 record: last.record,
                 summary: last.summary,
             }
         } else {
             self.upload(last).await?;
-            self.settle(0).await?;
-            let groups = self.targets.iter().map(|target| (target.group, target.failed.clone()));
-            Parts::Uploaded {
+            self.wait_for_uploads(0).await?;
+            let groups = self.targets.iter().map(|target| (target.group, target.error.clone()));
+            BodyStorage::Uploaded {
                 groups: groups.collect(),
             }
         };
         let facts = BodyFacts {
             size: self.size,
             pop3_size: self.pop3.finish(),
-            root: piece::root_of(&self.pieces).map_err(|error| broken(&error))?,
+            root: piece::root_of(&self.pieces).map_err(|error| piece_error(&error))?,
         };
         Ok(Body {
             sent_hash: self.sent_hash.unwrap_or(facts.root),
@@ -170,11 +176,11 @@ impl BodyWriter {
             thread_keys,
             upload: self.upload,
             pieces: u32::try_from(self.pieces.len()).unwrap_or(u32::MAX),
-            parts,
+            storage: parts,
         })
     }
 
-    /// Gives the message up and frees what was uploaded, if its groups can be reached; else they sweep it in an hour.
+    /// Discards the message and frees its upload. Unreachable groups sweep it after an hour.
     pub async fn abort(mut self) {
         self.in_flight.shutdown().await;
         if !self.pieces.is_empty() {
@@ -185,18 +191,18 @@ impl BodyWriter {
 
     async fn upload(&mut self, piece: EncodedPiece) -> Result<(), StoreError> {
         let number = u32::try_from(self.pieces.len()).unwrap_or(u32::MAX);
-        // One group of several that is out of reach does not hold the others up: it may be served from their queues.
-        let within = if self.targets.len() > 1 {
-            DIRECT_WITHIN
+        // One unreachable group must not delay the others: it can get the message from their queues later.
+        let timeout = if self.targets.len() > 1 {
+            DIRECT_DELIVERY_TIMEOUT
         } else {
-            COMMAND_WITHIN
+            COMMAND_TIMEOUT
         };
         self.pieces.push(piece.summary);
-        for (at, target) in self
+        for (target_index, target) in self
             .targets
             .iter()
             .enumerate()
-            .filter(|(_, target)| target.failed.is_none())
+            .filter(|(_, target)| target.error.is_none())
         {
             let (store, group) = (self.store.clone(), target.group);
             let (command, record) = (
@@ -204,26 +210,27 @@ impl BodyWriter {
                 piece.record.clone(),
             );
             self.in_flight.spawn(async move {
-                let outcome = store.run(group, command, Some(record), within).await;
-                (at, outcome.map(drop))
+                let outcome = store.run(group, command, Some(record), timeout).await;
+                (target_index, outcome.map(drop))
             });
         }
-        self.settle((PIECES_IN_FLIGHT - 1) * self.targets.len()).await
+        self.wait_for_uploads((PIECES_IN_FLIGHT - 1) * self.targets.len()).await
     }
 
-    /// Waits until at most `left` proposals are on their way.
-    async fn settle(&mut self, left: usize) -> Result<(), StoreError> {
-        while self.in_flight.len() > left {
+    /// Waits until at most `max_in_flight` proposals are in flight.
+    async fn wait_for_uploads(&mut self, max_in_flight: usize) -> Result<(), StoreError> {
+        while self.in_flight.len() > max_in_flight {
             let Some(joined) = self.in_flight.join_next().await else {
                 break;
             };
-            let (at, outcome) = joined.map_err(|error| StoreError::Broken(format!("upload task ended: {error}")))?;
+            let (target_index, outcome) =
+                joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))?;
             if let Err(error) = outcome {
-                self.targets[at].failed.get_or_insert(error);
+                self.targets[target_index].error.get_or_insert(error);
             }
         }
-        let all_failed = self.targets.iter().all(|target| target.failed.is_some());
-        let last_error = self.targets.iter().rev().find_map(|target| target.failed.clone());
+        let all_failed = self.targets.iter().all(|target| target.error.is_some());
+        let last_error = self.targets.iter().rev().find_map(|target| target.error.clone());
         match last_error {
             Some(error) if all_failed => Err(error),
             _ => Ok(()),
@@ -234,34 +241,34 @@ impl BodyWriter {
 fn upload_command(upload: UploadId, number: u32, summary: &PieceSummary) -> UploadPiece {
     UploadPiece {
         upload,
-        number,
+        index: number,
         plain_len: summary.plain_len,
-        value: summary.value,
+        checksum: summary.value,
     }
 }
 
-fn broken(error: &PieceError) -> StoreError {
-    StoreError::Broken(error.to_string())
+fn piece_error(error: &PieceError) -> StoreError {
+    StoreError::Inconsistent(error.to_string())
 }
 
-/// Whether every group could be told.
+/// Returns whether every group confirmed the abort.
 async fn abort_upload(store: &Mailstore, upload: UploadId, groups: Vec<GroupId>) -> bool {
-    let mut all = true;
+    let mut all_confirmed = true;
     for group in groups {
-        if let Err(error) = store.run(group, AbortUpload { upload }, None, COMMAND_WITHIN).await {
-            tracing::debug!(%group, %error, "upload is left to the sweep");
-            all = false;
+        if let Err(error) = store.run(group, AbortUpload { upload }, None, COMMAND_TIMEOUT).await {
+            tracing::debug!(%group, %error, "failed to abort the upload, a sweep will free it");
+            all_confirmed = false;
         }
     }
-    all
+    all_confirmed
 }
 
-enum Parts {
+enum BodyStorage {
     Inline { record: Bytes, summary: PieceSummary },
     Uploaded { groups: Vec<(GroupId, Option<StoreError>)> },
 }
 
-/// A message that has arrived, ready to be made a message of mailboxes.
+/// A completely received message, ready to be stored in mailboxes.
 pub struct Body {
     store: Mailstore,
     pub(super) facts: BodyFacts,
@@ -272,7 +279,7 @@ pub struct Body {
     pub(super) thread_keys: Vec<ThreadKey>,
     upload: UploadId,
     pieces: u32,
-    parts: Parts,
+    storage: BodyStorage,
 }
 
 impl Body {
@@ -288,12 +295,12 @@ impl Body {
         &self.structure
     }
 
-    /// What a command for `group` says of the body, and the blob that goes with it.
+    /// Returns the body source and the blob for a command to `group`.
     pub(crate) fn source(&self, group: GroupId) -> Result<(BodySource, Option<Bytes>), StoreError> {
         let (facts, structure) = (self.facts, self.structure.clone());
-        match &self.parts {
-            Parts::Inline { record, .. } => Ok((BodySource::Inline { facts, structure }, Some(record.clone()))),
-            Parts::Uploaded { groups } => match groups.iter().find(|(known, _)| *known == group) {
+        match &self.storage {
+            BodyStorage::Inline { record, .. } => Ok((BodySource::Inline { facts, structure }, Some(record.clone()))),
+            BodyStorage::Uploaded { groups } => match groups.iter().find(|(upload_group, _)| *upload_group == group) {
                 Some((_, None)) => {
                     let (upload, pieces) = (self.upload, self.pieces);
                     Ok((
@@ -307,14 +314,14 @@ impl Body {
                     ))
                 }
                 Some((_, Some(error))) => Err(error.clone()),
-                None => Err(StoreError::Broken(format!(
+                None => Err(StoreError::Inconsistent(format!(
                     "the message was not uploaded to group {group}"
                 ))),
             },
         }
     }
 
-    /// The same, where an earlier command of the group has stored the body.
+    /// Like `source`, but refers to `stored` if an earlier command of the group has stored the body.
     pub(super) fn source_or(
         &self,
         stored: Option<LogIndex>,
@@ -326,42 +333,42 @@ impl Body {
         }
     }
 
-    /// Makes an inline body an upload, for commands that carry several messages: gives what uploads it and how many
-    /// bytes that holds. A body that was uploaded before needs nothing.
+    /// Converts an inline body to an upload, for commands that carry several messages. Returns its size in bytes and the future
+    /// that uploads it, or `None` if it is already uploaded.
     pub(super) fn make_upload(
         &mut self,
         group: GroupId,
     ) -> Option<(usize, BoxFuture<'static, Result<(), StoreError>>)> {
-        let uploaded = Parts::Uploaded {
+        let uploaded = BodyStorage::Uploaded {
             groups: vec![(group, None)],
         };
-        let Parts::Inline { record, summary } = &self.parts else {
+        let BodyStorage::Inline { record, summary } = &self.storage else {
             return None;
         };
         let (store, record) = (self.store.clone(), record.clone());
         let command = upload_command(self.upload, 0, summary);
-        self.parts = uploaded;
+        self.storage = uploaded;
         let bytes = record.len();
-        let upload = async move { store.run(group, command, Some(record), COMMAND_WITHIN).await.map(drop) };
+        let upload = async move { store.run(group, command, Some(record), COMMAND_TIMEOUT).await.map(drop) };
         Some((bytes, upload.boxed()))
     }
 
-    /// Frees what was uploaded to `groups`, if nobody there took it.
-    pub(super) async fn give_up(&self, groups: Vec<GroupId>) {
-        if matches!(self.parts, Parts::Uploaded { .. }) {
+    /// Frees the upload in `groups`, unless a message there uses it.
+    pub(super) async fn abort_uploads(&self, groups: Vec<GroupId>) {
+        if matches!(self.storage, BodyStorage::Uploaded { .. }) {
             abort_upload(&self.store, self.upload, groups).await;
         }
     }
 
-    /// Frees what was uploaded of a body that becomes no message. What cannot be reached is swept in an hour. Returns
-    /// whether every group was reached.
+    /// Frees the upload of a body that will not be stored. Unreachable groups sweep it after an hour. Returns whether every group
+    /// was reached.
     pub async fn discard(self) -> bool {
-        match &self.parts {
-            Parts::Uploaded { groups } => {
+        match &self.storage {
+            BodyStorage::Uploaded { groups } => {
                 let groups = groups.iter().map(|(group, _)| *group).collect();
                 abort_upload(&self.store, self.upload, groups).await
             }
-            Parts::Inline { .. } => true,
+            BodyStorage::Inline { .. } => true,
         }
     }
 }

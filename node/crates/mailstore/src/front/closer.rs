@@ -1,8 +1,7 @@
-//! Closing deliveries whose clients went on after our reply (DESIGN M14), many in one entry.
+//! Closes deliveries in batches once their clients have received our reply (DESIGN M14).
 //!
-//! Invariant: a delivery is closed only when its session says so. What a dying node had not closed yet stays open until
-//! the end of the window, as that of a session that died. What waits is closed before the same message is delivered again
-//! by this node.
+//! Invariant: only its session closes a delivery. If the node or the session fails first, the delivery stays open until the
+//! duplicate detection window ends. Pending closes are applied before this node delivers the same message again.
 
 use std::collections::hash_map::Entry;
 use std::collections::{BTreeMap, HashMap, VecDeque};
@@ -13,42 +12,42 @@ use futures::stream::{self, StreamExt};
 use mail_model::{AccountId, GroupId};
 
 use super::{Mailstore, StoreError};
-use crate::command::{CloseDeliveries, ClosedDelivery, Reach};
+use crate::command::{CloseDeliveries, CloseScope, ClosedDelivery};
 use crate::id::DeliveryKey;
-use crate::limits::{CLOSE_EVERY, CLOSES_PER_COMMAND, CLOSES_WAITING_MAX, COMMAND_WITHIN};
+use crate::limits::{CLOSE_INTERVAL, CLOSES_PER_COMMAND, COMMAND_TIMEOUT, PENDING_CLOSES_MAX};
 
-/// A recipient, and what the delivery looks like.
-type Name = (AccountId, DeliveryKey);
+/// A recipient and its delivery key.
+type RecipientKey = (AccountId, DeliveryKey);
 
 #[derive(Default)]
-struct Waiting {
-    /// Also those that are being closed now.
+struct GroupPendingCloses {
+    /// Includes those that are being closed now.
     deliveries: VecDeque<ClosedDelivery>,
-    /// How many have left `deliveries`, all at its front: the number of the first one in it.
-    gone: u64,
-    /// Held by whoever closes them, so that another one who has to wait for it can.
-    turn: Arc<tokio::sync::Mutex<()>>,
+    /// The number of deliveries removed from the front of `deliveries`, and so the sequence number of the first one in it.
+    removed_count: u64,
+    /// Held while closing them, so that another task can wait for completion.
+    flush_lock: Arc<tokio::sync::Mutex<()>>,
 }
 
-/// What waits to be closed.
+/// The deliveries that are waiting to be closed.
 #[derive(Default)]
-pub(super) struct Closing {
-    all: Mutex<All>,
+pub(super) struct PendingCloses {
+    state: Mutex<PendingClosesState>,
 }
 
 #[derive(Default)]
-struct All {
-    groups: BTreeMap<GroupId, Waiting>,
-    /// How often each name is in `groups`: hardly any delivery looks like one that waits, and this says so at once.
-    names: HashMap<Name, u32>,
+struct PendingClosesState {
+    groups: BTreeMap<GroupId, GroupPendingCloses>,
+    /// How often each recipient key occurs in `groups`. A fast path: almost no delivery matches a pending one.
+    key_counts: HashMap<RecipientKey, u32>,
 }
 
-impl All {
+impl PendingClosesState {
     fn add(&mut self, group: GroupId, closed: ClosedDelivery) {
-        *self.names.entry(name(&closed)).or_default() += 1;
+        *self.key_counts.entry(recipient_key(&closed)).or_default() += 1;
         let waiting = self.groups.entry(group).or_default();
         waiting.deliveries.push_back(closed);
-        if waiting.deliveries.len() > CLOSES_WAITING_MAX {
+        if waiting.deliveries.len() > PENDING_CLOSES_MAX {
             self.remove_first(group);
         }
     }
@@ -60,8 +59,8 @@ impl All {
         let Some(first) = waiting.deliveries.pop_front() else {
             return;
         };
-        waiting.gone += 1;
-        if let Entry::Occupied(mut count) = self.names.entry(name(&first)) {
+        waiting.removed_count += 1;
+        if let Entry::Occupied(mut count) = self.key_counts.entry(recipient_key(&first)) {
             *count.get_mut() -= 1;
             if *count.get() == 0 {
                 count.remove();
@@ -69,53 +68,57 @@ impl All {
         }
     }
 
-    /// See [`Closing::holds`].
-    fn holds(&self, group: GroupId, to: &[Name]) -> bool {
-        let is_of = |closed: &ClosedDelivery| to.contains(&name(closed));
-        to.iter().any(|name| self.names.contains_key(name))
+    /// Whether `group` has a pending close that matches one of `recipients`.
+    fn has_pending(&self, group: GroupId, recipients: &[RecipientKey]) -> bool {
+        let is_match = |closed: &ClosedDelivery| recipients.contains(&recipient_key(closed));
+        recipients.iter().any(|key| self.key_counts.contains_key(key))
             && self
                 .groups
                 .get(&group)
-                .is_some_and(|waiting| waiting.deliveries.iter().any(is_of))
+                .is_some_and(|waiting| waiting.deliveries.iter().any(is_match))
     }
 }
 
-fn name(closed: &ClosedDelivery) -> Name {
+fn recipient_key(closed: &ClosedDelivery) -> RecipientKey {
     (closed.account, closed.key)
 }
 
-impl Closing {
-    fn lock(&self) -> MutexGuard<'_, All> {
-        self.all.lock().unwrap_or_else(PoisonError::into_inner)
+impl PendingCloses {
+    fn lock(&self) -> MutexGuard<'_, PendingClosesState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     fn add(&self, group: GroupId, closed: ClosedDelivery) {
         self.lock().add(group, closed);
     }
 
-    /// Whether something waits in `group` that looks like a delivery to one of `to`.
-    fn holds(&self, group: GroupId, to: &[Name]) -> bool {
-        self.lock().holds(group, to)
+    /// Whether `group` has a pending close that matches one of `recipients`.
+    fn has_pending(&self, group: GroupId, recipients: &[RecipientKey]) -> bool {
+        self.lock().has_pending(group, recipients)
     }
 
-    fn turn(&self, group: GroupId) -> Arc<tokio::sync::Mutex<()>> {
-        self.lock().groups.entry(group).or_default().turn.clone()
+    fn flush_lock(&self, group: GroupId) -> Arc<tokio::sync::Mutex<()>> {
+        self.lock().groups.entry(group).or_default().flush_lock.clone()
     }
 
-    /// The first ones of a group, and the number behind the last of them.
-    fn some(&self, group: GroupId) -> (Vec<ClosedDelivery>, u64) {
-        let mut all = self.lock();
-        let waiting = all.groups.entry(group).or_default();
-        let some: Vec<_> = waiting.deliveries.iter().take(CLOSES_PER_COMMAND).collect();
-        let behind = waiting.gone + some.len() as u64;
-        (some.into_iter().copied().collect(), behind)
+    /// Returns the next batch of a group, and the sequence number after its last delivery.
+    fn next_batch(&self, group: GroupId) -> (Vec<ClosedDelivery>, u64) {
+        let mut state = self.lock();
+        let waiting = state.groups.entry(group).or_default();
+        let batch: Vec<_> = waiting.deliveries.iter().take(CLOSES_PER_COMMAND).collect();
+        let end_sequence = waiting.removed_count + batch.len() as u64;
+        (batch.into_iter().copied().collect(), end_sequence)
     }
 
-    /// Those before the number `behind` are closed.
-    fn done(&self, group: GroupId, behind: u64) {
-        let mut all = self.lock();
-        while all.groups.get(&group).is_some_and(|waiting| waiting.gone < behind) {
-            all.remove_first(group);
+    /// Removes the deliveries before sequence number `end_sequence`, which are now closed.
+    fn remove_closed(&self, group: GroupId, end_sequence: u64) {
+        let mut state = self.lock();
+        while state
+            .groups
+            .get(&group)
+            .is_some_and(|waiting| waiting.removed_count < end_sequence)
+        {
+            state.remove_first(group);
         }
     }
 
@@ -125,26 +128,31 @@ impl Closing {
 }
 
 impl Mailstore {
-    /// Before a delivery: closes those that look like it, if there are any. A client that went on after our reply and
-    /// sends the same again means it, also when the closer has not had its turn yet.
-    pub(super) async fn close_before(&self, group: GroupId, to: &[Name], within: Duration) -> Result<(), StoreError> {
-        if self.inner.closing.holds(group, to) {
-            self.close_waiting(group, within).await?;
+    /// Before a delivery, applies pending closes that match it. A client that received our reply and sends the same message again
+    /// intends a second copy, even if the closer has not run yet.
+    pub(super) async fn flush_matching_closes(
+        &self,
+        group: GroupId,
+        recipients: &[RecipientKey],
+        timeout: Duration,
+    ) -> Result<(), StoreError> {
+        if self.inner.pending_closes.has_pending(group, recipients) {
+            self.flush_closes(group, timeout).await?;
         }
         Ok(())
     }
 
-    async fn close_waiting(&self, group: GroupId, within: Duration) -> Result<(), StoreError> {
-        let closing = &self.inner.closing;
-        let turn = closing.turn(group);
-        let _turn = turn.lock().await;
+    async fn flush_closes(&self, group: GroupId, timeout: Duration) -> Result<(), StoreError> {
+        let pending = &self.inner.pending_closes;
+        let flush_lock = pending.flush_lock(group);
+        let _guard = flush_lock.lock().await;
         loop {
-            let (deliveries, behind) = closing.some(group);
+            let (deliveries, end_sequence) = pending.next_batch(group);
             if deliveries.is_empty() {
                 return Ok(());
             }
-            self.run(group, CloseDeliveries { deliveries }, None, within).await?;
-            closing.done(group, behind);
+            self.run(group, CloseDeliveries { deliveries }, None, timeout).await?;
+            pending.remove_closed(group, end_sequence);
         }
     }
 }
@@ -162,27 +170,27 @@ impl OpenDeliveries {
         Self { store, deliveries }
     }
 
-    /// One to be closed in `group`.
+    /// Adds a delivery that is to be closed in `group`.
     pub(super) fn add(&mut self, group: GroupId, closed: ClosedDelivery) {
         self.deliveries.push((group, closed));
     }
 
-    /// Leaves those of other accounts open for good: the client was told that they do not have the message, and will
-    /// send it again.
-    pub fn retain(&mut self, is_told: impl Fn(AccountId) -> bool) {
+    /// Retains only the deliveries to accounts for which `was_accepted` holds, and those to remote recipients. The others stay
+    /// open permanently: the client got a failure reply for them, and will send the message again.
+    pub fn retain(&mut self, was_accepted: impl Fn(AccountId) -> bool) {
         self.deliveries
-            .retain(|(_, closed)| closed.reach == Reach::Elsewhere || is_told(closed.account));
+            .retain(|(_, closed)| closed.scope == CloseScope::Outbound || was_accepted(closed.account));
     }
 
-    /// The client sent its next command after a reply that took the message. Never waits.
+    /// Call when the client sends its next command after the reply that accepted the message. Never blocks.
     pub fn close(self) {
         for (group, closed) in self.deliveries {
-            self.store.inner.closing.add(group, closed);
+            self.store.inner.pending_closes.add(group, closed);
         }
     }
 }
 
-/// Closes what sessions of this node say, until it is dropped.
+/// A worker that closes the deliveries that this node's sessions report.
 pub struct DeliveryCloser {
     store: Mailstore,
 }
@@ -194,22 +202,22 @@ impl DeliveryCloser {
         Self { store }
     }
 
-    /// Runs for ever. Cancel safe: what is not closed stays open.
+    /// Runs forever. Cancel safe: deliveries that are not closed yet stay open.
     pub async fn run(&self) {
-        let mut turns = tokio::time::interval(CLOSE_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut ticker = tokio::time::interval(CLOSE_INTERVAL);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            turns.tick().await;
-            self.turn().await;
+            ticker.tick().await;
+            self.run_once().await;
         }
     }
 
-    /// Closes what waits now, in all groups at once; what one of them does not take waits for the next turn.
-    pub async fn turn(&self) {
-        let groups = stream::iter(self.store.inner.closing.groups());
+    /// Closes the pending deliveries of all groups concurrently. Failures are retried in the next round.
+    pub async fn run_once(&self) {
+        let groups = stream::iter(self.store.inner.pending_closes.groups());
         let close = |group| async move {
-            if let Err(error) = self.store.close_waiting(group, COMMAND_WITHIN).await {
-                tracing::debug!(%group, %error, "deliveries are closed later");
+            if let Err(error) = self.store.flush_closes(group, COMMAND_TIMEOUT).await {
+                tracing::debug!(%group, %error, "failed to close deliveries, will retry");
             }
         };
         groups.for_each_concurrent(None, close).await;

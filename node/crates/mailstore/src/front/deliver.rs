@@ -1,5 +1,5 @@
-//! Delivery of one message to accounts in any number of groups (DESIGN M13): each recipient has its own answer, and those
-//! whose groups are out of reach may be queued in another one. `docs/developer/delivery.md` has the states.
+//! Delivery of one message to accounts in any number of groups (DESIGN M13). Each recipient has its own result. Recipients whose
+//! groups are unreachable may be queued in another group. `docs/developer/delivery.md` has the states.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -8,10 +8,12 @@ use futures::future::join_all;
 use mail_model::{AccountId, EmailId, GroupId, InternalDate, LogIndex, MailboxId, Uid, UidValidity};
 
 use super::{Body, Mailstore, OpenDeliveries, Outgoing, StoreError};
-use crate::command::{ClosedDelivery, Deliver, DeliverTo, Delivered, Enqueued, Reach, RecipientOutcome, Spanning};
+use crate::command::{
+    CloseScope, ClosedDelivery, CrossGroupDelivery, Deliver, DeliverTo, Delivered, Enqueued, RecipientOutcome,
+};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
-use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, RECIPIENTS_PER_COMMAND};
-use crate::record::AskedNotices;
+use crate::limits::{COMMAND_TIMEOUT, DIRECT_DELIVERY_TIMEOUT, RECIPIENTS_PER_COMMAND};
+use crate::record::RequestedDsn;
 use crate::rejection::Rejection;
 
 /// One recipient, as the directory resolved it.
@@ -25,17 +27,18 @@ pub struct DeliverRecipient {
     pub prefix: Vec<u8>,
     /// The forward path without brackets, as the client gave it.
     pub path: String,
-    /// Whether the account has room, as far as anybody could say. For one without, the message waits, if somebody else has it.
-    pub has_room: bool,
-    /// The notices that the sender has asked for. They stay with a delivery that is queued.
-    pub asked: Option<AskedNotices>,
-    /// It goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
+    /// Whether the account has free quota, as far as is known. If not, the message is queued for this account, provided that
+    /// another recipient receives the message.
+    pub has_free_quota: bool,
+    /// The DSNs that the sender requested. They are stored with a queued delivery.
+    pub requested_dsn: Option<RequestedDsn>,
+    /// The message goes to Junk, and to INBOX only if that fails. Needs [`mail_model::Level::SCREENING`].
     pub is_junk: bool,
 }
 
-/// Where a recipient has the message, durable on a majority of its group.
+/// The location of a delivered message, which is durable on a majority of its group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Placed {
+pub struct StoredDelivery {
     /// The mailbox.
     pub mailbox: MailboxId,
     /// Its UIDVALIDITY.
@@ -44,25 +47,25 @@ pub struct Placed {
     pub uid: Uid,
     /// Its EMAILID.
     pub email: EmailId,
-    /// The transaction that put it there: this one, or an earlier one whose client may not have known (DESIGN M14).
+    /// The transaction that stored it: this one, or an earlier one whose client may have missed the reply (DESIGN M14).
     pub delivery: DeliveryId,
 }
 
-/// A delivery that waits in a queue, durable on a majority of that group, and is made as soon as can be.
+/// A queued delivery. It is durable on a majority of the queue's group, and is delivered as soon as possible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Queued {
     /// The group that holds it.
     pub source: GroupId,
-    /// The transaction that waits.
+    /// The queued transaction.
     pub delivery: DeliveryId,
 }
 
-/// A recipient for whom nothing has to be sent again.
+/// An accepted recipient: the client need not send the message again.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepted {
-    /// It has the message.
-    Placed(Placed),
-    /// It will have it.
+    /// The message is stored in the mailbox.
+    Stored(StoredDelivery),
+    /// The message is queued.
     Queued(Queued),
 }
 
@@ -71,7 +74,7 @@ impl Accepted {
     #[must_use]
     pub fn delivery(&self) -> DeliveryId {
         match self {
-            Self::Placed(placed) => placed.delivery,
+            Self::Stored(placed) => placed.delivery,
             Self::Queued(queued) => queued.delivery,
         }
     }
@@ -80,28 +83,27 @@ impl Accepted {
 /// One mail transaction.
 #[derive(Clone, Debug)]
 pub struct Delivery {
-    /// What its trace and its reply name it.
+    /// The id in its trace header and its reply.
     pub id: DeliveryId,
     /// When the message was received.
     pub date: InternalDate,
     /// When the transaction began, in milliseconds since 1970.
     pub received_ms: u64,
-    /// The reverse path, empty for `<>`; `None` where nobody would send again.
+    /// The reverse path, empty for `<>`; `None` if no client can retry.
     pub sender: Option<String>,
     /// The Message-ID without brackets.
     pub message_id: Option<String>,
-    /// Whether recipients may be queued whose groups are out of reach: where one reply stands for all of them. Never
-    /// without a sender.
+    /// Whether recipients in unreachable groups may be queued. Set when one reply covers all recipients. Requires a sender.
     pub may_queue: bool,
     /// Its recipients at other sites.
     pub outgoing: Option<Outgoing>,
 }
 
-/// What a message is to all of its recipients when a client sends it again (DESIGN M14): its bytes and its sender. The client's
-/// network and the other recipients may change from one attempt to the next.
-pub(super) fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
+/// Hashes what identifies a retried message for all its recipients (DESIGN M14): its bytes and its sender. The client's network
+/// and the other recipients are not hashed, because they may change between attempts.
+pub(super) fn message_hasher(body: &Body, sender: &str) -> blake3::Hasher {
     let mut hasher = blake3::Hasher::new();
-    // Behind its length, so that it does not run into what follows.
+    // Length-prefixed, so that the boundary to the next field is unambiguous.
     hasher
         .update(&(sender.len() as u64).to_be_bytes())
         .update(sender.as_bytes());
@@ -109,89 +111,100 @@ pub(super) fn look_of(body: &Body, sender: &str) -> blake3::Hasher {
     hasher
 }
 
-/// What it is to one of them.
-fn key_of(look: &blake3::Hasher, account: AccountId) -> DeliveryKey {
+/// Derives the delivery key for one recipient.
+fn key_of(base_hasher: &blake3::Hasher, account: AccountId) -> DeliveryKey {
     let mut key = [0; 16];
-    let mut hasher = look.clone();
+    let mut hasher = base_hasher.clone();
     hasher.update(&account.0.to_be_bytes()).finalize_xof().fill(&mut key);
     DeliveryKey(key)
 }
 
-/// What became of a transaction.
+/// The results of a transaction.
 pub struct Deliveries {
-    /// One answer per recipient, in their order.
-    pub answers: Vec<Result<Accepted, StoreError>>,
-    /// One answer for all recipients at other sites, if there are any. `OverQuota` says that too much of the originator is held.
+    /// One result per recipient, in their order.
+    pub results: Vec<Result<Accepted, StoreError>>,
+    /// One answer for all recipients at other sites, if any. `OverQuota` means that the originator has too much mail on hold.
     pub outgoing: Option<Result<Enqueued, StoreError>>,
-    /// To be closed when the client goes on after our reply; dropped when it does not.
+    /// Close this when the client continues after our reply; otherwise drop it.
     pub open: OpenDeliveries,
 }
 
-/// A recipient with the key of the delivery, if there can be a repetition.
-pub(super) struct Keyed<'r> {
-    pub(super) to: &'r DeliverRecipient,
+/// A recipient with its delivery key, which is set if the client can retry.
+pub(super) struct KeyedRecipient<'r> {
+    pub(super) recipient: &'r DeliverRecipient,
     pub(super) key: Option<DeliveryKey>,
 }
 
-impl Keyed<'_> {
-    pub(super) fn name(&self) -> Option<(AccountId, DeliveryKey)> {
-        Some((self.to.account, self.key?))
+impl KeyedRecipient<'_> {
+    pub(super) fn recipient_key(&self) -> Option<(AccountId, DeliveryKey)> {
+        Some((self.recipient.account, self.key?))
     }
 }
 
-/// What the direct attempt at one group came to.
+/// The result of the direct delivery attempt at one group.
 pub(super) struct GroupAttempt<'r> {
     pub(super) group: GroupId,
-    pub(super) recipients: Vec<Keyed<'r>>,
+    pub(super) recipients: Vec<KeyedRecipient<'r>>,
     /// One per recipient.
-    pub(super) answers: Vec<Result<Accepted, StoreError>>,
-    /// The stored body, if anybody got the message.
-    pub(super) stored: Option<LogIndex>,
-    /// What was uploaded there is still there, unless it was stored. A group that was not asked sweeps it in an hour.
+    pub(super) results: Vec<Result<Accepted, StoreError>>,
+    /// The stored body, if any recipient got the message.
+    pub(super) stored_body: Option<LogIndex>,
+    /// Whether the upload still exists in the group, unless it was stored as a body. A group that got no command sweeps the
+    /// upload after an hour.
     pub(super) keeps_upload: bool,
     /// The group has answered.
     pub(super) has_answered: bool,
-    /// It knows of every earlier delivery that its client knows of, so that what is queued for it is taken for what it is.
+    /// The group has applied all pending closes for these recipients, so it can tell whether a queued message is a duplicate.
     pub(super) is_up_to_date: bool,
 }
 
 impl Mailstore {
-    /// Delivers to the recipients and answers for each, in their order. An account that is named twice
-    /// gets the message once and both names get its answer. Recipients at other sites are queued last. Where one reply stands
-    /// for all, they are queued only if everybody here has the message or will have it.
+    /// Delivers the message and returns a result for each recipient, in order. An account that is named twice gets the message
+    /// once, and both names get its result. Recipients at other sites are queued last. If one reply covers all recipients, they
+    /// are queued only if every local recipient was accepted.
     pub async fn deliver(&self, body: Body, delivery: &Delivery, recipients: &[DeliverRecipient]) -> Deliveries {
         let groups = by_group(&body, delivery, recipients);
-        let may_wait = delivery.may_queue && groups.len() > 1 || recipients.iter().any(|to| !to.has_room);
+        let may_be_queued =
+            delivery.may_queue && groups.len() > 1 || recipients.iter().any(|recipient| !recipient.has_free_quota);
         let attempts = groups
             .into_iter()
-            .map(|(group, of_group)| self.attempt(&body, delivery, group, of_group, may_wait));
+            .map(|(group, group_recipients)| self.attempt(&body, delivery, group, group_recipients, may_be_queued));
         let mut attempts = join_all(attempts).await;
         if let Some(sender) = &delivery.sender {
-            self.queue_rest(&body, delivery, sender, &mut attempts).await;
+            self.queue_failed_recipients(&body, delivery, sender, &mut attempts)
+                .await;
         }
-        let is_left = |attempt: &&GroupAttempt<'_>| attempt.keeps_upload && attempt.stored.is_none();
-        let mut left: Vec<_> = attempts.iter().filter(is_left).map(|attempt| attempt.group).collect();
+        let has_unused_upload = |attempt: &&GroupAttempt<'_>| attempt.keeps_upload && attempt.stored_body.is_none();
+        let mut groups_with_unused_upload: Vec<_> = attempts
+            .iter()
+            .filter(has_unused_upload)
+            .map(|attempt| attempt.group)
+            .collect();
         let mut open = self.open_deliveries(delivery, &attempts);
         let mut outgoing = None;
         if let Some(to_send) = &delivery.outgoing {
-            // Boxed, so that other deliveries need no room for it.
+            // Boxed, so that it does not enlarge the future of other deliveries.
             let queued = Box::pin(self.queue_outgoing(&body, delivery, to_send, &attempts, &mut open)).await;
-            left.retain(|group| !queued.as_ref().is_ok_and(|(used, _)| used == group));
+            groups_with_unused_upload.retain(|group| !queued.as_ref().is_ok_and(|(used, _)| used == group));
             outgoing = Some(queued.map(|(_, enqueued)| enqueued));
         }
-        body.give_up(left).await;
-        let of_attempt = |attempt: GroupAttempt<'_>| {
-            let to: Vec<_> = attempt.recipients.iter().map(|keyed| keyed.to.account).collect();
-            to.into_iter().zip(attempt.answers)
+        body.abort_uploads(groups_with_unused_upload).await;
+        let results_by_account = |attempt: GroupAttempt<'_>| {
+            let recipient: Vec<_> = attempt.recipients.iter().map(|keyed| keyed.recipient.account).collect();
+            recipient.into_iter().zip(attempt.results)
         };
-        let answers: BTreeMap<_, _> = attempts.into_iter().flat_map(of_attempt).collect();
-        let answer = |to: &DeliverRecipient| {
-            let unknown = || Err(StoreError::Broken("a recipient has no answer".to_owned()));
-            answers.get(&to.account).cloned().unwrap_or_else(unknown)
+        let answers: BTreeMap<_, _> = attempts.into_iter().flat_map(results_by_account).collect();
+        let answer = |recipient: &DeliverRecipient| {
+            let unknown = || {
+                Err(StoreError::Inconsistent(
+                    "missing delivery result for a recipient".to_owned(),
+                ))
+            };
+            answers.get(&recipient.account).cloned().unwrap_or_else(unknown)
         };
         let answers = recipients.iter().map(answer).collect();
         Deliveries {
-            answers,
+            results: answers,
             outgoing,
             open,
         }
@@ -202,80 +215,92 @@ impl Mailstore {
         body: &Body,
         delivery: &Delivery,
         group: GroupId,
-        mut recipients: Vec<Keyed<'r>>,
-        may_wait: bool,
+        mut recipients: Vec<KeyedRecipient<'r>>,
+        may_be_queued: bool,
     ) -> GroupAttempt<'r> {
-        recipients.sort_by_key(|keyed| !keyed.to.has_room);
-        let asked = recipients.partition_point(|keyed| keyed.to.has_room);
+        recipients.sort_by_key(|keyed| !keyed.recipient.has_free_quota);
+        let free_quota_count = recipients.partition_point(|keyed| keyed.recipient.has_free_quota);
         let mut attempt = GroupAttempt {
             group,
-            answers: Vec::with_capacity(recipients.len()),
+            results: Vec::with_capacity(recipients.len()),
             recipients,
-            stored: None,
+            stored_body: None,
             keeps_upload: false,
             has_answered: false,
             is_up_to_date: true,
         };
-        let within = if may_wait { DIRECT_WITHIN } else { COMMAND_WITHIN };
-        let names: Vec<_> = attempt.recipients.iter().filter_map(Keyed::name).collect();
-        if let Err(error) = self.close_before(group, &names, within).await {
+        let timeout = if may_be_queued {
+            DIRECT_DELIVERY_TIMEOUT
+        } else {
+            COMMAND_TIMEOUT
+        };
+        let recipient_keys: Vec<_> = attempt
+            .recipients
+            .iter()
+            .filter_map(KeyedRecipient::recipient_key)
+            .collect();
+        if let Err(error) = self.flush_matching_closes(group, &recipient_keys, timeout).await {
             attempt.is_up_to_date = false;
-            attempt.answers = vec![Err(error); attempt.recipients.len()];
+            attempt.results = vec![Err(error); attempt.recipients.len()];
             return attempt;
         }
-        // A command that finds all of its recipients served would take the upload along, which the next one needs.
-        let keeps_upload = may_wait || asked > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
-        let spanning = keeps_upload.then_some(Spanning::Direct);
-        for chunk in attempt.recipients[..asked].chunks(RECIPIENTS_PER_COMMAND) {
-            let stored = attempt.stored;
-            let command = self.deliver_chunk(body, delivery, &attempt, chunk, spanning, within);
+        // A command that stores nothing for its recipients would free the upload, which the next command needs.
+        let keeps_upload = may_be_queued || free_quota_count > RECIPIENTS_PER_COMMAND || delivery.outgoing.is_some();
+        let cross_group = keeps_upload.then_some(CrossGroupDelivery::Direct);
+        for chunk in attempt.recipients[..free_quota_count].chunks(RECIPIENTS_PER_COMMAND) {
+            let stored = attempt.stored_body;
+            let command = self.deliver_chunk(body, delivery, &attempt, chunk, cross_group, timeout);
             match command.await {
                 Ok(delivered) => {
                     attempt.has_answered = true;
                     attempt.keeps_upload = keeps_upload;
-                    attempt.stored = stored.or(delivered.body);
+                    attempt.stored_body = stored.or(delivered.body);
                     let outcomes = delivered.outcomes.into_iter();
-                    let answers = outcomes.map(|outcome| Ok(Accepted::Placed(placed(delivery.id, outcome)?)));
-                    attempt.answers.extend(answers);
+                    let answers = outcomes.map(|outcome| Ok(Accepted::Stored(delivery_result(delivery.id, outcome)?)));
+                    attempt.results.extend(answers);
                 }
-                Err(error) => attempt.answers.extend(chunk.iter().map(|_| Err(error.clone()))),
+                Err(error) => attempt.results.extend(chunk.iter().map(|_| Err(error.clone()))),
             }
         }
-        let full = attempt.recipients.len() - asked;
+        let over_quota_count = attempt.recipients.len() - free_quota_count;
         attempt
-            .answers
-            .extend(std::iter::repeat_n(Err(Rejection::OverQuota.into()), full));
+            .results
+            .extend(std::iter::repeat_n(Err(Rejection::OverQuota.into()), over_quota_count));
         attempt
     }
 
-    /// What is to be closed once the client goes on.
+    /// Collects the deliveries to close once the client continues.
     fn open_deliveries(&self, delivery: &Delivery, attempts: &[GroupAttempt<'_>]) -> OpenDeliveries {
         let mut open = OpenDeliveries::new(self.clone());
         let is_new = |answer: &Result<Accepted, StoreError>| match answer {
-            Ok(Accepted::Placed(placed)) => placed.delivery == delivery.id,
+            Ok(Accepted::Stored(placed)) => placed.delivery == delivery.id,
             Ok(Accepted::Queued(_)) | Err(_) => false,
         };
-        // Of a transaction that is repeated, or may be in a group that did not answer, something may wait in a queue.
-        let mut answers = attempts.iter().flat_map(|attempt| &attempt.answers);
-        let may_wait = !answers.all(is_new);
-        let reach = if may_wait { Reach::Target } else { Reach::Alone };
+        // If the transaction is a retry, or a group did not answer, an attempt may be in a queue.
+        let mut answers = attempts.iter().flat_map(|attempt| &attempt.results);
+        let may_be_queued = !answers.all(is_new);
+        let scope = if may_be_queued {
+            CloseScope::Target
+        } else {
+            CloseScope::TargetOnly
+        };
         for attempt in attempts {
-            for (keyed, answer) in attempt.recipients.iter().zip(&attempt.answers) {
-                let (Some((account, key)), Ok(accepted)) = (keyed.name(), answer) else {
+            for (keyed, answer) in attempt.recipients.iter().zip(&attempt.results) {
+                let (Some((account, key)), Ok(accepted)) = (keyed.recipient_key(), answer) else {
                     continue;
                 };
                 let closed = ClosedDelivery {
                     account,
                     key,
                     delivery: accepted.delivery(),
-                    reach,
-                    heard_ms: delivery.received_ms,
+                    scope,
+                    acknowledged_ms: delivery.received_ms,
                 };
                 open.add(attempt.group, closed);
-                // What waits for room may do so in the group that it is for.
-                for source in attempts.iter().filter(|_| may_wait) {
-                    let reach = Reach::Source;
-                    open.add(source.group, ClosedDelivery { reach, ..closed });
+                // A delivery to a full account may be queued in that account's own group.
+                for source in attempts.iter().filter(|_| may_be_queued) {
+                    let scope = CloseScope::Source;
+                    open.add(source.group, ClosedDelivery { scope, ..closed });
                 }
             }
         }
@@ -287,30 +312,30 @@ impl Mailstore {
         body: &Body,
         delivery: &Delivery,
         attempt: &GroupAttempt<'_>,
-        recipients: &[Keyed<'_>],
-        spanning: Option<Spanning>,
-        within: Duration,
+        recipients: &[KeyedRecipient<'_>],
+        cross_group: Option<CrossGroupDelivery>,
+        timeout: Duration,
     ) -> Result<Delivered, StoreError> {
         let group = attempt.group;
-        let (source, blob) = body.source_or(attempt.stored, group)?;
-        let to = |keyed: &Keyed<'_>| DeliverTo {
-            account: keyed.to.account,
-            prefix: keyed.to.prefix.clone(),
+        let (source, blob) = body.source_or(attempt.stored_body, group)?;
+        let to_command_recipient = |keyed: &KeyedRecipient<'_>| DeliverTo {
+            account: keyed.recipient.account,
+            prefix: keyed.recipient.prefix.clone(),
             key: keyed.key,
-            downgraded_size: body.downgraded_size(&keyed.to.prefix),
-            is_junk: keyed.to.is_junk,
+            downgraded_size: body.downgraded_size(&keyed.recipient.prefix),
+            is_junk: keyed.recipient.is_junk,
         };
         let command = Deliver {
             seed: IdSeed::random(),
             source,
             thread_keys: body.thread_keys.clone(),
             date: delivery.date,
-            recipients: recipients.iter().map(to).collect(),
+            recipients: recipients.iter().map(to_command_recipient).collect(),
             delivery: delivery.id,
-            spanning,
+            cross_group,
             received_ms: delivery.received_ms,
         };
-        let (delivered, _) = self.run(group, command, blob, within).await?;
+        let (delivered, _) = self.run(group, command, blob, timeout).await?;
         Ok(delivered)
     }
 }
@@ -320,32 +345,37 @@ fn by_group<'r>(
     body: &Body,
     delivery: &Delivery,
     recipients: &'r [DeliverRecipient],
-) -> BTreeMap<GroupId, Vec<Keyed<'r>>> {
-    let look = delivery.sender.as_ref().map(|sender| look_of(body, sender));
-    let mut groups: BTreeMap<GroupId, Vec<Keyed<'r>>> = BTreeMap::new();
+) -> BTreeMap<GroupId, Vec<KeyedRecipient<'r>>> {
+    let base_hasher = delivery.sender.as_ref().map(|sender| message_hasher(body, sender));
+    let mut groups: BTreeMap<GroupId, Vec<KeyedRecipient<'r>>> = BTreeMap::new();
     let mut accounts = BTreeSet::new();
-    for to in recipients.iter().filter(|to| accounts.insert(to.account)) {
-        let key = look.as_ref().map(|look| key_of(look, to.account));
-        groups.entry(to.group).or_default().push(Keyed { to, key });
+    for recipient in recipients.iter().filter(|recipient| accounts.insert(recipient.account)) {
+        let key = base_hasher
+            .as_ref()
+            .map(|base_hasher| key_of(base_hasher, recipient.account));
+        groups
+            .entry(recipient.group)
+            .or_default()
+            .push(KeyedRecipient { recipient, key });
     }
     groups
 }
 
-pub(super) fn placed(delivery: DeliveryId, outcome: RecipientOutcome) -> Result<Placed, StoreError> {
+pub(super) fn delivery_result(delivery: DeliveryId, outcome: RecipientOutcome) -> Result<StoredDelivery, StoreError> {
     match outcome {
         RecipientOutcome::Stored {
             mailbox,
             uid_validity,
             uid,
             email,
-        } => Ok(Placed {
+        } => Ok(StoredDelivery {
             mailbox,
             uid_validity,
             uid,
             email,
             delivery,
         }),
-        RecipientOutcome::Repeated(row) => Ok(Placed {
+        RecipientOutcome::Duplicate(row) => Ok(StoredDelivery {
             mailbox: row.mailbox,
             uid_validity: row.uid_validity,
             uid: row.uid,

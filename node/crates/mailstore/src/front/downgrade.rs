@@ -1,14 +1,15 @@
-//! The downgraded form of a message (RFC 6858), for clients that expect ASCII in headers: worked out at arrival, and read later.
+//! The downgraded form of a message (RFC 6858), for clients that expect ASCII headers. It is computed on arrival.
 //!
 //! | message | the hot row | such a client gets |
 //! |---|---|---|
 //! | came with SMTPUTF8 or `APPEND … UTF8`, at level 3, and has UTF-8 in a header | has the mark, and the POP3 size of that form | that form |
-//! | the same, but the structure row has no room for that form | has no mark | the stored bytes |
+//! | the same, but that form does not fit into the structure row | has no mark | the stored bytes |
 //! | any other | has no mark | the stored bytes |
 //!
 //! Invariants
-//! - The entry that makes a message sets its mark. Nothing changes the mark later, and COPY and MOVE keep it.
-//! - The stored bytes are those that came, and quota counts these.
+//! - The entry that creates a message sets its downgrade flag (the "mark" in the table). Nothing changes the flag later, and COPY
+//!   and MOVE keep it.
+//! - The message is stored as received, and the quota counts those bytes.
 
 use std::sync::Arc;
 
@@ -19,21 +20,21 @@ use super::{Account, Body, Pop3Counter, StoreError};
 use crate::limits::STRUCTURE_BYTES_MAX;
 use crate::query::Details;
 
-/// Works out the downgraded form of a body that streams through.
+/// Computes the downgraded form of a streamed body.
 #[derive(Default)]
-pub(super) struct Downgrading {
+pub(super) struct DowngradeBuilder {
     downgrader: Downgrader,
     pop3: Pop3Counter,
 }
 
-/// What commands have to know of that form.
+/// The properties of the downgraded form that commands need.
 #[derive(Clone, Copy)]
 pub(super) struct DowngradeFacts {
     pop3_size: u64,
     has_edits: bool,
 }
 
-impl Downgrading {
+impl DowngradeBuilder {
     pub(super) fn state_bytes(&self) -> usize {
         self.downgrader.state_bytes()
     }
@@ -42,14 +43,14 @@ impl Downgrading {
         self.downgrader.push(bytes, &mut |bytes| self.pop3.push(bytes));
     }
 
-    /// Adds the form to the structure `row` of the body; `None` if there is no room.
+    /// Adds the form to the body's structure `row`; `None` if it does not fit.
     pub(super) fn finish(mut self, row: &mut Vec<u8>) -> Option<DowngradeFacts> {
         let (edits, structure) = self.downgrader.finish(&mut |bytes| self.pop3.push(bytes));
         let has_edits = !edits.is_empty();
         if has_edits {
-            // A row that was too large by itself is empty.
-            let both = StructureRow::decode(row).ok()?.encode_with_downgrade(&edits, structure);
-            *row = (both.len() <= STRUCTURE_BYTES_MAX).then_some(both)?;
+            // The row is empty if the structure was too large even without the downgraded form.
+            let combined_row = StructureRow::decode(row).ok()?.encode_with_downgrade(&edits, structure);
+            *row = (combined_row.len() <= STRUCTURE_BYTES_MAX).then_some(combined_row)?;
         }
         let pop3_size = self.pop3.finish();
         Some(DowngradeFacts { pop3_size, has_edits })
@@ -57,7 +58,7 @@ impl Downgrading {
 }
 
 impl Body {
-    /// What POP3 sends of the downgraded form of `prefix` and this body, in bytes; `None` if the message has no such form.
+    /// The POP3 size of the downgraded form of `prefix` and this body, in bytes; `None` if the message has no such form.
     pub(super) fn downgraded_size(&self, prefix: &[u8]) -> Option<u32> {
         let facts = self.downgrade.filter(|facts| facts.has_edits || !prefix.is_ascii())?;
         u32::try_from(facts.pop3_size + downgraded(prefix).len() as u64).ok()
@@ -65,7 +66,8 @@ impl Body {
 }
 
 impl Account {
-    /// The downgraded form of a message whose hot row has the mark: sizes, structure, and what [`Account::read`] needs.
+    /// Returns the downgraded form of a message whose hot row has the downgrade flag: sizes, structure, and what
+    /// [`Account::read`] needs.
     ///
     /// # Errors
     /// See [`StoreError`].

@@ -5,25 +5,25 @@ use replication::{Feed, FeedEvent};
 use super::Account;
 use crate::event::AccountEvent;
 
-/// Something to look at.
+/// A change notification.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum FeedNews {
+pub enum FeedNotification {
     /// A command changed these mailboxes.
     Changed(AccountEvent),
-    /// Events may be missing: look at everything.
-    Anything,
+    /// Events may have been missed: read everything again.
+    Lagged,
 }
 
-/// A subscription. Whoever reads after an event, with [`super::Freshness::Seen`], sees its change.
+/// A subscription. After an event, a read with [`super::Freshness::Seen`] reflects its change.
 pub struct AccountFeed {
     account: Account,
     feed: Feed,
 }
 
 impl Account {
-    /// Follows the account from now on.
+    /// Subscribes to the account's future changes.
     #[must_use]
-    pub fn follow(&self) -> AccountFeed {
+    pub fn subscribe_changes(&self) -> AccountFeed {
         let feed = self.store().client().subscribe(self.group(), self.id().0);
         AccountFeed {
             account: self.clone(),
@@ -33,25 +33,25 @@ impl Account {
 }
 
 impl AccountFeed {
-    /// The next news; `None` once the node shuts down. Cancel safe.
-    pub async fn next(&mut self) -> Option<FeedNews> {
+    /// Waits for the next notification; `None` once the node shuts down. Cancel safe.
+    pub async fn next(&mut self) -> Option<FeedNotification> {
         let event = self.feed.next().await?;
-        Some(self.read(event))
+        Some(self.decode_notification(event))
     }
 
-    /// News that are there already.
-    pub fn try_next(&mut self) -> Option<FeedNews> {
+    /// Returns a pending notification without waiting.
+    pub fn try_next(&mut self) -> Option<FeedNotification> {
         let event = self.feed.try_next()?;
-        Some(self.read(event))
+        Some(self.decode_notification(event))
     }
 
-    fn read(&self, event: FeedEvent) -> FeedNews {
+    fn decode_notification(&self, event: FeedEvent) -> FeedNotification {
         match event {
-            FeedEvent::Lagged => FeedNews::Anything,
+            FeedEvent::Lagged => FeedNotification::Lagged,
             FeedEvent::Event { token, event } => {
-                self.account.saw(token);
-                // An event of a newer program still says that something happened.
-                AccountEvent::from_bytes(&event).map_or(FeedNews::Anything, FeedNews::Changed)
+                self.account.observe_token(token);
+                // An undecodable event from a newer release still signals a change.
+                AccountEvent::from_bytes(&event).map_or(FeedNotification::Lagged, FeedNotification::Changed)
             }
         }
     }

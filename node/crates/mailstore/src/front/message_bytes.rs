@@ -1,32 +1,34 @@
 //! How many bytes POP3 sends of a message (DESIGN M10): bare CR and bare LF as CRLF, and CRLF at the end. Dot-stuffing
 //! and the final dot do not count (RFC 1939, section 11).
 
-/// Counts a body that streams through. An empty body has nothing to end and counts zero.
+/// Counts the POP3 size of a streamed body. An empty body gets no final CRLF and counts as zero.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Pop3Counter {
     bytes: u64,
-    last: Option<u8>,
+    last_byte: Option<u8>,
 }
 
 impl Pop3Counter {
     /// The next bytes.
     pub fn push(&mut self, bytes: &[u8]) {
         self.bytes += bytes.len() as u64;
-        for at in memchr::memchr2_iter(b'\r', b'\n', bytes) {
-            let before = at.checked_sub(1).map_or(self.last, |before| Some(bytes[before]));
-            // A CR is counted as the CRLF that it is or becomes; the LF behind it was counted with it.
-            match (before, bytes[at]) {
+        for pos in memchr::memchr2_iter(b'\r', b'\n', bytes) {
+            let previous_byte = pos
+                .checked_sub(1)
+                .map_or(self.last_byte, |previous_byte| Some(bytes[previous_byte]));
+            // A CR counts as a whole CRLF, so an LF after it is already counted.
+            match (previous_byte, bytes[pos]) {
                 (Some(b'\r'), b'\n') => self.bytes -= 1,
                 _ => self.bytes += 1,
             }
         }
-        self.last = bytes.last().copied().or(self.last);
+        self.last_byte = bytes.last().copied().or(self.last_byte);
     }
 
-    /// The count, of a body that has ended.
+    /// Returns the size of the complete body.
     #[must_use]
     pub fn finish(self) -> u64 {
-        match self.last {
+        match self.last_byte {
             None | Some(b'\r' | b'\n') => self.bytes,
             Some(_) => self.bytes + 2,
         }

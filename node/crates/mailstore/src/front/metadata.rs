@@ -1,4 +1,4 @@
-//! What mail programs store with a mailbox or with the server (RFC 5464). `None` in place of a mailbox is the server.
+//! Metadata that mail clients store on a mailbox or on the server (RFC 5464). A mailbox of `None` means the server.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,9 +13,9 @@ use crate::rejection::Rejection;
 use crate::state::TOP;
 
 impl Account {
-    /// Whether its group is known to keep metadata. The other functions of this file need that.
+    /// Whether its group is known to support metadata. The other methods in this file require that.
     #[must_use]
-    pub fn has_metadata(&self) -> bool {
+    pub fn supports_metadata(&self) -> bool {
         self.store().client().level(self.group()) >= Level::METADATA
     }
 
@@ -48,11 +48,11 @@ impl Account {
         freshness: Freshness,
     ) -> Result<Vec<EntryName>, StoreError> {
         let (account, mailbox) = (self.id(), Some(mailbox.unwrap_or(TOP)));
-        let found = self.ask(freshness, ListEntries { account, mailbox }).await?;
+        let found = self.query(freshness, ListEntries { account, mailbox }).await?;
         Ok(found.into_iter().map(|(_, name, _)| name).collect())
     }
 
-    /// The values of the first of `names`, at least of one. The others have to be asked for again.
+    /// Returns the values for the first one or more of `names`. The caller must ask again for the remaining names.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -66,26 +66,30 @@ impl Account {
             mailbox: mailbox.unwrap_or(TOP),
             names: names.iter().take(ENTRIES_PER_MAILBOX).cloned().collect(),
         };
-        self.ask(Freshness::Seen, query).await
+        self.query(Freshness::Seen, query).await
     }
 
-    /// Copies each entry for which the account has room, one command for each.
+    /// Copies each entry that fits within the account's limits, with one command each.
     pub(super) async fn copy_entries(&self, from: MailboxId, to: &MailboxName) -> Result<(), StoreError> {
         for name in self.entry_names(Some(from), Freshness::Seen).await? {
             if let Some(value) = self.entry_value(from, &name).await? {
-                self.set_entry_if_room(Some(to.clone()), name, value).await?;
+                self.try_set_entry(Some(to.clone()), name, value).await?;
             }
         }
         Ok(())
     }
 
-    pub(super) async fn entry_value(&self, of: MailboxId, name: &EntryName) -> Result<Option<EntryValue>, StoreError> {
-        let mut values = self.entry_values(Some(of), std::slice::from_ref(name)).await?;
+    pub(super) async fn entry_value(
+        &self,
+        mailbox: MailboxId,
+        name: &EntryName,
+    ) -> Result<Option<EntryValue>, StoreError> {
+        let mut values = self.entry_values(Some(mailbox), std::slice::from_ref(name)).await?;
         Ok(values.pop().flatten())
     }
 
-    /// Returns whether the account had room for it.
-    pub(super) async fn set_entry_if_room(
+    /// Returns whether the entry fit within the account's limits.
+    pub(super) async fn try_set_entry(
         &self,
         mailbox: Option<MailboxName>,
         name: EntryName,

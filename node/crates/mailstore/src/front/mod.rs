@@ -1,11 +1,12 @@
-//! What protocol sessions use: accounts, views of mailboxes, bodies that stream in and out, deliveries. Wherever the
-//! group's replicas are, a call either has its effect, or says in its error whether it may still have one.
+//! The API for protocol sessions: accounts, mailbox views, streamed bodies and deliveries. Wherever the group's replicas are, a
+//! call either takes effect, or its error says whether it still may.
 //!
 //! Invariants
-//! - One function reports each acknowledged change, and only after the group committed and applied it (P1).
-//! - Nothing buffers a message: what is in memory of one is bounded by a few pieces.
+//! - Each acknowledged change is reported by a single function, and only after the group has committed and applied the change
+//!   (P1).
+//! - No message is buffered whole: at most a few of its pieces are in memory.
 //!
-//! Must not know: the grammar of a protocol, what a reply looks like.
+//! Must not know: protocol grammars and reply formats.
 
 mod account;
 mod analysis;
@@ -20,9 +21,9 @@ mod deliver;
 mod downgrade;
 mod error;
 mod feed;
-mod kept_fields;
-mod kept_views;
+mod field_cache;
 mod led_queues;
+mod list_cache;
 mod maildrop;
 mod message_bytes;
 mod message_list;
@@ -54,24 +55,24 @@ use mail_model::{AccountId, GroupId, MailboxId};
 use replication::{Command, GroupClient, Token};
 
 pub use account::Account;
-pub use append::{Appending, NewMessage};
+pub use append::{NewMessage, PendingAppend};
 pub use body_reader::BodyReader;
 pub use body_writer::{Body, BodyWriter, Footprint};
 pub use closer::{DeliveryCloser, OpenDeliveries};
-pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, Headline, Stepped};
-pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Placed, Queued};
+pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, SenderAndSubject, StepProgress};
+pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Queued, StoredDelivery};
 pub use error::{ErrorClass, StoreError};
-pub use feed::{AccountFeed, FeedNews};
-pub use kept_fields::{FieldList, Fields};
+pub use feed::{AccountFeed, FeedNotification};
+pub use field_cache::{FieldList, Fields};
 pub use led_queues::LedQueues;
 pub use maildrop::Maildrop;
 pub use message_bytes::Pop3Counter;
 pub use message_list::{MessageList, ViewEntry};
 pub use outbound::{OutboundFeed, OutboundQueue};
-pub use outgoing::{Outgoing, OwnOutgoing};
-pub use queued::{BatchError, GroupQueue, OwnMessage, OwnRecipient, QueueBatch, QueuedDelivery};
+pub use outgoing::{GeneratedOutgoing, Outgoing};
+pub use queued::{BatchError, GeneratedMessage, GeneratedRecipient, GroupQueue, QueueBatch, QueuedDelivery};
 pub use restore::{
-    RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress, RestoreRoom, RestoreSelection,
+    RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreProgress, RestoreSelection, RestoreSpace,
     RestoredEntries, Unreadable,
 };
 pub use resync::Resync;
@@ -81,13 +82,13 @@ pub use usage::Usage;
 pub use view::{Expunges, MailboxView, SelectMode};
 pub use watch::{AccountWatch, Change};
 
-use self::shared_list::{SharedList, Version};
+use self::shared_list::{ListVersion, SharedList};
 use crate::codec;
 use crate::command::{Answer, AnyCommand, EraseAccount, GroupCommand};
-use crate::limits::{CHECK_WITHIN, COMMAND_WITHIN, ERASED_ROWS, READ_WITHIN, SAVED_VIEW_MESSAGES_MIN};
+use crate::limits::{CHECK_TIMEOUT, COMMAND_TIMEOUT, ERASE_BATCH_ROWS, READ_TIMEOUT, SAVED_VIEW_MESSAGES_MIN};
 use crate::query::{AnyQuery, BodiesReport, CheckBodies, GroupQuery, MailboxInfo};
 
-/// The mail store as one front node sees it. Cheap to clone.
+/// The mail store as seen by a node that serves client sessions. Cheap to clone.
 #[derive(Clone)]
 pub struct Mailstore {
     inner: Arc<Inner>,
@@ -95,18 +96,18 @@ pub struct Mailstore {
 
 struct Inner {
     client: Arc<dyn GroupClient>,
-    /// Accounts in use here, so that sessions of one account share what they have seen (DESIGN D6).
-    accounts: Mutex<HashMap<AccountId, Weak<Shared>>>,
-    kept_fields: kept_fields::KeptFields,
-    closing: closer::Closing,
-    /// Whether the policy keeps deleted mail.
-    keeps_deleted: AtomicBool,
-    kept_views: kept_views::KeptViews,
+    /// Accounts in use on this node. Sessions of one account share the newest token seen (DESIGN D6).
+    accounts: Mutex<HashMap<AccountId, Weak<AccountState>>>,
+    field_cache: field_cache::FieldCache,
+    pending_closes: closer::PendingCloses,
+    /// Whether the policy retains deleted mail.
+    retains_deleted: AtomicBool,
+    list_cache: list_cache::ListCache,
     saved_views: Option<Arc<saved_views::SavedViews>>,
 }
 
 /// What all sessions of one account on this node share.
-struct Shared {
+struct AccountState {
     id: AccountId,
     group: GroupId,
     /// Highest token seen.
@@ -114,23 +115,24 @@ struct Shared {
     trackers: watch::Trackers,
 }
 
-impl Shared {
+impl AccountState {
     fn token(&self) -> Token {
         Token(self.token.load(Ordering::Acquire))
     }
 
-    fn saw(&self, token: Token) {
+    fn observe_token(&self, token: Token) {
         self.token.fetch_max(token.0, Ordering::AcqRel);
     }
 }
 
-/// The clock of this node in milliseconds since 1970: what is due is looked for by it, and done by log time.
+/// This node's clock in milliseconds since 1970. It is only used to find due work; the group's log time decides whether that work
+/// is carried out.
 fn now_ms() -> u64 {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// How new the answer to a read has to be (DESIGN D6).
+/// The consistency level of a read (DESIGN D6).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
     /// Everything that any node acknowledged before: SELECT, STATUS, LIST, NOOP, POP3 log-in. Asks the leader.
@@ -140,42 +142,43 @@ pub enum Freshness {
 }
 
 impl Mailstore {
-    /// On top of a client of the groups.
+    /// Creates a mail store on top of a group client.
     #[must_use]
     pub fn new(client: Arc<dyn GroupClient>) -> Self {
-        Self::with(client, None)
+        Self::from_parts(client, None)
     }
 
-    /// The same, with a directory for what helps to open large mailboxes soon after a restart. Nothing is lost with it.
+    /// Like [`Mailstore::new`], with a cache directory that speeds up opening large mailboxes after a restart. No data is lost if
+    /// that directory is lost.
     #[must_use]
-    pub fn with_views_in(dir: PathBuf, client: Arc<dyn GroupClient>) -> Self {
-        Self::with(client, Some(Arc::new(saved_views::SavedViews::new(dir))))
+    pub fn with_view_cache_dir(dir: PathBuf, client: Arc<dyn GroupClient>) -> Self {
+        Self::from_parts(client, Some(Arc::new(saved_views::SavedViews::new(dir))))
     }
 
-    fn with(client: Arc<dyn GroupClient>, saved_views: Option<Arc<saved_views::SavedViews>>) -> Self {
+    fn from_parts(client: Arc<dyn GroupClient>, saved_views: Option<Arc<saved_views::SavedViews>>) -> Self {
         let inner = Inner {
             client,
             accounts: Mutex::default(),
-            kept_fields: kept_fields::KeptFields::default(),
-            closing: closer::Closing::default(),
-            keeps_deleted: AtomicBool::new(true),
-            kept_views: kept_views::KeptViews::default(),
+            field_cache: field_cache::FieldCache::default(),
+            pending_closes: closer::PendingCloses::default(),
+            retains_deleted: AtomicBool::new(true),
+            list_cache: list_cache::ListCache::default(),
             saved_views,
         };
         Self { inner: Arc::new(inner) }
     }
 
-    /// The handle of an account. Says nothing about whether it exists.
+    /// Returns the handle of an account, without checking that it exists.
     #[must_use]
     pub fn account(&self, id: AccountId, group: GroupId) -> Account {
         let mut accounts = self.inner.accounts.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = accounts.get(&id).and_then(Weak::upgrade);
-        let shared = known.filter(|shared| shared.group == group).unwrap_or_else(|| {
+        let existing = accounts.get(&id).and_then(Weak::upgrade);
+        let shared = existing.filter(|shared| shared.group == group).unwrap_or_else(|| {
             if accounts.len() == accounts.capacity() {
                 accounts.retain(|_, shared| shared.strong_count() > 0);
             }
             let token = AtomicU64::new(0);
-            let shared = Arc::new(Shared {
+            let shared = Arc::new(AccountState {
                 id,
                 group,
                 token,
@@ -188,23 +191,23 @@ impl Mailstore {
     }
 
     fn shared_list(&self, account: AccountId, mailbox: MailboxId) -> Arc<SharedList> {
-        self.inner.kept_views.get(account, mailbox)
+        self.inner.list_cache.get(account, mailbox)
     }
 
-    /// What earlier views of a mailbox have left on the disk.
-    async fn saved_view(&self, account: AccountId, mailbox: &MailboxInfo) -> Option<Version> {
+    /// Loads a mailbox's message list from the disk cache.
+    async fn saved_view(&self, account: AccountId, mailbox: &MailboxInfo) -> Option<ListVersion> {
         let is_large = mailbox.messages as usize >= SAVED_VIEW_MESSAGES_MIN;
         let saved = self.inner.saved_views.as_ref().filter(|_| is_large)?;
         saved.load(account, mailbox.id).await
     }
 
-    /// Leaves a list to the next view of its mailbox.
-    fn keep_list(&self, account: AccountId, list: &Arc<SharedList>) {
+    /// Caches a list for the next view of its mailbox.
+    fn cache_list(&self, account: AccountId, list: &Arc<SharedList>) {
         let Some(latest) = list.latest() else { return };
         if let Some(saved) = &self.inner.saved_views {
             saved.save(account, list.mailbox(), &latest);
         }
-        self.inner.kept_views.keep(account, list, latest.entries.len());
+        self.inner.list_cache.insert(account, list, latest.entries.len());
     }
 
     fn client(&self) -> &Arc<dyn GroupClient> {
@@ -217,20 +220,20 @@ impl Mailstore {
         group: GroupId,
         command: C,
         blob: Option<Bytes>,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<(C::Reply, Token), StoreError> {
-        let any: AnyCommand = command.into();
-        if any.stores_wildcards() && self.client().level(group) < any.level() {
-            return Err(StoreError::WildcardsTooEarly);
+        let any_command: AnyCommand = command.into();
+        if any_command.stores_wildcards() && self.client().level(group) < any_command.level() {
+            return Err(StoreError::WildcardsNotEnabled);
         }
         let command = Command {
-            payload: Bytes::from(codec::seal(&any)),
+            payload: Bytes::from(codec::encode(&any_command)),
             blob,
-            level: any.level(),
+            level: any_command.level(),
         };
-        let applied = self.client().propose(group, command, within).await?;
+        let applied = self.client().propose(group, command, timeout).await?;
         let token = Token(applied.index.0);
-        match codec::open::<Answer<C::Reply>>("reply to a command", &applied.reply)? {
+        match codec::decode::<Answer<C::Reply>>("reply to a command", &applied.reply)? {
             Answer::Done(reply) => Ok((reply, token)),
             Answer::Rejected(rejection) => Err(rejection.into()),
         }
@@ -244,52 +247,52 @@ impl Mailstore {
         groups.filter(|group| client.leads(*group)).collect()
     }
 
-    /// Erases a part of the mail of a removed account, for ever. Returns whether nothing is left. May be repeated.
+    /// Permanently erases one batch of a removed account's mail. Returns whether nothing is left. Safe to retry.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn erase_some(&self, account: AccountId, group: GroupId) -> Result<bool, StoreError> {
-        let rows = ERASED_ROWS;
-        let step = self.run(group, EraseAccount { account, rows }, None, COMMAND_WITHIN);
+    pub async fn erase_batch(&self, account: AccountId, group: GroupId) -> Result<bool, StoreError> {
+        let rows = ERASE_BATCH_ROWS;
+        let step = self.run(group, EraseAccount { account, rows }, None, COMMAND_TIMEOUT);
         Ok(step.await?.0)
     }
 
-    /// The consistency check of a group's bodies, whoever refers to them.
+    /// Runs the consistency check on all bodies of a group.
     ///
     /// # Errors
-    /// See [`StoreError`]; what is wrong with the bodies is in the report.
+    /// See [`StoreError`]. Inconsistencies are in the report and are not errors.
     pub async fn check_bodies(&self, group: GroupId) -> Result<BodiesReport, StoreError> {
         self.check(group, CheckBodies {}).await
     }
 
-    /// A check reads many rows, so it has more time than other queries.
+    /// A check reads many rows, so it has a longer timeout than other queries.
     async fn check<Q: GroupQuery>(&self, group: GroupId, query: Q) -> Result<Q::Reply, StoreError> {
-        let latest = self.client().read_index(group, READ_WITHIN).await?;
-        let (report, _) = self.ask_within(group, latest, query, CHECK_WITHIN).await?;
+        let latest = self.client().read_index(group, READ_TIMEOUT).await?;
+        let (report, _) = self.query_with_timeout(group, latest, query, CHECK_TIMEOUT).await?;
         Ok(report)
     }
 
-    /// Asks a replica that has applied `at_least`.
-    async fn ask<Q: GroupQuery>(
+    /// Queries a replica that has applied the log up to `min_token`.
+    async fn query<Q: GroupQuery>(
         &self,
         group: GroupId,
-        at_least: Token,
+        min_token: Token,
         query: Q,
     ) -> Result<(Q::Reply, Token), StoreError> {
-        self.ask_within(group, at_least, query, READ_WITHIN).await
+        self.query_with_timeout(group, min_token, query, READ_TIMEOUT).await
     }
 
-    async fn ask_within<Q: GroupQuery>(
+    async fn query_with_timeout<Q: GroupQuery>(
         &self,
         group: GroupId,
-        at_least: Token,
+        min_token: Token,
         query: Q,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<(Q::Reply, Token), StoreError> {
-        let any: AnyQuery = query.into();
-        let request = Bytes::from(codec::seal(&any));
-        let answer = self.client().query(group, at_least, request, within).await?;
-        match codec::open::<Answer<Q::Reply>>("reply to a query", &answer.reply)? {
+        let any_query: AnyQuery = query.into();
+        let request = Bytes::from(codec::encode(&any_query));
+        let answer = self.client().query(group, min_token, request, timeout).await?;
+        match codec::decode::<Answer<Q::Reply>>("reply to a query", &answer.reply)? {
             Answer::Done(reply) => Ok((reply, answer.token)),
             Answer::Rejected(rejection) => Err(rejection.into()),
         }

@@ -1,6 +1,6 @@
 //! The outbound queue of one group, for workers and administrators. `docs/developer/outbound.md` has the states.
 //!
-//! Must not know: which node should send what, how a message is sent, and what a notice says.
+//! Must not know: which node should send what, how a message is sent, and the content of a DSN.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,23 +15,22 @@ use super::queued::key_of;
 use super::{BodyReader, Mailstore, StoreError};
 use crate::codec;
 use crate::command::{
-    ChangeOutbound, ClaimOutbound, GiveClaimsBack, GroupCommand, OutboundChange, RenewClaims, SettleOutbound,
-    Settlement,
+    ChangeOutbound, ClaimOutbound, GroupCommand, OutboundChange, ReleaseClaims, RenewClaims, SettleOutbound, Settlement,
 };
 use crate::event::OUTBOUND_TOPIC;
 use crate::id::{DeliveryKey, SenderToken};
-use crate::limits::{ALLOWANCE_DAY_MS, DIRECT_WITHIN, OUTBOUND_ROWS_PER_COMMAND, READ_WITHIN};
+use crate::limits::{ALLOWANCE_DAY_MS, DIRECT_DELIVERY_TIMEOUT, OUTBOUND_ROWS_PER_COMMAND, READ_TIMEOUT};
 use crate::query::{
     GetBody, GetOutbound, GetOutboundSummary, GetStoredSender, GroupQuery, ListOutbound, OutboundEntry,
 };
-use crate::record::{OutboundName, OutboundSummary};
+use crate::record::{OutboundRowId, OutboundSummary};
 
-/// See the module. Each read shows what this handle and its clones have done before.
+/// Handle to a group's outbound queue. Reads reflect the earlier writes of this handle and its clones.
 #[derive(Clone)]
 pub struct OutboundQueue {
     pub(super) store: Mailstore,
     group: GroupId,
-    seen: Arc<AtomicU64>,
+    latest_token: Arc<AtomicU64>,
 }
 
 /// The summary of a queue, kept up to date without polling.
@@ -46,29 +45,34 @@ impl Mailstore {
     /// The outbound queue of a group.
     #[must_use]
     pub fn outbound(&self, group: GroupId) -> OutboundQueue {
-        let (store, seen) = (self.clone(), Arc::default());
-        OutboundQueue { store, group, seen }
+        let (store, latest_token) = (self.clone(), Arc::default());
+        OutboundQueue {
+            store,
+            group,
+            latest_token,
+        }
     }
 
-    /// The groups that are known here to have an outbound queue, ascending.
+    /// Returns the groups that this node knows to have an outbound queue, in ascending order.
     #[must_use]
     pub fn outbound_groups(&self) -> Vec<GroupId> {
         let mut groups = self.client().mail_groups();
-        groups.retain(|group| self.client().level(*group) >= Level::MAIL_OUT);
+        groups.retain(|group| self.client().level(*group) >= Level::OUTBOUND_MAIL);
         groups
     }
 
-    /// The sender behind a short SRS address. Any group may have queued its mail, so all are asked.
+    /// Looks up the sender behind a short SRS address. Any group may have queued its mail, so all are queried.
     ///
     /// # Errors
-    /// If no group has it, and one of them did not answer.
+    /// Fails if no group has the sender and at least one group did not answer.
     pub async fn stored_sender(&self, token: SenderToken) -> Result<Option<Mailbox>, StoreError> {
-        let ask = |queue: OutboundQueue| async move {
+        let query_queue = |queue: OutboundQueue| async move {
             queue.catch_up().await?;
-            queue.ask(GetStoredSender { token }).await
+            queue.query(GetStoredSender { token }).await
         };
         let queues = self.outbound_groups().into_iter().map(|group| self.outbound(group));
-        let mut answers = FuturesUnordered::from_iter(queues.filter(OutboundQueue::knows_forwarding).map(ask));
+        let mut answers =
+            FuturesUnordered::from_iter(queues.filter(OutboundQueue::supports_forwarding).map(query_queue));
         let mut outcome = Ok(None);
         while let Some(answer) = answers.next().await {
             match answer {
@@ -90,70 +94,70 @@ impl OutboundQueue {
 
     /// Whether this node leads that group now.
     #[must_use]
-    pub fn is_led_here(&self) -> bool {
+    pub fn is_led_locally(&self) -> bool {
         self.store.client().leads(self.group)
     }
 
-    /// Whether that group is known here to be at [`Level::FORWARDING`].
+    /// Whether this node knows that the group is at [`Level::FORWARDING`].
     #[must_use]
-    pub fn knows_forwarding(&self) -> bool {
+    pub fn supports_forwarding(&self) -> bool {
         self.store.client().level(self.group) >= Level::FORWARDING
     }
 
-    /// Later reads show all that the group has committed by now.
+    /// Makes later reads reflect everything that the group has committed so far.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn catch_up(&self) -> Result<(), StoreError> {
-        let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
-        self.seen.fetch_max(latest.0, Ordering::AcqRel);
+        let latest = self.store.client().read_index(self.group, READ_TIMEOUT).await?;
+        self.latest_token.fetch_max(latest.0, Ordering::AcqRel);
         Ok(())
     }
 
-    /// Depth, age and lanes, as the nearest replica has them. It reads one row.
+    /// Returns the queue's depth, age and sub-queues from the nearest replica. Reads one row.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn summary(&self) -> Result<OutboundSummary, StoreError> {
-        Ok(self.ask(GetOutboundSummary).await?.0)
+        Ok(self.query(GetOutboundSummary).await?.0)
     }
 
-    /// Follows the summary from now on. It begins with all that the group has committed.
+    /// Subscribes to the summary. The first value reflects everything that the group has committed.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn follow(&self) -> Result<OutboundFeed, StoreError> {
+    pub async fn subscribe(&self) -> Result<OutboundFeed, StoreError> {
         let feed = self.store.client().subscribe(self.group, OUTBOUND_TOPIC);
         self.catch_up().await?;
-        let (summary, as_of) = self.ask(GetOutboundSummary).await?;
+        let (summary, as_of) = self.query(GetOutboundSummary).await?;
         Ok(OutboundFeed { feed, as_of, summary })
     }
 
-    /// Reads the summary anew, after [`OutboundFeed::changed`] has found a gap.
+    /// Reads the summary again, after [`OutboundFeed::changed`] has found a gap.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn refresh(&self, feed: &mut OutboundFeed) -> Result<(), StoreError> {
-        (feed.summary, feed.as_of) = self.ask(GetOutboundSummary).await?;
+        (feed.summary, feed.as_of) = self.query(GetOutboundSummary).await?;
         Ok(())
     }
 
-    /// A page of the queue, the oldest first, behind `after` if that is given. The last page is empty.
+    /// Returns a page of the queue, oldest first, starting after `after` if given. The last page is empty.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn page(&self, after: Option<OutboundName>) -> Result<Vec<OutboundEntry>, StoreError> {
-        Ok(self.ask(ListOutbound { after }).await?.0)
+    pub async fn page(&self, after: Option<OutboundRowId>) -> Result<Vec<OutboundEntry>, StoreError> {
+        Ok(self.query(ListOutbound { after }).await?.0)
     }
 
-    /// Changes rows for an administrator; a page is one entry. Says for each row whether the change applied to it.
+    /// Applies an administrator action, with one entry per page of rows. Returns for each row whether the action applied to it.
     ///
     /// # Errors
     /// See [`StoreError`]. Earlier rows may be changed.
-    pub async fn change(&self, change: OutboundChange, names: &[OutboundName]) -> Result<Vec<bool>, StoreError> {
-        let mut applied = Vec::with_capacity(names.len());
-        for names in names.chunks(OUTBOUND_ROWS_PER_COMMAND).map(<[_]>::to_vec) {
-            applied.extend(self.run(ChangeOutbound { change, names }).await?.0);
+    pub async fn change(&self, change: OutboundChange, ids: &[OutboundRowId]) -> Result<Vec<bool>, StoreError> {
+        let mut applied = Vec::with_capacity(ids.len());
+        for ids in ids.chunks(OUTBOUND_ROWS_PER_COMMAND).map(<[_]>::to_vec) {
+            applied.extend(self.run(ChangeOutbound { change, ids }).await?.0);
         }
         Ok(applied)
     }
@@ -161,34 +165,34 @@ impl OutboundQueue {
     /// Claims rows that are due. Returns the entry that granted the claims, and the rows. `feed` shows the queue afterwards.
     ///
     /// # Errors
-    /// See [`StoreError`]. Rows may be claimed all the same.
+    /// See [`StoreError`]. Rows may be claimed despite the error.
     pub async fn claim(
         &self,
         claim: ClaimOutbound,
         feed: &mut OutboundFeed,
     ) -> Result<(LogIndex, Vec<OutboundEntry>), StoreError> {
         let (claimed, token) = self.run(claim).await?;
-        feed.take(token, claimed.summary);
-        let (entry, mut names) = (LogIndex(token.0), claimed.names);
-        let mut entries = Vec::with_capacity(names.len());
-        while !names.is_empty() {
-            let (page, _) = self.ask(GetOutbound { names: names.clone() }).await?;
-            names.drain(..page.len().clamp(1, names.len()));
+        feed.update(token, claimed.summary);
+        let (entry, mut ids) = (LogIndex(token.0), claimed.ids);
+        let mut entries = Vec::with_capacity(ids.len());
+        while !ids.is_empty() {
+            let (page, _) = self.query(GetOutbound { ids: ids.clone() }).await?;
+            ids.drain(..page.len().clamp(1, ids.len()));
             entries.extend(page.into_iter().flatten());
         }
         entries.retain(|found| found.row.claim.is_some_and(|claim| claim.entry == entry));
         Ok((entry, entries))
     }
 
-    /// Renews at most [`OUTBOUND_ROWS_PER_COMMAND`] claims. Says for each whether it was renewed.
+    /// Renews at most [`OUTBOUND_ROWS_PER_COMMAND`] claims. Returns for each whether it was renewed.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn renew(&self, claims: Vec<(OutboundName, LogIndex)>) -> Result<Vec<bool>, StoreError> {
+    pub async fn renew(&self, claims: Vec<(OutboundRowId, LogIndex)>) -> Result<Vec<bool>, StoreError> {
         Ok(self.run(RenewClaims { claims }).await?.0)
     }
 
-    /// Ends claims whose rows have at most [`OUTBOUND_ROWS_PER_COMMAND`] recipients together. May be repeated.
+    /// Ends claims whose rows have at most [`OUTBOUND_ROWS_PER_COMMAND`] recipients in total. Safe to retry.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -196,12 +200,12 @@ impl OutboundQueue {
         self.run(SettleOutbound { settlements }).await.map(drop)
     }
 
-    /// Ends all claims of a node, which must not work on any of them.
+    /// Releases all claims of a node. That node must not be processing any of the claimed rows.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn give_back(&self, node: NodeId) -> Result<(), StoreError> {
-        while self.run(GiveClaimsBack { node }).await?.0 {}
+    pub async fn release_claims(&self, node: NodeId) -> Result<(), StoreError> {
+        while self.run(ReleaseClaims { node }).await?.0 {}
         Ok(())
     }
 
@@ -210,30 +214,33 @@ impl OutboundQueue {
     /// # Errors
     /// See [`StoreError`].
     pub async fn read(&self, prefix: Bytes, body: LogIndex) -> Result<BodyReader, StoreError> {
-        let (row, _) = self.ask(GetBody { body }).await?;
+        let (row, _) = self.query(GetBody { body }).await?;
         Ok(self.store.read_body(self.group, prefix, &row, None, 0..u64::MAX))
     }
 
     pub(super) async fn run<C: GroupCommand>(&self, command: C) -> Result<(C::Reply, Token), StoreError> {
-        let (reply, token) = self.store.run(self.group, command, None, DIRECT_WITHIN).await?;
-        self.seen.fetch_max(token.0, Ordering::AcqRel);
+        let (reply, token) = self
+            .store
+            .run(self.group, command, None, DIRECT_DELIVERY_TIMEOUT)
+            .await?;
+        self.latest_token.fetch_max(token.0, Ordering::AcqRel);
         Ok((reply, token))
     }
 
-    pub(super) async fn ask<Q: GroupQuery>(&self, query: Q) -> Result<(Q::Reply, Token), StoreError> {
-        let seen = Token(self.seen.load(Ordering::Acquire));
-        self.store.ask(self.group, seen, query).await
+    pub(super) async fn query<Q: GroupQuery>(&self, query: Q) -> Result<(Q::Reply, Token), StoreError> {
+        let min_token = Token(self.latest_token.load(Ordering::Acquire));
+        self.store.query(self.group, min_token, query).await
     }
 }
 
 impl OutboundFeed {
-    /// The latest summary that has come.
+    /// The latest summary received.
     #[must_use]
     pub fn summary(&self) -> &OutboundSummary {
         &self.summary
     }
 
-    /// Waits for news, and takes all that has come. Returns whether that had no gap. Cancel safe.
+    /// Waits for an event, then consumes all pending ones. Returns `false` if there was a gap. Cancel safe.
     pub async fn changed(&mut self) -> bool {
         let Some(first) = self.feed.next().await else {
             // The node shuts down.
@@ -247,11 +254,11 @@ impl OutboundFeed {
         let FeedEvent::Event { token, event } = last else {
             return false;
         };
-        let summary = codec::open("outbound summary", &event);
-        summary.map(|summary| self.take(token, summary)).is_ok()
+        let summary = codec::decode("outbound summary", &event);
+        summary.map(|summary| self.update(token, summary)).is_ok()
     }
 
-    fn take(&mut self, as_of: Token, summary: OutboundSummary) {
+    fn update(&mut self, as_of: Token, summary: OutboundSummary) {
         if as_of >= self.as_of {
             (self.as_of, self.summary) = (as_of, summary);
         }
@@ -259,17 +266,21 @@ impl OutboundFeed {
 }
 
 impl OutboundEntry {
-    /// The key of one notice about its message. `mark` tells the notices about one message apart.
+    /// Returns the delivery key of a DSN about this row's message. `discriminator` distinguishes several DSNs about one message.
     #[must_use]
-    pub fn notice_key(&self, mark: &str) -> DeliveryKey {
-        let queued = self.name.queued_ms.to_be_bytes();
-        key_of(&[b"outbound", &queued, &self.name.delivery.0, mark.as_bytes()])
+    pub fn dsn_key(&self, discriminator: &str) -> DeliveryKey {
+        let queued = self.id.queued_ms.to_be_bytes();
+        key_of(&[b"outbound", &queued, &self.id.delivery.0, discriminator.as_bytes()])
     }
 
-    /// The key of one notice for all that its originator has queued on the same day.
+    /// The delivery key of a single notification about all mail that its originator queued on the same day.
     #[must_use]
     pub fn daily_key(&self) -> DeliveryKey {
-        let day = (self.name.queued_ms / ALLOWANCE_DAY_MS).to_be_bytes();
-        key_of(&[b"outbound daily", &day, &codec::seal(&self.message.envelope.originator)])
+        let day = (self.id.queued_ms / ALLOWANCE_DAY_MS).to_be_bytes();
+        key_of(&[
+            b"outbound daily",
+            &day,
+            &codec::encode(&self.message.envelope.originator),
+        ])
     }
 }

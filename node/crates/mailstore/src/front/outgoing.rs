@@ -1,52 +1,53 @@
-//! The way into the outbound queue (DESIGN D28). `outbound` has the way out.
+//! Adds messages to the outbound queue (DESIGN D28). The module `outbound` processes the queue.
 
 use std::time::Duration;
 
 use mail_model::{AccountId, GroupId, LogIndex};
 
-use super::deliver::{GroupAttempt, look_of};
+use super::deliver::{GroupAttempt, message_hasher};
 use super::queued::key_of;
-use super::{Accepted, Body, Delivery, Mailstore, OpenDeliveries, OwnMessage, StoreError};
-use crate::command::{ClosedDelivery, EnqueueOutbound, Enqueued, OutgoingTo, Reach, SomeRecipients};
+use super::{Accepted, Body, Delivery, GeneratedMessage, Mailstore, OpenDeliveries, StoreError};
+use crate::command::{CloseScope, ClosedDelivery, EnqueueOutbound, Enqueued, RecipientSelection, RemoteRecipient};
 use crate::id::{DeliveryId, DeliveryKey};
-use crate::limits::{DIRECT_WITHIN, ENQUEUE_WITHIN, PATH_BYTES_MAX};
+use crate::limits::{DIRECT_DELIVERY_TIMEOUT, ENQUEUE_TIMEOUT, PATH_BYTES_MAX};
 use crate::record::{LocalCopy, OutboundEnvelope, StoredSender};
 use crate::state::Allowance;
 
-/// Stands for recipients elsewhere, where closings name an account.
+/// The placeholder account for closing deliveries to recipients at other sites.
 const NO_ACCOUNT: AccountId = AccountId(0);
 
 /// The part of a transaction that is for other sites.
 #[derive(Clone, Debug)]
 pub struct Outgoing {
-    /// The group that queues it and counts its allowance: always the same for one originator. The body is written for it.
+    /// The group that queues the message and counts it against the rate limit. It is always the same group for one originator.
+    /// The body is written for this group.
     pub group: GroupId,
     /// What all recipients have in common.
     pub envelope: OutboundEnvelope,
-    /// At least one, at most [`crate::limits::OUTBOUND_RECIPIENTS_MAX`]. One that is named twice gets the message once.
-    pub recipients: Vec<OutgoingTo>,
-    /// What it costs its originator, if anything.
+    /// At least one, at most [`crate::limits::OUTBOUND_RECIPIENTS_MAX`]. A recipient that is listed twice gets the message once.
+    pub recipients: Vec<RemoteRecipient>,
+    /// The charge against the originator's rate limit, if any.
     pub allowance: Option<Allowance>,
     /// The sender behind the reverse path, if that is a short SRS address.
     pub stored_sender: Option<StoredSender>,
-    /// Whether some of the recipients are members of an alias that also has accounts. The message then waits for full accounts
-    /// even if no other account has room.
+    /// Whether some of the recipients are members of an alias that also has accounts. The message is then queued for full
+    /// accounts even if no other account has free quota.
     pub has_alias_members: bool,
 }
 
-/// Where a message of our own goes.
+/// The remote recipients of a message that the cluster generates.
 #[derive(Clone, Debug)]
-pub struct OwnOutgoing {
+pub struct GeneratedOutgoing {
     /// What all recipients have in common.
     pub envelope: OutboundEnvelope,
     /// At least one.
-    pub recipients: Vec<OutgoingTo>,
-    /// See [`EnqueueOutbound::bounces`].
-    pub bounces: Option<SomeRecipients>,
+    pub recipients: Vec<RemoteRecipient>,
+    /// See [`EnqueueOutbound::bounce_for`].
+    pub bounce_for: Option<RecipientSelection>,
 }
 
 impl Outgoing {
-    /// The same, but no forwarded recipient relies on a copy in a mailbox.
+    /// Returns a clone in which no forwarded recipient relies on a copy in a mailbox.
     fn without_copies(&self) -> Self {
         let mut outgoing = self.clone();
         for forwarded in outgoing.recipients.iter_mut().filter_map(|to| to.forwarded.as_mut()) {
@@ -55,15 +56,15 @@ impl Outgoing {
         outgoing
     }
 
-    fn needs_forwarding(&self) -> bool {
+    fn needs_forwarding_level(&self) -> bool {
         self.stored_sender.is_some() || self.recipients.iter().any(|to| to.forwarded.is_some())
     }
 
-    /// What the message is to each recipient when a client sends it again (DESIGN M14).
+    /// Derives each recipient's key for duplicate detection (DESIGN M14).
     fn keys(&self, body: &Body, delivery: &Delivery) -> Vec<DeliveryKey> {
-        let look = look_of(body, delivery.sender.as_deref().unwrap_or_default());
-        let key = |to: &OutgoingTo| {
-            let (mut key, mut hasher) = ([0; 16], look.clone());
+        let base_hasher = message_hasher(body, delivery.sender.as_deref().unwrap_or_default());
+        let key = |to: &RemoteRecipient| {
+            let (mut key, mut hasher) = ([0; 16], base_hasher.clone());
             let path = format!("elsewhere <{}>", to.mailbox);
             hasher.update(path.as_bytes()).finalize_xof().fill(&mut key);
             DeliveryKey(key)
@@ -73,7 +74,7 @@ impl Outgoing {
 }
 
 impl Mailstore {
-    /// Queues the recipients elsewhere, after those here have had their `attempts`. Returns the group that has taken them.
+    /// Queues the remote recipients, after the `attempts` for the local ones. Returns the group that queued them.
     pub(super) async fn queue_outgoing(
         &self,
         body: &Body,
@@ -82,52 +83,54 @@ impl Mailstore {
         attempts: &[GroupAttempt<'_>],
         open: &mut OpenDeliveries,
     ) -> Result<(GroupId, Enqueued), StoreError> {
-        let all_have_it = attempts.iter().flat_map(|attempt| &attempt.answers).all(Result::is_ok);
-        // With one reply for all, the client hears of a failure. It may never send again, or send something else.
-        if delivery.may_queue && !all_have_it {
+        let all_accepted = attempts.iter().flat_map(|attempt| &attempt.results).all(Result::is_ok);
+        // With one reply for all recipients, the client gets a failure. It may never retry, or may send a different message.
+        if delivery.may_queue && !all_accepted {
             return Err(StoreError::Unavailable(
-                "recipients here have to get it first".to_owned(),
+                "not queued for remote recipients because a local delivery failed".to_owned(),
             ));
         }
         // A copy that is queued for a mailbox may never arrive.
-        let mut answers = attempts.iter().flat_map(|attempt| &attempt.answers);
-        let are_placed = answers.all(|answer| matches!(answer, Ok(Accepted::Placed(_))));
-        let without_copies = (!are_placed).then(|| outgoing.without_copies());
+        let mut answers = attempts.iter().flat_map(|attempt| &attempt.results);
+        let are_all_stored = answers.all(|answer| matches!(answer, Ok(Accepted::Stored(_))));
+        let without_copies = (!are_all_stored).then(|| outgoing.without_copies());
         let outgoing = without_copies.as_ref().unwrap_or(outgoing);
         let keys = outgoing.keys(body, delivery);
-        let enqueue = |group, within| {
+        let enqueue = |group, timeout| {
             let attempt = attempts.iter().find(|attempt| attempt.group == group);
-            let stored = attempt.and_then(|attempt| attempt.stored);
-            self.enqueue_outbound(group, (body, stored), delivery, (outgoing, &keys), within)
+            let stored = attempt.and_then(|attempt| attempt.stored_body);
+            self.enqueue_outbound(group, (body, stored), delivery, (outgoing, &keys), timeout)
         };
-        let (group, enqueued) = match enqueue(outgoing.group, DIRECT_WITHIN).await {
+        let (group, enqueued) = match enqueue(outgoing.group, DIRECT_DELIVERY_TIMEOUT).await {
             Ok(enqueued) => (outgoing.group, enqueued),
             Err(error @ (StoreError::Unavailable(_) | StoreError::Uncertain(_) | StoreError::NoSpace(_))) => {
-                let other = self.stand_in(outgoing, body, attempts).ok_or_else(|| error.clone())?;
-                (other, enqueue(other, ENQUEUE_WITHIN).await.map_err(|_| error)?)
+                let failover = self
+                    .failover_group(outgoing, body, attempts)
+                    .ok_or_else(|| error.clone())?;
+                (failover, enqueue(failover, ENQUEUE_TIMEOUT).await.map_err(|_| error)?)
             }
             Err(error) => return Err(error),
         };
-        // A client that is told of any failure sends again, perhaps to an alias that also leads elsewhere.
-        for key in keys.into_iter().filter(|_| all_have_it) {
+        // A client that gets any failure retries, perhaps to an alias that also has remote members.
+        for key in keys.into_iter().filter(|_| all_accepted) {
             let closed = ClosedDelivery {
                 account: NO_ACCOUNT,
                 key,
                 delivery: delivery.id,
-                reach: Reach::Elsewhere,
-                heard_ms: delivery.received_ms,
+                scope: CloseScope::Outbound,
+                acknowledged_ms: delivery.received_ms,
             };
             open.add(group, closed);
         }
         Ok((group, enqueued))
     }
 
-    /// A group that can have the body, and probably has a majority: it has just answered, or this node leads it.
-    fn stand_in(&self, outgoing: &Outgoing, body: &Body, attempts: &[GroupAttempt<'_>]) -> Option<GroupId> {
+    /// Picks a failover group that can get the body and probably has a quorum: it has just answered, or this node leads it.
+    fn failover_group(&self, outgoing: &Outgoing, body: &Body, attempts: &[GroupAttempt<'_>]) -> Option<GroupId> {
         let answered = attempts.iter().filter(|attempt| attempt.has_answered);
-        let likely = answered.map(|attempt| attempt.group).chain(self.led_groups());
-        let mut groups = likely.chain(self.client().mail_groups());
-        let has_level = |group| !outgoing.needs_forwarding() || self.outbound(group).knows_forwarding();
+        let likely_available = answered.map(|attempt| attempt.group).chain(self.led_groups());
+        let mut groups = likely_available.chain(self.client().mail_groups());
+        let has_level = |group| !outgoing.needs_forwarding_level() || self.outbound(group).supports_forwarding();
         groups.find(|group| *group != outgoing.group && has_level(*group) && body.source(*group).is_ok())
     }
 
@@ -137,10 +140,10 @@ impl Mailstore {
         (body, stored): (&Body, Option<LogIndex>),
         delivery: &Delivery,
         (outgoing, keys): (&Outgoing, &[DeliveryKey]),
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Enqueued, StoreError> {
-        let names: Vec<_> = keys.iter().map(|key| (NO_ACCOUNT, *key)).collect();
-        self.close_before(group, &names, within).await?;
+        let recipient_keys: Vec<_> = keys.iter().map(|key| (NO_ACCOUNT, *key)).collect();
+        self.flush_matching_closes(group, &recipient_keys, timeout).await?;
         let (source, blob) = body.source_or(stored, group)?;
         let command = EnqueueOutbound {
             source,
@@ -152,25 +155,25 @@ impl Mailstore {
             recipients: outgoing.recipients.iter().cloned().zip(keys.iter().copied()).collect(),
             allowance: outgoing.allowance,
             stored_sender: outgoing.stored_sender.clone(),
-            bounces: None,
+            bounce_for: None,
         };
-        Ok(self.run(group, command, blob, within).await?.0)
+        Ok(self.run(group, command, blob, timeout).await?.0)
     }
 
-    /// Queues a message of our own for recipients elsewhere. Sent again to the same group under the same key, it leaves once.
+    /// Queues a generated message for remote recipients. Repeated calls with the same group and key send it once.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn send_own(
+    pub async fn send_generated(
         &self,
         group: GroupId,
-        message: &OwnMessage<'_>,
-        outgoing: OwnOutgoing,
+        message: &GeneratedMessage<'_>,
+        outgoing: GeneratedOutgoing,
     ) -> Result<(), StoreError> {
         let mut writer = self.body_writer([group]);
         writer.push(message.bytes).await?;
         let (source, blob) = writer.finish().await?.source(group)?;
-        let keyed = |to: OutgoingTo| {
+        let keyed = |to: RemoteRecipient| {
             let key = key_of(&[&message.key.0, to.mailbox.to_string().as_bytes()]);
             (to, key)
         };
@@ -184,8 +187,8 @@ impl Mailstore {
             recipients: outgoing.recipients.into_iter().map(keyed).collect(),
             allowance: None,
             stored_sender: None,
-            bounces: outgoing.bounces,
+            bounce_for: outgoing.bounce_for,
         };
-        self.run(group, command, blob, DIRECT_WITHIN).await.map(drop)
+        self.run(group, command, blob, DIRECT_DELIVERY_TIMEOUT).await.map(drop)
     }
 }

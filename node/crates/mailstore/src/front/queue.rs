@@ -1,89 +1,96 @@
-//! Queueing what could not be delivered directly (DESIGN M13, D17). `queued` has the way out of the queue.
+//! Queues deliveries that could not be made directly (DESIGN M13, D17). The module `queued` processes the queue.
 //!
-//! Invariant: nothing is queued unless that settles the whole transaction.
+//! Invariant: nothing is queued unless the whole transaction then succeeds.
 
 use mail_model::LogIndex;
 
-use super::deliver::{GroupAttempt, Keyed};
+use super::deliver::{GroupAttempt, KeyedRecipient};
 use super::{Accepted, Body, Delivery, Mailstore, Queued, StoreError};
-use crate::command::{Enqueue, EnqueueFor};
-use crate::limits::{ENQUEUE_WITHIN, PATH_BYTES_MAX, RECIPIENTS_PER_COMMAND, SOURCES_TRIED};
+use crate::command::{Enqueue, QueuedRecipient};
+use crate::limits::{ENQUEUE_GROUPS_MAX, ENQUEUE_TIMEOUT, PATH_BYTES_MAX, RECIPIENTS_PER_COMMAND};
 use crate::rejection::Rejection;
 
-/// Whether a group was out of reach, so that its recipients can only wait.
-fn is_out_of_reach(error: &StoreError) -> bool {
+/// Whether a group was unreachable, so that its recipients can only be queued.
+fn is_unreachable(error: &StoreError) -> bool {
     matches!(error, StoreError::Unavailable(_) | StoreError::Uncertain(_))
 }
 
 impl Mailstore {
-    /// Queues the recipients whose groups are out of reach, or who have no room, in a group that has answered, if that settles the
-    /// whole transaction; their answers say so.
-    pub(super) async fn queue_rest(
+    /// Queues the recipients that are unreachable or over quota in a group that has answered, and updates their answers. Does so
+    /// only if the whole transaction then succeeds.
+    pub(super) async fn queue_failed_recipients(
         &self,
         body: &Body,
         delivery: &Delivery,
         sender: &str,
         attempts: &mut [GroupAttempt<'_>],
     ) {
-        let leaves_for_others = delivery
+        let has_remote_alias_members = delivery
             .outgoing
             .as_ref()
             .is_some_and(|others| others.has_alias_members);
-        if !can_wait(attempts, delivery.may_queue, leaves_for_others) {
+        if !can_queue_all(attempts, delivery.may_queue, has_remote_alias_members) {
             return;
         }
-        // A group whose recipients are all full was not asked.
-        let is_unasked = |attempt: &GroupAttempt<'_>| attempt.recipients.iter().all(|keyed| !keyed.to.has_room);
-        let may_hold = |attempt: &GroupAttempt<'_>| leaves_for_others && is_unasked(attempt);
+        // No command was sent to a group whose recipients are all over quota.
+        let was_skipped =
+            |attempt: &GroupAttempt<'_>| attempt.recipients.iter().all(|keyed| !keyed.recipient.has_free_quota);
+        let can_hold_queue = |attempt: &GroupAttempt<'_>| has_remote_alias_members && was_skipped(attempt);
         let mut sources: Vec<_> = attempts
             .iter()
             .enumerate()
-            .filter(|(_, attempt)| attempt.has_answered || may_hold(attempt))
+            .filter(|(_, attempt)| attempt.has_answered || can_hold_queue(attempt))
             .collect();
-        // Where the body is stored, nothing has to be sent again.
-        sources.sort_by_key(|(_, attempt)| (attempt.stored.is_none(), !attempt.has_answered));
-        let waiting: Vec<_> = attempts.iter().flat_map(waiting).collect();
-        let mut used = None;
-        for (at, source) in sources.into_iter().take(SOURCES_TRIED) {
-            match self.enqueue(body, delivery, sender, source, &waiting).await {
+        // Prefer a group that has stored the body, so that it need not be sent again.
+        sources.sort_by_key(|(_, attempt)| (attempt.stored_body.is_none(), !attempt.has_answered));
+        let recipients_to_queue: Vec<_> = attempts.iter().flat_map(failed_recipients).collect();
+        let mut chosen_source = None;
+        for (attempt_index, source) in sources.into_iter().take(ENQUEUE_GROUPS_MAX) {
+            match self.enqueue(body, delivery, sender, source, &recipients_to_queue).await {
                 Ok(stored) => {
-                    used = Some((at, stored));
+                    chosen_source = Some((attempt_index, stored));
                     break;
                 }
-                Err(error) => tracing::debug!(source = %source.group, %error, "a delivery cannot be queued here"),
+                Err(error) => {
+                    tracing::debug!(source = %source.group, %error, "failed to queue the delivery in this group")
+                }
             }
         }
-        if let Some((at, stored)) = used {
-            attempts[at].stored = stored;
-            let (source, delivery) = (attempts[at].group, delivery.id);
-            accept(attempts, Queued { source, delivery });
+        if let Some((attempt_index, stored)) = chosen_source {
+            attempts[attempt_index].stored_body = stored;
+            let (source, delivery) = (attempts[attempt_index].group, delivery.id);
+            mark_queued(attempts, Queued { source, delivery });
         }
     }
 
-    /// Returns the stored body.
+    /// Queues the failed recipients in the group of `source`. Returns the stored body.
     async fn enqueue(
         &self,
         body: &Body,
         delivery: &Delivery,
         sender: &str,
         source: &GroupAttempt<'_>,
-        waiting: &[(&Keyed<'_>, bool)],
+        recipients_to_queue: &[(&KeyedRecipient<'_>, bool)],
     ) -> Result<Option<LogIndex>, StoreError> {
-        let names: Vec<_> = waiting.iter().filter_map(|(keyed, _)| keyed.name()).collect();
-        self.close_before(source.group, &names, ENQUEUE_WITHIN).await?;
-        let mut stored = source.stored;
-        for chunk in waiting.chunks(RECIPIENTS_PER_COMMAND) {
+        let recipient_keys: Vec<_> = recipients_to_queue
+            .iter()
+            .filter_map(|(keyed, _)| keyed.recipient_key())
+            .collect();
+        self.flush_matching_closes(source.group, &recipient_keys, ENQUEUE_TIMEOUT)
+            .await?;
+        let mut stored = source.stored_body;
+        for chunk in recipients_to_queue.chunks(RECIPIENTS_PER_COMMAND) {
             let (body_source, blob) = body.source_or(stored, source.group)?;
-            let to = |(keyed, heeds_quota): &(&Keyed<'_>, bool)| {
-                Some(EnqueueFor {
-                    account: keyed.to.account,
-                    group: keyed.to.group,
-                    prefix: keyed.to.prefix.clone(),
+            let to_queued_recipient = |(keyed, enforces_quota): &(&KeyedRecipient<'_>, bool)| {
+                Some(QueuedRecipient {
+                    account: keyed.recipient.account,
+                    group: keyed.recipient.group,
+                    prefix: keyed.recipient.prefix.clone(),
                     key: keyed.key?,
-                    recipient: keyed.to.path.clone(),
-                    heeds_quota: *heeds_quota,
-                    asked: keyed.to.asked.clone(),
-                    is_junk: keyed.to.is_junk,
+                    recipient: keyed.recipient.path.clone(),
+                    enforces_quota: *enforces_quota,
+                    requested_dsn: keyed.recipient.requested_dsn.clone(),
+                    is_junk: keyed.recipient.is_junk,
                 })
             };
             let command = Enqueue {
@@ -92,44 +99,46 @@ impl Mailstore {
                 delivery: delivery.id,
                 sender: sender.to_owned(),
                 message_id: delivery.message_id.clone().filter(|id| id.len() <= PATH_BYTES_MAX),
-                recipients: chunk.iter().filter_map(to).collect(),
+                recipients: chunk.iter().filter_map(to_queued_recipient).collect(),
                 received_ms: delivery.received_ms,
             };
-            let (body, _) = self.run(source.group, command, blob, ENQUEUE_WITHIN).await?;
+            let (body, _) = self.run(source.group, command, blob, ENQUEUE_TIMEOUT).await?;
             stored = stored.or(body);
         }
         Ok(stored)
     }
 }
 
-fn is_full(error: &StoreError) -> bool {
+fn is_over_quota(error: &StoreError) -> bool {
     error.rejection() == Some(Rejection::OverQuota)
 }
 
-/// Whether somebody failed, and all who did can be queued: those out of reach if they `may_queue`, and those without room, in their
-/// mailboxes or on the disks of their group, if anybody else has the message.
-fn can_wait(attempts: &[GroupAttempt<'_>], may_queue: bool, leaves_for_others: bool) -> bool {
-    let answers = || attempts.iter().flat_map(|attempt| &attempt.answers);
-    let somebody_has_it = answers().any(Result::is_ok);
-    // Who has to send all of it again may change it, and then others have it twice.
-    let can_wait = |error: &StoreError| match error {
-        StoreError::NoSpace(_) => may_queue && somebody_has_it,
-        error => may_queue && is_out_of_reach(error) || (somebody_has_it || leaves_for_others) && is_full(error),
+/// Whether some recipients failed and all of them can be queued. Unreachable recipients can be queued if `may_queue` is set.
+/// Recipients that are over quota, or whose group's disks are full, can be queued if another recipient has the message.
+fn can_queue_all(attempts: &[GroupAttempt<'_>], may_queue: bool, has_remote_alias_members: bool) -> bool {
+    let answers = || attempts.iter().flat_map(|attempt| &attempt.results);
+    let any_accepted = answers().any(Result::is_ok);
+    // A client that must resend everything may change the message, and the other recipients would then get it twice.
+    let can_queue = |error: &StoreError| match error {
+        StoreError::NoSpace(_) => may_queue && any_accepted,
+        error => {
+            may_queue && is_unreachable(error) || (any_accepted || has_remote_alias_members) && is_over_quota(error)
+        }
     };
     let mut failed = answers().filter_map(|answer| answer.as_ref().err()).peekable();
     let up_to_date = attempts.iter().all(|attempt| attempt.is_up_to_date);
-    failed.peek().is_some() && up_to_date && failed.all(can_wait)
+    failed.peek().is_some() && up_to_date && failed.all(can_queue)
 }
 
-/// The recipients of an attempt who do not have the message, and whether it is for want of room.
-fn waiting<'a, 'r>(attempt: &'a GroupAttempt<'r>) -> impl Iterator<Item = (&'a Keyed<'r>, bool)> {
-    let both = attempt.recipients.iter().zip(&attempt.answers);
-    both.filter_map(|(to, answer)| Some((to, is_full(answer.as_ref().err()?))))
+/// Returns the failed recipients of an attempt, each with whether it is over quota.
+fn failed_recipients<'a, 'r>(attempt: &'a GroupAttempt<'r>) -> impl Iterator<Item = (&'a KeyedRecipient<'r>, bool)> {
+    let results = attempt.recipients.iter().zip(&attempt.results);
+    results.filter_map(|(to, answer)| Some((to, is_over_quota(answer.as_ref().err()?))))
 }
 
-/// Those who waited are accepted.
-fn accept(attempts: &mut [GroupAttempt<'_>], queued: Queued) {
-    let answers = attempts.iter_mut().flat_map(|attempt| &mut attempt.answers);
+/// Marks the failed recipients as queued.
+fn mark_queued(attempts: &mut [GroupAttempt<'_>], queued: Queued) {
+    let answers = attempts.iter_mut().flat_map(|attempt| &mut attempt.results);
     answers
         .filter(|answer| answer.is_err())
         .for_each(|answer| *answer = Ok(Accepted::Queued(queued)));

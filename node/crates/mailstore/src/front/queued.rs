@@ -1,9 +1,8 @@
-//! What waits in the queue of a group (DESIGN M13, D17), and the steps by which it leaves.
+//! Reads and processes the delivery queue of a group (DESIGN M13, D17).
 //!
-//! Invariant: every step may be repeated, by the same node or by another one; `docs/developer/delivery.md` says why nothing
-//! is lost or doubled by that.
+//! Invariant: any node may repeat any step. `docs/developer/delivery.md` explains why that loses and duplicates nothing.
 //!
-//! Must not know: whether a delivery is tried again or given up, and who is told.
+//! Must not know: whether a delivery is retried or abandoned, and who is notified.
 
 use std::collections::BTreeMap;
 
@@ -12,49 +11,49 @@ use mail_message::Received;
 use mail_model::{AccountId, GroupId, InternalDate, LogIndex};
 use replication::Token;
 
-use super::deliver::placed;
-use super::{Body, BodyReader, BodyWriter, Mailstore, OutboundQueue, Placed, StoreError};
-use crate::command::{CompleteQueued, Deliver, DeliverTo, QueueName, Retry, RetryQueued, Spanning};
+use super::deliver::delivery_result;
+use super::{Body, BodyReader, BodyWriter, Mailstore, OutboundQueue, StoreError, StoredDelivery};
+use crate::command::{CompleteQueued, CrossGroupDelivery, Deliver, DeliverTo, QueueEntryId, Retry, RetryQueued};
 use crate::id::{DeliveryId, DeliveryKey, IdSeed};
-use crate::limits::{COMMAND_WITHIN, DIRECT_WITHIN, READ_WITHIN, RECIPIENTS_PER_COMMAND};
+use crate::limits::{COMMAND_TIMEOUT, DIRECT_DELIVERY_TIMEOUT, READ_TIMEOUT, RECIPIENTS_PER_COMMAND};
 use crate::query::{GetBody, GetQueue};
 use crate::record::{QueuedRow, Undeliverable};
 
 /// A delivery that waits in the queue of a group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QueuedDelivery {
-    name: QueueName,
+    id: QueueEntryId,
     row: QueuedRow,
 }
 
 impl QueuedDelivery {
-    /// The id of the transaction that it came with, as traces and replies have it: 32 hexadecimal digits.
+    /// The id of the delivery's transaction, as shown in trace headers and replies: 32 hexadecimal digits.
     #[must_use]
     pub fn id_text(&self) -> String {
-        self.name.delivery.to_string()
+        self.id.delivery.to_string()
     }
 
-    /// Envelope, attempts, times.
+    /// The stored row, with the envelope, the number of attempts and the timestamps.
     #[must_use]
     pub fn row(&self) -> &QueuedRow {
         &self.row
     }
 
-    /// The key of the notice about its end.
+    /// The delivery key of its final DSN.
     #[must_use]
-    pub fn notice_key(&self) -> DeliveryKey {
-        key_of(&[b"notice", &self.name.key.0, &self.name.delivery.0])
+    pub fn dsn_key(&self) -> DeliveryKey {
+        key_of(&[b"notice", &self.id.key.0, &self.id.delivery.0])
     }
 
-    /// The key of one notice for all deliveries that were queued on the same day.
+    /// The delivery key of a single notification about all deliveries that were queued on the same day.
     #[must_use]
     pub fn daily_key(&self) -> DeliveryKey {
         key_of(&[b"daily", &(self.row.queued_ms / 86_400_000).to_be_bytes()])
     }
 
-    /// The key of the notice that its account is full: the same for all deliveries to that account.
+    /// The delivery key of the notification that its account is full. It is the same for all deliveries to that account.
     #[must_use]
-    pub fn full_key(&self) -> DeliveryKey {
+    pub fn mailbox_full_key(&self) -> DeliveryKey {
         key_of(&[b"full", &self.row.account.0.to_be_bytes()])
     }
 }
@@ -69,41 +68,44 @@ pub(super) fn key_of(parts: &[&[u8]]) -> DeliveryKey {
     DeliveryKey(key)
 }
 
-/// Deliveries of one message that one command can make.
+/// Deliveries of one message that a single command can carry out.
 pub struct QueueBatch<'q> {
-    name: BatchName,
+    key: BatchKey,
     /// All for accounts of [`Self::target`].
     pub deliveries: Vec<&'q QueuedDelivery>,
 }
 
 /// What the deliveries of a batch have in common.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct BatchName {
+struct BatchKey {
     target: GroupId,
     body: LogIndex,
     delivery: DeliveryId,
-    heard_ms: Option<u64>,
-    heeds_quota: bool,
+    acknowledged_ms: Option<u64>,
+    enforces_quota: bool,
 }
 
 impl<'q> QueueBatch<'q> {
-    /// Everything in a page of a queue.
+    /// Splits a page of a queue into batches.
     #[must_use]
-    pub fn all_of(page: &'q [QueuedDelivery]) -> Vec<Self> {
-        let mut batches: BTreeMap<BatchName, Vec<&QueuedDelivery>> = BTreeMap::new();
+    pub fn split_page(page: &'q [QueuedDelivery]) -> Vec<Self> {
+        let mut batches: BTreeMap<BatchKey, Vec<&QueuedDelivery>> = BTreeMap::new();
         for delivery in page {
-            let name = BatchName {
+            let batch_key = BatchKey {
                 target: delivery.row.group,
                 body: delivery.row.body,
-                delivery: delivery.name.delivery,
-                heard_ms: delivery.row.heard_ms,
-                heeds_quota: delivery.row.heeds_quota,
+                delivery: delivery.id.delivery,
+                acknowledged_ms: delivery.row.acknowledged_ms,
+                enforces_quota: delivery.row.enforces_quota,
             };
-            batches.entry(name).or_default().push(delivery);
+            batches.entry(batch_key).or_default().push(delivery);
         }
-        let chunks = batches.into_iter().flat_map(|(name, deliveries)| {
+        let chunks = batches.into_iter().flat_map(|(batch_key, deliveries)| {
             let chunks = deliveries.chunks(RECIPIENTS_PER_COMMAND).map(<[_]>::to_vec);
-            let batches = chunks.map(|deliveries| Self { name, deliveries });
+            let batches = chunks.map(|deliveries| Self {
+                key: batch_key,
+                deliveries,
+            });
             batches.collect::<Vec<_>>()
         });
         chunks.collect()
@@ -112,32 +114,32 @@ impl<'q> QueueBatch<'q> {
     /// The group that holds the accounts, as far as the queue knows.
     #[must_use]
     pub fn target(&self) -> GroupId {
-        self.name.target
+        self.key.target
     }
 
-    /// Whether it waits for room in the mailboxes, and not for the group.
+    /// Whether it waits for free quota, and not for an unreachable group.
     #[must_use]
-    pub fn heeds_quota(&self) -> bool {
-        self.name.heeds_quota
+    pub fn enforces_quota(&self) -> bool {
+        self.key.enforces_quota
     }
 }
 
 /// Why nothing of a batch was delivered.
 #[derive(Debug, thiserror::Error)]
 pub enum BatchError {
-    /// The message cannot be read where it waits.
+    /// The queued message cannot be read.
     #[error(transparent)]
     Source(StoreError),
-    /// The group that it is for does not take it.
+    /// The target group does not accept it.
     #[error(transparent)]
     Target(StoreError),
 }
 
-/// The queue of one group, while somebody works on it: each page reflects what was done before.
+/// Handle to one group's queue. Each page reflects the handle's earlier writes.
 pub struct GroupQueue {
     store: Mailstore,
     group: GroupId,
-    seen: Token,
+    latest_token: Token,
 }
 
 impl GroupQueue {
@@ -147,92 +149,95 @@ impl GroupQueue {
         self.group
     }
 
-    /// The first page of what is due by a time, in milliseconds since 1970.
+    /// Returns the first page of deliveries that are due by `due_by_ms`, in milliseconds since 1970.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn due(&self, by_ms: u64) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let query = GetQueue { by_ms, after: None };
-        self.store.queue_page(self.group, self.seen, query).await
+    pub async fn due(&self, due_by_ms: u64) -> Result<Vec<QueuedDelivery>, StoreError> {
+        let query = GetQueue { due_by_ms, after: None };
+        self.store.queue_page(self.group, self.latest_token, query).await
     }
 
-    /// A page of the whole queue, behind `after` if that is given. The last page is empty.
+    /// Returns a page of the whole queue, starting after `after` if given. The last page is empty.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn page(&self, after: Option<&QueuedDelivery>) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let after = after.map(|last| (last.row.next_ms, last.name));
-        let query = GetQueue { by_ms: u64::MAX, after };
-        self.store.queue_page(self.group, self.seen, query).await
+        let after = after.map(|last| (last.row.next_attempt_ms, last.id));
+        let query = GetQueue {
+            due_by_ms: u64::MAX,
+            after,
+        };
+        self.store.queue_page(self.group, self.latest_token, query).await
     }
 
-    /// Later reads show all that the group has committed by now. A node that does not lead the group needs that.
+    /// Makes later reads reflect everything that the group has committed so far. Needed on a node that does not lead the group.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn catch_up(&mut self) -> Result<(), StoreError> {
-        let latest = self.store.client().read_index(self.group, READ_WITHIN).await?;
-        self.seen = self.seen.max(latest);
+        let latest = self.store.client().read_index(self.group, READ_TIMEOUT).await?;
+        self.latest_token = self.latest_token.max(latest);
         Ok(())
     }
 
-    /// Delivers a batch that is not empty; an answer each, in their order. What was delivered before is not delivered again.
+    /// Delivers a non-empty batch and returns a result for each delivery, in order. Completed deliveries are not repeated.
     ///
     /// # Errors
-    /// When nothing is delivered, as far as anybody can say.
-    pub async fn deliver(&self, batch: &QueueBatch<'_>) -> Result<Vec<Result<Placed, StoreError>>, BatchError> {
+    /// If no delivery is known to have succeeded.
+    pub async fn deliver(&self, batch: &QueueBatch<'_>) -> Result<Vec<Result<StoredDelivery, StoreError>>, BatchError> {
         let Some(first) = batch.deliveries.first() else {
             return Ok(Vec::new());
         };
-        let BatchName { target, body, .. } = batch.name;
+        let BatchKey { target, body, .. } = batch.key;
         let mut reader = self.body(body).await.map_err(BatchError::Source)?;
         let is_utf8 = Received::protocol_in(&first.row.prefix).is_some_and(Received::is_utf8);
-        let body = copy(&mut reader, self.store.body_writer([target]).with_utf8(is_utf8)).await?;
-        let to = |delivery: &&QueuedDelivery| DeliverTo {
+        let body = copy_body(&mut reader, self.store.body_writer([target]).with_utf8(is_utf8)).await?;
+        let to_recipient = |delivery: &&QueuedDelivery| DeliverTo {
             account: delivery.row.account,
             prefix: delivery.row.prefix.clone(),
-            key: Some(delivery.name.key),
+            key: Some(delivery.id.key),
             downgraded_size: body.downgraded_size(&delivery.row.prefix),
             is_junk: delivery.row.is_junk,
         };
-        let recipients: Vec<_> = batch.deliveries.iter().map(to).collect();
-        let from = FromQueue {
-            delivery: batch.name.delivery,
-            heard_ms: batch.name.heard_ms,
-            heeds_quota: batch.name.heeds_quota,
+        let recipients: Vec<_> = batch.deliveries.iter().map(to_recipient).collect();
+        let transaction = QueuedTransaction {
+            delivery: batch.key.delivery,
+            acknowledged_ms: batch.key.acknowledged_ms,
+            enforces_quota: batch.key.enforces_quota,
             date: first.row.date,
             received_ms: first.row.received_ms,
             recipients: &recipients,
         };
-        let delivered = self.store.deliver_from_queue(target, &body, &from).await;
+        let delivered = self.store.deliver_from_queue(target, &body, &transaction).await;
         delivered.map_err(BatchError::Target)
     }
 
-    /// The beginning of a message, at most so many bytes.
+    /// Reads up to `bytes_max` bytes from the start of a message.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn beginning_of(&self, delivery: &QueuedDelivery, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
-        self.body(delivery.row.body).await?.beginning(bytes_max).await
+    pub async fn read_head(&self, delivery: &QueuedDelivery, bytes_max: usize) -> Result<Vec<u8>, StoreError> {
+        self.body(delivery.row.body).await?.read_head(bytes_max).await
     }
 
-    /// Puts deliveries off, each with the group where its account is now.
+    /// Defers deliveries, and updates each with its account's current group.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn put_off(&mut self, deliveries: &[(&QueuedDelivery, GroupId)]) -> Result<(), StoreError> {
+    pub async fn defer(&mut self, deliveries: &[(&QueuedDelivery, GroupId)]) -> Result<(), StoreError> {
         if deliveries.is_empty() {
             return Ok(());
         }
         let retry = |(delivery, group): &(&QueuedDelivery, GroupId)| Retry {
-            name: delivery.name,
+            id: delivery.id,
             attempts: delivery.row.attempts,
             group: *group,
         };
         let retries = deliveries.iter().map(retry).collect();
         let command = RetryQueued { retries };
-        let (_, token) = self.store.run(self.group, command, None, COMMAND_WITHIN).await?;
-        self.seen = self.seen.max(token);
+        let (_, token) = self.store.run(self.group, command, None, COMMAND_TIMEOUT).await?;
+        self.latest_token = self.latest_token.max(token);
         Ok(())
     }
 
@@ -244,32 +249,35 @@ impl GroupQueue {
         if deliveries.is_empty() {
             return Ok(());
         }
-        let done = deliveries.iter().map(|delivery| delivery.name).collect();
-        let command = CompleteQueued { done };
-        let (_, token) = self.store.run(self.group, command, None, COMMAND_WITHIN).await?;
-        self.seen = self.seen.max(token);
+        let ids = deliveries.iter().map(|delivery| delivery.id).collect();
+        let command = CompleteQueued { ids };
+        let (_, token) = self.store.run(self.group, command, None, COMMAND_TIMEOUT).await?;
+        self.latest_token = self.latest_token.max(token);
         Ok(())
     }
 
     /// The bytes of a queued message, without a prefix.
     async fn body(&self, body: LogIndex) -> Result<BodyReader, StoreError> {
-        let (row, _) = self.store.ask(self.group, self.seen, GetBody { body }).await?;
+        let (row, _) = self
+            .store
+            .query(self.group, self.latest_token, GetBody { body })
+            .await?;
         Ok(self.store.read_body(self.group, Bytes::new(), &row, None, 0..u64::MAX))
     }
 }
 
-/// A message that this cluster has written itself.
-pub struct OwnMessage<'m> {
-    /// All of it but the trace headers.
+/// A message that the cluster generates.
+pub struct GeneratedMessage<'m> {
+    /// The whole message except its trace headers.
     pub bytes: &'m [u8],
     /// When it was written.
     pub date: InternalDate,
-    /// Sent again under the same key, it is there once.
+    /// The key for duplicate detection: repeats with the same key are stored once.
     pub key: DeliveryKey,
 }
 
-/// An account that gets such a message.
-pub struct OwnRecipient {
+/// An account that receives a generated message.
+pub struct GeneratedRecipient {
     /// The account.
     pub account: AccountId,
     /// Its group.
@@ -279,25 +287,29 @@ pub struct OwnRecipient {
 }
 
 /// What a transaction from the queue delivers.
-struct FromQueue<'q> {
+struct QueuedTransaction<'q> {
     delivery: DeliveryId,
-    heard_ms: Option<u64>,
-    heeds_quota: bool,
+    acknowledged_ms: Option<u64>,
+    enforces_quota: bool,
     date: InternalDate,
     received_ms: u64,
     recipients: &'q [DeliverTo],
 }
 
 impl Mailstore {
-    /// The queue of a group, to be worked on.
+    /// Returns a handle to a group's queue.
     #[must_use]
     pub fn queue(&self, group: GroupId) -> GroupQueue {
-        let (store, seen) = (self.clone(), Token::default());
-        GroupQueue { store, group, seen }
+        let (store, latest_token) = (self.clone(), Token::default());
+        GroupQueue {
+            store,
+            group,
+            latest_token,
+        }
     }
 
-    /// A page of what is due in the queue of a group by a time, in milliseconds since 1970; behind `after`, if given.
-    /// `u64::MAX` lists the whole queue.
+    /// Returns a page of a group's deliveries that are due by `by_ms`, in milliseconds since 1970, starting after `after` if
+    /// given. `u64::MAX` lists the whole queue.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -307,34 +319,41 @@ impl Mailstore {
         by_ms: u64,
         after: Option<&QueuedDelivery>,
     ) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let after = after.map(|last| (last.row.next_ms, last.name));
-        self.queue_page(group, Token::default(), GetQueue { by_ms, after })
-            .await
+        let after = after.map(|last| (last.row.next_attempt_ms, last.id));
+        self.queue_page(
+            group,
+            Token::default(),
+            GetQueue {
+                due_by_ms: by_ms,
+                after,
+            },
+        )
+        .await
     }
 
-    /// A page that shows everything up to `at_least`.
+    /// Returns a page that reflects the log at least up to `min_token`.
     async fn queue_page(
         &self,
         group: GroupId,
-        at_least: Token,
+        min_token: Token,
         query: GetQueue,
     ) -> Result<Vec<QueuedDelivery>, StoreError> {
-        let (page, _) = self.ask(group, at_least, query).await?;
+        let (page, _) = self.query(group, min_token, query).await?;
         let deliveries = page.deliveries.into_iter();
-        Ok(deliveries.map(|(name, row)| QueuedDelivery { name, row }).collect())
+        Ok(deliveries.map(|(name, row)| QueuedDelivery { id: name, row }).collect())
     }
 
-    /// Places a message of our own in the INBOXes of all recipients, whatever their quota.
+    /// Delivers a generated message to the INBOX of each recipient, ignoring quotas.
     ///
     /// # Errors
-    /// The first one; others may have the message.
-    pub async fn place_own(
+    /// The first error. Other recipients may have the message.
+    pub async fn deliver_generated(
         &self,
-        message: &OwnMessage<'_>,
-        recipients: impl IntoIterator<Item = OwnRecipient>,
+        message: &GeneratedMessage<'_>,
+        recipients: impl IntoIterator<Item = GeneratedRecipient>,
     ) -> Result<(), StoreError> {
         let mut groups: BTreeMap<GroupId, Vec<DeliverTo>> = BTreeMap::new();
-        for OwnRecipient { account, group, prefix } in recipients {
+        for GeneratedRecipient { account, group, prefix } in recipients {
             let key = Some(message.key);
             groups.entry(group).or_default().push(DeliverTo {
                 account,
@@ -348,17 +367,17 @@ impl Mailstore {
             for recipients in recipients.chunks(RECIPIENTS_PER_COMMAND) {
                 let mut writer = self.body_writer([group]);
                 writer.push(message.bytes).await?;
-                // Whenever it is sent again, it is a repetition of itself.
-                let from = FromQueue {
+                // Every repeat counts as a duplicate, however late it comes.
+                let transaction = QueuedTransaction {
                     delivery: DeliveryId(message.key.0),
-                    heard_ms: Some(u64::MAX),
-                    heeds_quota: false,
+                    acknowledged_ms: Some(u64::MAX),
+                    enforces_quota: false,
                     date: message.date,
                     received_ms: 0,
                     recipients,
                 };
                 let body = writer.finish().await?;
-                for answer in self.deliver_from_queue(group, &body, &from).await? {
+                for answer in self.deliver_from_queue(group, &body, &transaction).await? {
                     answer?;
                 }
             }
@@ -366,67 +385,73 @@ impl Mailstore {
         Ok(())
     }
 
-    /// Places an undeliverable message of `source` in the inbox of one account, whatever its quota. Placed again under the same
-    /// key, it is there once.
-    pub(super) async fn place_undeliverable(
+    /// Delivers an undeliverable message of `source` to one account's INBOX, ignoring its quota. Repeats with the same key are
+    /// stored once.
+    pub(super) async fn deliver_undeliverable(
         &self,
         source: &OutboundQueue,
         message: &Undeliverable,
         key: DeliveryKey,
-        to: OwnRecipient,
-    ) -> Result<Placed, StoreError> {
+        target: GeneratedRecipient,
+    ) -> Result<StoredDelivery, StoreError> {
         let prefix = Bytes::copy_from_slice(&message.envelope.prefix);
         let mut reader = source.read(prefix, message.body).await?;
-        let writer = self.body_writer([to.group]).with_utf8(message.envelope.is_utf8);
-        let copied = copy(&mut reader, writer).await;
+        let writer = self.body_writer([target.group]).with_utf8(message.envelope.is_utf8);
+        let copied = copy_body(&mut reader, writer).await;
         let body = copied.map_err(|(BatchError::Source(error) | BatchError::Target(error))| error)?;
         let recipient = DeliverTo {
-            account: to.account,
-            downgraded_size: body.downgraded_size(&to.prefix),
-            prefix: to.prefix,
+            account: target.account,
+            downgraded_size: body.downgraded_size(&target.prefix),
+            prefix: target.prefix,
             key: Some(key),
             is_junk: false,
         };
-        let from = FromQueue {
+        let transaction = QueuedTransaction {
             delivery: DeliveryId(key.0),
-            heard_ms: Some(u64::MAX),
-            heeds_quota: false,
+            acknowledged_ms: Some(u64::MAX),
+            enforces_quota: false,
             date: message.date,
             received_ms: 0,
             recipients: &[recipient],
         };
-        let answer = self.deliver_from_queue(to.group, &body, &from).await?.pop();
-        answer.unwrap_or_else(|| Err(StoreError::Broken("a recipient has no answer".to_owned())))
+        let answer = self.deliver_from_queue(target.group, &body, &transaction).await?.pop();
+        answer.unwrap_or_else(|| {
+            Err(StoreError::Inconsistent(
+                "missing delivery result for a recipient".to_owned(),
+            ))
+        })
     }
 
-    /// Delivers to accounts of `group`, at most [`RECIPIENTS_PER_COMMAND`] of them; an answer each, in their order.
+    /// Delivers to at most [`RECIPIENTS_PER_COMMAND`] accounts of `group`. Returns a result for each, in order.
     async fn deliver_from_queue(
         &self,
         group: GroupId,
         body: &Body,
-        from: &FromQueue<'_>,
-    ) -> Result<Vec<Result<Placed, StoreError>>, StoreError> {
+        transaction: &QueuedTransaction<'_>,
+    ) -> Result<Vec<Result<StoredDelivery, StoreError>>, StoreError> {
         let (source, blob) = body.source(group)?;
         let command = Deliver {
             seed: IdSeed::random(),
             source,
             thread_keys: body.thread_keys.clone(),
-            date: from.date,
-            recipients: from.recipients.to_vec(),
-            delivery: from.delivery,
-            spanning: Some(Spanning::Queued {
-                heard_ms: from.heard_ms,
-                heeds_quota: from.heeds_quota,
+            date: transaction.date,
+            recipients: transaction.recipients.to_vec(),
+            delivery: transaction.delivery,
+            cross_group: Some(CrossGroupDelivery::Queued {
+                acknowledged_ms: transaction.acknowledged_ms,
+                enforces_quota: transaction.enforces_quota,
             }),
-            received_ms: from.received_ms,
+            received_ms: transaction.received_ms,
         };
-        let (delivered, _) = self.run(group, command, blob, DIRECT_WITHIN).await?;
+        let (delivered, _) = self.run(group, command, blob, DIRECT_DELIVERY_TIMEOUT).await?;
         let outcomes = delivered.outcomes.into_iter();
-        Ok(outcomes.map(|outcome| placed(from.delivery, outcome)).collect())
+        Ok(outcomes
+            .map(|outcome| delivery_result(transaction.delivery, outcome))
+            .collect())
     }
 }
 
-async fn copy(reader: &mut BodyReader, mut writer: BodyWriter) -> Result<Body, BatchError> {
+async fn copy_body(reader: &mut BodyReader, mut writer: BodyWriter) -> Result<Body, BatchError> {
     loop {
         let copied = match reader.next().await {
             Ok(Some(bytes)) => writer.push(&bytes).await.map_err(BatchError::Target),

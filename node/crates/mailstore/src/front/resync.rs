@@ -1,16 +1,17 @@
-//! What clients need that keep a copy of a mailbox (RFC 7162): changes since a modseq, and stores on a condition.
+//! CONDSTORE and QRESYNC (RFC 7162), for clients that cache a mailbox: changes since a modseq, and conditional stores.
 //!
 //! A view has no modseqs. They are read from rows, which may be newer than the view.
 //!
-//! | a client knows modseq `since` | it is told as changed | and as vanished |
+//! | a client knows modseq `since` | reported as changed | and as vanished |
 //! |---|---|---|
 //! | at or above the view's | nothing | nothing |
 //! | at or above the mailbox's `tombstone_floor` | messages with a higher modseq | tombstones with a higher modseq |
-//! | below the floor | every message: a recovered group has lost flags, too | every UID that was given and is not there |
+//! | below the floor | every message: a recovered group has lost flags, too | every UID that was assigned and no longer exists |
 //!
 //! Invariants
-//! - No modseq above [`MailboxView::known`] is shown. So a modseq is never newer than the flags beside it.
-//! - The group's log gives modseqs, and a view opens with all that any node acknowledged. So they hold at every node.
+//! - No modseq above [`MailboxView::synced_modseq`] is shown. So a modseq is never newer than the flags that are shown with it.
+//! - The group's log assigns modseqs, and a new view reflects every change that any node has acknowledged. So modseqs are valid
+//!   on every node.
 
 use std::ops::RangeInclusive;
 
@@ -25,10 +26,10 @@ use crate::uid_set::UidSet;
 /// What has happened in a mailbox after a modseq.
 #[derive(Debug, Default)]
 pub(super) struct History {
-    /// Messages that are new or have other flags, ascending, with their last modseq.
+    /// Messages that are new or have changed flags, ascending, with their last modseq.
     changed: Vec<(Uid, ModSeq)>,
     vanished: Vec<Uid>,
-    /// The group has forgotten a part of it.
+    /// The group no longer has part of this history.
     has_gap: bool,
 }
 
@@ -39,27 +40,27 @@ impl History {
 }
 
 pub(super) fn modseq_in(ascending: &[(Uid, ModSeq)], uid: Uid) -> Option<ModSeq> {
-    let at = ascending.binary_search_by_key(&uid, |(uid, _)| *uid).ok()?;
-    Some(ascending[at].1)
+    let index = ascending.binary_search_by_key(&uid, |(uid, _)| *uid).ok()?;
+    Some(ascending[index].1)
 }
 
-/// How a view differs from a client's copy. See the module.
+/// How a view differs from a client's cached copy.
 #[derive(Debug, Default)]
 pub struct Resync {
-    /// Messages that are new or have other flags. It may have UIDs that the view lacks.
+    /// Messages that are new or have changed flags. May include UIDs that the view lacks.
     pub changed: UidSet,
     /// UIDs that are gone. The view has none of them.
     pub vanished: UidSet,
 }
 
 impl Account {
-    /// Whether its group is known to take [`Account::store_unchanged`].
+    /// Whether its group is known to support [`Account::store_unchanged`].
     #[must_use]
-    pub fn has_conditional_store(&self) -> bool {
+    pub fn supports_conditional_store(&self) -> bool {
         self.store().client().level(self.group()) >= Level::SCREENING
     }
 
-    /// [`Account::store_flags`] for those of `uids` whose modseq is at most `since`. Returns the others.
+    /// [`Account::store_flags`] for those of `uids` whose modseq is at most `since`. Returns the UIDs that have a higher modseq.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -80,24 +81,24 @@ impl Account {
                 mode,
                 flags: flags.clone(),
             };
-            let left = self.run(StoreUnchanged { store, since }, None).await?;
-            modified.extend(left.ranges().iter().map(|range| (range.first, range.last)));
+            let skipped_uids = self.run(StoreUnchanged { store, since }, None).await?;
+            modified.extend(skipped_uids.ranges().iter().map(|range| (range.first, range.last)));
         }
-        Ok(UidSet::of_ranges(modified))
+        Ok(UidSet::from_ranges(modified))
     }
 
-    /// Reads pages of changes until `enough` says so, or until there are no more.
+    /// Reads pages of changes until `should_stop` returns `true` or no pages are left.
     pub(super) async fn history(
         &self,
         mailbox: MailboxId,
         since: ModSeq,
-        enough: fn(&History) -> bool,
+        should_stop: fn(&History) -> bool,
     ) -> Result<History, StoreError> {
         let (account, mut since) = (self.id(), Position::after(since));
         let mut history = History::default();
         loop {
             let page = self
-                .ask(
+                .query(
                     Freshness::Seen,
                     GetChanges {
                         account,
@@ -110,8 +111,8 @@ impl Account {
             let changed = page.changed()?.into_iter();
             history.changed.extend(changed.map(|(uid, hot)| (uid, hot.modseq)));
             history.vanished.extend(page.vanished);
-            since = page.through;
-            if !page.more || enough(&history) {
+            since = page.end_position;
+            if !page.has_more || should_stop(&history) {
                 break;
             }
         }
@@ -125,30 +126,30 @@ impl Account {
 }
 
 impl MailboxView {
-    /// The MODSEQ to show of a message whose row has `stored`.
+    /// Returns the MODSEQ to report for a message whose row has the modseq `stored`.
     #[must_use]
     pub fn modseq(&self, stored: ModSeq) -> ModSeq {
-        stored.min(self.known())
+        stored.min(self.synced_modseq())
     }
 
-    /// What a client has to be told that knows the mailbox up to `since`.
+    /// Returns the changes to report to a client that knows the mailbox up to `since`.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn resync(&self, since: ModSeq) -> Result<Resync, StoreError> {
-        if since >= self.known() {
+        if since >= self.synced_modseq() {
             return Ok(Resync::default());
         }
         let history = self.account().history(self.mailbox(), since, |history| history.has_gap);
         let history = history.await?;
         if history.has_gap {
-            let ends = |gap: RangeInclusive<u32>| Uid::new(*gap.start()).zip(Uid::new(*gap.end()));
+            let to_uid_range = |gap: RangeInclusive<u32>| Uid::new(*gap.start()).zip(Uid::new(*gap.end()));
             return Ok(Resync {
-                changed: UidSet::of_ranges([(Uid::MIN, Uid::MAX)]),
-                vanished: UidSet::of_ranges(self.gaps().filter_map(ends)),
+                changed: UidSet::from_ranges([(Uid::MIN, Uid::MAX)]),
+                vanished: UidSet::from_ranges(self.gaps().filter_map(to_uid_range)),
             });
         }
-        // The client hears of the others when they leave the view.
+        // UIDs that are still in the view are reported later, when they leave the view.
         let vanished = history.vanished.into_iter().filter(|uid| self.seq_of(*uid).is_none());
         Ok(Resync {
             changed: history.changed.into_iter().map(|(uid, _)| uid).collect(),
@@ -156,11 +157,11 @@ impl MailboxView {
         })
     }
 
-    /// The UIDs that were given before the last sync and are not in the view.
+    /// The UIDs that were assigned before the last sync and are not in the view.
     fn gaps(&self) -> impl Iterator<Item = RangeInclusive<u32>> {
-        let there = self.entries().iter().map(|entry| u64::from(entry.uid.get()));
+        let present_uids = self.entries().iter().map(|entry| u64::from(entry.uid.get()));
         let mut next = 1;
-        there.chain([self.uid_next()]).filter_map(move |uid| {
+        present_uids.chain([self.uid_next()]).filter_map(move |uid| {
             let first = std::mem::replace(&mut next, uid + 1);
             let gap = u32::try_from(first).ok()?..=u32::try_from(uid - 1).ok()?;
             (!gap.is_empty()).then_some(gap)

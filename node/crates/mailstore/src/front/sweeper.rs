@@ -1,12 +1,12 @@
-//! Background work of the groups that this node leads: what log time has made due is done by `Sweep` commands.
-//! Each turn also drops the old header fields that this node keeps.
+//! Background cleanup of the groups that this node leads: proposes `Sweep` commands for work that is due. Each round also expires
+//! old entries of this node's header field cache.
 
 use mail_model::GroupId;
 use replication::Token;
 
 use super::{Mailstore, StoreError, now_ms};
 use crate::command::Sweep;
-use crate::limits::{COMMAND_WITHIN, SWEEP_EVERY, SWEEPS_PER_TURN};
+use crate::limits::{COMMAND_TIMEOUT, SWEEP_INTERVAL, SWEEPS_PER_YIELD};
 use crate::query::GetDue;
 
 /// Sweeps until it is dropped.
@@ -15,43 +15,43 @@ pub struct Sweeper {
 }
 
 impl Sweeper {
-    /// For the groups that this node leads at each time.
+    /// Covers whichever groups this node currently leads.
     #[must_use]
     pub fn new(store: Mailstore) -> Self {
         Self { store }
     }
 
-    /// Runs for ever. Cancel safe: a sweep that was proposed takes effect or not.
+    /// Runs forever. Cancel safe: a sweep that was already proposed may or may not take effect.
     pub async fn run(&self) {
-        let mut turns = tokio::time::interval(SWEEP_EVERY);
-        turns.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        let mut ticker = tokio::time::interval(SWEEP_INTERVAL);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
-            turns.tick().await;
-            self.store.inner.kept_fields.expire(tokio::time::Instant::now());
-            self.turn(now_ms()).await;
+            ticker.tick().await;
+            self.store.inner.field_cache.expire(tokio::time::Instant::now());
+            self.run_once(now_ms()).await;
         }
     }
 
-    /// One turn over all groups that this node leads.
-    async fn turn(&self, now_ms: u64) {
+    /// Runs one round over all groups that this node leads.
+    async fn run_once(&self, now_ms: u64) {
         for group in self.store.led_groups() {
             if let Err(error) = self.sweep(group, now_ms).await {
-                tracing::debug!(%group, %error, "sweep is put off to the next turn");
+                tracing::debug!(%group, %error, "sweep failed, will retry");
             }
         }
     }
 
     pub(crate) async fn sweep(&self, group: GroupId, now_ms: u64) -> Result<(), StoreError> {
-        let (due, _) = self
+        let (is_due, _) = self
             .store
-            .ask(group, Token::default(), GetDue { by_ms: now_ms })
+            .query(group, Token::default(), GetDue { due_by_ms: now_ms })
             .await?;
-        if !due {
+        if !is_due {
             return Ok(());
         }
-        for _ in 0..SWEEPS_PER_TURN {
-            let (swept, _) = self.store.run(group, Sweep, None, COMMAND_WITHIN).await?;
-            if !swept.more {
+        for _ in 0..SWEEPS_PER_YIELD {
+            let (swept, _) = self.store.run(group, Sweep, None, COMMAND_TIMEOUT).await?;
+            if !swept.has_more {
                 break;
             }
         }

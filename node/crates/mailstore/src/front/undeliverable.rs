@@ -1,83 +1,91 @@
-//! Keeps, lists, releases and removes the undeliverable mail of a group. `docs/developer/outbound.md` has the states.
+//! Retains, lists, releases and removes the undeliverable mail of a group. `docs/developer/outbound.md` has the states.
 //!
-//! Invariant: every step may be repeated. Released again to the same recipient, a message arrives once.
+//! Invariant: every step is safe to retry. A message that is released twice to the same recipient arrives once.
 //!
 //! Must not know: the policy, and who gets a message that is released.
 
 use mail_model::AccountId;
 
 use super::queued::key_of;
-use super::{Mailstore, OutboundQueue, OwnRecipient, Placed, StoreError};
-use crate::command::{EnqueueOutbound, KeepUndeliverable, OutgoingTo, RemoveUndeliverable, SomeRecipients};
+use super::{GeneratedRecipient, Mailstore, OutboundQueue, StoreError, StoredDelivery};
+use crate::command::{EnqueueOutbound, RecipientSelection, RemoteRecipient, RemoveUndeliverable, RetainUndeliverable};
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::limits::QUEUE_PAGE;
 use crate::query::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
-use crate::record::{Amount, OutboundEnvelope, OutboundName, StoredSender, Undeliverable};
+use crate::record::{Amount, OutboundEnvelope, OutboundRowId, StoredSender, Undeliverable};
 use crate::state::BodySource;
 
 impl OutboundQueue {
-    /// See [`KeepUndeliverable`]. Returns whether this call has kept anything.
+    /// See [`RetainUndeliverable`]. Returns whether this call retained anything.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn keep_undeliverable(&self, failed: SomeRecipients) -> Result<bool, StoreError> {
-        Ok(self.run(KeepUndeliverable(failed)).await?.0)
+    pub async fn retain_undeliverable(&self, failed: RecipientSelection) -> Result<bool, StoreError> {
+        Ok(self.run(RetainUndeliverable(failed)).await?.0)
     }
 
-    /// How much undeliverable mail the group keeps, as the nearest replica has it.
+    /// Returns the amount of undeliverable mail in the group, from the nearest replica.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn undeliverable_total(&self) -> Result<Amount, StoreError> {
-        match self.knows_forwarding() {
-            true => Ok(self.ask(GetUndeliverableTotal).await?.0),
+        match self.supports_forwarding() {
+            true => Ok(self.query(GetUndeliverableTotal).await?.0),
             false => Ok(Amount::default()),
         }
     }
 
-    /// A page of it, the oldest first, behind `after` if that is given. The last page is empty.
+    /// Returns a page of undeliverable mail, oldest first, starting after `after` if given. The last page is empty.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn undeliverable(&self, after: Option<OutboundName>) -> Result<Vec<UndeliverableEntry>, StoreError> {
-        match self.knows_forwarding() {
-            true => Ok(self.ask(ListUndeliverable { after }).await?.0),
+    pub async fn undeliverable(&self, after: Option<OutboundRowId>) -> Result<Vec<UndeliverableEntry>, StoreError> {
+        match self.supports_forwarding() {
+            true => Ok(self.query(ListUndeliverable { after }).await?.0),
             false => Ok(Vec::new()),
         }
     }
 
-    /// See [`RemoveUndeliverable`]. Says for each message whether this call has removed any recipient.
+    /// See [`RemoveUndeliverable`]. Returns for each message whether this call removed any recipient.
     ///
     /// # Errors
     /// See [`StoreError`]. Earlier messages may be removed.
-    pub async fn remove_undeliverable(&self, all: &[SomeRecipients], kept_ms: u64) -> Result<Vec<bool>, StoreError> {
-        let mut removed = Vec::with_capacity(all.len());
-        for messages in all.chunks(QUEUE_PAGE).map(<[_]>::to_vec) {
-            removed.extend(self.run(RemoveUndeliverable { messages, kept_ms }).await?.0);
+    pub async fn remove_undeliverable(
+        &self,
+        selections: &[RecipientSelection],
+        retention_ms: u64,
+    ) -> Result<Vec<bool>, StoreError> {
+        let mut removed = Vec::with_capacity(selections.len());
+        for messages in selections.chunks(QUEUE_PAGE).map(<[_]>::to_vec) {
+            removed.extend(self.run(RemoveUndeliverable { messages, retention_ms }).await?.0);
         }
         Ok(removed)
     }
 
-    /// Places an undeliverable message in the inbox of an account, whatever its quota.
+    /// Delivers an undeliverable message to an account's INBOX, ignoring its quota.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn release_here(&self, message: &Undeliverable, to: OwnRecipient) -> Result<Placed, StoreError> {
+    pub async fn release_to_account(
+        &self,
+        message: &Undeliverable,
+        to: GeneratedRecipient,
+    ) -> Result<StoredDelivery, StoreError> {
         let key = release_key(message, "");
-        self.store.place_undeliverable(self, message, key, to).await
+        self.store.deliver_undeliverable(self, message, key, to).await
     }
 
-    /// Queues an undeliverable message again, under a new id. It costs no allowance.
+    /// Queues an undeliverable message again, under a new id. It does not count against a rate limit.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn release_elsewhere(
+    pub async fn release_to_remote(
         &self,
         message: &Undeliverable,
         (envelope, stored_sender): (OutboundEnvelope, Option<StoredSender>),
-        recipients: Vec<OutgoingTo>,
+        recipients: Vec<RemoteRecipient>,
     ) -> Result<(), StoreError> {
-        let keyed = |to: OutgoingTo| {
+        let keyed = |to: RemoteRecipient| {
             let key = release_key(message, &to.mailbox.to_string());
             (to, key)
         };
@@ -91,7 +99,7 @@ impl OutboundQueue {
             recipients: recipients.into_iter().map(keyed).collect(),
             allowance: None,
             stored_sender,
-            bounces: None,
+            bounce_for: None,
         };
         self.run(command).await.map(drop)
     }
@@ -108,13 +116,14 @@ impl Mailstore {
     /// See [`StoreError`].
     pub async fn erase_undeliverable(&self, account: AccountId) -> Result<(), StoreError> {
         let queues = self.outbound_groups().into_iter().map(|group| self.outbound(group));
-        for queue in Vec::from_iter(queues.filter(OutboundQueue::knows_forwarding)) {
+        for queue in Vec::from_iter(queues.filter(OutboundQueue::supports_forwarding)) {
             queue.catch_up().await?;
             let mut page = queue.undeliverable(None).await?;
-            while let Some(last) = page.last().map(|entry| entry.name) {
-                let mut own = Vec::from_iter(page.iter().map(|entry| entry.select(|to| to.account == Some(account))));
-                own.retain(|selected| !selected.places.is_empty());
-                queue.remove_undeliverable(&own, 0).await?;
+            while let Some(last) = page.last().map(|entry| entry.id) {
+                let mut account_selections =
+                    Vec::from_iter(page.iter().map(|entry| entry.select(|to| to.account == Some(account))));
+                account_selections.retain(|selected| !selected.indexes.is_empty());
+                queue.remove_undeliverable(&account_selections, 0).await?;
                 page = queue.undeliverable(Some(last)).await?;
             }
         }

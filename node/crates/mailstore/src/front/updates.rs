@@ -1,14 +1,15 @@
-//! What a sync has to tell a client. A message takes a few bits here, since a change to all of them reaches every session at once.
+//! The updates that a sync reports to a client. Each message takes only a few bits, because a change to all messages reaches
+//! every session at once.
 
 use mail_model::{ModSeq, SeqNum, Uid};
 
 use super::MessageList;
 use super::resync::modseq_in;
 
-/// What a client is to be told, in this order.
+/// One update for a client. Updates are reported in the order of the variants.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Update {
-    /// `EXPUNGE`: this number is gone, higher ones are one less from here on.
+    /// `EXPUNGE`: the message with this sequence number is gone, and all higher numbers decrease by one.
     Expunged(SeqNum),
     /// `FLAGS`: the mailbox has new keywords.
     Keywords,
@@ -20,55 +21,56 @@ pub enum Update {
     Flags(SeqNum),
 }
 
-/// See the module.
+/// The updates of one sync, in compact form.
 #[derive(Debug, Default)]
 pub struct Updates {
     /// Positions before the sync.
     pub(super) expunged: Positions,
-    pub(super) keywords: bool,
+    pub(super) has_new_keywords: bool,
     pub(super) exists: Option<u32>,
     pub(super) recent: Option<u32>,
     /// Positions after the sync.
     pub(super) flags: Positions,
     /// The list before the sync, if messages have left it.
-    pub(super) before: Option<MessageList>,
-    /// Of the messages at `flags`, if the view tells modseqs.
+    pub(super) previous_list: Option<MessageList>,
+    /// The modseqs of the messages at `flags`, if the view reports modseqs.
     pub(super) modseqs: Vec<(Uid, ModSeq)>,
 }
 
 impl Updates {
     /// The UIDs of the expunged messages, ascending.
     pub fn vanished(&self) -> impl Iterator<Item = Uid> + Send {
-        let uid = |seq: SeqNum| Some(self.before.as_ref()?.get(seq.get() as usize - 1)?.uid);
+        let uid = |seq: SeqNum| Some(self.previous_list.as_ref()?.get(seq.get() as usize - 1)?.uid);
         self.expunged.numbers().filter_map(uid)
     }
 
-    /// The MODSEQ of a message that has an [`Update::Flags`], after [`super::MailboxView::tell_modseqs`].
+    /// The MODSEQ of a message that has an [`Update::Flags`], after [`super::MailboxView::report_modseqs`].
     #[must_use]
     pub fn modseq_of(&self, uid: Uid) -> Option<ModSeq> {
         modseq_in(&self.modseqs, uid)
     }
 
-    /// In the order of telling. Expunges go from the highest number to the lowest, so that none changes the number of the next.
+    /// Iterates in reporting order. Expunges go from the highest number to the lowest, so that none changes the number of the
+    /// next.
     pub fn iter(&self) -> impl Iterator<Item = Update> + Send {
         let expunged = self.expunged.numbers().rev().map(Update::Expunged);
         expunged
-            .chain(self.keywords.then_some(Update::Keywords))
+            .chain(self.has_new_keywords.then_some(Update::Keywords))
             .chain(self.exists.map(Update::Exists))
             .chain(self.recent.map(Update::Recent))
             .chain(self.flags.numbers().map(Update::Flags))
     }
 }
 
-/// Ascending positions, as pairs of a first position and a bit for each one from there on.
+/// Ascending positions, as pairs of a start position and a bitmap of offsets from it.
 #[derive(Debug, Default)]
 pub(super) struct Positions(Vec<(usize, u64)>);
 
 impl Positions {
-    pub(super) fn push(&mut self, at: usize) {
+    pub(super) fn push(&mut self, position: usize) {
         match self.0.last_mut() {
-            Some((first, bits)) if at - *first < u64::BITS as usize => *bits |= 1 << (at - *first),
-            _ => self.0.push((at, 1)),
+            Some((first, bits)) if position - *first < u64::BITS as usize => *bits |= 1 << (position - *first),
+            _ => self.0.push((position, 1)),
         }
     }
 
@@ -80,6 +82,6 @@ impl Positions {
     }
 }
 
-pub(super) fn seq_at(at: usize) -> Option<SeqNum> {
-    u32::try_from(at + 1).ok().and_then(SeqNum::new)
+pub(super) fn seq_at(position: usize) -> Option<SeqNum> {
+    u32::try_from(position + 1).ok().and_then(SeqNum::new)
 }

@@ -1,13 +1,13 @@
-//! A session's view of a selected mailbox: its messages in the order of UIDs, numbered from 1, as the client has been
-//! told (RFC 3501, section 7.4.1).
+//! A session's view of a selected mailbox: its messages in UID order, numbered from 1, as reported to the client (RFC 3501,
+//! section 7.4.1).
 //!
 //! Invariants
-//! - Sequence numbers change only in [`MailboxView::sync`], and by removals only when it may tell them.
-//! - `entries` ascend by UID. An expunge that may not be told yet is held back; its message stays in the view (M11).
-//! - `synced.known` only grows: every change up to it is in the view or held back.
+//! - Sequence numbers change only in [`MailboxView::sync`]. Removals change them only when the sync may report expunges.
+//! - `entries` ascend by UID. An expunge that may not be reported yet is held back; its message stays in the view (M11).
+//! - `synced.position` only grows: every change up to that position is in the view or held back.
 //! - A message is recent in at most one view of the cluster that was opened with [`SelectMode::ReadWrite`] (M8).
-//! - `entries` is a version of the node's [shared list](super::shared_list). A view has chunks of its own only while it holds
-//!   expunges back, or hides a message that came back below its highest UID when the group was recovered.
+//! - `entries` is a version of the node's [shared list](super::shared_list). A view has unshared chunks only while it holds back
+//!   expunges, or while it hides a message that reappeared below its highest UID when the group was recovered.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -16,51 +16,51 @@ use std::time::Duration;
 use mail_model::{Keyword, MailboxId, ModSeq, SeqNum, Uid};
 
 use super::message_list::Difference;
-use super::shared_list::{SharedList, Version};
+use super::shared_list::{ListVersion, SharedList};
 use super::updates::seq_at;
 use super::{Account, Freshness, MessageList, StoreError, Updates, ViewEntry};
 use crate::command::{AdvanceRecent, ClaimedRecent};
-use crate::limits::RECENT_WITHIN;
+use crate::limits::RECENT_CLAIM_TIMEOUT;
 use crate::query::{MailboxRef, Selected};
 use crate::rejection::Rejection;
 
 /// SELECT or EXAMINE.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SelectMode {
-    /// SELECT: takes `\Recent`.
+    /// SELECT: claims `\Recent`.
     ReadWrite,
-    /// EXAMINE: shows `\Recent` without taking it.
+    /// EXAMINE: shows `\Recent` without claiming it.
     ReadOnly,
 }
 
-/// Whether a sync may tell of expunges: not during FETCH, STORE and SEARCH (RFC 3501, section 7.4.1).
+/// Whether a sync may report expunges: not during FETCH, STORE and SEARCH (RFC 3501, section 7.4.1).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expunges {
-    /// They may be told.
-    Tell,
-    /// They are kept for later.
+    /// Report them.
+    Report,
+    /// Hold them back for a later sync.
     HoldBack,
 }
 
-/// See the module.
+/// One session's view of a selected mailbox.
 pub struct MailboxView {
     account: Account,
     mode: SelectMode,
     selected: Selected,
     list: Arc<SharedList>,
     /// The version of the last sync.
-    synced: Version,
-    /// What the client knows.
+    synced: ListVersion,
+    /// The messages as they have been reported to the client.
     entries: MessageList,
-    /// Whether the client knows `\Recent`. If not, the view leaves it to others.
-    knows_recent: bool,
-    /// UIDs that are recent here, ascending; some may not be shown yet.
+    /// Whether the client supports `\Recent`. If not, the view leaves that flag for other sessions to claim.
+    supports_recent: bool,
+    /// UIDs that are recent in this session, ascending; some may not be reported to the client yet.
     recent: Vec<Range<u64>>,
     /// Every change up to here is in `entries`.
-    shown: ModSeq,
-    /// One above the highest UID that was given before the opening, or was in `entries` since.
+    shown_modseq: ModSeq,
+    /// One above the highest UID that was assigned before the view opened, or has been in `entries` since.
     uid_next: u64,
-    tells_modseqs: bool,
+    reports_modseqs: bool,
 }
 
 impl Account {
@@ -72,7 +72,7 @@ impl Account {
         self.open_view(mailbox.into(), mode, true).await
     }
 
-    /// The same for a client of IMAP4rev2: no message is recent in the view, and it takes `\Recent` from nobody.
+    /// Like [`Account::select`], for an IMAP4rev2 client: the view neither shows nor claims `\Recent`.
     ///
     /// # Errors
     /// See [`StoreError`].
@@ -88,7 +88,7 @@ impl Account {
         &self,
         mailbox: MailboxRef,
         mode: SelectMode,
-        knows_recent: bool,
+        supports_recent: bool,
     ) -> Result<MailboxView, StoreError> {
         let selected = self.mailbox(mailbox, Freshness::Latest).await?;
         if selected.info.no_select {
@@ -96,8 +96,8 @@ impl Account {
         }
         let (mailbox, uid_next) = (selected.info.id, selected.info.uid_next);
         let list = self.store().shared_list(self.id(), mailbox);
-        let claiming = knows_recent.then_some(mode);
-        let claim = self.claim_recent(mailbox, claiming, selected.info.first_recent..uid_next);
+        let recent_mode = supports_recent.then_some(mode);
+        let claim = self.claim_recent(mailbox, recent_mode, selected.info.first_recent..uid_next);
         let (synced, claimed) = tokio::join!(list.open(self, &selected), claim);
         let synced = synced?;
         let mut view = MailboxView {
@@ -106,28 +106,28 @@ impl Account {
             selected,
             list,
             entries: synced.entries.clone(),
-            shown: synced.known.modseq,
+            shown_modseq: synced.position.modseq,
             uid_next: uid_next.max(uid_end(&synced.entries)),
-            tells_modseqs: false,
+            reports_modseqs: false,
             synced,
-            knows_recent,
+            supports_recent,
             recent: Vec::new(),
         };
         view.mark_recent(claimed);
-        if view.known() > view.selected.info.highest_modseq {
+        if view.synced_modseq() > view.selected.info.highest_modseq {
             // The mailbox has changed meanwhile, and may have new keywords and messages.
             view.selected = self.mailbox(mailbox, Freshness::Seen).await?;
-            // The row may be newer than the list by now, and UIDNEXT must pass no message that the view lacks.
+            // The row may be newer than the list by now, and UIDNEXT must not skip a message that the view lacks.
             view.selected.info.uid_next = view.uid_next;
             let uids = view.selected.info.first_recent.max(uid_next)..uid_end(&view.entries);
-            view.mark_recent(self.claim_recent(mailbox, claiming, uids).await);
+            view.mark_recent(self.claim_recent(mailbox, recent_mode, uids).await);
         }
-        view.keep();
+        view.cache_list();
         Ok(view)
     }
 
-    /// Which of some UIDs are recent in a session. Without an answer in time none is: they stay recent for another
-    /// session. The same holds without a `mode`.
+    /// Determines which of `uids` are recent in a session. After a timeout, or without a `mode`, none are: they stay recent for
+    /// another session.
     async fn claim_recent(
         &self,
         mailbox: MailboxId,
@@ -144,19 +144,19 @@ impl Account {
             });
         }
         let account = self.id();
-        self.claim_within(AdvanceRecent { account, mailbox }, RECENT_WITHIN)
+        self.claim_with_timeout(AdvanceRecent { account, mailbox }, RECENT_CLAIM_TIMEOUT)
             .await
     }
 
-    async fn claim_within(&self, command: AdvanceRecent, within: Duration) -> Option<ClaimedRecent> {
+    async fn claim_with_timeout(&self, command: AdvanceRecent, timeout: Duration) -> Option<ClaimedRecent> {
         let (store, group) = (self.store(), self.group());
-        match store.run(group, command, None, within).await {
+        match store.run(group, command, None, timeout).await {
             Ok((claimed, token)) => {
-                self.saw(token);
+                self.observe_token(token);
                 Some(claimed)
             }
             Err(error) => {
-                tracing::debug!(%group, %error, "recent messages are left to another session");
+                tracing::debug!(%group, %error, "failed to claim recent messages, leaving them to another session");
                 None
             }
         }
@@ -169,7 +169,7 @@ fn uid_end(entries: &MessageList) -> u64 {
 }
 
 impl MailboxView {
-    /// What SELECT shows beside the messages. Counts are those of the time of opening.
+    /// What SELECT reports in addition to the messages. The counts are from the time at which the view was opened.
     #[must_use]
     pub fn selected(&self) -> &Selected {
         &self.selected
@@ -214,8 +214,12 @@ impl MailboxView {
     /// How many messages are recent: RECENT.
     #[must_use]
     pub fn recent(&self) -> u32 {
-        let below = |end: u64| self.entries.count_below(end);
-        let count: usize = self.recent.iter().map(|uids| below(uids.end) - below(uids.start)).sum();
+        let count_below = |end: u64| self.entries.count_below(end);
+        let count: usize = self
+            .recent
+            .iter()
+            .map(|uids| count_below(uids.end) - count_below(uids.start))
+            .sum();
         u32::try_from(count).unwrap_or(u32::MAX)
     }
 
@@ -244,7 +248,7 @@ impl MailboxView {
         self.entries.position(uid).and_then(seq_at)
     }
 
-    /// Whether the message is expunged already, though the client was not told.
+    /// Whether the message is expunged but not yet reported to the client.
     #[must_use]
     pub fn is_held_back(&self, uid: Uid) -> bool {
         let live = &self.synced.entries;
@@ -253,88 +257,96 @@ impl MailboxView {
 
     /// Every change up to here is in the view, or held back.
     #[must_use]
-    pub fn known(&self) -> ModSeq {
-        self.synced.known.modseq
+    pub fn synced_modseq(&self) -> ModSeq {
+        self.synced.position.modseq
     }
 
     /// HIGHESTMODSEQ: every change up to here is in the view. It is below every expunge that is held back.
     #[must_use]
     pub fn highest_modseq(&self) -> ModSeq {
-        self.shown
+        self.shown_modseq
     }
 
-    /// UIDNEXT; 2^32 when all are given. It passes no message that the view has yet to show.
+    /// UIDNEXT; 2^32 when all UIDs are used. It never skips a message that the view has yet to show.
     #[must_use]
     pub fn uid_next(&self) -> u64 {
         self.uid_next
     }
 
-    /// From now on the view is like one of [`Account::select_without_recent`].
-    pub fn forget_recent(&mut self) {
-        (self.knows_recent, self.recent) = (false, Vec::new());
+    /// Stops showing and claiming `\Recent`, as if the view had been opened with [`Account::select_without_recent`].
+    pub fn disable_recent(&mut self) {
+        (self.supports_recent, self.recent) = (false, Vec::new());
     }
 
-    /// How the view comes by `\Recent`; `None` if it never does.
-    pub(super) fn claiming(&self) -> Option<SelectMode> {
-        self.knows_recent.then_some(self.mode)
+    /// The mode in which the view obtains `\Recent`; `None` if it never does.
+    pub(super) fn recent_mode(&self) -> Option<SelectMode> {
+        self.supports_recent.then_some(self.mode)
     }
 
-    /// From now on a sync also reads the modseqs of messages with other flags.
-    pub fn tell_modseqs(&mut self) {
-        self.tells_modseqs = true;
+    /// Makes later syncs also read the modseqs of messages whose flags changed.
+    pub fn report_modseqs(&mut self) {
+        self.reports_modseqs = true;
     }
 
-    /// Brings the view up to date and says what to tell the client.
+    /// Brings the view up to date and returns the updates for the client.
     ///
     /// # Errors
-    /// See [`StoreError`]; the view is as it was, and can be synced again. `NoSuchMailbox` when it was deleted.
+    /// See [`StoreError`]. The view is unchanged and can be synced again. `NoSuchMailbox` if the mailbox was deleted.
     pub async fn sync(&mut self, freshness: Freshness, expunges: Expunges) -> Result<Updates, StoreError> {
         let (account, mailbox) = (&self.account, self.mailbox());
-        let news = self.list.refresh(account, freshness).await?;
-        // Boxed, so that an idle session does not hold the room for it.
-        let modseqs = if self.tells_modseqs {
-            Box::pin(self.modseqs_in(&news.version)).await?
+        let refreshed = self.list.refresh(account, freshness).await?;
+        // Boxed, so that it does not enlarge the future of an idle session.
+        let modseqs = if self.reports_modseqs {
+            Box::pin(self.modseqs_in(&refreshed.version)).await?
         } else {
             Vec::new()
         };
         let keywords_before = self.selected.keywords.len();
-        if news.keywords.is_none_or(|keywords| keywords > keywords_before) {
+        if refreshed
+            .keyword_count
+            .is_none_or(|keywords| keywords > keywords_before)
+        {
             self.selected.keywords = account.mailbox(mailbox, Freshness::Seen).await?.keywords;
         }
-        let end = uid_end(&news.version.entries);
+        let end = uid_end(&refreshed.version.entries);
         let claimed = if end > uid_end(&self.entries) {
             account
-                .claim_recent(mailbox, self.claiming(), news.first_recent..end)
+                .claim_recent(mailbox, self.recent_mode(), refreshed.first_recent..end)
                 .await
         } else {
             None
         };
-        self.synced = news.version;
-        let mut updates = self.show_synced(claimed, expunges);
-        updates.keywords = self.selected.keywords.len() > keywords_before;
+        self.synced = refreshed.version;
+        let mut updates = self.apply_synced(claimed, expunges);
+        updates.has_new_keywords = self.selected.keywords.len() > keywords_before;
         updates.modseqs = modseqs;
-        if expunges == Expunges::Tell || self.entries.is_clone_of(&self.synced.entries) {
-            self.shown = self.known();
+        if expunges == Expunges::Report || self.entries.is_clone_of(&self.synced.entries) {
+            self.shown_modseq = self.synced_modseq();
         }
         self.uid_next = self.uid_next.max(end);
         Ok(updates)
     }
 
-    /// The modseqs of the messages that have other flags in `newer`.
-    async fn modseqs_in(&self, newer: &Version) -> Result<Vec<(Uid, ModSeq)>, StoreError> {
-        let known = newer.known.modseq;
+    /// The modseqs of the messages whose flags differ in `newer`.
+    async fn modseqs_in(&self, newer: &ListVersion) -> Result<Vec<(Uid, ModSeq)>, StoreError> {
+        let max_modseq = newer.position.modseq;
         let changed = self
             .entries
             .differences(&newer.entries)
             .filter_map(|difference| match difference {
-                Difference::Changed(_, entry) => Some((entry.uid, known)),
+                Difference::Changed(_, entry) => Some((entry.uid, max_modseq)),
                 Difference::Added(_) | Difference::Removed(..) => None,
             });
         let mut changed: Vec<_> = changed.collect();
         if !changed.is_empty() {
-            let history = self.account.history(self.mailbox(), self.known(), |_| false).await?;
+            let history = self
+                .account
+                .history(self.mailbox(), self.synced_modseq(), |_| false)
+                .await?;
             for (uid, modseq) in &mut changed {
-                *modseq = history.modseq_of(*uid).map_or(known, |stored| stored.min(known));
+                *modseq = history
+                    .modseq_of(*uid)
+                    .map_or(max_modseq, |stored| stored.min(max_modseq));
             }
         }
         Ok(changed)
@@ -350,42 +362,42 @@ impl MailboxView {
         }
     }
 
-    /// Leaves the list to the next view of its mailbox.
-    fn keep(&self) {
-        self.account.store().keep_list(self.account.id(), &self.list);
+    /// Caches the list for the next view of its mailbox.
+    fn cache_list(&self) {
+        self.account.store().cache_list(self.account.id(), &self.list);
     }
 
-    /// Takes over as much of `synced` as the client may be told.
-    fn show_synced(&mut self, claimed: Option<ClaimedRecent>, expunges: Expunges) -> Updates {
+    /// Applies those changes of `synced` that may be reported to the client.
+    fn apply_synced(&mut self, claimed: Option<ClaimedRecent>, expunges: Expunges) -> Updates {
         let mut updates = Updates::default();
         let (shown, live) = (&self.entries, &self.synced.entries);
         if shown.is_clone_of(live) {
             return updates;
         }
         let (recent_before, end) = (self.recent(), uid_end(shown));
-        let may_tell = |difference: &Difference<'_>| match difference {
+        let may_report = |difference: &Difference<'_>| match difference {
             Difference::Added(entry) => u64::from(entry.uid.get()) >= end,
             Difference::Changed(..) => true,
-            Difference::Removed(..) => expunges == Expunges::Tell,
+            Difference::Removed(..) => expunges == Expunges::Report,
         };
-        let (mut removed, mut has_grown, mut tells_all) = (0, false, true);
+        let (mut removed, mut has_grown, mut reports_all) = (0, false, true);
         for difference in shown.differences(live) {
             match difference {
-                _ if !may_tell(&difference) => tells_all = false,
+                _ if !may_report(&difference) => reports_all = false,
                 Difference::Added(_) => has_grown = true,
-                Difference::Changed(at, _) => updates.flags.push(at - removed),
-                Difference::Removed(at, _) => {
-                    updates.expunged.push(at);
+                Difference::Changed(position, _) => updates.flags.push(position - removed),
+                Difference::Removed(position, _) => {
+                    updates.expunged.push(position);
                     removed += 1;
                 }
             }
         }
-        updates.before = (removed > 0).then(|| shown.clone());
-        self.entries = if tells_all {
+        updates.previous_list = (removed > 0).then(|| shown.clone());
+        self.entries = if reports_all {
             live.clone()
         } else {
-            let told = shown.differences(live).filter(may_tell);
-            shown.edited(told.map(Difference::edit)).sharing_with(live)
+            let reported = shown.differences(live).filter(may_report);
+            shown.edited(reported.map(Difference::edit)).sharing_with(live)
         };
         self.mark_recent(claimed);
         updates.exists = has_grown.then(|| self.exists());
@@ -396,6 +408,6 @@ impl MailboxView {
 
 impl Drop for MailboxView {
     fn drop(&mut self) {
-        self.keep();
+        self.cache_list();
     }
 }

@@ -1,4 +1,4 @@
-//! GetAccount: that an account is here, and how much it holds.
+//! GetAccount: checks that an account exists in this group, and reads its usage.
 
 use mail_model::{AccountId, Level, ModSeq};
 use minicbor::{Decode, Encode};
@@ -10,18 +10,18 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::{INBOX, account_row, check_counts, mailbox_row};
 
-/// See the module.
+/// Reads an account's usage and quota.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetAccount {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
 
-/// What an account holds and may hold.
+/// An account's usage and quota.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Quota {
-    /// Bytes that it may hold; `None` for any number.
+    /// The quota in bytes; `None` for no limit.
     #[n(0)]
     pub quota_bytes: Option<u64>,
     /// Bytes that it holds, as the quota counts them.
@@ -33,43 +33,45 @@ pub struct Quota {
     /// The last change.
     #[n(3)]
     pub modseq: ModSeq,
-    /// Deliveries that were the same message sent again.
+    /// Deliveries that were suppressed as duplicates.
     #[n(4)]
     pub suppressed: u64,
-    /// Whether INBOX or the account has as many messages as it may. `None` below level 3, which has no such bounds.
+    /// Whether INBOX or the account has reached its message count limit. `None` below level 3, which has no such limits.
     #[n(5)]
-    pub has_most_messages: Option<bool>,
+    pub is_at_message_limit: Option<bool>,
 }
 
 impl Quota {
     /// Whether a delivery of `bytes` still fits (SIZE at RCPT; DESIGN M13).
     #[must_use]
     pub fn fits(&self, bytes: u64) -> bool {
-        self.has_most_messages != Some(true) && self.fits_bytes(bytes)
+        self.is_at_message_limit != Some(true) && self.fits_bytes(bytes)
     }
 
-    /// The bytes that the quota would count for `more`, if the account has no room for them.
+    /// Returns the bytes that the quota would charge for `additional`, if they exceed the free quota.
     #[must_use]
-    pub fn lacks_room_for(&self, more: Amount) -> Option<u64> {
-        let least = (self.messages + more.messages) * CHARGED_BYTES_MIN;
-        let by_count = least.saturating_sub(self.used_bytes);
-        let needed = more.bytes.max(by_count.min(more.messages * CHARGED_BYTES_MIN));
-        (needed > self.quota_bytes?.saturating_sub(self.used_bytes)).then_some(needed)
+    pub fn bytes_over_quota(&self, additional: Amount) -> Option<u64> {
+        let min_charged_bytes = (self.messages + additional.messages) * CHARGED_BYTES_MIN;
+        let min_charge_increase = min_charged_bytes.saturating_sub(self.used_bytes);
+        let charged_bytes = additional
+            .bytes
+            .max(min_charge_increase.min(additional.messages * CHARGED_BYTES_MIN));
+        (charged_bytes > self.quota_bytes?.saturating_sub(self.used_bytes)).then_some(charged_bytes)
     }
 
-    /// Checks that `more` may be appended to a mailbox that has `in_mailbox` messages.
+    /// Checks that `additional` may be appended to a mailbox that has `in_mailbox` messages.
     ///
     /// # Errors
-    /// The limit that it would pass.
-    pub(crate) fn check_append(&self, in_mailbox: u32, more: Amount) -> Result<(), Rejection> {
-        if !self.fits_bytes(more.bytes) {
+    /// The limit that would be exceeded.
+    pub(crate) fn check_append(&self, in_mailbox: u32, additional: Amount) -> Result<(), Rejection> {
+        if !self.fits_bytes(additional.bytes) {
             return Err(Rejection::OverQuota);
         }
-        let level = self.has_most_messages.map_or(Level::FIRST, |_| Level::ACCOUNT_RULES);
+        let level = self.is_at_message_limit.map_or(Level::FIRST, |_| Level::ACCOUNT_RULES);
         check_counts(
             level,
-            self.messages + more.messages,
-            u64::from(in_mailbox) + more.messages,
+            self.messages + additional.messages,
+            u64::from(in_mailbox) + additional.messages,
         )
     }
 
@@ -85,15 +87,16 @@ impl GroupQuery for GetAccount {
     fn run(&self, rows: &impl Rows, level: Level) -> Result<Quota, Failure> {
         let row = account_row(rows, self.account)?;
         let is_full = |in_inbox: u64| check_counts(level, row.messages + 1, in_inbox + 1).is_err();
-        // Every RCPT asks this, and few accounts have enough messages to fill their INBOX.
-        let has_most = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
+        // Every RCPT runs this query, so the INBOX row is read only if the account has enough messages to fill its INBOX. Few
+        // accounts do.
+        let is_at_limit = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
         Ok(Quota {
             quota_bytes: row.quota_bytes,
             used_bytes: row.charged().charged_bytes(level),
             messages: row.messages,
             modseq: row.modseq,
             suppressed: row.suppressed,
-            has_most_messages: (level >= Level::ACCOUNT_RULES).then_some(has_most),
+            is_at_message_limit: (level >= Level::ACCOUNT_RULES).then_some(is_at_limit),
         })
     }
 }

@@ -1,28 +1,28 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
-//! tombstones, kept bodies, deleted mail, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
+//! tombstones, retained bodies, deleted mail, names, metadata. Reads all its rows in one view; for operators and tests, not for sessions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{AccountId, Level, LogIndex, MailboxId, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
-use crate::codec;
-use crate::key;
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
 use crate::record::{
-    AccountRow, Amount, BareRow, BodyRow, ColdRow, HotRow, KeptRow, MailboxRow, MetadataRow, TombstoneRow,
+    AccountRow, Amount, BareTombstoneRow, BodyRow, ColdRow, HotRow, MailboxRow, MetadataRow, RetainedRow, TombstoneRow,
 };
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{
-    Deletion, EXPUNGED, INBOX, TOP, account_row, all_mailboxes, deleted_total, entries, entry_value, full_names,
-    keywords_row, metadata_row, remains_row, restored_sum,
+    Deletion, EXPUNGED, INBOX, TOP, account_row, all_mailboxes, deleted_total, deletion_counters_row, entries,
+    entry_value, full_names, keywords_row, metadata_row, restored_sum,
 };
+use crate::tables::AccountTable;
+use crate::{codec, key};
 
-/// See the module.
+/// Checks the consistency of one account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CheckAccount {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -30,23 +30,23 @@ pub struct CheckAccount {
 /// What the check found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct CheckReport {
-    /// Mailboxes looked at.
+    /// Mailboxes checked.
     #[n(0)]
     pub mailboxes: u32,
-    /// Messages looked at.
+    /// Messages checked.
     #[n(1)]
     pub messages: u64,
-    /// What is wrong, in words; empty when all is well.
+    /// Descriptions of the inconsistencies; empty if there are none.
     #[n(2)]
     pub findings: Vec<String>,
-    /// References that the account holds: (body, how many). The sum over the accounts of a group is what its bodies say.
+    /// The account's references as (body, count). Summed over a group's accounts, they equal the bodies' reference counts.
     #[n(3)]
     pub references: Vec<(u64, u32)>,
 }
 
 impl CheckReport {
-    fn expect(&mut self, holds: bool, finding: impl FnOnce() -> String) {
-        if !holds && self.findings.len() < FINDINGS_MAX {
+    fn expect(&mut self, condition: bool, finding: impl FnOnce() -> String) {
+        if !condition && self.findings.len() < FINDINGS_MAX {
             self.findings.push(finding());
         }
     }
@@ -57,46 +57,16 @@ impl GroupQuery for CheckAccount {
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<CheckReport, Failure> {
         let account = account_row(rows, self.account)?;
-        let all = all_mailboxes(rows, self.account)?;
+        let mailboxes = all_mailboxes(rows, self.account)?;
         let mut check = Check {
             rows,
             account: self.account,
             report: CheckReport::default(),
             references: BTreeMap::new(),
         };
-        check.names(&account, &all)?;
-        let (mut messages, mut bytes) = (0, 0);
-        for row in all.values() {
-            check.mailbox(&account, row)?;
-            messages += u64::from(row.messages);
-            bytes += row.bytes;
+        for table in AccountTable::ALL {
+            check.table(*table, &account, &mailboxes)?;
         }
-        let report = &mut check.report;
-        report.expect(account.messages == messages, || {
-            format!("account counts {} messages, its mailboxes {messages}", account.messages)
-        });
-        report.expect(account.used_bytes == bytes, || {
-            format!("account counts {} bytes, its mailboxes {bytes}", account.used_bytes)
-        });
-        let overdraft = account.overdraft.unwrap_or_default();
-        let overdraft = overdraft.plus(account.sent_over_quota.unwrap_or_default());
-        report.expect(overdraft.is_within(account.held()), || {
-            "the overdraft is more than the account holds".to_owned()
-        });
-        let (counted, restored) = (account.restores.unwrap_or_default().held, restored_sum(&all));
-        report.expect(counted == restored, || {
-            format!("account counts {counted:?} as restored, there are {restored:?}")
-        });
-        let mut chosen = BTreeSet::new();
-        for special in all.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
-            report.expect(chosen.insert(special), || {
-                format!("two mailboxes are chosen for {}", special.attribute())
-            });
-        }
-        check.metadata(&all)?;
-        check.kept(&account)?;
-        check.bare()?;
-        check.deleted(&all)?;
         check.bodies()?;
         check.report.references = check.references.iter().map(|(body, count)| (body.0, *count)).collect();
         Ok(check.report)
@@ -111,39 +81,102 @@ struct Check<'r, R> {
 }
 
 impl<R: Rows> Check<'_, R> {
-    fn names(&mut self, account: &AccountRow, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+    fn table(
+        &mut self,
+        table: AccountTable,
+        account: &AccountRow,
+        mailboxes: &BTreeMap<MailboxId, MailboxRow>,
+    ) -> Result<(), Failure> {
+        use AccountTable as T;
+        match table {
+            T::Account => self.totals(account, mailboxes),
+            T::Mailbox => mailboxes.values().try_for_each(|row| self.mailbox(account, row))?,
+            T::Name => self.names(account, mailboxes)?,
+            T::RetainedBody => self.retained(account)?,
+            T::BodylessTombstone => self.bare_tombstones()?,
+            T::Entry => self.metadata(mailboxes)?,
+            T::Deletion => self.deleted(mailboxes)?,
+            // Checked together with one of the tables above.
+            T::Subscription
+            | T::Hot
+            | T::Cold
+            | T::Change
+            | T::Tombstone
+            | T::Keywords
+            | T::Uidl
+            | T::TombstoneTotal
+            | T::EntryValue
+            | T::Metadata
+            | T::DeletedMessage
+            | T::DeletedTotal => {}
+            // No other row has to agree with these.
+            T::Thread | T::Reply | T::Maildrop | T::Delivery => {}
+        }
+        Ok(())
+    }
+
+    fn totals(&mut self, account: &AccountRow, mailboxes: &BTreeMap<MailboxId, MailboxRow>) {
+        let messages: u64 = mailboxes.values().map(|row| u64::from(row.messages)).sum();
+        let bytes: u64 = mailboxes.values().map(|row| row.bytes).sum();
+        let report = &mut self.report;
+        report.expect(account.messages == messages, || {
+            format!("account counts {} messages, its mailboxes {messages}", account.messages)
+        });
+        report.expect(account.used_bytes == bytes, || {
+            format!("account counts {} bytes, its mailboxes {bytes}", account.used_bytes)
+        });
+        let overdraft = account.overdraft.unwrap_or_default();
+        let overdraft = overdraft.plus(account.sent_over_quota.unwrap_or_default());
+        report.expect(overdraft.is_within(account.usage()), || {
+            "the overdraft is more than the account holds".to_owned()
+        });
+        let (counted, restored) = (account.restores.unwrap_or_default().total, restored_sum(mailboxes));
+        report.expect(counted == restored, || {
+            format!("account counts {counted:?} as restored, there are {restored:?}")
+        });
+        let mut chosen = BTreeSet::new();
+        for special in mailboxes.values().flat_map(|row| row.chosen_uses.iter().flatten()) {
+            report.expect(chosen.insert(special), || {
+                format!("two mailboxes are chosen for {}", special.attribute())
+            });
+        }
+    }
+
+    fn names(&mut self, account: &AccountRow, mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let report = &mut self.report;
         report.mailboxes = account.mailboxes;
-        report.expect(all.contains_key(&INBOX), || "there is no INBOX".to_owned());
-        report.expect(account.mailboxes as usize == all.len(), || {
+        report.expect(mailboxes.contains_key(&INBOX), || "there is no INBOX".to_owned());
+        report.expect(account.mailboxes as usize == mailboxes.len(), || {
             format!(
                 "account counts {} mailboxes, there are {}",
                 account.mailboxes,
-                all.len()
+                mailboxes.len()
             )
         });
-        let named = full_names(all);
-        report.expect(named.len() == all.len(), || "a mailbox lies below none".to_owned());
-        let mut seen = BTreeSet::new();
-        for row in all.values() {
+        let named = full_names(mailboxes);
+        report.expect(named.len() == mailboxes.len(), || {
+            "a mailbox has a broken chain of parents".to_owned()
+        });
+        let mut uid_validities = BTreeSet::new();
+        for row in mailboxes.values() {
             let name_key = key::name(self.account, row.parent, &row.leaf);
             let named: Option<MailboxId> = self.rows.row("name row", &name_key)?;
             report.expect(named == Some(row.id), || {
-                format!("mailbox {} is not under its name", row.id)
+                format!("mailbox {} is missing from the name index", row.id)
             });
             report.expect(row.id != TOP && row.id <= account.mailbox_id, || {
-                format!("mailbox {} has an id that was not given", row.id)
+                format!("mailbox {} has an id that was never assigned", row.id)
             });
-            report.expect(seen.insert(row.uid_validity), || {
+            report.expect(uid_validities.insert(row.uid_validity), || {
                 format!("mailbox {} shares its UIDVALIDITY", row.id)
             });
             report.expect(row.uid_validity.get() <= account.uid_validity, || {
-                format!("mailbox {} has a UIDVALIDITY that was not given", row.id)
+                format!("mailbox {} has a UIDVALIDITY that was never assigned", row.id)
             });
         }
         let names = self.rows.rows(&key::names(self.account), usize::MAX)?.len();
-        report.expect(names == all.len(), || {
-            format!("{names} names for {} mailboxes", all.len())
+        report.expect(names == mailboxes.len(), || {
+            format!("{names} names for {} mailboxes", mailboxes.len())
         });
         let subscriptions = self.rows.rows(&key::subscriptions(self.account), usize::MAX)?.len();
         report.expect(account.subscriptions as usize == subscriptions, || {
@@ -155,7 +188,7 @@ impl<R: Rows> Check<'_, R> {
         Ok(())
     }
 
-    fn metadata(&mut self, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+    fn metadata(&mut self, mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let mut sums = MetadataRow::default();
         for (mailbox, name, row) in entries(self.rows, self.account, None)? {
             let value = entry_value(self.rows, self.account, mailbox, &name)?;
@@ -163,9 +196,10 @@ impl<R: Rows> Check<'_, R> {
             self.report.expect(bytes == Some(row.bytes), || {
                 format!("an entry of mailbox {mailbox} has no value, or a wrong size")
             });
-            self.report.expect(mailbox == TOP || all.contains_key(&mailbox), || {
-                format!("mailbox {mailbox} is gone and has an entry")
-            });
+            self.report
+                .expect(mailbox == TOP || mailboxes.contains_key(&mailbox), || {
+                    format!("mailbox {mailbox} is gone and has an entry")
+                });
             sums.entries += 1;
             sums.bytes += row.bytes;
         }
@@ -182,7 +216,10 @@ impl<R: Rows> Check<'_, R> {
         let mut counted = (0_u32, 0_u32, 0_u32, 0_u64);
         let mut changes = BTreeSet::new();
         let keywords = keywords_row(self.rows, self.account, mailbox)?.keywords.len();
-        for (row_key, bytes) in self.rows.rows(&key::hots(self.account, mailbox, 0), usize::MAX)? {
+        for (row_key, bytes) in self
+            .rows
+            .rows(&key::hot_rows_from(self.account, mailbox, 0), usize::MAX)?
+        {
             let uid = key::uid_of(&row_key).ok_or_else(|| missing("uid of a hot row"))?;
             let hot = HotRow::from_bytes(&bytes)?;
             counted.0 += 1;
@@ -194,7 +231,7 @@ impl<R: Rows> Check<'_, R> {
         }
         for (row_key, bytes) in self.rows.rows(&key::tombstones(self.account, mailbox), usize::MAX)? {
             let uid = key::uid_of(&row_key).ok_or_else(|| missing("uid of a tombstone"))?;
-            let tombstone: TombstoneRow = codec::open("tombstone", &bytes)?;
+            let tombstone: TombstoneRow = codec::decode("tombstone", &bytes)?;
             changes.insert((tombstone.modseq, uid, true));
             self.tombstone(row, uid, &tombstone)?;
         }
@@ -208,7 +245,7 @@ impl<R: Rows> Check<'_, R> {
             format!("mailbox {mailbox}: recent beyond UIDNEXT")
         });
         report.expect(row.uid_next <= row.next_uid(), || {
-            format!("mailbox {mailbox} would give a UID below UIDNEXT")
+            format!("mailbox {mailbox} would assign a UID below UIDNEXT")
         });
         report.expect(row.highest_modseq <= account.modseq, || {
             format!("mailbox {mailbox} has a modseq beyond its account's")
@@ -228,7 +265,7 @@ impl<R: Rows> Check<'_, R> {
             .as_ref()
             .and_then(|cold| cold.pop3.as_ref())
             .map(|pop3| pop3.uidl.clone());
-        let uidl_known = match &uidl {
+        let is_uidl_indexed = match &uidl {
             Some(uidl) => self.rows.row("uidl row", &key::uidl(self.account, mailbox, uidl))? == Some(uid),
             None => !hot.has_pop3_identity,
         };
@@ -239,12 +276,12 @@ impl<R: Rows> Check<'_, R> {
             format!("{} is beyond UIDNEXT", name())
         });
         report.expect(hot.created_modseq <= hot.modseq, || {
-            format!("{} was changed before it was made", name())
+            format!("{} has a modseq below its creation modseq", name())
         });
         report.expect(hot.keywords.iter().all(|number| number < keywords), || {
-            format!("{} has a keyword that its mailbox does not know", name())
+            format!("{} has a keyword that is not registered in its mailbox", name())
         });
-        report.expect(uidl_known, || format!("{} is not under its UIDL", name()));
+        report.expect(is_uidl_indexed, || format!("{} is missing from the UIDL index", name()));
         let size = cold
             .as_ref()
             .zip(body)
@@ -257,13 +294,13 @@ impl<R: Rows> Check<'_, R> {
     }
 
     fn tombstone(&mut self, row: &MailboxRow, uid: Uid, tombstone: &TombstoneRow) -> Result<(), Failure> {
-        let live = self.rows.bytes(&key::hot(self.account, row.id, uid))?.is_some();
-        if tombstone.kept.is_some() {
+        let is_live = self.rows.bytes(&key::hot(self.account, row.id, uid))?.is_some();
+        if tombstone.retained.is_some() {
             *self.references.entry(tombstone.body).or_default() += 1;
         }
         let report = &mut self.report;
-        report.expect(!live, || {
-            format!("message {uid} of mailbox {} is there and expunged", row.id)
+        report.expect(!is_live, || {
+            format!("message {uid} of mailbox {} is both live and expunged", row.id)
         });
         report.expect(u64::from(uid.get()) < row.uid_next, || {
             format!("tombstone {uid} of mailbox {} is beyond UIDNEXT", row.id)
@@ -278,81 +315,86 @@ impl<R: Rows> Check<'_, R> {
     ) -> Result<(), Failure> {
         let mut found = BTreeSet::new();
         let range = key::changes(self.account, mailbox, mail_model::ModSeq(0), 0);
-        for (row_key, what) in self.rows.rows(&range, usize::MAX)? {
+        for (row_key, change_kind) in self.rows.rows(&range, usize::MAX)? {
             let (modseq, uid) = key::change_of(&row_key).ok_or_else(|| missing("position of a change"))?;
-            found.insert((modseq, uid, what == EXPUNGED));
+            found.insert((modseq, uid, change_kind == EXPUNGED));
         }
         self.report.expect(found == *expected, || {
-            format!("the changes of mailbox {mailbox} are not its messages'")
+            format!("the changes of mailbox {mailbox} do not match its messages")
         });
         Ok(())
     }
 
-    fn kept(&mut self, account: &AccountRow) -> Result<(), Failure> {
+    fn retained(&mut self, account: &AccountRow) -> Result<(), Failure> {
         let mut sum = 0;
         for (row_key, bytes) in self
             .rows
-            .rows(&key::kept_since(self.account, mail_model::ModSeq(0)), usize::MAX)?
+            .rows(&key::retained_since(self.account, mail_model::ModSeq(0)), usize::MAX)?
         {
-            let (modseq, mailbox, uid) = key::kept_of(&row_key).ok_or_else(|| missing("name of a kept message"))?;
-            sum += codec::open::<KeptRow>("kept row", &bytes)?.bytes;
+            let (modseq, mailbox, uid) = key::retained_of(&row_key).ok_or_else(|| missing("name of a kept message"))?;
+            sum += codec::decode::<RetainedRow>("kept row", &bytes)?.bytes;
             let tombstone: Option<TombstoneRow> = self
                 .rows
                 .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
-            let is_kept = tombstone.is_some_and(|row| row.kept.is_some() && row.modseq == modseq);
-            let is_in_reach = account.kept.is_some_and(|total| total.since <= modseq);
-            self.report.expect(is_kept && is_in_reach, || {
-                format!("message {uid} of mailbox {mailbox} is wrongly listed as kept")
+            let is_retained = tombstone.is_some_and(|row| row.retained.is_some() && row.modseq == modseq);
+            let is_in_range = account.retained.is_some_and(|total| total.since <= modseq);
+            self.report.expect(is_retained && is_in_range, || {
+                format!("message {uid} of mailbox {mailbox} is wrongly listed as retained")
             });
         }
-        let counted = account.kept.map_or(0, |total| total.bytes);
+        let counted = account.retained.map_or(0, |total| total.bytes);
         self.report.expect(counted == sum, || {
-            format!("account counts {counted} kept bytes, there are {sum}")
+            format!("account counts {counted} retained bytes, there are {sum}")
         });
         Ok(())
     }
 
-    fn bare(&mut self) -> Result<(), Failure> {
-        let remains = remains_row(self.rows, self.account)?;
-        for (row_key, bytes) in self.rows.rows(&key::bares(self.account, 0..u64::MAX), usize::MAX)? {
-            let number = key::bare_of(&row_key).ok_or_else(|| missing("number of a bare row"))?;
-            let BareRow { mailbox, uid } = codec::open("bare row", &bytes)?;
+    fn bare_tombstones(&mut self) -> Result<(), Failure> {
+        let counters = deletion_counters_row(self.rows, self.account)?;
+        for (row_key, bytes) in self
+            .rows
+            .rows(&key::bare_tombstones(self.account, 0..u64::MAX), usize::MAX)?
+        {
+            let number = key::bare_tombstone_of(&row_key).ok_or_else(|| missing("number of a bare row"))?;
+            let BareTombstoneRow { mailbox, uid } = codec::decode("bare row", &bytes)?;
             let tombstone: Option<TombstoneRow> = self
                 .rows
                 .row("tombstone", &key::tombstone(self.account, mailbox, uid))?;
-            let is_bare = tombstone.is_some_and(|row| row.kept.is_none() && row.bare == Some(number));
-            let is_in_reach = (remains.bare_from..remains.bare_next).contains(&number);
-            self.report.expect(is_bare && is_in_reach, || {
+            let is_bare =
+                tombstone.is_some_and(|row| row.retained.is_none() && row.bare_tombstone_number == Some(number));
+            let is_in_range = (counters.bare_from..counters.bare_next).contains(&number);
+            self.report.expect(is_bare && is_in_range, || {
                 format!("tombstone {uid} of mailbox {mailbox} is wrongly numbered")
             });
         }
         Ok(())
     }
 
-    fn deleted(&mut self, all: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
+    fn deleted(&mut self, mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let total = deleted_total(self.rows, self.account)?;
         let (mut mail, mut deletions) = (Amount::default(), Amount::default());
-        for deletion in Deletion::since(self.rows, self.account, mail_model::ModSeq(0), usize::MAX)? {
+        for deletion in Deletion::list_since(self.rows, self.account, mail_model::ModSeq(0), usize::MAX)? {
             let (modseq, row) = (deletion.modseq, &deletion.row);
-            let (mut found, mut is_whole) = (Amount::default(), true);
+            let (mut found, mut is_intact) = (Amount::default(), true);
             for (uid, hot) in deletion.messages(self.rows, 0, usize::MAX)? {
                 *self.references.entry(hot.body).or_default() += 1;
                 found = found.plus(Amount::of(&hot));
-                let cold = key::cold(self.account, row.place.mailbox, uid);
-                is_whole &= !row.is_of_mailbox || self.rows.bytes(&cold)?.is_some();
-                is_whole &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
+                let cold = key::cold(self.account, row.location.mailbox, uid);
+                is_intact &= !row.is_mailbox_deletion || self.rows.bytes(&cold)?.is_some();
+                is_intact &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
             }
             let age = key::deletion_age(row.deleted_ms, self.account, modseq);
-            let is_in_reach = total.since <= modseq && self.rows.bytes(&age)?.is_some();
+            let is_indexed = total.since <= modseq && self.rows.bytes(&age)?.is_some();
             let report = &mut self.report;
-            report.expect(is_whole && found == row.left, || {
+            report.expect(is_intact && found == row.remaining, || {
                 format!("deletion {modseq} does not have the messages that it counts")
             });
-            report.expect(is_in_reach, || format!("deletion {modseq} would be kept for ever"));
-            report.expect(!row.is_of_mailbox || !all.contains_key(&row.place.mailbox), || {
-                format!("mailbox {} is there and deleted", row.place.mailbox)
-            });
-            (mail, deletions) = (mail.plus(found), deletions.plus(row.own_amount()));
+            report.expect(is_indexed, || format!("deletion {modseq} would never be purged"));
+            report.expect(
+                !row.is_mailbox_deletion || !mailboxes.contains_key(&row.location.mailbox),
+                || format!("mailbox {} is both live and deleted", row.location.mailbox),
+            );
+            (mail, deletions) = (mail.plus(found), deletions.plus(row.row_charge()));
         }
         self.report
             .expect((total.mail, total.deletions) == (mail, deletions), || {
@@ -365,10 +407,11 @@ impl<R: Rows> Check<'_, R> {
         for (body, count) in &self.references {
             let row: Option<BodyRow> = self.rows.row("body row", &key::body(*body))?;
             let structure = self.rows.bytes(&key::structure(*body))?;
-            // Other accounts of the group may share it.
-            let enough = row.is_some_and(|row| row.references >= *count);
-            self.report
-                .expect(enough, || format!("body {body} has fewer references than messages"));
+            // Other accounts of the group may share the body.
+            let has_enough_references = row.is_some_and(|row| row.references >= *count);
+            self.report.expect(has_enough_references, || {
+                format!("body {body} has fewer references than messages")
+            });
             self.report
                 .expect(structure.is_some(), || format!("body {body} has no structure"));
         }

@@ -1,17 +1,15 @@
-//! CheckBodies: whether every body of a group has as many references as rows refer to it, whoever's they are, every
-//! piece its body, and every message its account. What no account can see by itself: what nobody needs any more and that stays
-//! for ever. It holds at each instant, also while an account is being erased.
+//! CheckBodies: checks that each body's reference count matches the rows that refer to it across all accounts, that each piece
+//! has a body, and that each message has an account. It finds leaks that no per-account check can see. The conditions hold at all
+//! times, even while an account is being erased.
 //!
-//! Reads all rows of the group in one view, table by table, a page at a time. What is kept meanwhile is eight bytes for
-//! each reference and each piece.
+//! Reads all rows of the group in one view, table by table, a page at a time. Uses eight bytes of memory for each reference and
+//! each piece.
 
 use mail_model::{AccountId, Level, LogIndex};
 use minicbor::{Decode, Encode};
 use replication::KeyRange;
 
-use crate::codec;
-use crate::key;
-use crate::limits::{CHECKED_ROWS, FINDINGS_MAX};
+use crate::limits::{CHECK_BATCH_ROWS, FINDINGS_MAX};
 use crate::query::GroupQuery;
 use crate::record::{
     Amount, BodyRow, Due, ErasedRow, HotRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, StoredSenderRow,
@@ -19,21 +17,22 @@ use crate::record::{
 };
 use crate::rows::{Failure, Row, Rows, missing};
 use crate::state::{deleted_hot_row, due_row, outbound_summary, undeliverable_total};
+use crate::{codec, key};
 
-/// See the module.
+/// Checks the consistency of all bodies of a group.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct CheckBodies {}
 
 /// What the check found.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct BodiesReport {
-    /// Bodies looked at.
+    /// Bodies checked.
     #[n(0)]
     pub bodies: u64,
     /// Rows that refer to them.
     #[n(1)]
     pub references: u64,
-    /// What is wrong, in words; empty when all is well.
+    /// Descriptions of the inconsistencies; empty if there are none.
     #[n(2)]
     pub findings: Vec<String>,
 }
@@ -42,17 +41,17 @@ impl GroupQuery for CheckBodies {
     type Reply = BodiesReport;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<BodiesReport, Failure> {
-        let mut held = Held::default();
+        let mut references = BodyReferences::default();
         let mut report = BodiesReport::default();
-        add_messages(rows, &mut held, &mut report)?;
-        add_tombstones(rows, &mut held)?;
-        add_deleted(rows, &mut held, &mut report)?;
-        add_queued(rows, &mut held, &mut report)?;
-        add_outbound(rows, &mut held, &mut report)?;
-        add_undeliverable(rows, &mut held, &mut report)?;
+        add_messages(rows, &mut references, &mut report)?;
+        add_tombstones(rows, &mut references)?;
+        add_deleted(rows, &mut references, &mut report)?;
+        add_queued(rows, &mut references, &mut report)?;
+        add_outbound(rows, &mut references, &mut report)?;
+        add_undeliverable(rows, &mut references, &mut report)?;
         check_stored_senders(rows, &mut report)?;
-        report.references = held.0.len() as u64;
-        let mut pieces = compare_bodies(rows, &held.in_order(), &mut report)?;
+        report.references = references.0.len() as u64;
+        let mut pieces = compare_bodies(rows, &references.into_sorted(), &mut report)?;
         add_uploaded(rows, &mut pieces)?;
         pieces.sort_unstable();
         compare_pieces(rows, pieces, &mut report)?;
@@ -60,188 +59,204 @@ impl GroupQuery for CheckBodies {
     }
 }
 
-/// The bodies that rows refer to, one entry per reference. Every table whose rows do has its function below, and its line
-/// in [`CheckBodies::run`].
+/// The bodies that rows refer to, one entry per reference. Every table with such references needs a function below and a line in
+/// [`CheckBodies::run`].
 #[derive(Default)]
-struct Held(Vec<LogIndex>);
+struct BodyReferences(Vec<LogIndex>);
 
-impl Held {
+impl BodyReferences {
     fn add(&mut self, body: LogIndex) {
         self.0.push(body);
     }
 
-    fn in_order(mut self) -> Vec<LogIndex> {
+    fn into_sorted(mut self) -> Vec<LogIndex> {
         self.0.sort_unstable();
         self.0
     }
 }
 
-/// A message belongs to an account that is there, or is being erased.
-fn add_messages(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
-    let mut seen = None;
-    each(rows, key::all_hots(), |row_key, row| {
-        held.add(HotRow::from_bytes(row)?.body);
+/// A message's account must exist or be in the process of erasure.
+fn add_messages(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+    let mut previous_account = None;
+    for_each_row(rows, key::all_hot_rows(), |row_key, row| {
+        references.add(HotRow::from_bytes(row)?.body);
         let account = key::account_of(row_key).ok_or_else(|| missing("account of a hot row"))?;
-        if seen.replace(account) != Some(account) && !is_known(rows, account)? {
-            report.find(|| format!("messages of account {account} are kept, and there is no such account"));
+        if previous_account.replace(account) != Some(account) && !account_exists(rows, account)? {
+            report.add_finding(|| format!("messages exist for the unknown account {account}"));
         }
         Ok(())
     })
 }
 
-fn is_known(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
+fn account_exists(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
     Ok(rows.bytes(&key::account(account))?.is_some() || is_being_erased(rows, account)?)
 }
 
 fn is_being_erased(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
-    let mark: Option<ErasedRow> = rows.row("mark of an erased account", &key::erased(account))?;
-    Ok(mark.is_some_and(|mark| mark.reached.is_some()))
+    let marker: Option<ErasedRow> = rows.row("mark of an erased account", &key::erased(account))?;
+    Ok(marker.is_some_and(|marker| marker.last_removed_key.is_some()))
 }
 
 /// A tombstone holds its body as long as it keeps the rows of its message.
-fn add_tombstones(rows: &impl Rows, held: &mut Held) -> Result<(), Failure> {
-    each(rows, key::all_tombstones(), |_, row| {
-        let tombstone: TombstoneRow = codec::open("tombstone", row)?;
-        if tombstone.kept.is_some() {
-            held.add(tombstone.body);
+fn add_tombstones(rows: &impl Rows, references: &mut BodyReferences) -> Result<(), Failure> {
+    for_each_row(rows, key::all_tombstones(), |_, row| {
+        let tombstone: TombstoneRow = codec::decode("tombstone", row)?;
+        if tombstone.retained.is_some() {
+            references.add(tombstone.body);
         }
         Ok(())
     })
 }
 
-/// An expunged message that undelete keeps holds its body, and belongs to a deletion. So does each age row.
-fn add_deleted(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
-    let mut seen = None;
-    each(rows, key::all_deleted_messages(), |row_key, row| {
-        held.add(deleted_hot_row(row)?.body);
+/// An expunged message that is retained for undelete holds its body. The message must belong to a deletion, and so must each row
+/// of the age index.
+fn add_deleted(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+    let mut previous_deletion = None;
+    for_each_row(rows, key::all_deleted_messages(), |row_key, row| {
+        references.add(deleted_hot_row(row)?.body);
         let (account, modseq) = key::deleted_message_of(row_key).ok_or_else(|| missing("name of a deleted message"))?;
-        if seen.replace((account, modseq)) != Some((account, modseq))
+        if previous_deletion.replace((account, modseq)) != Some((account, modseq))
             && rows.bytes(&key::deletion(account, modseq))?.is_none()
             && !is_being_erased(rows, account)?
         {
-            report.find(|| format!("messages of deletion {modseq} of account {account} are kept for ever"));
+            report.add_finding(|| format!("messages of deletion {modseq} of account {account} would never be purged"));
         }
         Ok(())
     })?;
-    each(rows, key::deletions_by(u64::MAX), |row_key, _| {
+    for_each_row(rows, key::deletions_by(u64::MAX), |row_key, _| {
         let (_, account, modseq) = key::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
         if rows.bytes(&key::deletion(account, modseq))?.is_none() {
-            report.find(|| format!("deletion {modseq} of account {account} is listed, and is not there"));
+            report.add_finding(|| {
+                format!("deletion {modseq} of account {account} is in the age index, but its row is missing")
+            });
         }
         Ok(())
     })
 }
 
-/// A queued delivery holds its body, and is due some time.
-fn add_queued(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+/// A queued delivery holds its body, and must have a due row.
+fn add_queued(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
     let (mut deliveries, mut due) = (0_u64, 0_u64);
-    each(rows, key::all_queued(), |row_key, row| {
+    for_each_row(rows, key::all_queued(), |row_key, row| {
         let (key, delivery) = key::queued_of(row_key).ok_or_else(|| missing("name in a queue row"))?;
-        let row: QueuedRow = codec::open("queue row", row)?;
-        held.add(row.body);
+        let row: QueuedRow = codec::decode("queue row", row)?;
+        references.add(row.body);
         deliveries += 1;
-        if rows.bytes(&key::queue_due(row.next_ms, key, delivery))?.is_none() {
-            report.find(|| format!("queued delivery {delivery} is never due"));
+        if rows
+            .bytes(&key::queue_due(row.next_attempt_ms, key, delivery))?
+            .is_none()
+        {
+            report.add_finding(|| format!("queued delivery {delivery} is never due"));
         }
         Ok(())
     })?;
-    each(rows, key::queue_due_by(u64::MAX, None), |_, _| {
+    for_each_row(rows, key::queue_due_by(u64::MAX, None), |_, _| {
         due += 1;
         Ok(())
     })?;
     if due != deliveries {
-        report.find(|| format!("{due} due rows for {deliveries} queued deliveries"));
+        report.add_finding(|| format!("{due} due rows for {deliveries} queued deliveries"));
     }
     Ok(())
 }
 
-/// A message for other sites holds its body. Its rows stand in their lanes, and the summary counts them.
-fn add_outbound(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
-    let (mut of_messages, mut in_lanes, mut found) = (0, 0, OutboundSummary::default());
-    each(rows, key::outbound_messages(), |_, message| {
-        let message: OutboundMessage = codec::open("outbound message", message)?;
-        held.add(message.body);
-        message.bounced.iter().for_each(|bounced| held.add(bounced.body));
-        of_messages += u64::from(message.rows);
+/// An outbound message holds its body. Its rows must be in their sub-queues and counted in the summary.
+fn add_outbound(rows: &impl Rows, references: &mut BodyReferences, report: &mut BodiesReport) -> Result<(), Failure> {
+    let (mut rows_in_messages, mut in_sub_queues, mut found) = (0, 0, OutboundSummary::default());
+    for_each_row(rows, key::outbound_messages(), |_, message| {
+        let message: OutboundMessage = codec::decode("outbound message", message)?;
+        references.add(message.body);
+        message.bounced.iter().for_each(|bounced| references.add(bounced.body));
+        rows_in_messages += u64::from(message.rows);
         Ok(())
     })?;
-    each(rows, key::outbound_rows_from(0), |row_key, row| {
-        let name = key::outbound_name_of(row_key).ok_or_else(|| missing("name of an outbound row"))?;
-        let row: OutboundRow = codec::open("outbound row", row)?;
+    for_each_row(rows, key::outbound_rows_from(0), |row_key, row| {
+        let id = key::outbound_id_of(row_key).ok_or_else(|| missing("name of an outbound row"))?;
+        let row: OutboundRow = codec::decode("outbound row", row)?;
         found.rows += 1;
         found.held += u64::from(row.hold.is_some());
-        found.oldest_ms.get_or_insert(name.queued_ms);
-        if rows.bytes(&key::outbound_message(name))?.is_none() {
-            report.find(|| format!("outbound message {} is not there", name.delivery));
+        found.oldest_ms.get_or_insert(id.queued_ms);
+        if rows.bytes(&key::outbound_message(id))?.is_none() {
+            report.add_finding(|| format!("outbound message {} is missing", id.delivery));
         }
-        if let Some((lane, due_ms)) = row.place() {
-            found.enter(lane, due_ms);
-            if rows.bytes(&key::lane_entry(lane, due_ms, name))?.is_none() {
-                report.find(|| format!("outbound message {} is never due", name.delivery));
+        if let Some((sub_queue, due_ms)) = row.queue_position() {
+            found.add_row(sub_queue, due_ms);
+            if rows.bytes(&key::sub_queue_entry(sub_queue, due_ms, id))?.is_none() {
+                report.add_finding(|| format!("outbound message {} is never due", id.delivery));
             }
         }
         Ok(())
     })?;
-    each(rows, key::lanes(), |_, _| {
-        in_lanes += 1;
+    for_each_row(rows, key::sub_queues(), |_, _| {
+        in_sub_queues += 1;
         Ok(())
     })?;
-    if of_messages != found.rows || in_lanes != found.lanes.iter().map(|lane| lane.rows).sum::<u64>() {
-        report.find(|| {
+    if rows_in_messages != found.rows
+        || in_sub_queues != found.sub_queues.iter().map(|sub_queue| sub_queue.rows).sum::<u64>()
+    {
+        report.add_finding(|| {
             format!(
-                "{} outbound rows; messages count {of_messages}, lanes have {in_lanes}",
+                "{} outbound rows; messages count {rows_in_messages}, sub-queues have {in_sub_queues}",
                 found.rows
             )
         });
     }
-    if !outbound_summary(rows)?.describes(&found) {
-        report.find(|| "the summary of the outbound queue differs from its rows".to_owned());
+    if !outbound_summary(rows)?.is_consistent_with(&found) {
+        report.add_finding(|| "the summary of the outbound queue differs from its rows".to_owned());
     }
     Ok(())
 }
 
 /// An undeliverable message holds its body, and the total counts it.
-fn add_undeliverable(rows: &impl Rows, held: &mut Held, report: &mut BodiesReport) -> Result<(), Failure> {
+fn add_undeliverable(
+    rows: &impl Rows,
+    references: &mut BodyReferences,
+    report: &mut BodiesReport,
+) -> Result<(), Failure> {
     let mut found = Amount::default();
-    each(rows, key::all_undeliverable(), |_, row| {
-        let message: Undeliverable = codec::open("undeliverable message", row)?;
-        held.add(message.body);
+    for_each_row(rows, key::all_undeliverable(), |_, row| {
+        let message: Undeliverable = codec::decode("undeliverable message", row)?;
+        references.add(message.body);
         found = found.plus(message.amount());
         Ok(())
     })?;
     if undeliverable_total(rows)? != found {
-        report.find(|| "the total of undeliverable mail differs from its rows".to_owned());
+        report.add_finding(|| "the total of undeliverable mail differs from its rows".to_owned());
     }
     Ok(())
 }
 
-/// The sender behind a short SRS address expires some time.
+/// The sender behind a short SRS address must have an expiry.
 fn check_stored_senders(rows: &impl Rows, report: &mut BodiesReport) -> Result<(), Failure> {
-    each(rows, key::stored_senders(), |row_key, row| {
+    for_each_row(rows, key::stored_senders(), |row_key, row| {
         let token = key::stored_sender_of(row_key).ok_or_else(|| missing("token of a stored sender"))?;
-        let row: StoredSenderRow = codec::open("stored sender", row)?;
+        let row: StoredSenderRow = codec::decode("stored sender", row)?;
         if rows.bytes(&due_row(row.due_ms, &Due::StoredSender(token)))?.is_none() {
-            report.find(|| "the sender behind an SRS address never expires".to_owned());
+            report.add_finding(|| "the sender behind an SRS address never expires".to_owned());
         }
         Ok(())
     })
 }
 
 /// Compares the bodies with the references to them, both in order; returns the pieces that have rows of their own.
-fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport) -> Result<Vec<LogIndex>, Failure> {
+fn compare_bodies(
+    rows: &impl Rows,
+    references: &[LogIndex],
+    report: &mut BodiesReport,
+) -> Result<Vec<LogIndex>, Failure> {
     let mut pieces = Vec::new();
-    let mut left = held;
-    each(rows, key::bodies_from(LogIndex(0)), |row_key, row| {
+    let mut remaining = references;
+    for_each_row(rows, key::bodies_from(LogIndex(0)), |row_key, row| {
         let body = key::index_of(row_key).ok_or_else(|| missing("number of a body"))?;
-        let row: BodyRow = codec::open("body row", row)?;
+        let row: BodyRow = codec::decode("body row", row)?;
         report.bodies += 1;
-        left = report.without_body(left, body);
-        let count = left.iter().take_while(|of| **of == body).count();
-        left = &left[count..];
+        remaining = report.report_dangling(remaining, body);
+        let count = remaining.iter().take_while(|reference| **reference == body).count();
+        remaining = &remaining[count..];
         if count == 0 {
-            report.find(|| format!("body {body} is kept, and no message needs it"));
+            report.add_finding(|| format!("body {body} is stored, but no message refers to it"));
         } else if row.references as usize != count {
-            report.find(|| {
+            report.add_finding(|| {
                 let counted = row.references;
                 format!("body {body} counts {counted} references, there are {count}")
             });
@@ -249,62 +264,62 @@ fn compare_bodies(rows: &impl Rows, held: &[LogIndex], report: &mut BodiesReport
         pieces.extend(row.pieces.iter().skip(1).map(|piece| piece.blob));
         Ok(())
     })?;
-    report.without_body(left, LogIndex(u64::MAX));
+    report.report_dangling(remaining, LogIndex(u64::MAX));
     Ok(pieces)
 }
 
-/// Of an upload every piece has a row of its own, since nobody knows yet which is the first of a body.
+/// Every piece of an upload has its own row, because the upload is not yet a body with a first piece.
 fn add_uploaded(rows: &impl Rows, pieces: &mut Vec<LogIndex>) -> Result<(), Failure> {
-    each(rows, key::all_upload_pieces(), |_, row| {
-        let uploaded: UploadPieceRow = codec::open("upload piece row", row)?;
+    for_each_row(rows, key::all_upload_pieces(), |_, row| {
+        let uploaded: UploadPieceRow = codec::decode("upload piece row", row)?;
         pieces.push(uploaded.piece.blob);
         Ok(())
     })
 }
 
 fn compare_pieces(rows: &impl Rows, pieces: Vec<LogIndex>, report: &mut BodiesReport) -> Result<(), Failure> {
-    let mut left = pieces.into_iter().peekable();
-    each(rows, key::pieces_from(LogIndex(0)), |row_key, _| {
+    let mut remaining = pieces.into_iter().peekable();
+    for_each_row(rows, key::pieces_from(LogIndex(0)), |row_key, _| {
         let piece = key::index_of(row_key).ok_or_else(|| missing("number of a piece"))?;
-        while let Some(lost) = left.next_if(|of| *of < piece) {
-            report.find(|| format!("piece {lost} of a body or upload is not kept"));
+        while let Some(lost) = remaining.next_if(|expected| *expected < piece) {
+            report.add_finding(|| format!("piece {lost} of a body or upload is missing"));
         }
-        if left.next_if_eq(&piece).is_none() {
-            report.find(|| format!("piece {piece} is kept, and belongs to no body or upload"));
+        if remaining.next_if_eq(&piece).is_none() {
+            report.add_finding(|| format!("piece {piece} is stored, but belongs to no body or upload"));
         }
         Ok(())
     })?;
-    for lost in left {
-        report.find(|| format!("piece {lost} of a body or upload is not kept"));
+    for lost in remaining {
+        report.add_finding(|| format!("piece {lost} of a body or upload is missing"));
     }
     Ok(())
 }
 
 impl BodiesReport {
-    /// Tells of references to bodies before `body`, which are not there, and returns those from it on.
-    fn without_body<'h>(&mut self, held: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
-        let (before, from) = held.split_at(held.partition_point(|of| *of < body));
-        for same in before.chunk_by(|one, other| one == other) {
-            self.find(|| format!("body {} is not there, and {} rows refer to it", same[0], same.len()));
+    /// Reports the references below `body` as dangling, and returns the remaining ones.
+    fn report_dangling<'h>(&mut self, references: &'h [LogIndex], body: LogIndex) -> &'h [LogIndex] {
+        let (dangling, remaining) = references.split_at(references.partition_point(|reference| *reference < body));
+        for same in dangling.chunk_by(|one, other| one == other) {
+            self.add_finding(|| format!("body {} is missing, but {} rows refer to it", same[0], same.len()));
         }
-        from
+        remaining
     }
 
-    fn find(&mut self, finding: impl FnOnce() -> String) {
+    fn add_finding(&mut self, finding: impl FnOnce() -> String) {
         if self.findings.len() < FINDINGS_MAX {
             self.findings.push(finding());
         }
     }
 }
 
-/// All rows of a table.
-fn each<R: Rows>(
+/// Visits all rows of a range, a page at a time.
+fn for_each_row<R: Rows>(
     rows: &R,
     mut range: KeyRange,
     mut visit: impl FnMut(&[u8], &[u8]) -> Result<(), Failure>,
 ) -> Result<(), Failure> {
     loop {
-        let page: Vec<Row> = rows.rows(&range, CHECKED_ROWS)?;
+        let page: Vec<Row> = rows.rows(&range, CHECK_BATCH_ROWS)?;
         for (key, row) in &page {
             visit(key, row)?;
         }

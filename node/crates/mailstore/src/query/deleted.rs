@@ -1,22 +1,21 @@
-//! What undelete keeps (DESIGN M15): the messages of an account, their sum, the structures of their bodies, and the age of the
-//! oldest in a group.
+//! Queries on mail retained for undelete (DESIGN M15): an account's messages, their total, the structures of their bodies, and
+//! the age of the oldest in a group.
 
 use mail_model::{AccountId, Level, LogIndex, ModSeq, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
-use crate::codec;
-use crate::key;
 use crate::limits::{DELETIONS_PER_PAGE, DETAILS_BYTES, DETAILS_PER_QUERY, DETAILS_PER_READ, PAGE_ROWS};
 use crate::query::GroupQuery;
-use crate::record::{Amount, HotRow, MailboxPlace, StructureRow};
+use crate::record::{Amount, HotRow, MailboxLocation, StructureRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::{Deletion, account_row, deleted_total};
+use crate::{codec, key};
 
-/// A page of what an account keeps, the oldest deletion first.
+/// Reads a page of an account's deleted mail, oldest deletion first.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDeleted {
-    /// Whose mail.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The first deletion, and the first UID within it.
@@ -27,7 +26,7 @@ pub struct GetDeleted {
 /// At most [`PAGE_ROWS`] messages of at most [`DELETIONS_PER_PAGE`] deletions.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedPage {
-    /// The last one may go on in the next page.
+    /// The deletions of this page. The last deletion may continue on the next page.
     #[n(0)]
     pub parts: Vec<DeletedPart>,
     /// Where the next page begins, if there may be more.
@@ -38,24 +37,24 @@ pub struct DeletedPage {
 /// Messages that one command has deleted.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedPart {
-    /// The change that did it.
+    /// The modseq of the deletion.
     #[n(0)]
     pub deletion: ModSeq,
     /// Its log time, in milliseconds since 1970.
     #[n(1)]
     pub deleted_ms: u64,
-    /// Where they were.
+    /// Their former mailbox.
     #[n(2)]
-    pub place: MailboxPlace,
+    pub location: MailboxLocation,
     /// The mailbox itself was deleted.
     #[n(3)]
-    pub is_of_mailbox: bool,
+    pub is_mailbox_deletion: bool,
     /// Ascending by UID.
     #[n(4)]
     pub messages: Vec<DeletedMessage>,
 }
 
-/// One kept message.
+/// One message that is retained for undelete.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DeletedMessage {
     /// The UID that it had.
@@ -81,28 +80,28 @@ impl GroupQuery for GetDeleted {
     fn run(&self, rows: &impl Rows, _: Level) -> Result<DeletedPage, Failure> {
         account_row(rows, self.account)?;
         let (first, first_uid) = self.from;
-        let deletions = Deletion::since(rows, self.account, first, DELETIONS_PER_PAGE)?;
+        let deletions = Deletion::list_since(rows, self.account, first, DELETIONS_PER_PAGE)?;
         let last = deletions.get(DELETIONS_PER_PAGE - 1);
         let mut page = DeletedPage {
             parts: Vec::new(),
             next: last.map(|last| (ModSeq(last.modseq.0 + 1), 0)),
         };
-        let mut room = PAGE_ROWS;
+        let mut rows_left = PAGE_ROWS;
         for deletion in deletions {
             let from = if deletion.modseq == first { first_uid } else { 0 };
-            let mut messages = deletion.messages(rows, from.max(deletion.row.from_uid), room + 1)?;
-            let beyond = messages.get(room).map(|(uid, _)| (deletion.modseq, uid.get()));
-            messages.truncate(room);
-            room -= messages.len();
+            let mut messages = deletion.messages(rows, from.max(deletion.row.from_uid), rows_left + 1)?;
+            let next_position = messages.get(rows_left).map(|(uid, _)| (deletion.modseq, uid.get()));
+            messages.truncate(rows_left);
+            rows_left -= messages.len();
             page.parts.push(DeletedPart {
                 deletion: deletion.modseq,
                 deleted_ms: deletion.row.deleted_ms,
-                place: deletion.row.place,
-                is_of_mailbox: deletion.row.is_of_mailbox,
-                messages: messages.into_iter().map(described).collect(),
+                location: deletion.row.location,
+                is_mailbox_deletion: deletion.row.is_mailbox_deletion,
+                messages: messages.into_iter().map(deleted_message).collect(),
             });
-            if beyond.is_some() {
-                page.next = beyond;
+            if next_position.is_some() {
+                page.next = next_position;
                 break;
             }
         }
@@ -110,7 +109,7 @@ impl GroupQuery for GetDeleted {
     }
 }
 
-fn described((uid, hot): (Uid, HotRow)) -> DeletedMessage {
+fn deleted_message((uid, hot): (Uid, HotRow)) -> DeletedMessage {
     DeletedMessage {
         uid,
         body: hot.body,
@@ -120,10 +119,10 @@ fn described((uid, hot): (Uid, HotRow)) -> DeletedMessage {
     }
 }
 
-/// How much an account keeps.
+/// Reads the total of an account's retained deleted mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDeletedTotal {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -136,7 +135,7 @@ impl GroupQuery for GetDeletedTotal {
     }
 }
 
-/// When the oldest mail that the group keeps was deleted, in milliseconds since 1970.
+/// Reads the deletion time of the group's oldest retained mail, in milliseconds since 1970.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetOldestDeleted {}
 
@@ -169,12 +168,12 @@ impl GroupQuery for GetStructures {
         let (mut page, mut bytes) = (Vec::new(), 0);
         for bodies in self.bodies.chunks(DETAILS_PER_READ) {
             let keys: Vec<_> = bodies.iter().map(|body| key::structure(*body)).collect();
-            for row in rows.many(&keys)? {
+            for row in rows.multi_get_bytes(&keys)? {
                 if bytes >= DETAILS_BYTES {
                     return Ok(page);
                 }
                 bytes += row.as_ref().map_or(0, |row| row.len());
-                page.push(row.map(|row| codec::open("structure row", &row)).transpose()?);
+                page.push(row.map(|row| codec::decode("structure row", &row)).transpose()?);
             }
         }
         Ok(page)

@@ -1,5 +1,5 @@
-//! GetDetails: what is known of some messages, as much of it as is asked for: structure, and what leads to their octets.
-//! Expunged ones too, while their bodies are kept (DESIGN M11).
+//! GetDetails: the rows of some messages, optionally with their structure and with the data needed to read their bytes. Includes
+//! expunged messages while their bodies are retained (DESIGN M11).
 
 use std::sync::Arc;
 
@@ -16,15 +16,15 @@ use crate::query::GroupQuery;
 use crate::record::{BodyRow, ColdRow, HotRow, StructureRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{kept_rows, mailbox_row};
+use crate::state::{mailbox_row, retained_message};
 
-/// See the module.
+/// Reads the details of some messages.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDetails {
-    /// Whose mailbox.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which mailbox.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxId,
     /// Which messages, at most [`DETAILS_PER_QUERY`]. A page may end before the last of them.
@@ -33,18 +33,18 @@ pub struct GetDetails {
     /// Whether the structure is wanted.
     #[n(3)]
     pub structure: bool,
-    /// Whether a [`Summary`] will do. A node that does not know this field answers with everything.
+    /// Whether a [`Summary`] is enough. A node whose release does not know this field returns all rows.
     #[n(4)]
     #[cbor(default)]
-    pub brief: bool,
+    pub summary_only: bool,
 }
 
-/// What is known of one message without what leads to its octets.
+/// A message's details, without the data needed to read its bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Summary {
     /// Its UID.
     pub uid: Uid,
-    /// It is expunged, and still kept.
+    /// It is expunged, but still retained.
     pub expunged: bool,
     /// Flags, dates and sizes.
     pub hot: HotRow,
@@ -61,11 +61,11 @@ pub struct Details {
     pub cold: ColdRow,
     /// Pieces and checksum.
     pub body: BodyRow,
-    /// What changes in the pieces on their way out, if this is the downgraded form.
+    /// Edits to apply to the pieces when reading, if this is the downgraded form.
     pub(crate) edits: Option<Arc<Edits>>,
 }
 
-/// The same as its rows are stored: whoever asked reads them, and nobody on the way. Those that were not asked for are empty.
+/// A message's details as encoded rows, which only the requester decodes. Rows that were not requested are empty.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct DetailRows {
     #[n(0)]
@@ -83,23 +83,23 @@ pub struct DetailRows {
 }
 
 impl DetailRows {
-    /// Reads all of them.
+    /// Decodes all rows.
     ///
     /// # Errors
-    /// When one is not what it should be.
+    /// If a row is malformed.
     pub fn details(&self) -> Result<Details, CodecError> {
         Ok(Details {
             summary: self.summary()?,
-            cold: codec::open("cold row", &self.cold)?,
-            body: codec::open("body row", &self.body)?,
+            cold: codec::decode("cold row", &self.cold)?,
+            body: codec::decode("body row", &self.body)?,
             edits: None,
         })
     }
 
-    /// Reads those of a summary.
+    /// Decodes the rows of a summary.
     ///
     /// # Errors
-    /// When one is not what it should be.
+    /// If a row is malformed.
     pub fn summary(&self) -> Result<Summary, CodecError> {
         let has_structure = !self.structure.is_empty();
         Ok(Summary {
@@ -107,7 +107,7 @@ impl DetailRows {
             expunged: self.expunged,
             hot: HotRow::from_bytes(&self.hot)?,
             structure: has_structure
-                .then(|| codec::open("structure row", &self.structure))
+                .then(|| codec::decode("structure row", &self.structure))
                 .transpose()?,
         })
     }
@@ -117,7 +117,7 @@ impl DetailRows {
     }
 }
 
-/// Octets as one string of them.
+/// Encodes `Bytes` as a CBOR byte string.
 mod octets {
     use bytes::Bytes;
     use minicbor::decode::{Decoder, Error};
@@ -137,8 +137,8 @@ mod octets {
 }
 
 impl GroupQuery for GetDetails {
-    /// In the order asked for; messages that are gone are left out, and so is what did not fit: `None` at the end says
-    /// that the page ended early.
+    /// In the requested order, without messages that are gone. A final `None` means that the page ended early because the
+    /// remaining messages did not fit.
     type Reply = Vec<Option<DetailRows>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
@@ -149,7 +149,7 @@ impl GroupQuery for GetDetails {
         let mut page = Vec::with_capacity(self.uids.len());
         let mut bytes = 0;
         for uids in self.uids.chunks(DETAILS_PER_READ) {
-            for details in self.some(rows, uids)? {
+            for details in self.read_batch(rows, uids)? {
                 if bytes >= DETAILS_BYTES {
                     page.push(None);
                     return Ok(page);
@@ -163,20 +163,20 @@ impl GroupQuery for GetDetails {
 }
 
 impl GetDetails {
-    /// A few messages, with one read for all rows of a kind; those that are gone are left out.
-    fn some(&self, rows: &impl Rows, uids: &[Uid]) -> Result<Vec<DetailRows>, Failure> {
-        let of_messages = |key: fn(AccountId, MailboxId, Uid) -> Vec<u8>| {
+    /// Reads a batch of messages, with one read for all rows of each kind. Messages that are gone are left out.
+    fn read_batch(&self, rows: &impl Rows, uids: &[Uid]) -> Result<Vec<DetailRows>, Failure> {
+        let message_keys = |key: fn(AccountId, MailboxId, Uid) -> Vec<u8>| {
             uids.iter().map(move |uid| key(self.account, self.mailbox, *uid))
         };
-        let hots = read(rows, true, of_messages(key::hot))?;
-        let colds = read(rows, !self.brief, of_messages(key::cold))?;
+        let hots = read_if_needed(rows, true, message_keys(key::hot))?;
+        let colds = read_if_needed(rows, !self.summary_only, message_keys(key::cold))?;
         let mut found = Vec::with_capacity(uids.len());
         for (uid, (hot, cold)) in uids.iter().zip(hots.into_iter().zip(colds)) {
             let (hot, cold, expunged) = match hot {
                 Some(hot) => (hot, cold.ok_or_else(|| missing("cold row"))?, false),
-                None => match kept_rows(rows, self.account, self.mailbox, *uid)? {
-                    Some(kept) if self.brief => (kept.hot.into(), Bytes::new(), true),
-                    Some(kept) => (kept.hot.into(), codec::seal(&kept.cold).into(), true),
+                None => match retained_message(rows, self.account, self.mailbox, *uid)? {
+                    Some(retained) if self.summary_only => (retained.hot.into(), Bytes::new(), true),
+                    Some(retained) => (retained.hot.into(), codec::encode(&retained.cold).into(), true),
                     None => continue,
                 },
             };
@@ -186,9 +186,9 @@ impl GetDetails {
             .iter()
             .map(|(_, hot, ..)| Ok(HotRow::from_bytes(hot)?.body))
             .collect::<Result<_, Failure>>()?;
-        let of_bodies = |key: fn(LogIndex) -> Vec<u8>| bodies.iter().map(move |body| key(*body));
-        let structures = read(rows, self.structure, of_bodies(key::structure))?;
-        let bodies = read(rows, !self.brief, of_bodies(key::body))?;
+        let body_keys = |key: fn(LogIndex) -> Vec<u8>| bodies.iter().map(move |body| key(*body));
+        let structures = read_if_needed(rows, self.structure, body_keys(key::structure))?;
+        let bodies = read_if_needed(rows, !self.summary_only, body_keys(key::body))?;
         let found = found.into_iter().zip(bodies.into_iter().zip(structures));
         found
             .map(|((uid, hot, cold, expunged), (body, structure))| {
@@ -205,14 +205,14 @@ impl GetDetails {
     }
 }
 
-/// Rows that mostly stand side by side; in the place of each nothing, where they are not wanted.
-fn read(
+/// Reads rows that are mostly adjacent. Returns empty values unless `is_needed` is set.
+fn read_if_needed(
     rows: &impl Rows,
-    wanted: bool,
+    is_needed: bool,
     keys: impl ExactSizeIterator<Item = Vec<u8>>,
 ) -> Result<Vec<Option<Bytes>>, ShelfError> {
-    if wanted {
-        rows.neighbours(&keys.collect::<Vec<_>>())
+    if is_needed {
+        rows.get_adjacent(&keys.collect::<Vec<_>>())
     } else {
         Ok(vec![Some(Bytes::new()); keys.len()])
     }
@@ -222,9 +222,9 @@ fn read(
 mod tests {
     use super::*;
 
-    /// The query of a node that knows no summaries.
+    /// The query as sent by a release that predates summaries.
     #[derive(Encode)]
-    struct Before {
+    struct LegacyGetDetails {
         #[n(0)]
         account: AccountId,
         #[n(1)]
@@ -236,14 +236,14 @@ mod tests {
     }
 
     #[test]
-    fn an_older_node_is_told_everything() {
-        let before = Before {
+    fn query_without_brief_field_returns_all_rows() {
+        let legacy_query = LegacyGetDetails {
             account: AccountId(1),
             mailbox: MailboxId(2),
             uids: vec![Uid::MIN],
             structure: true,
         };
-        let query: GetDetails = codec::open("query", &codec::seal(&before)).unwrap();
-        assert!(query.structure && !query.brief);
+        let query: GetDetails = codec::decode("query", &codec::encode(&legacy_query)).unwrap();
+        assert!(query.structure && !query.summary_only);
     }
 }

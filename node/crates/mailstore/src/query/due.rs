@@ -1,4 +1,4 @@
-//! GetDue: when the next thing becomes due, so that a group at rest is not swept for nothing.
+//! GetDue: checks for due work, so that an idle group is not swept needlessly.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
@@ -10,15 +10,15 @@ use crate::rows::{Failure, Rows};
 /// Whether something is due by a time.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetDue {
-    /// Milliseconds since 1970: the clock of the node that asks, which also stamps log time.
+    /// The cutoff in milliseconds since 1970, by the clock of the querying node, which also stamps log time.
     #[n(0)]
-    pub by_ms: u64,
+    pub due_by_ms: u64,
 }
 
 impl GroupQuery for GetDue {
     type Reply = bool;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<bool, Failure> {
-        Ok(!rows.is_empty(&key::due_by(self.by_ms))?)
+        Ok(!rows.is_empty(&key::due_by(self.due_by_ms))?)
     }
 }

@@ -1,4 +1,4 @@
-//! ListMailboxes: all mailboxes and subscriptions of an account; patterns are the session's business.
+//! ListMailboxes: all mailboxes and subscriptions of an account. The session does the pattern matching.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,17 +10,17 @@ use crate::limits::SUBSCRIPTIONS_MAX;
 use crate::query::{GroupQuery, Listing};
 use crate::record::{MailboxRow, Restored};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, account_row, all_mailboxes, full_names, holders, use_of};
+use crate::state::{TOP, account_row, all_mailboxes, full_names, special_use_holders, use_of};
 
-/// See the module.
+/// Lists an account's mailboxes and subscriptions.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListMailboxes {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
 
-/// See the module.
+/// All mailboxes and subscriptions of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct MailboxList {
     /// Ordered by name, INBOX first.
@@ -29,39 +29,39 @@ pub struct MailboxList {
     /// Subscribed names in order, whether or not there is a mailbox.
     #[n(1)]
     pub subscriptions: Vec<String>,
-    /// Mailboxes that others lie below: `\HasChildren`. SELECT does not ask for them, which would take a scan.
+    /// Mailboxes with children: `\HasChildren`. SELECT does not query this, because it would take a scan.
     #[n(2)]
     pub parents: BTreeSet<MailboxId>,
-    /// The mailbox of each special use, from level 3 on. [`MailboxList::uses_of`] answers at every level.
+    /// The mailbox of each special use, from level 3 on. [`MailboxList::uses_of`] works at every level.
     #[n(3)]
-    pub holders: Option<BTreeMap<SpecialUse, MailboxId>>,
+    pub special_use_mailboxes: Option<BTreeMap<SpecialUse, MailboxId>>,
 }
 
 impl MailboxList {
     /// The mailbox of a name.
     #[must_use]
-    pub fn named(&self, name: &str) -> Option<&MailboxInfo> {
-        let at = self
+    pub fn by_name(&self, name: &str) -> Option<&MailboxInfo> {
+        let index = self
             .mailboxes
-            .binary_search_by(|info| rank(&info.name).cmp(&rank(name)));
-        self.mailboxes.get(at.ok()?)
+            .binary_search_by(|info| sort_key(&info.name).cmp(&sort_key(name)));
+        self.mailboxes.get(index.ok()?)
     }
 
-    /// The restored top mailbox that has this name or lies above it.
+    /// Returns the restored top-level mailbox that has this name or is an ancestor of it.
     #[must_use]
     pub fn restored_top(&self, name: &str) -> Option<&MailboxInfo> {
-        let top = self.named(name.split(SEPARATOR).next()?)?;
+        let top = self.by_name(name.split(SEPARATOR).next()?)?;
         top.restored.is_some().then_some(top)
     }
 
-    /// The first level of a name, if wildcards have to pass over it.
+    /// The top level of a name, if it is a restored mailbox that wildcards must skip.
     #[must_use]
     pub fn hidden_top(&self, name: &str) -> Option<&str> {
         let top = self.restored_top(name)?;
-        (!top.restored?.is_shown).then_some(&top.name)
+        (!top.restored?.is_visible).then_some(&top.name)
     }
 
-    /// The mailboxes that are no restored ones.
+    /// All mailboxes except restored ones.
     pub fn ordinary(&self) -> impl Iterator<Item = &MailboxInfo> {
         let all = self.mailboxes.iter();
         all.filter(|info| self.restored_top(&info.name).is_none())
@@ -71,14 +71,14 @@ impl MailboxList {
     #[must_use]
     pub fn is_subscribed(&self, name: &str) -> bool {
         self.subscriptions
-            .binary_search_by(|known| known.as_str().cmp(name))
+            .binary_search_by(|subscription| subscription.as_str().cmp(name))
             .is_ok()
     }
 
     /// The attributes of a name.
     #[must_use]
     pub fn listing(&self, name: &str) -> Listing {
-        let info = self.named(name);
+        let info = self.by_name(name);
         Listing {
             exists: info.is_some(),
             no_select: info.is_some_and(|info| info.no_select),
@@ -90,15 +90,18 @@ impl MailboxList {
 
     /// The special uses of one of the mailboxes.
     pub fn uses_of(&self, info: &MailboxInfo) -> impl Iterator<Item = SpecialUse> {
-        SpecialUse::ALL.into_iter().filter(move |special| match &self.holders {
-            Some(holders) => holders.get(special) == Some(&info.id),
-            None => info.special_use == Some(*special),
-        })
+        SpecialUse::ALL
+            .into_iter()
+            .filter(move |special| match &self.special_use_mailboxes {
+                Some(holders) => holders.get(special) == Some(&info.id),
+                None => info.special_use == Some(*special),
+            })
     }
 
-    /// Whether people take a mailbox for one of this use: it has the use or a usual name for it, or lies below such a mailbox.
+    /// Whether users regard a mailbox as having this special use: the mailbox or an ancestor either has the use, or has a
+    /// well-known name for it.
     #[must_use]
-    pub fn is_taken_for(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
+    pub fn is_regarded_as(&self, mailbox: &MailboxInfo, special: SpecialUse) -> bool {
         let is_at_or_above = |other: &&MailboxInfo| {
             let rest = mailbox.name.strip_prefix(&other.name);
             rest.is_some_and(|rest| rest.is_empty() || rest.starts_with(SEPARATOR))
@@ -108,13 +111,14 @@ impl MailboxList {
                 .name
                 .strip_prefix("INBOX")
                 .and_then(|rest| rest.strip_prefix(SEPARATOR));
-            use_of(in_inbox.unwrap_or(&other.name)) == Some(special) || self.uses_of(other).any(|has| has == special)
+            use_of(in_inbox.unwrap_or(&other.name)) == Some(special)
+                || self.uses_of(other).any(|other_use| other_use == special)
         })
     }
 }
 
-/// The place of a name in the list.
-fn rank(name: &str) -> (bool, &str) {
+/// The sort key of a name.
+fn sort_key(name: &str) -> (bool, &str) {
     (name != "INBOX", name)
 }
 
@@ -127,22 +131,22 @@ pub struct MailboxInfo {
     /// Its whole name.
     #[n(1)]
     pub name: String,
-    /// Its use below level 3.
+    /// The mailbox's special use. Only used below level 3.
     #[n(2)]
     special_use: Option<SpecialUse>,
-    /// It only holds other mailboxes: `\Noselect`.
+    /// The mailbox only holds other mailboxes: `\Noselect`.
     #[n(3)]
     pub no_select: bool,
     /// UIDVALIDITY.
     #[n(5)]
     pub uid_validity: UidValidity,
-    /// UIDNEXT; 2^32 when all are given.
+    /// UIDNEXT; 2^32 when all UIDs are used.
     #[n(6)]
     pub uid_next: u64,
     /// MESSAGES.
     #[n(7)]
     pub messages: u32,
-    /// UNSEEN of STATUS: how many.
+    /// The number of unseen messages: UNSEEN of STATUS.
     #[n(8)]
     pub unseen: u32,
     /// Messages with `\Deleted`.
@@ -154,10 +158,10 @@ pub struct MailboxInfo {
     /// HIGHESTMODSEQ.
     #[n(11)]
     pub highest_modseq: ModSeq,
-    /// Messages from this UID on are recent for whoever comes next.
+    /// Messages from this UID on are recent for the next session.
     #[n(12)]
     pub first_recent: u64,
-    /// It is the top of restored mailboxes.
+    /// Set on the top mailbox of a restored tree.
     #[n(13)]
     pub restored: Option<Restored>,
 }
@@ -187,12 +191,12 @@ impl GroupQuery for ListMailboxes {
 
     fn run(&self, rows: &impl Rows, level: Level) -> Result<MailboxList, Failure> {
         account_row(rows, self.account)?;
-        let all = all_mailboxes(rows, self.account)?;
-        let mut mailboxes: Vec<_> = full_names(&all)
+        let mailbox_rows = all_mailboxes(rows, self.account)?;
+        let mut mailboxes: Vec<_> = full_names(&mailbox_rows)
             .into_iter()
-            .filter_map(|(id, name)| Some(MailboxInfo::new(all.get(&id)?, name)))
+            .filter_map(|(id, name)| Some(MailboxInfo::new(mailbox_rows.get(&id)?, name)))
             .collect();
-        mailboxes.sort_by(|a, b| rank(&a.name).cmp(&rank(&b.name)));
+        mailboxes.sort_by(|a, b| sort_key(&a.name).cmp(&sort_key(&b.name)));
         let rows = rows.rows(&key::subscriptions(self.account), SUBSCRIPTIONS_MAX)?;
         let subscriptions = rows.iter().map(|(key, _)| {
             let name = std::str::from_utf8(key::after_account(key)).map_err(|_| missing("name of a subscription"));
@@ -202,8 +206,8 @@ impl GroupQuery for ListMailboxes {
         Ok(MailboxList {
             mailboxes,
             subscriptions,
-            holders: (level >= Level::ACCOUNT_RULES).then(|| holders(&all)),
-            parents: all
+            special_use_mailboxes: (level >= Level::ACCOUNT_RULES).then(|| special_use_holders(&mailbox_rows)),
+            parents: mailbox_rows
                 .values()
                 .map(|row| row.parent)
                 .filter(|parent| *parent != TOP)

@@ -10,10 +10,10 @@ use crate::record::{ColdRow, HotRow};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::{INBOX, default_uidl, mailbox_row};
 
-/// See the module.
+/// Reads one page of a maildrop.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetMaildrop {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
     /// The lowest UID.
@@ -50,7 +50,7 @@ pub struct MaildropItem {
     /// Its UIDL.
     #[n(2)]
     pub uidl: String,
-    /// Its place before all messages without one, if import gave one.
+    /// Its imported position, if any. Such messages sort before all others.
     #[n(3)]
     pub order: Option<u32>,
 }
@@ -61,7 +61,7 @@ impl GroupQuery for GetMaildrop {
     fn run(&self, rows: &impl Rows, _: Level) -> Result<MaildropPage, Failure> {
         let mailbox = mailbox_row(rows, self.account, INBOX)?;
         let mut items = Vec::new();
-        for (key, bytes) in rows.rows(&key::hots(self.account, INBOX, self.from), PAGE_ROWS)? {
+        for (key, bytes) in rows.rows(&key::hot_rows_from(self.account, INBOX, self.from), PAGE_ROWS)? {
             let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a hot row"))?;
             let hot = HotRow::from_bytes(&bytes)?;
             let mut item = MaildropItem {
@@ -78,10 +78,10 @@ impl GroupQuery for GetMaildrop {
             }
             items.push(item);
         }
-        let full = items.len() == PAGE_ROWS;
+        let is_page_full = items.len() == PAGE_ROWS;
         let next = items
             .last()
-            .filter(|_| full)
+            .filter(|_| is_page_full)
             .and_then(|last| last.uid.next())
             .map(Uid::get);
         Ok(MaildropPage {

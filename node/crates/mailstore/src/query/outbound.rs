@@ -1,25 +1,24 @@
-//! The outbound queue as its workers and administrators see it.
+//! Queries on the outbound queue, for its workers and administrators.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
-use crate::codec;
 use crate::id::SenderToken;
-use crate::key;
 use crate::limits::{DETAILS_BYTES, OUTBOUND_ROWS_PER_COMMAND, QUEUE_PAGE};
 use crate::query::GroupQuery;
-use crate::record::{OutboundMessage, OutboundName, OutboundRow, OutboundSummary, StoredSenderRow};
+use crate::record::{OutboundMessage, OutboundRow, OutboundRowId, OutboundSummary, StoredSenderRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
 use crate::state::outbound_summary;
+use crate::{codec, key};
 
 /// One row with its message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundEntry {
-    /// Its name in its group.
+    /// Its id in its group.
     #[n(0)]
-    pub name: OutboundName,
-    /// What it shares with the rows for other hosts.
+    pub id: OutboundRowId,
+    /// The message, which this row shares with the rows for other hosts.
     #[n(1)]
     pub message: OutboundMessage,
     /// Recipients, attempts, claim and hold.
@@ -27,7 +26,7 @@ pub struct OutboundEntry {
     pub row: OutboundRow,
 }
 
-/// Depth, age and lanes. It reads one row.
+/// Reads the queue's depth, age and sub-queues, from one row.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetOutboundSummary;
 
@@ -42,9 +41,9 @@ impl GroupQuery for GetOutboundSummary {
 /// A page of the queue, the oldest first. The last page is empty.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListOutbound {
-    /// Behind this row, which may be gone.
+    /// Start after this row, which may be gone.
     #[n(0)]
-    pub after: Option<OutboundName>,
+    pub after: Option<OutboundRowId>,
 }
 
 impl GroupQuery for ListOutbound {
@@ -60,8 +59,8 @@ impl GroupQuery for ListOutbound {
         }
         let (mut page, mut bytes) = (Vec::new(), 0);
         for (key, row) in rows.rows(&range, QUEUE_PAGE)? {
-            let name = key::outbound_name_of(&key).ok_or_else(|| missing("name of an outbound row"))?;
-            page.push(entry(rows, name, &row, &mut bytes)?);
+            let id = key::outbound_id_of(&key).ok_or_else(|| missing("name of an outbound row"))?;
+            page.push(entry(rows, id, &row, &mut bytes)?);
             if bytes >= DETAILS_BYTES {
                 break;
             }
@@ -70,26 +69,26 @@ impl GroupQuery for ListOutbound {
     }
 }
 
-/// Rows by their names.
+/// Reads outbound rows by their ids.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetOutbound {
     /// At most [`OUTBOUND_ROWS_PER_COMMAND`].
     #[n(0)]
-    pub names: Vec<OutboundName>,
+    pub ids: Vec<OutboundRowId>,
 }
 
 impl GroupQuery for GetOutbound {
-    /// One for each of the first names, at least for one; `None` for a row that is gone.
+    /// One item for each of the first one or more ids; `None` for a row that is gone.
     type Reply = Vec<Option<OutboundEntry>>;
 
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
-        if self.names.len() > OUTBOUND_ROWS_PER_COMMAND {
+        if self.ids.len() > OUTBOUND_ROWS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         let (mut page, mut bytes) = (Vec::new(), 0);
-        for name in &self.names {
-            let row = rows.bytes(&key::outbound_row(*name))?;
-            page.push(row.map(|row| entry(rows, *name, &row, &mut bytes)).transpose()?);
+        for id in &self.ids {
+            let row = rows.bytes(&key::outbound_row(*id))?;
+            page.push(row.map(|row| entry(rows, *id, &row, &mut bytes)).transpose()?);
             if bytes >= DETAILS_BYTES {
                 break;
             }
@@ -101,7 +100,7 @@ impl GroupQuery for GetOutbound {
 /// The sender behind a short SRS address. From level 11 on.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetStoredSender {
-    /// What the address contains.
+    /// The token in the SRS address.
     #[n(0)]
     pub token: SenderToken,
 }
@@ -114,14 +113,14 @@ impl GroupQuery for GetStoredSender {
     }
 }
 
-/// Adds the size of the entry to `bytes`.
-fn entry(rows: &impl Rows, name: OutboundName, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
-    let message = rows.bytes(&key::outbound_message(name))?;
+/// Decodes a row together with its message, and adds their size to `bytes`.
+fn entry(rows: &impl Rows, id: OutboundRowId, row: &[u8], bytes: &mut usize) -> Result<OutboundEntry, Failure> {
+    let message = rows.bytes(&key::outbound_message(id))?;
     let message = message.ok_or_else(|| missing("outbound message"))?;
     *bytes += row.len() + message.len();
     Ok(OutboundEntry {
-        name,
-        message: codec::open("outbound message", &message)?,
-        row: codec::open("outbound row", row)?,
+        id,
+        message: codec::decode("outbound message", &message)?,
+        row: codec::decode("outbound row", row)?,
     })
 }

@@ -1,9 +1,9 @@
-//! The queue as its worker and operators see it.
+//! Queries on the delivery queue, for its worker and operators.
 
 use mail_model::{Level, LogIndex};
 use minicbor::{Decode, Encode};
 
-use crate::command::QueueName;
+use crate::command::QueueEntryId;
 use crate::key;
 use crate::limits::{DETAILS_BYTES, QUEUE_COUNT_MAX, QUEUE_PAGE};
 use crate::query::GroupQuery;
@@ -16,10 +16,10 @@ use crate::rows::{Failure, Rows, missing};
 pub struct GetQueue {
     /// Milliseconds since 1970, by the clock of the node that asks; `u64::MAX` for all.
     #[n(0)]
-    pub by_ms: u64,
-    /// Behind this one: its time and name.
+    pub due_by_ms: u64,
+    /// Start after the delivery with this due time and id.
     #[n(1)]
-    pub after: Option<(u64, QueueName)>,
+    pub after: Option<(u64, QueueEntryId)>,
 }
 
 /// A page of the queue; the last one is empty.
@@ -27,7 +27,7 @@ pub struct GetQueue {
 pub struct QueuePage {
     /// At most [`QUEUE_PAGE`].
     #[n(0)]
-    pub deliveries: Vec<(QueueName, QueuedRow)>,
+    pub deliveries: Vec<(QueueEntryId, QueuedRow)>,
 }
 
 impl GroupQuery for GetQueue {
@@ -36,15 +36,15 @@ impl GroupQuery for GetQueue {
     fn run(&self, rows: &impl Rows, _: Level) -> Result<QueuePage, Failure> {
         let after = self
             .after
-            .map(|(next_ms, name)| key::queue_due(next_ms, name.key, name.delivery));
+            .map(|(next_ms, id)| key::queue_due(next_ms, id.key, id.delivery));
         let mut deliveries = Vec::new();
         let mut bytes = 0;
-        for (due, _) in rows.rows(&key::queue_due_by(self.by_ms, after.as_deref()), QUEUE_PAGE)? {
+        for (due, _) in rows.rows(&key::queue_due_by(self.due_by_ms, after.as_deref()), QUEUE_PAGE)? {
             let (key, delivery) = key::queue_due_of(&due).ok_or_else(|| missing("name in a due row of the queue"))?;
             let row: Option<QueuedRow> = rows.row("queue row", &key::queued(key, delivery))?;
             let row = row.ok_or_else(|| missing("queue row"))?;
             bytes += row.prefix.len() + row.sender.len() + row.recipient.len();
-            deliveries.push((QueueName { key, delivery }, row));
+            deliveries.push((QueueEntryId { key, delivery }, row));
             if bytes >= DETAILS_BYTES {
                 break;
             }
@@ -53,7 +53,7 @@ impl GroupQuery for GetQueue {
     }
 }
 
-/// The pieces of a body, of whatever message it is.
+/// Reads the piece list of any body.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetBody {
     /// Which body.

@@ -1,4 +1,4 @@
-//! What a restore asks the group that it writes to, from level 10 on.
+//! Queries that a restore sends to its target group, from level 10 on.
 
 use mail_model::{AccountId, Level, LogIndex};
 use minicbor::{Decode, Encode};
@@ -11,10 +11,10 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::account_row;
 
-/// What an account knows of its restores.
+/// Reads an account's restore state.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetRestores {
-    /// Which account.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
 }
@@ -27,7 +27,7 @@ impl GroupQuery for GetRestores {
     }
 }
 
-/// Whether the group has each of these bodies under this number.
+/// Checks for each body whether the group has it under the given log index.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct HasBodies {
     /// At most [`DETAILS_PER_QUERY`].
@@ -42,10 +42,10 @@ impl GroupQuery for HasBodies {
         if self.bodies.len() > DETAILS_PER_QUERY {
             return Err(Rejection::Malformed.into());
         }
-        let has = |(body, facts): &(LogIndex, BodyFacts)| {
+        let has_body = |(body, facts): &(LogIndex, BodyFacts)| {
             let row: Option<BodyRow> = rows.row("body row", &key::body(*body))?;
             Ok(row.is_some_and(|row| row.facts == *facts))
         };
-        self.bodies.iter().map(has).collect()
+        self.bodies.iter().map(has_body).collect()
     }
 }

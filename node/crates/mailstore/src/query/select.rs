@@ -30,18 +30,18 @@ impl From<MailboxId> for MailboxRef {
     }
 }
 
-/// See the module.
+/// Reads one mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetMailbox {
-    /// Whose.
+    /// The account.
     #[n(0)]
     pub account: AccountId,
-    /// Which one.
+    /// The mailbox.
     #[n(1)]
     pub mailbox: MailboxRef,
 }
 
-/// See the module.
+/// A mailbox with its keywords.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Selected {
     /// Names, numbers and counts.
@@ -50,7 +50,7 @@ pub struct Selected {
     /// Keywords in the order of their numbers.
     #[n(1)]
     pub keywords: Vec<Keyword>,
-    /// Expunges up to here may be forgotten.
+    /// The tombstones of expunges up to this modseq may be gone.
     #[n(2)]
     pub tombstone_floor: ModSeq,
 }

@@ -1,40 +1,40 @@
-//! The undeliverable mail that a group keeps. From level 11 on.
+//! Queries on the undeliverable mail that a group retains. From level 11 on.
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
-use crate::command::SomeRecipients;
+use crate::command::RecipientSelection;
 use crate::limits::{DETAILS_BYTES, QUEUE_PAGE};
 use crate::query::GroupQuery;
-use crate::record::{Amount, OutboundName, Undeliverable, UndeliverableTo};
+use crate::record::{Amount, OutboundRowId, Undeliverable, UndeliverableRecipient};
 use crate::rows::{Failure, Rows, missing};
 use crate::state::undeliverable_total;
 use crate::{codec, key};
 
-/// One message with its name.
+/// One message with its id.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct UndeliverableEntry {
-    /// Its name in its group. The time in it is when the message was kept.
+    /// Its id in its group. The time in the id is when retention began.
     #[n(0)]
-    pub name: OutboundName,
+    pub id: OutboundRowId,
     /// Envelope, body and recipients.
     #[n(1)]
     pub message: Undeliverable,
 }
 
 impl UndeliverableEntry {
-    /// Names those of its recipients for which `is_selected` holds.
+    /// Selects the message's recipients for which `is_selected` holds.
     #[must_use]
-    pub fn select(&self, is_selected: impl Fn(&UndeliverableTo) -> bool) -> SomeRecipients {
+    pub fn select(&self, is_selected: impl Fn(&UndeliverableRecipient) -> bool) -> RecipientSelection {
         let selected = self.message.recipients.iter().filter(|to| is_selected(to));
-        SomeRecipients {
-            name: self.name,
-            places: selected.map(|to| to.place).collect(),
+        RecipientSelection {
+            id: self.id,
+            indexes: selected.map(|to| to.index).collect(),
         }
     }
 }
 
-/// How much there is. It reads one row.
+/// Reads the total of undeliverable mail, from one row.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct GetUndeliverableTotal;
 
@@ -49,9 +49,9 @@ impl GroupQuery for GetUndeliverableTotal {
 /// A page, the oldest first. The last page is empty.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ListUndeliverable {
-    /// Behind this message, which may be gone.
+    /// Start after this message, which may be gone.
     #[n(0)]
-    pub after: Option<OutboundName>,
+    pub after: Option<OutboundRowId>,
 }
 
 impl GroupQuery for ListUndeliverable {
@@ -65,8 +65,8 @@ impl GroupQuery for ListUndeliverable {
         let (mut page, mut bytes) = (Vec::new(), 0);
         for (key, row) in rows.rows(&range, QUEUE_PAGE)? {
             page.push(UndeliverableEntry {
-                name: key::outbound_name_of(&key).ok_or_else(|| missing("name of an undeliverable message"))?,
-                message: codec::open("undeliverable message", &row)?,
+                id: key::outbound_id_of(&key).ok_or_else(|| missing("name of an undeliverable message"))?,
+                message: codec::decode("undeliverable message", &row)?,
             });
             bytes += row.len();
             if bytes >= DETAILS_BYTES {

@@ -1,5 +1,5 @@
-//! One message in one mailbox (DESIGN M1): the hot row that every question about many messages reads, packed, and the
-//! cold row with what is asked for message by message.
+//! One message in one mailbox (DESIGN M1). The packed hot row has what bulk queries read. The cold row has what is read for
+//! single messages.
 //!
 //! Layout of the hot row, little-endian; the order keeps what a scan over flags needs in front:
 //!
@@ -26,7 +26,8 @@ use crate::codec::CodecError;
 use crate::limits::KEYWORDS_PER_MAILBOX;
 
 const VERSION: u8 = 1;
-/// The same layout. No bit beside the flags is free for this: level 0 stores any that a command sets.
+/// The same layout, for a message with a downgraded form. A version number marks this because no bit of the flags byte is free:
+/// level 0 stores any bit that a command sets.
 const VERSION_WITH_DOWNGRADE: u8 = 2;
 const HAS_POP3: u8 = 1 << 7;
 
@@ -53,7 +54,7 @@ impl KeywordBits {
         self.0[number / 8] |= 1 << (number % 8);
     }
 
-    /// Takes a number out, if it is there.
+    /// Removes a keyword number, if present.
     pub fn remove(&mut self, number: usize) {
         if let Some(byte) = self.0.get_mut(number / 8) {
             *byte &= !(1 << (number % 8));
@@ -63,7 +64,7 @@ impl KeywordBits {
         }
     }
 
-    /// Whether the number is there.
+    /// Whether the keyword number is in the set.
     #[must_use]
     pub fn contains(&self, number: usize) -> bool {
         self.0
@@ -81,7 +82,7 @@ impl KeywordBits {
         &self.0
     }
 
-    /// From what [`KeywordBits::as_bytes`] gave.
+    /// Decodes the output of [`KeywordBits::as_bytes`].
     pub(crate) fn from_bytes(bytes: &[u8]) -> Self {
         Self(bytes.to_vec())
     }
@@ -99,7 +100,7 @@ impl KeywordBits {
     }
 }
 
-/// See the module.
+/// The frequently read fields of a message: flags, modseqs, date, sizes and body.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HotRow {
     /// System flags.
@@ -125,7 +126,7 @@ pub struct HotRow {
 }
 
 impl HotRow {
-    /// As stored.
+    /// Encodes the row.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut row = Vec::with_capacity(HOT_ROW_BYTES_MIN + self.keywords.0.len());
@@ -149,15 +150,15 @@ impl HotRow {
     /// Reads a stored row.
     ///
     /// # Errors
-    /// When it is cut short, too long, or of an unknown version.
+    /// If it is truncated, too long, or of an unknown version.
     pub fn from_bytes(mut row: &[u8]) -> Result<Self, CodecError> {
-        let bad = |cause: &str| CodecError::new("hot row", cause);
+        let codec_error = |cause: &str| CodecError::new("hot row", cause);
         if row.len() < HOT_ROW_BYTES_MIN || row.len() > HOT_ROW_BYTES_MAX {
-            return Err(bad("wrong length"));
+            return Err(codec_error("wrong length"));
         }
         let version = row.get_u8();
         if !matches!(version, VERSION | VERSION_WITH_DOWNGRADE) {
-            return Err(bad("unknown version"));
+            return Err(codec_error("unknown version"));
         }
         let bits = row.get_u8();
         let (modseq, created_modseq) = (ModSeq(row.get_u64_le()), ModSeq(row.get_u64_le()));
@@ -187,18 +188,18 @@ impl From<&HotRow> for Bytes {
     }
 }
 
-/// What a POP3 server before us called a message (DESIGN M9).
+/// A message's identity on a previous POP3 server (DESIGN M9).
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Pop3Identity {
     /// Its UIDL: 1 to 70 octets of 0x21 to 0x7E, unique in the mailbox.
     #[n(0)]
     pub uidl: String,
-    /// Its place in the maildrop, before all messages without one.
+    /// Its position in the maildrop. Such messages sort before all others.
     #[n(1)]
     pub order: Option<u32>,
 }
 
-/// See the module.
+/// The rarely read fields of a message: ids, trace headers and POP3 identity.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct ColdRow {
     /// EMAILID.
@@ -213,7 +214,7 @@ pub struct ColdRow {
     /// Log time at which it came into this mailbox, in milliseconds since 1970.
     #[n(3)]
     pub saved_ms: u64,
-    /// Set by import alone.
+    /// Set only by an import.
     #[n(4)]
     pub pop3: Option<Pop3Identity>,
 }
@@ -244,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn the_hot_row_keeps_its_bytes() {
+    fn hot_row_encoding_is_stable() {
         let golden = "0191020100000000000001010000000000\
                       00feffffffffffffffa6ff0010000004100000\
                       4d0000000000000008000080";
@@ -259,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_hot_row_that_is_none_is_refused() {
+    fn malformed_hot_row_is_rejected() {
         let row = sample().to_bytes();
         assert!(HotRow::from_bytes(&row[..HOT_ROW_BYTES_MIN - 1]).is_err());
         assert!(HotRow::from_bytes(&[&row[..], &[0; 125]].concat()).is_err());
@@ -267,7 +268,7 @@ mod tests {
     }
 
     #[test]
-    fn bits_end_where_the_last_keyword_does() {
+    fn keyword_bits_have_no_trailing_zero_bytes() {
         let mut bits = KeywordBits::default();
         bits.insert(2);
         bits.insert(900);

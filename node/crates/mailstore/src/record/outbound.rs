@@ -1,9 +1,8 @@
-//! A message on its way to other sites (DESIGN D28). `docs/developer/outbound.md` has its states. Times are log time, in
-//! milliseconds since 1970.
+//! An outbound message (DESIGN D28). `docs/developer/outbound.md` has its states. Times are log time, in milliseconds since 1970.
 //!
 //! Invariants
 //! - A message has one [`OutboundMessage`], which holds one reference to the body, and an [`OutboundRow`] for each host.
-//! - A row stays while a recipient waits, or its sender is owed a notice. The message goes with its last row.
+//! - A row exists while a recipient is pending or its sender is owed a DSN. The message is removed with its last row.
 
 use std::net::IpAddr;
 
@@ -13,59 +12,59 @@ use mail_model::{
 use minicbor::{Decode, Encode};
 
 use super::path::{mailbox, reverse_path};
-use super::{Lane, Undeliverable};
+use super::{SubQueue, Undeliverable};
 use crate::id::DeliveryId;
-use crate::limits::QUEUED_MS;
+use crate::limits::QUEUE_LIFETIME_MS;
 
-/// Names one [`OutboundRow`] in its group. Names sort by age.
+/// Identifies one [`OutboundRow`] in its group. Ids sort by age.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
-pub struct OutboundName {
+pub struct OutboundRowId {
     /// When the message was queued.
     #[n(0)]
     pub queued_ms: u64,
     /// Its mail transaction.
     #[n(1)]
     pub delivery: DeliveryId,
-    /// Counts the rows of the message, from 0.
+    /// The index of the row among the rows of its message, from 0.
     #[n(2)]
     pub number: u16,
 }
 
-/// Who has a message sent.
+/// The party that submitted a message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Encode, Decode)]
 pub enum Originator {
-    /// Somebody who has logged in.
+    /// An authenticated user.
     #[n(0)]
     Account(#[n(0)] AccountId),
-    /// A host that may relay without a log-in.
+    /// A host that may relay without authentication.
     #[n(1)]
     Host(#[n(0)] IpAddr),
-    /// An address or domain here that forwards the mail of strangers.
+    /// A local address or domain that forwards mail from unauthenticated clients.
     #[n(2)]
     Forwarding(#[n(0)] String),
-    /// The cluster itself: the message is a notice.
+    /// The cluster itself: the message is a notification.
     #[n(3)]
     Cluster,
 }
 
-/// Who hears what becomes of a message.
+/// Who gets the DSNs for a message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub enum NoticesTo {
+pub enum DsnTarget {
     /// Nobody: it came from `<>`.
     #[n(0)]
     Nobody,
-    /// A sender whom we believe, here or elsewhere.
+    /// A trusted sender, local or remote.
     #[n(1)]
-    Known(#[cbor(n(0), with = "mailbox")] Mailbox),
-    /// A sender who may be forged. No notice leaves the cluster for it.
+    Trusted(#[cbor(n(0), with = "mailbox")] Mailbox),
+    /// A sender who may be forged. No DSN for this sender leaves the cluster.
     #[n(2)]
-    Unproven(#[cbor(n(0), with = "mailbox")] Mailbox),
+    Unverified(#[cbor(n(0), with = "mailbox")] Mailbox),
 }
 
 /// What all recipients of a message have in common.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundEnvelope {
-    /// The reverse path with which it leaves.
+    /// The reverse path with which the message is sent.
     #[cbor(n(0), with = "reverse_path")]
     pub sender: ReversePath,
     /// The DSN parameters of MAIL.
@@ -77,18 +76,18 @@ pub struct OutboundEnvelope {
     /// Signatures and trace headers: whole lines with CRLF.
     #[cbor(n(3), with = "minicbor::bytes")]
     pub prefix: Vec<u8>,
-    /// Who has it sent.
+    /// Who submitted it.
     #[n(4)]
     pub originator: Originator,
-    /// Who hears what becomes of it.
+    /// Who gets its DSNs.
     #[n(5)]
-    pub notices_to: NoticesTo,
+    pub dsn_target: DsnTarget,
 }
 
 /// What the rows of a message share.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct OutboundMessage {
-    /// Sender, prefix and the like.
+    /// The envelope: sender, prefix and the other data common to all recipients.
     #[n(0)]
     pub envelope: OutboundEnvelope,
     /// The message without its prefix.
@@ -106,8 +105,8 @@ pub struct OutboundMessage {
     /// How many rows it still has.
     #[n(5)]
     pub rows: u16,
-    /// From level 11 on: it is the bounce of this forwarded message, which is kept if the bounce fails too. That holds a
-    /// reference to its own body.
+    /// From level 11 on: set if this message is the bounce of a forwarded message. The forwarded message is retained if the
+    /// bounce fails too, and holds a reference to its own body.
     #[n(6)]
     pub bounced: Option<Box<Undeliverable>>,
 }
@@ -118,10 +117,10 @@ pub struct OutboundRow {
     /// At least one. All have the same host after the `@`.
     #[n(0)]
     pub recipients: Vec<OutboundRecipient>,
-    /// The node that sends it, so that retries come from one address; `None` while it waits for any sender.
+    /// The node that sends this row, so that retries come from one address; `None` while any sending node may take it.
     #[n(1)]
     pub node: Option<NodeId>,
-    /// Who works on it now.
+    /// The current claim, if any.
     #[n(2)]
     pub claim: Option<Claim>,
     /// Why no attempt is made.
@@ -132,46 +131,46 @@ pub struct OutboundRow {
     pub attempts: u32,
     /// When the next attempt is due.
     #[n(5)]
-    pub attempt_ms: u64,
-    /// When notices that are owed are due.
+    pub next_attempt_ms: u64,
+    /// When the owed DSNs are due.
     #[n(6)]
-    pub notice_ms: u64,
-    /// How many notices it has given rise to.
+    pub dsn_due_ms: u64,
+    /// The number of DSNs that it has triggered.
     #[n(7)]
-    pub notices: u32,
-    /// When it was queued or last released. The time until it is given up counts from then.
+    pub dsn_count: u32,
+    /// When it was queued or last released. Its queue lifetime counts from then.
     #[n(8)]
-    pub since_ms: u64,
+    pub lifetime_start_ms: u64,
 }
 
-/// The right of one node to work on a row.
+/// A lease that lets one node work on a row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Claim {
     /// The holder.
     #[n(0)]
     pub node: NodeId,
-    /// The entry that granted it. It tells claims apart.
+    /// The entry that granted it, which identifies the claim.
     #[n(1)]
     pub entry: LogIndex,
-    /// From when on another claim may be granted.
+    /// When it expires and another claim may be granted.
     #[n(2)]
     pub until_ms: u64,
     /// What was due when it was granted.
     #[n(3)]
-    pub purpose: Purpose,
+    pub purpose: ClaimPurpose,
 }
 
-/// What the holder of a claim has to do. It always places the notices that are owed.
+/// What the holder of a claim has to do, in addition to sending the owed DSNs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
-pub enum Purpose {
+pub enum ClaimPurpose {
     /// Nothing else.
     #[n(0)]
-    Notices,
+    DsnsOnly,
     /// An attempt.
     #[n(1)]
     Attempt,
-    /// An attempt after which the recipients are given up.
+    /// The final attempt, after which pending recipients expire.
     #[n(2)]
     LastAttempt,
 }
@@ -180,16 +179,16 @@ pub enum Purpose {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Hold {
-    /// An administrator has said so.
+    /// An administrator put it on hold.
     #[n(0)]
     Administrator,
-    /// Its originator had used up the allowance for an hour.
+    /// Its originator exceeded the hourly rate limit.
     #[n(1)]
     HourlyAllowance,
-    /// The same for a day.
+    /// Its originator exceeded the daily rate limit.
     #[n(2)]
     DailyAllowance,
-    /// The cluster was restored with it, so the former one may have sent it. Its notices wait, too. From level 10 on.
+    /// It came from a backup, so the former cluster may have sent it. Its DSNs are held too. From level 10 on.
     #[n(3)]
     Restored,
 }
@@ -203,16 +202,16 @@ pub struct OutboundRecipient {
     /// The DSN parameters of RCPT.
     #[n(1)]
     pub dsn: RecipientDsn,
-    /// How far it has come.
+    /// Its delivery state.
     #[n(2)]
     pub progress: Progress,
     /// How the last attempt ended.
     #[n(3)]
-    pub last: Option<LastWords>,
-    /// The number of the notice that has to tell the sender of its progress.
+    pub last_outcome: Option<RemoteOutcome>,
+    /// The number of the DSN that must report its progress to the sender.
     #[n(4)]
-    pub owed: Option<u32>,
-    /// From level 11 on: an address here forwards to it.
+    pub pending_dsn: Option<u32>,
+    /// From level 11 on: set if a local address forwards to this recipient.
     #[n(5)]
     pub forwarded: Option<Forwarded>,
 }
@@ -220,10 +219,10 @@ pub struct OutboundRecipient {
 /// Where a forwarded recipient comes from.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Forwarded {
-    /// What else the cluster has of the message.
+    /// Whether the cluster has another copy of the message.
     #[n(0)]
     pub copy: LocalCopy,
-    /// The account that forwards it, if one does.
+    /// The account that forwards the message, if any.
     #[n(1)]
     pub account: Option<AccountId>,
 }
@@ -232,13 +231,13 @@ pub struct Forwarded {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum LocalCopy {
-    /// Nothing.
+    /// The cluster has no other copy.
     #[n(0)]
     Missing,
-    /// A mailbox of the address that forwards has it.
+    /// A mailbox of the forwarding address has a copy.
     #[n(1)]
     InMailbox,
-    /// It was kept as [`Undeliverable`].
+    /// It was retained as [`Undeliverable`].
     #[n(2)]
     Kept,
 }
@@ -257,40 +256,40 @@ impl OutboundRecipient {
     }
 }
 
-/// How far a recipient has come. It never goes back.
+/// A recipient's delivery state. It only moves forward.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 #[cbor(index_only)]
 pub enum Progress {
     /// It waits for an attempt.
     #[n(0)]
     Waiting,
-    /// The same, and so long that the sender is told.
+    /// Still waiting, and long enough for a delay notification.
     #[n(1)]
     Delayed,
-    /// The far side has taken the message.
+    /// The remote server accepted the message.
     #[n(2)]
     Sent,
-    /// The far side has refused it for good.
+    /// The remote server rejected it permanently.
     #[n(3)]
     Refused,
     /// Attempts have failed for too long.
     #[n(4)]
     Expired,
-    /// An administrator has given it up.
+    /// An administrator bounced it.
     #[n(5)]
     Bounced,
 }
 
 /// How an attempt ended for one recipient.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct LastWords {
+pub struct RemoteOutcome {
     /// The enhanced status code.
     #[n(0)]
     pub status: StatusCode,
-    /// One line.
+    /// A one-line description of the outcome.
     #[n(1)]
     pub text: String,
-    /// Whether `text` is the reply of the far side. Otherwise it is ours.
+    /// Whether `text` is the remote server's reply. Otherwise it was generated locally.
     #[n(2)]
     pub is_reply: bool,
     /// The name of the last host that was tried.
@@ -299,65 +298,69 @@ pub struct LastWords {
 }
 
 impl Progress {
-    /// Whether attempts go on.
+    /// Whether delivery is still pending.
     #[must_use]
-    pub fn waits(self) -> bool {
+    pub fn is_pending(self) -> bool {
         matches!(self, Self::Waiting | Self::Delayed)
     }
 }
 
 impl OutboundRow {
-    /// The recipients for whom attempts go on, each with its place among all.
-    pub fn waiting(&self) -> impl Iterator<Item = (u16, &OutboundRecipient)> {
-        (0..).zip(&self.recipients).filter(|(_, to)| to.progress.waits())
+    /// The pending recipients, each with its index in the row.
+    pub fn pending_recipients(&self) -> impl Iterator<Item = (u16, &OutboundRecipient)> {
+        (0..).zip(&self.recipients).filter(|(_, to)| to.progress.is_pending())
     }
 
-    /// The recipients that an administrator sees: those who wait, and those about whom a notice is held.
-    pub fn listed(&self) -> impl Iterator<Item = &OutboundRecipient> {
-        let holds_notices = self.hold == Some(Hold::Restored);
-        let is_listed = move |to: &&OutboundRecipient| to.progress.waits() || holds_notices && to.owed.is_some();
+    /// The recipients that an administrator sees: pending ones, and those with a held DSN.
+    pub fn listed_recipients(&self) -> impl Iterator<Item = &OutboundRecipient> {
+        let holds_dsns = self.hold == Some(Hold::Restored);
+        let is_listed =
+            move |to: &&OutboundRecipient| to.progress.is_pending() || holds_dsns && to.pending_dsn.is_some();
         self.recipients.iter().filter(is_listed)
     }
 
-    /// Whether an attempt comes by itself.
+    /// Whether another attempt will happen automatically.
     #[must_use]
     pub fn is_active(&self) -> bool {
-        self.hold.is_none() && self.waiting().next().is_some()
+        self.hold.is_none() && self.pending_recipients().next().is_some()
     }
 
     /// What a claim that is granted now is for.
-    pub(crate) fn purpose(&self, now_ms: u64) -> Purpose {
-        // One attempt after a long outage of our own is not enough to give up.
-        let was_delayed = || self.waiting().all(|(_, to)| to.progress == Progress::Delayed);
-        if !self.is_active() || now_ms < self.attempt_ms {
-            Purpose::Notices
-        } else if now_ms.saturating_sub(self.since_ms) >= QUEUED_MS && was_delayed() {
-            Purpose::LastAttempt
+    pub(crate) fn purpose(&self, now_ms: u64) -> ClaimPurpose {
+        // Do not expire recipients on a single attempt after a long local outage.
+        let was_delayed = || {
+            self.pending_recipients()
+                .all(|(_, to)| to.progress == Progress::Delayed)
+        };
+        if !self.is_active() || now_ms < self.next_attempt_ms {
+            ClaimPurpose::DsnsOnly
+        } else if now_ms.saturating_sub(self.lifetime_start_ms) >= QUEUE_LIFETIME_MS && was_delayed() {
+            ClaimPurpose::LastAttempt
         } else {
-            Purpose::Attempt
+            ClaimPurpose::Attempt
         }
     }
 
-    pub(crate) fn owes_notice(&self) -> bool {
-        self.recipients.iter().any(|to| to.owed.is_some())
+    pub(crate) fn has_pending_dsn(&self) -> bool {
+        self.recipients.iter().any(|to| to.pending_dsn.is_some())
     }
 
     /// Whether nothing is left to do.
     pub(crate) fn is_done(&self) -> bool {
-        self.waiting().next().is_none() && !self.owes_notice()
+        self.pending_recipients().next().is_none() && !self.has_pending_dsn()
     }
 
-    /// Where it waits, and from when on it may be claimed; `None` if only an administrator moves it on.
-    pub(crate) fn place(&self) -> Option<(Lane, u64)> {
+    /// Returns its sub-queue and the time from which it may be claimed; `None` if it waits for an administrator.
+    pub(crate) fn queue_position(&self) -> Option<(SubQueue, u64)> {
         if let Some(claim) = self.claim {
-            return Some((Lane::ClaimedBy(claim.node), claim.until_ms));
+            return Some((SubQueue::ClaimedBy(claim.node), claim.until_ms));
         }
         if self.hold == Some(Hold::Restored) {
             return None;
         }
-        let attempt_ms = self.is_active().then_some(self.attempt_ms);
-        let notice_ms = self.owes_notice().then_some(self.notice_ms);
-        let due_ms = attempt_ms.into_iter().chain(notice_ms).min()?;
-        Some((self.node.map_or(Lane::AnySender, Lane::For), due_ms))
+        let attempt_ms = self.is_active().then_some(self.next_attempt_ms);
+        let dsn_due_ms = self.has_pending_dsn().then_some(self.dsn_due_ms);
+        let due_ms = attempt_ms.into_iter().chain(dsn_due_ms).min()?;
+        Some((self.node.map_or(SubQueue::AnySender, SubQueue::For), due_ms))
     }
 }

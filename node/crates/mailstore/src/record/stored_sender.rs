@@ -8,10 +8,10 @@ use minicbor::{Decode, Encode};
 use super::path::mailbox;
 use crate::id::SenderToken;
 
-/// A sender, and what stands for it in the address.
+/// A sender and its token in the address.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct StoredSender {
-    /// What the address contains.
+    /// The token in the SRS address.
     #[n(0)]
     pub token: SenderToken,
     /// Where bounces to the address go.

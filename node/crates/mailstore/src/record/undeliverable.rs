@@ -3,21 +3,21 @@
 //!
 //! Invariants
 //! - It holds one reference to its body, and has at least one recipient.
-//! - The time in its key is when it was kept. The rest is the name of its outbound row.
+//! - The time in its key is when retention began. The remainder of the key is the id of its outbound row.
 
 use mail_model::{AccountId, InternalDate, LogIndex, Mailbox};
 use minicbor::{Decode, Encode};
 
 use super::path::mailbox;
-use super::{Amount, LastWords, OutboundEnvelope, OutboundName};
+use super::{Amount, OutboundEnvelope, OutboundRowId, RemoteOutcome};
 
 /// One message, with the recipients at one domain for whom it failed.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Undeliverable {
     /// The outbound row that it had.
     #[n(0)]
-    pub queued_as: OutboundName,
-    /// Sender, prefix and the like.
+    pub queued_as: OutboundRowId,
+    /// The envelope: sender, prefix and the other data common to all recipients.
     #[n(1)]
     pub envelope: OutboundEnvelope,
     /// The message without its prefix.
@@ -35,17 +35,17 @@ pub struct Undeliverable {
     /// The attempts that were made.
     #[n(6)]
     pub attempts: u32,
-    /// Who did not get it.
+    /// The failed recipients.
     #[n(7)]
-    pub recipients: Vec<UndeliverableTo>,
+    pub recipients: Vec<UndeliverableRecipient>,
 }
 
 /// A recipient who did not get a message.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct UndeliverableTo {
-    /// Its place in the outbound row.
+pub struct UndeliverableRecipient {
+    /// Its index in the outbound row.
     #[n(0)]
-    pub place: u16,
+    pub index: u16,
     /// The forward path.
     #[cbor(n(1), with = "mailbox")]
     pub mailbox: Mailbox,
@@ -57,7 +57,7 @@ pub struct UndeliverableTo {
     pub account: Option<AccountId>,
     /// How the last attempt ended.
     #[n(4)]
-    pub last: Option<LastWords>,
+    pub last_outcome: Option<RemoteOutcome>,
 }
 
 impl Undeliverable {

@@ -1,9 +1,9 @@
-//! Deleted mail that is kept for undelete (DESIGN M15): how it is entered, found, taken out and dropped.
+//! Deleted mail that is retained for undelete (DESIGN M15): adding, finding, removing and purging it.
 //!
 //! Invariants
-//! - A kept message holds one reference to its body. Whoever takes the message out gets that reference.
-//! - An account above its bound has a due row, and each sweep drops more of its oldest mail.
-//! - Nothing here makes a row for an account that is being erased.
+//! - A retained message holds one reference to its body. The caller that removes the message takes over that reference.
+//! - An account over its limit has a due row, and each sweep purges more of its oldest mail.
+//! - This module creates no row for an account that is being erased.
 
 use mail_model::{AccountId, DEPTH_MAX, Keyword, MailboxId, ModSeq, Uid};
 
@@ -11,316 +11,327 @@ use crate::codec;
 use crate::key;
 use crate::limits::SWEEP_ROWS;
 use crate::record::{
-    AccountRow, Amount, ColdRow, DeletedTotal, DeletionRow, Due, HotRow, KeptRows, MailboxPlace, TombstoneRow,
+    AccountRow, Amount, ColdRow, DeletedTotal, DeletionRow, Due, HotRow, MailboxLocation, RetainedMessage, TombstoneRow,
 };
-use crate::rows::{Failure, Rows, Work, missing};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::messages::cold_row;
-use crate::state::tombstones::put_bare;
-use crate::state::{AccountWork, TOP, due_row, hot_row, keywords_row, mailbox_row, name_of, release};
+use crate::state::tombstones::put_bare_tombstone;
+use crate::state::{AccountTxn, TOP, due_row, hot_row, keywords_row, mailbox_row, name_of, release};
 
-/// What becomes of deleted mail.
+/// Whether deleted mail is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
-    /// Nothing brings it back.
-    Gone,
-    /// Undelete keeps it.
-    Kept,
+pub(crate) enum DeletedMailFate {
+    /// It cannot be recovered.
+    Discarded,
+    /// It is retained for undelete.
+    Retained,
 }
 
-/// What an account keeps.
+/// Reads the total of an account's retained deleted mail.
 pub(crate) fn deleted_total(rows: &impl Rows, account: AccountId) -> Result<DeletedTotal, Failure> {
     let row = rows.row("total of deleted mail", &key::deleted_total(account))?;
     Ok(row.unwrap_or_default())
 }
 
-/// One deletion, while a command or a query works with it.
+/// The working copy of one deletion during a command or query.
 pub(crate) struct Deletion {
     account: AccountId,
     pub(crate) modseq: ModSeq,
     pub(crate) row: DeletionRow,
-    /// What the total of the account counts of its messages.
-    counted: Amount,
+    /// The amount of this deletion's messages that the account's total currently includes.
+    amount_in_total: Amount,
 }
 
 impl Deletion {
-    /// The deletion that a change has made, if it is still kept.
+    /// Opens the deletion made at `modseq`, if it is still retained.
     pub(crate) fn open(rows: &impl Rows, account: AccountId, modseq: ModSeq) -> Result<Option<Self>, Failure> {
         let row = rows.row("deletion row", &key::deletion(account, modseq))?;
         Ok(row.map(|row| Self::new(account, modseq, row)))
     }
 
-    /// At most `most` deletions from the change `since` on, the oldest first.
-    pub(crate) fn since(
+    /// Returns at most `limit` deletions from the modseq `since` on, oldest first.
+    pub(crate) fn list_since(
         rows: &impl Rows,
         account: AccountId,
         since: ModSeq,
-        most: usize,
+        limit: usize,
     ) -> Result<Vec<Self>, Failure> {
-        let mut found = Vec::new();
-        for (key, bytes) in rows.rows(&key::deletions_since(account, since), most)? {
+        let mut deletions = Vec::new();
+        for (key, bytes) in rows.rows(&key::deletions_since(account, since), limit)? {
             let modseq = key::deletion_of(&key).ok_or_else(|| missing("modseq of a deletion"))?;
-            found.push(Self::new(account, modseq, codec::open("deletion row", &bytes)?));
+            deletions.push(Self::new(account, modseq, codec::decode("deletion row", &bytes)?));
         }
-        Ok(found)
+        Ok(deletions)
     }
 
     fn new(account: AccountId, modseq: ModSeq, row: DeletionRow) -> Self {
         Self {
             account,
             modseq,
-            counted: row.left,
+            amount_in_total: row.remaining,
             row,
         }
     }
 
-    /// At most `most` of its messages from the UID `from` on, ascending.
-    pub(crate) fn messages(&self, rows: &impl Rows, from: u32, most: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
-        let range = match self.row.is_of_mailbox {
-            true => key::hots(self.account, self.row.place.mailbox, from),
+    /// Returns at most `limit` of the deletion's messages from the UID `from` on, ascending.
+    pub(crate) fn messages(&self, rows: &impl Rows, from: u32, limit: usize) -> Result<Vec<(Uid, HotRow)>, Failure> {
+        let range = match self.row.is_mailbox_deletion {
+            true => key::hot_rows_from(self.account, self.row.location.mailbox, from),
             false => key::deleted_messages(self.account, self.modseq, from),
         };
-        let mut found = Vec::new();
-        for (key, bytes) in rows.rows(&range, most)? {
+        let mut messages = Vec::new();
+        for (key, bytes) in rows.rows(&range, limit)? {
             let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a deleted message"))?;
-            let hot = match self.row.is_of_mailbox {
+            let hot = match self.row.is_mailbox_deletion {
                 true => HotRow::from_bytes(&bytes)?,
                 false => deleted_hot_row(&bytes)?,
             };
-            found.push((uid, hot));
+            messages.push((uid, hot));
         }
-        Ok(found)
+        Ok(messages)
     }
 
-    /// The rows of one of its messages.
+    /// The hot and cold rows of one message of the deletion.
     pub(crate) fn message(&self, rows: &impl Rows, uid: Uid) -> Result<Option<(HotRow, ColdRow)>, Failure> {
-        let (account, mailbox) = (self.account, self.row.place.mailbox);
-        if self.row.is_of_mailbox {
+        let (account, mailbox) = (self.account, self.row.location.mailbox);
+        if self.row.is_mailbox_deletion {
             let hot = hot_row(rows, account, mailbox, uid)?;
             return hot
                 .map(|hot| Ok((hot, cold_row(rows, account, mailbox, uid)?)))
                 .transpose();
         }
-        let kept: Option<KeptRows> = rows.row("deleted message", &key::deleted_message(account, self.modseq, uid))?;
-        kept.map(|kept| Ok((HotRow::from_bytes(&kept.hot)?, kept.cold)))
+        let retained: Option<RetainedMessage> =
+            rows.row("deleted message", &key::deleted_message(account, self.modseq, uid))?;
+        retained
+            .map(|retained| Ok((HotRow::from_bytes(&retained.hot)?, retained.cold)))
             .transpose()
     }
 
-    /// The keywords of one of its messages.
+    /// The keywords of one message of the deletion.
     pub(crate) fn keywords(&self, hot: &HotRow) -> Vec<Keyword> {
-        let known = |number| self.row.keywords.get(&u32::try_from(number).ok()?).cloned();
-        hot.keywords.iter().filter_map(known).collect()
+        let keyword_of = |number| self.row.keywords.get(&u32::try_from(number).ok()?).cloned();
+        hot.keywords.iter().filter_map(keyword_of).collect()
     }
 
-    /// Removes the rows of one of its messages. The caller has to release the body.
-    pub(crate) fn remove(&mut self, work: &mut Work<'_, '_>, uid: Uid, hot: &HotRow) {
-        let (account, mailbox) = (self.account, self.row.place.mailbox);
-        if self.row.is_of_mailbox {
-            work.delete(key::hot(account, mailbox, uid));
-            work.delete(key::cold(account, mailbox, uid));
+    /// Removes the rows of one message of the deletion. The caller has to release the body.
+    pub(crate) fn remove(&mut self, buffer: &mut WriteBuffer<'_, '_>, uid: Uid, hot: &HotRow) {
+        let (account, mailbox) = (self.account, self.row.location.mailbox);
+        if self.row.is_mailbox_deletion {
+            buffer.delete(key::hot(account, mailbox, uid));
+            buffer.delete(key::cold(account, mailbox, uid));
         } else {
-            work.delete(key::deleted_message(account, self.modseq, uid));
+            buffer.delete(key::deleted_message(account, self.modseq, uid));
         }
-        self.row.left = self.row.left.minus(Amount::of(hot));
+        self.row.remaining = self.row.remaining.minus(Amount::of(hot));
     }
 
-    /// Writes what is left of it, and the total of its account. It ends here if no message is left.
-    pub(crate) fn close(self, work: &mut Work<'_, '_>) -> Result<(), Failure> {
-        let mut total = deleted_total(work, self.account)?;
-        total.mail = total.mail.minus(self.counted.minus(self.row.left));
-        if self.row.left.messages > 0 {
-            work.put(key::deletion(self.account, self.modseq), &self.row);
+    /// Writes the deletion and its account's total. Removes the deletion if no message is left.
+    pub(crate) fn close(self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+        let mut total = deleted_total(buffer, self.account)?;
+        total.mail = total.mail.minus(self.amount_in_total.minus(self.row.remaining));
+        if self.row.remaining.messages > 0 {
+            buffer.put(key::deletion(self.account, self.modseq), &self.row);
         } else {
-            work.delete(key::deletion(self.account, self.modseq));
-            work.delete(key::deletion_age(self.row.deleted_ms, self.account, self.modseq));
-            total.deletions = total.deletions.minus(self.row.own_amount());
+            buffer.delete(key::deletion(self.account, self.modseq));
+            buffer.delete(key::deletion_age(self.row.deleted_ms, self.account, self.modseq));
+            total.deletions = total.deletions.minus(self.row.row_charge());
         }
         match total.deletions.messages {
-            0 => work.delete(key::deleted_total(self.account)),
-            _ => work.put(key::deleted_total(self.account), &total),
+            0 => buffer.delete(key::deleted_total(self.account)),
+            _ => buffer.put(key::deleted_total(self.account), &total),
         }
         Ok(())
     }
 }
 
-/// The hot row within the row of an expunged message that is kept.
+/// Decodes the hot row from the row of a retained expunged message.
 pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
-    let kept: KeptRows = codec::open("deleted message", bytes)?;
-    Ok(HotRow::from_bytes(&kept.hot)?)
+    let retained: RetainedMessage = codec::decode("deleted message", bytes)?;
+    Ok(HotRow::from_bytes(&retained.hot)?)
 }
 
-/// Drops kept mail for one entry, until a goal is reached or the entry has done enough.
+/// Purges retained mail within one log entry, until it reaches a goal or uses up the entry's row budget.
 #[derive(Default)]
-pub(crate) struct Dropper {
+pub(crate) struct DeletedMailPurger {
     /// Rows and pieces that the entry may still remove.
-    rows: usize,
-    /// What has to go still, as the bound of an account counts it.
+    row_budget: usize,
+    /// The amount by which the account still exceeds its limit.
     surplus: Amount,
-    /// Bytes of bodies that have to go.
+    /// The body bytes to free.
     wanted_bytes: u64,
-    /// Messages that were dropped.
+    /// The number of messages purged.
     pub(crate) messages: u64,
-    /// Bytes of those whose bodies nothing else refers to.
+    /// The size of the purged messages whose bodies had no other reference.
     pub(crate) freed_bytes: u64,
 }
 
-impl Dropper {
-    /// Ends when bodies of so many bytes are gone.
-    pub(crate) fn freeing(wanted_bytes: u64) -> Self {
+impl DeletedMailPurger {
+    /// Creates a purger that stops once `wanted_bytes` of bodies are freed.
+    pub(crate) fn with_byte_goal(wanted_bytes: u64) -> Self {
         Self {
-            rows: SWEEP_ROWS,
+            row_budget: SWEEP_ROWS,
             wanted_bytes,
             ..Self::default()
         }
     }
 
-    pub(crate) fn has_reached_its_goal(&self) -> bool {
+    pub(crate) fn has_reached_goal(&self) -> bool {
         self.surplus == Amount::default() && self.freed_bytes >= self.wanted_bytes
     }
 
-    pub(crate) fn goes_on(&self) -> bool {
-        self.rows > 0 && !self.has_reached_its_goal()
+    pub(crate) fn should_continue(&self) -> bool {
+        self.row_budget > 0 && !self.has_reached_goal()
     }
 
-    /// Drops messages of one deletion, the lowest UIDs first.
-    pub(crate) fn drop_from(&mut self, work: &mut Work<'_, '_>, mut deletion: Deletion) -> Result<(), Failure> {
-        // An account at its bound drops about one message for each new one, so the first reads are short.
-        let mut page = 1;
-        while deletion.row.left.messages > 0 && self.goes_on() {
-            let messages = deletion.messages(work, deletion.row.from_uid, page)?;
+    /// Purges messages of one deletion, lowest UIDs first.
+    pub(crate) fn purge_from(
+        &mut self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        mut deletion: Deletion,
+    ) -> Result<(), Failure> {
+        // An account at its limit purges about one message per newly deleted message, so the first pages are small.
+        let mut page_size = 1;
+        while deletion.row.remaining.messages > 0 && self.should_continue() {
+            let messages = deletion.messages(buffer, deletion.row.from_uid, page_size)?;
             if messages.is_empty() {
-                // The erasure of the account has taken them.
-                deletion.row.left = Amount::default();
+                // The erasure of the account has already removed the messages.
+                deletion.row.remaining = Amount::default();
             }
             for (uid, hot) in messages {
-                if !self.goes_on() {
+                if !self.should_continue() {
                     break;
                 }
-                deletion.remove(work, uid, &hot);
+                deletion.remove(buffer, uid, &hot);
                 deletion.row.from_uid = uid.get();
-                let pieces = release(work, hot.body)?;
+                let pieces = release(buffer, hot.body)?;
                 self.messages += 1;
                 self.freed_bytes += if pieces > 0 { hot.size.into() } else { 0 };
-                self.count(Amount::of(&hot), 1 + pieces);
+                self.record_purged(Amount::of(&hot), 1 + pieces);
             }
-            page = self.rows.min(2 * page);
+            page_size = self.row_budget.min(2 * page_size);
         }
-        if deletion.row.left.messages == 0 {
-            self.count(deletion.row.own_amount(), 1);
+        if deletion.row.remaining.messages == 0 {
+            self.record_purged(deletion.row.row_charge(), 1);
         }
-        deletion.close(work)
+        deletion.close(buffer)
     }
 
-    fn count(&mut self, gone: Amount, rows: usize) {
-        self.surplus = self.surplus.minus(gone);
-        self.rows = self.rows.saturating_sub(rows);
+    fn record_purged(&mut self, purged: Amount, rows: usize) {
+        self.surplus = self.surplus.minus(purged);
+        self.row_budget = self.row_budget.saturating_sub(rows);
     }
 }
 
-/// Drops the oldest of what an account keeps beyond its bound, in at most `rows` rows. Leaves the rest to a sweep.
+/// Purges an account's oldest deleted mail beyond its limit, removing at most `rows` rows. A sweep purges any remaining surplus.
 pub(crate) fn trim_deleted(
-    work: &mut Work<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     row: &AccountRow,
     rows: usize,
 ) -> Result<(), Failure> {
-    let mut total = deleted_total(work, account)?;
-    let mut dropper = Dropper {
-        rows,
-        surplus: total.mail.plus(total.deletions).minus(row.deleted_bound()),
-        ..Dropper::default()
+    let mut total = deleted_total(buffer, account)?;
+    let mut purger = DeletedMailPurger {
+        row_budget: rows,
+        surplus: total.mail.plus(total.deletions).minus(row.deleted_limit()),
+        ..DeletedMailPurger::default()
     };
-    while dropper.goes_on() {
-        let Some(oldest) = Deletion::since(work, account, total.since, 1)?.pop() else {
+    while purger.should_continue() {
+        let Some(oldest) = Deletion::list_since(buffer, account, total.since, 1)?.pop() else {
             return Ok(());
         };
         total.since = oldest.modseq;
-        work.put(key::deleted_total(account), &total);
-        dropper.drop_from(work, oldest)?;
-        total = deleted_total(work, account)?;
+        buffer.put(key::deleted_total(account), &total);
+        purger.purge_from(buffer, oldest)?;
+        total = deleted_total(buffer, account)?;
     }
-    if !dropper.has_reached_its_goal() {
-        work.put_bytes(due_row(0, &Due::DeletedSurplus(account)), Vec::new());
+    if !purger.has_reached_goal() {
+        buffer.put_bytes(due_row(0, &Due::DeletedSurplus(account)), Vec::new());
     }
     Ok(())
 }
 
-impl AccountWork<'_, '_, '_> {
-    /// Expunges messages and keeps them. Their tombstones are bare at once: sessions read the kept rows (DESIGN M11).
-    pub(crate) fn expunge_and_keep(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)]) -> Result<(), Failure> {
-        if found.is_empty() {
+impl AccountTxn<'_, '_, '_> {
+    /// Expunges messages and retains them for undelete. Their tombstones are bare (hold no copy of the rows) from the start,
+    /// because sessions read the retained rows (DESIGN M11).
+    pub(crate) fn expunge_and_retain(&mut self, mailbox: MailboxId, messages: &[(Uid, HotRow)]) -> Result<(), Failure> {
+        if messages.is_empty() {
             return Ok(());
         }
         let (account, modseq) = (self.account, self.modseq);
-        let mut deletion = self.deletion_in(mailbox)?;
-        let is_used = |number: &u32| found.iter().any(|(_, hot)| hot.keywords.contains(*number as usize));
+        let mut deletion = self.new_deletion_row(mailbox)?;
+        let is_used = |number: &u32| messages.iter().any(|(_, hot)| hot.keywords.contains(*number as usize));
         deletion.keywords.retain(|number, _| is_used(number));
-        for (uid, hot) in found {
-            let cold = self.take_out(mailbox, *uid, hot)?;
+        for (uid, hot) in messages {
+            let cold = self.remove_message(mailbox, *uid, hot)?;
             let tombstone = TombstoneRow {
                 modseq,
                 expunged_ms: deletion.deleted_ms,
                 email: cold.email,
                 body: hot.body,
-                kept: None,
-                bare: None,
+                retained: None,
+                bare_tombstone_number: None,
             };
-            put_bare(self.work, account, mailbox, *uid, tombstone)?;
-            let kept = KeptRows {
+            put_bare_tombstone(self.buffer, account, mailbox, *uid, tombstone)?;
+            let retained = RetainedMessage {
                 hot: hot.to_bytes(),
                 cold,
             };
-            self.work.put(key::deleted_message(account, modseq, *uid), &kept);
-            self.pay_back(Amount::of(hot));
-            deletion.left = deletion.left.plus(Amount::of(hot));
+            self.buffer.put(key::deleted_message(account, modseq, *uid), &retained);
+            self.repay_overdraft(Amount::of(hot));
+            deletion.remaining = deletion.remaining.plus(Amount::of(hot));
         }
-        self.trim_tombstones(2 * found.len() + SWEEP_ROWS)?;
-        self.enter(&deletion, 2 * found.len() + SWEEP_ROWS)
+        self.trim_tombstones(2 * messages.len() + SWEEP_ROWS)?;
+        self.record_deletion(&deletion, 2 * messages.len() + SWEEP_ROWS)
     }
 
-    /// Keeps a mailbox that this command is about to delete. No row of its messages is touched.
-    pub(crate) fn keep_mailbox(&mut self, mailbox: MailboxId, held: Amount) -> Result<(), Failure> {
+    /// Retains a mailbox that this command is about to delete. No row of its messages is touched.
+    pub(crate) fn retain_mailbox(&mut self, mailbox: MailboxId, contents: Amount) -> Result<(), Failure> {
         let deletion = DeletionRow {
-            is_of_mailbox: true,
-            left: held,
-            ..self.deletion_in(mailbox)?
+            is_mailbox_deletion: true,
+            remaining: contents,
+            ..self.new_deletion_row(mailbox)?
         };
-        self.enter(&deletion, SWEEP_ROWS)
+        self.record_deletion(&deletion, SWEEP_ROWS)
     }
 
-    /// A deletion without messages, with all keywords of the mailbox.
-    fn deletion_in(&self, mailbox: MailboxId) -> Result<DeletionRow, Failure> {
-        let mut above = Vec::new();
-        let mut at = mailbox_row(self.work, self.account, mailbox)?.parent;
-        while at != TOP && above.len() < DEPTH_MAX {
-            above.push(at);
-            at = mailbox_row(self.work, self.account, at)?.parent;
+    /// Builds a deletion row that has no messages yet and all keywords of the mailbox.
+    fn new_deletion_row(&self, mailbox: MailboxId) -> Result<DeletionRow, Failure> {
+        let mut ancestor_ids = Vec::new();
+        let mut ancestor = mailbox_row(self.buffer, self.account, mailbox)?.parent;
+        while ancestor != TOP && ancestor_ids.len() < DEPTH_MAX {
+            ancestor_ids.push(ancestor);
+            ancestor = mailbox_row(self.buffer, self.account, ancestor)?.parent;
         }
-        above.reverse();
-        let name = name_of(self.work, self.account, mailbox)?;
-        let keywords = keywords_row(self.work, self.account, mailbox)?.keywords;
+        ancestor_ids.reverse();
+        let name = name_of(self.buffer, self.account, mailbox)?;
+        let keywords = keywords_row(self.buffer, self.account, mailbox)?.keywords;
         Ok(DeletionRow {
-            deleted_ms: self.work.now_ms(),
-            place: MailboxPlace { mailbox, name, above },
-            is_of_mailbox: false,
+            deleted_ms: self.buffer.now_ms(),
+            location: MailboxLocation {
+                mailbox,
+                name,
+                ancestors: ancestor_ids,
+            },
+            is_mailbox_deletion: false,
             keywords: (0..).zip(keywords).collect(),
-            left: Amount::default(),
+            remaining: Amount::default(),
             from_uid: 0,
         })
     }
 
-    /// Enters the deletion of this command, and drops at most `rows` rows of older ones for it.
-    fn enter(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
+    /// Records this command's deletion, and purges at most `rows` rows of older ones to stay within the limit.
+    fn record_deletion(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
         let (account, modseq) = (self.account, self.modseq);
-        let mut total = deleted_total(self.work, account)?;
+        let mut total = deleted_total(self.buffer, account)?;
         if total.deletions.messages == 0 {
             total.since = modseq;
         }
-        total.mail = total.mail.plus(deletion.left);
-        total.deletions = total.deletions.plus(deletion.own_amount());
-        self.work.put(key::deleted_total(account), &total);
-        self.work.put(key::deletion(account, modseq), deletion);
-        let age = key::deletion_age(deletion.deleted_ms, account, modseq);
-        self.work.put_bytes(age, Vec::new());
-        trim_deleted(self.work, account, &self.row, rows)
+        total.mail = total.mail.plus(deletion.remaining);
+        total.deletions = total.deletions.plus(deletion.row_charge());
+        self.buffer.put(key::deleted_total(account), &total);
+        self.buffer.put(key::deletion(account, modseq), deletion);
+        let age_key = key::deletion_age(deletion.deleted_ms, account, modseq);
+        self.buffer.put_bytes(age_key, Vec::new());
+        trim_deleted(self.buffer, account, &self.row, rows)
     }
 }

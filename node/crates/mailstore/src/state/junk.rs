@@ -2,43 +2,46 @@
 //!
 //! Invariants
 //! - An account without such a mailbox gets one, and is subscribed to it (incident i19).
-//! - Nothing here refuses a delivery: whatever stands in the way means INBOX (incident i24).
+//! - Nothing here rejects a delivery: on any obstacle the message goes to INBOX (incident i24).
 
 use mail_model::{MailboxId, SpecialUse};
 
-use super::special::holders;
-use super::{AccountWork, TOP, all_mailboxes, check_counts, child};
+use super::special::special_use_holders;
+use super::{AccountTxn, TOP, all_mailboxes, check_counts, child};
 use crate::rows::Failure;
 
-impl AccountWork<'_, '_, '_> {
-    /// The account's Junk, if it can take one more message.
-    pub(crate) fn junk(&mut self) -> Result<Option<MailboxId>, Failure> {
-        let all = all_mailboxes(self.work, self.account)?;
-        let Some(junk) = holders(&all).get(&SpecialUse::Junk).and_then(|id| all.get(id)) else {
-            return self.make_junk();
+impl AccountTxn<'_, '_, '_> {
+    /// Returns the account's Junk mailbox, if it can accept one more message.
+    pub(crate) fn junk_mailbox(&mut self) -> Result<Option<MailboxId>, Failure> {
+        let mailboxes = all_mailboxes(self.buffer, self.account)?;
+        let Some(junk) = special_use_holders(&mailboxes)
+            .get(&SpecialUse::Junk)
+            .and_then(|id| mailboxes.get(id))
+        else {
+            return self.create_junk_mailbox();
         };
-        let has_room = check_counts(self.work.level(), 0, u64::from(junk.messages) + 1).is_ok();
-        Ok((has_room && junk.next_uid() <= u64::from(u32::MAX)).then_some(junk.id))
+        let is_below_limit = check_counts(self.buffer.level(), 0, u64::from(junk.messages) + 1).is_ok();
+        Ok((is_below_limit && junk.next_uid() <= u64::from(u32::MAX)).then_some(junk.id))
     }
 
-    fn make_junk(&mut self) -> Result<Option<MailboxId>, Failure> {
+    fn create_junk_mailbox(&mut self) -> Result<Option<MailboxId>, Failure> {
         let (name, special) = (SpecialUse::Junk.mailbox(), Some(SpecialUse::Junk));
-        let id = match child(self.work, self.account, TOP, name)? {
+        let id = match child(self.buffer, self.account, TOP, name)? {
             None => match self.create(TOP, name, special) {
                 Err(Failure::Rejected(_)) => return Ok(None),
                 created => created?,
             },
-            // It was deleted while mailboxes lay below it.
+            // The mailbox was deleted while it had children.
             Some(id) if self.mailbox(id)?.no_select && !self.is_restored(id)? => {
                 let row = self.touch(id)?;
                 (row.no_select, row.special_use) = (false, special);
                 id
             }
-            // Its owner has made it Trash.
+            // The user has given the mailbox of this name the Trash use.
             Some(_) => return Ok(None),
         };
-        // Some mail programs show only what is subscribed.
-        self.subscribe_if_it_can(name)?;
+        // Some mail clients show only subscribed mailboxes.
+        self.try_subscribe(name)?;
         Ok(Some(id))
     }
 }

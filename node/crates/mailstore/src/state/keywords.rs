@@ -1,4 +1,5 @@
-//! Keywords of a mailbox (DESIGN M7): compared without case, first spelling kept, numbered in the order of their coming.
+//! Keywords of a mailbox (DESIGN M7). They are case-insensitive, keep their first spelling, and are numbered in order of first
+//! use.
 
 use mail_model::{AccountId, Keyword, MailboxId};
 
@@ -6,17 +7,17 @@ use crate::key;
 use crate::limits::{KEYWORDS_PER_MAILBOX, KEYWORDS_PER_MESSAGE};
 use crate::record::{KeywordBits, KeywordsRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 
-/// The registry of a mailbox.
+/// Reads the keyword registry of a mailbox.
 pub(crate) fn keywords_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId) -> Result<KeywordsRow, Failure> {
     let row = rows.row("keywords row", &key::keywords(account, mailbox))?;
     Ok(row.unwrap_or_default())
 }
 
-/// The numbers of `wanted`, registering those that are new.
+/// Returns the numbers of the `wanted` keywords, and registers those that are new.
 pub(crate) fn keyword_bits(
-    work: &mut Work<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     wanted: &[Keyword],
@@ -28,12 +29,12 @@ pub(crate) fn keyword_bits(
     if wanted.is_empty() {
         return Ok(bits);
     }
-    let mut row = keywords_row(work, account, mailbox)?;
-    let before = row.keywords.len();
+    let mut row = keywords_row(buffer, account, mailbox)?;
+    let previous_count = row.keywords.len();
     for keyword in wanted {
-        // A decoded keyword was not checked again; one that is no atom must not reach a client.
+        // Decoding does not validate a keyword, and one that is not an atom must not reach a client.
         Keyword::new(keyword.as_str()).map_err(|_| Rejection::Malformed)?;
-        let number = row.keywords.iter().position(|known| known == keyword);
+        let number = row.keywords.iter().position(|registered| registered == keyword);
         let number = number.unwrap_or(row.keywords.len());
         if number >= KEYWORDS_PER_MAILBOX {
             return Err(Rejection::Limit(LimitKind::KeywordsOfMailbox).into());
@@ -43,14 +44,14 @@ pub(crate) fn keyword_bits(
         }
         bits.insert(number);
     }
-    if row.keywords.len() > before {
-        work.put(key::keywords(account, mailbox), &row);
+    if row.keywords.len() > previous_count {
+        buffer.put(key::keywords(account, mailbox), &row);
     }
     Ok(bits)
 }
 
-/// The numbers of those of `wanted` that the mailbox knows.
-pub(crate) fn known_bits(
+/// Returns the numbers of the `wanted` keywords that are already registered in the mailbox.
+pub(crate) fn registered_bits(
     rows: &impl Rows,
     account: AccountId,
     mailbox: MailboxId,
@@ -63,7 +64,7 @@ pub(crate) fn known_bits(
             .keywords
             .iter()
             .enumerate()
-            .filter(|(_, known)| wanted.contains(known));
+            .filter(|(_, registered)| wanted.contains(registered));
         numbers.for_each(|(number, _)| bits.insert(number));
     }
     Ok(bits)

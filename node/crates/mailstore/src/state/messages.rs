@@ -2,28 +2,34 @@
 //!
 //! Invariants
 //! - Every live message has a hot row, a cold row and one change row at its modseq, and holds one reference to its body.
-//! - An expunged one has a tombstone, a change row at the tombstone's modseq, and keeps its reference until the
-//!   tombstone gives up its body (DESIGN M3, M11). If [undelete keeps](super::deleted) the message, the reference passes there.
-//! - UIDs are given in ascending order and never twice.
+//! - An expunged message has a tombstone and a change row at the tombstone's modseq. It holds its reference until the tombstone
+//!   releases the body (DESIGN M3, M11). If [undelete retains](super::deleted) the message, the retained row takes over the
+//!   reference.
+//! - UIDs are assigned in ascending order and never reused.
 
 use mail_model::{AccountId, EmailId, InternalDate, Keyword, MailboxId, SystemFlags, ThreadId, Uid};
 
 use crate::key;
 use crate::limits::PREFIX_BYTES_MAX;
-use crate::record::{Amount, ColdRow, HotRow, KeptRows, KeywordBits, Leaving, MailboxRow, Pop3Identity, TombstoneRow};
+use crate::record::{
+    Amount, ColdRow, ExpungeReason, HotRow, KeywordBits, MailboxRow, Pop3Identity, RetainedMessage, TombstoneRow,
+};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::tombstones::due_of;
-use crate::state::{AccountWork, Fate, StoredBody, check_own, keyword_bits, keywords_row, known_bits, reference};
+use crate::state::tombstones::tombstone_due_key;
+use crate::state::{
+    AccountTxn, DeletedMailFate, StoredBody, add_body_reference, check_imported_uidl, keyword_bits, keywords_row,
+    registered_bits,
+};
 use crate::uid_set::UidSet;
 
-/// How a change row says what happened at its modseq.
+/// The value of a change row, which gives the kind of change at its modseq.
 pub(crate) const CHANGED: &[u8] = &[0];
 /// See [`CHANGED`].
 pub(crate) const EXPUNGED: &[u8] = &[1];
 
-/// A message on its way into a mailbox.
-pub(crate) struct NewInstance {
+/// A message to be added to a mailbox.
+pub(crate) struct NewMailboxMessage {
     pub(crate) flags: SystemFlags,
     pub(crate) keywords: KeywordBits,
     pub(crate) date: InternalDate,
@@ -35,34 +41,34 @@ pub(crate) struct NewInstance {
     pub(crate) body: StoredBody,
 }
 
-impl AccountWork<'_, '_, '_> {
+impl AccountTxn<'_, '_, '_> {
     /// Adds a message under the next UID.
-    pub(crate) fn add(&mut self, mailbox: MailboxId, new: NewInstance) -> Result<Uid, Failure> {
-        if new.prefix.len() > PREFIX_BYTES_MAX {
+    pub(crate) fn add(&mut self, mailbox: MailboxId, message: NewMailboxMessage) -> Result<Uid, Failure> {
+        if message.prefix.len() > PREFIX_BYTES_MAX {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
-        let size = |body: u64| u32::try_from(body + new.prefix.len() as u64);
+        let size = |body: u64| u32::try_from(body + message.prefix.len() as u64);
         let too_large = |_| Rejection::Limit(LimitKind::Size);
         let hot = HotRow {
-            flags: new.flags,
-            keywords: new.keywords,
+            flags: message.flags,
+            keywords: message.keywords,
             modseq: self.modseq,
             created_modseq: self.modseq,
-            date: new.date,
-            size: size(new.body.facts.size).map_err(too_large)?,
-            pop3_size: new
+            date: message.date,
+            size: size(message.body.facts.size).map_err(too_large)?,
+            pop3_size: message
                 .downgraded_size
-                .unwrap_or(size(new.body.facts.pop3_size).map_err(too_large)?),
-            body: new.body.id,
-            has_pop3_identity: new.pop3.is_some(),
-            has_downgrade: new.downgraded_size.is_some(),
+                .unwrap_or(size(message.body.facts.pop3_size).map_err(too_large)?),
+            body: message.body.id,
+            has_pop3_identity: message.pop3.is_some(),
+            has_downgrade: message.downgraded_size.is_some(),
         };
         let cold = ColdRow {
-            email: new.email,
-            thread: new.thread,
-            prefix: new.prefix,
-            saved_ms: self.work.now_ms(),
-            pop3: new.pop3,
+            email: message.email,
+            thread: message.thread,
+            prefix: message.prefix,
+            saved_ms: self.buffer.now_ms(),
+            pop3: message.pop3,
         };
         self.insert(mailbox, &hot, &cold)
     }
@@ -73,16 +79,16 @@ impl AccountWork<'_, '_, '_> {
         copied.modseq = self.modseq;
         copied.created_modseq = self.modseq;
         copied.has_pop3_identity = false;
-        let mut cold: ColdRow = cold_row(self.work, self.account, from, uid)?;
-        cold.saved_ms = self.work.now_ms();
-        // A UIDL is unique in its maildrop and names the message there.
+        let mut cold: ColdRow = cold_row(self.buffer, self.account, from, uid)?;
+        cold.saved_ms = self.buffer.now_ms();
+        // A UIDL is unique in its maildrop and identifies the original message, so the copy does not inherit it.
         cold.pop3 = None;
-        copied.keywords = self.translate(from, to, &hot.keywords)?;
+        copied.keywords = self.translate_keywords(from, to, &hot.keywords)?;
         self.insert(to, &copied, &cold)
     }
 
     /// Puts a deleted message into a mailbox again, without `\Deleted`. It takes a reference of its own to the body.
-    pub(crate) fn bring_back(
+    pub(crate) fn recover_message(
         &mut self,
         to: MailboxId,
         hot: &HotRow,
@@ -91,7 +97,7 @@ impl AccountWork<'_, '_, '_> {
     ) -> Result<Uid, Failure> {
         let hot = HotRow {
             flags: hot.flags.without(SystemFlags::DELETED),
-            keywords: self.bits_in(to, keywords)?,
+            keywords: self.keyword_bits_in(to, keywords)?,
             modseq: self.modseq,
             created_modseq: self.modseq,
             // No UIDL is used twice (DESIGN M9).
@@ -101,31 +107,41 @@ impl AccountWork<'_, '_, '_> {
         self.insert(to, &hot, &ColdRow { pop3: None, ..cold })
     }
 
-    /// What the target has no room for stays behind: a message has to be able to leave (RFC 3501, section 6.4.7).
-    fn translate(&mut self, from: MailboxId, to: MailboxId, bits: &KeywordBits) -> Result<KeywordBits, Failure> {
+    /// Maps keywords to the target mailbox. Those beyond its limit are dropped, because a message must always be movable (RFC
+    /// 3501, section 6.4.7).
+    fn translate_keywords(
+        &mut self,
+        from: MailboxId,
+        to: MailboxId,
+        bits: &KeywordBits,
+    ) -> Result<KeywordBits, Failure> {
         if from == to || bits.is_empty() {
             return Ok(bits.clone());
         }
-        let known = keywords_row(self.work, self.account, from)?.keywords;
-        let keywords: Vec<_> = bits.iter().filter_map(|number| known.get(number).cloned()).collect();
-        self.bits_in(to, &keywords)
+        let source_keywords = keywords_row(self.buffer, self.account, from)?.keywords;
+        let keywords: Vec<_> = bits
+            .iter()
+            .filter_map(|number| source_keywords.get(number).cloned())
+            .collect();
+        self.keyword_bits_in(to, &keywords)
     }
 
-    /// The numbers of keywords in a mailbox. If it has no room for new ones, those of the ones that it knows.
-    pub(crate) fn bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
-        match keyword_bits(self.work, self.account, to, keywords) {
+    /// Returns the numbers of keywords in a mailbox. If new keywords would exceed its limit, returns only those already
+    /// registered.
+    pub(crate) fn keyword_bits_in(&mut self, to: MailboxId, keywords: &[Keyword]) -> Result<KeywordBits, Failure> {
+        match keyword_bits(self.buffer, self.account, to, keywords) {
             Err(Failure::Rejected(Rejection::Limit(LimitKind::KeywordsOfMailbox))) => {
-                known_bits(self.work, self.account, to, keywords)
+                registered_bits(self.buffer, self.account, to, keywords)
             }
             bits => bits,
         }
     }
 
     fn insert(&mut self, mailbox: MailboxId, hot: &HotRow, cold: &ColdRow) -> Result<Uid, Failure> {
-        self.check_open(mailbox)?;
+        self.check_writable(mailbox)?;
         if let Some(pop3) = &cold.pop3 {
             let uid_validity = self.mailbox(mailbox)?.uid_validity;
-            check_own(self.work, self.account, (mailbox, uid_validity), &pop3.uidl)?;
+            check_imported_uidl(self.buffer, self.account, (mailbox, uid_validity), &pop3.uidl)?;
         }
         let row = self.touch_messages(mailbox)?;
         let next = u32::try_from(row.next_uid()).ok().and_then(Uid::new);
@@ -133,22 +149,22 @@ impl AccountWork<'_, '_, '_> {
         (row.uid_next, row.uid_floor) = (row.next_uid() + 1, None);
         row.messages += 1;
         row.bytes += u64::from(hot.size);
-        count_flags(row, hot.flags, SystemFlags::NONE, true);
+        update_flag_counts(row, hot.flags, SystemFlags::NONE, true);
         self.row.messages += 1;
         self.row.used_bytes += u64::from(hot.size);
         let account = self.account;
-        self.work.put_bytes(key::hot(account, mailbox, uid), hot);
-        self.work.put(key::cold(account, mailbox, uid), cold);
-        self.work
+        self.buffer.put_bytes(key::hot(account, mailbox, uid), hot);
+        self.buffer.put(key::cold(account, mailbox, uid), cold);
+        self.buffer
             .put_bytes(key::change(account, mailbox, hot.modseq, uid), CHANGED);
         if let Some(pop3) = &cold.pop3 {
-            self.work.put(key::uidl(account, mailbox, &pop3.uidl), &uid);
+            self.buffer.put(key::uidl(account, mailbox, &pop3.uidl), &uid);
         }
-        reference(self.work, hot.body)?;
+        add_body_reference(self.buffer, hot.body)?;
         Ok(uid)
     }
 
-    /// Gives a message other flags. Returns whether that changed anything.
+    /// Sets a message's flags. Returns whether they changed.
     pub(crate) fn set_flags(
         &mut self,
         mailbox: MailboxId,
@@ -161,14 +177,14 @@ impl AccountWork<'_, '_, '_> {
             return Ok(false);
         }
         let row = self.touch_messages(mailbox)?;
-        count_flags(row, flags, hot.flags, false);
+        update_flag_counts(row, flags, hot.flags, false);
         let mut changed = hot.clone();
         (changed.flags, changed.keywords, changed.modseq) = (flags, keywords, self.modseq);
         let account = self.account;
-        self.work.delete(key::change(account, mailbox, hot.modseq, uid));
-        self.work
+        self.buffer.delete(key::change(account, mailbox, hot.modseq, uid));
+        self.buffer
             .put_bytes(key::change(account, mailbox, changed.modseq, uid), CHANGED);
-        self.work.put_bytes(key::hot(account, mailbox, uid), &changed);
+        self.buffer.put_bytes(key::hot(account, mailbox, uid), &changed);
         Ok(true)
     }
 
@@ -176,28 +192,35 @@ impl AccountWork<'_, '_, '_> {
     pub(crate) fn expunge(
         &mut self,
         mailbox: MailboxId,
-        found: &[(Uid, HotRow)],
-        leaving: Leaving,
+        messages: &[(Uid, HotRow)],
+        reason: ExpungeReason,
     ) -> Result<(), Failure> {
-        for (uid, hot) in found {
+        for (uid, hot) in messages {
             self.expunge_one(mailbox, *uid, hot)?;
-            if leaving == Leaving::Deleted {
-                self.pay_back(Amount::of(hot));
+            if reason == ExpungeReason::Deleted {
+                self.repay_overdraft(Amount::of(hot));
             }
         }
-        self.keep(mailbox, found, leaving)
+        self.retain_bodies(mailbox, messages, reason)
     }
 
     /// Expunges messages that their owner deletes.
-    pub(crate) fn delete(&mut self, mailbox: MailboxId, found: &[(Uid, HotRow)], fate: Fate) -> Result<(), Failure> {
+    pub(crate) fn delete(
+        &mut self,
+        mailbox: MailboxId,
+        messages: &[(Uid, HotRow)],
+        fate: DeletedMailFate,
+    ) -> Result<(), Failure> {
         match fate {
-            Fate::Kept if !self.is_restored(mailbox)? => self.expunge_and_keep(mailbox, found),
-            Fate::Kept | Fate::Gone => self.expunge(mailbox, found, Leaving::Deleted),
+            DeletedMailFate::Retained if !self.is_restored(mailbox)? => self.expunge_and_retain(mailbox, messages),
+            DeletedMailFate::Retained | DeletedMailFate::Discarded => {
+                self.expunge(mailbox, messages, ExpungeReason::Deleted)
+            }
         }
     }
 
     /// Takes a message out of its mailbox, and returns its cold row. The caller has to write its tombstone.
-    pub(super) fn take_out(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<ColdRow, Failure> {
+    pub(super) fn remove_message(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<ColdRow, Failure> {
         let row = self.touch_messages(mailbox)?;
         row.messages = row.messages.saturating_sub(1);
         row.bytes = row.bytes.saturating_sub(u64::from(hot.size));
@@ -205,48 +228,50 @@ impl AccountWork<'_, '_, '_> {
         row.deleted -= u32::from(row.deleted > 0 && hot.flags.contains(SystemFlags::DELETED));
         self.row.messages = self.row.messages.saturating_sub(1);
         self.row.used_bytes = self.row.used_bytes.saturating_sub(u64::from(hot.size));
-        self.count_restored(mailbox, |sum| sum.minus(Amount::of(hot)))?;
+        self.update_restored_total(mailbox, |sum| sum.minus(Amount::of(hot)))?;
         let (account, modseq) = (self.account, self.modseq);
-        let cold = cold_row(self.work, account, mailbox, uid)?;
+        let cold = cold_row(self.buffer, account, mailbox, uid)?;
         if let Some(pop3) = &cold.pop3 {
-            self.work.delete(key::uidl(account, mailbox, &pop3.uidl));
+            self.buffer.delete(key::uidl(account, mailbox, &pop3.uidl));
         }
-        self.work.delete(key::hot(account, mailbox, uid));
-        self.work.delete(key::cold(account, mailbox, uid));
-        self.work.delete(key::change(account, mailbox, hot.modseq, uid));
-        self.work
+        self.buffer.delete(key::hot(account, mailbox, uid));
+        self.buffer.delete(key::cold(account, mailbox, uid));
+        self.buffer.delete(key::change(account, mailbox, hot.modseq, uid));
+        self.buffer
             .put_bytes(key::change(account, mailbox, modseq, uid), EXPUNGED);
         Ok(cold)
     }
 
     fn expunge_one(&mut self, mailbox: MailboxId, uid: Uid, hot: &HotRow) -> Result<(), Failure> {
-        let cold = self.take_out(mailbox, uid, hot)?;
-        let (account, modseq, now) = (self.account, self.modseq, self.work.now_ms());
+        let cold = self.remove_message(mailbox, uid, hot)?;
+        let (account, modseq, now) = (self.account, self.modseq, self.buffer.now_ms());
         let tombstone = TombstoneRow {
             modseq,
             expunged_ms: now,
             email: cold.email,
             body: hot.body,
-            kept: Some(KeptRows {
+            retained: Some(RetainedMessage {
                 hot: hot.to_bytes(),
                 cold,
             }),
-            bare: None,
+            bare_tombstone_number: None,
         };
-        self.work.put(key::tombstone(account, mailbox, uid), &tombstone);
-        let due = due_of(account, mailbox, uid, &tombstone);
-        self.work.put_bytes(due, Vec::new());
+        self.buffer.put(key::tombstone(account, mailbox, uid), &tombstone);
+        let due = tombstone_due_key(account, mailbox, uid, &tombstone);
+        self.buffer.put_bytes(due, Vec::new());
         Ok(())
     }
 }
 
-/// Moves the counts of a mailbox from flags `before` to flags `after`; a new message had none of the counts before.
-fn count_flags(row: &mut MailboxRow, after: SystemFlags, before: SystemFlags, is_new: bool) {
+/// Updates a mailbox's counts for a change of flags from `before` to `after`. A new message was not counted before.
+fn update_flag_counts(row: &mut MailboxRow, after: SystemFlags, before: SystemFlags, is_new: bool) {
     let unseen_before = !is_new && !before.contains(SystemFlags::SEEN);
     let deleted_before = !is_new && before.contains(SystemFlags::DELETED);
-    let moved = |count: u32, was: bool, is: bool| count.saturating_sub(u32::from(was)) + u32::from(is);
-    row.unseen = moved(row.unseen, unseen_before, !after.contains(SystemFlags::SEEN));
-    row.deleted = moved(row.deleted, deleted_before, after.contains(SystemFlags::DELETED));
+    let adjust_count = |count: u32, was_counted: bool, is_counted: bool| {
+        count.saturating_sub(u32::from(was_counted)) + u32::from(is_counted)
+    };
+    row.unseen = adjust_count(row.unseen, unseen_before, !after.contains(SystemFlags::SEEN));
+    row.deleted = adjust_count(row.deleted, deleted_before, after.contains(SystemFlags::DELETED));
 }
 
 pub(super) fn cold_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
@@ -265,46 +290,52 @@ pub(crate) fn hot_row(
     Ok(bytes.map(|bytes| HotRow::from_bytes(&bytes)).transpose()?)
 }
 
-/// The live messages of a set, ascending; rejected when there are more than `most`.
+/// Returns the live messages of a UID set, ascending. Rejects the request if there are more than `messages_max`.
 pub(crate) fn hot_rows(
     rows: &impl Rows,
     account: AccountId,
     mailbox: MailboxId,
     uids: &UidSet,
-    most: usize,
+    messages_max: usize,
 ) -> Result<Vec<(Uid, HotRow)>, Failure> {
-    if !uids.is_legal() || uids.ranges().len() > crate::limits::UID_RANGES_MAX {
+    if !uids.is_valid() || uids.ranges().len() > crate::limits::UID_RANGES_MAX {
         return Err(Rejection::Malformed.into());
     }
-    let mut found = Vec::new();
+    let mut messages = Vec::new();
     for range in uids.ranges() {
         if range.first == range.last {
-            found.extend(hot_row(rows, account, mailbox, range.first)?.map(|hot| (range.first, hot)));
+            messages.extend(hot_row(rows, account, mailbox, range.first)?.map(|hot| (range.first, hot)));
         } else {
-            let range = key::hots_between(account, mailbox, range.first.get(), range.last.get());
-            for (key, bytes) in rows.rows(&range, most + 1 - found.len())? {
+            let range = key::hot_rows_between(account, mailbox, range.first.get(), range.last.get());
+            for (key, bytes) in rows.rows(&range, messages_max + 1 - messages.len())? {
                 let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a hot row"))?;
-                found.push((uid, HotRow::from_bytes(&bytes)?));
+                messages.push((uid, HotRow::from_bytes(&bytes)?));
             }
         }
-        if found.len() > most {
+        if messages.len() > messages_max {
             return Err(Rejection::Limit(LimitKind::Messages).into());
         }
     }
-    Ok(found)
+    Ok(messages)
 }
 
-/// The rows of an expunged message, as long as they are kept (DESIGN M11).
-pub(crate) fn kept_rows(
+/// The rows of an expunged message, as long as they are retained (DESIGN M11).
+pub(crate) fn retained_message(
     rows: &impl Rows,
     account: AccountId,
     mailbox: MailboxId,
     uid: Uid,
-) -> Result<Option<KeptRows>, Failure> {
+) -> Result<Option<RetainedMessage>, Failure> {
     let tombstone: Option<TombstoneRow> = rows.row("tombstone", &key::tombstone(account, mailbox, uid))?;
     match tombstone {
         None => Ok(None),
-        Some(TombstoneRow { kept: Some(kept), .. }) => Ok(Some(kept)),
-        Some(bare) => rows.row("deleted message", &key::deleted_message(account, bare.modseq, uid)),
+        Some(TombstoneRow {
+            retained: Some(message),
+            ..
+        }) => Ok(Some(message)),
+        Some(bare_tombstone) => rows.row(
+            "deleted message",
+            &key::deleted_message(account, bare_tombstone.modseq, uid),
+        ),
     }
 }

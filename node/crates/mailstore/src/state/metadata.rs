@@ -1,8 +1,8 @@
-//! Metadata entries and their sums. Entries hang on the id of a mailbox, so a RENAME moves none.
+//! Metadata entries and their totals. Entries are keyed by mailbox id, so a RENAME does not have to move them.
 
 use mail_model::{AccountId, EntryName, Level, MailboxId};
 
-use super::AccountWork;
+use super::AccountTxn;
 use crate::codec;
 use crate::key;
 use crate::limits::{ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX};
@@ -14,7 +14,7 @@ pub(crate) fn metadata_row(rows: &impl Rows, account: AccountId) -> Result<Metad
     Ok(rows.row("metadata row", &key::metadata(account))?.unwrap_or_default())
 }
 
-/// The entries of one mailbox or of all, by mailbox and name.
+/// The entries of one mailbox or of all mailboxes, ordered by mailbox and name.
 pub(crate) fn entries(
     rows: &impl Rows,
     account: AccountId,
@@ -23,7 +23,7 @@ pub(crate) fn entries(
     let mut found = Vec::new();
     for (key, bytes) in rows.rows(&key::entries(account, mailbox), ENTRIES_PER_ACCOUNT)? {
         let (mailbox, name) = key::entry_of(&key).ok_or_else(|| missing("name of an entry"))?;
-        found.push((mailbox, name, codec::open("entry row", &bytes)?));
+        found.push((mailbox, name, codec::decode("entry row", &bytes)?));
     }
     Ok(found)
 }
@@ -38,7 +38,7 @@ pub(crate) fn entry_value(
 }
 
 impl MetadataRow {
-    /// Checks the bounds of an account.
+    /// Checks the account's metadata limits.
     pub(crate) fn check(self) -> Result<(), Rejection> {
         if self.entries > ENTRIES_PER_ACCOUNT as u64 {
             return Err(Rejection::TooManyEntries);
@@ -49,14 +49,14 @@ impl MetadataRow {
         Ok(())
     }
 
-    fn with(self, entry: EntryRow) -> Self {
+    fn plus_entry(self, entry: EntryRow) -> Self {
         Self {
             entries: self.entries + 1,
             bytes: self.bytes + entry.bytes,
         }
     }
 
-    fn without(self, entry: EntryRow) -> Self {
+    fn minus_entry(self, entry: EntryRow) -> Self {
         Self {
             entries: self.entries.saturating_sub(1),
             bytes: self.bytes.saturating_sub(entry.bytes),
@@ -64,8 +64,8 @@ impl MetadataRow {
     }
 }
 
-impl AccountWork<'_, '_, '_> {
-    /// Sets an entry, or removes it. The caller checks the bounds.
+impl AccountTxn<'_, '_, '_> {
+    /// Sets or removes an entry. The caller checks the limits.
     pub(crate) fn set_entry(
         &mut self,
         mailbox: MailboxId,
@@ -77,26 +77,26 @@ impl AccountWork<'_, '_, '_> {
             key::entry(account, mailbox, name),
             key::entry_value(account, mailbox, name),
         );
-        let mut sums = metadata_row(self.work, account)?;
-        if let Some(old) = self.work.row("entry row", &entry_key)? {
-            sums = sums.without(old);
+        let mut totals = metadata_row(self.buffer, account)?;
+        if let Some(old) = self.buffer.row("entry row", &entry_key)? {
+            totals = totals.minus_entry(old);
         }
         if let Some(value) = value {
             let entry = EntryRow {
                 modseq: self.modseq,
                 bytes: (name.as_str().len() + value.0.len()) as u64,
             };
-            sums = sums.with(entry);
-            self.work.put(entry_key, &entry);
-            self.work.put(value_key, value);
+            totals = totals.plus_entry(entry);
+            self.buffer.put(entry_key, &entry);
+            self.buffer.put(value_key, value);
         } else {
-            self.work.delete(entry_key);
-            self.work.delete(value_key);
+            self.buffer.delete(entry_key);
+            self.buffer.delete(value_key);
         }
-        if sums.entries == 0 {
-            self.work.delete(key::metadata(account));
+        if totals.entries == 0 {
+            self.buffer.delete(key::metadata(account));
         } else {
-            self.work.put(key::metadata(account), &sums);
+            self.buffer.put(key::metadata(account), &totals);
         }
         Ok(())
     }
@@ -109,11 +109,15 @@ impl AccountWork<'_, '_, '_> {
         Ok(())
     }
 
-    /// Gives a new mailbox each entry of another one for which the account has room.
+    /// Copies each entry of a mailbox to a new one, as far as the account's limits allow.
     pub(crate) fn copy_entries(&mut self, from: MailboxId, to: MailboxId) -> Result<(), Failure> {
         for (_, name, entry) in self.entries_of(from)? {
-            if metadata_row(self.work, self.account)?.with(entry).check().is_ok() {
-                let value = entry_value(self.work, self.account, from, &name)?;
+            if metadata_row(self.buffer, self.account)?
+                .plus_entry(entry)
+                .check()
+                .is_ok()
+            {
+                let value = entry_value(self.buffer, self.account, from, &name)?;
                 self.set_entry(to, &name, value.as_ref())?;
             }
         }
@@ -121,9 +125,9 @@ impl AccountWork<'_, '_, '_> {
     }
 
     fn entries_of(&self, mailbox: MailboxId) -> Result<Vec<(MailboxId, EntryName, EntryRow)>, Failure> {
-        if self.work.level() < Level::METADATA {
+        if self.buffer.level() < Level::METADATA {
             return Ok(Vec::new());
         }
-        entries(self.work, self.account, Some(mailbox))
+        entries(self.buffer, self.account, Some(mailbox))
     }
 }

@@ -1,149 +1,162 @@
-//! Which deliveries are one message as its client means it (DESIGN M14), also when its attempts come from the queues of other
-//! groups, late and in any order (DESIGN D17). `docs/developer/delivery.md` has the rules.
+//! Duplicate detection: decides which delivery attempts are retries of one message (DESIGN M14). Attempts may also come from
+//! other groups' queues, late and in any order (DESIGN D17). `docs/developer/delivery.md` has the rules.
 //!
-//! Invariant: nothing here looks at more than the row of one recipient and one look of a message.
+//! Invariant: this module reads only the row for one recipient and one delivery key.
 
 use mail_model::AccountId;
 
 use crate::id::{DeliveryId, DeliveryKey};
 use crate::key;
-use crate::limits::{EPISODE_MS, KNOWN_MAX, REDELIVERY_MS};
+use crate::limits::{DEDUP_HISTORY_MAX, DEDUP_WINDOW_MS, QUEUED_DEDUP_RETENTION_MS};
 use crate::record::{DeliveryRow, Due, Placement};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::due_row;
 
-/// One attempt at a delivery. Times are milliseconds since 1970, by the clocks of front nodes.
+/// One delivery attempt. Times are milliseconds since 1970, by the clock of the node that serves the client.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Attempt {
-    /// When it began.
+    /// When the attempt began.
     pub(crate) received_ms: u64,
-    /// When the attempt began by which the client is said to know of the message; `None` if nobody says so.
-    pub(crate) heard_ms: Option<u64>,
+    /// Start of the attempt whose reply the client is reported to have received; `None` if there is no such report.
+    pub(crate) acknowledged_ms: Option<u64>,
 }
 
-/// A row on its way through a command.
-pub(crate) struct Redelivery {
-    name: (AccountId, DeliveryKey),
-    stored: Option<DeliveryRow>,
+/// One command's working copy of a delivery row.
+pub(crate) struct DeliveryDedup {
+    row_key: (AccountId, DeliveryKey),
+    stored_row: Option<DeliveryRow>,
     row: DeliveryRow,
 }
 
-impl Redelivery {
+impl DeliveryDedup {
     pub(crate) fn read(rows: &impl Rows, account: AccountId, key: DeliveryKey) -> Result<Self, Failure> {
         let stored: Option<DeliveryRow> = rows.row("delivery row", &key::delivery(account, key))?;
         let row = stored.clone().unwrap_or_default();
         let name = (account, key);
-        Ok(Self { name, stored, row })
+        Ok(Self {
+            row_key: name,
+            stored_row: stored,
+            row,
+        })
     }
 
-    /// By which attempt the client knows of this one: as it says itself, or as was closed here.
-    fn heard(&self, attempt: Attempt) -> Option<u64> {
-        let closed = self.row.heard.iter().find(|heard| attempt.received_ms <= **heard);
-        closed.copied().into_iter().chain(attempt.heard_ms).min()
+    /// Start of the earliest acknowledged attempt that covers `attempt`, taken from `attempt` itself or from the acknowledgements
+    /// in the row.
+    fn acknowledged_ms(&self, attempt: Attempt) -> Option<u64> {
+        let closed = self
+            .row
+            .acknowledged_attempts
+            .iter()
+            .find(|ack_ms| attempt.received_ms <= **ack_ms);
+        closed.copied().into_iter().chain(attempt.acknowledged_ms).min()
     }
 
-    /// The delivery that stands for this attempt.
-    pub(crate) fn stands_for(&self, attempt: Attempt) -> Option<Placement> {
+    /// Returns the stored delivery that this attempt duplicates, if any.
+    pub(crate) fn duplicate_of(&self, attempt: Attempt) -> Option<Placement> {
         let row = &self.row;
-        let stands = match self.heard(attempt) {
-            // The client may have sent it again, and is to be told of the first.
+        let is_duplicate = match self.acknowledged_ms(attempt) {
+            // This may be a retry, which must get the result of the first delivery.
             None => row.is_open,
-            // What it sent later is another message; what it sent before without knowing what came of it is this one.
-            Some(heard) => {
-                let overlaps = |(first, last): &(u64, u64)| *first <= heard && attempt.received_ms <= *last;
-                row.known.iter().any(overlaps) || self.is_open_up_to(heard)
+            // An attempt after the acknowledged one is a new message. An earlier, unacknowledged attempt is the same message.
+            Some(ack_ms) => {
+                let overlaps = |(first, last): &(u64, u64)| *first <= ack_ms && attempt.received_ms <= *last;
+                row.acknowledged_spans.iter().any(overlaps) || self.is_open_up_to(ack_ms)
             }
         };
-        row.placed.filter(|_| stands)
+        row.placement.filter(|_| is_duplicate)
     }
 
-    fn is_open_up_to(&self, heard_ms: u64) -> bool {
-        self.row.is_open && self.row.placed.is_some_and(|placed| placed.received_ms <= heard_ms)
+    fn is_open_up_to(&self, acknowledged_ms: u64) -> bool {
+        self.row.is_open
+            && self
+                .row
+                .placement
+                .is_some_and(|placed| placed.received_ms <= acknowledged_ms)
     }
 
-    /// The attempt came to what stands for it already. As long as there are attempts, there may be another one.
-    pub(crate) fn repeat(&mut self, now_ms: u64, attempt: Attempt) {
+    /// Records a duplicate attempt. Extends the window, because more retries may follow.
+    pub(crate) fn record_duplicate(&mut self, now_ms: u64, attempt: Attempt) {
         if self.row.is_open {
-            self.row.due_ms = self.row.due_ms.max(now_ms.saturating_add(REDELIVERY_MS));
+            self.row.due_ms = self.row.due_ms.max(now_ms.saturating_add(DEDUP_WINDOW_MS));
         }
-        if let Some(heard) = self.heard(attempt)
-            && self.is_open_up_to(heard)
+        if let Some(ack_ms) = self.acknowledged_ms(attempt)
+            && self.is_open_up_to(ack_ms)
         {
-            self.close(now_ms, heard);
+            self.close(now_ms, ack_ms);
         }
     }
 
-    /// The attempt placed the message.
-    pub(crate) fn place(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
-        match self.heard(attempt) {
+    /// Records that the attempt stored the message.
+    pub(crate) fn record_stored(&mut self, now_ms: u64, attempt: Attempt, placed: Placement) {
+        match self.acknowledged_ms(attempt) {
             None => {
-                self.row.placed = Some(placed);
+                self.row.placement = Some(placed);
                 self.row.is_open = true;
-                self.row.due_ms = now_ms.saturating_add(REDELIVERY_MS);
+                self.row.due_ms = now_ms.saturating_add(DEDUP_WINDOW_MS);
             }
-            Some(heard) => {
-                // A later message of which the client may not know stays open.
+            Some(ack_ms) => {
+                // A later message whose reply the client may have missed stays open.
                 if !self.row.is_open {
-                    self.row.placed = Some(placed);
+                    self.row.placement = Some(placed);
                 }
-                self.know(now_ms, placed.received_ms, heard);
+                self.record_acknowledged_span(now_ms, placed.received_ms, ack_ms);
             }
         }
     }
 
-    /// The client knows of this delivery, of which no queue has heard.
-    pub(crate) fn close_own(&mut self, delivery: DeliveryId) {
-        if self.row.placed.is_some_and(|placed| placed.delivery == delivery) {
+    /// Closes a delivery whose reply the client received, and of which no queue holds an attempt.
+    pub(crate) fn close_unqueued(&mut self, delivery: DeliveryId) {
+        if self.row.placement.is_some_and(|placed| placed.delivery == delivery) {
             self.row.is_open = false;
         }
     }
 
-    /// The client knows of everything that began up to `heard_ms`; some queue may have more of it.
-    pub(crate) fn close(&mut self, now_ms: u64, heard_ms: u64) {
-        if let Some(placed) = self.row.placed
-            && self.is_open_up_to(heard_ms)
+    /// Closes all attempts that began up to `acknowledged_ms`. A queue may still hold more such attempts.
+    pub(crate) fn close(&mut self, now_ms: u64, acknowledged_ms: u64) {
+        if let Some(placed) = self.row.placement
+            && self.is_open_up_to(acknowledged_ms)
         {
             self.row.is_open = false;
-            self.know(now_ms, placed.received_ms, heard_ms);
+            self.record_acknowledged_span(now_ms, placed.received_ms, acknowledged_ms);
         }
-        let heard = &mut self.row.heard;
-        if let Err(at) = heard.binary_search(&heard_ms) {
-            heard.insert(at, heard_ms);
-            let too_many = heard.len().saturating_sub(KNOWN_MAX);
-            heard.drain(..too_many);
+        let attempts = &mut self.row.acknowledged_attempts;
+        if let Err(at) = attempts.binary_search(&acknowledged_ms) {
+            attempts.insert(at, acknowledged_ms);
+            let excess = attempts.len().saturating_sub(DEDUP_HISTORY_MAX);
+            attempts.drain(..excess);
         }
-        self.row.keep_until_ms = now_ms.saturating_add(EPISODE_MS);
+        self.row.keep_until_ms = now_ms.saturating_add(QUEUED_DEDUP_RETENTION_MS);
     }
 
-    fn know(&mut self, now_ms: u64, first_ms: u64, last_ms: u64) {
-        let known = &mut self.row.known;
-        known.push((first_ms, last_ms));
-        let too_many = known.len().saturating_sub(KNOWN_MAX);
-        known.drain(..too_many);
-        self.row.keep_until_ms = now_ms.saturating_add(EPISODE_MS);
+    fn record_acknowledged_span(&mut self, now_ms: u64, first_ms: u64, last_ms: u64) {
+        let spans = &mut self.row.acknowledged_spans;
+        spans.push((first_ms, last_ms));
+        let excess = spans.len().saturating_sub(DEDUP_HISTORY_MAX);
+        spans.drain(..excess);
+        self.row.keep_until_ms = now_ms.saturating_add(QUEUED_DEDUP_RETENTION_MS);
     }
 
-    /// Writes what has changed. A row that says nothing any more goes.
-    pub(crate) fn write(mut self, work: &mut Work<'_, '_>) {
-        let (account, key) = self.name;
+    /// Writes the changes. Removes a row that is no longer needed.
+    pub(crate) fn write(mut self, buffer: &mut WriteBuffer<'_, '_>) {
+        let (account, key) = self.row_key;
         let due = Due::Delivery(account, key);
-        let is_kept = self.row.keep_until_ms > work.now_ms();
-        if is_kept {
+        let is_retained = self.row.keep_until_ms > buffer.now_ms();
+        if is_retained {
             self.row.due_ms = self.row.due_ms.max(self.row.keep_until_ms);
         }
-        let row = Some(self.row).filter(|row| row.is_open || is_kept);
-        if row == self.stored {
+        let row = Some(self.row).filter(|row| row.is_open || is_retained);
+        if row == self.stored_row {
             return;
         }
-        if let Some(stored) = self.stored {
-            work.delete(due_row(stored.due_ms, &due));
+        if let Some(stored) = self.stored_row {
+            buffer.delete(due_row(stored.due_ms, &due));
         }
         match row {
             Some(row) => {
-                work.put(key::delivery(account, key), &row);
-                work.put_bytes(due_row(row.due_ms, &due), Vec::new());
+                buffer.put(key::delivery(account, key), &row);
+                buffer.put_bytes(due_row(row.due_ms, &due), Vec::new());
             }
-            None => work.delete(key::delivery(account, key)),
+            None => buffer.delete(key::delivery(account, key)),
         }
     }
 }
@@ -156,23 +169,26 @@ mod tests {
 
     const DIRECT: Option<u64> = None;
 
-    fn at(received_ms: u64, heard_ms: Option<u64>) -> Attempt {
-        Attempt { received_ms, heard_ms }
+    fn at(received_ms: u64, acknowledged_ms: Option<u64>) -> Attempt {
+        Attempt {
+            received_ms,
+            acknowledged_ms,
+        }
     }
 
-    fn empty() -> Redelivery {
-        Redelivery {
-            name: (AccountId(1), DeliveryKey([0; 16])),
-            stored: None,
+    fn empty() -> DeliveryDedup {
+        DeliveryDedup {
+            row_key: (AccountId(1), DeliveryKey([0; 16])),
+            stored_row: None,
             row: DeliveryRow::default(),
         }
     }
 
-    impl Redelivery {
-        /// Whether the attempt places the message now.
+    impl DeliveryDedup {
+        /// Returns whether this attempt stores the message.
         fn attempt(&mut self, attempt: Attempt) -> bool {
-            if self.stands_for(attempt).is_some() {
-                self.repeat(0, attempt);
+            if self.duplicate_of(attempt).is_some() {
+                self.record_duplicate(0, attempt);
                 return false;
             }
             let placed = Placement {
@@ -183,24 +199,24 @@ mod tests {
                 email: EmailId::default(),
                 received_ms: attempt.received_ms,
             };
-            self.place(0, attempt, placed);
+            self.record_stored(0, attempt, placed);
             true
         }
     }
 
     #[test]
-    fn what_nobody_heard_is_placed_once_until_it_is_closed() {
+    fn unacknowledged_delivery_is_stored_once_until_closed() {
         let mut row = empty();
         assert!(row.attempt(at(1, DIRECT)));
         assert!(!row.attempt(at(2, DIRECT)), "sent again");
-        row.close_own(DeliveryId([1; 16]));
+        row.close_unqueued(DeliveryId([1; 16]));
         assert!(row.attempt(at(3, DIRECT)), "sent on purpose");
-        row.close_own(DeliveryId([1; 16]));
+        row.close_unqueued(DeliveryId([1; 16]));
         assert!(!row.attempt(at(4, DIRECT)), "that closed another one");
     }
 
     #[test]
-    fn an_attempt_from_a_queue_that_comes_late_knows_that_it_was_heard() {
+    fn late_queued_attempt_carries_its_own_acknowledgement() {
         let mut row = empty();
         row.close(0, 5);
         assert!(row.attempt(at(5, None)), "nothing was placed before");
@@ -214,8 +230,9 @@ mod tests {
     }
 
     #[test]
-    fn all_attempts_of_one_episode_place_one_message_in_any_order() {
-        // Attempts at 1, 2 and 3 wait in three queues; the third was heard. At 9 the same is sent on purpose.
+    fn retries_in_any_order_store_one_message() {
+        // Attempts at 1, 2 and 3 wait in three queues; the third was acknowledged. At 9 the same message is sent again on
+        // purpose.
         for order in [[1, 2, 3, 9], [3, 2, 1, 9], [9, 1, 3, 2], [2, 9, 3, 1]] {
             let mut row = empty();
             row.close(0, 3);
@@ -231,6 +248,6 @@ mod tests {
         assert!(row.attempt(at(9, DIRECT)));
         assert!(row.attempt(at(1, Some(1))), "heard before the other one began");
         assert!(!row.attempt(at(10, DIRECT)), "the open one, again");
-        assert_eq!(row.row.placed.unwrap().received_ms, 9);
+        assert_eq!(row.row.placement.unwrap().received_ms, 9);
     }
 }

@@ -1,44 +1,44 @@
-//! What happens later: the keys of due rows, and the removal of the rows of an erased account.
+//! Deferred work: the keys of due rows, and the removal of an erased account's rows.
 
 use mail_model::{AccountId, LogIndex};
 
 use crate::codec;
 use crate::key;
 use crate::record::{DeletionRow, Due, HotRow, TombstoneRow};
-use crate::rows::{Failure, Rows, Work};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{deleted_hot_row, release};
 
 /// The key of a due row.
 pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
-    key::due(due_ms, &codec::seal(due))
+    key::due(due_ms, &codec::encode(due))
 }
 
-/// Removes some rows of an account that is erased: those behind the key `reached`, `most` of them, the pieces of their bodies
-/// counted. Returns the key of the last one, or `None` when no more are left.
-pub(crate) fn erase_some(
-    work: &mut Work<'_, '_>,
+/// Removes up to `rows_max` rows of an erased account, starting after the key `cursor`. Freed body pieces count as rows. Returns
+/// the last key removed, or `None` when no rows are left.
+pub(crate) fn erase_batch(
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
-    mut reached: Vec<u8>,
-    most: usize,
+    mut cursor: Vec<u8>,
+    rows_max: usize,
 ) -> Result<Option<Vec<u8>>, Failure> {
-    let mut left = most;
-    for mut range in key::all_of(account) {
-        // From the beginning, a scan would step over all that went before.
-        range.from = range.from.max(reached.clone());
-        for (key, row) in work.rows(&range, left)? {
+    let mut row_budget = rows_max;
+    for mut range in key::account_ranges(account) {
+        // A scan from the start would have to skip all rows removed before.
+        range.from = range.from.max(cursor.clone());
+        for (key, row) in buffer.rows(&range, row_budget)? {
             let pieces = match body_of(&key, &row)? {
-                Some(body) => release(work, body)?,
+                Some(body) => release(buffer, body)?,
                 None => 0,
             };
             if let Some(modseq) = key::deletion_of(&key) {
-                let deletion: DeletionRow = codec::open("deletion row", &row)?;
-                work.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
+                let deletion: DeletionRow = codec::decode("deletion row", &row)?;
+                buffer.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
             }
-            work.delete(key.clone());
-            reached = key;
-            left = left.saturating_sub(1 + pieces);
-            if left == 0 {
-                return Ok(Some(reached));
+            buffer.delete(key.clone());
+            cursor = key;
+            row_budget = row_budget.saturating_sub(1 + pieces);
+            if row_budget == 0 {
+                return Ok(Some(cursor));
             }
         }
     }
@@ -54,8 +54,8 @@ fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, Failure> {
         return Ok(Some(deleted_hot_row(row)?.body));
     }
     if key::is_tombstone(key) {
-        let tombstone: TombstoneRow = codec::open("tombstone", row)?;
-        return Ok(tombstone.kept.is_some().then_some(tombstone.body));
+        let tombstone: TombstoneRow = codec::decode("tombstone", row)?;
+        return Ok(tombstone.retained.is_some().then_some(tombstone.body));
     }
     Ok(None)
 }

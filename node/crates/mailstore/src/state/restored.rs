@@ -1,9 +1,10 @@
-//! Restored mailboxes: copies from a backup that lie below one marked top mailbox, and go by themselves. From level 10 on.
+//! Restored mailboxes: copies from a backup, placed under one marked top-level mailbox. They expire automatically. From level 10
+//! on.
 //!
 //! Invariants
-//! - Only a restore puts messages or mailboxes there. So their end loses nothing that the backup does not have.
-//! - Undelete keeps nothing that leaves them.
-//! - The account row has their sum, and the quota does not count it.
+//! - Only a restore adds messages or mailboxes to this tree, so its expiry loses nothing that is not in the backup.
+//! - Mail deleted from restored mailboxes is not retained for undelete.
+//! - The account row stores the total size of the restored mailboxes, which does not count against the quota.
 
 use std::collections::BTreeMap;
 
@@ -12,11 +13,11 @@ use mail_model::{AccountId, DEPTH_MAX, MailboxId};
 use crate::key;
 use crate::record::{Amount, MailboxRow};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, Work};
-use crate::state::{AccountWork, TOP, account_row, all_mailboxes};
+use crate::rows::{Failure, WriteBuffer};
+use crate::state::{AccountTxn, TOP, account_row, all_mailboxes};
 
-impl AccountWork<'_, '_, '_> {
-    /// Whether a mailbox is a restored one. It reads no row for an account that never had a restore.
+impl AccountTxn<'_, '_, '_> {
+    /// Whether a mailbox is a restored mailbox. Reads no row if the account never had a restore.
     pub(crate) fn is_restored(&mut self, mut id: MailboxId) -> Result<bool, Failure> {
         if self.row.restores.is_none() {
             return Ok(false);
@@ -31,16 +32,16 @@ impl AccountWork<'_, '_, '_> {
         Ok(false)
     }
 
-    /// Checks that this command may put something into a mailbox.
-    pub(crate) fn check_open(&mut self, id: MailboxId) -> Result<(), Failure> {
+    /// Checks that this command may add to a mailbox.
+    pub(crate) fn check_writable(&mut self, id: MailboxId) -> Result<(), Failure> {
         match !self.is_restoring && self.is_restored(id)? {
             true => Err(Rejection::RestoredMailbox.into()),
             false => Ok(()),
         }
     }
 
-    /// Changes the sum of the restored mailboxes, if `id` is one of them.
-    pub(crate) fn count_restored(
+    /// Applies `change` to the total of the restored mailboxes, if `id` is a restored mailbox.
+    pub(crate) fn update_restored_total(
         &mut self,
         id: MailboxId,
         change: impl FnOnce(Amount) -> Amount,
@@ -48,32 +49,35 @@ impl AccountWork<'_, '_, '_> {
         if self.is_restored(id)?
             && let Some(restores) = &mut self.row.restores
         {
-            restores.held = change(restores.held);
+            restores.total = change(restores.total);
         }
         Ok(())
     }
 }
 
-/// What the restored ones among all mailboxes of an account hold.
-pub(crate) fn restored_sum(all: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
+/// Sums the restored mailboxes of an account.
+pub(crate) fn restored_sum(mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Amount {
     let is_restored = |row: &&MailboxRow| {
-        let upwards = std::iter::successors(Some(*row), |row| all.get(&row.parent));
-        upwards.take(DEPTH_MAX).any(|row| row.restored.is_some())
+        let ancestors = std::iter::successors(Some(*row), |row| mailboxes.get(&row.parent));
+        ancestors.take(DEPTH_MAX).any(|row| row.restored.is_some())
     };
-    all.values().filter(is_restored).fold(Amount::default(), |sum, row| {
-        sum.plus(Amount {
-            messages: row.messages.into(),
-            bytes: row.bytes,
+    mailboxes
+        .values()
+        .filter(is_restored)
+        .fold(Amount::default(), |sum, row| {
+            sum.plus(Amount {
+                messages: row.messages.into(),
+                bytes: row.bytes,
+            })
         })
-    })
 }
 
-/// Counts the sum again, after mailboxes have left the restored ones.
-pub(crate) fn recount_restored(work: &mut Work<'_, '_>, account: AccountId) -> Result<(), Failure> {
-    let mut row = account_row(work, account)?;
+/// Recomputes the restored total after mailboxes have left the restored tree.
+pub(crate) fn recount_restored(buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<(), Failure> {
+    let mut row = account_row(buffer, account)?;
     if let Some(restores) = &mut row.restores {
-        restores.held = restored_sum(&all_mailboxes(work, account)?);
-        work.put(key::account(account), &row);
+        restores.total = restored_sum(&all_mailboxes(buffer, account)?);
+        buffer.put(key::account(account), &row);
     }
     Ok(())
 }

@@ -1,49 +1,51 @@
-//! The allowance for mail that the owner of a full account writes, from level 4 on. A mail program sends first and saves then.
+//! The over-quota allowance for mail that the owner of a full account writes, from level 4 on. A mail client sends a message
+//! first and saves it afterwards.
 //!
-//! | event | what the account owes |
+//! | event | the account's over-quota amount |
 //! |---|---|
 //! | APPEND to Sent over quota | grows, up to the allowance |
-//! | APPEND to Drafts over quota | grows, up to half of it: drafts leave room for sent mail |
-//! | a message is deleted | shrinks by what the [overdraft](super::room) does not take of it |
-//! | APPEND within the quota | is forgotten |
+//! | APPEND to Drafts over quota | grows, up to half the allowance, to leave space for sent mail |
+//! | a message is deleted | shrinks by the part that does not repay the [overdraft](super::admission) |
+//! | APPEND within the quota | is reset |
 //!
-//! Invariant: what a full account holds, less what it owes here and as overdraft, never grows by these commands.
+//! Invariant: these commands never increase a full account's usage minus its over-quota amount and its overdraft.
 
 use mail_model::{AccountId, Level, MailboxId, SpecialUse};
 
-use crate::limits::{SENT_ROOM_BYTES_MIN, SENT_ROOM_QUOTA_PART};
+use crate::limits::{SENT_ALLOWANCE_BYTES_MIN, SENT_ALLOWANCE_QUOTA_DIVISOR};
 use crate::record::{AccountRow, Amount};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 use crate::state::special::is_used_for;
-use crate::state::{AccountWork, all_mailboxes, check_counts};
+use crate::state::{AccountTxn, all_mailboxes, check_counts};
 
-/// The bytes that an account may owe after an APPEND to `to`. Reads all mailboxes, so callers ask only after the quota has refused.
+/// The over-quota bytes that an account may have after an APPEND to `to`. Reads all mailboxes, so callers use it only after the
+/// quota check has failed.
 pub(crate) fn sent_allowance(
     rows: &impl Rows,
     account: AccountId,
     row: &AccountRow,
     to: MailboxId,
 ) -> Result<u64, Failure> {
-    let whole = (row.quota_bytes.unwrap_or(0) / SENT_ROOM_QUOTA_PART).max(SENT_ROOM_BYTES_MIN);
-    let all = all_mailboxes(rows, account)?;
-    Ok(if is_used_for(&all, to, SpecialUse::Sent) {
-        whole
-    } else if is_used_for(&all, to, SpecialUse::Drafts) {
-        whole / 2
+    let full_allowance = (row.quota_bytes.unwrap_or(0) / SENT_ALLOWANCE_QUOTA_DIVISOR).max(SENT_ALLOWANCE_BYTES_MIN);
+    let mailboxes = all_mailboxes(rows, account)?;
+    Ok(if is_used_for(&mailboxes, to, SpecialUse::Sent) {
+        full_allowance
+    } else if is_used_for(&mailboxes, to, SpecialUse::Drafts) {
+        full_allowance / 2
     } else {
         0
     })
 }
 
-impl AccountWork<'_, '_, '_> {
-    /// Checks that `to` takes one appended message, or charges it to what the account owes.
+impl AccountTxn<'_, '_, '_> {
+    /// Checks that `to` can accept one appended message, or else adds the message to the account's over-quota amount.
     pub(crate) fn charge_append(&mut self, to: MailboxId, bytes: u64) -> Result<(), Failure> {
-        self.row.sent_over_quota = match self.refusal(to, Amount::default())? {
+        self.row.sent_over_quota = match self.rejection_reason(to, Amount::default())? {
             None => None,
-            Some(Rejection::OverQuota) if self.work.level() >= Level::BOUNDED_REMAINS => {
+            Some(Rejection::OverQuota) if self.buffer.level() >= Level::BOUNDED_DELETION_RECORDS => {
                 let in_mailbox = u64::from(self.mailbox(to)?.messages);
-                check_counts(self.work.level(), self.row.messages + 1, in_mailbox + 1)?;
+                check_counts(self.buffer.level(), self.row.messages + 1, in_mailbox + 1)?;
                 Some(
                     self.row
                         .sent_over_quota
@@ -56,10 +58,10 @@ impl AccountWork<'_, '_, '_> {
         Ok(())
     }
 
-    /// Checks after the last message of an APPEND that the account may owe so much.
-    pub(crate) fn check_sent_room(&self, to: MailboxId) -> Result<(), Failure> {
-        if let Some(owed) = self.row.sent_over_quota
-            && owed.charged_bytes(self.work.level()) > sent_allowance(self.work, self.account, &self.row, to)?
+    /// Checks, after the last message of an APPEND, that the over-quota amount is within the allowance.
+    pub(crate) fn check_sent_allowance(&self, to: MailboxId) -> Result<(), Failure> {
+        if let Some(over_quota) = self.row.sent_over_quota
+            && over_quota.charged_bytes(self.buffer.level()) > sent_allowance(self.buffer, self.account, &self.row, to)?
         {
             return Err(Rejection::OverQuota.into());
         }

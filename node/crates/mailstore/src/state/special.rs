@@ -1,43 +1,49 @@
-//! Which mailbox has which special use (RFC 6154), from level 3 on. Only choices are stored. The rest follows from the names at
-//! each reading, so no command has to keep it right, and older accounts need no migration.
+//! Assigns special uses to mailboxes (RFC 6154), from level 3 on. Only the user's choices are stored. All other uses are derived
+//! from the mailbox names on each read, so no command has to maintain them, and older accounts need no migration.
 //!
 //! Invariants
 //! - A use has at most one mailbox. A mailbox may have several uses.
-//! - No mailbox below Trash has a use. Its choices hold again when it is moved back.
+//! - No mailbox below Trash has a use. Its assigned uses apply again when it is moved back.
 
 use std::collections::BTreeMap;
 
 use mail_model::{AccountId, DEPTH_MAX, MailboxId, SpecialUse};
 
-use super::usual_names::use_of;
+use super::well_known_names::use_of;
 use crate::record::MailboxRow;
 use crate::rows::{Failure, Rows};
 use crate::state::{INBOX, TOP, all_mailboxes};
 
 type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 
-/// Why a mailbox may have a use, the best reason first. Among equals the oldest mailbox has it.
+/// Why a mailbox may have a use, strongest reason first. If claims are equal, the oldest mailbox gets the use.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Claim {
     Chosen,
-    /// The name that a new account has for it.
-    OwnName,
-    UsualName,
-    /// Some servers keep all mailboxes there, and an import brings them along.
-    UsualNameInInbox,
-    /// It was renamed below level 3 and kept its use. The raise does not leave its owner without one.
+    /// The default name in a new account.
+    DefaultName,
+    WellKnownName,
+    /// Some servers keep all mailboxes below INBOX, and an import preserves that layout.
+    WellKnownNameInInbox,
+    /// The mailbox was renamed below level 3 and kept its use. Raising the level must not remove that use.
     Inherited,
 }
 
-/// The mailbox of each use that has one.
-pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
-    let mut claims: Vec<_> = all.values().filter(|row| !row.no_select).flat_map(claims).collect();
-    // Trash is settled first, since the others depend on it.
+/// Maps each assigned special use to its mailbox.
+pub(crate) fn special_use_holders(mailboxes: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
+    let mut claims: Vec<_> = mailboxes
+        .values()
+        .filter(|row| !row.no_select)
+        .flat_map(claims)
+        .collect();
+    // Trash is assigned first, since the other uses depend on it.
     claims.sort_unstable_by_key(|&(special, claim, id)| (special != SpecialUse::Trash, claim, id));
     let mut holders = BTreeMap::new();
     for (special, claim, id) in claims {
         let trash = holders.get(&SpecialUse::Trash).copied();
-        let is_below_trash = upwards(all, id).skip(1).any(|row| is_trash(row, trash));
+        let is_below_trash = self_and_ancestors(mailboxes, id)
+            .skip(1)
+            .any(|row| is_trash(row, trash));
         if !is_below_trash && (claim == Claim::Chosen || Some(id) != trash) {
             holders.entry(special).or_insert(id);
         }
@@ -45,31 +51,33 @@ pub(crate) fn holders(all: &Mailboxes) -> BTreeMap<SpecialUse, MailboxId> {
     holders
 }
 
-/// The uses of one mailbox, ascending. Most mailboxes claim none, and then no other row is read.
+/// The uses of one mailbox, ascending. Most mailboxes claim no use, and then no other row is read.
 pub(crate) fn uses_of(rows: &impl Rows, account: AccountId, row: &MailboxRow) -> Result<Vec<SpecialUse>, Failure> {
     if claims(row).next().is_none() {
         return Ok(Vec::new());
     }
-    let mut held = holders(&all_mailboxes(rows, account)?);
-    held.retain(|_, holder| *holder == row.id);
-    Ok(held.into_keys().collect())
+    let mut holders_by_use = special_use_holders(&all_mailboxes(rows, account)?);
+    holders_by_use.retain(|_, holder| *holder == row.id);
+    Ok(holders_by_use.into_keys().collect())
 }
 
 /// Whether mail in this mailbox counts as deleted: it is Trash, or below it.
-pub(crate) fn is_for_deleted(all: &Mailboxes, id: MailboxId) -> bool {
-    let trash = holders(all).get(&SpecialUse::Trash).copied();
-    upwards(all, id).any(|row| is_trash(row, trash))
+pub(crate) fn is_in_trash(mailboxes: &Mailboxes, id: MailboxId) -> bool {
+    let trash = special_use_holders(mailboxes).get(&SpecialUse::Trash).copied();
+    self_and_ancestors(mailboxes, id).any(|row| is_trash(row, trash))
 }
 
-/// Whether a mailbox has a use, or a usual name for it. A program that ignores `\Sent` saves into one such as `Sent Items`.
-pub(super) fn is_used_for(all: &Mailboxes, id: MailboxId, special: SpecialUse) -> bool {
-    let named = all.get(&id).and_then(by_name);
-    named.is_some_and(|(named, _)| named == special) || holders(all).get(&special) == Some(&id)
+/// Whether a mailbox has a use, or a well-known name for that use. A client that ignores `\Sent` saves into a mailbox such as
+/// `Sent Items`.
+pub(super) fn is_used_for(mailboxes: &Mailboxes, id: MailboxId, special: SpecialUse) -> bool {
+    let use_by_name = mailboxes.get(&id).and_then(claim_by_name);
+    use_by_name.is_some_and(|(use_by_name, _)| use_by_name == special)
+        || special_use_holders(mailboxes).get(&special) == Some(&id)
 }
 
-/// A program that ignores `\Trash` deletes into a mailbox of its own, such as `Deleted Items`.
+/// Also matches by name, because a client that ignores `\Trash` moves deleted mail to a mailbox such as `Deleted Items`.
 fn is_trash(row: &MailboxRow, holder: Option<MailboxId>) -> bool {
-    Some(row.id) == holder || matches!(by_name(row), Some((SpecialUse::Trash, _)))
+    Some(row.id) == holder || matches!(claim_by_name(row), Some((SpecialUse::Trash, _)))
 }
 
 fn claims(row: &MailboxRow) -> impl Iterator<Item = (SpecialUse, Claim, MailboxId)> {
@@ -79,22 +87,29 @@ fn claims(row: &MailboxRow) -> impl Iterator<Item = (SpecialUse, Claim, MailboxI
         .flatten()
         .map(|special| (*special, Claim::Chosen));
     let inherited = row.special_use.map(|special| (special, Claim::Inherited));
-    let all = chosen.chain(by_name(row).or(inherited));
-    all.map(|(special, claim)| (special, claim, row.id))
+    let all_claims = chosen.chain(claim_by_name(row).or(inherited));
+    all_claims.map(|(special, claim)| (special, claim, row.id))
 }
 
-fn by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
+fn claim_by_name(row: &MailboxRow) -> Option<(SpecialUse, Claim)> {
     match row.parent {
         TOP => use_of(&row.leaf).map(|special| {
-            let is_own = row.leaf == special.mailbox();
-            (special, if is_own { Claim::OwnName } else { Claim::UsualName })
+            let is_default_name = row.leaf == special.mailbox();
+            (
+                special,
+                if is_default_name {
+                    Claim::DefaultName
+                } else {
+                    Claim::WellKnownName
+                },
+            )
         }),
-        INBOX => use_of(&row.leaf).map(|special| (special, Claim::UsualNameInInbox)),
+        INBOX => use_of(&row.leaf).map(|special| (special, Claim::WellKnownNameInInbox)),
         _ => None,
     }
 }
 
-/// A mailbox and those above it.
-fn upwards(all: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
-    std::iter::successors(all.get(&id), |row| all.get(&row.parent)).take(DEPTH_MAX)
+/// Iterates over a mailbox and its ancestors.
+fn self_and_ancestors(mailboxes: &Mailboxes, id: MailboxId) -> impl Iterator<Item = &MailboxRow> {
+    std::iter::successors(mailboxes.get(&id), |row| mailboxes.get(&row.parent)).take(DEPTH_MAX)
 }

@@ -1,72 +1,73 @@
-//! The rows of a deleted mailbox. DELETE removes [`SWEEP_ROWS`] of them, and each sweep as many. If
-//! [undelete keeps](super::deleted) the mailbox, its hot and cold rows stay.
+//! Removes the rows of a deleted mailbox. DELETE and each sweep remove [`SWEEP_ROWS`] of them. If [undelete
+//! retains](super::deleted) the mailbox, its hot and cold rows stay.
 //!
 //! | from level 4 on, a DELETE that | is |
 //! |---|---|
 //! | leaves no row | done |
-//! | leaves rows, while the unswept mailboxes of the account are within its allowance | done, and charged until the last row is gone |
-//! | leaves rows, beyond the allowance | refused; the front node sweeps and tries again |
+//! | leaves rows, while the unswept mailboxes of the account are within its allowance | done, and charged until the last row is removed |
+//! | leaves rows, beyond the allowance | refused; the node that serves the client sweeps and retries |
 //!
-//! Invariant: the unswept mailboxes of an account pass its allowance by one mailbox at most.
+//! Invariant: the unswept mailboxes of an account exceed its retention allowance by at most one mailbox.
 
 use mail_model::{AccountId, Level, MailboxId, ModSeq};
 
 use crate::codec;
 use crate::key;
 use crate::limits::{CHARGED_BYTES_MIN, SWEEP_ROWS};
-use crate::record::{Amount, Due, HotRow, RemainsRow, TombstoneRow, UnsweptRow};
+use crate::record::{Amount, DeletionCountersRow, Due, HotRow, TombstoneRow, UnsweptRow};
 use crate::rejection::{LimitKind, Rejection};
-use crate::rows::{Failure, Rows, Work, missing};
-use crate::state::kept::forget_kept;
-use crate::state::tombstones::unlist;
-use crate::state::{Fate, account_row, credit_kept, due_row, release, remains_row};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::retention::remove_retained_row;
+use crate::state::tombstones::remove_index_rows;
+use crate::state::{DeletedMailFate, account_row, credit_retention, deletion_counters_row, due_row, release};
 
-/// Removes the first rows of a mailbox that this command has deleted, and leaves the others to sweeps.
-pub(crate) fn leave_to_sweeps(
-    work: &mut Work<'_, '_>,
+/// Removes the first batch of rows of a mailbox that this command has deleted, and leaves the remaining rows to sweeps.
+pub(crate) fn begin_mailbox_cleanup(
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
-    held: Amount,
-    fate: Fate,
+    contents: Amount,
+    fate: DeletedMailFate,
 ) -> Result<(), Failure> {
-    let is_kept = fate == Fate::Kept;
-    let Some(reached) = delete_some(work, account, mailbox, &[], is_kept)? else {
+    let is_retained = fate == DeletedMailFate::Retained;
+    let Some(cursor) = delete_batch(buffer, account, mailbox, &[], is_retained)? else {
         return Ok(());
     };
-    let due = due_row(work.now_ms(), &Due::DeletedMailbox(account, mailbox));
-    if work.level() < Level::BOUNDED_REMAINS {
-        work.put_bytes(due, Vec::new());
+    let due = due_row(buffer.now_ms(), &Due::DeletedMailbox(account, mailbox));
+    if buffer.level() < Level::BOUNDED_DELETION_RECORDS {
+        buffer.put_bytes(due, Vec::new());
         return Ok(());
     }
-    if !may_leave_rows(work, account)? {
+    if !is_within_unswept_limit(buffer, account)? {
         return Err(Rejection::Limit(LimitKind::Unswept).into());
     }
-    let mut remains = remains_row(work, account)?;
-    // A mailbox without messages leaves the change rows of its tombstones.
-    let bytes = held
-        .charged_bytes(work.level())
+    let mut counters = deletion_counters_row(buffer, account)?;
+    // Even a mailbox without messages leaves the change rows of its tombstones, so there is a minimum charge.
+    let bytes = contents
+        .charged_bytes(buffer.level())
         .max(SWEEP_ROWS as u64 * CHARGED_BYTES_MIN);
-    remains.unswept_bytes = remains.unswept_bytes.saturating_add(bytes);
-    work.put(key::remains(account), &remains);
-    work.put(
+    counters.unswept_bytes = counters.unswept_bytes.saturating_add(bytes);
+    buffer.put(key::deletion_counters(account), &counters);
+    buffer.put(
         due,
         &UnsweptRow {
             bytes,
-            reached,
-            is_kept,
+            last_removed_key: cursor,
+            is_retained,
         },
     );
     Ok(())
 }
 
 /// Whether the unswept mailboxes of an account are within its allowance.
-pub(crate) fn may_leave_rows(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
-    Ok(remains_row(rows, account)?.unswept_bytes <= account_row(rows, account)?.remains_allowance())
+pub(crate) fn is_within_unswept_limit(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
+    Ok(deletion_counters_row(rows, account)?.unswept_bytes <= account_row(rows, account)?.retention_allowance())
 }
 
-/// Removes more rows of the mailbox that the due row `due` with its `value` names. Returns whether none is left.
+/// Removes the next batch of rows of a deleted mailbox. `due` and `value` are the key and value of its due row. Returns whether
+/// all rows are now removed.
 pub(crate) fn sweep_mailbox(
-    work: &mut Work<'_, '_>,
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
     due: Vec<u8>,
@@ -74,75 +75,80 @@ pub(crate) fn sweep_mailbox(
 ) -> Result<bool, Failure> {
     let UnsweptRow {
         bytes,
-        reached,
-        is_kept,
+        last_removed_key: cursor,
+        is_retained,
     } = match value {
         [] => UnsweptRow::default(),
-        _ => codec::open("unswept row", value)?,
+        _ => codec::decode("unswept row", value)?,
     };
-    if let Some(reached) = delete_some(work, account, mailbox, &reached, is_kept)? {
-        if work.level() >= Level::BOUNDED_REMAINS {
-            work.put(
+    if let Some(cursor) = delete_batch(buffer, account, mailbox, &cursor, is_retained)? {
+        if buffer.level() >= Level::BOUNDED_DELETION_RECORDS {
+            buffer.put(
                 due,
                 &UnsweptRow {
                     bytes,
-                    reached,
-                    is_kept,
+                    last_removed_key: cursor,
+                    is_retained,
                 },
             );
         }
         return Ok(false);
     }
-    work.delete(due);
-    // An erased account must not get the row again.
-    if let Some(mut remains) = work.row::<RemainsRow>("remains row", &key::remains(account))? {
-        remains.unswept_bytes = remains.unswept_bytes.saturating_sub(bytes);
-        work.put(key::remains(account), &remains);
+    buffer.delete(due);
+    // Do not recreate the counters row for an erased account.
+    if let Some(mut counters) =
+        buffer.row::<DeletionCountersRow>("deletion counters row", &key::deletion_counters(account))?
+    {
+        counters.unswept_bytes = counters.unswept_bytes.saturating_sub(bytes);
+        buffer.put(key::deletion_counters(account), &counters);
     }
     Ok(true)
 }
 
-/// Removes rows behind the key `reached`. Returns the key of the last one, or `None` when no more are left.
-fn delete_some(
-    work: &mut Work<'_, '_>,
+/// Removes rows after the key `cursor`. Returns the last key removed, or `None` when no rows are left.
+fn delete_batch(
+    buffer: &mut WriteBuffer<'_, '_>,
     account: AccountId,
     mailbox: MailboxId,
-    reached: &[u8],
-    is_kept: bool,
+    cursor: &[u8],
+    is_retained: bool,
 ) -> Result<Option<Vec<u8>>, Failure> {
-    work.delete(key::keywords(account, mailbox));
-    // The rows that hold bodies go first.
-    let (hots, colds) = (key::hots(account, mailbox, 0), key::colds(account, mailbox));
+    buffer.delete(key::keywords(account, mailbox));
+    // The rows that refer to bodies are removed first.
+    let (hot_range, cold_range) = (
+        key::hot_rows_from(account, mailbox, 0),
+        key::cold_rows(account, mailbox),
+    );
     let mut tables = vec![
-        hots.clone(),
+        hot_range.clone(),
         key::tombstones(account, mailbox),
-        colds.clone(),
+        cold_range.clone(),
         key::changes(account, mailbox, ModSeq(0), 0),
         key::uidls(account, mailbox),
     ];
-    tables.retain(|range| !is_kept || range.from != hots.from && range.from != colds.from);
-    let begun = tables.iter().position(|range| range.from.first() == reached.first());
-    if let Some(begun) = begun {
-        tables[begun].from = reached.to_vec();
+    tables.retain(|range| !is_retained || range.from != hot_range.from && range.from != cold_range.from);
+    let current_table = tables.iter().position(|range| range.from.first() == cursor.first());
+    if let Some(current_table) = current_table {
+        tables[current_table].from = cursor.to_vec();
     }
-    let mut left = SWEEP_ROWS;
-    for range in &tables[begun.unwrap_or(0)..] {
-        for (key, bytes) in work.rows(range, left)? {
+    let mut row_budget = SWEEP_ROWS;
+    for range in &tables[current_table.unwrap_or(0)..] {
+        for (key, bytes) in buffer.rows(range, row_budget)? {
             if key::is_hot(&key) {
-                release(work, HotRow::from_bytes(&bytes)?.body)?;
+                release(buffer, HotRow::from_bytes(&bytes)?.body)?;
             } else if key::is_tombstone(&key) {
-                let row: TombstoneRow = codec::open("tombstone", &bytes)?;
+                let row: TombstoneRow = codec::decode("tombstone", &bytes)?;
                 let uid = key::uid_of(&key).ok_or_else(|| missing("uid of a tombstone"))?;
-                unlist(work, account, mailbox, uid, &row);
-                if row.kept.is_some() {
-                    release(work, row.body)?;
-                    let bytes = forget_kept(work, key::kept(account, row.modseq, mailbox, uid))?;
-                    credit_kept(work, account, bytes)?;
+                remove_index_rows(buffer, account, mailbox, uid, &row);
+                if row.retained.is_some() {
+                    release(buffer, row.body)?;
+                    let bytes = remove_retained_row(buffer, key::retained(account, row.modseq, mailbox, uid))?;
+                    credit_retention(buffer, account, bytes)?;
                 }
             }
-            work.delete(key.clone());
-            left -= 1;
-            if left == 0 {
+            buffer.delete(key.clone());
+            row_budget -= 1;
+            if row_budget == 0 {
                 return Ok(Some(key));
             }
         }

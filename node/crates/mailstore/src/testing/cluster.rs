@@ -6,19 +6,19 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{AccountId, FlagSet, GroupId, Level, LogIndex, MailboxId};
 use replication::GroupClient;
-use replication::piece::{self, PiecePlace};
+use replication::piece::{self, PiecePosition};
 use replication::testing::{FaultyGroups, MemoryGroups};
 
 use super::{MailReplica, Replica};
-use crate::command::{AppendItem, AppendMessages, Enqueue, EnqueueFor};
+use crate::command::{AppendItem, AppendMessages, Enqueue, QueuedRecipient};
 use crate::front::{Account, Mailstore, Sweeper};
 use crate::id::{DeliveryId, IdSeed};
-use crate::limits::UPLOAD_IDLE_MS;
+use crate::limits::UPLOAD_IDLE_TIMEOUT_MS;
 use crate::machine::MailMachine;
 use crate::record::{BodyFacts, StructureRow};
 use crate::state::BodySource;
 
-/// See the module.
+/// An in-memory cluster for tests.
 #[derive(Clone)]
 pub struct Cluster {
     /// Injects faults and counts calls.
@@ -32,7 +32,7 @@ impl Cluster {
     pub fn new(groups: &[GroupId]) -> Self {
         let replicas = groups.iter().copied().map(|group| {
             let mut replica = Replica::new(group);
-            replica.level = Level::KNOWN;
+            replica.level = Level::MAX_SUPPORTED;
             replica
         });
         let groups = Arc::new(FaultyGroups::new(MemoryGroups::new(replicas)));
@@ -44,30 +44,30 @@ impl Cluster {
     pub(crate) async fn with_account(id: AccountId) -> (Self, Account) {
         let cluster = Self::new(&[super::ONE]);
         let account = cluster.store.account(id, super::ONE);
-        assert!(account.ensure(None).await.expect("made"));
+        assert!(account.ensure(None).await.expect("account is created"));
         (cluster, account)
     }
 
-    /// The same with a policy that keeps no deleted mail.
+    /// Like `with_account`, with a policy that retains no deleted mail.
     pub(crate) async fn without_undelete(id: AccountId) -> (Self, Account) {
         let (cluster, account) = Self::with_account(id).await;
-        cluster.store.keep_deleted(false);
+        cluster.store.set_retain_deleted(false);
         (cluster, account)
     }
 
-    /// The mail store as one front node sees it.
+    /// The mail store as one client-facing node sees it.
     #[must_use]
     pub fn mailstore(&self) -> &Mailstore {
         &self.store
     }
 
-    /// Another front node: it shares no tokens with this one.
+    /// Returns the mail store of a second client-facing node, which shares no tokens with the first.
     #[must_use]
     pub fn other_node(&self) -> Mailstore {
         Mailstore::new(self.groups.clone())
     }
 
-    /// Another cluster, with one group as it is now.
+    /// Creates another cluster with a copy of one group's current state.
     pub(crate) fn fork(&self, group: GroupId) -> Self {
         let fork = Self::new(&[group]);
         let (log, blobs) = self.replica(group, |replica| (replica.log.clone(), replica.blobs.clone()));
@@ -78,27 +78,27 @@ impl Cluster {
         fork
     }
 
-    /// The log time of a group goes on.
+    /// Advances the clock that timestamps a group's log entries.
     ///
     /// # Panics
-    /// When that is for ever.
-    pub fn pass(&self, group: GroupId, time: Duration) {
-        let passed = u64::try_from(time.as_millis()).expect("not for ever");
-        self.replica(group, |replica| replica.now_ms += passed);
+    /// If the duration overflows.
+    pub fn advance_time(&self, group: GroupId, time: Duration) {
+        let elapsed_ms = u64::try_from(time.as_millis()).expect("duration fits in u64 milliseconds");
+        self.replica(group, |replica| replica.now_ms += elapsed_ms);
     }
 
-    /// The log time of a group, in milliseconds since 1970.
+    /// The timestamp of a group's next log entry, in milliseconds since 1970.
     #[must_use]
     pub fn now_ms(&self, group: GroupId) -> u64 {
         self.replica(group, |replica| replica.now_ms)
     }
 
-    /// Looks at the replica of a group.
-    pub(crate) fn replica<T>(&self, group: GroupId, look: impl FnOnce(&mut Replica) -> T) -> T {
-        self.groups.inner().replica(group, look)
+    /// Runs a closure on the replica of a group.
+    pub(crate) fn replica<T>(&self, group: GroupId, inspect: impl FnOnce(&mut Replica) -> T) -> T {
+        self.groups.inner().replica(group, inspect)
     }
 
-    /// The group applies its next entries at this level.
+    /// Sets the level at which the group applies its next entries.
     pub fn set_level(&self, group: GroupId, level: Level) {
         self.replica(group, |replica| replica.level = level);
     }
@@ -106,7 +106,7 @@ impl Cluster {
     /// Appends `count` messages that share one body of `bytes`, in one entry.
     ///
     /// # Panics
-    /// When the group does not take them.
+    /// If the group rejects them.
     pub fn fill(&self, account: &Account, mailbox: MailboxId, count: usize, bytes: usize) {
         let (first, record) = inline(&vec![b'x'; bytes]);
         let item = |source| AppendItem {
@@ -137,22 +137,22 @@ impl Cluster {
         self.replica(group, |replica| replica.live_blobs().len())
     }
 
-    /// Nothing is left in a group but the marks of these accounts, which were erased.
+    /// Asserts that a group holds nothing but the markers of these erased accounts.
     ///
     /// # Panics
-    /// When something else is.
+    /// If any other row is left.
     pub fn assert_erased(&self, group: GroupId, accounts: &[AccountId]) {
         let rows = self.replica(group, |replica| replica.rows()).into_iter();
-        let left: Vec<_> = rows.map(|(key, _)| key).collect();
-        let marks: Vec<_> = accounts.iter().map(|account| crate::key::erased(*account)).collect();
-        assert_eq!(left, marks);
+        let remaining_keys: Vec<_> = rows.map(|(key, _)| key).collect();
+        let marker_keys: Vec<_> = accounts.iter().map(|account| crate::key::erased(*account)).collect();
+        assert_eq!(remaining_keys, marker_keys);
     }
 
-    /// Puts a small message into the queue of a group, whoever it is for.
+    /// Puts a small message for any recipient into the queue of a group.
     ///
     /// # Panics
-    /// When the group does not take it.
-    pub fn enqueue(&self, source: GroupId, message: &[u8], sender: &str, to: EnqueueFor) {
+    /// If the group rejects it.
+    pub fn enqueue(&self, source: GroupId, message: &[u8], sender: &str, to: QueuedRecipient) {
         let (body, record) = inline(message);
         let command = Enqueue {
             source: body,
@@ -167,39 +167,39 @@ impl Cluster {
         enqueued.expect("queued");
     }
 
-    /// Does what is due in a group by its log time.
+    /// Sweeps everything in a group that is due by the group's clock.
     ///
     /// # Panics
-    /// When the group does not take that.
+    /// If a sweep fails.
     pub async fn sweep(&self, group: GroupId) {
         let sweeper = Sweeper::new(self.store.clone());
         sweeper.sweep(group, self.now_ms(group)).await.expect("sweeps");
     }
 
-    /// Uploads that nobody goes on with are given up.
+    /// Asserts that sweeps remove all idle uploads.
     ///
     /// # Panics
-    /// When one is left.
-    pub async fn assert_uploads_end(&self) {
+    /// If an upload is left.
+    pub async fn assert_uploads_expire(&self) {
         for group in self.groups.mail_groups() {
-            self.pass(group, Duration::from_millis(2 * UPLOAD_IDLE_MS));
+            self.advance_time(group, Duration::from_millis(2 * UPLOAD_IDLE_TIMEOUT_MS));
             self.sweep(group).await;
             assert_eq!(self.replica(group, |replica| replica.count_rows(0x0D)), 0);
         }
     }
 
-    /// How every test ends: nothing is wrong with these accounts, and every body has the references that it counts.
+    /// The final assertion of every test: these accounts are consistent, and every body's reference count is correct.
     ///
     /// # Panics
-    /// When something is.
+    /// If a check finds an inconsistency.
     pub fn check(&self, group: GroupId, accounts: &[AccountId]) {
         self.replica(group, |replica| replica.check(accounts));
     }
 }
 
-/// A message that comes with its command, and the blob of that.
+/// Builds an inline body and its blob.
 fn inline(message: &[u8]) -> (BodySource, Bytes) {
-    let record = piece::encode(message, PiecePlace::Whole).expect("one piece");
+    let record = piece::encode(message, PiecePosition::Whole).expect("one piece");
     let size = message.len() as u64;
     let facts = BodyFacts {
         size,

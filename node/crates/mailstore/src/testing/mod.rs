@@ -1,7 +1,7 @@
-//! The language in which tests are written, here and in the layer above: replicas of a mail group on memory shelves, a
-//! cluster of such groups behind a [`GroupClient`](replication::GroupClient), and messages.
+//! Test helpers for this crate and the layer above: replicas of a mail group on memory shelves, a cluster of such groups behind a
+//! [`GroupClient`](replication::GroupClient), and messages.
 
-// What only the tests of this crate use.
+// Some helpers are used only by this crate's tests.
 #![cfg_attr(not(test), allow(dead_code))]
 
 mod cluster;
@@ -19,11 +19,11 @@ use crate::front::Body;
 
 /// A mail group.
 pub const ONE: GroupId = GroupId(1);
-/// Another one.
+/// A second mail group.
 pub const TWO: GroupId = GroupId(2);
 /// An account.
 pub const ANN: AccountId = AccountId(11);
-/// Another one.
+/// A second account.
 pub const BOB: AccountId = AccountId(12);
 
 /// Mailboxes of a new account.
@@ -32,16 +32,16 @@ pub(crate) const DRAFTS: MailboxId = MailboxId(2);
 pub(crate) const SENT: MailboxId = MailboxId(3);
 pub(crate) const ARCHIVE: MailboxId = MailboxId(6);
 
-/// When messages of tests arrive.
+/// The arrival date of test messages.
 pub const DATE: InternalDate = InternalDate {
     utc_seconds: 1_790_000_000,
     offset_minutes: 120,
 };
 
-/// A name of a mailbox.
+/// Builds a mailbox name.
 ///
 /// # Panics
-/// When it is none.
+/// If the name is invalid.
 #[must_use]
 pub fn name(text: &str) -> MailboxName {
     MailboxName::new(text).expect("a legal name")
@@ -50,7 +50,7 @@ pub fn name(text: &str) -> MailboxName {
 /// A UID.
 ///
 /// # Panics
-/// When it is zero.
+/// If `number` is zero.
 #[must_use]
 pub fn uid(number: u32) -> Uid {
     Uid::new(number).expect("not zero")
@@ -60,7 +60,7 @@ pub(crate) fn uids(numbers: &[u32]) -> Vec<Uid> {
     numbers.iter().map(|number| uid(*number)).collect()
 }
 
-pub(crate) fn span(first: u32, last: u32) -> Vec<Uid> {
+pub(crate) fn uid_range(first: u32, last: u32) -> Vec<Uid> {
     (first..=last).map(uid).collect()
 }
 
@@ -82,9 +82,9 @@ pub fn message(number: u64) -> Vec<u8> {
     .into_bytes()
 }
 
-/// Bytes that do not compress away, of any length.
+/// Returns `len` incompressible bytes.
 #[must_use]
-pub fn noise(len: usize) -> Vec<u8> {
+pub fn incompressible_bytes(len: usize) -> Vec<u8> {
     let mut state = 1_u32;
     let next = |_| {
         state = state.wrapping_mul(1_664_525).wrapping_add(1_013_904_223);
@@ -94,15 +94,15 @@ pub fn noise(len: usize) -> Vec<u8> {
 }
 
 impl Cluster {
-    /// A body that has arrived for some groups.
+    /// Writes a body to some groups.
     ///
     /// # Panics
-    /// When one of them does not take it.
+    /// If the write fails.
     pub async fn body(&self, groups: &[GroupId], bytes: &[u8]) -> Body {
         let mut writer = self.mailstore().body_writer(groups.iter().copied());
         for chunk in bytes.chunks(100_000) {
-            writer.push(chunk).await.expect("taken");
+            writer.push(chunk).await.expect("chunk is written");
         }
-        writer.finish().await.expect("ended")
+        writer.finish().await.expect("body is finished")
     }
 }

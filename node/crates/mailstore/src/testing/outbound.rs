@@ -1,22 +1,22 @@
-//! Mail for other sites in few words.
+//! Test helpers for outbound mail.
 
 use mail_model::{Domain, Host, Mailbox, MessageDsn, NodeId, RecipientDsn, ReversePath};
 
 use super::{ANN, Cluster, DATE, ONE};
-use crate::command::{Enqueued, OutgoingTo};
+use crate::command::{Enqueued, RemoteRecipient};
 use crate::front::{Delivery, Outgoing};
 use crate::id::DeliveryId;
-use crate::record::{Forwarded, LocalCopy, NoticesTo, Originator, OutboundEnvelope};
+use crate::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope};
 
 /// A node.
 pub const N1: NodeId = NodeId([1; 16]);
-/// Another one.
+/// A second node.
 pub const N2: NodeId = NodeId([2; 16]);
 
 /// A mailbox in a domain.
 ///
 /// # Panics
-/// When it is none.
+/// If the address is invalid.
 #[must_use]
 pub fn mailbox(text: &str) -> Mailbox {
     let (local, domain) = text.rsplit_once('@').expect("an @");
@@ -24,11 +24,11 @@ pub fn mailbox(text: &str) -> Mailbox {
     Mailbox::new(local.to_owned(), host).expect("a local part")
 }
 
-/// From Ann, who has logged in at [`N1`], through group [`ONE`].
+/// Builds outgoing mail from Ann, who has logged in at [`N1`]. It is queued in group [`ONE`].
 #[must_use]
 pub fn outgoing(recipients: &[&str]) -> Outgoing {
     let ann = mailbox("ann@test.example");
-    let to = |text: &&str| OutgoingTo {
+    let to = |text: &&str| RemoteRecipient {
         mailbox: mailbox(text),
         dsn: RecipientDsn::default(),
         node: Some(N1),
@@ -42,7 +42,7 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
             is_utf8: false,
             prefix: b"Received: by test.example\r\n".to_vec(),
             originator: Originator::Account(ANN),
-            notices_to: NoticesTo::Known(ann),
+            dsn_target: DsnTarget::Trusted(ann),
         },
         recipients: recipients.iter().map(to).collect(),
         allowance: None,
@@ -51,12 +51,12 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
     }
 }
 
-/// A stranger's message that the account [`ANN`] forwards without a copy.
+/// A message from an unauthenticated client that the account [`ANN`] forwards without a copy.
 #[must_use]
 pub fn forwarded(recipients: &[&str]) -> Outgoing {
     let mut mail = outgoing(recipients);
     mail.envelope.originator = Originator::Forwarding("ann@test.example".to_owned());
-    mail.envelope.notices_to = NoticesTo::Unproven(mailbox("Carl@c.org"));
+    mail.envelope.dsn_target = DsnTarget::Unverified(mailbox("Carl@c.org"));
     for to in &mut mail.recipients {
         to.dsn.original = Some("rfc822;ann@test.example".to_owned());
         to.forwarded = Some(Forwarded {
@@ -82,11 +82,11 @@ impl Cluster {
         }
     }
 
-    /// Queues a message for other sites alone. Its client goes on afterwards.
+    /// Queues a message that has only remote recipients, and closes the delivery.
     ///
     /// # Panics
-    /// When it is not taken.
-    pub async fn send_out(&self, message: &[u8], outgoing: Outgoing) -> Enqueued {
+    /// If the message is rejected.
+    pub async fn submit_outgoing(&self, message: &[u8], outgoing: Outgoing) -> Enqueued {
         let body = self.body(&[outgoing.group], message).await;
         let delivered = self.mailstore().deliver(body, &self.submission(outgoing), &[]).await;
         delivered.open.close();

@@ -10,7 +10,7 @@ use crate::rejection::Rejection;
 use crate::testing::{ANN, BOB, Cluster, DATE, ONE, flags, message, name, uid};
 
 /// UIDVALIDITY of INBOX.
-async fn life(account: &Account) -> u32 {
+async fn inbox_uid_validity(account: &Account) -> u32 {
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info;
     inbox.uid_validity.get()
 }
@@ -27,31 +27,31 @@ async fn append(
         uidl: uidl.to_owned(),
         order,
     });
-    let new = NewMessage {
+    let new_message = NewMessage {
         body,
         flags: flags(SystemFlags::NONE, &[]),
         date: DATE,
         pop3,
     };
-    let appended = account.append(inbox, new).await;
+    let appended = account.append(inbox, new_message).await;
     appended
         .map(drop)
         .map_err(|error| error.rejection().expect("a plain no"))
 }
 
 #[tokio::test]
-async fn m09_one_session_has_the_maildrop_until_its_lease_runs_out() {
+async fn m09_maildrop_lock_is_exclusive_until_its_lease_expires() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     let first = ann.open_maildrop().await.unwrap();
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let refused = elsewhere.open_maildrop().await.err().unwrap();
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let refused = ann_on_other_node.open_maildrop().await.err().unwrap();
     assert_eq!(refused.rejection(), Some(Rejection::MaildropInUse));
-    cluster.pass(ONE, Duration::from_secs(10));
+    cluster.advance_time(ONE, Duration::from_secs(10));
     first.renew().await.unwrap();
-    cluster.pass(ONE, Duration::from_secs(10));
-    assert!(elsewhere.open_maildrop().await.is_err(), "renewed");
-    cluster.pass(ONE, Duration::from_secs(6));
-    let second = elsewhere.open_maildrop().await.unwrap();
+    cluster.advance_time(ONE, Duration::from_secs(10));
+    assert!(ann_on_other_node.open_maildrop().await.is_err(), "renewed");
+    cluster.advance_time(ONE, Duration::from_secs(6));
+    let second = ann_on_other_node.open_maildrop().await.unwrap();
     assert_eq!(
         first.renew().await.unwrap_err().rejection(),
         Some(Rejection::MaildropLockLost)
@@ -64,7 +64,7 @@ async fn m09_one_session_has_the_maildrop_until_its_lease_runs_out() {
 }
 
 #[tokio::test]
-async fn m09_quit_hits_the_messages_that_the_session_showed_whatever_came_since() {
+async fn m09_quit_deletes_the_listed_messages_despite_later_changes() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=3 {
         append(&cluster, &ann, number, None).await.unwrap();
@@ -72,9 +72,9 @@ async fn m09_quit_hits_the_messages_that_the_session_showed_whatever_came_since(
     let maildrop = ann.open_maildrop().await.unwrap();
     let marked = [maildrop.items()[0].uid, maildrop.items()[2].uid];
     append(&cluster, &ann, 4, None).await.unwrap();
-    cluster.pass(ONE, Duration::from_secs(60));
+    cluster.advance_time(ONE, Duration::from_secs(60));
     maildrop.quit(&marked).await.unwrap();
-    let left: Vec<_> = ann
+    let remaining: Vec<_> = ann
         .open_maildrop()
         .await
         .unwrap()
@@ -82,12 +82,12 @@ async fn m09_quit_hits_the_messages_that_the_session_showed_whatever_came_since(
         .iter()
         .map(|item| item.uid)
         .collect();
-    assert_eq!(left, [uid(2), uid(4)]);
+    assert_eq!(remaining, [uid(2), uid(4)]);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn m09_uidl_is_made_of_what_never_changes() {
+async fn m09_uidl_derives_from_uidvalidity_and_uid() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=2 {
         append(&cluster, &ann, number, None).await.unwrap();
@@ -99,32 +99,35 @@ async fn m09_uidl_is_made_of_what_never_changes() {
             .map(|item| item.uidl.clone())
             .collect::<Vec<_>>()
     };
-    let life = life(&ann).await;
+    let uid_validity = inbox_uid_validity(&ann).await;
     let maildrop = ann.open_maildrop().await.unwrap();
     assert_eq!(
         listed(&maildrop),
-        [format!("{life:x}.00000001"), format!("{life:x}.00000002")]
+        [
+            format!("{uid_validity:x}.00000001"),
+            format!("{uid_validity:x}.00000002")
+        ]
     );
     maildrop.quit(&[uid(1)]).await.unwrap();
     assert_eq!(
         listed(&ann.open_maildrop().await.unwrap()),
-        [format!("{life:x}.00000002")]
+        [format!("{uid_validity:x}.00000002")]
     );
     cluster.check(ONE, &[ANN]);
 }
 
-/// Mail programs know an account by its address and mailboxes by their names.
+/// Mail clients identify an account by its address and mailboxes by their names.
 #[tokio::test]
-async fn m05_the_next_account_of_an_address_has_numbers_of_its_own() {
+async fn m05_recreated_account_gets_a_new_uidvalidity() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
-    cluster.pass(ONE, Duration::from_secs(60));
-    let next = cluster.mailstore().account(BOB, ONE);
-    next.ensure(None).await.unwrap();
-    assert!(life(&next).await > life(&ann).await);
+    cluster.advance_time(ONE, Duration::from_secs(60));
+    let new_account = cluster.mailstore().account(BOB, ONE);
+    new_account.ensure(None).await.unwrap();
+    assert!(inbox_uid_validity(&new_account).await > inbox_uid_validity(&ann).await);
 }
 
 #[tokio::test]
-async fn i01_unique_ids_survive_import_so_that_nobody_downloads_again() {
+async fn i01_import_preserves_uidls() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1, None).await.unwrap();
     append(&cluster, &ann, 2, Some(("old-server-7", Some(2))))
@@ -133,21 +136,24 @@ async fn i01_unique_ids_survive_import_so_that_nobody_downloads_again() {
     append(&cluster, &ann, 3, Some(("old-server-3", Some(1))))
         .await
         .unwrap();
-    let life = life(&ann).await;
+    let uid_validity = inbox_uid_validity(&ann).await;
     let maildrop = ann.open_maildrop().await.unwrap();
     let listed: Vec<_> = maildrop.items().iter().map(|item| item.uidl.as_str()).collect();
-    assert_eq!(listed, ["old-server-3", "old-server-7", &format!("{life:x}.00000001")]);
-    for bad in [
+    assert_eq!(
+        listed,
+        ["old-server-3", "old-server-7", &format!("{uid_validity:x}.00000001")]
+    );
+    for invalid_uidl in [
         "old-server-7",
         "",
         "with space",
-        &format!("{life:x}.00000009"),
+        &format!("{uid_validity:x}.00000009"),
         &"x".repeat(71),
     ] {
         assert_eq!(
-            append(&cluster, &ann, 4, Some((bad, None))).await,
+            append(&cluster, &ann, 4, Some((invalid_uidl, None))).await,
             Err(Rejection::BadUidl),
-            "{bad:?}"
+            "{invalid_uidl:?}"
         );
     }
     maildrop.quit(&[uid(2)]).await.unwrap();

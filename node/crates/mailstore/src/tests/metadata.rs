@@ -1,4 +1,4 @@
-//! Metadata at its bounds, and its check. The sessions of IMAP have the transcripts.
+//! Metadata limits and the metadata consistency check. The IMAP session tests have the protocol transcripts.
 
 use mail_model::limits::ENTRIES_PER_MAILBOX;
 use mail_model::{EntryName, MailboxId};
@@ -21,7 +21,7 @@ async fn set(account: &Account, mailbox: &str, count: usize) -> Result<(), Store
 }
 
 #[tokio::test]
-async fn an_account_with_all_its_entries_replaces_them_and_gets_room_by_a_delete() {
+async fn at_the_entry_limit_replace_succeeds_and_delete_frees_capacity() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 0..ENTRIES_PER_ACCOUNT / ENTRIES_PER_MAILBOX {
         ann.create(name(&number.to_string())).await.unwrap();
@@ -36,7 +36,7 @@ async fn an_account_with_all_its_entries_replaces_them_and_gets_room_by_a_delete
 }
 
 #[tokio::test]
-async fn an_inbox_that_is_renamed_in_steps_gives_copies_too() {
+async fn stepwise_inbox_rename_copies_metadata() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for _ in 0..=MESSAGES_PER_COPY / MESSAGES_PER_APPEND {
         cluster.fill(&ann, INBOX, MESSAGES_PER_APPEND, 1);
@@ -53,7 +53,7 @@ async fn an_inbox_that_is_renamed_in_steps_gives_copies_too() {
 #[tokio::test]
 async fn the_check_finds_each_missing_row() {
     let sent = MailboxId(3);
-    for (lost, finding) in [
+    for (lost_key, finding) in [
         (key::entry(ANN, sent, &entry(0)), "account counts MetadataRow"),
         (key::entry_value(ANN, sent, &entry(0)), "has no value"),
         (key::metadata(ANN), "account counts MetadataRow"),
@@ -61,7 +61,7 @@ async fn the_check_finds_each_missing_row() {
     ] {
         let (cluster, ann) = Cluster::with_account(ANN).await;
         set(&ann, "Sent", 1).await.unwrap();
-        cluster.replica(ONE, |replica| replica.damage(lost, None));
+        cluster.replica(ONE, |replica| replica.damage(lost_key, None));
         let findings = ann.check().await.unwrap().findings;
         assert!(findings.iter().any(|found| found.contains(finding)), "{findings:?}");
     }

@@ -1,4 +1,4 @@
-//! Sessions share one list of a mailbox, and each client is still told exactly what differs from what it knows.
+//! Sessions share one list of a mailbox, and each client still gets exactly the updates that it lacks.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -11,17 +11,17 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use replication::{Applied, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError, Token};
 
-use crate::command::{GoOn, StoreMode, Sweep};
+use crate::command::{ResumeAfterRecovery, StoreMode, Sweep};
 use crate::front::{Account, Expunges, Freshness, MailboxView, Mailstore, MessageList, SelectMode, Update, ViewEntry};
-use crate::limits::{PAGE_ROWS, READ_WITHIN, TOMBSTONE_MS};
+use crate::limits::{PAGE_ROWS, READ_TIMEOUT, TOMBSTONE_TTL_MS};
 use crate::record::KeywordBits;
 use crate::state::INBOX;
-use crate::testing::{ANN, Cluster, Fault, MailReplica, ONE, flags, span};
+use crate::testing::{ANN, Cluster, Fault, MailReplica, ONE, flags, uid_range};
 
-/// Groups whose replies to queries take a while, and overtake each other.
-struct Distant(Arc<dyn GroupClient>, Mutex<StdRng>);
+/// Groups whose query replies are delayed and reordered.
+struct DelayedGroups(Arc<dyn GroupClient>, Mutex<StdRng>);
 
-impl GroupClient for Distant {
+impl GroupClient for DelayedGroups {
     fn query(
         &self,
         group: GroupId,
@@ -29,10 +29,10 @@ impl GroupClient for Distant {
         request: Bytes,
         within: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        let turns = 1 << self.1.lock().unwrap().random_range(0..5);
+        let yield_count = 1 << self.1.lock().unwrap().random_range(0..5);
         Box::pin(async move {
             let reply = self.0.query(group, at_least, request, within).await;
-            for _ in 0..turns {
+            for _ in 0..yield_count {
                 tokio::task::yield_now().await;
             }
             reply
@@ -69,15 +69,15 @@ impl GroupClient for Distant {
     }
 }
 
-/// An INBOX with so many messages, and its account on a node that reads through [`Distant`].
+/// An INBOX with `messages` messages, and its account on a node that reads through [`DelayedGroups`].
 async fn inbox(messages: usize, seed: u64) -> (Cluster, Account) {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     cluster.fill(&ann, INBOX, messages, 2);
-    let distant = Distant(cluster.groups.clone(), Mutex::new(StdRng::seed_from_u64(seed)));
-    (cluster, Mailstore::new(Arc::new(distant)).account(ANN, ONE))
+    let delayed_groups = DelayedGroups(cluster.groups.clone(), Mutex::new(StdRng::seed_from_u64(seed)));
+    (cluster, Mailstore::new(Arc::new(delayed_groups)).account(ANN, ONE))
 }
 
-async fn mark(account: &Account, uids: &[Uid], system: SystemFlags) {
+async fn add_flags(account: &Account, uids: &[Uid], system: SystemFlags) {
     account
         .store_flags(INBOX, uids, StoreMode::Add, &system.into())
         .await
@@ -85,7 +85,7 @@ async fn mark(account: &Account, uids: &[Uid], system: SystemFlags) {
 }
 
 async fn delete(account: &Account, uids: &[Uid]) {
-    mark(account, uids, SystemFlags::DELETED).await;
+    add_flags(account, uids, SystemFlags::DELETED).await;
     account.expunge(INBOX, uids).await.unwrap();
 }
 
@@ -95,22 +95,22 @@ fn message(entry: ViewEntry<'_>) -> Message {
     (entry.uid, entry.flags, entry.keywords.clone())
 }
 
-/// What the group has, read without a list.
-async fn stored(account: &Account) -> Vec<Message> {
-    let (mut all, mut from) = (Vec::new(), Some(0));
+/// The messages that the group holds, read without a shared list.
+async fn stored_messages(account: &Account) -> Vec<Message> {
+    let (mut messages, mut from) = (Vec::new(), Some(0));
     while let Some(at) = from {
         let page = account.hot_page(INBOX, at, u32::MAX).await.unwrap();
-        all.extend(
+        messages.extend(
             page.messages()
                 .map(Result::unwrap)
                 .map(|(uid, hot)| (uid, hot.flags, hot.keywords)),
         );
         from = page.next;
     }
-    all
+    messages
 }
 
-/// A client that learns only from updates.
+/// A model client whose state comes only from updates.
 struct Client {
     view: MailboxView,
     messages: Vec<Message>,
@@ -135,11 +135,11 @@ impl Client {
         self.check();
         let row = self.view.account().mailbox(INBOX, Freshness::Latest).await.unwrap();
         let updates = self.view.sync(Freshness::Latest, expunges).await.unwrap();
-        assert!(self.view.known() >= row.info.highest_modseq);
+        assert!(self.view.synced_modseq() >= row.info.highest_modseq);
         for update in updates.iter() {
             match update {
                 Update::Expunged(seq) => {
-                    assert_eq!(expunges, Expunges::Tell);
+                    assert_eq!(expunges, Expunges::Report);
                     self.expunged.push(self.messages.remove(seq.get() as usize - 1).0);
                 }
                 Update::Keywords => self.keywords = self.view.keywords().len(),
@@ -182,56 +182,58 @@ impl Client {
     }
 }
 
-async fn change_at_random(cluster: &Cluster, mut dice: StdRng) {
+async fn change_at_random(cluster: &Cluster, mut rng: StdRng) {
     let ann = cluster.mailstore().account(ANN, ONE);
     for step in 0..60 {
         let next = ann.mailbox(INBOX, Freshness::Seen).await.unwrap().info.uid_next as u32;
-        let first = next - dice.random_range(1..10);
-        let uids = span(first, first + dice.random_range(0..4));
-        match dice.random_range(0..10) {
+        let first = next - rng.random_range(1..10);
+        let uids = uid_range(first, first + rng.random_range(0..4));
+        match rng.random_range(0..10) {
             0..3 => cluster.fill(&ann, INBOX, uids.len(), 2),
             3..6 => {
-                let new = flags(SystemFlags::SEEN, &[&format!("k{}", step / 2)]);
-                ann.store_flags(INBOX, &uids, StoreMode::Replace, &new).await.unwrap();
+                let new_flags = flags(SystemFlags::SEEN, &[&format!("k{}", step / 2)]);
+                ann.store_flags(INBOX, &uids, StoreMode::Replace, &new_flags)
+                    .await
+                    .unwrap();
             }
             6..9 => delete(&ann, &uids).await,
             _ => {
-                // The first sweep frees bodies, the second one tombstones.
+                // The first sweep frees bodies, and the second removes tombstones.
                 for _ in 0..2 {
-                    cluster.pass(ONE, Duration::from_millis(2 * TOMBSTONE_MS));
+                    cluster.advance_time(ONE, Duration::from_millis(2 * TOMBSTONE_TTL_MS));
                     cluster.replica(ONE, |replica| replica.apply(Sweep, None).unwrap());
                 }
             }
         }
-        for _ in 0..dice.random_range(0..8) {
+        for _ in 0..rng.random_range(0..8) {
             tokio::task::yield_now().await;
         }
     }
 }
 
-async fn look_at_random(account: &Account, mut dice: StdRng) -> Client {
+async fn sync_at_random(account: &Account, mut rng: StdRng) -> Client {
     let mut client = Client::select(account).await;
     for _ in 0..15 {
-        match dice.random_range(0..5) {
+        match rng.random_range(0..5) {
             0 => client = Client::select(account).await,
             1 | 2 => client.sync(Expunges::HoldBack).await,
-            _ => client.sync(Expunges::Tell).await,
+            _ => client.sync(Expunges::Report).await,
         }
     }
     client
 }
 
 #[tokio::test]
-async fn every_client_follows_a_mailbox_that_changes_while_it_is_read() {
+async fn clients_stay_consistent_under_concurrent_changes() {
     for seed in 0..60 {
         println!("seed {seed}");
         let (cluster, ann) = inbox(10, seed).await;
-        let dice = |who: u64| StdRng::seed_from_u64(10 * seed + who);
-        let clients = join_all((1..5).map(|who| look_at_random(&ann, dice(who))));
-        let (mut clients, ()) = tokio::join!(clients, change_at_random(&cluster, dice(0)));
+        let rng_for = |client_number: u64| StdRng::seed_from_u64(10 * seed + client_number);
+        let clients = join_all((1..5).map(|client_number| sync_at_random(&ann, rng_for(client_number))));
+        let (mut clients, ()) = tokio::join!(clients, change_at_random(&cluster, rng_for(0)));
         for client in &mut clients {
             client.sync(Expunges::HoldBack).await;
-            let stored = stored(&ann).await;
+            let stored = stored_messages(&ann).await;
             assert!(
                 client
                     .messages
@@ -239,7 +241,7 @@ async fn every_client_follows_a_mailbox_that_changes_while_it_is_read() {
                     .filter(|known| !client.view.is_held_back(known.0))
                     .eq(&stored)
             );
-            client.sync(Expunges::Tell).await;
+            client.sync(Expunges::Report).await;
             assert_eq!(client.messages, stored);
         }
         for (uid, ..) in &clients[0].messages {
@@ -249,58 +251,61 @@ async fn every_client_follows_a_mailbox_that_changes_while_it_is_read() {
 }
 
 #[tokio::test]
-async fn sessions_take_the_memory_of_one_list_whatever_changes() {
+async fn sessions_share_the_memory_of_one_list_across_changes() {
     const MESSAGES: usize = 2 * PAGE_ROWS;
     const SESSIONS: usize = 8;
     let (cluster, ann) = inbox(MESSAGES, 0).await;
     let bytes = |clients: &[Client]| MessageList::bytes_of(clients.iter().map(|client| client.view.entries()));
     let mut clients = join_all((0..SESSIONS).map(|_| Client::select(&ann))).await;
-    let one = bytes(&clients[..1]);
-    assert_eq!(bytes(&clients), one);
+    let single_client_bytes = bytes(&clients[..1]);
+    assert_eq!(bytes(&clients), single_client_bytes);
     let pages = cluster.groups.total().queries as usize - SESSIONS;
     assert!(pages <= 3, "one session reads the mailbox, not each: {pages}");
 
-    let all = span(1, MESSAGES as u32);
-    mark(&ann, &all, SystemFlags::SEEN).await;
-    join_all(clients[1..].iter_mut().map(|client| client.sync(Expunges::Tell))).await;
-    assert!(bytes(&clients[1..]) <= one);
-    assert!(bytes(&clients) < one + one / 4, "a silent session keeps only its flags");
+    let all_uids = uid_range(1, MESSAGES as u32);
+    add_flags(&ann, &all_uids, SystemFlags::SEEN).await;
+    join_all(clients[1..].iter_mut().map(|client| client.sync(Expunges::Report))).await;
+    assert!(bytes(&clients[1..]) <= single_client_bytes);
+    assert!(
+        bytes(&clients) < single_client_bytes + single_client_bytes / 4,
+        "a silent session keeps only its flags"
+    );
 
-    delete(&ann, &all[..1]).await;
-    mark(&ann, &all, SystemFlags::FLAGGED).await;
+    delete(&ann, &all_uids[..1]).await;
+    add_flags(&ann, &all_uids, SystemFlags::FLAGGED).await;
     join_all(clients.iter_mut().map(|client| client.sync(Expunges::HoldBack))).await;
     assert!(
-        bytes(&clients) < one + one / 4,
+        bytes(&clients) < single_client_bytes + single_client_bytes / 4,
         "only the chunk with the expunge is not shared"
     );
-    join_all(clients.iter_mut().map(|client| client.sync(Expunges::Tell))).await;
-    assert!(bytes(&clients) <= one);
-    assert!(clients[0].messages == stored(&ann).await);
+    join_all(clients.iter_mut().map(|client| client.sync(Expunges::Report))).await;
+    assert!(bytes(&clients) <= single_client_bytes);
+    assert!(clients[0].messages == stored_messages(&ann).await);
 }
 
 #[tokio::test]
 async fn a_message_whose_expunge_was_lost_shifts_no_sequence_number() {
     let ((cluster, ann), (behind, _)) = (inbox(3, 0).await, inbox(3, 0).await);
-    delete(&ann, &span(2, 2)).await;
+    delete(&ann, &uid_range(2, 2)).await;
     let mut client = Client::select(&ann).await;
     cluster.replica(ONE, |replica| {
         let applied = replica.applied;
         behind.replica(ONE, |older| std::mem::swap(replica, older));
         replica.applied = applied;
-        replica.apply(GoOn, None).unwrap();
+        replica.apply(ResumeAfterRecovery, None).unwrap();
     });
-    mark(&ann, &span(1, 3), SystemFlags::SEEN).await;
-    client.sync(Expunges::Tell).await;
-    let mut stored = stored(&ann).await;
+    add_flags(&ann, &uid_range(1, 3), SystemFlags::SEEN).await;
+    client.sync(Expunges::Report).await;
+    let mut stored = stored_messages(&ann).await;
     assert_eq!(Client::select(&ann).await.messages, stored);
     stored.remove(1);
     assert_eq!(client.messages, stored);
 }
 
 #[tokio::test]
-async fn sessions_that_wait_for_a_load_share_its_failure_but_not_its_cancellation() {
+async fn waiting_sessions_share_a_load_failure_but_not_a_cancellation() {
     let (cluster, ann) = inbox(3, 0).await;
-    // Each SELECT reads the mailbox's row, and stops in the load or in the wait for it.
+    // Each SELECT reads the mailbox's row, and then blocks while loading the list or waiting for another session's load.
     let [mut first, mut second, mut third] = [(); 3].map(|()| Box::pin(ann.select(INBOX, SelectMode::ReadOnly)));
     for select in [&mut first, &mut second, &mut third] {
         assert!(select.as_mut().now_or_never().is_none());
@@ -312,24 +317,28 @@ async fn sessions_that_wait_for_a_load_share_its_failure_but_not_its_cancellatio
     cluster.groups.set(ONE, Fault::Unreadable);
     drop(first);
     for select in [second, third] {
-        assert!(tokio::time::timeout(READ_WITHIN, select).await.unwrap().is_err());
+        assert!(tokio::time::timeout(READ_TIMEOUT, select).await.unwrap().is_err());
     }
     assert_eq!(cluster.groups.total().refused_reads, 1);
-    cluster.groups.heal();
+    cluster.groups.clear_faults();
     assert_eq!(Client::select(&ann).await.messages.len(), 3);
 }
 
 #[tokio::test]
-async fn a_client_with_a_copy_hears_of_an_expunge_during_the_load() {
+async fn resync_reports_an_expunge_that_happens_during_the_load() {
     let (cluster, ann) = inbox(3, 0).await;
-    let elsewhere = cluster.other_node().account(ANN, ONE);
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
     let second = [Uid::new(2).unwrap()];
-    mark(&elsewhere, &second, SystemFlags::DELETED).await;
-    let kept = elsewhere.select(INBOX, SelectMode::ReadOnly).await.unwrap().known();
+    add_flags(&ann_on_other_node, &second, SystemFlags::DELETED).await;
+    let kept = ann_on_other_node
+        .select(INBOX, SelectMode::ReadOnly)
+        .await
+        .unwrap()
+        .synced_modseq();
     // SELECT has read the mailbox's row, and not yet its messages.
     let mut select = Box::pin(ann.select(INBOX, SelectMode::ReadOnly));
     assert!(select.as_mut().now_or_never().is_none());
-    elsewhere.expunge(INBOX, &second).await.unwrap();
+    ann_on_other_node.expunge(INBOX, &second).await.unwrap();
     let view = select.await.unwrap();
     assert_eq!(view.exists(), 2);
     assert!(view.resync(kept).await.unwrap().vanished.iter().eq(second));

@@ -3,7 +3,7 @@
 use mail_model::{SeqNum, SystemFlags};
 
 use crate::command::StoreMode;
-use crate::front::{Account, Expunges, FeedNews, Freshness, MailboxView, NewMessage, SelectMode, Update};
+use crate::front::{Account, Expunges, FeedNotification, Freshness, MailboxView, NewMessage, SelectMode, Update};
 use crate::query::{GetChanges, GetMailbox, Position};
 use crate::rejection::Rejection;
 use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, message, name, uid, uids};
@@ -11,21 +11,21 @@ use crate::testing::{ANN, Cluster, DATE, MailReplica, ONE, flags, message, name,
 async fn append(cluster: &Cluster, account: &Account, number: u64) {
     let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
     let body = cluster.body(&[ONE], &message(number)).await;
-    let new = NewMessage {
+    let new_message = NewMessage {
         body,
         flags: flags(SystemFlags::NONE, &[]),
         date: DATE,
         pop3: None,
     };
-    account.append(inbox, new).await.unwrap();
+    account.append(inbox, new_message).await.unwrap();
 }
 
 async fn select(account: &Account, mode: SelectMode) -> MailboxView {
     account.select(name("INBOX"), mode).await.unwrap()
 }
 
-async fn told(view: &mut MailboxView) -> Vec<Update> {
-    view.sync(Freshness::Latest, Expunges::Tell)
+async fn sync_updates(view: &mut MailboxView) -> Vec<Update> {
+    view.sync(Freshness::Latest, Expunges::Report)
         .await
         .unwrap()
         .iter()
@@ -46,13 +46,13 @@ async fn delete(account: &Account, view: &MailboxView, numbers: &[u32]) {
 }
 
 #[tokio::test]
-async fn a_session_is_told_what_another_one_did_at_another_node() {
+async fn session_receives_changes_made_on_another_node() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=4 {
         append(&cluster, &ann, number).await;
     }
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let mut view = select(&elsewhere, SelectMode::ReadOnly).await;
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let mut view = select(&ann_on_other_node, SelectMode::ReadOnly).await;
     assert_eq!((view.exists(), view.first_unseen()), (4, Some(seq(1))));
     delete(&ann, &view, &[2, 3]).await;
     append(&cluster, &ann, 5).await;
@@ -64,7 +64,7 @@ async fn a_session_is_told_what_another_one_did_at_another_node() {
     )
     .await
     .unwrap();
-    let updates = told(&mut view).await;
+    let updates = sync_updates(&mut view).await;
     let expected = [
         Update::Expunged(seq(3)),
         Update::Expunged(seq(2)),
@@ -79,12 +79,12 @@ async fn a_session_is_told_what_another_one_did_at_another_node() {
         uids(&[1, 4, 5])
     );
     assert_eq!((view.seq_of(uid(5)), view.seq_of(uid(2))), (Some(seq(3)), None));
-    assert_eq!(told(&mut view).await, []);
+    assert_eq!(sync_updates(&mut view).await, []);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn m11_no_expunge_is_told_while_sequence_numbers_are_in_use() {
+async fn m11_expunges_are_held_back_while_sequence_numbers_are_in_use() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     for number in 1..=3 {
         append(&cluster, &ann, number).await;
@@ -92,17 +92,21 @@ async fn m11_no_expunge_is_told_while_sequence_numbers_are_in_use() {
     let mut view = select(&ann, SelectMode::ReadWrite).await;
     delete(&ann, &view, &[1]).await;
     append(&cluster, &ann, 4).await;
-    let during = view.sync(Freshness::Latest, Expunges::HoldBack).await.unwrap();
-    assert!(!during.iter().any(|update| matches!(update, Update::Expunged(_))));
-    assert!(during.iter().any(|update| update == Update::Exists(4)));
+    let held_back_updates = view.sync(Freshness::Latest, Expunges::HoldBack).await.unwrap();
+    assert!(
+        !held_back_updates
+            .iter()
+            .any(|update| matches!(update, Update::Expunged(_)))
+    );
+    assert!(held_back_updates.iter().any(|update| update == Update::Exists(4)));
     assert!(view.is_held_back(uid(1)));
     let entry = view.entry(seq(1)).unwrap();
     let (details, _) = ann.details(view.mailbox(), &[entry.uid], false).await.unwrap();
     assert!(details[0].summary.expunged, "still there for those who show it");
-    // A message that comes and goes meanwhile is never shown.
+    // A message that is added and expunged in the meantime is never shown.
     append(&cluster, &ann, 5).await;
     delete(&ann, &view, &[5]).await;
-    assert_eq!(told(&mut view).await[0], Update::Expunged(seq(1)));
+    assert_eq!(sync_updates(&mut view).await[0], Update::Expunged(seq(1)));
     assert_eq!(
         view.entries().iter().map(|entry| entry.uid).collect::<Vec<_>>(),
         uids(&[2, 3, 4])
@@ -116,26 +120,26 @@ async fn m08_a_message_is_recent_in_one_session_of_the_cluster() {
     for number in 1..=2 {
         append(&cluster, &ann, number).await;
     }
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let looks = select(&elsewhere, SelectMode::ReadOnly).await;
-    assert_eq!(looks.recent(), 2, "EXAMINE shows them");
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let read_only_view = select(&ann_on_other_node, SelectMode::ReadOnly).await;
+    assert_eq!(read_only_view.recent(), 2, "EXAMINE shows them");
     let (mut first, mut second) = tokio::join!(async { select(&ann, SelectMode::ReadWrite).await }, async {
-        select(&elsewhere, SelectMode::ReadWrite).await
+        select(&ann_on_other_node, SelectMode::ReadWrite).await
     });
     assert_eq!(first.recent() + second.recent(), 2);
     append(&cluster, &ann, 3).await;
-    told(&mut first).await;
-    told(&mut second).await;
+    sync_updates(&mut first).await;
+    sync_updates(&mut second).await;
     assert_eq!(first.recent() + second.recent(), 3);
     assert_eq!(select(&ann, SelectMode::ReadWrite).await.recent(), 0);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn m08_select_goes_on_when_the_claim_of_recent_fails() {
+async fn m08_select_succeeds_when_the_recent_claim_fails() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1).await;
-    cluster.groups.plan(ONE, [Some(crate::testing::Fault::NotDone)]);
+    cluster.groups.queue_faults(ONE, [Some(crate::testing::Fault::NotDone)]);
     let view = select(&ann, SelectMode::ReadWrite).await;
     assert_eq!((view.exists(), view.recent()), (1, 0));
     assert_eq!(
@@ -143,23 +147,23 @@ async fn m08_select_goes_on_when_the_claim_of_recent_fails() {
         1,
         "left to the next one"
     );
-    let before = cluster.groups.counts(ONE).proposals;
+    let proposals_before = cluster.groups.counts(ONE).proposals;
     select(&ann, SelectMode::ReadWrite).await;
     assert_eq!(
         cluster.groups.counts(ONE).proposals,
-        before,
+        proposals_before,
         "with nothing recent, nothing is proposed"
     );
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn a_view_of_a_deleted_mailbox_says_so() {
+async fn sync_of_a_deleted_mailbox_returns_an_error() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     ann.create(name("gone")).await.unwrap();
     let mut view = ann.select(name("gone"), SelectMode::ReadWrite).await.unwrap();
     ann.delete(name("gone")).await.unwrap();
-    let error = view.sync(Freshness::Latest, Expunges::Tell).await.unwrap_err();
+    let error = view.sync(Freshness::Latest, Expunges::Report).await.unwrap_err();
     assert_eq!(error.rejection(), Some(Rejection::NoSuchMailbox));
     cluster.check(ONE, &[ANN]);
 }
@@ -167,16 +171,16 @@ async fn a_view_of_a_deleted_mailbox_says_so() {
 #[tokio::test]
 async fn the_feed_names_the_mailboxes_that_changed() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
-    let elsewhere = cluster.other_node().account(ANN, ONE);
-    let mut view = select(&elsewhere, SelectMode::ReadWrite).await;
-    let mut feed = elsewhere.follow();
+    let ann_on_other_node = cluster.other_node().account(ANN, ONE);
+    let mut view = select(&ann_on_other_node, SelectMode::ReadWrite).await;
+    let mut feed = ann_on_other_node.subscribe_changes();
     assert_eq!(feed.try_next(), None);
     append(&cluster, &ann, 1).await;
-    let Some(FeedNews::Changed(event)) = feed.next().await else {
+    let Some(FeedNotification::Changed(event)) = feed.next().await else {
         panic!("an event")
     };
     assert_eq!((event.account, event.mailboxes), (ANN, vec![view.mailbox()]));
-    let updates = view.sync(Freshness::Seen, Expunges::Tell).await.unwrap();
+    let updates = view.sync(Freshness::Seen, Expunges::Report).await.unwrap();
     assert!(
         updates.iter().any(|update| update == Update::Exists(1)),
         "a read after the event shows its change"
@@ -198,7 +202,7 @@ async fn changes_come_in_pages_without_loss() {
         parser_version: 1,
         bytes: Vec::new(),
     };
-    let record = replication::piece::encode(b"hi", replication::piece::PiecePlace::Whole)
+    let record = replication::piece::encode(b"hi", replication::piece::PiecePosition::Whole)
         .unwrap()
         .record;
     cluster.replica(ONE, |replica| {
@@ -222,30 +226,30 @@ async fn changes_come_in_pages_without_loss() {
         let stored = item(crate::BodySource::Stored { body });
         replica.apply(append(vec![stored; count as usize - 1]), None).unwrap();
     });
-    assert!(told(&mut view).await.contains(&Update::Exists(count)));
+    assert!(sync_updates(&mut view).await.contains(&Update::Exists(count)));
     assert_eq!(select(&ann, SelectMode::ReadOnly).await.entries().len(), count as usize);
     cluster.check(ONE, &[ANN]);
 }
 
 #[tokio::test]
-async fn sessions_to_which_nothing_happens_ask_for_nothing_on_the_disk() {
+async fn idle_sessions_cause_no_disk_reads() {
     let (cluster, ann) = Cluster::with_account(ANN).await;
     append(&cluster, &ann, 1).await;
     let mut view = select(&ann, SelectMode::ReadWrite).await;
-    assert_eq!(told(&mut view).await, []);
+    assert_eq!(sync_updates(&mut view).await, []);
     let (account, mailbox) = (ANN, view.mailbox());
-    let since = Position::after(view.known());
+    let since = Position::after(view.synced_modseq());
     cluster.replica(ONE, |replica| {
         let select = GetMailbox {
             account,
             mailbox: name("INBOX").into(),
         };
-        assert!(replica.knows(select));
+        assert!(replica.is_served_from_memory(select));
         let noop = GetChanges {
             account,
             mailbox,
             since,
         };
-        assert!(replica.knows(noop));
+        assert!(replica.is_served_from_memory(noop));
     });
 }

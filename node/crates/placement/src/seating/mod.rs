@@ -1,9 +1,9 @@
-//! How many groups a cluster has, and how many voters each of them. `docs/developer/seats.md` has the states and invariants.
+//! The number of groups in a cluster and of voters per group. `docs/developer/seats.md` has the states and invariants.
 //!
-//! The types here are stored and sent, so their numbers never change.
+//! These types are stored and sent, so their CBOR indices never change.
 
-mod gone;
 mod plan;
+mod retired_ids;
 mod step;
 #[cfg(test)]
 mod tests;
@@ -13,13 +13,13 @@ use std::collections::BTreeSet;
 use mail_model::GroupId;
 use minicbor::{Decode, Encode};
 
-pub use self::gone::Gone;
 pub use self::plan::SeatPlanner;
+pub use self::retired_ids::RetiredReplicaIds;
 pub use self::step::{SeatStep, Seating};
 use crate::assignment::{Assignment, Groups, Members};
-use crate::succession::holders;
+use crate::succession::seat_holders;
 
-/// What an administrator has asked for. A number that is missing stays as it is.
+/// The counts that an administrator has requested. `None` leaves a count unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct SeatGoal {
     /// Voters of each mail group.
@@ -28,19 +28,19 @@ pub struct SeatGoal {
     /// Voters of the system group.
     #[n(1)]
     pub directory: Option<usize>,
-    /// Mail groups. A goal with this number also has `replicas`.
+    /// The number of mail groups. A goal that sets this number also sets `replicas`.
     #[n(2)]
     pub groups: Option<usize>,
 }
 
 impl SeatGoal {
-    /// This goal, with the numbers that it lacks from `before`.
+    /// Fills this goal's missing counts from `previous`.
     #[must_use]
-    pub fn or(self, before: Self) -> Self {
+    pub fn or(self, previous: Self) -> Self {
         Self {
-            replicas: self.replicas.or(before.replicas),
-            directory: self.directory.or(before.directory),
-            groups: self.groups.or(before.groups),
+            replicas: self.replicas.or(previous.replicas),
+            directory: self.directory.or(previous.directory),
+            groups: self.groups.or(previous.groups),
         }
     }
 
@@ -55,7 +55,7 @@ impl SeatGoal {
     }
 }
 
-/// The goal of a cluster, and its groups that take no accounts yet.
+/// The goal of a cluster, and its groups that do not accept accounts yet.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct Seats {
     /// The goal.
@@ -67,7 +67,7 @@ pub struct Seats {
 }
 
 impl Seats {
-    /// Whether nobody has ever set a goal.
+    /// Whether no goal has ever been set.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
@@ -77,38 +77,38 @@ impl Seats {
 /// Marks the two replicas of a group that are gaining or losing their votes. Only the group knows whether they vote now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct VoteChange {
-    /// Tells this change from earlier ones of the group.
+    /// Distinguishes this change from the group's earlier ones.
     #[n(0)]
     pub number: u64,
-    /// No leader may begin the joint change any more.
+    /// The change is cancelled: no leader may start the joint configuration any more.
     #[n(1)]
-    pub is_called_off: bool,
+    pub is_cancelled: bool,
 }
 
-/// What the leader of a group needs to carry out a [`VoteChange`].
+/// The data that a group's leader needs to execute a [`VoteChange`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct WantedVotes {
     /// The change.
     pub change: VoteChange,
-    /// The members after it.
+    /// The members after the change.
     pub members: Members,
 }
 
 /// The change of votes that is under way in a group.
 #[must_use]
 pub fn wanted_votes(rows: &[Assignment], group: GroupId) -> Option<WantedVotes> {
-    let change = holders(rows, group).find_map(|row| row.vote_change)?;
-    let members = holders(rows, group).map(|row| (row.replica, (row.place, row.will_vote())));
+    let change = seat_holders(rows, group).find_map(|row| row.vote_change)?;
+    let members = seat_holders(rows, group).map(|row| (row.replica, (row.place, row.will_vote())));
     Some(WantedVotes {
         change,
         members: members.collect(),
     })
 }
 
-/// The seats of a group that have a vote, those of lost replicas included.
+/// The number of voting seats in a group, including those of lost replicas.
 #[must_use]
 pub fn voter_count(rows: &[Assignment], group: GroupId) -> usize {
-    holders(rows, group).filter(|row| row.votes).count()
+    seat_holders(rows, group).filter(|row| row.votes).count()
 }
 
 /// The number of mail groups, forming ones included.

@@ -1,6 +1,6 @@
-//! Makes a past state of a group on a shelf that serves nobody: from the rows of a base, and the entries after it.
+//! Rebuilds a past state of a group on an offline shelf, from the rows of a base snapshot and the entries after it.
 //!
-//! Invariant: entries are applied by the code that applies them in a running group, so the state is the one that the group had.
+//! Invariant: replay uses the same apply code as a running group, so it reproduces the group's state.
 
 use std::sync::Arc;
 
@@ -9,36 +9,36 @@ use mail_model::{Level, LevelMark, LogIndex, LogPosition};
 use openraft::EntryPayload;
 use shelf::{LogEntry, ReplicaStore, ShelfError};
 
-use super::{Frozen, entry_id, position_of};
+use super::{StateSnapshot, entry_id, position_of};
 use crate::api::{QueryReply, StateMachine};
 use crate::raft::durably;
-use crate::raft::level::taken_up_by;
+use crate::raft::level::highest_level_in;
 use crate::raft::machine::Machine;
 use crate::record::Record;
 use crate::types::{Entry, RequestOutcome};
 
-/// The name of the snapshot that the rows are gathered as.
-const TAG: &[u8] = b"base";
+/// The tag of the snapshot in which the rows are staged.
+const STAGING_TAG: &[u8] = b"base";
 
-/// Why a replay does not go on.
+/// Why a replay failed.
 #[derive(Clone, Debug, thiserror::Error)]
 pub enum ReplayError {
-    /// The rows or entries are not those that were announced.
-    #[error("the backup does not fit together: {0}")]
-    Unfit(String),
-    /// An entry takes up a level that this program does not know.
-    #[error("the backup goes on at {0}")]
+    /// The rows or entries do not match the expected positions.
+    #[error("the backup is inconsistent: {0}")]
+    Inconsistent(String),
+    /// An entry activates a level that this version does not support.
+    #[error("the rest of the backup needs {0}")]
     Newer(LevelMark),
     /// The shelf failed.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
 }
 
-/// A new replica that is getting the rows of a base.
-pub struct Loading(ReplicaStore);
+/// A new replica that is loading the rows of a base snapshot.
+pub struct BaseLoader(ReplicaStore);
 
-impl Loading {
-    /// Begins, with a replica that has nothing yet.
+impl BaseLoader {
+    /// Starts loading into an empty replica.
     #[must_use]
     pub fn new(store: ReplicaStore) -> Self {
         Self(store)
@@ -47,53 +47,59 @@ impl Loading {
     /// Adds keys and values.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn add_rows(&self, rows: Vec<(Bytes, Bytes)>) -> Result<(), ShelfError> {
         let store = self.0.clone();
-        self.0.shelf().run_io(move || store.stage(TAG)?.put_state(rows)).await
+        self.0
+            .shelf()
+            .run_io(move || store.stage(STAGING_TAG)?.put_state(rows))
+            .await
     }
 
-    /// Makes the rows the replica's state, which has to be that of `base`.
+    /// Installs the rows as the replica's state. Their position must be `base`.
     ///
     /// # Errors
-    /// [`ReplayError::Unfit`], or what the shelf reports.
+    /// [`ReplayError::Inconsistent`], or a shelf error.
     pub async fn finish(self, base: LogPosition, app: Arc<dyn StateMachine>) -> Result<Replay, ReplayError> {
         let (shelf, store) = (self.0.shelf(), self.0.clone());
-        let gathered = shelf.run_io(move || store.stage(TAG)?.complete()).await?;
-        durably(&self.0, |done| gathered.install(base.entry.index, done)).await?;
+        let staged = shelf.run_io(move || store.stage(STAGING_TAG)?.complete()).await?;
+        durably(&self.0, |done| staged.install(base.entry.index, done)).await?;
         let store = self.0.clone();
         let open = move || {
             let machine = Machine::open(store, app, Arc::default())?;
-            let found = position_of(&machine, &machine.store().state_view()?)?;
-            Ok((machine, found))
+            let actual_position = position_of(&machine, &machine.store().state_view()?)?;
+            Ok((machine, actual_position))
         };
         match shelf.run_io(open).await? {
             (machine, Some(position)) if position == base => Ok(Replay { machine, position }),
-            _ => Err(ReplayError::Unfit(format!("the rows are not of entry {}", base.entry))),
+            _ => Err(ReplayError::Inconsistent(format!(
+                "the rows are not the state at entry {}",
+                base.entry
+            ))),
         }
     }
 }
 
-/// See the module.
+/// A restored state to which further log entries can be applied.
 pub struct Replay {
     machine: Machine,
     position: LogPosition,
 }
 
 impl Replay {
-    /// The state that it has reached.
+    /// The position of the current state.
     #[must_use]
     pub fn position(&self) -> LogPosition {
         self.position
     }
 
-    /// The level of that state.
+    /// The level of the current state.
     #[must_use]
     pub fn level(&self) -> Level {
         self.machine.level()
     }
 
-    /// Applies those of these consecutive entries that follow its state, up to the index `upto` and the log time `until_ms`.
+    /// Applies consecutive entries up to the index `upto` and the log time `until_ms`. Skips entries that are already applied.
     ///
     /// # Errors
     /// See [`ReplayError`].
@@ -103,10 +109,10 @@ impl Replay {
         upto: LogIndex,
         until_ms: u64,
     ) -> Result<(), ReplayError> {
-        let unfit = |error: crate::record::RecordError| ReplayError::Unfit(error.to_string());
+        let inconsistent = |error: crate::record::RecordError| ReplayError::Inconsistent(error.to_string());
         let (mut position, mut stored, mut decoded) = (self.position, Vec::new(), Vec::new());
         for (head, blob) in entries {
-            let entry = Entry::from_record(&head).map_err(unfit)?;
+            let entry = Entry::from_record(&head).map_err(inconsistent)?;
             let (id, last) = (entry_id(entry.log_id), position.entry);
             let time_ms = match &entry.payload {
                 EntryPayload::Normal(command) => command.log_time_ms.max(position.time_ms),
@@ -119,15 +125,15 @@ impl Replay {
                 break;
             }
             if id.index.0 != last.index.0 + 1 || id < last {
-                return Err(ReplayError::Unfit(format!("entry {id} does not follow {last}")));
+                return Err(ReplayError::Inconsistent(format!("entry {id} does not follow {last}")));
             }
             position = LogPosition { entry: id, time_ms };
             stored.push(LogEntry::new(id.index, head, blob));
             decoded.push(entry);
         }
-        if let Some(mark) = taken_up_by(&decoded)
-            .map_err(unfit)?
-            .filter(|mark| mark.level > Level::KNOWN)
+        if let Some(mark) = highest_level_in(&decoded)
+            .map_err(inconsistent)?
+            .filter(|mark| mark.level > Level::MAX_SUPPORTED)
         {
             return Err(ReplayError::Newer(mark));
         }
@@ -135,7 +141,7 @@ impl Replay {
         Ok(())
     }
 
-    /// Appends and applies entries that lead from its state to `position`.
+    /// Appends and applies entries that lead from the current state to `position`.
     pub(super) async fn advance(
         &mut self,
         stored: Vec<LogEntry>,
@@ -150,31 +156,31 @@ impl Replay {
         Ok(outcomes)
     }
 
-    /// Has the state machine answer a read.
+    /// Runs a query against the state machine.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn query(&self, request: Bytes) -> Result<QueryReply, ShelfError> {
         let (shelf, machine) = (self.machine.store().shelf(), self.machine.clone());
         let (token, reply) = shelf.run_io(move || machine.query(&request)).await?;
         Ok(QueryReply { token, reply })
     }
 
-    /// The records of those blobs that came with applied entries. The base has the others.
+    /// Reads the blob records that came with replayed entries. All other blobs are in the base snapshot.
     ///
     /// # Errors
-    /// What the shelf reports.
+    /// Shelf errors.
     pub async fn blobs(&self, indexes: Vec<LogIndex>) -> Result<Vec<Option<Bytes>>, ShelfError> {
         let (shelf, store) = (self.machine.store().shelf(), self.machine.store().clone());
         shelf.run_io(move || store.blobs(&indexes)).await
     }
 
-    /// Its state, to be copied.
+    /// Snapshots the state for copying.
     ///
     /// # Errors
-    /// What the shelf reports.
-    pub async fn freeze(&self) -> Result<Frozen, ReplayError> {
-        let frozen = Frozen::of(&self.machine).await?;
-        frozen.ok_or_else(|| ReplayError::Unfit("the state is empty".to_owned()))
+    /// Shelf errors.
+    pub async fn snapshot(&self) -> Result<StateSnapshot, ReplayError> {
+        let state_snapshot = StateSnapshot::capture(&self.machine).await?;
+        state_snapshot.ok_or_else(|| ReplayError::Inconsistent("the state is empty".to_owned()))
     }
 }

@@ -1,7 +1,7 @@
 //! Keeps a node whose clock is off the median from leading (DESIGN D5).
 //!
-//! Invariant: such a node hands over what it leads and does not campaign, unless its group has been without a leader for
-//! [`LEADERLESS_MS`]: what only it can lead is led rather than lost, with the median for log time.
+//! Invariant: such a node transfers its leaderships and does not campaign, unless its group has been leaderless for
+//! [`LEADERLESS_TIMEOUT_MS`]. A group that only this node can lead then stays available, with the median time as log time.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -11,83 +11,87 @@ use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
-use crate::limits::{HAND_OVER_RETRY_MS, LEADERLESS_MS};
+use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LEADERLESS_TIMEOUT_MS};
 use crate::peers::ClockStatus;
 use crate::types::{GroupTypes, InstantOf};
 
-/// What is remembered between two looks.
+/// State retained between clock checks.
 pub(super) struct ClockWatch<C: GroupTypes> {
-    before: ClockStatus,
-    /// When a group was last seen to have a leader that is in order, or this clock went off.
-    led: HashMap<GroupId, InstantOf<C>>,
-    handed_over: HashMap<GroupId, InstantOf<C>>,
+    last_status: ClockStatus,
+    /// When each group last had a healthy leader, or when this clock became skewed.
+    last_led_at: HashMap<GroupId, InstantOf<C>>,
+    last_transfer_at: HashMap<GroupId, InstantOf<C>>,
 }
 
 impl<C: GroupTypes> Default for ClockWatch<C> {
     fn default() -> Self {
         Self {
-            before: ClockStatus::default(),
-            led: HashMap::new(),
-            handed_over: HashMap::new(),
+            last_status: ClockStatus::default(),
+            last_led_at: HashMap::new(),
+            last_transfer_at: HashMap::new(),
         }
     }
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// One look at the clock, and at what this node leads.
-    pub(super) fn keep_to_the_clock(&self, watch: &mut ClockWatch<C>) {
+    /// Checks the clock once, and gives up leadership if the clock is skewed.
+    pub(super) fn check_clock(&self, watch: &mut ClockWatch<C>) {
         let status = self.peers.timeline().status();
-        tell(watch.before, status);
-        let was_off = std::mem::replace(&mut watch.before, status).is_off;
-        if !status.is_off {
-            if was_off {
+        log_status_change(watch.last_status, status);
+        let was_skewed = std::mem::replace(&mut watch.last_status, status).is_skewed;
+        if !status.is_skewed {
+            if was_skewed {
                 self.replicas
                     .all()
                     .iter()
                     .for_each(|replica| replica.set_campaigns(true));
             }
-            watch.led.clear();
+            watch.last_led_at.clear();
             return;
         }
         let health = self.peers.health().clone();
         for replica in self.replicas.all() {
             let group = replica.group();
-            let is_led = replica.leader().is_some_and(|(_, place)| !health.is_bad(place));
-            let led = watch.led.entry(group).or_insert_with(C::now);
-            if is_led {
-                *led = C::now();
+            let has_healthy_leader = replica.leader().is_some_and(|(_, place)| !health.is_bad(place));
+            let led_at = watch.last_led_at.entry(group).or_insert_with(C::now);
+            if has_healthy_leader {
+                *led_at = C::now();
             }
-            let leaderless = led.elapsed() >= Duration::from_millis(LEADERLESS_MS);
-            replica.set_campaigns(leaderless);
+            let is_leaderless = led_at.elapsed() >= Duration::from_millis(LEADERLESS_TIMEOUT_MS);
+            replica.set_campaigns(is_leaderless);
             if !replica.leads() {
                 continue;
             }
-            let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
-            if watch.handed_over.get(&group).is_none_or(|at| at.elapsed() >= retry) {
-                watch.handed_over.insert(group, C::now());
-                let unfit = self.peers.unfit_to_lead();
-                drop(C::spawn(async move { replica.hand_over(unfit).await }));
+            let retry_interval = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
+            if watch
+                .last_transfer_at
+                .get(&group)
+                .is_none_or(|transferred_at| transferred_at.elapsed() >= retry_interval)
+            {
+                watch.last_transfer_at.insert(group, C::now());
+                let is_unfit = self.peers.unfit_to_lead();
+                drop(C::spawn(async move { replica.hand_over(is_unfit).await }));
             }
         }
     }
 }
 
-/// Says what has changed.
-fn tell(before: ClockStatus, now: ClockStatus) {
-    match (before.is_off, now.is_off) {
+/// Logs changes of the clock status.
+fn log_status_change(previous: ClockStatus, current: ClockStatus) {
+    match (previous.is_skewed, current.is_skewed) {
         (false, true) => tracing::error!(
-            ahead_ms = now.ahead_ms,
-            "the clock of this node is off the other nodes' clocks: it does not lead until the clock is set right"
+            ahead_ms = current.ahead_ms,
+            "this node's clock differs from the other nodes' clocks; it will not lead until the clock is corrected"
         ),
-        (true, false) => tracing::info!("the clock of this node is right again"),
+        (true, false) => tracing::info!("this node's clock is correct again"),
         _ => {}
     }
-    match (before.jumped_ms, now.jumped_ms) {
+    match (previous.jumped_ms, current.jumped_ms) {
         (None, Some(jumped_ms)) => tracing::error!(
             jumped_ms,
-            "the clock of this node has jumped: nothing expires by the new time until it is shown to be right"
+            "this node's clock has jumped; expiry ignores the new time until it is confirmed"
         ),
-        (Some(_), None) => tracing::info!("the clock of this node is believed again"),
+        (Some(_), None) => tracing::info!("this node's clock is trusted again"),
         _ => {}
     }
 }

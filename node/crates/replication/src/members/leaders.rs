@@ -1,11 +1,11 @@
-//! How the groups that were led from a node or shelf that is out of order get a new leader fast (DESIGN D13).
+//! Fast failover for groups whose leader is on a failed node or shelf (DESIGN D13).
 //!
-//! Each such group is seen to by the node of its lowest voter that is in order, and later by the next one, should the first not
-//! know the leader: it asks the others how far their logs reach, and sends every one of them a transfer of leadership to the one
-//! that is furthest. The same is done where a shelf had better not lead, by the nodes of voters that are fit, and only if there
-//! is one.
+//! The node of the healthy voter with the lowest id coordinates. The next node takes over after a delay, in case the first node
+//! does not know the leader. The coordinator asks the voters for their last log ids, and sends each voter a leadership transfer
+//! to the voter with the longest log. The same happens when the leader's shelf is unfit, but only if a fit voter exists. In that
+//! case the nodes of fit voters coordinate.
 //!
-//! Invariant: a transfer names the vote that its receiver holds, so it ends no leadership but the one that was judged.
+//! Invariant: a transfer names the vote that its receiver holds, so it can only depose the leader that was found to have failed.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -18,18 +18,22 @@ use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
 use super::clock_watch::ClockWatch;
-use crate::limits::{HAND_OVER_RETRY_MS, LIVENESS_MS};
+use crate::limits::{FAILOVER_RETRY_INTERVAL_MS, LIVENESS_INTERVAL_MS};
 use crate::record::VoteRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, InstantOf, LeaderId, LogId, ReplicaPlace, Vote};
 
-/// Chooses the voter to lead next among those that answered and would be voted for by a majority of `voters`, since their
-/// logs reach no further than its own: one that is fit, then the longest log, then the lowest id. `None` if there is none.
-fn choose(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, bool)]) -> Option<ReplicaId> {
-    let would_win = |of: &Option<LogId>| {
-        let votes_for_it = |id| answers.iter().any(|(voter, last, _)| voter == id && last <= of);
-        is_majority(voters.iter().map(|(id, votes)| (*votes, votes_for_it(id))))
+/// Chooses the next leader among the voters that answered and whose log is long enough to win a majority of `voters`. Prefers a
+/// fit voter, then the longest log, then the lowest id. Returns `None` if there is no candidate.
+fn choose_leader(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, bool)]) -> Option<ReplicaId> {
+    let would_win = |candidate_last: &Option<LogId>| {
+        let grants_vote = |id| {
+            answers
+                .iter()
+                .any(|(voter, last, _)| voter == id && last <= candidate_last)
+        };
+        is_majority(voters.iter().map(|(id, votes)| (*votes, grants_vote(id))))
     };
     answers
         .iter()
@@ -38,130 +42,139 @@ fn choose(voters: &[(ReplicaId, Votes)], answers: &[(ReplicaId, Option<LogId>, b
         .map(|(id, ..)| *id)
 }
 
-/// Looks for groups whose leader is out of order, or sits on a node with a wrong clock.
-pub(super) async fn mend<C: GroupTypes>(groups: Weak<Groups<C>>) {
-    let retry = Duration::from_millis(HAND_OVER_RETRY_MS);
-    // When each group is seen to from here, unless it is led well by then.
-    let mut due: HashMap<GroupId, InstantOf<C>> = HashMap::new();
+/// Starts failover for groups whose leader has failed or is on a node with a wrong clock.
+pub(super) async fn run_failover<C: GroupTypes>(groups: Weak<Groups<C>>) {
+    let retry_interval = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
+    // When this node starts failover for each group, unless the group has a healthy leader by then.
+    let mut failover_at: HashMap<GroupId, InstantOf<C>> = HashMap::new();
     let mut clock = ClockWatch::default();
     loop {
         let Some(groups) = groups.upgrade() else { return };
-        let known = groups.peers.health().clone();
-        groups.keep_to_the_clock(&mut clock);
-        let orphans = groups.orphans();
-        due.retain(|group, _| orphans.contains_key(group));
-        for (group, rank) in orphans {
-            let due = due.entry(group).or_insert_with(|| C::now() + retry * rank);
-            if *due > C::now() {
+        let last_health = groups.peers.health().clone();
+        groups.check_clock(&mut clock);
+        let leaderless = groups.groups_needing_failover();
+        failover_at.retain(|group, _| leaderless.contains_key(group));
+        for (group, rank) in leaderless {
+            let failover_at = failover_at
+                .entry(group)
+                .or_insert_with(|| C::now() + retry_interval * rank);
+            if *failover_at > C::now() {
                 continue;
             }
-            *due = C::now() + retry;
+            *failover_at = C::now() + retry_interval;
             let groups = groups.clone();
-            drop(C::spawn(async move { groups.lead_anew(group).await }));
+            drop(C::spawn(async move { groups.fail_over(group).await }));
         }
-        let news = groups.peers.wait_for_news(&known);
-        let _ = C::timeout(Duration::from_millis(LIVENESS_MS), news).await;
+        let health_changed = groups.peers.wait_for_change(&last_health);
+        let _ = C::timeout(Duration::from_millis(LIVENESS_INTERVAL_MS), health_changed).await;
     }
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// Groups that are led from a bad place, or from an unfit one while a fit one is there, or whose last election nobody has
-    /// won, as a replica here knows; and after how many turns this node sees to them: first come the nodes of the voters before
-    /// it that are able to lead.
-    fn orphans(&self) -> BTreeMap<GroupId, u32> {
+    /// The groups that need a new leader according to a local replica: the leader has failed, or is unfit while a fit voter
+    /// exists, or the last election had no winner. Each group maps to the number of retry intervals that this node waits, so that
+    /// the nodes of eligible voters with lower ids go first.
+    fn groups_needing_failover(&self) -> BTreeMap<GroupId, u32> {
         let health = self.peers.health().clone();
-        let mut orphans = BTreeMap::new();
-        if health.is_all_in_order() {
-            return orphans;
+        let mut ranks = BTreeMap::new();
+        if health.is_all_healthy() {
+            return ranks;
         }
-        let unfit = self.peers.unfit_to_lead();
+        let is_unfit = self.peers.unfit_to_lead();
         for replica in self.replicas.all() {
-            let Some((_, leader, leads)) = replica.leader_or_candidate() else {
+            let Some((_, leader, is_elected)) = replica.leader_or_candidate() else {
                 continue;
             };
-            if leads && !health.is_unfit(leader) {
+            if is_elected && !health.is_unfit(leader) {
                 continue;
             }
-            let is_bad = health.is_bad(leader);
-            let may_lead = |place| match leads && !is_bad {
-                true => !unfit(place),
+            let has_leader_failed = health.is_bad(leader);
+            let may_lead = |place| match is_elected && !has_leader_failed {
+                true => !is_unfit(place),
                 false => !health.is_bad(place),
             };
             let members = replica.members().into_iter();
-            let mut able: Vec<ReplicaId> = members
-                .filter(|(_, place, votes)| votes.any() && may_lead(*place))
+            let mut eligible: Vec<ReplicaId> = members
+                .filter(|(_, place, votes)| votes.is_voter() && may_lead(*place))
                 .map(|(id, ..)| id)
                 .collect();
-            able.sort_unstable();
-            if let Some(rank) = able.iter().position(|id| *id == replica.id()) {
-                // An election that may still be won has time for it.
-                let rank = u32::try_from(rank).unwrap_or(u32::MAX) + u32::from(!leads && !is_bad);
-                orphans.entry(replica.group()).or_insert(rank);
+            eligible.sort_unstable();
+            if let Some(rank) = eligible.iter().position(|id| *id == replica.id()) {
+                // Allow time for an election that may still succeed.
+                let rank = u32::try_from(rank).unwrap_or(u32::MAX) + u32::from(!is_elected && !has_leader_failed);
+                ranks.entry(replica.group()).or_insert(rank);
             }
         }
-        orphans
+        ranks
     }
 
-    async fn lead_anew(&self, group: GroupId) {
+    async fn fail_over(&self, group: GroupId) {
         let health = self.peers.health().clone();
         let Some(replica) = self.replicas.of_group(group).into_iter().next() else {
             return;
         };
-        let judged = replica.vote_held();
-        let voters = replica.members().into_iter().filter(|(_, _, votes)| votes.any());
+        let current_vote = replica.current_vote();
+        let voters = replica.members().into_iter().filter(|(_, _, votes)| votes.is_voter());
         let voters: Vec<_> = voters.collect();
-        let in_order = voters.iter().filter(|(_, place, _)| !health.is_bad(*place));
-        let asked = join_all(in_order.map(|(id, place, _)| self.ask_log_end(*id, *place))).await;
-        let asked: Vec<_> = asked.into_iter().flatten().collect();
-        let unfit = self.peers.unfit_to_lead();
-        let ends: Vec<_> = asked
+        let healthy_voters = voters.iter().filter(|(_, place, _)| !health.is_bad(*place));
+        let replies = join_all(healthy_voters.map(|(id, place, _)| self.request_log_end(*id, *place))).await;
+        let replies: Vec<_> = replies.into_iter().flatten().collect();
+        let is_unfit = self.peers.unfit_to_lead();
+        let log_ends: Vec<_> = replies
             .iter()
-            .map(|(id, place, last, _)| (*id, *last, !unfit(*place)))
+            .map(|(id, place, last, _)| (*id, *last, !is_unfit(*place)))
             .collect();
         let votes: Vec<_> = voters.iter().map(|(id, _, votes)| (*id, *votes)).collect();
-        let Some(leader) = choose(&votes, &ends) else {
-            tracing::warn!(%group, "its leader is out of order, and too few voters answer to choose another");
+        let Some(leader) = choose_leader(&votes, &log_ends) else {
+            tracing::warn!(%group, "failover failed: the leader is unhealthy and too few voters answer");
             return;
         };
-        let is_fit = ends.iter().any(|(id, _, is_fit)| *id == leader && *is_fit);
+        let is_fit = log_ends.iter().any(|(id, _, is_fit)| *id == leader && *is_fit);
         if !is_fit && replica.leader().is_some_and(|(_, place)| !health.is_bad(place)) {
-            // One that is unfit leads until a fit one has caught up.
+            // An unfit leader stays until a fit voter has caught up.
             return;
         }
-        tracing::info!(%group, %leader, "its leader is out of order, asking another replica to lead");
-        // Who did not vote in the last election holds to the leader before it, which may have voted.
-        let is_over = |leader: LeaderId| {
-            let own = asked.iter().find(|(id, ..)| *id == leader.node_id);
+        tracing::info!(%group, %leader, "the leader is unhealthy, asking another replica to lead");
+        // A voter that missed the last election still follows the previous leader, which may itself have voted since.
+        let is_deposed = |leader: LeaderId| {
+            let leader_reply = replies.iter().find(|(id, ..)| *id == leader.node_id);
             let is_bad = |place: &ReplicaPlace| health.is_bad(*place);
-            leader == judged.leader_id
-                || own.is_some_and(|(_, _, _, vote)| vote.leader_id != leader)
+            leader == current_vote.leader_id
+                || leader_reply.is_some_and(|(_, _, _, vote)| vote.leader_id != leader)
                 || voters
                     .iter()
                     .any(|(id, place, _)| *id == leader.node_id && is_bad(place))
         };
-        let asked = asked.iter().filter(|(_, _, _, vote)| is_over(vote.leader_id)).copied();
-        // The next leader comes last, when the others no longer hold to the old one.
-        let (next, others): (Vec<_>, Vec<_>) = asked.partition(|(id, ..)| *id == leader);
-        for wave in [others, next] {
-            let transfers = wave.into_iter();
+        let replies = replies
+            .iter()
+            .filter(|(_, _, _, vote)| is_deposed(vote.leader_id))
+            .copied();
+        // Contact the new leader last, after the other voters have released the old leader.
+        let (new_leader, other_voters): (Vec<_>, Vec<_>) = replies.partition(|(id, ..)| *id == leader);
+        for batch in [other_voters, new_leader] {
+            let transfers = batch.into_iter();
             join_all(transfers.map(|(to, place, _, vote)| self.send_transfer(to, place, vote, leader))).await;
         }
     }
 
-    async fn ask_log_end(
+    async fn request_log_end(
         &self,
         id: ReplicaId,
         place: ReplicaPlace,
     ) -> Option<(ReplicaId, ReplicaPlace, Option<LogId>, Vote)> {
-        let (last, vote, is_doubtful) = self.ask_copy_end(id, place).await?;
+        let (last, vote, is_doubtful) = self.request_any_log_end(id, place).await?;
         (!is_doubtful).then_some((id, place, last, vote))
     }
 
-    /// The same of a replica that may be doubtful, and whether it is.
-    pub(super) async fn ask_copy_end(&self, id: ReplicaId, place: ReplicaPlace) -> Option<(Option<LogId>, Vote, bool)> {
-        let frame = rpc::write_request(&RequestRow::LogEnd { of: id }, &[]);
-        let within = Duration::from_millis(HAND_OVER_RETRY_MS);
-        let reply = self.peers.call(place.node, Class::Vote, frame, within).await.ok()?;
+    /// Like `request_log_end`, but includes doubtful replicas, and also returns whether the replica is doubtful.
+    pub(super) async fn request_any_log_end(
+        &self,
+        id: ReplicaId,
+        place: ReplicaPlace,
+    ) -> Option<(Option<LogId>, Vote, bool)> {
+        let frame = rpc::write_request(&RequestRow::LogEnd { replica: id }, &[]);
+        let timeout = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
+        let reply = self.peers.call(place.node, Class::Vote, frame, timeout).await.ok()?;
         let (
             ReplyRow::LogEnd {
                 last,
@@ -176,16 +189,17 @@ impl<C: GroupTypes> Groups<C> {
         Some((last.map(Into::into), vote.into(), is_doubtful))
     }
 
-    async fn send_transfer(&self, to: ReplicaId, place: ReplicaPlace, held: Vote, leader: ReplicaId) {
+    async fn send_transfer(&self, to: ReplicaId, place: ReplicaPlace, held_vote: Vote, leader: ReplicaId) {
         let row = RequestRow::Transfer {
             to,
-            from: VoteRow::from(&held),
+            from: VoteRow::from(&held_vote),
             leader,
         };
-        let within = Duration::from_millis(HAND_OVER_RETRY_MS);
-        // Whoever does not answer keeps to the old leader until its own timer; the others may be a majority.
+        let timeout = Duration::from_millis(FAILOVER_RETRY_INTERVAL_MS);
+        // A voter that does not answer follows the old leader until its election timeout. The other voters may still form a
+        // majority.
         let frame = rpc::write_request(&row, &[]);
-        let _ = self.peers.call(place.node, Class::Vote, frame, within).await;
+        let _ = self.peers.call(place.node, Class::Vote, frame, timeout).await;
     }
 }
 
@@ -193,7 +207,7 @@ impl<C: GroupTypes> Groups<C> {
 mod tests {
     use super::*;
 
-    fn at(term: u64, index: u64) -> Option<LogId> {
+    fn log_id_at(term: u64, index: u64) -> Option<LogId> {
         let leader_id = LeaderId {
             term,
             node_id: ReplicaId(1),
@@ -201,62 +215,87 @@ mod tests {
         Some(LogId { leader_id, index })
     }
 
-    /// That many voters, with the ids from 1.
+    /// `count` voters with ids from 1.
     fn voters(count: u64) -> Vec<(ReplicaId, Votes)> {
         (1..=count).map(|id| (ReplicaId(id), Votes::BOTH)).collect()
     }
 
     #[test]
-    fn the_longest_log_leads_next_and_only_with_a_majority() {
+    fn failover_picks_the_longest_log_and_needs_a_majority() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
-        let (fit, of_three, of_five) = (true, voters(3), voters(5));
-        assert_eq!(choose(&of_three, &[(one, at(1, 9), fit)]), None);
+        let (fit, three_voters, five_voters) = (true, voters(3), voters(5));
+        assert_eq!(choose_leader(&three_voters, &[(one, log_id_at(1, 9), fit)]), None);
         assert_eq!(
-            choose(&of_three, &[(one, at(1, 9), fit), (two, at(2, 3), fit)]),
+            choose_leader(
+                &three_voters,
+                &[(one, log_id_at(1, 9), fit), (two, log_id_at(2, 3), fit)]
+            ),
             Some(two)
         );
         assert_eq!(
-            choose(&of_three, &[(three, at(2, 3), fit), (two, at(2, 3), fit)]),
+            choose_leader(
+                &three_voters,
+                &[(three, log_id_at(2, 3), fit), (two, log_id_at(2, 3), fit)]
+            ),
             Some(two)
         );
-        assert_eq!(choose(&of_five, &[(one, at(1, 1), fit), (two, at(1, 2), fit)]), None);
-        // From one and three alone to all of them: nobody leads without both.
-        let mut growing = of_three;
+        assert_eq!(
+            choose_leader(
+                &five_voters,
+                &[(one, log_id_at(1, 1), fit), (two, log_id_at(1, 2), fit)]
+            ),
+            None
+        );
+        // Joint change from voters one and three to all three voters: no leader can win without both of the old voters.
+        let mut growing = three_voters;
         growing[1].1 = Votes { old: false, new: true };
-        assert_eq!(choose(&growing, &[(one, at(1, 9), fit), (two, at(1, 9), fit)]), None);
         assert_eq!(
-            choose(&growing, &[(one, at(1, 9), fit), (three, at(1, 8), fit)]),
+            choose_leader(&growing, &[(one, log_id_at(1, 9), fit), (two, log_id_at(1, 9), fit)]),
+            None
+        );
+        assert_eq!(
+            choose_leader(&growing, &[(one, log_id_at(1, 9), fit), (three, log_id_at(1, 8), fit)]),
             Some(one)
         );
     }
 
     #[test]
-    fn a_wrong_clock_leads_only_what_nobody_else_can() {
+    fn voter_with_a_wrong_clock_is_chosen_only_as_last_resort() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), voters(3));
         assert_eq!(
-            choose(&three, &[(one, at(2, 3), false), (two, at(2, 3), true)]),
+            choose_leader(&three, &[(one, log_id_at(2, 3), false), (two, log_id_at(2, 3), true)]),
             Some(two)
         );
         assert_eq!(
-            choose(&three, &[(one, at(2, 3), false), (two, at(2, 2), true)]),
+            choose_leader(&three, &[(one, log_id_at(2, 3), false), (two, log_id_at(2, 2), true)]),
             Some(one)
         );
     }
 
     #[test]
-    fn of_those_that_would_win_a_fit_one_leads_next() {
+    fn failover_prefers_a_fit_voter_among_those_that_can_win() {
         let (one, two, three) = (ReplicaId(1), ReplicaId(2), ReplicaId(3));
-        // The unfit leader is ahead, as leaders are, and the others would do.
-        let answers = [(one, at(2, 9), false), (two, at(2, 7), true), (three, at(2, 8), true)];
-        assert_eq!(choose(&voters(3), &answers), Some(three));
-        // With two voters its vote is needed, so that the other has to have all first.
-        let two_of_them = voters(2);
+        // The unfit leader is ahead, as usual for a leader, but the other voters form a majority.
+        let answers = [
+            (one, log_id_at(2, 9), false),
+            (two, log_id_at(2, 7), true),
+            (three, log_id_at(2, 8), true),
+        ];
+        assert_eq!(choose_leader(&voters(3), &answers), Some(three));
+        // With two voters the unfit leader's vote is needed, so the other voter must catch up first.
+        let two_voters = voters(2);
         assert_eq!(
-            choose(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 8), true)]),
+            choose_leader(
+                &two_voters,
+                &[(one, log_id_at(2, 9), false), (two, log_id_at(2, 8), true)]
+            ),
             Some(one)
         );
         assert_eq!(
-            choose(&two_of_them, &[(one, at(2, 9), false), (two, at(2, 9), true)]),
+            choose_leader(
+                &two_voters,
+                &[(one, log_id_at(2, 9), false), (two, log_id_at(2, 9), true)]
+            ),
             Some(two)
         );
     }

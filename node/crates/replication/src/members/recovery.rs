@@ -1,13 +1,14 @@
-//! A group that has lost most of its replicas for good goes on from one that is left. Only an administrator asks for that,
-//! who is told before what may be lost.
+//! Recovers a group from one surviving replica after the permanent loss of its quorum. Only an administrator requests this, after
+//! seeing what may be lost.
 //!
 //! Invariants
-//! - Not while a majority answers, nor from a replica that has less than another one that answers. Doubtful ones count for no
-//!   majority (`replicas/doubtful.rs`), and may have the most.
-//! - The log stays as it is. An entry that makes its replica the only member is put at its end; what others had acknowledged
-//!   beyond that end is lost. A command that has to come before all others stands right behind it, in the same write.
-//! - It goes on in a term that nobody can have campaigned in, so that no vote that was given before counts any more.
-//! - The other replicas must never run again, or there would be two groups: whoever calls this has them given up.
+//! - Recovery is refused while a majority answers, and from a replica whose log is behind that of another reachable replica.
+//!   Doubtful replicas do not count towards a majority (`replicas/doubtful.rs`), but may have the longest log.
+//! - The existing log is unchanged. Recovery appends an entry that makes the survivor the only member, so entries that other
+//!   replicas had acknowledged beyond that point are lost. If the state machine has a command that must run first, it follows in
+//!   the same write.
+//! - The group continues in a term in which no replica can have campaigned, so all earlier votes are void.
+//! - The other replicas must never run again, or the group would split in two. The caller retires them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -20,186 +21,201 @@ use openraft::type_config::TypeConfigExt;
 use shelf::{LogEntry, ReplicaStore, ShelfError};
 
 use super::Groups;
-use crate::limits::{MAJORITY_LOOK_MS, MAJORITY_LOOKS, TERMS_SKIPPED};
+use crate::limits::{MAJORITY_CHECK_INTERVAL_MS, MAJORITY_CHECKS, RECOVERY_TERM_GAP};
 use crate::raft::{durably, state_rows};
 use crate::record::Record;
-use crate::replicas::{Roster, StartError, members_of};
+use crate::replicas::{MemberList, StartError, members_of};
 use crate::types::{
     CommandKind, Entry, GroupTypes, Incarnation, LeaderId, LogCommand, LogId, Membership, ReplicaPlace, RequestId, Vote,
 };
 
-/// Whose session the command has that comes first.
-const NOBODY: NodeId = NodeId([0; 16]);
+/// The node id for the session of the first command after a recovery.
+const RECOVERY_NODE_ID: NodeId = NodeId([0; 16]);
 
-/// A replica that its group can go on from.
+/// A replica from which its group can be recovered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Survivor {
-    /// The replica, which is here.
+    /// The local replica.
     pub replica: ReplicaId,
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// Where it is.
+    /// The replica's node and shelf.
     pub place: ReplicaPlace,
-    /// Whether its shelf has lost something that it had acknowledged, or may have.
+    /// Whether the replica's shelf may have lost acknowledged data.
     pub is_doubtful: bool,
-    /// Log time of the last entry that it has applied, in milliseconds since 1970.
+    /// Log time of the last entry that the replica has applied, in milliseconds since 1970.
     pub written_ms: u64,
-    /// Where the other members are.
-    pub others: Vec<ReplicaPlace>,
+    /// The locations of the other members.
+    pub other_members: Vec<ReplicaPlace>,
 }
 
-/// Why a group does not go on from a replica of this node.
+/// Why a group cannot be recovered from a replica of this node.
 #[derive(Debug, thiserror::Error)]
 pub enum RecoveryError {
-    /// Nothing has to be given up.
+    /// No recovery is needed.
     #[error("most replicas of group {0} answer: nothing has to be given up")]
     HasMajority(GroupId),
-    /// Another node may be asked.
-    #[error("no replica of group {0} on this node has all that is left")]
+    /// Another node may have a suitable replica.
+    #[error("no replica of group {0} on this node has the most complete remaining log")]
     NotHere(GroupId),
     /// The shelf of the replica reports an error.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
-    /// It does not run any more; a restart of its node may help.
+    /// The replica failed to start again. Restarting its node may help.
     #[error(transparent)]
     Start(#[from] StartError),
 }
 
 /// A replica that answers.
-struct Copy {
+struct RespondingReplica {
     replica: ReplicaId,
     last: Option<LogId>,
     is_doubtful: bool,
 }
 
 impl<C: GroupTypes> Groups<C> {
-    /// The members of a group as a replica of this node has them, doubtful ones last; and replicas that are no members for it, since it
-    /// has missed that or they are still to be, and which may have more.
-    async fn members_on_disk(&self, group: GroupId) -> Result<Roster, RecoveryError> {
-        let running = self.replicas.of_group(group).into_iter().next();
-        let mut members = match running {
-            Some(running) => running.members(),
+    /// A group's members according to a local replica, using a doubtful replica only as a fallback. Also includes planned
+    /// replicas that the local replica does not list, because it missed their addition or they have yet to join. Those replicas
+    /// may have a longer log.
+    async fn members_on_disk(&self, group: GroupId) -> Result<MemberList, RecoveryError> {
+        let running_replica = self.replicas.of_group(group).into_iter().next();
+        let mut members = match running_replica {
+            Some(running_replica) => running_replica.members(),
             None => {
-                let copy = self
+                let doubtful_replica = self
                     .replicas
                     .doubtful
                     .of_group(group)
                     .ok_or(RecoveryError::NotHere(group))?;
-                let shelf = copy.store.shelf().clone();
-                members_of(&shelf.run_io(move || copy.machine()?.membership()).await?)
+                let shelf = doubtful_replica.store.shelf().clone();
+                members_of(&shelf.run_io(move || doubtful_replica.machine()?.membership()).await?)
             }
         };
         let planned = self.replicas.plans.members(group);
         if members.is_empty() {
-            // It has forgotten even that.
+            // The replica has lost even its membership.
             return Ok(planned);
         }
-        let known: BTreeSet<_> = members.iter().map(|(id, ..)| *id).collect();
-        let others = planned.into_iter().filter(|(id, ..)| !known.contains(id));
-        members.extend(others.map(|(id, place, _)| (id, place, Votes::NONE)));
+        let known_ids: BTreeSet<_> = members.iter().map(|(id, ..)| *id).collect();
+        let unlisted = planned.into_iter().filter(|(id, ..)| !known_ids.contains(id));
+        members.extend(unlisted.map(|(id, place, _)| (id, place, Votes::NONE)));
         Ok(members)
     }
 
-    /// Those among `members` of a group that answer, and whether the voters among them that are not doubtful are a majority: of
-    /// these members, or of those that the group has by its plan, since a replica that has missed a move knows only who was there
-    /// before. A plan with fewer voters is that of a group in which some were given up, and says nothing.
-    async fn ask_copies(&self, group: GroupId, members: &Roster) -> (Vec<Copy>, bool) {
-        let asked = members.iter().map(|(replica, place, _)| async move {
-            let (last, _, is_doubtful) = self.ask_copy_end(*replica, *place).await?;
-            Some(Copy {
+    /// Returns the `members` that answer, and whether their non-doubtful voters form a majority. A majority of the planned
+    /// members also counts, because a replica that missed a move knows only the old members. A plan with fewer voters is ignored,
+    /// since such a plan results from retiring voters.
+    async fn poll_replicas(&self, group: GroupId, members: &MemberList) -> (Vec<RespondingReplica>, bool) {
+        let requests = members.iter().map(|(replica, place, _)| async move {
+            let (last, _, is_doubtful) = self.request_any_log_end(*replica, *place).await?;
+            Some(RespondingReplica {
                 replica: *replica,
                 last,
                 is_doubtful,
             })
         });
-        let answers: Vec<Copy> = join_all(asked).await.into_iter().flatten().collect();
-        let is_sound = |id| answers.iter().any(|copy| copy.replica == id && !copy.is_doubtful);
-        let are_majority = |of: &Roster| is_majority(of.iter().map(|(id, _, votes)| (*votes, is_sound(*id))));
-        let seats = |of: &Roster| of.iter().filter(|(_, _, votes)| votes.new).count();
+        let answers: Vec<RespondingReplica> = join_all(requests).await.into_iter().flatten().collect();
+        let is_trusted = |id| {
+            answers
+                .iter()
+                .any(|responder| responder.replica == id && !responder.is_doubtful)
+        };
+        let are_majority =
+            |roster: &MemberList| is_majority(roster.iter().map(|(id, _, votes)| (*votes, is_trusted(*id))));
+        let voter_count = |roster: &MemberList| roster.iter().filter(|(_, _, votes)| votes.new).count();
         let planned = self.replicas.plans.members(group);
-        let has_majority = are_majority(members) || seats(&planned) >= seats(members) && are_majority(&planned);
+        let has_majority =
+            are_majority(members) || voter_count(&planned) >= voter_count(members) && are_majority(&planned);
         (answers, has_majority)
     }
 
-    /// Whether a majority of a group that this node has a replica of answers, doubtful replicas not counted.
+    /// Whether a majority answers in a group with a local replica. Doubtful replicas do not count.
     pub(crate) async fn has_majority(&self, group: GroupId) -> bool {
         match self.members_on_disk(group).await {
-            Ok(members) => self.ask_copies(group, &members).await.1,
+            Ok(members) => self.poll_replicas(group, &members).await.1,
             Err(_) => false,
         }
     }
 
-    /// The replica of a group that has most of what is left of it. Looks for some seconds, in which a majority may answer after
-    /// all. Changes nothing.
+    /// Finds the group's most complete remaining replica. Polls for a few seconds in case a majority answers after all. Changes
+    /// nothing.
     ///
     /// # Errors
-    /// When a majority answers, or another node has that replica.
-    pub(crate) async fn survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
+    /// A majority answers, or that replica is on another node.
+    pub(crate) async fn find_survivor(&self, group: GroupId) -> Result<Survivor, RecoveryError> {
         let members = self.members_on_disk(group).await?;
-        let mut left = Vec::new();
-        for _ in 0..MAJORITY_LOOKS {
-            let (answers, has_majority) = self.ask_copies(group, &members).await;
+        let mut remaining = Vec::new();
+        for _ in 0..MAJORITY_CHECKS {
+            let (answers, has_majority) = self.poll_replicas(group, &members).await;
             if has_majority {
                 return Err(RecoveryError::HasMajority(group));
             }
-            left = answers;
-            C::sleep(Duration::from_millis(MAJORITY_LOOK_MS)).await;
+            remaining = answers;
+            C::sleep(Duration::from_millis(MAJORITY_CHECK_INTERVAL_MS)).await;
         }
-        left.retain(|copy| !self.replicas.retired.has(copy.replica));
-        // Of two that reach as far, the one that is not doubtful.
-        let most = left
+        remaining.retain(|responder| !self.replicas.retired.contains(responder.replica));
+        // On a tie, prefer the replica that is not doubtful.
+        let best = remaining
             .into_iter()
-            .max_by_key(|copy| (copy.last, !copy.is_doubtful, copy.replica));
-        let most = most.ok_or(RecoveryError::NotHere(group))?;
-        let here = self.replicas.copy(most.replica);
-        let here = here.ok_or(RecoveryError::NotHere(group))?;
-        let (place, shelf) = (here.place, here.store.shelf().clone());
-        let written_ms = shelf.run_io(move || here.machine()?.log_time()).await?;
-        let others = members.iter().filter(|(id, ..)| *id != most.replica);
+            .max_by_key(|responder| (responder.last, !responder.is_doubtful, responder.replica));
+        let best = best.ok_or(RecoveryError::NotHere(group))?;
+        let local_spec = self.replicas.start_spec(best.replica);
+        let local_spec = local_spec.ok_or(RecoveryError::NotHere(group))?;
+        let (place, shelf) = (local_spec.place, local_spec.store.shelf().clone());
+        let written_ms = shelf.run_io(move || local_spec.machine()?.log_time()).await?;
+        let other_rows = members.iter().filter(|(id, ..)| *id != best.replica);
         Ok(Survivor {
-            replica: most.replica,
+            replica: best.replica,
             group,
             place,
-            is_doubtful: most.is_doubtful,
+            is_doubtful: best.is_doubtful,
             written_ms,
-            others: others.map(|(_, place, _)| *place).collect(),
+            other_members: other_rows.map(|(_, place, _)| *place).collect(),
         })
     }
 
-    /// Makes a survivor the only member of its group, which it leads from then on.
+    /// Makes a survivor the only member and the leader of its group.
     ///
     /// # Errors
-    /// When its shelf fails, or it does not start again.
-    pub(crate) async fn go_on_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
-        let copy = self.replicas.copy(survivor.replica);
-        let copy = copy.ok_or(RecoveryError::NotHere(survivor.group))?;
-        self.replicas.end(survivor.replica).await;
-        let first = copy.app.first_when_alone(survivor.replica);
-        let first = first.map(|payload| (payload, self.peers.timeline().stamp_ms()));
-        let written = stand_alone(&copy.store, copy.place, first).await;
-        // As it was, if that failed.
-        match survivor.is_doubtful && written.is_err() {
-            true => self.replicas.doubtful.keep(copy),
-            false => self.replicas.run(copy).await?,
+    /// The survivor's shelf fails, or the survivor does not restart.
+    pub(crate) async fn recover_alone(&self, survivor: &Survivor) -> Result<(), RecoveryError> {
+        let spec = self.replicas.start_spec(survivor.replica);
+        let spec = spec.ok_or(RecoveryError::NotHere(survivor.group))?;
+        self.replicas.remove(survivor.replica).await;
+        let first_command = spec.app.first_command_after_recovery(survivor.replica);
+        let first_command = first_command.map(|payload| (payload, self.peers.timeline().stamp_ms()));
+        let write_result = append_sole_membership(&spec.store, spec.place, first_command).await;
+        // If the write failed, restore the replica's previous status.
+        match survivor.is_doubtful && write_result.is_err() {
+            true => self.replicas.doubtful.insert(spec),
+            false => self.replicas.run(spec).await?,
         }
-        Ok(written?)
+        Ok(write_result?)
     }
 }
 
-/// Puts a membership of its own at the end of a replica's log, durably, as a leader of a new term would, and behind it the
-/// command that is to come `first`, with its log time.
-async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(Bytes, u64)>) -> Result<(), ShelfError> {
-    let of_call = store.clone();
-    // What was gathered is of a history that ends here.
-    let held = move || of_call.forget_staged().and_then(|()| state_rows::held(&of_call));
-    let held = store.shelf().run_io(held).await?;
+/// Durably appends a single-member membership to a replica's log, as the leader of a new term would. `first_command`, if any,
+/// follows with its log time.
+async fn append_sole_membership(
+    store: &ReplicaStore,
+    place: ReplicaPlace,
+    first_command: Option<(Bytes, u64)>,
+) -> Result<(), ShelfError> {
+    let task_store = store.clone();
+    // Any staged snapshot belongs to the history that ends here.
+    let position = move || {
+        task_store
+            .discard_staged()
+            .and_then(|()| state_rows::durable_position(&task_store))
+    };
+    let position = store.shelf().run_io(position).await?;
     let terms = [
-        held.vote.map(|vote| vote.term),
-        held.last.map(|last| last.leader_id.term),
+        position.vote.map(|vote| vote.term),
+        position.last.map(|last| last.leader_id.term),
     ];
     let node_id = store.id();
     let leader_id = LeaderId {
-        term: terms.into_iter().flatten().max().unwrap_or(0) + TERMS_SKIPPED,
+        term: terms.into_iter().flatten().max().unwrap_or(0) + RECOVERY_TERM_GAP,
         node_id,
     };
     let vote = Vote {
@@ -208,11 +224,11 @@ async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(B
     };
     durably(store, |done| store.save_vote(vote.to_record(), done)).await?;
 
-    let alone = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
-    let membership = EntryPayload::Membership(alone.expect("it has a place"));
-    let commands = first.map(|(payload, log_time_ms)| commands(leader_id.term, payload, log_time_ms));
+    let sole_membership = Membership::new(vec![BTreeSet::from([node_id])], BTreeMap::from([(node_id, place)]));
+    let membership = EntryPayload::Membership(sole_membership.expect("the only voter has a location"));
+    let commands = first_command.map(|(payload, log_time_ms)| session_commands(leader_id.term, payload, log_time_ms));
     let commands = commands.into_iter().flatten().map(EntryPayload::Normal);
-    let next = held.last.map_or(0, |last| last.index + 1);
+    let next = position.last.map_or(0, |last| last.index + 1);
     let entries = (next..).zip(std::iter::once(membership).chain(commands));
     let entries = entries.map(|(index, payload)| {
         let log_id = LogId { leader_id, index };
@@ -220,15 +236,15 @@ async fn stand_alone(store: &ReplicaStore, place: ReplicaPlace, first: Option<(B
     });
     let entries = entries.collect();
     durably(store, |done| store.append(entries, done)).await?;
-    // Whatever it may have forgotten, it had promised to a group that is no more.
+    // Any promises that the replica may have lost were made to a group that no longer exists.
     let shelf = store.shelf().clone();
     store.shelf().run_io(move || shelf.trust_replica(node_id)).await
 }
 
-/// A command that no node proposes, behind the one that opens a session for it. Terms only grow, so each time it is a later one.
-fn commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
+/// An internal command, preceded by the command that opens its session. Terms only grow, so each recovery gets a newer session.
+fn session_commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
     let request = RequestId {
-        node: NOBODY,
+        node: RECOVERY_NODE_ID,
         incarnation: Incarnation {
             started_ms: term,
             random: 0,
@@ -236,14 +252,14 @@ fn commands(term: u64, payload: Bytes, log_time_ms: u64) -> [LogCommand; 2] {
         counter: 1,
         acked_below: 1,
     };
-    let opened = LogCommand {
+    let open_session = LogCommand {
         log_time_ms,
-        ..LogCommand::bare(CommandKind::OpenSession, request)
+        ..LogCommand::without_payload(CommandKind::OpenSession, request)
     };
     let command = LogCommand {
         kind: CommandKind::App,
         payload,
-        ..opened.clone()
+        ..open_session.clone()
     };
-    [opened, command]
+    [open_session, command]
 }

@@ -1,4 +1,4 @@
-//! Gives two replicas of a group their votes, or takes them, in one joint change. `docs/developer/seats.md` has the invariants.
+//! Promotes or demotes two replicas of a group in one joint change. `docs/developer/seats.md` has the invariants.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use openraft::ChangeMembers;
 use placement::WantedVotes;
 
 use super::steps::commit;
-use super::{Groups, MendError, Mending};
+use super::{Groups, MemberChangeError, MemberProgress};
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Groups<C> {
@@ -17,46 +17,52 @@ impl<C: GroupTypes> Groups<C> {
         group: GroupId,
         wanted: &WantedVotes,
         is_current: impl Future<Output = bool>,
-    ) -> Result<Mending, MendError> {
+    ) -> Result<MemberProgress, MemberChangeError> {
         let Some(leader) = self.replicas.leader_of(group) else {
-            return Ok(Mending::Elsewhere);
+            return Ok(MemberProgress::NotLeader);
         };
         self.changing_votes().insert(group);
-        let based_on = leader.membership();
-        let now = based_on.membership();
+        let base_membership = leader.membership();
+        let current = base_membership.membership();
         let places = wanted.members.iter().filter(|(_, (_, votes))| *votes);
         let places: BTreeMap<_, _> = places.map(|(id, (place, _))| (*id, *place)).collect();
         let target: BTreeSet<ReplicaId> = places.keys().copied().collect();
-        let (voters, begins) = match now.get_joint_config().as_slice() {
-            [voters] if *voters == target || wanted.change.is_called_off => {
-                // An entry that changes nothing. It proves that this replica still leads, and voids what others have decided.
-                commit(&leader, ChangeMembers::AddNodes(BTreeMap::new()), true, &based_on).await?;
-                return Ok(Mending::Voting(wanted.change.number, voters.clone()));
+        let (voters, is_starting) = match current.get_joint_config().as_slice() {
+            [voters] if *voters == target || wanted.change.is_cancelled => {
+                // A no-op entry proves that this replica still leads, and invalidates other leaders' pending decisions.
+                commit(
+                    &leader,
+                    ChangeMembers::AddNodes(BTreeMap::new()),
+                    true,
+                    &base_membership,
+                )
+                .await?;
+                return Ok(MemberProgress::Voting(wanted.change.number, voters.clone()));
             }
             [_, new] => (new.clone(), false),
             _ => (target, true),
         };
         if !voters.contains(&leader.id()) {
-            // openraft would let this replica go on leading as a learner.
-            let stays = |place| voters.iter().any(|id| now.get_node(id) == Some(&place));
+            // openraft would let this replica keep leading as a learner.
+            let remains_voter = |place| voters.iter().any(|id| current.get_node(id) == Some(&place));
             let is_unfit = self.peers.unfit_to_lead();
             leader
-                .hand_over(|place| !stays(place) || begins && is_unfit(place))
+                .hand_over(|place| !remains_voter(place) || is_starting && is_unfit(place))
                 .await;
-            return Ok(Mending::UnderWay);
+            return Ok(MemberProgress::InProgress);
         }
-        let is_present = voters.iter().all(|id| now.get_node(id).is_some());
-        if begins {
-            let all: Vec<_> = voters.iter().copied().collect();
-            if is_present && !self.are_complete(&leader, &all).await? || !is_current.await {
-                return Ok(Mending::UnderWay);
+        let are_all_members = voters.iter().all(|id| current.get_node(id).is_some());
+        if is_starting {
+            let all_voters: Vec<_> = voters.iter().copied().collect();
+            if are_all_members && !self.are_in_sync(&leader, &all_voters).await? || !is_current.await {
+                return Ok(MemberProgress::InProgress);
             }
         }
-        let change = match is_present {
+        let change = match are_all_members {
             true => ChangeMembers::ReplaceAllVoters(voters),
             false => ChangeMembers::AddNodes(places),
         };
-        commit(&leader, change, true, &based_on).await?;
-        Ok(Mending::UnderWay)
+        commit(&leader, change, true, &base_membership).await?;
+        Ok(MemberProgress::InProgress)
     }
 }

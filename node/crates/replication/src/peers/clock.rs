@@ -1,81 +1,83 @@
-//! Whether this node's clock may be trusted, and what time its leaders stamp (DESIGN D5).
+//! Decides whether this node's clock is trusted, and which time its leaders stamp on entries (DESIGN D5).
 //!
-//! A node keeps a *timeline*: its wall clock as long as that goes on steadily, judged by the monotonic clock; over a jump
-//! it goes on as before. The others' timelines come with their liveness frames, and are remembered as a difference to
-//! the monotonic clock, so that a step of the own clock shows at once.
+//! A node keeps a *timeline*. The timeline follows the wall clock while the wall clock advances steadily against the monotonic
+//! clock, and ignores jumps. Other nodes' timelines arrive in liveness frames. They are stored as offsets from the monotonic
+//! clock, so that a step of the local clock shows immediately.
 //!
 //! Invariants
-//! - A jump of more than [`CLOCK_JUMP_MS`] does not reach log time, so nothing expires by it, until half of the other
-//!   nodes show the new time too, or it has been steady for [`CLOCK_ACCEPT_MS`].
-//! - A node more than [`CLOCK_OFF_MS`] off the median does not lead; what it stamps meanwhile is the median.
-//! - With two clocks that differ nobody can tell which is wrong, so neither is off.
+//! - A jump of more than [`CLOCK_JUMP_MS`] affects neither log time nor expiry until half of the other nodes also show the new
+//!   time, or the new time has been steady for [`CLOCK_TRUST_DELAY_MS`].
+//! - A node more than [`CLOCK_OFFSET_MS_MAX`] off the median does not lead. Meanwhile it stamps entries with the median time.
+//! - If there are only two clocks and they differ, it is unknown which is wrong, so neither counts as skewed.
 //!
-//! Everything here is a function of what it is told: both clocks come from outside.
+//! This module is pure: the caller supplies both clocks.
 
 use std::collections::BTreeMap;
 
 use mail_model::NodeId;
 
-use crate::limits::{CLOCK_ACCEPT_MS, CLOCK_JUMP_MS, CLOCK_OFF_MS, CLOCK_SAMPLE_MS};
+use crate::limits::{CLOCK_JUMP_MS, CLOCK_OFFSET_MS_MAX, CLOCK_SAMPLE_TTL_MS, CLOCK_TRUST_DELAY_MS};
 
-/// The wall clock, for log time alone. Behind a trait since it may be wrong, and in tests is.
+/// The wall clock, used only for log time. It is a trait so that tests can supply a wrong clock.
 pub trait Clock: Send + Sync + 'static {
     /// Milliseconds since 1970.
     fn now_ms(&self) -> u64;
 }
 
-/// The clock of the system.
+/// The system clock.
 pub struct SystemClock;
 
 impl Clock for SystemClock {
     fn now_ms(&self) -> u64 {
-        let since = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
-        since.map_or(0, |since| u64::try_from(since.as_millis()).unwrap_or(u64::MAX))
+        let since_epoch = std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH);
+        since_epoch.map_or(0, |since_epoch| {
+            u64::try_from(since_epoch.as_millis()).unwrap_or(u64::MAX)
+        })
     }
 }
 
 /// Both clocks at one instant.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Instants {
-    /// Milliseconds since some start that never changes while the node runs.
+pub(crate) struct ClockReading {
+    /// Milliseconds since an epoch that is fixed while the node runs.
     pub(crate) mono_ms: u64,
-    /// Milliseconds since 1970, if the clock is right.
+    /// Milliseconds since 1970, if the wall clock is correct.
     pub(crate) wall_ms: u64,
 }
 
-/// How a node's clock is.
+/// The status of a node's clock.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ClockStatus {
-    /// How far it is ahead of the median of the nodes' clocks, in milliseconds; negative when behind.
+    /// How far the clock is ahead of the median of the nodes' clocks, in milliseconds; negative when behind.
     pub ahead_ms: i64,
-    /// So far that this node does not lead.
-    pub is_off: bool,
-    /// By how much it jumped, in milliseconds, while that is not accepted: nothing expires by it.
+    /// The offset is so large that this node does not lead.
+    pub is_skewed: bool,
+    /// The size of a jump that is not yet accepted, in milliseconds. Expiry ignores the jump.
     pub jumped_ms: Option<i64>,
 }
 
-/// What is known of another node's timeline.
+/// A sample of another node's timeline.
 #[derive(Clone, Copy, Debug)]
 struct Sample {
-    /// Its timeline less our monotonic clock.
+    /// The other node's timeline minus the local monotonic clock.
     offset_ms: i64,
     at_mono_ms: u64,
 }
 
-/// A jump that is not accepted.
+/// A clock jump that is not accepted yet.
 #[derive(Clone, Copy, Debug)]
 struct Jump {
-    /// The new clock less the monotonic one, followed as long as it is steady.
+    /// The new clock minus the monotonic clock, updated while it stays steady.
     wall_offset_ms: i64,
     since_mono_ms: u64,
 }
 
-/// See the module.
+/// Tracks this node's timeline and compares it with those of the other nodes.
 #[derive(Debug)]
-pub(crate) struct ClockJudge {
-    /// Other nodes there are.
-    pub(super) others: usize,
-    /// The timeline less the monotonic clock.
+pub(crate) struct ClockMonitor {
+    /// The number of other nodes.
+    pub(super) other_node_count: usize,
+    /// The timeline minus the monotonic clock.
     offset_ms: Option<i64>,
     jump: Option<Jump>,
     samples: BTreeMap<NodeId, Sample>,
@@ -85,18 +87,18 @@ fn signed(ms: u64) -> i64 {
     i64::try_from(ms).unwrap_or(i64::MAX)
 }
 
-impl ClockJudge {
-    pub(crate) fn new(others: usize) -> Self {
+impl ClockMonitor {
+    pub(crate) fn new(other_nodes: usize) -> Self {
         Self {
-            others,
+            other_node_count: other_nodes,
             offset_ms: None,
             jump: None,
             samples: BTreeMap::new(),
         }
     }
 
-    /// Another node's timeline read `their_ms` when our monotonic clock read `mono_ms`.
-    pub(crate) fn heard(&mut self, node: NodeId, mono_ms: u64, their_ms: u64) {
+    /// Records that another node's timeline read `their_ms` when the local monotonic clock read `mono_ms`.
+    pub(crate) fn record_sample(&mut self, node: NodeId, mono_ms: u64, their_ms: u64) {
         let sample = Sample {
             offset_ms: signed(their_ms).saturating_sub(signed(mono_ms)),
             at_mono_ms: mono_ms,
@@ -104,90 +106,93 @@ impl ClockJudge {
         self.samples.insert(node, sample);
     }
 
-    /// This node's timeline now, for the others.
-    pub(crate) fn timeline_ms(&mut self, now: Instants) -> u64 {
-        let offset = self.follow(now);
+    /// This node's current timeline, as reported to the other nodes.
+    pub(crate) fn timeline_ms(&mut self, now: ClockReading) -> u64 {
+        let offset = self.sample_local_clock(now);
         u64::try_from(signed(now.mono_ms).saturating_add(offset)).unwrap_or(0)
     }
 
-    /// What a leader stamps now: its timeline, or the median while that is off.
-    pub(crate) fn stamp_ms(&mut self, now: Instants) -> u64 {
-        let own = self.timeline_ms(now);
+    /// The timestamp for a new entry: this node's timeline, or the median time while the timeline is skewed.
+    pub(crate) fn stamp_ms(&mut self, now: ClockReading) -> u64 {
+        let local_ms = self.timeline_ms(now);
         let status = self.status(now);
-        if !status.is_off {
-            return own;
+        if !status.is_skewed {
+            return local_ms;
         }
-        u64::try_from(signed(own).saturating_sub(status.ahead_ms)).unwrap_or(0)
+        u64::try_from(signed(local_ms).saturating_sub(status.ahead_ms)).unwrap_or(0)
     }
 
-    pub(crate) fn status(&mut self, now: Instants) -> ClockStatus {
-        let own = self.follow(now);
-        let ahead_ms = self.ahead_of_median(own, now.mono_ms);
+    pub(crate) fn status(&mut self, now: ClockReading) -> ClockStatus {
+        let local_offset = self.sample_local_clock(now);
+        let ahead_ms = self.ahead_of_median(local_offset, now.mono_ms);
         ClockStatus {
             ahead_ms,
-            is_off: ahead_ms.unsigned_abs() > CLOCK_OFF_MS,
-            jumped_ms: self.jump.map(|jump| jump.wall_offset_ms.saturating_sub(own)),
+            is_skewed: ahead_ms.unsigned_abs() > CLOCK_OFFSET_MS_MAX,
+            jumped_ms: self.jump.map(|jump| jump.wall_offset_ms.saturating_sub(local_offset)),
         }
     }
 
-    /// Nodes, this one not among them, whose clocks are off the median.
-    pub(crate) fn others_off(&mut self, now: Instants) -> Vec<NodeId> {
-        let own = self.follow(now);
-        let median = own.saturating_sub(self.ahead_of_median(own, now.mono_ms));
-        let is_off = |sample: &Sample| sample.offset_ms.abs_diff(median) > CLOCK_OFF_MS;
-        let fresh = self.samples.iter().filter(|(_, sample)| is_fresh(sample, now.mono_ms));
-        fresh
-            .filter(|(_, sample)| is_off(sample))
+    /// The other nodes whose clocks are off the median.
+    pub(crate) fn skewed_peers(&mut self, now: ClockReading) -> Vec<NodeId> {
+        let local_offset = self.sample_local_clock(now);
+        let median = local_offset.saturating_sub(self.ahead_of_median(local_offset, now.mono_ms));
+        let is_skewed_sample = |sample: &Sample| sample.offset_ms.abs_diff(median) > CLOCK_OFFSET_MS_MAX;
+        let fresh_samples = self.samples.iter().filter(|(_, sample)| is_fresh(sample, now.mono_ms));
+        fresh_samples
+            .filter(|(_, sample)| is_skewed_sample(sample))
             .map(|(node, _)| *node)
             .collect()
     }
 
-    /// Takes a look at the own clock; returns the timeline less the monotonic clock.
-    fn follow(&mut self, now: Instants) -> i64 {
-        let seen = signed(now.wall_ms).saturating_sub(signed(now.mono_ms));
-        let before = *self.offset_ms.get_or_insert(seen);
-        if seen.abs_diff(before) <= CLOCK_JUMP_MS {
+    /// Samples the local clock. Returns the timeline minus the monotonic clock.
+    fn sample_local_clock(&mut self, now: ClockReading) -> i64 {
+        let observed_offset = signed(now.wall_ms).saturating_sub(signed(now.mono_ms));
+        let previous_offset = *self.offset_ms.get_or_insert(observed_offset);
+        if observed_offset.abs_diff(previous_offset) <= CLOCK_JUMP_MS {
             self.jump = None;
-            self.offset_ms = Some(seen);
-            return seen;
+            self.offset_ms = Some(observed_offset);
+            return observed_offset;
         }
-        let steady = self
+        let steady_jump = self
             .jump
-            .filter(|jump| seen.abs_diff(jump.wall_offset_ms) <= CLOCK_OFF_MS);
-        let since_mono_ms = steady.map_or(now.mono_ms, |jump| jump.since_mono_ms);
-        let is_old = now.mono_ms.saturating_sub(since_mono_ms) >= CLOCK_ACCEPT_MS;
-        if is_old || self.others_agree(seen, now.mono_ms) {
+            .filter(|jump| observed_offset.abs_diff(jump.wall_offset_ms) <= CLOCK_OFFSET_MS_MAX);
+        let since_mono_ms = steady_jump.map_or(now.mono_ms, |jump| jump.since_mono_ms);
+        let has_been_steady = now.mono_ms.saturating_sub(since_mono_ms) >= CLOCK_TRUST_DELAY_MS;
+        if has_been_steady || self.others_agree(observed_offset, now.mono_ms) {
             self.jump = None;
-            self.offset_ms = Some(seen);
-            return seen;
+            self.offset_ms = Some(observed_offset);
+            return observed_offset;
         }
         self.jump = Some(Jump {
-            wall_offset_ms: seen,
+            wall_offset_ms: observed_offset,
             since_mono_ms,
         });
-        before
+        previous_offset
     }
 
-    /// Half of the other nodes show this time.
+    /// Whether at least half of the other nodes show this time.
     fn others_agree(&self, offset_ms: i64, mono_ms: u64) -> bool {
         let agrees =
-            |sample: &&Sample| is_fresh(sample, mono_ms) && sample.offset_ms.abs_diff(offset_ms) <= CLOCK_OFF_MS;
+            |sample: &&Sample| is_fresh(sample, mono_ms) && sample.offset_ms.abs_diff(offset_ms) <= CLOCK_OFFSET_MS_MAX;
         let agreeing = self.samples.values().filter(agrees).count();
-        agreeing > 0 && agreeing * 2 >= self.others
+        agreeing > 0 && agreeing * 2 >= self.other_node_count
     }
 
-    /// How far `own` is ahead of the median of all clocks; nothing as long as it lies between the middle two.
-    fn ahead_of_median(&self, own: i64, mono_ms: u64) -> i64 {
-        let fresh = self.samples.values().filter(|sample| is_fresh(sample, mono_ms));
-        let mut all: Vec<_> = fresh.map(|sample| sample.offset_ms).chain([own]).collect();
-        all.sort_unstable();
-        let (low, high) = (all[(all.len() - 1) / 2], all[all.len() / 2]);
-        own.saturating_sub(own.clamp(low, high))
+    /// How far `local_offset` is ahead of the median of all clocks. Zero if it lies between the middle two clocks.
+    fn ahead_of_median(&self, local_offset: i64, mono_ms: u64) -> i64 {
+        let fresh_samples = self.samples.values().filter(|sample| is_fresh(sample, mono_ms));
+        let mut offsets: Vec<_> = fresh_samples
+            .map(|sample| sample.offset_ms)
+            .chain([local_offset])
+            .collect();
+        offsets.sort_unstable();
+        let (low, high) = (offsets[(offsets.len() - 1) / 2], offsets[offsets.len() / 2]);
+        local_offset.saturating_sub(local_offset.clamp(low, high))
     }
 }
 
 fn is_fresh(sample: &Sample, mono_ms: u64) -> bool {
-    mono_ms.saturating_sub(sample.at_mono_ms) <= CLOCK_SAMPLE_MS
+    mono_ms.saturating_sub(sample.at_mono_ms) <= CLOCK_SAMPLE_TTL_MS
 }
 
 #[cfg(test)]
@@ -195,71 +200,74 @@ mod tests {
     use super::*;
 
     const HOUR: u64 = 3_600_000;
-    const DAY_ONE: u64 = 1_800_000_000_000;
+    const START_MS: u64 = 1_800_000_000_000;
 
-    fn at(mono_ms: u64, wall_ms: u64) -> Instants {
-        Instants { mono_ms, wall_ms }
+    fn reading(mono_ms: u64, wall_ms: u64) -> ClockReading {
+        ClockReading { mono_ms, wall_ms }
     }
 
     fn node(number: u8) -> NodeId {
         NodeId([number; 16])
     }
 
-    /// One of three, the others being right.
-    fn one_of_three() -> ClockJudge {
-        let mut judge = ClockJudge::new(2);
-        judge.timeline_ms(at(0, DAY_ONE));
-        judge.heard(node(2), 0, DAY_ONE);
-        judge.heard(node(3), 0, DAY_ONE + 10);
-        judge
+    /// One of three nodes. The other two have correct clocks.
+    fn one_of_three() -> ClockMonitor {
+        let mut monitor = ClockMonitor::new(2);
+        monitor.timeline_ms(reading(0, START_MS));
+        monitor.record_sample(node(2), 0, START_MS);
+        monitor.record_sample(node(3), 0, START_MS + 10);
+        monitor
     }
 
     #[test]
-    fn a_small_step_is_followed_and_a_larger_one_is_off_at_once() {
-        let mut judge = one_of_three();
-        let status = judge.status(at(1_000, DAY_ONE + 5_000));
-        assert!(!status.is_off && status.ahead_ms == 3_990, "{status:?}");
-        assert_eq!(judge.stamp_ms(at(1_000, DAY_ONE + 5_000)), DAY_ONE + 5_000);
-        let status = judge.status(at(1_000, DAY_ONE + 21_000));
-        assert!(status.is_off && status.ahead_ms == 19_990, "{status:?}");
-        assert_eq!(judge.stamp_ms(at(1_000, DAY_ONE + 21_000)), DAY_ONE + 1_010);
-        let behind = judge.status(at(60_000, DAY_ONE + 30_000));
-        assert!(behind.is_off && behind.ahead_ms == -30_000, "{behind:?}");
+    fn small_clock_step_is_followed_and_larger_one_is_skewed_at_once() {
+        let mut monitor = one_of_three();
+        let status = monitor.status(reading(1_000, START_MS + 5_000));
+        assert!(!status.is_skewed && status.ahead_ms == 3_990, "{status:?}");
+        assert_eq!(monitor.stamp_ms(reading(1_000, START_MS + 5_000)), START_MS + 5_000);
+        let status = monitor.status(reading(1_000, START_MS + 21_000));
+        assert!(status.is_skewed && status.ahead_ms == 19_990, "{status:?}");
+        assert_eq!(monitor.stamp_ms(reading(1_000, START_MS + 21_000)), START_MS + 1_010);
+        let behind = monitor.status(reading(60_000, START_MS + 30_000));
+        assert!(behind.is_skewed && behind.ahead_ms == -30_000, "{behind:?}");
     }
 
     #[test]
-    fn of_two_clocks_neither_is_off_and_old_samples_do_not_count() {
-        let mut judge = ClockJudge::new(2);
-        judge.heard(node(2), 0, DAY_ONE + 60_000);
-        assert_eq!(judge.status(at(0, DAY_ONE)), ClockStatus::default());
-        judge.heard(node(3), 0, DAY_ONE + 60_000);
-        assert!(judge.status(at(0, DAY_ONE)).is_off);
-        assert!(!judge.status(at(CLOCK_SAMPLE_MS + 1, DAY_ONE)).is_off);
+    fn two_clocks_are_never_skewed_and_stale_samples_are_ignored() {
+        let mut monitor = ClockMonitor::new(2);
+        monitor.record_sample(node(2), 0, START_MS + 60_000);
+        assert_eq!(monitor.status(reading(0, START_MS)), ClockStatus::default());
+        monitor.record_sample(node(3), 0, START_MS + 60_000);
+        assert!(monitor.status(reading(0, START_MS)).is_skewed);
+        assert!(!monitor.status(reading(CLOCK_SAMPLE_TTL_MS + 1, START_MS)).is_skewed);
     }
 
     #[test]
-    fn it_is_seen_who_else_is_off() {
-        let mut judge = one_of_three();
-        judge.heard(node(3), 0, DAY_ONE + 7_000);
-        assert_eq!(judge.others_off(at(0, DAY_ONE)), [node(3)]);
-        // The own clock is the odd one.
-        judge.heard(node(2), 0, DAY_ONE + 7_000);
-        assert!(judge.others_off(at(0, DAY_ONE)).is_empty());
+    fn skewed_peers_are_detected() {
+        let mut monitor = one_of_three();
+        monitor.record_sample(node(3), 0, START_MS + 7_000);
+        assert_eq!(monitor.skewed_peers(reading(0, START_MS)), [node(3)]);
+        // The local clock is the outlier.
+        monitor.record_sample(node(2), 0, START_MS + 7_000);
+        assert!(monitor.skewed_peers(reading(0, START_MS)).is_empty());
     }
 
     #[test]
-    fn log_time_does_not_follow_a_jump_that_nobody_else_shows() {
-        for jumped in [DAY_ONE + 9 * HOUR, DAY_ONE - 9 * HOUR] {
-            let mut judge = one_of_three();
-            assert_eq!(judge.stamp_ms(at(1_000, jumped)), DAY_ONE + 1_000);
-            let status = judge.status(at(2_000, jumped + 1_000));
+    fn log_time_ignores_a_jump_that_no_peer_confirms() {
+        for jumped_to_ms in [START_MS + 9 * HOUR, START_MS - 9 * HOUR] {
+            let mut monitor = one_of_three();
+            assert_eq!(monitor.stamp_ms(reading(1_000, jumped_to_ms)), START_MS + 1_000);
+            let status = monitor.status(reading(2_000, jumped_to_ms + 1_000));
             assert!(
-                !status.is_off && status.jumped_ms.is_some(),
+                !status.is_skewed && status.jumped_ms.is_some(),
                 "its timeline is right: {status:?}"
             );
-            assert_eq!(judge.timeline_ms(at(30_000, DAY_ONE + 30_000)), DAY_ONE + 30_000);
             assert_eq!(
-                judge.status(at(30_000, DAY_ONE + 30_000)).jumped_ms,
+                monitor.timeline_ms(reading(30_000, START_MS + 30_000)),
+                START_MS + 30_000
+            );
+            assert_eq!(
+                monitor.status(reading(30_000, START_MS + 30_000)).jumped_ms,
                 None,
                 "it came back"
             );
@@ -268,58 +276,73 @@ mod tests {
 
     #[test]
     fn a_jump_that_half_of_the_others_show_is_accepted_at_once() {
-        let mut judge = one_of_three();
-        let woken = DAY_ONE + 9 * HOUR;
-        assert_eq!(judge.stamp_ms(at(1_000, woken)), DAY_ONE + 1_000);
-        judge.heard(node(2), 1_100, woken + 200);
-        assert_eq!(judge.stamp_ms(at(1_200, woken + 200)), woken + 200);
-        assert_eq!(judge.status(at(1_200, woken + 200)).jumped_ms, None);
+        let mut monitor = one_of_three();
+        let new_time_ms = START_MS + 9 * HOUR;
+        assert_eq!(monitor.stamp_ms(reading(1_000, new_time_ms)), START_MS + 1_000);
+        monitor.record_sample(node(2), 1_100, new_time_ms + 200);
+        assert_eq!(monitor.stamp_ms(reading(1_200, new_time_ms + 200)), new_time_ms + 200);
+        assert_eq!(monitor.status(reading(1_200, new_time_ms + 200)).jumped_ms, None);
     }
 
     #[test]
-    fn a_jump_that_everybody_made_pauses_everybody_and_is_accepted_once_it_is_old() {
-        let (mut one, mut two) = (ClockJudge::new(1), ClockJudge::new(1));
-        for judge in [&mut one, &mut two] {
-            judge.timeline_ms(at(0, DAY_ONE));
+    fn jump_on_all_nodes_is_accepted_only_after_it_stays_steady() {
+        let (mut one, mut two) = (ClockMonitor::new(1), ClockMonitor::new(1));
+        for monitor in [&mut one, &mut two] {
+            monitor.timeline_ms(reading(0, START_MS));
         }
-        let jumped = DAY_ONE + 100 * HOUR;
-        let theirs = two.timeline_ms(at(1_000, jumped));
-        one.heard(node(2), 1_000, theirs);
-        assert_eq!(one.stamp_ms(at(1_000, jumped)), DAY_ONE + 1_000);
-        let almost = 1_000 + CLOCK_ACCEPT_MS - 1;
-        assert_eq!(one.stamp_ms(at(almost, jumped + almost)), DAY_ONE + almost);
-        assert_eq!(one.stamp_ms(at(almost + 1, jumped + almost + 1)), jumped + almost + 1);
+        let jumped_to_ms = START_MS + 100 * HOUR;
+        let peer_ms = two.timeline_ms(reading(1_000, jumped_to_ms));
+        one.record_sample(node(2), 1_000, peer_ms);
+        assert_eq!(one.stamp_ms(reading(1_000, jumped_to_ms)), START_MS + 1_000);
+        let just_before_accept_ms = 1_000 + CLOCK_TRUST_DELAY_MS - 1;
+        assert_eq!(
+            one.stamp_ms(reading(just_before_accept_ms, jumped_to_ms + just_before_accept_ms)),
+            START_MS + just_before_accept_ms
+        );
+        assert_eq!(
+            one.stamp_ms(reading(
+                just_before_accept_ms + 1,
+                jumped_to_ms + just_before_accept_ms + 1
+            )),
+            jumped_to_ms + just_before_accept_ms + 1
+        );
     }
 
     #[test]
-    fn a_clock_that_jumps_again_is_waited_for_anew() {
-        let mut judge = ClockJudge::new(0);
-        judge.timeline_ms(at(0, DAY_ONE));
-        assert_eq!(judge.stamp_ms(at(1, DAY_ONE + 2 * HOUR)), DAY_ONE + 1);
-        let half = CLOCK_ACCEPT_MS / 2;
-        assert_eq!(judge.stamp_ms(at(half, DAY_ONE + 9 * HOUR)), DAY_ONE + half);
-        let full = CLOCK_ACCEPT_MS + 1;
+    fn second_jump_restarts_the_acceptance_timer() {
+        let mut monitor = ClockMonitor::new(0);
+        monitor.timeline_ms(reading(0, START_MS));
+        assert_eq!(monitor.stamp_ms(reading(1, START_MS + 2 * HOUR)), START_MS + 1);
+        let half_delay_ms = CLOCK_TRUST_DELAY_MS / 2;
         assert_eq!(
-            judge.stamp_ms(at(full, DAY_ONE + 9 * HOUR + full - half)),
-            DAY_ONE + full
+            monitor.stamp_ms(reading(half_delay_ms, START_MS + 9 * HOUR)),
+            START_MS + half_delay_ms
+        );
+        let full_delay_ms = CLOCK_TRUST_DELAY_MS + 1;
+        assert_eq!(
+            monitor.stamp_ms(reading(
+                full_delay_ms,
+                START_MS + 9 * HOUR + full_delay_ms - half_delay_ms
+            )),
+            START_MS + full_delay_ms
         );
     }
 
     proptest::proptest! {
-        /// Whatever one clock of three shows, what its node stamps stays with the others.
+        /// Whatever one of three clocks shows, its node's timestamps stay close to the other two.
         #[test]
-        fn one_wrong_clock_of_three_moves_no_stamp(steps in proptest::collection::vec((1_u64..2_000, -20_000_000_i64..20_000_000), 1..60)) {
-            let mut judge = ClockJudge::new(2);
-            judge.timeline_ms(at(0, DAY_ONE));
+        fn one_wrong_clock_of_three_does_not_skew_timestamps(steps in proptest::collection::vec((1_u64..2_000, -20_000_000_i64..20_000_000), 1..60)) {
+            let mut judge = ClockMonitor::new(2);
+            judge.timeline_ms(reading(0, START_MS));
             let mut mono_ms = 0;
             for (passed, skew) in steps {
                 mono_ms += passed;
-                let right = DAY_ONE + mono_ms;
-                judge.heard(node(2), mono_ms, right);
-                judge.heard(node(3), mono_ms, right);
+                let right = START_MS + mono_ms;
+                judge.record_sample(node(2), mono_ms, right);
+                judge.record_sample(node(3), mono_ms, right);
                 let wall = u64::try_from(signed(right) + skew).unwrap();
-                let stamp = judge.stamp_ms(at(mono_ms, wall));
-                proptest::prop_assert!(stamp.abs_diff(right) <= CLOCK_OFF_MS, "{stamp} at {right}");
+                let stamp = judge.stamp_ms(reading(mono_ms, wall));
+                proptest::prop_assert!(stamp.abs_diff(right) <= CLOCK_OFFSET_MS_MAX, "{stamp} at {right}");
             }
         }
     }

@@ -1,14 +1,14 @@
-//! An instant by which a call must have ended, on whichever clock the runtime has.
+//! Deadlines and retry backoff, on the runtime's clock.
 
 use std::time::Duration;
 
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
-use crate::limits::{ATTEMPT_MS, RETRY_MS_MAX, RETRY_MS_MIN};
+use crate::limits::{ATTEMPT_TIMEOUT_MS, RETRY_MS_MAX, RETRY_MS_MIN};
 use crate::types::{GroupTypes, InstantOf};
 
-/// See the module.
+/// The instant by which a call must finish.
 pub(crate) struct Deadline<C: GroupTypes>(InstantOf<C>);
 
 impl<C: GroupTypes> Clone for Deadline<C> {
@@ -20,39 +20,39 @@ impl<C: GroupTypes> Clone for Deadline<C> {
 impl<C: GroupTypes> Copy for Deadline<C> {}
 
 impl<C: GroupTypes> Deadline<C> {
-    pub(crate) fn after(within: Duration) -> Self {
-        Self(C::now() + within)
+    pub(crate) fn after(timeout: Duration) -> Self {
+        Self(C::now() + timeout)
     }
 
-    /// This much earlier.
-    pub(crate) fn earlier_by(self, by: Duration) -> Self {
-        Self(self.0 - by)
+    /// A deadline that is earlier by `margin`.
+    pub(crate) fn earlier_by(self, margin: Duration) -> Self {
+        Self(self.0 - margin)
     }
 
-    /// Zero once it is over.
-    pub(crate) fn left(self) -> Duration {
+    /// The remaining time, or zero once expired.
+    pub(crate) fn remaining(self) -> Duration {
         self.0.saturating_duration_since(C::now())
     }
 
-    /// The time for one attempt at one node.
-    pub(crate) fn for_attempt(self) -> Duration {
-        self.left().min(Duration::from_millis(ATTEMPT_MS))
+    /// The timeout for one attempt at one node.
+    pub(crate) fn attempt_timeout(self) -> Duration {
+        self.remaining().min(Duration::from_millis(ATTEMPT_TIMEOUT_MS))
     }
 
-    pub(crate) fn is_over(self) -> bool {
-        self.left().is_zero()
+    pub(crate) fn is_expired(self) -> bool {
+        self.remaining().is_zero()
     }
 }
 
-/// Pauses between attempts: each a quarter of the time so far, so that whoever waits for a new leader waits hardly longer than
-/// it takes; bounded, and jittered by half, so that many who fail together do not come back together.
-pub(crate) struct Pauses {
+/// Retry backoff. Each delay is about a quarter of the total time waited so far, so a caller resumes soon after a new leader is
+/// elected. Delays are capped, and jittered by half so that callers that fail together do not retry together.
+pub(crate) struct Backoff {
     next_ms: u64,
-    /// Different for every caller; its bits give the jitter.
+    /// The jitter seed, different for every caller.
     seed: u64,
 }
 
-impl Pauses {
+impl Backoff {
     pub(crate) fn new(seed: u64) -> Self {
         Self {
             next_ms: RETRY_MS_MIN,
@@ -60,19 +60,19 @@ impl Pauses {
         }
     }
 
-    /// The next pause.
+    /// The next delay.
     pub(crate) fn next(&mut self) -> Duration {
-        let full = self.next_ms;
-        self.next_ms = (full + full / 4 + 1).min(RETRY_MS_MAX);
+        let delay_ms = self.next_ms;
+        self.next_ms = (delay_ms + delay_ms / 4 + 1).min(RETRY_MS_MAX);
         // One step of an LCG (Knuth): good enough to spread callers, and the same in every run of a simulation.
         self.seed = self
             .seed
             .wrapping_mul(6_364_136_223_846_793_005)
             .wrapping_add(1_442_695_040_888_963_407);
-        Duration::from_millis(full / 2 + (self.seed >> 33) % (full / 2 + 1))
+        Duration::from_millis(delay_ms / 2 + (self.seed >> 33) % (delay_ms / 2 + 1))
     }
 
-    /// After news, which may make the next attempt succeed at once.
+    /// Resets the backoff after a change that may let the next attempt succeed immediately.
     pub(crate) fn reset(&mut self) {
         self.next_ms = RETRY_MS_MIN;
     }
@@ -83,17 +83,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_grow_to_their_bound_and_differ_between_callers() {
-        let mut pauses = Pauses::new(1);
-        let taken: Vec<_> = (0..40).map(|_| pauses.next()).collect();
-        assert!(taken[0] <= Duration::from_millis(RETRY_MS_MIN));
-        assert!(taken.iter().all(|pause| *pause <= Duration::from_millis(RETRY_MS_MAX)));
+    fn backoff_grows_to_its_cap_and_is_jittered() {
+        let mut backoff = Backoff::new(1);
+        let delays: Vec<_> = (0..40).map(|_| backoff.next()).collect();
+        assert!(delays[0] <= Duration::from_millis(RETRY_MS_MIN));
+        assert!(delays.iter().all(|pause| *pause <= Duration::from_millis(RETRY_MS_MAX)));
         assert!(
-            taken[20..]
+            delays[20..]
                 .iter()
                 .all(|pause| *pause >= Duration::from_millis(RETRY_MS_MAX / 2))
         );
-        let mut other = Pauses::new(2);
-        assert_ne!(taken, (0..40).map(|_| other.next()).collect::<Vec<_>>());
+        let mut other = Backoff::new(2);
+        assert_ne!(delays, (0..40).map(|_| other.next()).collect::<Vec<_>>());
     }
 }

@@ -1,15 +1,15 @@
-//! The nodes of the cluster as this one sees them, itself among them: how they are reached, whether they answer, and how their
-//! shelves and clocks are.
+//! This node's view of all cluster nodes, including itself: how to reach them, whether they answer, and the status of their
+//! shelves and clocks.
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | [`Health`]: dead nodes; bad, full and unfit shelves | liveness frames, and what this node says of its own shelves | whoever asks a node, or judges a leader |
-//! | [`Timeline`]: this node's time and what the others show | liveness frames | whoever proposes a command; who leads |
-//! | [`Lines`]: AppendEntries that wait for a frame | the leaders here | the frames that carry them |
+//! | [`Health`]: dead nodes; bad, full and unfit shelves | liveness frames, and this node's reports of its own shelves | request routing and failover |
+//! | [`Timeline`]: this node's time and that of the other nodes | liveness frames | proposals and the choice of leaders |
+//! | [`AppendQueues`]: AppendEntries that wait for a frame | local leaders | the frames that carry them |
 //!
 //! Invariants
-//! - A node asks itself as it asks others, through the same handler.
-//! - A wrong verdict here costs an election and nothing else: elections decide, as always in Raft.
+//! - A node's requests to itself go through the same handler as those from other nodes.
+//! - Raft elections decide leadership. A wrong health verdict here only costs an election.
 //!
 //! Must not know: replicas, groups.
 
@@ -28,56 +28,56 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{NodeId, ShelfId};
 use openraft::type_config::TypeConfigExt;
-use placement::Room;
+use placement::FreeSpaceClass;
 
-use self::others::Others;
-use self::shared_frames::Lines;
+use self::others::OtherNodes;
+use self::shared_frames::AppendQueues;
 use self::timeline::Timeline;
 use crate::api::BoxFuture;
-use crate::limits::NEAR_MS;
+use crate::limits::SHARED_FRAME_RTT_MS_MAX;
 use crate::transport::{Class, Handler, Transport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 use crate::watched::Watched;
 
 pub use self::clock::{Clock, ClockStatus, SystemClock};
-pub(crate) use self::deadline::{Deadline, Pauses};
+pub(crate) use self::deadline::{Backoff, Deadline};
 pub use self::health::Health;
 
-/// See the module.
+/// Sends requests to the cluster's nodes, and tracks their health and clocks.
 pub(crate) struct Peers<C: GroupTypes> {
     node: NodeId,
     transport: OnceLock<Arc<dyn Transport>>,
-    /// What answers on this node.
-    own: OnceLock<Weak<dyn Handler>>,
-    others: Mutex<Others>,
+    /// This node's request handler.
+    local_handler: OnceLock<Weak<dyn Handler>>,
+    other_nodes: Mutex<OtherNodes>,
     health: Watched<Health>,
     timeline: Timeline<C>,
-    lines: Lines,
-    /// How long the last liveness frame to each node took, if it got an answer.
+    append_queues: AppendQueues,
+    /// The round trip of the last liveness frame to each node, if it was answered.
     round_trips: Watched<BTreeMap<NodeId, Duration>>,
 }
 
 impl<C: GroupTypes> Peers<C> {
-    /// A cluster of `node` and so many `others`, none of which can be reached yet.
-    pub(crate) fn new(node: NodeId, others: usize, clock: Arc<dyn Clock>) -> Self {
+    /// A cluster of `node` and `other_node_count` further nodes, none of them reachable yet.
+    pub(crate) fn new(node: NodeId, other_node_count: usize, clock: Arc<dyn Clock>) -> Self {
         Self {
             node,
             transport: OnceLock::new(),
-            own: OnceLock::new(),
-            others: Mutex::default(),
+            local_handler: OnceLock::new(),
+            other_nodes: Mutex::default(),
             health: Watched::default(),
-            timeline: Timeline::new(clock, others),
-            lines: Lines::default(),
+            timeline: Timeline::new(clock, other_node_count),
+            append_queues: AppendQueues::default(),
             round_trips: Watched::default(),
         }
     }
 
-    /// Has this node's own questions answered. Only the first call counts.
-    pub(crate) fn answer_by(&self, own: Weak<dyn Handler>) {
-        let _ = self.own.set(own);
+    /// Sets the handler for this node's requests to itself. Only the first call has an effect.
+    pub(crate) fn set_local_handler(&self, handler: Weak<dyn Handler>) {
+        let _ = self.local_handler.set(handler);
     }
 
-    /// Gives it the network. Only the first call counts.
+    /// Sets the transport. Only the first call has an effect.
     pub(crate) fn connect(&self, transport: Arc<dyn Transport>) {
         let _ = self.transport.set(transport);
     }
@@ -87,94 +87,94 @@ impl<C: GroupTypes> Peers<C> {
         self.node
     }
 
-    /// This node's time, and how it is next to that of the others.
+    /// This node's time and its offset from the other nodes' clocks.
     pub(crate) fn timeline(&self) -> &Timeline<C> {
         &self.timeline
     }
 
-    /// How far away another node is; the longest time if it does not answer.
+    /// The round-trip time to another node, or `Duration::MAX` if it does not answer.
     pub(crate) fn round_trip(&self, node: NodeId) -> Duration {
         self.round_trips.borrow().get(&node).copied().unwrap_or(Duration::MAX)
     }
 
-    /// Whether a request to a node can afford to wait for the one before it.
-    pub(crate) fn is_near(&self, node: NodeId) -> bool {
-        node == self.node || self.round_trip(node) <= Duration::from_millis(NEAR_MS)
+    /// Whether the round trip to a node is short enough for a request to wait for the previous request.
+    pub(crate) fn has_low_latency(&self, node: NodeId) -> bool {
+        node == self.node || self.round_trip(node) <= Duration::from_millis(SHARED_FRAME_RTT_MS_MAX)
     }
 
-    /// Asks a node, which may be this one.
+    /// Sends a request to a node, which may be this one.
     pub(crate) async fn call(
         &self,
         to: NodeId,
         class: Class,
         frame: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Bytes, TransportError> {
         let unreachable = TransportError::Unreachable(to);
         if to == self.node {
-            let own = self.own.get().and_then(Weak::upgrade).ok_or(unreachable)?;
-            let answer = C::timeout(within, own.handle(to, frame)).await;
+            let handler = self.local_handler.get().and_then(Weak::upgrade).ok_or(unreachable)?;
+            let answer = C::timeout(timeout, handler.handle(to, frame)).await;
             return answer.map_err(|_| TransportError::NoReply(to, "no answer in time".to_owned()));
         }
         match self.transport.get() {
-            Some(transport) => transport.call(to, class, frame, within).await,
+            Some(transport) => transport.call(to, class, frame, timeout).await,
             None => Err(unreachable),
         }
     }
 
-    /// Asks the node of a place. Ends early when node or shelf is found to be out of order.
+    /// Sends a request to the node of `place`. Fails early if that node or shelf is found to have failed.
     pub(crate) async fn call_place(
         &self,
         place: ReplicaPlace,
         class: Class,
         frame: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Bytes, TransportError> {
         tokio::select! {
             biased;
-            answer = self.call(place.node, class, frame, within) => answer,
+            answer = self.call(place.node, class, frame, timeout) => answer,
             () = self.health.wait_for(|health| health.is_bad(place)) => {
-                Err(TransportError::NoReply(place.node, "its node or shelf is out of order".to_owned()))
+                Err(TransportError::NoReply(place.node, "its node or shelf has failed".to_owned()))
             }
         }
     }
 
-    /// What is known to be out of order now. Not to be held for long, and not across a wait.
+    /// Locks the current health. Hold the guard briefly, and never across an await.
     pub(crate) fn health(&self) -> MutexGuard<'_, Health> {
         self.health.borrow()
     }
 
-    /// Waits until something else is out of order than is `known`. Cancel safe.
-    pub(crate) async fn wait_for_news(&self, known: &Health) {
-        self.health.wait_for(|health| health != known).await;
+    /// Waits until the health differs from `previous`. Cancel safe.
+    pub(crate) async fn wait_for_change(&self, previous: &Health) {
+        self.health.wait_for(|health| health != previous).await;
     }
 
-    /// Takes note of which shelves of this node are short of room.
-    pub(crate) fn set_short_of_room(&self, shelves: Vec<(ShelfId, Room)>) {
-        self.health.modify(|health| health.set_rooms(self.node, shelves));
+    /// Records which local shelves are low on space.
+    pub(crate) fn set_low_space_shelves(&self, shelves: Vec<(ShelfId, FreeSpaceClass)>) {
+        self.health.modify(|health| health.set_low_space(self.node, shelves));
     }
 
-    /// Takes note of which shelves of this node had better not lead.
+    /// Records which local shelves should not lead.
     pub(crate) fn set_unfit_shelves(&self, shelves: Vec<ShelfId>) {
         self.health.modify(|health| health.set_unfit(self.node, shelves));
     }
 
-    /// Takes note of whether a shelf of this node can be used.
-    pub(crate) fn set_own_shelf(&self, shelf: ShelfId, is_bad: bool) {
+    /// Records whether a local shelf is usable.
+    pub(crate) fn set_local_shelf_failed(&self, shelf: ShelfId, is_bad: bool) {
         self.health.modify(|health| match is_bad {
-            true => health.own_bad_shelves.insert(shelf),
-            false => health.own_bad_shelves.remove(&shelf),
+            true => health.local_bad_shelves.insert(shelf),
+            false => health.local_bad_shelves.remove(&shelf),
         });
     }
 
-    /// Who had better not lead: for its clock, or for its shelf or node.
+    /// A predicate for locations that should not lead because of their clock, shelf or node.
     pub(crate) fn unfit_to_lead(&self) -> impl Fn(ReplicaPlace) -> bool + Send + Sync + use<C> {
-        let (health, off) = (self.health().clone(), self.timeline.nodes_off(self.node));
-        move |place| health.is_unfit(place) || off.contains(&place.node)
+        let (health, skewed_nodes) = (self.health().clone(), self.timeline.skewed_nodes(self.node));
+        move |place| health.is_unfit(place) || skewed_nodes.contains(&place.node)
     }
 }
 
-/// The network as replicas see it. Holds nothing alive.
+/// The transport that replicas use. It holds only a weak reference.
 pub(crate) struct Outgoing<C: GroupTypes>(pub(crate) Weak<Peers<C>>);
 
 impl<C: GroupTypes> Transport for Outgoing<C> {
@@ -183,11 +183,11 @@ impl<C: GroupTypes> Transport for Outgoing<C> {
         to: NodeId,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
             match self.0.upgrade() {
-                Some(peers) => peers.call(to, class, request, within).await,
+                Some(peers) => peers.call(to, class, request, timeout).await,
                 None => Err(TransportError::Unreachable(to)),
             }
         })

@@ -1,14 +1,14 @@
-//! AppendEntries on their way to other nodes. Those of many groups share a frame, and so a sync where they arrive.
+//! Batches outgoing AppendEntries. Requests of many groups share one frame, and so one sync on the receiver.
 //!
-//! | line | carries | frames under way |
+//! | queue | carries | frames in flight |
 //! |---|---|---|
-//! | to a node | heartbeats | [`BEAT_FRAMES_MAX`] |
-//! | to a shelf of a near node | small requests with entries | [`ENTRY_FRAMES_MAX`] |
+//! | to a node | heartbeats | [`HEARTBEAT_FRAMES_MAX`] |
+//! | to a shelf of a node with low latency | small requests with entries | [`ENTRY_FRAMES_MAX`] |
 //!
 //! Invariants
-//! - A request that has no answer when those beside it have theirs is sent again, alone. So a replica that hangs costs no other one
-//!   its answer. Entries never wait for another shelf (P4).
-//! - Whoever ends a frame takes what has come meanwhile: nothing waits while no frame is under way.
+//! - A request that is unanswered when the rest of its batch is answered is resent separately, so a stuck replica cannot block
+//!   the other replicas' replies. Entries never wait for another shelf (P4).
+//! - The task that completes a frame sends the requests queued meanwhile, so no request waits while no frame is in flight.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -22,58 +22,58 @@ use tokio::sync::oneshot;
 use super::{Outgoing, Peers};
 use crate::api::BoxFuture;
 use crate::limits::{
-    BEAT_FRAMES_MAX, BEATS_PER_FRAME_MAX, ENTRY_FRAMES_MAX, SHARED_FRAME_BYTES_MAX, SHARED_REQUEST_BYTES_MAX,
+    ENTRY_FRAMES_MAX, HEARTBEAT_FRAMES_MAX, HEARTBEATS_PER_FRAME_MAX, SHARED_FRAME_BYTES_MAX, SHARED_REQUEST_BYTES_MAX,
 };
 use crate::rpc::{self, ReplyRow};
 use crate::transport::{Class, ReplicaTransport, TransportError};
 use crate::types::{GroupTypes, ReplicaPlace};
 
-/// A request that waits for a frame, and who waits for its answer.
+/// A queued request and the channel for its reply.
 type Request = (Bytes, oneshot::Sender<Result<Bytes, TransportError>>);
 
-/// What a frame carries. It is under way until the first part is dropped.
+/// The requests of one frame. The frame counts as in flight until the `Arc` is dropped.
 type Frame = (Arc<()>, Vec<Request>);
 
-/// Where a line leads: with a shelf if it carries entries.
+/// The destination of a queue. It includes a shelf if the queue carries entries.
 type Target = (NodeId, Option<ShelfId>);
 
 #[derive(Default)]
-struct Line {
-    /// Shared with every frame that is under way.
-    under_way: Arc<()>,
+struct AppendQueue {
+    /// Cloned into every frame in flight, so the reference count gives the number of frames in flight.
+    in_flight: Arc<()>,
     waiting: Vec<Request>,
 }
 
-/// See the module.
+/// The AppendEntries queues, one per destination.
 #[derive(Default)]
-pub(super) struct Lines(Mutex<BTreeMap<Target, Line>>);
+pub(super) struct AppendQueues(Mutex<BTreeMap<Target, AppendQueue>>);
 
-impl Lines {
-    /// The next frame of a line, once `request` has joined those that wait for it. `None` when nobody waits, or when as many frames
-    /// are under way as may be: then the first of them to end is followed by it.
+impl AppendQueues {
+    /// Queues `request` and returns the next frame to send. Returns `None` if the queue is empty or the in-flight limit is
+    /// reached. At the limit, the task whose frame completes first sends the next frame.
     fn next(&self, to: Target, request: Option<Request>) -> Option<Frame> {
-        let mut lines = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let line = lines.entry(to).or_default();
-        line.waiting.extend(request);
-        if Arc::strong_count(&line.under_way) > to.1.map_or(BEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
+        let mut queues = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let queue = queues.entry(to).or_default();
+        queue.waiting.extend(request);
+        if Arc::strong_count(&queue.in_flight) > to.1.map_or(HEARTBEAT_FRAMES_MAX, |_| ENTRY_FRAMES_MAX) {
             return None;
         }
-        // Else they would pile up while a node cannot be reached, and go before the new ones when it can.
-        line.waiting.retain(|(_, waiter)| !waiter.is_closed());
-        if line.waiting.is_empty() {
+        // Drop abandoned requests. They would pile up while a node is unreachable, and delay new requests afterwards.
+        queue.waiting.retain(|(_, waiter)| !waiter.is_closed());
+        if queue.waiting.is_empty() {
             return None;
         }
         let mut bytes = 0;
-        let fitting = line
+        let batch = queue
             .waiting
             .iter()
-            .take(BEATS_PER_FRAME_MAX)
+            .take(HEARTBEATS_PER_FRAME_MAX)
             .take_while(|(request, _)| {
                 bytes += request.len();
                 bytes <= SHARED_FRAME_BYTES_MAX
             });
-        let count = fitting.count();
-        Some((line.under_way.clone(), line.waiting.drain(..count).collect()))
+        let count = batch.count();
+        Some((queue.in_flight.clone(), queue.waiting.drain(..count).collect()))
     }
 }
 
@@ -83,55 +83,55 @@ impl<C: GroupTypes> ReplicaTransport for Outgoing<C> {
         to: ReplicaPlace,
         class: Class,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
             let peers = self.0.upgrade().ok_or(TransportError::Unreachable(to.node))?;
-            let may_wait = class == Class::Vote || peers.is_near(to.node);
+            let may_wait = class == Class::Vote || peers.has_low_latency(to.node);
             if to.node != peers.node && may_wait && request.len() <= SHARED_REQUEST_BYTES_MAX {
                 let target = (to.node, (class == Class::Log).then_some(to.shelf));
                 let (waiter, answer) = oneshot::channel();
-                if let Some(frame) = peers.lines.next(target, Some((request.clone(), waiter))) {
-                    drop(C::spawn(send(peers.clone(), target, class, frame, within)));
+                if let Some(frame) = peers.append_queues.next(target, Some((request.clone(), waiter))) {
+                    drop(C::spawn(send(peers.clone(), target, class, frame, timeout)));
                 }
-                let late = |_| TransportError::NoReply(to.node, "no answer in time".to_owned());
-                if let Ok(answer) = C::timeout(within, answer).await.map_err(late)? {
+                let timed_out = |_| TransportError::NoReply(to.node, "no answer in time".to_owned());
+                if let Ok(answer) = C::timeout(timeout, answer).await.map_err(timed_out)? {
                     return answer;
                 }
             }
-            peers.call(to.node, class, request, within).await
+            peers.call(to.node, class, request, timeout).await
         })
     }
 }
 
-/// Sends a frame, and after it what has come meanwhile.
-async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, frame: Frame, within: Duration) {
+/// Sends a frame, then the requests queued meanwhile.
+async fn send<C: GroupTypes>(peers: Arc<Peers<C>>, to: Target, class: Class, frame: Frame, timeout: Duration) {
     let mut next = Some(frame);
-    while let Some((under_way, requests)) = next {
+    while let Some((in_flight, requests)) = next {
         let (requests, waiters): (Vec<_>, Vec<_>) = requests.into_iter().unzip();
-        let answers = match peers.call(to.0, class, rpc::shared_request(&requests), within).await {
-            Ok(reply) => answers_in(&reply),
+        let answers = match peers.call(to.0, class, rpc::shared_request(&requests), timeout).await {
+            Ok(reply) => split_replies(&reply),
             Err(error) => vec![Some(Err(error)); waiters.len()],
         };
         for (waiter, answer) in waiters.into_iter().zip(answers) {
             if let Some(answer) = answer {
-                // Whoever gave up needs none.
+                // The caller may have stopped waiting.
                 let _ = waiter.send(answer);
             }
         }
-        drop(under_way);
-        next = peers.lines.next(to, None);
+        drop(in_flight);
+        next = peers.append_queues.next(to, None);
     }
 }
 
-/// The answers to the requests of one frame, in order, as far as they are there.
-fn answers_in(reply: &Bytes) -> Vec<Option<Result<Bytes, TransportError>>> {
+/// The replies to one frame's requests, in order. `None` marks a missing reply.
+fn split_replies(reply: &Bytes) -> Vec<Option<Result<Bytes, TransportError>>> {
     let answers = match rpc::read_reply(reply) {
-        Ok((ReplyRow::Shared { lengths }, rest)) => rpc::shared_parts(&lengths, rest).unwrap_or_default(),
+        Ok((ReplyRow::Shared { lengths }, body)) => rpc::shared_parts(&lengths, body).unwrap_or_default(),
         _ => Vec::new(),
     };
-    let is_there = |answer: Bytes| (!answer.is_empty()).then_some(Ok(answer));
-    answers.into_iter().map(is_there).collect()
+    let non_empty = |answer: Bytes| (!answer.is_empty()).then_some(Ok(answer));
+    answers.into_iter().map(non_empty).collect()
 }
 
 #[cfg(test)]
@@ -139,67 +139,72 @@ mod tests {
     use super::*;
 
     #[test]
-    fn heartbeats_go_at_once_and_share_frames_while_enough_are_under_way() {
-        let (beats, to) = (Lines::default(), (NodeId([1; 16]), None));
+    fn heartbeats_are_batched_only_at_the_in_flight_limit() {
+        let (queues, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
         let mut answers = Vec::new();
         let mut beat = || {
             let (waiter, answer) = oneshot::channel();
             answers.push(answer);
             Some((Bytes::new(), waiter))
         };
-        let frames = (0..BEAT_FRAMES_MAX).map(|_| beats.next(to, beat()).expect("there is room for a frame"));
+        let frames = (0..HEARTBEAT_FRAMES_MAX).map(|_| queues.next(to, beat()).expect("there is room for a frame"));
         let mut frames: Vec<Frame> = frames.collect();
-        assert!(frames.iter().all(|(_, carried)| carried.len() == 1));
-        for _ in 0..=BEATS_PER_FRAME_MAX {
-            assert!(beats.next(to, beat()).is_none());
+        assert!(frames.iter().all(|(_, batch)| batch.len() == 1));
+        for _ in 0..=HEARTBEATS_PER_FRAME_MAX {
+            assert!(queues.next(to, beat()).is_none());
         }
         drop(frames.pop());
-        let (under_way, carried) = beats.next(to, None).expect("others wait");
-        assert_eq!(carried.len(), BEATS_PER_FRAME_MAX);
-        assert!(beats.next(to, None).is_none(), "as many are under way as may be");
-        drop(under_way);
-        assert_eq!(beats.next(to, None).map(|(_, carried)| carried.len()), Some(1));
-        assert!(beats.next(to, None).is_none(), "nothing waits");
-        assert!(beats.next((NodeId([2; 16]), None), beat()).is_some(), "to another node");
+        let (in_flight_guard, batch) = queues.next(to, None).expect("others wait");
+        assert_eq!(batch.len(), HEARTBEATS_PER_FRAME_MAX);
+        assert!(queues.next(to, None).is_none(), "as many are under way as may be");
+        drop(in_flight_guard);
+        assert_eq!(queues.next(to, None).map(|(_, batch)| batch.len()), Some(1));
+        assert!(queues.next(to, None).is_none(), "nothing waits");
+        assert!(
+            queues.next((NodeId([2; 16]), None), beat()).is_some(),
+            "to another node"
+        );
         drop(answers);
     }
 
     #[test]
     fn entries_wait_only_for_their_own_shelf_and_fill_frames_of_a_bounded_size() {
-        let (lines, to) = (Lines::default(), |shelf| (NodeId([1; 16]), Some(ShelfId([shelf; 16]))));
+        let (queues, to) = (AppendQueues::default(), |shelf| {
+            (NodeId([1; 16]), Some(ShelfId([shelf; 16])))
+        });
         let mut answers = Vec::new();
         let mut send = |shelf| {
             let (waiter, answer) = oneshot::channel();
             answers.push(answer);
-            lines.next(to(shelf), Some((vec![0; SHARED_REQUEST_BYTES_MAX].into(), waiter)))
+            queues.next(to(shelf), Some((vec![0; SHARED_REQUEST_BYTES_MAX].into(), waiter)))
         };
-        let under_way: Vec<Frame> = (0..20).filter_map(|_| send(1)).collect();
-        assert_eq!(under_way.len(), ENTRY_FRAMES_MAX);
+        let frames_in_flight: Vec<Frame> = (0..20).filter_map(|_| send(1)).collect();
+        assert_eq!(frames_in_flight.len(), ENTRY_FRAMES_MAX);
         assert!(send(2).is_some());
-        drop(under_way);
-        let (_, carried) = lines.next(to(1), None).expect("others wait");
-        assert_eq!(carried.len() * SHARED_REQUEST_BYTES_MAX, SHARED_FRAME_BYTES_MAX);
+        drop(frames_in_flight);
+        let (_, batch) = queues.next(to(1), None).expect("others wait");
+        assert_eq!(batch.len() * SHARED_REQUEST_BYTES_MAX, SHARED_FRAME_BYTES_MAX);
     }
 
     #[test]
-    fn heartbeats_that_nobody_waits_for_any_more_are_not_sent() {
-        let (beats, to) = (Lines::default(), (NodeId([1; 16]), None));
+    fn abandoned_heartbeats_are_not_sent() {
+        let (queues, to) = (AppendQueues::default(), (NodeId([1; 16]), None));
         let beat = |_| {
             let (waiter, answer) = oneshot::channel();
-            (beats.next(to, Some((Bytes::new(), waiter))), answer)
+            (queues.next(to, Some((Bytes::new(), waiter))), answer)
         };
-        let (frames, answers): (Vec<Option<Frame>>, Vec<_>) = (0..=BEAT_FRAMES_MAX).map(beat).unzip();
+        let (frames, answers): (Vec<Option<Frame>>, Vec<_>) = (0..=HEARTBEAT_FRAMES_MAX).map(beat).unzip();
         assert!(frames.last().is_some_and(Option::is_none), "the last one waits");
         drop((frames, answers));
-        assert!(beats.next(to, None).is_none());
+        assert!(queues.next(to, None).is_none());
     }
 
     #[test]
-    fn who_has_no_answer_beside_others_is_told_so() {
+    fn missing_reply_in_a_shared_frame_is_reported() {
         let answers = [Bytes::from_static(b"one"), Bytes::new(), Bytes::from_static(b"three")];
-        let told = answers_in(&rpc::shared_reply(&answers));
-        let there: Vec<bool> = told.iter().map(Option::is_some).collect();
-        assert_eq!(there, [true, false, true]);
-        assert!(answers_in(&rpc::refused("an older node")).is_empty());
+        let replies = split_replies(&rpc::shared_reply(&answers));
+        let is_present: Vec<bool> = replies.iter().map(Option::is_some).collect();
+        assert_eq!(is_present, [true, false, true]);
+        assert!(split_replies(&rpc::refused("an older node")).is_empty());
     }
 }

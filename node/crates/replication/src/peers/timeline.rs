@@ -1,4 +1,4 @@
-//! This node's two clocks, and what the other nodes' clocks show (DESIGN D5). What follows from them is decided in `clock.rs`.
+//! This node's wall and monotonic clocks, and samples of the other nodes' clocks (DESIGN D5). `clock.rs` evaluates them.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -8,81 +8,83 @@ use mail_model::NodeId;
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
 
-use super::clock::{Clock, ClockJudge, ClockStatus, Instants};
+use super::clock::{Clock, ClockMonitor, ClockReading, ClockStatus};
 use crate::limits::CLOCK_ROUND_TRIP_MS;
 use crate::types::{GroupTypes, InstantOf};
 
-/// See the module.
+/// The node's source of log time and clock status.
 pub(crate) struct Timeline<C: GroupTypes> {
     clock: Arc<dyn Clock>,
-    judge: Mutex<ClockJudge>,
-    started: InstantOf<C>,
+    monitor: Mutex<ClockMonitor>,
+    started_at: InstantOf<C>,
 }
 
 impl<C: GroupTypes> Timeline<C> {
-    /// Begins now, in a cluster with so many `others`.
-    pub(super) fn new(clock: Arc<dyn Clock>, others: usize) -> Self {
+    /// Starts the timeline now, in a cluster with `other_nodes` further nodes.
+    pub(super) fn new(clock: Arc<dyn Clock>, other_nodes: usize) -> Self {
         Self {
             clock,
-            judge: Mutex::new(ClockJudge::new(others)),
-            started: C::now(),
+            monitor: Mutex::new(ClockMonitor::new(other_nodes)),
+            started_at: C::now(),
         }
     }
 
-    /// Says how many other nodes the cluster has now.
-    pub(super) fn set_others(&self, others: usize) {
-        self.judge().others = others;
+    /// Sets the number of other nodes in the cluster.
+    pub(super) fn set_other_node_count(&self, count: usize) {
+        self.monitor().other_node_count = count;
     }
 
-    fn judge(&self) -> MutexGuard<'_, ClockJudge> {
-        self.judge.lock().unwrap_or_else(PoisonError::into_inner)
+    fn monitor(&self) -> MutexGuard<'_, ClockMonitor> {
+        self.monitor.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn instants(&self) -> Instants {
-        Instants {
+    fn read_clocks(&self) -> ClockReading {
+        ClockReading {
             mono_ms: self.mono_ms(),
             wall_ms: self.clock.now_ms(),
         }
     }
 
-    /// How long this node runs.
+    /// Time since this node started.
     pub(crate) fn uptime(&self) -> Duration {
-        self.started.elapsed()
+        self.started_at.elapsed()
     }
 
-    /// The same in milliseconds.
+    /// The uptime in milliseconds.
     pub(super) fn mono_ms(&self) -> u64 {
         u64::try_from(self.uptime().as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// Log time for what is proposed now, in milliseconds since 1970.
+    /// Log time for a new proposal, in milliseconds since 1970.
     pub(crate) fn stamp_ms(&self) -> u64 {
-        self.judge().stamp_ms(self.instants())
+        self.monitor().stamp_ms(self.read_clocks())
     }
 
-    /// This node's time, for the others to compare theirs with, in milliseconds since 1970.
+    /// This node's time as reported to other nodes, in milliseconds since 1970.
     pub(super) fn now_ms(&self) -> u64 {
-        self.judge().timeline_ms(self.instants())
+        self.monitor().timeline_ms(self.read_clocks())
     }
 
-    /// How this node's clock is, next to those of the others.
+    /// The status of this node's clock relative to the other nodes' clocks.
     pub(crate) fn status(&self) -> ClockStatus {
-        self.judge().status(self.instants())
+        self.monitor().status(self.read_clocks())
     }
 
-    /// Takes note of another node's time, read in the middle of a round trip that began at `sent_ms` of [`Timeline::mono_ms`].
-    pub(super) fn compare(&self, node: NodeId, sent_ms: u64, their_ms: u64) {
+    /// Records another node's time, assumed to be read midway through a round trip that began at `sent_ms` of
+    /// [`Timeline::mono_ms`].
+    pub(super) fn record_peer_time(&self, node: NodeId, sent_ms: u64, their_ms: u64) {
         let round_trip_ms = self.mono_ms().saturating_sub(sent_ms);
         if round_trip_ms <= CLOCK_ROUND_TRIP_MS {
-            self.judge().heard(node, sent_ms + round_trip_ms / 2, their_ms);
+            self.monitor()
+                .record_sample(node, sent_ms + round_trip_ms / 2, their_ms);
         }
     }
 
-    /// Nodes whose clocks are off the median, `own` among them if this node's is.
-    pub(super) fn nodes_off(&self, own: NodeId) -> BTreeSet<NodeId> {
-        let now = self.instants();
-        let mut judge = self.judge();
-        let own = judge.status(now).is_off.then_some(own);
-        judge.others_off(now).into_iter().chain(own).collect()
+    /// Nodes whose clocks are off the median, including `local_node` if its clock is.
+    pub(super) fn skewed_nodes(&self, local_node: NodeId) -> BTreeSet<NodeId> {
+        let now = self.read_clocks();
+        let mut monitor = self.monitor();
+        let local_node = monitor.status(now).is_skewed.then_some(local_node);
+        monitor.skewed_peers(now).into_iter().chain(local_node).collect()
     }
 }

@@ -1,11 +1,11 @@
-//! How a request and a reply lie on their stream, and the codes by which a stream is broken off.
+//! The wire format of requests and replies, and the codes for resetting a stream.
 //!
-//! A request: version (1 byte), milliseconds that its caller waits (4), length (4), bytes. A reply: version (1), length
-//! (4), bytes. Numbers are big-endian. One request and its reply have a bidirectional stream for themselves.
+//! A request: version (1 byte), the caller's timeout in milliseconds (4), length (4), bytes. A reply: version (1), length (4),
+//! bytes. Numbers are big-endian. Each request and its reply use their own bidirectional stream.
 //!
 //! Invariants
-//! - A handler sees only requests that arrived whole.
-//! - A code below [`Code::TimedOut`] says that no handler has seen the request, and never will.
+//! - A handler sees only complete requests.
+//! - A code below [`Code::TimedOut`] means that no handler has seen the request, and no handler ever will.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +16,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use crate::transport::Class;
 
-/// Version of the layout above. What the bytes mean is versioned by whoever writes them.
+/// Version of the layout above. The layer above versions the payload.
 pub(super) const VERSION: u8 = 1;
 
 const REQUEST_HEAD_LEN: usize = 9;
@@ -25,8 +25,8 @@ const REPLY_HEAD_LEN: usize = 5;
 /// Every class, in the order in which a server offers them.
 pub(super) const CLASSES: [Class; 3] = [Class::Vote, Class::Log, Class::Bulk];
 
-/// The application protocol of a connection, which fixes its class before a stream is opened. Release 66f3db8 has number 1 at its end:
-/// it would take commands that it does not know for broken ones, so no node of it gets a connection.
+/// The ALPN protocol of a connection, which fixes its class before any stream opens. Release 66f3db8 uses the suffix 1 and cannot
+/// connect, because it would treat unknown commands as corrupt.
 pub(super) const fn protocol(class: Class) -> &'static [u8] {
     match class {
         Class::Vote => b"holdfast-vote/2",
@@ -39,7 +39,7 @@ pub(super) fn class_of(name: &[u8]) -> Option<Class> {
     CLASSES.into_iter().find(|class| protocol(*class) == name)
 }
 
-/// The class as a label of metrics.
+/// The class as a metric label.
 pub(super) const fn label(class: Class) -> &'static str {
     match class {
         Class::Vote => "vote",
@@ -48,12 +48,12 @@ pub(super) const fn label(class: Class) -> &'static str {
     }
 }
 
-/// Why a stream or a connection was broken off. The numbers are part of the wire format; 0 is what QUIC says for
-/// streams that were dropped, and means nothing.
+/// Why a stream was reset or a connection closed. The numbers are part of the wire format. 0 is QUIC's code for dropped streams
+/// and carries no meaning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[repr(u32)]
 pub(super) enum Code {
-    /// Too many requests or bytes of this peer are being worked on.
+    /// This peer has too many requests or bytes in progress.
     Busy = 1,
     /// The request is over the limit of its class.
     TooLarge = 2,
@@ -67,9 +67,9 @@ pub(super) enum Code {
     ReplyTooLarge = 17,
     /// The handler failed.
     Failed = 18,
-    /// Nobody waits any longer.
+    /// The caller is no longer waiting.
     GivenUp = 19,
-    /// The node closes.
+    /// The node is shutting down.
     Closing = 32,
     /// The peer has made newer connections.
     Replaced = 33,
@@ -77,7 +77,7 @@ pub(super) enum Code {
     NotServed = 34,
     /// The cluster has removed the peer.
     Removed = 35,
-    /// The key that the peer has shown no longer counts.
+    /// The peer's key is no longer accepted.
     FormerKey = 36,
 }
 
@@ -86,8 +86,8 @@ impl Code {
         VarInt::from_u32(self as u32)
     }
 
-    /// Whether a broken-off stream means that no handler saw its request.
-    pub(super) fn refuses(number: VarInt) -> bool {
+    /// Whether a reset code means that no handler saw the request.
+    pub(super) fn is_refusal(number: VarInt) -> bool {
         (1..u64::from(Self::TimedOut.number())).contains(&number.into_inner())
     }
 }
@@ -99,7 +99,7 @@ pub(super) enum FrameError {
     Stream(#[from] ReadError),
     #[error("the stream ended inside a frame")]
     Short,
-    #[error("frame version {0} is not known")]
+    #[error("unknown frame version {0}")]
     Version(u8),
     #[error("a frame of {bytes} bytes is over the limit of {limit}")]
     TooLarge { bytes: usize, limit: usize },
@@ -107,7 +107,7 @@ pub(super) enum FrameError {
     Busy,
 }
 
-/// Bytes of frames that may be in memory at once.
+/// A limit on the frame bytes held in memory at once.
 #[derive(Clone)]
 pub(super) struct Budget {
     bytes: Arc<Semaphore>,
@@ -120,9 +120,9 @@ impl Budget {
         }
     }
 
-    /// Takes `len` bytes, or fails at once. Waiting would be wrong: what is not read fills the connection's window,
-    /// behind which the frames stand that would give bytes back.
-    fn take(&self, len: usize) -> Result<OwnedSemaphorePermit, FrameError> {
+    /// Reserves `len` bytes or fails immediately. Waiting could deadlock: unread data fills the connection's window and blocks
+    /// the frames that would release bytes.
+    fn try_reserve(&self, len: usize) -> Result<OwnedSemaphorePermit, FrameError> {
         let len = u32::try_from(len).map_err(|_| FrameError::Busy)?;
         self.bytes
             .clone()
@@ -131,23 +131,23 @@ impl Budget {
     }
 }
 
-/// A request as it was read.
+/// A decoded request header.
 #[derive(Debug)]
 pub(super) struct Request {
-    pub(super) within: Duration,
+    pub(super) timeout: Duration,
     pub(super) len: usize,
 }
 
-/// The bytes before a request.
-pub(super) fn request_head(within: Duration, len: usize) -> Bytes {
+/// Encodes a request header.
+pub(super) fn request_head(timeout: Duration, len: usize) -> Bytes {
     let mut head = BytesMut::with_capacity(REQUEST_HEAD_LEN);
     head.put_u8(VERSION);
-    head.put_u32(u32::try_from(within.as_millis()).unwrap_or(u32::MAX).max(1));
+    head.put_u32(u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX).max(1));
     head.put_u32(length(len));
     head.freeze()
 }
 
-/// The bytes before a reply.
+/// Encodes a reply header.
 pub(super) fn reply_head(len: usize) -> Bytes {
     let mut head = BytesMut::with_capacity(REPLY_HEAD_LEN);
     head.put_u8(VERSION);
@@ -155,28 +155,28 @@ pub(super) fn reply_head(len: usize) -> Bytes {
     head.freeze()
 }
 
-/// Both sides look at the class's limit, which is far below 4 GiB, before they write.
+/// Encodes a length. Both sides check the class's limit, which is far below 4 GiB, before they write.
 fn length(len: usize) -> u32 {
     u32::try_from(len).unwrap_or(u32::MAX)
 }
 
-/// Reads a request's head.
+/// Reads a request header.
 pub(super) async fn read_request_head(stream: &mut RecvStream, limit: usize) -> Result<Request, FrameError> {
     let [version, w0, w1, w2, w3, l0, l1, l2, l3] = read_array::<REQUEST_HEAD_LEN>(stream).await?;
-    let within = Duration::from_millis(u64::from(u32::from_be_bytes([w0, w1, w2, w3])));
-    let len = checked(version, [l0, l1, l2, l3], limit)?;
-    Ok(Request { within, len })
+    let timeout = Duration::from_millis(u64::from(u32::from_be_bytes([w0, w1, w2, w3])));
+    let len = validate_head(version, [l0, l1, l2, l3], limit)?;
+    Ok(Request { timeout, len })
 }
 
-/// Reads a reply whole.
+/// Reads a complete reply.
 pub(super) async fn read_reply(stream: &mut RecvStream, limit: usize, budget: &Budget) -> Result<Bytes, FrameError> {
     let [version, l0, l1, l2, l3] = read_array::<REPLY_HEAD_LEN>(stream).await?;
-    let len = checked(version, [l0, l1, l2, l3], limit)?;
+    let len = validate_head(version, [l0, l1, l2, l3], limit)?;
     let (bytes, _budget) = read_bytes(stream, len, budget).await?;
     Ok(bytes)
 }
 
-fn checked(version: u8, len: [u8; 4], limit: usize) -> Result<usize, FrameError> {
+fn validate_head(version: u8, len: [u8; 4], limit: usize) -> Result<usize, FrameError> {
     if version != VERSION {
         return Err(FrameError::Version(version));
     }
@@ -202,19 +202,19 @@ pub(super) async fn read_bytes(
     len: usize,
     budget: &Budget,
 ) -> Result<(Bytes, OwnedSemaphorePermit), FrameError> {
-    let permit = budget.take(len)?;
-    let mut whole = BytesMut::new();
-    while whole.len() < len {
-        let Some(chunk) = stream.read_chunk(len - whole.len(), true).await? else {
+    let permit = budget.try_reserve(len)?;
+    let mut buffer = BytesMut::new();
+    while buffer.len() < len {
+        let Some(chunk) = stream.read_chunk(len - buffer.len(), true).await? else {
             return Err(FrameError::Short);
         };
-        // Copied always: a chunk keeps the receive buffer alive that it came in, and entries are kept for long.
-        if whole.is_empty() {
-            whole.reserve(len);
+        // Always copy: a chunk pins its receive buffer, and entries are long-lived.
+        if buffer.is_empty() {
+            buffer.reserve(len);
         }
-        whole.extend_from_slice(&chunk.bytes);
+        buffer.extend_from_slice(&chunk.bytes);
     }
-    Ok((whole.freeze(), permit))
+    Ok((buffer.freeze(), permit))
 }
 
 #[cfg(test)]
@@ -222,7 +222,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_class_is_read_from_the_name_it_is_offered_by() {
+    fn class_round_trips_through_its_alpn_name() {
         for class in CLASSES {
             assert_eq!(class_of(protocol(class)), Some(class));
         }
@@ -230,18 +230,18 @@ mod tests {
     }
 
     #[test]
-    fn only_codes_given_before_a_handler_is_called_refuse() {
+    fn only_pre_handler_codes_count_as_refusals() {
         for code in [Code::Busy, Code::TooLarge, Code::Version, Code::Incomplete] {
-            assert!(Code::refuses(code.number()), "{code:?}");
+            assert!(Code::is_refusal(code.number()), "{code:?}");
         }
         for code in [Code::TimedOut, Code::ReplyTooLarge, Code::Failed, Code::GivenUp] {
-            assert!(!Code::refuses(code.number()), "{code:?}");
+            assert!(!Code::is_refusal(code.number()), "{code:?}");
         }
-        assert!(!Code::refuses(VarInt::from_u32(0)));
+        assert!(!Code::is_refusal(VarInt::from_u32(0)));
     }
 
     #[test]
-    fn the_layout_of_heads_does_not_change() {
+    fn header_layout_is_stable() {
         assert_eq!(
             &request_head(Duration::from_millis(0x0102), 0x0304)[..],
             &[1, 0, 0, 1, 2, 0, 0, 3, 4]
@@ -250,11 +250,11 @@ mod tests {
     }
 
     #[test]
-    fn a_budget_refuses_what_it_does_not_have_and_takes_it_back() {
+    fn budget_rejects_excess_and_releases_bytes_on_drop() {
         let budget = Budget::new(10);
-        let first = budget.take(8).expect("room");
-        assert!(budget.take(3).is_err());
+        let first = budget.try_reserve(8).expect("room");
+        assert!(budget.try_reserve(3).is_err());
         drop(first);
-        assert!(budget.take(10).is_ok());
+        assert!(budget.try_reserve(10).is_ok());
     }
 }

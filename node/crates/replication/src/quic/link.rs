@@ -1,21 +1,20 @@
-//! The calling side: for each peer and class one connection, made when it is first needed and made again when it is
-//! lost.
+//! The client side: one connection per peer and class, opened on first use and reopened when lost.
 //!
 //! States of a link
 //!
 //! | state   | a call                                                         | left by                             |
 //! |---------|----------------------------------------------------------------|-------------------------------------|
-//! | Down    | starts a dial; inside the pause it is refused at once          | the first call after the pause      |
+//! | Down    | starts a dial; during backoff it fails immediately          | the first call after backoff      |
 //! | Dialing | waits for the end of the dial, which ends the call if it fails | the dial's end: Up or Down          |
 //! | Up      | opens a stream                                                 | loss, or an address no longer listed |
 //!
-//! Inside the pause a call is refused at once and not kept, so that whoever can ask another node does so now.
+//! During backoff a call fails immediately and is not queued, so that the caller can try another node.
 //!
 //! Invariants
-//! - One dial at a time, in a task of its own: a caller that gives up does not end it for the others.
-//! - `Unreachable` is said only if the last byte of the request was not given to QUIC, or if the peer said that it
-//!   refused it unseen.
-//! - A call never waits past its deadline, and at most `CALLS_WAITING_MAX` wait for their turn.
+//! - One dial runs at a time, in its own task, so a caller that gives up does not cancel the dial for the other callers.
+//! - `Unreachable` is returned only if the request's last byte was not passed to QUIC, or the peer reported that it refused the
+//!   request before handling it.
+//! - A call never waits past its deadline, and at most `CALLS_WAITING_MAX` calls wait for a permit.
 
 use std::collections::HashMap;
 use std::net::SocketAddr;
@@ -32,19 +31,19 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use super::frame::{Budget, Code, FrameError, VERSION, label, read_reply, request_head};
 use super::identity::{peer_of, server_name};
-use super::limits::{ATTEMPTS_PER_CALL_MAX, BACK_OFF_MAX, BACK_OFF_MIN, CALLS_WAITING_MAX, ClassLimits};
+use super::limits::{ATTEMPTS_PER_CALL_MAX, BACKOFF_MAX, BACKOFF_MIN, CALLS_WAITING_MAX, ClassLimits};
 use super::peers::{PeerTable, Refusal};
 use crate::transport::{Class, TransportError};
 
 /// Links to every peer that was called.
 pub(super) struct Links {
     endpoint: Endpoint,
-    /// Where the endpoint runs. Connections are driven there, too, and not where the call happens to be made.
+    /// The endpoint's runtime. It also drives the connections, whichever runtime makes the call.
     runtime: Handle,
     configs: HashMap<Class, quinn::ClientConfig>,
     pub(super) peers: PeerTable,
-    /// For one address.
-    dial_max: Duration,
+    /// Connect timeout per address.
+    dial_timeout: Duration,
     links: Mutex<HashMap<(NodeId, Class), Arc<Link>>>,
 }
 
@@ -54,32 +53,32 @@ impl Links {
         endpoint: Endpoint,
         configs: HashMap<Class, quinn::ClientConfig>,
         peers: PeerTable,
-        dial_max: Duration,
+        dial_timeout: Duration,
     ) -> Self {
         Self {
             endpoint,
             runtime: Handle::current(),
             configs,
             peers,
-            dial_max,
+            dial_timeout,
             links: Mutex::default(),
         }
     }
 
-    /// The link to `node`, if the table of peers has it.
-    pub(super) fn to(&self, node: NodeId, class: Class) -> Option<Arc<Link>> {
+    /// The link to `node`, if the peer table lists the node.
+    pub(super) fn link_to(&self, node: NodeId, class: Class) -> Option<Arc<Link>> {
         let mut links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = self.peers.knows(node);
-        if let Some(link) = links.get(&(node, class)).filter(|_| known) {
+        let is_listed = self.peers.contains_node(node);
+        if let Some(link) = links.get(&(node, class)).filter(|_| is_listed) {
             return Some(link.clone());
         }
         // Rare: a node was added or removed.
         links.retain(|(node, _), link| {
-            let is_known = self.peers.knows(*node);
-            link.cut_if_barred(&self.peers);
+            let is_known = self.peers.contains_node(*node);
+            link.close_if_barred(&self.peers);
             is_known
         });
-        if !known {
+        if !is_listed {
             return None;
         }
         let link = Arc::new(Link::new(node, class, self.configs.get(&class)?.clone()));
@@ -88,30 +87,30 @@ impl Links {
     }
 
     /// Closes the connections to barred nodes.
-    pub(super) fn cut_barred(&self) {
+    pub(super) fn close_barred(&self) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        links.values().for_each(|link| link.cut_if_barred(&self.peers));
+        links.values().for_each(|link| link.close_if_barred(&self.peers));
     }
 
-    /// Makes no new calls on these connections. Each ends with its last call.
-    pub(super) fn retire(&self, is_meant: impl Fn(&Connection) -> bool) {
+    /// Stops using the matching connections for new calls. Each closes after its last call.
+    pub(super) fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        links.values().for_each(|link| link.retire(&is_meant));
+        links.values().for_each(|link| link.retire(&predicate));
     }
 
-    /// `node` has just connected to this one: it lives, so that no pause is in place.
-    pub(super) fn heard_from(&self, node: NodeId) {
+    /// Clears the backoff for `node`, which is alive because it has just connected to this node.
+    pub(super) fn clear_backoff(&self, node: NodeId) {
         let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
-        for (_, link) in links.iter().filter(|((of, _), _)| *of == node) {
+        for (_, link) in links.iter().filter(|((peer, _), _)| *peer == node) {
             let mut state = link.state();
             if matches!(*state, State::Down { .. }) {
-                *state = State::fresh();
+                *state = State::initial();
             }
         }
     }
 }
 
-/// See the table in the module's header.
+/// The state of a link. The module documentation has the transitions.
 enum State {
     Down { failures: u32, not_before: Instant },
     Dialing { ended: watch::Receiver<()> },
@@ -119,7 +118,7 @@ enum State {
 }
 
 impl State {
-    fn fresh() -> Self {
+    fn initial() -> Self {
         Self::Down {
             failures: 0,
             not_before: Instant::now(),
@@ -127,11 +126,11 @@ impl State {
     }
 }
 
-/// What a call finds.
-enum Found {
+/// The result of looking up a link's connection.
+enum ConnectionLookup {
     Connection(Connection),
     Dial(watch::Receiver<()>),
-    Pause,
+    BackingOff,
 }
 
 /// The connection of one class to one peer.
@@ -140,9 +139,9 @@ pub(super) struct Link {
     class: Class,
     config: quinn::ClientConfig,
     limits: ClassLimits,
-    calls: Semaphore,
-    waiting: Semaphore,
-    replies: Budget,
+    call_permits: Semaphore,
+    queue_permits: Semaphore,
+    reply_budget: Budget,
     state: Mutex<State>,
 }
 
@@ -154,10 +153,10 @@ impl Link {
             class,
             config,
             limits,
-            calls: Semaphore::new(limits.calls_max),
-            waiting: Semaphore::new(CALLS_WAITING_MAX),
-            replies: Budget::new(limits.bytes_max),
-            state: Mutex::new(State::fresh()),
+            call_permits: Semaphore::new(limits.calls_max),
+            queue_permits: Semaphore::new(CALLS_WAITING_MAX),
+            reply_budget: Budget::new(limits.bytes_max),
+            state: Mutex::new(State::initial()),
         }
     }
 
@@ -165,32 +164,32 @@ impl Link {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn cut_if_barred(&self, peers: &PeerTable) {
+    fn close_if_barred(&self, peers: &PeerTable) {
         if peers.is_barred(self.node)
             && let State::Up(connection) = &*self.state()
         {
-            cut(connection);
+            close_as_removed(connection);
         }
     }
 
-    fn retire(&self, is_meant: impl Fn(&Connection) -> bool) {
+    fn retire(&self, predicate: impl Fn(&Connection) -> bool) {
         let mut state = self.state();
-        if matches!(&*state, State::Up(connection) if is_meant(connection)) {
-            *state = State::fresh();
+        if matches!(&*state, State::Up(connection) if predicate(connection)) {
+            *state = State::initial();
         }
     }
 
-    /// One call, from beginning to end.
+    /// Performs one call.
     pub(super) async fn call(
         self: &Arc<Self>,
         links: &Links,
         request: Bytes,
         deadline: Instant,
     ) -> Result<Bytes, TransportError> {
-        let given = AtomicBool::new(false);
-        match timeout_at(deadline, self.exchange(links, request, deadline, &given)).await {
+        let is_sent = AtomicBool::new(false);
+        match timeout_at(deadline, self.exchange(links, request, deadline, &is_sent)).await {
             Ok(reply) => reply,
-            Err(_) if given.load(Ordering::Relaxed) => Err(self.no_reply("the deadline passed")),
+            Err(_) if is_sent.load(Ordering::Relaxed) => Err(self.no_reply("the deadline passed")),
             Err(_) => Err(self.unreachable("the deadline passed")),
         }
     }
@@ -200,140 +199,150 @@ impl Link {
         links: &Links,
         request: Bytes,
         deadline: Instant,
-        given: &AtomicBool,
+        is_sent: &AtomicBool,
     ) -> Result<Bytes, TransportError> {
         if request.len() > self.limits.request_bytes_max {
             tracing::warn!(to = %self.node, class = label(self.class), bytes = request.len(), "request over the limit");
             return Err(self.unreachable("the request is over the limit"));
         }
-        let _turn = self.turn().await?;
-        let (connection, mut reply) = self.send(links, request, deadline, given).await?;
-        match read_reply(&mut reply, self.limits.reply_bytes_max, &self.replies).await {
+        let _permit = self.acquire_permit().await?;
+        let (connection, mut reply) = self.send(links, request, deadline, is_sent).await?;
+        match read_reply(&mut reply, self.limits.reply_bytes_max, &self.reply_budget).await {
             Ok(reply) => Ok(reply),
-            Err(FrameError::Stream(ReadError::Reset(code))) if Code::refuses(code) => {
+            Err(FrameError::Stream(ReadError::Reset(code))) if Code::is_refusal(code) => {
                 Err(self.unreachable(&format!("refused with code {code}")))
             }
             Err(FrameError::Stream(ReadError::ConnectionLost(cause))) => {
-                self.lost(&connection);
+                self.discard_connection(&connection);
                 Err(self.no_reply(&cause.to_string()))
             }
             Err(e) => Err(self.no_reply(&e.to_string())),
         }
     }
 
-    /// A place among the calls in flight. A burst waits, which is what paces its callers; a queue is refused.
-    async fn turn(&self) -> Result<SemaphorePermit<'_>, TransportError> {
-        if let Ok(turn) = self.calls.try_acquire() {
-            return Ok(turn);
+    /// Acquires a permit for a call in flight. A burst waits, which applies backpressure. If the queue is full, the call fails.
+    async fn acquire_permit(&self) -> Result<SemaphorePermit<'_>, TransportError> {
+        if let Ok(permit) = self.call_permits.try_acquire() {
+            return Ok(permit);
         }
         let _waiting = self
-            .waiting
+            .queue_permits
             .try_acquire()
-            .map_err(|_| self.unreachable("too many calls wait"))?;
-        self.calls.acquire().await.map_err(|_| self.unreachable("closed"))
+            .map_err(|_| self.unreachable("too many calls are queued"))?;
+        self.call_permits
+            .acquire()
+            .await
+            .map_err(|_| self.unreachable("closed"))
     }
 
-    /// Gives the request to QUIC whole; sets `given` in the same step. A connection that turns out to be dead before
-    /// that is replaced.
+    /// Passes the whole request to QUIC and sets `is_sent` in the same step. Replaces a connection that turns out to be dead
+    /// before the request is written.
     async fn send(
         self: &Arc<Self>,
         links: &Links,
         request: Bytes,
         deadline: Instant,
-        given: &AtomicBool,
+        is_sent: &AtomicBool,
     ) -> Result<(Connection, RecvStream), TransportError> {
         for _ in 0..ATTEMPTS_PER_CALL_MAX {
             let Some(connection) = self.connection(links).await else {
                 return Err(self.unreachable("no connection"));
             };
             let Ok((stream, reply)) = connection.open_bi().await else {
-                self.lost(&connection);
+                self.discard_connection(&connection);
                 continue;
             };
-            let mut outgoing = Outgoing { stream, whole: false };
-            let within = deadline.saturating_duration_since(Instant::now());
-            let mut frame = [request_head(within, request.len()), request.clone()];
+            let mut outgoing = Outgoing {
+                stream,
+                is_complete: false,
+            };
+            let time_left = deadline.saturating_duration_since(Instant::now());
+            let mut frame = [request_head(time_left, request.len()), request.clone()];
             match outgoing.stream.write_all_chunks(&mut frame).await {
                 Ok(()) => {
-                    given.store(true, Ordering::Relaxed);
+                    is_sent.store(true, Ordering::Relaxed);
                     outgoing.finish();
                     return Ok((connection, reply));
                 }
-                Err(WriteError::ConnectionLost(_)) => self.lost(&connection),
+                Err(WriteError::ConnectionLost(_)) => self.discard_connection(&connection),
                 Err(e) => return Err(self.unreachable(&e.to_string())),
             }
         }
         Err(self.unreachable("every connection was lost"))
     }
 
-    /// The connection, or the next one.
+    /// Returns the connection, dialing if necessary.
     async fn connection(self: &Arc<Self>, links: &Links) -> Option<Connection> {
-        let mut ended = match self.found_or_dialed(links) {
-            Found::Connection(connection) => return Some(connection),
-            Found::Pause => return None,
-            Found::Dial(ended) => ended,
+        let mut dial_ended = match self.lookup_or_dial(links) {
+            ConnectionLookup::Connection(connection) => return Some(connection),
+            ConnectionLookup::BackingOff => return None,
+            ConnectionLookup::Dial(dial_ended) => dial_ended,
         };
-        // The dial says nothing: it drops its end once the state is set.
-        let _ = ended.changed().await;
+        // The dial task sends nothing. It drops its sender once the state is set.
+        let _ = dial_ended.changed().await;
         match &*self.state() {
             State::Up(connection) => Some(connection.clone()),
             State::Down { .. } | State::Dialing { .. } => None,
         }
     }
 
-    fn found_or_dialed(self: &Arc<Self>, links: &Links) -> Found {
+    fn lookup_or_dial(self: &Arc<Self>, links: &Links) -> ConnectionLookup {
         let addresses = links.peers.addresses(self.node);
         let mut state = self.state();
         let failures = match &*state {
-            State::Up(connection) if usable(connection, &addresses) => return Found::Connection(connection.clone()),
+            State::Up(connection) if is_usable(connection, &addresses) => {
+                return ConnectionLookup::Connection(connection.clone());
+            }
             State::Up(_) => 0,
-            State::Dialing { ended } => return Found::Dial(ended.clone()),
-            State::Down { not_before, .. } if Instant::now() < *not_before => return Found::Pause,
+            State::Dialing { ended: dial_ended } => return ConnectionLookup::Dial(dial_ended.clone()),
+            State::Down { not_before, .. } if Instant::now() < *not_before => return ConnectionLookup::BackingOff,
             State::Down { failures, .. } => *failures,
         };
-        let (done, ended) = watch::channel(());
-        // Calls in flight keep a connection that is replaced here until they end.
-        *state = State::Dialing { ended: ended.clone() };
+        let (dial_guard, dial_ended) = watch::channel(());
+        // A connection that is replaced here stays open until its calls in flight end.
+        *state = State::Dialing {
+            ended: dial_ended.clone(),
+        };
         drop(state);
         let (link, peers) = (self.clone(), links.peers.clone());
-        let (endpoint, dial_max) = (links.endpoint.clone(), links.dial_max);
+        let (endpoint, dial_timeout) = (links.endpoint.clone(), links.dial_timeout);
         links.runtime.spawn(async move {
-            link.dial(&endpoint, &peers, &addresses, dial_max, failures).await;
-            link.cut_if_barred(&peers);
-            link.retire(|connection| !peers.key_counts(connection));
-            drop(done);
+            link.dial(&endpoint, &peers, &addresses, dial_timeout, failures).await;
+            link.close_if_barred(&peers);
+            link.retire(|connection| !peers.accepts_key(connection));
+            drop(dial_guard);
         });
-        Found::Dial(ended)
+        ConnectionLookup::Dial(dial_ended)
     }
 
-    /// Tries each address in turn, for `dial_max`, and sets the state that comes of it.
+    /// Tries each address for `dial_timeout`, and sets the resulting state.
     async fn dial(
         &self,
         endpoint: &Endpoint,
         peers: &PeerTable,
         addresses: &[SocketAddr],
-        dial_max: Duration,
+        dial_timeout: Duration,
         failures: u32,
     ) {
-        let own_key = *peers.own_keys.borrow();
+        let key_changes_at_start = *peers.own_key_changes.borrow();
         for address in addresses {
-            let error = match timeout(dial_max, self.connect(endpoint, peers, *address)).await {
+            let error = match timeout(dial_timeout, self.connect(endpoint, peers, *address)).await {
                 Ok(Ok(connection)) => {
                     tracing::debug!(to = %self.node, class = label(self.class), %address, "connected");
                     *self.state() = State::Up(connection);
                     return;
                 }
-                // A refusal of the key that this node had when it began to dial is no news.
-                Ok(Err(DialError::Refused(why)))
-                    if !peers.is_barred(self.node) && own_key == *peers.own_keys.borrow() =>
+                // Ignore a refusal if this node's key has changed since the dial began.
+                Ok(Err(DialError::Refused(refusal)))
+                    if !peers.is_barred(self.node) && key_changes_at_start == *peers.own_key_changes.borrow() =>
                 {
-                    peers.barred_by.send_replace(Some((self.node, why)));
+                    peers.barred_by.send_replace(Some((self.node, refusal)));
                     break;
                 }
                 Ok(Err(e)) => e.to_string(),
                 Err(_) => "no answer".to_owned(),
             };
-            // Once for each time that a peer goes away.
+            // Warn only once per outage of a peer.
             if failures == 0 {
                 tracing::warn!(to = %self.node, class = label(self.class), %address, error, "cannot connect");
             } else {
@@ -342,12 +351,12 @@ impl Link {
         }
         *self.state() = State::Down {
             failures: failures.saturating_add(1),
-            not_before: Instant::now() + pause(failures, rand::random_range(0.5..=1.0)),
+            not_before: Instant::now() + backoff(failures, rand::random_range(0.5..=1.0)),
         };
     }
 
-    /// Connects and waits for the greeting, by which the peer says that it has verified this node, too: in TLS 1.3 a
-    /// client is done before its certificate is looked at.
+    /// Connects and waits for the greeting, which confirms that the peer has verified this node too. In TLS 1.3 a client finishes
+    /// before its certificate is checked.
     async fn connect(
         &self,
         endpoint: &Endpoint,
@@ -361,8 +370,8 @@ impl Link {
             connection.close(Code::NotServed.number(), b"another node");
             return Err(DialError::OtherNode);
         }
-        if !peers.key_counts(&connection) {
-            cut_former_key(&connection);
+        if !peers.accepts_key(&connection) {
+            close_for_former_key(&connection);
             return Err(DialError::FormerKey);
         }
         let mut version = [0];
@@ -383,11 +392,11 @@ impl Link {
         Ok(connection)
     }
 
-    /// Forgets `connection`, unless it has been replaced already. The peer was there a moment ago: no pause.
-    fn lost(&self, connection: &Connection) {
+    /// Discards `connection` unless it was already replaced. There is no backoff, because the peer was reachable just now.
+    fn discard_connection(&self, connection: &Connection) {
         let mut state = self.state();
         if matches!(&*state, State::Up(current) if current.stable_id() == connection.stable_id()) {
-            *state = State::fresh();
+            *state = State::initial();
         }
     }
 
@@ -401,29 +410,29 @@ impl Link {
     }
 }
 
-/// A request on its way. Dropped before it is whole, it is broken off, so that no part of it stays in QUIC's buffers.
+/// A request being written. Dropping it before it is complete resets the stream, so that no part stays in QUIC's buffers.
 struct Outgoing {
     stream: SendStream,
-    whole: bool,
+    is_complete: bool,
 }
 
 impl Outgoing {
     fn finish(&mut self) {
-        self.whole = true;
-        // Fails only on a stream that was broken off; the reply tells that.
+        self.is_complete = true;
+        // Fails only on a stream that was reset. Reading the reply reports that.
         let _ = self.stream.finish();
     }
 }
 
 impl Drop for Outgoing {
     fn drop(&mut self) {
-        if !self.whole {
+        if !self.is_complete {
             let _ = self.stream.reset(Code::GivenUp.number());
         }
     }
 }
 
-/// Why an address did not lead to its node.
+/// Why dialing an address failed.
 #[derive(Debug, thiserror::Error)]
 enum DialError {
     #[error(transparent)]
@@ -432,41 +441,41 @@ enum DialError {
     Connection(#[from] quinn::ConnectionError),
     #[error("no greeting: {0}")]
     Greeting(#[from] quinn::ReadExactError),
-    #[error("the certificate is another node's")]
+    #[error("the certificate belongs to another node")]
     OtherNode,
-    #[error("the peer shows a key that no longer counts")]
+    #[error("the peer's key is no longer accepted")]
     FormerKey,
     #[error("the peer refuses this node: {0:?}")]
     Refused(Refusal),
-    #[error("frame version {0} is not known")]
+    #[error("unknown frame version {0}")]
     Version(u8),
 }
 
-/// Closes a connection with a barred node, and tells it why.
-pub(super) fn cut(connection: &Connection) {
+/// Closes a connection with a barred node, and sends the reason.
+pub(super) fn close_as_removed(connection: &Connection) {
     connection.close(Code::Removed.number(), b"removed from the cluster");
 }
 
-/// Closes a connection with a peer whose key no longer counts, and tells it why.
-pub(super) fn cut_former_key(connection: &Connection) {
+/// Closes a connection with a peer whose key is no longer accepted, and sends the reason.
+pub(super) fn close_for_former_key(connection: &Connection) {
     connection.close(Code::FormerKey.number(), b"the key no longer counts");
 }
 
-fn usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {
-    let at = connection.remote_address();
-    let listed = |address: &SocketAddr| address.port() == at.port() && canonical(address) == canonical(&at);
-    connection.close_reason().is_none() && addresses.iter().any(listed)
+fn is_usable(connection: &Connection, addresses: &[SocketAddr]) -> bool {
+    let remote = connection.remote_address();
+    let is_remote = |address: &SocketAddr| address.port() == remote.port() && canonical(address) == canonical(&remote);
+    connection.close_reason().is_none() && addresses.iter().any(is_remote)
 }
 
-/// A socket of both families shows IPv4 addresses as IPv6 ones.
+/// A dual-stack socket reports IPv4 addresses as IPv6-mapped ones.
 fn canonical(address: &SocketAddr) -> std::net::IpAddr {
     address.ip().to_canonical()
 }
 
-/// The pause after `failures` earlier failures and one more; `share` of the full length is kept.
-fn pause(failures: u32, share: f64) -> Duration {
-    let full = BACK_OFF_MIN.saturating_mul(2_u32.saturating_pow(failures));
-    full.min(BACK_OFF_MAX).mul_f64(share)
+/// The backoff after `failures` earlier failures and one more, scaled by the jitter factor `jitter`.
+fn backoff(failures: u32, jitter: f64) -> Duration {
+    let uncapped = BACKOFF_MIN.saturating_mul(2_u32.saturating_pow(failures));
+    uncapped.min(BACKOFF_MAX).mul_f64(jitter)
 }
 
 #[cfg(test)]
@@ -474,11 +483,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_pause_doubles_up_to_its_bound_and_never_overflows() {
-        assert_eq!(pause(0, 1.0), BACK_OFF_MIN);
-        assert_eq!(pause(1, 1.0), BACK_OFF_MIN * 2);
-        assert_eq!(pause(1, 0.5), BACK_OFF_MIN);
-        assert_eq!(pause(31, 1.0), BACK_OFF_MAX);
-        assert_eq!(pause(u32::MAX, 1.0), BACK_OFF_MAX);
+    fn backoff_doubles_up_to_its_cap_and_never_overflows() {
+        assert_eq!(backoff(0, 1.0), BACKOFF_MIN);
+        assert_eq!(backoff(1, 1.0), BACKOFF_MIN * 2);
+        assert_eq!(backoff(1, 0.5), BACKOFF_MIN);
+        assert_eq!(backoff(31, 1.0), BACKOFF_MAX);
+        assert_eq!(backoff(u32::MAX, 1.0), BACKOFF_MAX);
     }
 }

@@ -2,25 +2,26 @@
 //! knows quinn.
 //!
 //! # Three connections to a peer, one for each class
-//! Streams of one QUIC connection share its congestion window, its flow control window and its loss recovery. Priorities
-//! order only what is not yet sent: a vote that is opened while 8 MiB of a snapshot are in flight would wait until the
-//! congestion window has room, and a reader that is slow on bulk would close the window for it, too. With a connection
-//! for each class they have nothing in common but the socket, whose queue is some milliseconds long. Each class is its
-//! own application protocol in the TLS handshake (`holdfast-vote/2`, …), so that a connection's class, and with it its
-//! windows and limits, is fixed before the first stream. Each node dials for its own calls; the other direction has its
-//! own connections, so that no simultaneous dial has to be settled.
+//! Streams of one QUIC connection share its congestion window, flow control window and loss recovery. Priorities order only
+//! unsent data. A vote sent while 8 MiB of a snapshot are in flight would wait for the congestion window, and a slow bulk reader
+//! would close the flow control window for the vote too. With one connection per class, the classes share only the socket, whose
+//! queue is a few milliseconds long.
+//!
+//! Each class is a separate ALPN protocol (`holdfast-vote/2`, …), so a connection's class, windows and limits are fixed before
+//! the first stream. Each node dials for its own calls and the other direction has separate connections, so simultaneous dials
+//! need no tie-break.
 //!
 //! # Time
-//! A call ends at its deadline whatever the network does. Who is dead is decided above, by liveness frames each 100 ms;
-//! the transport drops a connection after two silent seconds only to free what it holds. A node that was started again
-//! answers packets of old connections by stateless resets, so that its peers dial anew within a round trip.
+//! A call ends at its deadline whatever the network does. The layer above detects dead nodes with liveness frames every 100 ms.
+//! The transport drops a connection after two idle seconds only to free resources. A restarted node answers packets of old
+//! connections with stateless resets, so its peers redial within a round trip.
 //!
 //! Invariants
 //! - The peer is the node it claims to be: a call reaches only the holder of a certificate for the id that was called,
-//!   and `from` is read from the caller's verified certificate. Every handshake verifies both; none is resumed.
-//! - Both ends ask the [`PeerTable`] whether the other's key counts: after each handshake, and whenever keys have changed.
-//! - `Unreachable` means that no handler saw the request, and none will.
-//! - Nothing waits for a class that is less urgent: not a slot, not a window, not a lock.
+//!   and `from` is read from the caller's verified certificate. Every handshake verifies both certificates; no TLS session is resumed.
+//! - Both ends ask the [`PeerTable`] whether the other's key is accepted: after each handshake, and whenever keys change.
+//! - `Unreachable` means that no handler saw the request, and no handler ever will.
+//! - No class waits for a less urgent class, whether for a slot, a window or a lock.
 //! - Every queue has a bound, in [`limits`].
 //!
 //! Must not know: what requests mean.
@@ -47,7 +48,7 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout};
 
 use self::frame::{CLASSES, Code, label};
-use self::limits::{DIAL_MAX, FAREWELL_MAX, HANDLE_MAX, HANDSHAKE_MAX, IDLE_MAX};
+use self::limits::{CLOSE_NOTIFY_TIMEOUT, DIAL_TIMEOUT, HANDLER_TIMEOUT, HANDSHAKE_TIMEOUT, IDLE_TIMEOUT};
 use self::link::Links;
 use self::server::Server;
 use crate::api::BoxFuture;
@@ -56,44 +57,44 @@ use crate::transport::{Class, Handler, Transport, TransportError};
 pub use self::identity::server_name;
 pub use self::peers::{PeerTable, Refusal};
 
-/// What a transport is made from.
+/// The configuration of a transport.
 pub struct QuicConfig {
     /// This node.
     pub node: NodeId,
-    /// Where it listens, and from where it calls. Port 0 takes a free one.
+    /// The address for listening and for outgoing calls. Port 0 picks a free port.
     pub bind: SocketAddr,
-    /// Where the others are. Changed through a clone.
+    /// The addresses of the other nodes. Update it through a clone.
     pub peers: PeerTable,
-    /// TLS 1.3 with this node's certificate, for [`server_name`] of `node`, and a client certificate of the cluster's CA
-    /// demanded. Protocols, tickets and early data are set here.
+    /// TLS 1.3 with this node's certificate for [`server_name`] of `node`. It must require a client certificate from the
+    /// cluster's CA. The transport sets ALPN, tickets and early data.
     pub server: rustls::ServerConfig,
-    /// TLS 1.3 with the cluster's CA as only root and this node's certificate for client authentication. Protocols,
-    /// resumption and early data are set here.
+    /// TLS 1.3 with the cluster's CA as the only root, and this node's certificate for client authentication. The transport sets
+    /// ALPN, resumption and early data.
     pub client: rustls::ClientConfig,
-    /// A secret of this node that outlives its process, as derived from its private key. By it a node that was started
-    /// again proves that it knows nothing of its old connections.
+    /// A secret that survives restarts, derived from the node's private key. A restarted node uses it for stateless resets of its
+    /// old connections.
     pub reset_key: [u8; 32],
-    /// How long it waits for its peers.
-    pub waits: Waits,
+    /// The timeouts.
+    pub timeouts: QuicTimeouts,
 }
 
-/// How long a transport waits for its peers. Those of a cluster are the default.
+/// The timeouts of a transport. The defaults are the production values.
 #[derive(Clone, Copy, Debug)]
-pub struct Waits {
-    /// See [`limits::DIAL_MAX`].
+pub struct QuicTimeouts {
+    /// See [`limits::DIAL_TIMEOUT`].
     pub dial: Duration,
-    /// See [`limits::HANDSHAKE_MAX`].
+    /// See [`limits::HANDSHAKE_TIMEOUT`].
     pub handshake: Duration,
-    /// See [`limits::IDLE_MAX`].
+    /// See [`limits::IDLE_TIMEOUT`].
     pub idle: Duration,
 }
 
-impl Default for Waits {
+impl Default for QuicTimeouts {
     fn default() -> Self {
         Self {
-            dial: DIAL_MAX,
-            handshake: HANDSHAKE_MAX,
-            idle: IDLE_MAX,
+            dial: DIAL_TIMEOUT,
+            handshake: HANDSHAKE_TIMEOUT,
+            idle: IDLE_TIMEOUT,
         }
     }
 }
@@ -101,19 +102,19 @@ impl Default for Waits {
 /// Why a transport could not be set up.
 #[derive(Debug, thiserror::Error)]
 pub enum QuicError {
-    /// The socket could not be had.
-    #[error("open the node port {bind}: {error}")]
+    /// The socket could not be bound.
+    #[error("failed to open the node port {bind}: {error}")]
     Bind {
-        /// The address that was asked for.
+        /// The requested address.
         bind: SocketAddr,
-        /// What the system said.
+        /// The operating system's error.
         error: io::Error,
     },
-    /// TLS as configured cannot carry QUIC.
-    #[error("set up TLS between nodes: {0}")]
+    /// The TLS configuration does not support QUIC.
+    #[error("failed to set up TLS between nodes: {0}")]
     Tls(String),
     /// There is no tokio runtime to run on.
-    #[error("set up the transport between nodes: not inside a tokio runtime")]
+    #[error("failed to set up the transport between nodes: not inside a tokio runtime")]
     NoRuntime,
 }
 
@@ -123,45 +124,51 @@ pub struct QuicTransport {
     endpoint: Endpoint,
     address: SocketAddr,
     links: Arc<Links>,
-    refused: Arc<AtomicU64>,
+    refused_count: Arc<AtomicU64>,
     closing: watch::Sender<bool>,
-    at_work: watch::Receiver<usize>,
+    active_requests: watch::Receiver<usize>,
 }
 
 impl QuicTransport {
-    /// Opens the socket and begins to answer. The handler is dropped when the transport is closed or dropped.
+    /// Opens the socket and starts serving. The handler is dropped when the transport is closed or dropped.
     ///
     /// # Errors
     /// The address cannot be bound, the TLS configurations do not allow TLS 1.3 with AES-128-GCM, or the caller is not
     /// inside a tokio runtime.
     pub fn bind(config: QuicConfig, handler: Arc<dyn Handler>) -> Result<Self, QuicError> {
         let bind = config.bind;
-        let failed = |error| QuicError::Bind { bind, error };
+        let bind_error = |error| QuicError::Bind { bind, error };
         let runtime = tokio::runtime::Handle::try_current().map_err(|_| QuicError::NoRuntime)?;
         let mut clients = HashMap::new();
         for class in CLASSES {
             clients.insert(
                 class,
-                settings::client(config.client.clone(), class, config.waits.idle)?,
+                settings::client(config.client.clone(), class, config.timeouts.idle)?,
             );
         }
-        let server = settings::server(config.server, config.waits.idle)?;
-        let socket = settings::socket(bind).map_err(failed)?;
-        let setup = settings::endpoint(&config.reset_key);
-        let endpoint = Endpoint::new(setup, Some(server), socket, Arc::new(TokioRuntime)).map_err(failed)?;
-        let address = endpoint.local_addr().map_err(failed)?;
+        let server = settings::server(config.server, config.timeouts.idle)?;
+        let socket = settings::socket(bind).map_err(bind_error)?;
+        let endpoint_config = settings::endpoint(&config.reset_key);
+        let endpoint =
+            Endpoint::new(endpoint_config, Some(server), socket, Arc::new(TokioRuntime)).map_err(bind_error)?;
+        let address = endpoint.local_addr().map_err(bind_error)?;
 
-        let links = Arc::new(Links::new(endpoint.clone(), clients, config.peers, config.waits.dial));
-        let refused = Arc::new(AtomicU64::new(0));
+        let links = Arc::new(Links::new(
+            endpoint.clone(),
+            clients,
+            config.peers,
+            config.timeouts.dial,
+        ));
+        let refusal_counter = Arc::new(AtomicU64::new(0));
         let (closing, is_closing) = watch::channel(false);
-        let (count, at_work) = watch::channel(0);
+        let (count, active_requests) = watch::channel(0);
         let server = Server::new(
             handler,
             links.clone(),
-            refused.clone(),
+            refusal_counter.clone(),
             is_closing,
             count,
-            config.waits.handshake,
+            config.timeouts.handshake,
         );
         runtime.spawn(Arc::new(server).run(endpoint.clone()));
         Ok(Self {
@@ -169,9 +176,9 @@ impl QuicTransport {
             endpoint,
             address,
             links,
-            refused,
+            refused_count: refusal_counter,
             closing,
-            at_work,
+            active_requests,
         })
     }
 
@@ -181,29 +188,29 @@ impl QuicTransport {
         self.node
     }
 
-    /// Where it listens.
+    /// The address on which the transport listens.
     #[must_use]
     pub fn local_addr(&self) -> SocketAddr {
         self.address
     }
 
-    /// Connections that were refused since the start: foreign, expired or nameless certificates, other protocols,
-    /// handshakes that took too long.
+    /// The number of connections refused since the start: foreign, expired or nameless certificates, other protocols, and
+    /// handshake timeouts.
     #[must_use]
     pub fn refused_handshakes(&self) -> u64 {
-        self.refused.load(Ordering::Relaxed)
+        self.refused_count.load(Ordering::Relaxed)
     }
 
-    /// Takes no more requests and makes no more calls, lets what is being answered end within `within`, and says
-    /// farewell to its peers. Later calls are `Unreachable`.
-    pub async fn close(&self, within: Duration) {
+    /// Shuts down gracefully: stops accepting requests and making calls, waits up to `grace_period` for running requests, and
+    /// notifies the peers. Later calls return `Unreachable`.
+    pub async fn close(&self, grace_period: Duration) {
         self.closing.send_replace(true);
         self.endpoint.set_server_config(None);
-        let mut at_work = self.at_work.clone();
-        // Past the time, the peers hear that the connection closed, and call it no reply.
-        let _ = timeout(within, at_work.wait_for(|count| *count == 0)).await;
+        let mut active_requests = self.active_requests.clone();
+        // After the timeout, peers see the connection close and report `NoReply`.
+        let _ = timeout(grace_period, active_requests.wait_for(|count| *count == 0)).await;
         self.endpoint.close(Code::Closing.number(), b"closing");
-        let _ = timeout(FAREWELL_MAX, self.endpoint.wait_idle()).await;
+        let _ = timeout(CLOSE_NOTIFY_TIMEOUT, self.endpoint.wait_idle()).await;
     }
 
     async fn call_once(
@@ -216,31 +223,31 @@ impl QuicTransport {
         if *self.closing.borrow() {
             return Err(TransportError::Unreachable(to));
         }
-        let link = self.links.to(to, class).ok_or(TransportError::Unreachable(to))?;
+        let link = self.links.link_to(to, class).ok_or(TransportError::Unreachable(to))?;
         link.call(&self.links, request, deadline).await
     }
 }
 
 impl Transport for QuicTransport {
-    /// `within` is at most [`HANDLE_MAX`], past which no node works on a request.
+    /// `call_timeout` is capped at [`HANDLER_TIMEOUT`], after which no node processes a request.
     fn call(
         &self,
         to: NodeId,
         class: Class,
         request: Bytes,
-        within: Duration,
+        call_timeout: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
-        let deadline = Instant::now() + within.min(HANDLE_MAX);
-        let sent = request.len();
+        let deadline = Instant::now() + call_timeout.min(HANDLER_TIMEOUT);
+        let sent_bytes = request.len();
         Box::pin(async move {
             let reply = self.call_once(to, class, request, deadline).await;
-            count(class, sent, &reply);
+            record_call_metrics(class, sent_bytes, &reply);
             reply
         })
     }
 }
 
-fn count(class: Class, sent: usize, reply: &Result<Bytes, TransportError>) {
+fn record_call_metrics(class: Class, sent_bytes: usize, reply: &Result<Bytes, TransportError>) {
     let class = label(class);
     let outcome = match reply {
         Ok(_) => "reply",
@@ -249,7 +256,7 @@ fn count(class: Class, sent: usize, reply: &Result<Bytes, TransportError>) {
     };
     metrics::counter!("holdfast_transport_calls_total", "class" => class, "outcome" => outcome).increment(1);
     if let Ok(reply) = reply {
-        let bytes = u64::try_from(sent + reply.len()).unwrap_or(u64::MAX);
+        let bytes = u64::try_from(sent_bytes + reply.len()).unwrap_or(u64::MAX);
         metrics::counter!("holdfast_transport_bytes_total", "class" => class).increment(bytes);
     }
 }

@@ -1,13 +1,13 @@
-//! The answering side: lets nodes in, reads their requests and calls the handler.
+//! The server side: accepts nodes, reads their requests and calls the handler.
 //!
 //! Invariants
-//! - `from` is what the verified certificate of the connection says.
-//! - Until the handler is called, whatever goes wrong is told to the peer by a code that says so; afterwards, never by
-//!   such a code.
-//! - A peer has at most its share of connections, requests and bytes, and takes nothing from another peer's share.
-//! - Strangers cannot take the handshakes that peers need, also not with forged addresses.
-//! - What is over a bound is refused at once and not kept: the caller knows its deadline and can ask again, and what
-//!   waits unread would fill the window that requests to healthy shelves come through.
+//! - `from` comes from the connection's verified certificate.
+//! - A failure before the handler is called is reported with a code that means "not handled". A later failure never gets such a
+//!   code.
+//! - Each peer has its own share of connections, requests and bytes, and cannot use another peer's.
+//! - Unauthenticated clients cannot exhaust the handshakes that peers need, even with spoofed addresses.
+//! - A request over a limit is refused immediately and not queued. The caller knows its deadline and can retry, and unread
+//!   requests would fill the window that requests to healthy shelves need.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
@@ -25,123 +25,127 @@ use tokio::time::{Instant, sleep, timeout, timeout_at};
 use super::frame::{Budget, Code, FrameError, VERSION, class_of, label, read_bytes, read_request_head, reply_head};
 use super::identity::peer_of;
 use super::limits::{
-    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, FORMER_KEY_GRACE, HANDLE_MAX, HANDSHAKES_MAX,
-    HANDSHAKES_RESERVED, REQUEST_HEAD_MAX, SERVED_PER_CALL,
+    CONNECTIONS_MAX, CONNECTIONS_PER_PEER_AND_CLASS, ClassLimits, FORMER_KEY_GRACE, HANDLER_TIMEOUT, HANDSHAKES_MAX,
+    HANDSHAKES_RESERVED, REQUEST_HEAD_TIMEOUT, SERVER_CONCURRENCY_FACTOR,
 };
-use super::link::{Links, cut, cut_former_key};
+use super::link::{Links, close_as_removed, close_for_former_key};
 use crate::transport::{Class, Handler};
 
-/// What all connections to this node share.
+/// State shared by all inbound connections.
 pub(super) struct Server {
     handler: Arc<dyn Handler>,
     links: Arc<Links>,
-    gates: Mutex<HashMap<(NodeId, Class), Weak<Gate>>>,
-    connections: Arc<Semaphore>,
-    handshakes: Arc<Semaphore>,
-    /// Handshakes that only peers get.
-    reserved: Arc<Semaphore>,
-    /// Where each node called from last. A machine with several addresses may not use the listed one.
-    sources: Mutex<HashMap<NodeId, IpAddr>>,
-    refused: Arc<AtomicU64>,
+    limiters: Mutex<HashMap<(NodeId, Class), Weak<PeerLimiter>>>,
+    connection_permits: Arc<Semaphore>,
+    handshake_permits: Arc<Semaphore>,
+    /// Handshake permits reserved for known peers.
+    reserved_handshake_permits: Arc<Semaphore>,
+    /// Each node's last source address. A multihomed machine may not use its listed address.
+    source_addresses: Mutex<HashMap<NodeId, IpAddr>>,
+    refused_count: Arc<AtomicU64>,
     closing: watch::Receiver<bool>,
-    at_work: watch::Sender<usize>,
-    handshake_max: Duration,
+    active_requests: watch::Sender<usize>,
+    handshake_timeout: Duration,
 }
 
 impl Server {
-    /// `closing` turns true once no more requests are to be taken; `at_work` counts those that are being answered.
+    /// `closing` becomes true when the server must stop accepting requests. `active_requests` counts the requests in progress.
     pub(super) fn new(
         handler: Arc<dyn Handler>,
         links: Arc<Links>,
-        refused: Arc<AtomicU64>,
+        refusal_counter: Arc<AtomicU64>,
         closing: watch::Receiver<bool>,
-        at_work: watch::Sender<usize>,
-        handshake_max: Duration,
+        active_requests: watch::Sender<usize>,
+        handshake_timeout: Duration,
     ) -> Self {
         Self {
             handler,
             links,
-            gates: Mutex::default(),
-            connections: Arc::new(Semaphore::new(CONNECTIONS_MAX)),
-            handshakes: Arc::new(Semaphore::new(HANDSHAKES_MAX)),
-            reserved: Arc::new(Semaphore::new(HANDSHAKES_RESERVED)),
-            sources: Mutex::default(),
-            refused,
+            limiters: Mutex::default(),
+            connection_permits: Arc::new(Semaphore::new(CONNECTIONS_MAX)),
+            handshake_permits: Arc::new(Semaphore::new(HANDSHAKES_MAX)),
+            reserved_handshake_permits: Arc::new(Semaphore::new(HANDSHAKES_RESERVED)),
+            source_addresses: Mutex::default(),
+            refused_count: refusal_counter,
             closing,
-            at_work,
-            handshake_max,
+            active_requests,
+            handshake_timeout,
         }
     }
 
-    /// Takes connections until the endpoint is closed.
+    /// Accepts connections until the endpoint is closed.
     pub(super) async fn run(self: Arc<Self>, endpoint: Endpoint) {
         let mut barred = self.links.peers.barred.subscribe();
         let mut keys = self.links.peers.key_check.subscribe();
-        let mut own_key = self.links.peers.own_keys.subscribe();
+        let mut own_key = self.links.peers.own_key_changes.subscribe();
         loop {
             tokio::select! {
                 incoming = endpoint.accept() => match incoming {
-                    Some(incoming) => self.take(incoming),
+                    Some(incoming) => self.accept_connection(incoming),
                     None => return,
                 },
-                Ok(()) = barred.changed() => self.cut_barred(),
-                Ok(()) = keys.changed() => self.end_former_keys(),
+                Ok(()) = barred.changed() => self.close_barred(),
+                Ok(()) = keys.changed() => self.close_former_keys(),
                 Ok(()) = own_key.changed() => self.links.retire(|_| true),
             }
         }
     }
 
     /// Closes the connections from and to barred nodes.
-    fn cut_barred(&self) {
-        self.links.cut_barred();
+    fn close_barred(&self) {
+        self.links.close_barred();
         let is_barred = |node: &NodeId| self.links.peers.is_barred(*node);
-        self.sources
+        self.source_addresses
             .lock()
             .unwrap_or_else(PoisonError::into_inner)
             .retain(|node, _| !is_barred(node));
-        let gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
-        let barred = gates.iter().filter(|((node, _), _)| is_barred(node));
-        for gate in barred.filter_map(|(_, gate)| gate.upgrade()) {
-            let connections = gate.connections.lock().unwrap_or_else(PoisonError::into_inner);
-            connections.iter().for_each(cut);
+        let limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        let barred = limiters.iter().filter(|((node, _), _)| is_barred(node));
+        for limiter in barred.filter_map(|(_, limiter)| limiter.upgrade()) {
+            let connections = limiter.connections.lock().unwrap_or_else(PoisonError::into_inner);
+            connections.iter().for_each(close_as_removed);
         }
     }
 
-    /// Ends the connections from and to peers whose keys no longer count.
-    fn end_former_keys(&self) {
-        let is_former = |connection: &Connection| !self.links.peers.key_counts(connection);
+    /// Closes the connections from and to peers whose keys are no longer accepted.
+    fn close_former_keys(&self) {
+        let is_former = |connection: &Connection| !self.links.peers.accepts_key(connection);
         self.links.retire(is_former);
-        let mut former = Vec::new();
-        let gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
-        for gate in gates.values().filter_map(Weak::upgrade) {
-            let connections = gate.connections.lock().unwrap_or_else(PoisonError::into_inner);
-            former.extend(connections.iter().filter(|connection| is_former(connection)).cloned());
+        let mut former_key_connections = Vec::new();
+        let limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        for limiter in limiters.values().filter_map(Weak::upgrade) {
+            let connections = limiter.connections.lock().unwrap_or_else(PoisonError::into_inner);
+            former_key_connections.extend(connections.iter().filter(|connection| is_former(connection)).cloned());
         }
         tokio::spawn(async move {
             sleep(FORMER_KEY_GRACE).await;
-            former.iter().for_each(cut_former_key);
+            former_key_connections.iter().for_each(close_for_former_key);
         });
     }
 
-    fn take(self: &Arc<Self>, incoming: Incoming) {
-        let crowded = self.handshakes.available_permits() <= HANDSHAKES_MAX / 2;
-        if crowded && incoming.may_retry() {
-            // Costs nothing here, and a sender of forged addresses never sees it.
+    fn accept_connection(self: &Arc<Self>, incoming: Incoming) {
+        let is_busy = self.handshake_permits.available_permits() <= HANDSHAKES_MAX / 2;
+        if is_busy && incoming.may_retry() {
+            // A QUIC retry costs nothing here, and a sender with a spoofed address never receives it.
             let _ = incoming.retry();
             return;
         }
         let from = incoming.remote_address();
         let is_peer = incoming.remote_address_validated() && self.is_peer(from.ip());
-        let handshakes = if is_peer { &self.reserved } else { &self.handshakes };
-        let connection = self.connections.clone().try_acquire_owned();
+        let handshakes = if is_peer {
+            &self.reserved_handshake_permits
+        } else {
+            &self.handshake_permits
+        };
+        let connection = self.connection_permits.clone().try_acquire_owned();
         let (Ok(connection), Ok(handshake)) = (connection, handshakes.clone().try_acquire_owned()) else {
-            self.refuse(from, "no room for another connection");
+            self.refuse(from, "too many connections or handshakes");
             incoming.refuse();
             return;
         };
         let server = self.clone();
         tokio::spawn(async move {
-            match timeout(server.handshake_max, incoming).await {
+            match timeout(server.handshake_timeout, incoming).await {
                 Ok(Ok(accepted)) => {
                     drop(handshake);
                     server.serve(accepted).await;
@@ -154,19 +158,19 @@ impl Server {
     }
 
     fn is_peer(&self, address: IpAddr) -> bool {
-        let sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
-        sources.values().any(|source| *source == address) || self.links.peers.lists(address)
+        let sources = self.source_addresses.lock().unwrap_or_else(PoisonError::into_inner);
+        sources.values().any(|source| *source == address) || self.links.peers.contains_address(address)
     }
 
-    fn note_source(&self, node: NodeId, address: IpAddr) {
-        let mut sources = self.sources.lock().unwrap_or_else(PoisonError::into_inner);
+    fn record_source(&self, node: NodeId, address: IpAddr) {
+        let mut sources = self.source_addresses.lock().unwrap_or_else(PoisonError::into_inner);
         sources.insert(node, address);
     }
 
     fn refuse(&self, from: SocketAddr, reason: &str) {
         metrics::counter!("holdfast_transport_refused_handshakes_total").increment(1);
-        let count = self.refused.fetch_add(1, Ordering::Relaxed) + 1;
-        // The first is news, and so is a flood; each one of a flood is not.
+        let count = self.refused_count.fetch_add(1, Ordering::Relaxed) + 1;
+        // Warn at powers of two, so that a flood cannot fill the log.
         if count.is_power_of_two() {
             tracing::warn!(%from, reason, count, "refused a connection between nodes");
         } else {
@@ -181,30 +185,36 @@ impl Server {
             connection.close(Code::NotServed.number(), b"the certificate names no node");
             return;
         };
-        let gate = self.gate(from, class);
-        gate.enter(&connection);
-        // After it has entered: a node that is barred from now on is found there.
+        let limiter = self.limiter(from, class);
+        limiter.register(&connection);
+        // Check after registering the connection, so that `close_barred` finds it if the node is barred later.
         if self.links.peers.is_barred(from) {
             self.refuse(connection.remote_address(), "the cluster has removed this node");
-            cut(&connection);
-            return gate.leave(&connection);
+            close_as_removed(&connection);
+            return limiter.unregister(&connection);
         }
-        if !self.links.peers.key_counts(&connection) {
-            self.refuse(connection.remote_address(), "the key of this node no longer counts");
-            cut_former_key(&connection);
-            return gate.leave(&connection);
+        if !self.links.peers.accepts_key(&connection) {
+            self.refuse(connection.remote_address(), "the peer's key is no longer accepted");
+            close_for_former_key(&connection);
+            return limiter.unregister(&connection);
         }
-        self.note_source(from, connection.remote_address().ip());
-        self.links.peers.introduce(from, connection.remote_address());
+        self.record_source(from, connection.remote_address().ip());
+        self.links.peers.learn_address(from, connection.remote_address());
         tracing::debug!(%from, class = label(class), at = %connection.remote_address(), "peer connected");
         if greet(&connection, class).await.is_ok() {
-            self.links.heard_from(from);
-            self.take_requests(&connection, &gate, from, class).await;
+            self.links.clear_backoff(from);
+            self.accept_requests(&connection, &limiter, from, class).await;
         }
-        gate.leave(&connection);
+        limiter.unregister(&connection);
     }
 
-    async fn take_requests(self: &Arc<Self>, connection: &Connection, gate: &Arc<Gate>, from: NodeId, class: Class) {
+    async fn accept_requests(
+        self: &Arc<Self>,
+        connection: &Connection,
+        limiter: &Arc<PeerLimiter>,
+        from: NodeId,
+        class: Class,
+    ) {
         let mut closing = self.closing.clone();
         let closed = async move {
             let _ = closing.wait_for(|closing| *closing).await;
@@ -217,59 +227,69 @@ impl Server {
             };
             let Ok((send, recv)) = stream else { return };
             let server = self.clone();
-            let gate = gate.clone();
-            let at_work = AtWork::begin(self.at_work.clone());
+            let limiter = limiter.clone();
+            let guard = RequestGuard::begin(self.active_requests.clone());
             // The number of tasks is bounded by the streams that the peer may open.
             tokio::spawn(async move {
-                let _at_work = at_work;
-                server.answer(&gate, from, class, send, recv).await;
+                let _guard = guard;
+                server.handle_request(&limiter, from, class, send, recv).await;
             });
         }
     }
 
-    /// Answers one request, or breaks its stream off with a code.
-    async fn answer(&self, gate: &Gate, from: NodeId, class: Class, send: SendStream, mut recv: RecvStream) {
+    /// Answers one request, or resets its stream with a code.
+    async fn handle_request(
+        &self,
+        limiter: &PeerLimiter,
+        from: NodeId,
+        class: Class,
+        send: SendStream,
+        mut recv: RecvStream,
+    ) {
         let limits = ClassLimits::of(class);
-        let mut answer = Answer { send, done: false };
-        let admitted = match gate.admit(&mut recv, limits).await {
+        let mut answer = ReplyStream {
+            send,
+            is_finished: false,
+        };
+        let admitted = match limiter.admit(&mut recv, limits).await {
             Ok(admitted) => admitted,
             Err(code) => {
                 tracing::debug!(%from, class = label(class), ?code, "request refused");
                 metrics::counter!("holdfast_transport_refused_requests_total", "class" => label(class)).increment(1);
                 let _ = recv.stop(code.number());
-                answer.break_off(code);
+                answer.reset_stream(code);
                 return;
             }
         };
-        let handled = self.handler.handle(from, admitted.request);
-        let Ok(reply) = timeout_at(admitted.deadline, handled).await else {
-            answer.break_off(Code::TimedOut);
+        let handler_future = self.handler.handle(from, admitted.request);
+        let Ok(reply) = timeout_at(admitted.deadline, handler_future).await else {
+            answer.reset_stream(Code::TimedOut);
             return;
         };
         if reply.len() > limits.reply_bytes_max {
             tracing::warn!(to = %from, class = label(class), bytes = reply.len(), "reply over the limit");
-            answer.break_off(Code::ReplyTooLarge);
+            answer.reset_stream(Code::ReplyTooLarge);
             return;
         }
         let deadline = admitted.deadline;
         if timeout_at(deadline, answer.write(reply)).await.is_err() {
-            answer.break_off(Code::TimedOut);
+            answer.reset_stream(Code::TimedOut);
             return;
         }
-        drop(admitted.share);
-        // Counts as at work until the peer has it: a connection that is closed before throws it away.
+        drop(admitted.permits);
+        // The request stays in progress until the peer has the reply, because closing the connection earlier would discard it.
         let _ = timeout_at(deadline, answer.send.stopped()).await;
     }
 
-    fn gate(&self, from: NodeId, class: Class) -> Arc<Gate> {
-        let mut gates = self.gates.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(gate) = gates.get(&(from, class)).and_then(Weak::upgrade) {
-            return gate;
+    fn limiter(&self, from: NodeId, class: Class) -> Arc<PeerLimiter> {
+        let mut limiters = self.limiters.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(limiter) = limiters.get(&(from, class)).and_then(Weak::upgrade) {
+            return limiter;
         }
-        gates.retain(|_, gate| gate.strong_count() > 0);
-        let gate = Arc::new(Gate::new(ClassLimits::of(class)));
-        gates.insert((from, class), Arc::downgrade(&gate));
-        gate
+        limiters.retain(|_, limiter| limiter.strong_count() > 0);
+        let limiter = Arc::new(PeerLimiter::new(ClassLimits::of(class)));
+        limiters.insert((from, class), Arc::downgrade(&limiter));
+        limiter
     }
 }
 
@@ -278,48 +298,48 @@ fn class(connection: &Connection) -> Option<Class> {
     class_of(&handshake.protocol?)
 }
 
-/// Opens the connection for requests, and tells the peer.
+/// Raises the connection's limits for its class, and sends the greeting.
 async fn greet(connection: &Connection, class: Class) -> Result<(), ConnectionError> {
     let limits = ClassLimits::of(class);
-    let streams = u32::try_from(limits.calls_max * SERVED_PER_CALL).unwrap_or(u32::MAX);
+    let streams = u32::try_from(limits.calls_max * SERVER_CONCURRENCY_FACTOR).unwrap_or(u32::MAX);
     connection.set_max_concurrent_bi_streams(VarInt::from_u32(streams));
     connection.set_receive_window(VarInt::from_u32(limits.receive_window_bytes));
     connection.set_send_window(u64::from(limits.send_window_bytes));
     let mut greeting = connection.open_uni().await?;
-    // A failure to write shows when requests are taken.
+    // A write failure surfaces later, when requests are accepted.
     if greeting.write_all(&[VERSION]).await.is_ok() {
         let _ = greeting.finish();
     }
     Ok(())
 }
 
-/// What one peer may take of this node in one class, over all its connections.
-struct Gate {
-    requests: Semaphore,
-    bytes: Budget,
+/// The resource limits of one peer and class, across all its connections.
+struct PeerLimiter {
+    request_permits: Semaphore,
+    byte_budget: Budget,
     /// Oldest first.
     connections: Mutex<VecDeque<Connection>>,
 }
 
 /// A request that may be handled.
-struct Admitted<'g> {
+struct AdmittedRequest<'g> {
     request: Bytes,
     deadline: Instant,
-    /// What it takes of the peer's share, until dropped: a turn, and bytes.
-    share: (SemaphorePermit<'g>, OwnedSemaphorePermit),
+    /// The request permit and bytes held from the peer's share until this is dropped.
+    permits: (SemaphorePermit<'g>, OwnedSemaphorePermit),
 }
 
-impl Gate {
+impl PeerLimiter {
     fn new(limits: ClassLimits) -> Self {
         Self {
-            requests: Semaphore::new(limits.calls_max * SERVED_PER_CALL),
-            bytes: Budget::new(limits.bytes_max),
+            request_permits: Semaphore::new(limits.calls_max * SERVER_CONCURRENCY_FACTOR),
+            byte_budget: Budget::new(limits.bytes_max),
             connections: Mutex::default(),
         }
     }
 
-    /// Counts a connection in; the peer's oldest one ends when there are too many.
-    fn enter(&self, connection: &Connection) {
+    /// Registers a connection. Closes the peer's oldest connection if there are too many.
+    fn register(&self, connection: &Connection) {
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         connections.push_back(connection.clone());
         while connections.len() > CONNECTIONS_PER_PEER_AND_CLASS {
@@ -329,28 +349,31 @@ impl Gate {
         }
     }
 
-    fn leave(&self, connection: &Connection) {
+    fn unregister(&self, connection: &Connection) {
         let mut connections = self.connections.lock().unwrap_or_else(PoisonError::into_inner);
         connections.retain(|other| other.stable_id() != connection.stable_id());
     }
 
-    /// Reads a request, if there is room for it.
-    async fn admit(&self, stream: &mut RecvStream, limits: ClassLimits) -> Result<Admitted<'_>, Code> {
-        let turn = self.requests.try_acquire().map_err(|_| Code::Busy)?;
-        let head = timeout(REQUEST_HEAD_MAX, read_request_head(stream, limits.request_bytes_max));
-        let head = head.await.map_err(|_| Code::Incomplete)?.map_err(code)?;
-        let deadline = Instant::now() + head.within.min(HANDLE_MAX);
-        let read = timeout_at(deadline, read_bytes(stream, head.len, &self.bytes));
-        let (request, bytes) = read.await.map_err(|_| Code::Incomplete)?.map_err(code)?;
-        Ok(Admitted {
+    /// Reads a request if the peer's limits allow it.
+    async fn admit(&self, stream: &mut RecvStream, limits: ClassLimits) -> Result<AdmittedRequest<'_>, Code> {
+        let permit = self.request_permits.try_acquire().map_err(|_| Code::Busy)?;
+        let head = timeout(
+            REQUEST_HEAD_TIMEOUT,
+            read_request_head(stream, limits.request_bytes_max),
+        );
+        let head = head.await.map_err(|_| Code::Incomplete)?.map_err(reset_code)?;
+        let deadline = Instant::now() + head.timeout.min(HANDLER_TIMEOUT);
+        let read = timeout_at(deadline, read_bytes(stream, head.len, &self.byte_budget));
+        let (request, bytes) = read.await.map_err(|_| Code::Incomplete)?.map_err(reset_code)?;
+        Ok(AdmittedRequest {
             request,
             deadline,
-            share: (turn, bytes),
+            permits: (permit, bytes),
         })
     }
 }
 
-fn code(error: FrameError) -> Code {
+fn reset_code(error: FrameError) -> Code {
     match error {
         FrameError::Stream(_) | FrameError::Short => Code::Incomplete,
         FrameError::Version(_) => Code::Version,
@@ -359,48 +382,48 @@ fn code(error: FrameError) -> Code {
     }
 }
 
-/// The way back. Dropped before the reply is written, by a handler that panicked say, it tells the caller.
-struct Answer {
+/// The reply stream. If it is dropped before the reply is written, for example after a handler panic, it notifies the caller.
+struct ReplyStream {
     send: SendStream,
-    done: bool,
+    is_finished: bool,
 }
 
-impl Answer {
-    /// Errors are the caller's business: it is gone, or has given up.
+impl ReplyStream {
+    /// Ignores write errors, which mean that the caller is gone or has given up.
     async fn write(&mut self, reply: Bytes) {
         let mut frame = [reply_head(reply.len()), reply];
         let _ = self.send.write_all_chunks(&mut frame).await;
-        self.done = true;
+        self.is_finished = true;
         let _ = self.send.finish();
     }
 
-    fn break_off(&mut self, code: Code) {
-        self.done = true;
+    fn reset_stream(&mut self, code: Code) {
+        self.is_finished = true;
         let _ = self.send.reset(code.number());
     }
 }
 
-impl Drop for Answer {
+impl Drop for ReplyStream {
     fn drop(&mut self) {
-        if !self.done {
-            self.break_off(Code::Failed);
+        if !self.is_finished {
+            self.reset_stream(Code::Failed);
         }
     }
 }
 
-/// Counts a request for as long as it lives.
-struct AtWork {
+/// A guard that counts one request as in progress.
+struct RequestGuard {
     count: watch::Sender<usize>,
 }
 
-impl AtWork {
+impl RequestGuard {
     fn begin(count: watch::Sender<usize>) -> Self {
         count.send_modify(|count| *count += 1);
         Self { count }
     }
 }
 
-impl Drop for AtWork {
+impl Drop for RequestGuard {
     fn drop(&mut self) {
         self.count.send_modify(|count| *count = count.saturating_sub(1));
     }

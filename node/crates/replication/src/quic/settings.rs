@@ -1,9 +1,9 @@
-//! How QUIC is set up: sockets, windows, timeouts, and what of TLS the transport decides itself.
+//! QUIC configuration: sockets, windows, timeouts, and the TLS settings that the transport controls.
 //!
 //! Invariants
-//! - Every connection has proved both certificates in its own handshake: no resumption, no early data, which could
-//!   also be replayed.
-//! - The peer opens request streams only where this node answers, and one greeting stream only where it calls.
+//! - Every connection verifies both certificates in its own handshake. Resumption is off, and so is early data, which could also
+//!   be replayed.
+//! - A peer may open request streams only on inbound connections, and one greeting stream only on outbound connections.
 
 use std::io;
 use std::net::{SocketAddr, UdpSocket};
@@ -20,8 +20,8 @@ use rustls::server::NoServerSessionStorage;
 use super::QuicError;
 use super::frame::{CLASSES, protocol};
 use super::limits::{
-    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, FIRST_RTT,
-    HANDSHAKE_BYTES_MAX, HANDSHAKES_MAX, KEEP_ALIVE, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES, STREAMS_AT_FIRST,
+    ATTEMPT_BYTES_MAX, ATTEMPTS_BYTES_MAX, CONNECTION_ID_BYTES, ClassLimits, DATAGRAM_BYTES_MAX, HANDSHAKE_BYTES_MAX,
+    HANDSHAKES_MAX, INITIAL_RTT, INITIAL_STREAMS_MAX, KEEP_ALIVE_INTERVAL, SOCKET_BUFFER_BYTES, STREAM_WINDOW_BYTES,
 };
 use crate::transport::Class;
 
@@ -29,7 +29,7 @@ use crate::transport::Class;
 pub(super) fn socket(bind: SocketAddr) -> io::Result<UdpSocket> {
     let socket = UdpSocket::bind(bind)?;
     let state = UdpSocketState::new((&socket).into())?;
-    // Less than asked for is no failure: frames are then lost earlier and sent again.
+    // A smaller buffer is not an error. Packets are just dropped earlier and retransmitted.
     let _ = state.set_recv_buffer_size((&socket).into(), SOCKET_BUFFER_BYTES);
     let _ = state.set_send_buffer_size((&socket).into(), SOCKET_BUFFER_BYTES);
     let granted = state.recv_buffer_size((&socket).into()).unwrap_or_default();
@@ -43,18 +43,18 @@ pub(super) fn socket(bind: SocketAddr) -> io::Result<UdpSocket> {
     Ok(socket)
 }
 
-/// A key that outlives the process: a node that was started again can then tell its peers, by a stateless reset
-/// (RFC 9000 section 10.3), that their connections are dead.
+/// The endpoint configuration. `reset_key` survives restarts, so a restarted node can end its peers' dead connections with a
+/// stateless reset (RFC 9000 section 10.3).
 pub(super) fn endpoint(reset_key: &[u8; 32]) -> EndpointConfig {
     let mut config = EndpointConfig::new(Arc::new(hmac::Key::new(hmac::HMAC_SHA256, reset_key)));
     config.cid_generator(|| Box::new(RandomIds));
     let is_valid = config.max_udp_payload_size(DATAGRAM_BYTES_MAX).is_ok();
-    assert!(is_valid, "`limits.rs` proves its range");
+    assert!(is_valid, "`limits.rs` asserts that the datagram size is in range");
     config
 }
 
-/// Random connection ids. Those that quinn makes by default are signed with a key of the process, so that after a
-/// restart it would drop packets of old connections in silence and not answer them by a reset.
+/// Random connection ids. quinn's default ids are signed with a per-process key, so after a restart it would silently drop
+/// packets of old connections and send no reset.
 struct RandomIds;
 
 impl ConnectionIdGenerator for RandomIds {
@@ -71,15 +71,15 @@ impl ConnectionIdGenerator for RandomIds {
     }
 }
 
-/// What answers. Windows and streams are raised to those of the class once it is known.
-pub(super) fn server(mut tls: rustls::ServerConfig, idle: Duration) -> Result<quinn::ServerConfig, QuicError> {
+/// The server configuration. Windows and stream limits are raised once the connection's class is known.
+pub(super) fn server(mut tls: rustls::ServerConfig, idle_timeout: Duration) -> Result<quinn::ServerConfig, QuicError> {
     tls.alpn_protocols = CLASSES.map(|class| protocol(class).to_vec()).to_vec();
     tls.session_storage = Arc::new(NoServerSessionStorage {});
     tls.send_tls13_tickets = 0;
     tls.max_early_data_size = 0;
     let tls = QuicServerConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
-    let mut transport = transport(ClassLimits::of(Class::Vote), idle);
-    transport.max_concurrent_bidi_streams(VarInt::from_u32(STREAMS_AT_FIRST));
+    let mut transport = transport(ClassLimits::of(Class::Vote), idle_timeout);
+    transport.max_concurrent_bidi_streams(VarInt::from_u32(INITIAL_STREAMS_MAX));
     transport.max_concurrent_uni_streams(VarInt::from_u32(0));
     let mut config = quinn::ServerConfig::with_crypto(Arc::new(tls));
     config.transport_config(Arc::new(transport));
@@ -89,17 +89,17 @@ pub(super) fn server(mut tls: rustls::ServerConfig, idle: Duration) -> Result<qu
     Ok(config)
 }
 
-/// What calls, in one class.
+/// The client configuration for one class.
 pub(super) fn client(
     mut tls: rustls::ClientConfig,
     class: Class,
-    idle: Duration,
+    idle_timeout: Duration,
 ) -> Result<quinn::ClientConfig, QuicError> {
     tls.alpn_protocols = vec![protocol(class).to_vec()];
     tls.resumption = Resumption::disabled();
     tls.enable_early_data = false;
     let tls = QuicClientConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
-    let mut transport = transport(ClassLimits::of(class), idle);
+    let mut transport = transport(ClassLimits::of(class), idle_timeout);
     transport.max_concurrent_bidi_streams(VarInt::from_u32(0));
     transport.max_concurrent_uni_streams(VarInt::from_u32(1));
     let mut config = quinn::ClientConfig::new(Arc::new(tls));
@@ -107,16 +107,16 @@ pub(super) fn client(
     Ok(config)
 }
 
-/// Congestion control and segmentation offload stay as quinn has them.
-fn transport(limits: ClassLimits, idle: Duration) -> TransportConfig {
+/// Congestion control and segmentation offload keep quinn's defaults.
+fn transport(limits: ClassLimits, idle_timeout: Duration) -> TransportConfig {
     let mut config = TransportConfig::default();
     config.receive_window(VarInt::from_u32(limits.receive_window_bytes));
     config.send_window(u64::from(limits.send_window_bytes));
     config.stream_receive_window(VarInt::from_u32(STREAM_WINDOW_BYTES));
-    let idle_ms = u32::try_from(idle.as_millis()).unwrap_or(u32::MAX);
+    let idle_ms = u32::try_from(idle_timeout.as_millis()).unwrap_or(u32::MAX);
     config.max_idle_timeout(Some(VarInt::from_u32(idle_ms).into()));
-    config.keep_alive_interval(Some(KEEP_ALIVE));
-    config.initial_rtt(FIRST_RTT);
+    config.keep_alive_interval(Some(KEEP_ALIVE_INTERVAL));
+    config.initial_rtt(INITIAL_RTT);
     config.crypto_buffer_size(HANDSHAKE_BYTES_MAX);
     config.datagram_receive_buffer_size(None);
     let mut discovery = MtuDiscoveryConfig::default();

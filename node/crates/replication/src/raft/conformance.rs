@@ -1,9 +1,8 @@
 //! openraft's own suite for log stores and state machines, over both kinds of shelf.
 //!
-//! The suite appends to empty logs at index 1 or 2 and reads them from 0 on. Every log of ours begins at 0, with the
-//! entry that gives the group its members, or after what was purged; to us a first entry that is missing is damage.
-//! [`FromZero`] keeps that rule and lets the suite run: what the suite left out at the beginning of a log is filled with
-//! blank entries, as if a leader had written them before.
+//! The suite appends to empty logs at index 1 or 2 and reads them from 0. A Holdfast log starts at 0 with the group's membership
+//! entry, or after the purged range, and a missing first entry counts as corruption. [`FromZero`] keeps that rule and lets the
+//! suite run: it fills the gap at the start with blank entries, as if an earlier leader had written them.
 
 use std::fmt::Debug;
 use std::io;
@@ -19,7 +18,7 @@ use mail_model::{ClusterId, GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::testing::log::{StoreBuilder, Suite};
 use openraft::{EntryPayload, OptionalSend, StorageError};
-use shelf::{MemDisk, Opened, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, StateTxn, StateView};
+use shelf::{MemDisk, OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity, StateTxn, StateView};
 
 use crate::api::{AppliedAt, BoxFuture, StateMachine};
 use crate::raft::feed::FeedHub;
@@ -27,11 +26,11 @@ use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::Machine;
 use crate::types::{Entry, LeaderId, LogId, TokioTypes, Vote};
 
-/// Commands without effect; the suite has none.
-pub(crate) struct Nothing;
+/// A no-op state machine. The suite sends no commands.
+pub(crate) struct NoopMachine;
 
-impl StateMachine for Nothing {
-    fn grows(&self, _: &[u8]) -> bool {
+impl StateMachine for NoopMachine {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         true
     }
 
@@ -48,7 +47,7 @@ impl StateMachine for Nothing {
     }
 }
 
-/// No other replica has anything.
+/// A blob source that never finds a blob.
 struct NoPeers;
 
 impl BlobSource for NoPeers {
@@ -57,13 +56,13 @@ impl BlobSource for NoPeers {
     }
 }
 
-/// See the module.
+/// A log store that pads the start of an empty log with blank entries.
 #[derive(Clone)]
 struct FromZero(LogStore);
 
 impl FromZero {
-    /// Blank entries up to the first of `entries`, if the log has nothing yet.
-    async fn beginning(&mut self, entries: &[Entry]) -> Result<Vec<Entry>, io::Error> {
+    /// Blank entries up to the first of `entries`, if the log is empty.
+    async fn padding(&mut self, entries: &[Entry]) -> Result<Vec<Entry>, io::Error> {
         let state = RaftLogStorage::<TokioTypes>::get_log_state(&mut self.0).await?;
         let first = entries.first().map_or(0, |entry| entry.log_id.index);
         if state.last_log_id.is_some() {
@@ -127,10 +126,10 @@ impl RaftLogStorage<TokioTypes> for FromZero {
         I: IntoIterator<Item = Entry> + OptionalSend,
         I::IntoIter: OptionalSend,
     {
-        let given: Vec<_> = entries.into_iter().collect();
-        let mut all = self.beginning(&given).await?;
-        all.extend(given);
-        self.0.append(all, callback).await
+        let new_entries: Vec<_> = entries.into_iter().collect();
+        let mut padded_entries = self.padding(&new_entries).await?;
+        padded_entries.extend(new_entries);
+        self.0.append(padded_entries, callback).await
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
@@ -143,9 +142,11 @@ impl RaftLogStorage<TokioTypes> for FromZero {
 }
 
 fn stores(shelf: &Shelf) -> (FromZero, Machine) {
-    let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("creates");
+    let store = shelf
+        .create_replica(ReplicaId(1), GroupId(1))
+        .expect("the replica is created");
     let feeds = Arc::new(FeedHub::default());
-    let machine = Machine::open(store.clone(), Arc::new(Nothing), feeds).expect("opens");
+    let machine = Machine::open(store.clone(), Arc::new(NoopMachine), feeds).expect("the state machine opens");
     let log = LogStore::new(store, Arc::new(NoPeers), Arc::new(AtomicU64::new(0)));
     (FromZero(log), machine)
 }
@@ -156,7 +157,7 @@ struct InMemory;
 impl StoreBuilder<TokioTypes, FromZero, Machine, Shelf> for InMemory {
     async fn build(&self) -> Result<(Shelf, FromZero, Machine), StorageError<TokioTypes>> {
         let engine = MemDisk::new("m").open();
-        let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("starts");
+        let shelf = Shelf::start(engine.label().clone(), Arc::new(engine)).expect("the shelf starts");
         let (log, machine) = stores(&shelf);
         Ok((shelf, log, machine))
     }
@@ -175,10 +176,10 @@ const IDENTITY: ShelfIdentity = ShelfIdentity {
 
 fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
     let (dir, state_dir) = (root.join("shelf"), root.join("state"));
-    for made in [&dir, &state_dir] {
-        std::fs::create_dir(made).expect("makes");
+    for path in [&dir, &state_dir] {
+        std::fs::create_dir(path).expect("the directory is created");
     }
-    shelf::init("r", &dir, &IDENTITY, pool).expect("makes");
+    shelf::init("r", &dir, &IDENTITY, pool).expect("the shelf is initialized");
     let config = ShelfConfig {
         name: "r".to_owned(),
         dir,
@@ -187,41 +188,41 @@ fn shelf_in(root: &Path, pool: &SharedPool) -> Shelf {
         state_dir,
         siblings: Vec::new(),
         epoch: 1,
-        knows: mail_model::Level::KNOWN,
+        max_level: mail_model::Level::MAX_SUPPORTED,
     };
     match shelf::open(&config, pool).expect("opens") {
-        Opened::Sound(shelf, _) => shelf,
-        Opened::Doubtful(doubtful) => panic!("a new shelf lost something: {:?}", doubtful.verdict()),
+        OpenOutcome::Trusted(shelf, _) => shelf,
+        OpenOutcome::Doubtful(doubtful) => panic!("a new shelf lost something: {:?}", doubtful.verdict()),
     }
 }
 
 /// Closes its shelf. RocksDB aborts a process that exits while another thread still closes a database.
-struct Closing(Shelf);
+struct CloseOnDrop(Shelf);
 
-impl Drop for Closing {
+impl Drop for CloseOnDrop {
     fn drop(&mut self) {
         let is_closed = self.0.close(std::time::Duration::from_secs(60));
         assert!(is_closed || std::thread::panicking());
     }
 }
 
-impl StoreBuilder<TokioTypes, FromZero, Machine, (Closing, tempfile::TempDir)> for OnDisk {
-    async fn build(&self) -> Result<((Closing, tempfile::TempDir), FromZero, Machine), StorageError<TokioTypes>> {
+impl StoreBuilder<TokioTypes, FromZero, Machine, (CloseOnDrop, tempfile::TempDir)> for OnDisk {
+    async fn build(&self) -> Result<((CloseOnDrop, tempfile::TempDir), FromZero, Machine), StorageError<TokioTypes>> {
         let root = tempfile::tempdir().expect("a directory");
         let shelf = shelf_in(root.path(), &self.pool);
         let (log, machine) = stores(&shelf);
-        Ok(((Closing(shelf), root), log, machine))
+        Ok(((CloseOnDrop(shelf), root), log, machine))
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn openrafts_suite_holds_on_a_shelf_in_memory() {
+async fn openraft_suite_passes_on_an_in_memory_shelf() {
     Suite::test_all(InMemory).await.expect("conforms");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn openrafts_suite_holds_on_a_shelf_in_rocksdb() {
-    let pool = SharedPool::new(1, 8 << 20).expect("makes");
+async fn openraft_suite_passes_on_a_rocksdb_shelf() {
+    let pool = SharedPool::new(1, 8 << 20).expect("the pool is created");
     Suite::test_all(OnDisk { pool }).await.expect("conforms");
 }
 
@@ -231,8 +232,11 @@ fn a_vote_is_given_only_once_it_is_synced() {
     let (FromZero(mut log), _machine) = stores(&shelf);
     let vote = Vote::new(1, ReplicaId(1));
     let mut saved = pin!(RaftLogStorage::<TokioTypes>::save_vote(&mut log, &vote));
-    assert!(saved.as_mut().now_or_never().is_none(), "a power cut takes it back");
+    assert!(
+        saved.as_mut().now_or_never().is_none(),
+        "an unsynced vote would not survive a power cut"
+    );
     shelf.pump();
-    let saved = saved.now_or_never().expect("it is synced");
-    saved.expect("the shelf is well");
+    let saved = saved.now_or_never().expect("the vote is synced");
+    saved.expect("the shelf is healthy");
 }

@@ -1,9 +1,9 @@
-//! What a replica's state comes to at one entry of its log, so that the replicas of a group can be compared (DESIGN D14).
+//! Digests of a replica's state at one log entry, for comparing the replicas of a group (DESIGN D14).
 //!
 //! Invariants
-//! - The digest covers every row of the state as it is after that entry and before the next; bodies are covered by the hashes
-//!   that rows have of them.
-//! - Nothing waits for it: neither `apply` nor the next entry. A shelf takes one at a time, and users go first.
+//! - The digest covers every row of the state after that entry and before the next. Bodies are covered through their hashes in
+//!   the rows.
+//! - Neither `apply` nor the next entry waits for the digest. A shelf computes one digest at a time and yields to user traffic.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -12,15 +12,15 @@ use std::ops::ControlFlow;
 use mail_model::{Level, LogIndex};
 use shelf::{KeyRange, Shelf, ShelfError, StateView};
 
-use crate::limits::{DIGEST_PAGE_BYTES, DIGESTS_KEPT};
+use crate::limits::{CACHED_DIGESTS_MAX, DIGEST_PAGE_BYTES};
 use crate::watched::Watched;
 
-/// What a state comes to. Those of different levels cannot be compared: a level may change how a digest is taken.
+/// The hash of a state. Digests of different levels are not comparable, because a level may change the algorithm.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Digest {
     /// The level of the state.
     pub level: Level,
-    /// BLAKE3 over all its rows, in their order.
+    /// BLAKE3 over all rows of the state, in key order.
     pub hash: [u8; 32],
 }
 
@@ -37,18 +37,19 @@ impl fmt::Debug for Digest {
 }
 
 impl Digest {
-    /// Of a state of this level. Blocks on the disk, for a group of any size. Ends early when the shelf does.
-    fn of(view: &StateView, level: Level, shelf: &Shelf) -> Result<Self, ShelfError> {
+    /// Hashes a state of this level. Blocks on the disk for as long as the group's size requires. Stops early if the shelf is
+    /// closed or fails.
+    fn compute(view: &StateView, level: Level, shelf: &Shelf) -> Result<Self, ShelfError> {
         let mut hasher = blake3::Hasher::new();
-        let (mut page, mut outcome) = (0, Ok(()));
+        let (mut page_bytes, mut outcome) = (0, Ok(()));
         view.scan(&KeyRange::all(), &mut |key, value| {
             for part in [key, value] {
                 hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
             }
-            page += key.len() + value.len();
-            if page >= DIGEST_PAGE_BYTES {
-                page = 0;
-                outcome = shelf.give_way();
+            page_bytes += key.len() + value.len();
+            if page_bytes >= DIGEST_PAGE_BYTES {
+                page_bytes = 0;
+                outcome = shelf.yield_to_foreground();
             }
             match outcome {
                 Ok(()) => ControlFlow::Continue(()),
@@ -60,64 +61,67 @@ impl Digest {
     }
 }
 
-/// The digests that a replica has taken lately, and those that it is at.
+/// A replica's recent and pending digests.
 #[derive(Default)]
-pub(crate) struct Digests(Watched<VecDeque<(LogIndex, Taking)>>);
+pub(crate) struct Digests(Watched<VecDeque<(LogIndex, DigestStatus)>>);
 
-/// How far a digest is.
+/// The status of a digest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Taking {
-    /// It waits for its turn, or is being taken.
-    UnderWay,
-    Taken(Digest),
+pub(crate) enum DigestStatus {
+    /// Queued or being computed.
+    InProgress,
+    Ready(Digest),
     /// The shelf could not be read.
     Failed,
 }
 
 impl Digests {
-    /// The digest at `index` is going to be taken.
+    /// Registers a pending digest at `index`.
     pub(crate) fn begin(&self, index: LogIndex) {
-        self.0.modify(|kept| {
-            kept.push_back((index, Taking::UnderWay));
-            kept.drain(..kept.len().saturating_sub(DIGESTS_KEPT));
+        self.0.modify(|cached| {
+            cached.push_back((index, DigestStatus::InProgress));
+            cached.drain(..cached.len().saturating_sub(CACHED_DIGESTS_MAX));
             true
         });
     }
 
-    /// Takes the digest of `view`, the state as it is after the entry at `index` and at its `level`, unless nobody can ask for it any more.
-    /// Blocks on the disk.
-    pub(crate) fn take(&self, index: LogIndex, level: Level, view: &StateView, shelf: &Shelf) {
-        if self.at(index).is_none() {
+    /// Computes the digest of `view`, the state after the entry at `index` at its `level`. Does nothing if that digest was
+    /// already evicted. Blocks on the disk.
+    pub(crate) fn compute(&self, index: LogIndex, level: Level, view: &StateView, shelf: &Shelf) {
+        if self.status_at(index).is_none() {
             return;
         }
-        let taken = match Digest::of(view, level, shelf) {
-            Ok(digest) => Taking::Taken(digest),
+        let new_status = match Digest::compute(view, level, shelf) {
+            Ok(digest) => DigestStatus::Ready(digest),
             Err(error) => {
-                tracing::info!(%index, %error, "a digest was not taken");
-                Taking::Failed
+                tracing::info!(%index, %error, "failed to compute a digest");
+                DigestStatus::Failed
             }
         };
-        self.0.modify(|kept| {
-            let found = kept.iter_mut().find(|(at, _)| *at == index);
-            found.map(|(_, taking)| *taking = taken).is_some()
+        self.0.modify(|cached| {
+            let cache_entry = cached.iter_mut().find(|(entry_index, _)| *entry_index == index);
+            cache_entry.map(|(_, status)| *status = new_status).is_some()
         });
     }
 
-    /// How far the digest at `index` is; `None` when it is not kept.
-    pub(crate) fn at(&self, index: LogIndex) -> Option<Taking> {
-        let kept = self.0.borrow();
-        kept.iter().find(|(at, _)| *at == index).map(|(_, taking)| *taking)
+    /// The status of the digest at `index`, or `None` if it is not cached.
+    pub(crate) fn status_at(&self, index: LogIndex) -> Option<DigestStatus> {
+        let cached = self.0.borrow();
+        cached
+            .iter()
+            .find(|(entry_index, _)| *entry_index == index)
+            .map(|(_, status)| *status)
     }
 
-    /// Waits until the digest at `index` is taken, or never will be.
+    /// Waits until the digest at `index` is computed, or never will be.
     pub(crate) async fn wait_for(&self, index: LogIndex) {
-        let is_over = |kept: &VecDeque<(LogIndex, Taking)>| {
-            let mut later = kept.iter().filter(|(at, _)| *at >= index);
-            later
+        let is_finished = |cached: &VecDeque<(LogIndex, DigestStatus)>| {
+            let mut candidates = cached.iter().filter(|(entry_index, _)| *entry_index >= index);
+            candidates
                 .next()
-                .is_some_and(|(at, taking)| *at > index || *taking != Taking::UnderWay)
+                .is_some_and(|(entry_index, status)| *entry_index > index || *status != DigestStatus::InProgress)
         };
-        self.0.wait_for(is_over).await;
+        self.0.wait_for(is_finished).await;
     }
 }
 
@@ -129,9 +133,9 @@ mod tests {
 
     use super::*;
 
-    /// Replicas that run different programs are compared, too. The golden logs of `mailstore` have digests of the same form.
+    /// Replicas that run different versions are compared too. The golden logs of `mailstore` have digests of the same form.
     #[test]
-    fn a_state_comes_to_the_same_digest_as_ever() {
+    fn digest_of_a_fixed_state_is_stable() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
         let view = store.state_view().unwrap();
@@ -139,7 +143,7 @@ mod tests {
         txn.put(*b"b", Bytes::new());
         txn.put(*b"a", &b"one"[..]);
         store.write_state(LogIndex(1), &txn.finish().batch).unwrap();
-        let digest = Digest::of(&store.state_view().unwrap(), Level::FIRST, &shelf).unwrap();
+        let digest = Digest::compute(&store.state_view().unwrap(), Level::FIRST, &shelf).unwrap();
         assert_eq!(digest.to_string(), "8844245b3888b1ff");
     }
 }

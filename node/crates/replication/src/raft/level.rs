@@ -1,4 +1,4 @@
-//! The level of a group as its state and log have it. `docs/developer/levels.md` has the life of a level.
+//! A group's level in its state and log. `docs/developer/levels.md` describes the life cycle of a level.
 //!
 //! Invariant: a group's level never falls.
 
@@ -8,41 +8,40 @@ use openraft::EntryPayload;
 use shelf::{StateTxn, StateView};
 
 use super::state_rows::StateRowError;
-use crate::record::{RecordError, open, seal};
+use crate::record::{RecordError, decode_record, encode_record};
 use crate::types::{CommandKind, Entry};
 
-/// The row of the replicated state that has the group's level; absent at the first one.
+/// The key of the group's level in the replicated state. The row is absent at the first level.
 const LEVEL: &[u8] = &[0xFF, 0x03];
 
 /// The level of a state.
 pub(crate) fn level_of(view: &StateView) -> Result<LevelMark, StateRowError> {
-    read(view.get(LEVEL)?)
+    decode_level(view.get(LEVEL)?)
 }
 
-fn read(row: Option<Bytes>) -> Result<LevelMark, StateRowError> {
-    let mark = row.map(|row| open::<LevelMark>("level", &row)).transpose()?;
+fn decode_level(row: Option<Bytes>) -> Result<LevelMark, StateRowError> {
+    let mark = row.map(|row| decode_record::<LevelMark>("level", &row)).transpose()?;
     Ok(mark.map(|(mark, _)| mark).unwrap_or_default())
 }
 
-/// Applies an entry that has the group take up a level, and returns the group's level from then on. An entry that comes again
-/// changes nothing.
-pub(crate) fn take_up(txn: &mut StateTxn<'_>, payload: &Bytes) -> Result<Level, StateRowError> {
-    let (wanted, _) = open::<LevelMark>("level", payload)?;
-    let now = read(txn.get(LEVEL)?)?;
-    if wanted.level > now.level {
-        txn.put(LEVEL, seal(&wanted, &[]));
+/// Applies an entry that raises the group's level, and returns the resulting level. Idempotent.
+pub(crate) fn apply_level_entry(txn: &mut StateTxn<'_>, payload: &Bytes) -> Result<Level, StateRowError> {
+    let (requested, _) = decode_record::<LevelMark>("level", payload)?;
+    let current = decode_level(txn.get(LEVEL)?)?;
+    if requested.level > current.level {
+        txn.put(LEVEL, encode_record(&requested, &[]));
     }
-    Ok(wanted.level.max(now.level))
+    Ok(requested.level.max(current.level))
 }
 
-/// The highest level that any of `entries` has their group take up.
-pub(crate) fn taken_up_by(entries: &[Entry]) -> Result<Option<LevelMark>, RecordError> {
+/// The highest level that any of `entries` activates.
+pub(crate) fn highest_level_in(entries: &[Entry]) -> Result<Option<LevelMark>, RecordError> {
     let mut highest = None;
     for entry in entries {
         if let EntryPayload::Normal(command) = &entry.payload
             && command.kind == CommandKind::Level
         {
-            highest = highest.max(Some(open::<LevelMark>("level", &command.payload)?.0));
+            highest = highest.max(Some(decode_record::<LevelMark>("level", &command.payload)?.0));
         }
     }
     Ok(highest)

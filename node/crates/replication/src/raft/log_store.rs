@@ -2,14 +2,16 @@
 //!
 //! Invariants
 //! - Only votes wait for the disk inside openraft's core; appends report through their callback.
-//! - Entries are split: the head goes to the log, the blob beside it, in one batch (DESIGN D3). Only
-//!   [`LogReader::limited_get_log_entries`], which feeds replication, puts blobs back.
-//! - A reader's error is fatal to a leader, so a blob that is missing or damaged here is first asked of another replica. If
-//!   nobody has it and its entry is applied, it travels as lost ([`piece::lost`]): one piece must not keep a group from being
-//!   copied.
-//! - openraft does not wait for the readers of a leader that steps down. They may ask for entries that the next leader has cut off,
-//!   so they get no error.
-//! - A blob of a later program is not damaged. Its replica stops, and leaves the lead to one that knows it.
+//! - Entries are split: the head goes to the log and the blob is stored separately, in one batch (DESIGN D3). Only
+//!   [`LogReader::limited_get_log_entries`], which feeds replication, reattaches blobs. A blob is the stored record of one body
+//!   piece.
+//! - A reader's error is fatal to a leader, so a missing or damaged blob is first fetched from another replica. If no replica has
+//!   the blob and its entry is applied, a lost-piece marker ([`piece::lost`]) is sent instead. One lost blob must not prevent a
+//!   group from being copied.
+//! - openraft does not wait for the readers of a leader that steps down. Those readers may request entries that the next leader
+//!   has truncated, so they get no error.
+//! - A blob written by a later release does not count as damaged. The replica stops and leaves leadership to a replica that
+//!   supports the format.
 
 use std::fmt::Debug;
 use std::io;
@@ -22,7 +24,7 @@ use futures::{Stream, StreamExt, stream};
 use mail_model::{GroupId, LogIndex};
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
 use openraft::{EntryPayload, OptionalSend};
-use shelf::{Done, LogEntry, ReplicaStore, Shelf, ShelfError, piece};
+use shelf::{Completion, LogEntry, ReplicaStore, Shelf, ShelfError, piece};
 
 use super::{durably, io_error, pieces, state_rows};
 use crate::api::BoxFuture;
@@ -30,22 +32,22 @@ use crate::limits::{READ_BYTES_MAX, REPLICATE_BYTES_MAX};
 use crate::record::{Record, RecordError};
 use crate::types::{CommandKind, Entry, GroupTypes, LeaderId, LogId, Vote};
 
-/// Where a replica gets the stored record of a blob from when its own is missing or damaged.
+/// The fallback source for a blob record that is missing or damaged locally.
 pub(crate) trait BlobSource: Send + Sync + 'static {
-    /// The record of the blob at `index`, from another replica of the same group; `None` when nobody in reach has it.
+    /// Fetches the blob record at `index` from another replica of the group. Returns `None` if no reachable replica has it.
     fn fetch(&self, index: LogIndex) -> BoxFuture<'_, Option<Bytes>>;
 }
 
-/// How far a replica's own log is on its disk, as far as it was appended in this run.
+/// The last log id that this run has appended and synced to disk.
 #[derive(Clone, Default)]
-pub(crate) struct Synced(Arc<Mutex<Option<LogId>>>);
+pub(crate) struct SyncedLogId(Arc<Mutex<Option<LogId>>>);
 
-impl Synced {
+impl SyncedLogId {
     pub(crate) fn get(&self) -> Option<LogId> {
         *self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn change(&self, change: impl FnOnce(Option<LogId>) -> Option<LogId>) {
+    fn update(&self, change: impl FnOnce(Option<LogId>) -> Option<LogId>) {
         let mut synced = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         *synced = change(*synced);
     }
@@ -55,38 +57,38 @@ impl Synced {
 #[derive(Clone)]
 pub(crate) struct LogStore {
     store: ReplicaStore,
-    source: Arc<dyn BlobSource>,
-    /// Bytes appended; whoever purges sets it back.
-    grown: Arc<AtomicU64>,
-    synced: Synced,
-    /// Of a reader: the leader that the vote named when openraft asked for it.
-    reads_for: Option<LeaderId>,
+    blob_source: Arc<dyn BlobSource>,
+    /// Bytes appended. The purging task resets it.
+    appended_bytes: Arc<AtomicU64>,
+    synced: SyncedLogId,
+    /// For a reader: the leader named by the vote when openraft created the reader.
+    reader_leader: Option<LeaderId>,
 }
 
 impl LogStore {
-    /// Builds on a replica of a shelf, and counts appended bytes in `grown`.
+    /// Wraps a shelf's replica. Counts appended bytes in `appended_bytes`.
     #[must_use]
-    pub(crate) fn new(store: ReplicaStore, source: Arc<dyn BlobSource>, grown: Arc<AtomicU64>) -> Self {
+    pub(crate) fn new(store: ReplicaStore, source: Arc<dyn BlobSource>, appended_bytes: Arc<AtomicU64>) -> Self {
         Self {
             store,
-            source,
-            grown,
-            synced: Synced::default(),
-            reads_for: None,
+            blob_source: source,
+            appended_bytes,
+            synced: SyncedLogId::default(),
+            reader_leader: None,
         }
     }
 
-    /// How far this log is on the disk. Kept up to date.
-    pub(crate) fn synced(&self) -> Synced {
+    /// A live handle to this log's synced position.
+    pub(crate) fn synced(&self) -> SyncedLogId {
         self.synced.clone()
     }
 
-    /// The group whose log it is.
+    /// The group that this log belongs to.
     pub(crate) fn group(&self) -> GroupId {
         self.store.group()
     }
 
-    /// The shelf that it is on.
+    /// The shelf that holds this log.
     pub(crate) fn shelf(&self) -> &Shelf {
         self.store.shelf()
     }
@@ -99,13 +101,13 @@ impl LogStore {
         self.store.shelf().run_io(call).await
     }
 
-    /// The leader and term of the present vote.
+    /// The leader and term of the current vote.
     fn voted_for(&self) -> Option<LeaderId> {
         Some(Vote::from_record(&self.store.vote()?).ok()?.leader_id)
     }
 
-    /// Entries of `range` as far as the log has them, without blobs.
-    async fn read_stripped(&self, range: Range<u64>) -> Result<Vec<Entry>, io::Error> {
+    /// The entries of `range` that the log has, without blobs.
+    async fn read_without_blobs(&self, range: Range<u64>) -> Result<Vec<Entry>, io::Error> {
         let mut entries = Vec::new();
         let mut from = range.start;
         while from < range.end {
@@ -119,7 +121,7 @@ impl LogStore {
         Ok(entries)
     }
 
-    /// One page without blobs, from memory if it is there.
+    /// Reads one page without blobs, from memory if it is cached.
     async fn read_page(&self, range: Range<u64>) -> Result<Vec<LogEntry>, io::Error> {
         let range = LogIndex(range.start)..LogIndex(range.end);
         match self.store.try_read_tail(range.clone(), READ_BYTES_MAX, false) {
@@ -128,13 +130,21 @@ impl LogStore {
         }
     }
 
-    async fn read_disk(&self, range: Range<LogIndex>, bytes: usize, blobs: bool) -> Result<Vec<LogEntry>, io::Error> {
+    async fn read_disk(
+        &self,
+        range: Range<LogIndex>,
+        bytes: usize,
+        with_blobs: bool,
+    ) -> Result<Vec<LogEntry>, io::Error> {
         let store = self.store.clone();
-        let read = self.store.shelf().run_io(move || store.read_log(range, bytes, blobs));
+        let read = self
+            .store
+            .shelf()
+            .run_io(move || store.read_log(range, bytes, with_blobs));
         read.await.map_err(io_error)
     }
 
-    /// One page with blobs. What never left memory needs no check.
+    /// One page with blobs. Blobs served from memory need no verification.
     async fn read_page_with_blobs(&self, range: Range<u64>) -> Result<Vec<Entry>, io::Error> {
         let range = LogIndex(range.start)..LogIndex(range.end);
         if let Some(page) = self.store.try_read_tail(range.clone(), REPLICATE_BYTES_MAX, true)
@@ -144,7 +154,7 @@ impl LogStore {
         {
             return page
                 .into_iter()
-                .map(|stored| Ok(attached(&stored.head, stored.blob)?))
+                .map(|stored| Ok(decode_with_blob(&stored.head, stored.blob)?))
                 .collect();
         }
         let mut entries = Vec::new();
@@ -153,45 +163,47 @@ impl LogStore {
                 Some(_) => Some(self.checked_blob(stored.index, stored.blob).await?),
                 None => None,
             };
-            entries.push(attached(&stored.head, blob)?);
+            entries.push(decode_with_blob(&stored.head, blob)?);
         }
         Ok(entries)
     }
 
-    /// The blob that was read here if it is whole; else another replica's.
-    async fn checked_blob(&self, index: LogIndex, read: Option<Bytes>) -> Result<Bytes, io::Error> {
-        match pieces::whole(self.shelf().label(), Ok(read)).map_err(io_error)? {
+    /// Returns the local blob if it is intact, or else another replica's copy.
+    async fn checked_blob(&self, index: LogIndex, local_record: Option<Bytes>) -> Result<Bytes, io::Error> {
+        match pieces::intact_record(self.shelf().label(), Ok(local_record)).map_err(io_error)? {
             Some(record) => Ok(record),
-            None => self.fetch_and_mend(index).await,
+            None => self.fetch_and_repair(index).await,
         }
     }
 
-    /// The record of a blob that is missing or damaged here, from another replica; it is put back here. What nobody has is lost.
-    pub(crate) async fn fetch_and_mend(&self, index: LogIndex) -> Result<Bytes, io::Error> {
+    /// Fetches a missing or damaged blob from another replica and repairs the local copy. If no replica has the blob, it is
+    /// declared lost.
+    pub(crate) async fn fetch_and_repair(&self, index: LogIndex) -> Result<Bytes, io::Error> {
         let (group, replica) = (self.store.group(), self.store.id());
         tracing::warn!(%group, %replica, %index, "blob is missing or damaged here, asking another replica");
-        let fetched = self.source.fetch(index).await;
+        let fetched = self.blob_source.fetch(index).await;
         let store = self.store.clone();
         let Some(record) = fetched.filter(|record| piece::verify(record).is_ok()) else {
-            // Until then it is what a majority has yet to take.
-            let is_applied =
-                move || Ok(state_rows::held_state(&store)? >= Some(index) && store.keep_lost(index).is_ok());
+            // An entry that is not yet applied may still have to reach a majority, so it cannot be declared lost.
+            let is_applied = move || {
+                Ok(state_rows::durable_applied_index(&store)? >= Some(index) && store.quarantine_lost(index).is_ok())
+            };
             if !self.run_io(is_applied).await.map_err(io_error)? {
                 let text = format!("blob {index} of replica {replica} is damaged, and no other replica has it yet");
                 return Err(io::Error::new(io::ErrorKind::InvalidData, text));
             }
-            tracing::error!(%group, %replica, %index, "a piece of a body is lost: no copy in reach is whole");
+            tracing::error!(%group, %replica, %index, "a piece of a body is lost: no reachable replica has an intact copy");
             return Ok(piece::lost());
         };
-        let mended = record.clone();
-        let restore = self.store.shelf().run_io(move || store.restore_blob(index, mended));
+        let repaired = record.clone();
+        let restore = self.store.shelf().run_io(move || store.restore_blob(index, repaired));
         restore.await.map_err(io_error)?;
         Ok(record)
     }
 }
 
-/// The entry of a head, with its blob.
-fn attached(head: &Bytes, blob: Option<Bytes>) -> Result<Entry, RecordError> {
+/// Decodes an entry's head and attaches its blob.
+fn decode_with_blob(head: &Bytes, blob: Option<Bytes>) -> Result<Entry, RecordError> {
     let mut entry = Entry::from_record(head)?;
     if let EntryPayload::Normal(command) = &mut entry.payload {
         command.blob = blob;
@@ -199,7 +211,7 @@ fn attached(head: &Bytes, blob: Option<Bytes>) -> Result<Entry, RecordError> {
     Ok(entry)
 }
 
-/// Half open, as the log counts.
+/// Converts to the half-open range that the log uses.
 fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
     let start = match range.start_bound() {
         Bound::Included(start) => *start,
@@ -214,11 +226,11 @@ fn half_open(range: &impl RangeBounds<u64>) -> Range<u64> {
     start..end
 }
 
-/// A callback that only reports: the shelf stops itself when a write fails, so nobody has to wait for it.
-fn report(what: &'static str) -> Done {
+/// A callback that only logs errors. The shelf stops itself when a write fails, so no caller has to wait.
+fn log_on_error(operation: &'static str) -> Completion {
     Box::new(move |outcome| {
         if let Err(error) = outcome {
-            tracing::error!(%error, what, "log operation failed");
+            tracing::error!(%error, operation, "log operation failed");
         }
     })
 }
@@ -228,27 +240,27 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
         &mut self,
         range: RB,
     ) -> Result<Vec<Entry>, io::Error> {
-        self.read_stripped(half_open(&range)).await
+        self.read_without_blobs(half_open(&range)).await
     }
 
-    /// In pages, since what is to be applied after a restart may be much.
+    /// Reads in pages, because the backlog after a restart may be large.
     async fn entries_stream<RB>(&mut self, range: RB) -> impl Stream<Item = Result<Entry, io::Error>> + OptionalSend
     where
         RB: RangeBounds<u64> + Clone + Debug + OptionalSend,
     {
         let log = self.clone();
-        let pages = stream::unfold(Some(half_open(&range)), move |left| {
+        let pages = stream::unfold(Some(half_open(&range)), move |remaining| {
             let log = log.clone();
             async move {
-                let left = left.filter(|left| !left.is_empty())?;
-                match log.read_page(left.clone()).await {
+                let remaining = remaining.filter(|remaining| !remaining.is_empty())?;
+                match log.read_page(remaining.clone()).await {
                     Ok(page) => {
                         let next = page.last()?.index.0 + 1;
                         let entries: Vec<_> = page
                             .iter()
                             .map(|stored| Entry::from_record(&stored.head).map_err(io::Error::from))
                             .collect();
-                        Some((entries, Some(next..left.end)))
+                        Some((entries, Some(next..remaining.end)))
                     }
                     Err(error) => Some((vec![Err(error)], None)),
                 }
@@ -262,14 +274,14 @@ impl<C: GroupTypes> RaftLogReader<C> for LogStore {
     }
 
     async fn limited_get_log_entries(&mut self, start: u64, end: u64) -> Result<Vec<Entry>, io::Error> {
-        let read = self.read_page_with_blobs(start..end).await;
-        if !read.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reads_for != self.voted_for() {
-            // openraft takes this for a heartbeat, sees that the leader has changed, and ends the stream.
+        let read_result = self.read_page_with_blobs(start..end).await;
+        if !read_result.as_ref().is_ok_and(|entries| !entries.is_empty()) && self.reader_leader != self.voted_for() {
+            // openraft treats this as a heartbeat, sees that the leader has changed, and ends the stream.
             return Ok(Vec::new());
         }
-        let entries = read?;
+        let entries = read_result?;
         if entries.is_empty() && start < end {
-            // Purged meanwhile. After an empty answer a leader would ask again for ever.
+            // The entries were purged. After an empty result the leader would retry forever.
             let text = format!(
                 "entries from {start} on are no longer in the log of replica {}",
                 self.store.id()
@@ -304,7 +316,7 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
 
     async fn get_log_reader(&mut self) -> Self {
         Self {
-            reads_for: self.voted_for(),
+            reader_leader: self.voted_for(),
             ..self.clone()
         }
     }
@@ -328,21 +340,21 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
             let blob = match entry.payload {
                 EntryPayload::Normal(command) => {
                     if command.kind == CommandKind::App && self.group() != GroupId::SYSTEM {
-                        self.shelf().bulk().note_user();
+                        self.shelf().bulk().record_user_activity();
                     }
                     command.blob
                 }
                 EntryPayload::Blank | EntryPayload::Membership(_) => None,
             };
             let bytes = head.len() + blob.as_ref().map_or(0, Bytes::len);
-            self.grown.fetch_add(bytes as u64, Ordering::Relaxed);
+            self.appended_bytes.fetch_add(bytes as u64, Ordering::Relaxed);
             LogEntry::new(LogIndex(entry.log_id.index), head, blob)
         });
         let entries = entries.collect();
         let synced = self.synced();
-        let done: Done = Box::new(move |outcome| {
+        let done: Completion = Box::new(move |outcome| {
             if outcome.is_ok() {
-                synced.change(|before| last.or(before));
+                synced.update(|previous| last.or(previous));
             }
             callback.io_completed(outcome.map_err(io_error));
         });
@@ -351,15 +363,15 @@ impl<C: GroupTypes> RaftLogStorage<C> for LogStore {
     }
 
     async fn truncate_after(&mut self, last: Option<LogId>) -> Result<(), io::Error> {
-        self.synced.change(|before| before.min(last));
+        self.synced.update(|previous| previous.min(last));
         self.store
-            .truncate_after(last.map(|last| LogIndex(last.index)), report("truncate"));
+            .truncate_after(last.map(|last| LogIndex(last.index)), log_on_error("truncate"));
         Ok(())
     }
 
     async fn purge(&mut self, upto: LogId) -> Result<(), io::Error> {
         self.store
-            .purge(LogIndex(upto.index), upto.to_record(), report("purge"));
+            .purge(LogIndex(upto.index), upto.to_record(), log_on_error("purge"));
         Ok(())
     }
 }
@@ -370,25 +382,25 @@ mod tests {
     use shelf::{ErrorClass, MemDisk};
 
     use super::*;
-    use crate::raft::pieces::of_later_program;
+    use crate::raft::pieces::newer_format_record;
     use crate::types::TokioTypes;
 
-    /// Nobody may be asked for anything.
-    struct Nobody;
+    /// A blob source that must never be called.
+    struct UnusedBlobSource;
 
-    impl BlobSource for Nobody {
+    impl BlobSource for UnusedBlobSource {
         fn fetch(&self, index: LogIndex) -> BoxFuture<'_, Option<Bytes>> {
             panic!("blob {index} is to be replaced");
         }
     }
 
     #[tokio::test]
-    async fn a_piece_of_a_later_program_is_not_replaced_and_does_not_travel() {
+    async fn piece_from_a_newer_version_is_neither_replaced_nor_replicated() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let log = LogStore::new(store, Arc::new(Nobody), Arc::default());
-        let read = log.checked_blob(LogIndex(1), Some(of_later_program())).await;
-        let error = read.unwrap_err().downcast::<ShelfError>().unwrap();
+        let log = LogStore::new(store, Arc::new(UnusedBlobSource), Arc::default());
+        let read_result = log.checked_blob(LogIndex(1), Some(newer_format_record())).await;
+        let error = read_result.unwrap_err().downcast::<ShelfError>().unwrap();
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
     }
 
@@ -396,14 +408,18 @@ mod tests {
     async fn missing_entries_are_an_error_only_for_a_reader_of_the_present_leader() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let vote =
-            |term, leader| store.save_vote(Vote::new_committed(term, ReplicaId(leader)).to_record(), report("vote"));
-        let mut log = LogStore::new(store.clone(), Arc::new(Nobody), Arc::default());
+        let vote = |term, leader| {
+            store.save_vote(
+                Vote::new_committed(term, ReplicaId(leader)).to_record(),
+                log_on_error("vote"),
+            )
+        };
+        let mut log = LogStore::new(store.clone(), Arc::new(UnusedBlobSource), Arc::default());
         vote(1, 1);
         let mut reader = RaftLogStorage::<TokioTypes>::get_log_reader(&mut log).await;
         let mut read = async || RaftLogReader::<TokioTypes>::limited_get_log_entries(&mut reader, 5, 7).await;
         assert_eq!(read().await.unwrap_err().kind(), io::ErrorKind::NotFound);
-        // Another replica leads, and then this one again, with new readers.
+        // Another replica leads, and then this replica leads again, with new readers.
         for (term, leader) in [(2, 2), (3, 1)] {
             vote(term, leader);
             assert!(read().await.unwrap().is_empty());

@@ -1,9 +1,9 @@
-//! openraft's state machine over the one that the layer above supplies: client sessions, log time and membership around its
-//! `apply`, everything of some consecutive entries in one batch on the shelf.
+//! Adapts the application's state machine to openraft. It adds client sessions, log time and membership around `apply`, and
+//! writes consecutive entries to the shelf in one batch.
 //!
 //! Invariants
 //! - State and applied log id change in one batch, which is written after the entries that it reflects.
-//! - Replies and feed events leave only after that batch is written. In the system group it is also synced first.
+//! - Replies and feed events are sent only after that batch is written. In the system group the batch is also synced first.
 //! - The group's level never falls.
 
 use std::ops::ControlFlow;
@@ -18,12 +18,12 @@ use openraft::storage::{
     ApplyResponder, EntryResponder, RaftSnapshotBuilder, RaftStateMachine, Snapshot, SnapshotMeta,
 };
 use openraft::{EntryPayload, OptionalSend};
-use shelf::{ErrorClass, Gathered, KeyRange, ReplicaStore, ShelfError, Staging, StateEvent, StateTxn, StateView};
+use shelf::{ErrorClass, KeyRange, ReplicaStore, ShelfError, StagedSnapshot, Staging, StateEvent, StateTxn, StateView};
 
 use super::digest::Digests;
 use super::feed::FeedHub;
-use super::level::{level_of, take_up};
-use super::sessions::{self, Known, Session};
+use super::level::{apply_level_entry, level_of};
+use super::sessions::{self, Session, SessionLookup};
 use super::snapshot::Transfers;
 use super::state_rows::{self, StateRowError};
 use super::{durably, io_error};
@@ -35,17 +35,17 @@ use crate::types::{
 };
 use crate::watched::Watched;
 
-/// What openraft knows of a snapshot.
+/// openraft's snapshot metadata.
 pub(crate) type GroupSnapshotMeta = SnapshotMeta<LeaderId, mail_model::ReplicaId, ReplicaPlace>;
-/// A snapshot with its meta.
+/// A snapshot with its metadata.
 pub(crate) type RaftSnapshot = Snapshot<LeaderId, mail_model::ReplicaId, ReplicaPlace, GroupSnapshot>;
 
-/// A snapshot of a group: a view on the side that has it, gathered rows on the side that takes it.
+/// A snapshot of a group: a view on the sender, staged rows on the receiver.
 pub(crate) enum GroupSnapshot {
-    /// State and blobs of a replica as they were when it was built, and that replica.
+    /// A replica's state and blobs when the snapshot was built, and that replica.
     View(StateView, Machine),
-    /// Complete, next to the present state of the replica that is to install it.
-    Staged(Gathered),
+    /// A snapshot that is fully staged alongside the current state of the replica that will install it.
+    Staged(StagedSnapshot),
 }
 
 /// The state of one replica. Cheap to clone.
@@ -53,18 +53,18 @@ pub(crate) enum GroupSnapshot {
 pub(crate) struct Machine {
     store: ReplicaStore,
     app: Arc<dyn StateMachine>,
-    applied: Arc<Watched<Token>>,
+    applied_index: Arc<Watched<Token>>,
     /// The group's level as applied; see [`Machine::level`].
     level: Arc<AtomicU32>,
     feeds: Arc<FeedHub>,
     digests: Arc<Digests>,
     transfers: Arc<Transfers>,
-    /// Whether openraft was given a snapshot or gave one.
+    /// Whether openraft has built or installed a snapshot.
     has_snapshot: Arc<AtomicBool>,
 }
 
 impl Machine {
-    /// Builds on a replica of a shelf. Blocks on the disk.
+    /// Opens the state of a shelf's replica. Blocks on the disk.
     ///
     /// # Errors
     /// When the applied state cannot be read.
@@ -76,12 +76,12 @@ impl Machine {
         let view = store.state_view()?;
         let applied = state_rows::applied(&store, &view)?;
         let token = Token(applied.map_or(0, |log_id| log_id.index));
-        let level = level_of(&view).map_err(|error| error.of(&store))?.level;
+        let level = level_of(&view).map_err(|error| error.into_shelf_error(&store))?.level;
         Ok(Self {
             store,
             level: Arc::new(AtomicU32::new(level.0)),
             app,
-            applied: Arc::new(Watched::new(token)),
+            applied_index: Arc::new(Watched::new(token)),
             feeds,
             digests: Arc::default(),
             transfers: Arc::default(),
@@ -89,25 +89,25 @@ impl Machine {
         })
     }
 
-    /// The replica below.
+    /// The underlying replica store.
     #[must_use]
     pub(crate) fn store(&self) -> &ReplicaStore {
         &self.store
     }
 
-    /// The state machine above.
+    /// The application's state machine.
     #[must_use]
     pub(crate) fn app(&self) -> &Arc<dyn StateMachine> {
         &self.app
     }
 
-    /// Who follows this group here.
+    /// The local subscribers of this group.
     #[must_use]
     pub(crate) fn feeds(&self) -> &FeedHub {
         &self.feeds
     }
 
-    /// What the state came to at entries that asked for it.
+    /// The state digests at check entries.
     #[must_use]
     pub(crate) fn digests(&self) -> &Digests {
         &self.digests
@@ -119,62 +119,62 @@ impl Machine {
         &self.transfers
     }
 
-    /// Log time of the last entry that is applied, in milliseconds since 1970; 0 before the first. Blocks on the disk.
+    /// Log time of the last applied entry, in milliseconds since 1970; 0 before the first entry. Blocks on the disk.
     pub(crate) fn log_time(&self) -> Result<u64, ShelfError> {
         state_rows::log_time(&self.store, &self.store.state_view()?)
     }
 
-    /// The members that the applied state names. Blocks on the disk.
+    /// The membership in the applied state. Blocks on the disk.
     pub(crate) fn membership(&self) -> Result<StoredMembership, ShelfError> {
         state_rows::membership(&self.store, &self.store.state_view()?)
     }
 
-    /// Has the state machine above answer a read against what is applied now. Blocks on the disk.
+    /// Runs a query against the applied state. Blocks on the disk.
     ///
     /// # Errors
     /// When the state cannot be read.
     pub(crate) fn query(&self, request: &[u8]) -> Result<(Token, Bytes), ShelfError> {
-        self.answer(&self.store.state_view()?, request)
+        self.query_view(&self.store.state_view()?, request)
     }
 
-    /// The same, if all that it takes is in memory. Never waits for the disk.
+    /// Like `query`, if all needed data is in memory. Never waits for the disk.
     pub(crate) fn query_in_memory(&self, request: &[u8]) -> Option<(Token, Bytes)> {
-        self.answer(&self.store.memory_view()?, request).ok()
+        self.query_view(&self.store.memory_view()?, request).ok()
     }
 
-    fn answer(&self, view: &StateView, request: &[u8]) -> Result<(Token, Bytes), ShelfError> {
+    fn query_view(&self, view: &StateView, request: &[u8]) -> Result<(Token, Bytes), ShelfError> {
         let applied = state_rows::applied(&self.store, view)?;
         let reply = self.app.query(view, self.level(), request)?;
         Ok((Token(applied.map_or(0, |applied| applied.index)), Bytes::from(reply)))
     }
 
-    /// Whether a command makes the group grow (DESIGN D12).
-    pub(crate) fn grows(&self, payload: &[u8]) -> bool {
-        self.app.grows(payload)
+    /// Whether a command increases the group's disk usage (DESIGN D12).
+    pub(crate) fn increases_disk_usage(&self, payload: &[u8]) -> bool {
+        self.app.increases_disk_usage(payload)
     }
 
-    /// The group's level as far as this replica has applied its log.
+    /// The group's level at this replica's applied index.
     #[must_use]
     pub(crate) fn level(&self) -> Level {
         Level(self.level.load(Ordering::Relaxed))
     }
 
-    /// How far this replica has applied.
+    /// The applied index.
     #[must_use]
     pub(crate) fn applied(&self) -> &Watched<Token> {
-        &self.applied
+        &self.applied_index
     }
 
-    /// Applies entries that follow what was applied before, and tells whoever waits for them: from here, since openraft's tasks
-    /// would be woken before them otherwise. Blocks on the disk.
-    fn apply_and_tell<C: GroupTypes>(
+    /// Applies the next entries and notifies their waiters directly. Otherwise openraft's tasks would be woken before the
+    /// waiters. Blocks on the disk.
+    fn apply_and_notify<C: GroupTypes>(
         &self,
         entries: &[Entry],
         responders: Vec<Option<ApplyResponder<C>>>,
     ) -> Result<(), ShelfError> {
         let (outcomes, events) = self.apply_entries(entries)?;
         if self.store.group() == GroupId::SYSTEM {
-            // A node reads this state without asking a leader (DESIGN D16), so a power cut must not take it back.
+            // A node reads this state without asking a leader (DESIGN D16), so it must survive a power cut.
             self.store.shelf().sync()?;
         }
         if let Some(last) = entries.last() {
@@ -188,60 +188,61 @@ impl Machine {
         Ok(())
     }
 
-    /// Applies entries that follow what was applied before. Blocks on the disk.
+    /// Applies the next entries. Blocks on the disk.
     pub(crate) fn apply_entries(
         &self,
         entries: &[Entry],
     ) -> Result<(Vec<RequestOutcome>, Vec<StateEvent>), ShelfError> {
         let mut outcomes = Vec::with_capacity(entries.len());
         let mut events = Vec::new();
-        let mut left = entries;
-        while !left.is_empty() {
-            let taken = self.apply_some(left, &mut outcomes, &mut events)?;
-            left = &left[taken..];
+        let mut remaining = entries;
+        while !remaining.is_empty() {
+            let applied_count = self.apply_batch(remaining, &mut outcomes, &mut events)?;
+            remaining = &remaining[applied_count..];
         }
         Ok((outcomes, events))
     }
 
-    /// Applies as many entries as make one batch of bearable size, at least one. Returns how many.
-    fn apply_some(
+    /// Applies one size-limited batch of at least one entry. Returns the number applied.
+    fn apply_batch(
         &self,
         entries: &[Entry],
         outcomes: &mut Vec<RequestOutcome>,
         events: &mut Vec<StateEvent>,
     ) -> Result<usize, ShelfError> {
-        let _turn = self.store.state_turn();
+        let _state_lock = self.store.lock_state();
         let view = self.store.state_view()?;
-        self.expect_new(&view, entries[0].log_id.index)?;
+        self.ensure_not_applied(&view, entries[0].log_id.index)?;
         let mut txn = StateTxn::new(&view, LogIndex(entries[0].log_id.index));
         let mut level = self.level();
-        let mut taken = 0;
+        let mut applied_count = 0;
         for entry in entries {
             txn.set_index(LogIndex(entry.log_id.index));
             let outcome = self.apply_one(&mut txn, entry, &mut level);
-            outcomes.push(outcome.map_err(|error| error.of(&self.store))?);
-            taken += 1;
+            outcomes.push(outcome.map_err(|error| error.into_shelf_error(&self.store))?);
+            applied_count += 1;
             if txn.approximate_bytes() >= APPLY_BYTES_MAX || is_check(entry) {
                 break;
             }
         }
-        let last = entries[taken - 1].log_id;
+        let last = entries[applied_count - 1].log_id;
         state_rows::set_applied(&mut txn, &last);
         let changes = txn.finish();
-        // A disk in memory would copy its whole state for a view that is still open.
+        // An in-memory disk would copy its whole state if a view were still open.
         drop(view);
         self.store.write_state(LogIndex(last.index), &changes.batch)?;
         self.level.store(level.0, Ordering::Relaxed);
         events.extend(changes.events);
-        if is_check(&entries[taken - 1]) {
-            self.take_digest(LogIndex(last.index))?;
+        if is_check(&entries[applied_count - 1]) {
+            self.start_digest(LogIndex(last.index))?;
         }
-        Ok(taken)
+        Ok(applied_count)
     }
 
-    /// An instance of openraft that was stopped may have applied more meanwhile than this one knows: it has to begin anew. An entry
-    /// that is applied twice would take its own body for one that nobody names.
-    fn expect_new(&self, view: &StateView, index: u64) -> Result<(), ShelfError> {
+    /// Rejects an entry that is already applied. A stopped openraft instance may have applied more entries than the current
+    /// instance knows of, and the current instance must then restart. Applying an entry twice would treat its body as
+    /// unreferenced.
+    fn ensure_not_applied(&self, view: &StateView, index: u64) -> Result<(), ShelfError> {
         let applied = state_rows::applied(&self.store, view)?;
         match applied.filter(|applied| index <= applied.index) {
             None => Ok(()),
@@ -253,25 +254,25 @@ impl Machine {
         }
     }
 
-    /// Has the digest taken of the state as it is now, beside everything else. When that fails, the others hear no digest.
-    fn take_digest(&self, index: LogIndex) -> Result<(), ShelfError> {
+    /// Starts a background digest of the current state. If the digest fails, the other replicas get no digest from this replica.
+    fn start_digest(&self, index: LogIndex) -> Result<(), ShelfError> {
         let (view, digests, shelf) = (
             self.store.state_view()?,
             self.digests.clone(),
             self.store.shelf().clone(),
         );
         digests.begin(index);
-        // A shelf that takes no more work has no replica that anybody asks.
+        // If the shelf accepts no more work, its replicas receive no digest requests either.
         let level = self.level();
         drop(
             self.store
                 .shelf()
-                .run_aside(move || digests.take(index, level, &view, &shelf)),
+                .run_background(move || digests.compute(index, level, &view, &shelf)),
         );
         Ok(())
     }
 
-    /// `level` is the group's at this entry, and after it.
+    /// `level` is the group's level at this entry, and is updated if the entry raises it.
     fn apply_one(
         &self,
         txn: &mut StateTxn<'_>,
@@ -302,25 +303,25 @@ impl Machine {
             CommandKind::Cancel => sessions::cancel(txn, &command.request)?,
             CommandKind::Check => RequestOutcome::Nothing,
             CommandKind::Level => {
-                *level = take_up(txn, &command.payload)?;
+                *level = apply_level_entry(txn, &command.payload)?;
                 RequestOutcome::Nothing
             }
             CommandKind::App => match sessions::look_up(txn, &command.request)? {
-                Known::Done(outcome) => outcome,
-                Known::New(session) => {
-                    let at = AppliedAt {
+                SessionLookup::Done(outcome) => outcome,
+                SessionLookup::New(session) => {
+                    let applied_at = AppliedAt {
                         group: self.store.group(),
                         index: LogIndex(index),
                         log_time_ms,
                         blob_len: command.blob_len,
                         level: *level,
                     };
-                    return self.apply_app(txn, &at, session, command);
+                    return self.apply_app(txn, &applied_at, session, command);
                 }
             },
         };
         if command.blob_len.is_some() {
-            // Nobody will ever name this entry's blob.
+            // Nothing will ever reference this entry's blob.
             txn.free_blob(LogIndex(index));
         }
         Ok(outcome)
@@ -329,23 +330,26 @@ impl Machine {
     fn apply_app(
         &self,
         txn: &mut StateTxn<'_>,
-        at: &AppliedAt,
+        applied_at: &AppliedAt,
         session: Session,
         command: &LogCommand,
     ) -> Result<RequestOutcome, StateRowError> {
-        let reply = Bytes::from(self.app.apply(txn, at, &command.payload)?);
-        session.remember_reply(txn, &command.request, &reply)?;
-        Ok(RequestOutcome::Reply { index: at.index, reply })
+        let reply = Bytes::from(self.app.apply(txn, applied_at, &command.payload)?);
+        session.store_reply(txn, &command.request, &reply)?;
+        Ok(RequestOutcome::Reply {
+            index: applied_at.index,
+            reply,
+        })
     }
 
-    /// Shows the world what is written now.
+    /// Publishes the new applied index and the events.
     fn publish(&self, last: LogIndex, events: Vec<StateEvent>) {
-        self.applied.replace(Token(last.0));
+        self.applied_index.replace(Token(last.0));
         self.feeds.deliver(events);
     }
 
-    /// A snapshot of what is applied now. Blocks on the disk.
-    fn build(&self) -> Result<RaftSnapshot, ShelfError> {
+    /// Builds a snapshot of the applied state. Blocks on the disk.
+    fn snapshot_now(&self) -> Result<RaftSnapshot, ShelfError> {
         let view = self.store.state_view()?;
         Ok(Snapshot {
             meta: SnapshotMeta {
@@ -358,22 +362,22 @@ impl Machine {
 
     /// Whether the applied state refers to the blob of an entry. Blocks on the disk.
     pub(crate) fn refers_to(&self, index: LogIndex) -> Result<bool, ShelfError> {
-        let live = self.app.live_blobs(&self.store.state_view()?, index, 1)?;
-        Ok(live.first() == Some(&index))
+        let live_indexes = self.app.live_blobs(&self.store.state_view()?, index, 1)?;
+        Ok(live_indexes.first() == Some(&index))
     }
 
-    /// Takes note of the level of a state that was installed.
+    /// Reloads the level after a snapshot is installed.
     async fn read_level(&self) -> Result<(), ShelfError> {
         let store = self.store.clone();
-        let read = move || level_of(&store.state_view()?).map_err(|error| error.of(&store));
+        let read = move || level_of(&store.state_view()?).map_err(|error| error.into_shelf_error(&store));
         let mark = self.store.shelf().run_io(read).await?;
         self.level.store(mark.level.0, Ordering::Relaxed);
         Ok(())
     }
 
-    /// Gathers another replica's view next to the present state. Blocks on the disk.
-    fn gather(&self, tag: &[u8], view: &StateView) -> Result<Gathered, ShelfError> {
-        self.store.forget_staged()?;
+    /// Stages another replica's view alongside the current state. Blocks on the disk.
+    fn stage_view(&self, tag: &[u8], view: &StateView) -> Result<StagedSnapshot, ShelfError> {
+        self.store.discard_staged()?;
         let staging = self.store.stage(tag)?;
         copy_state(view, &staging)?;
         let mut from = LogIndex(0);
@@ -398,7 +402,7 @@ fn is_check(entry: &Entry) -> bool {
     matches!(&entry.payload, EntryPayload::Normal(command) if command.kind == CommandKind::Check)
 }
 
-/// Copies all rows of a view, in batches of bearable size.
+/// Copies all rows of a view in size-limited batches.
 fn copy_state(view: &StateView, staging: &Staging<'_>) -> Result<(), ShelfError> {
     let mut outcome = Ok(());
     let mut page: Vec<(Vec<u8>, Bytes)> = Vec::new();
@@ -426,7 +430,7 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
 
     async fn applied_state(&mut self) -> Result<(Option<LogId>, StoredMembership), io::Error> {
         let machine = self.clone();
-        let read = self.store.shelf().run_io(move || machine.build());
+        let read = self.store.shelf().run_io(move || machine.snapshot_now());
         let meta = read.await.map_err(io_error)?.meta;
         Ok((meta.last_log_id, meta.last_membership))
     }
@@ -435,14 +439,14 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
     where
         Strm: Stream<Item = Result<EntryResponder<C>, io::Error>> + Unpin + OptionalSend,
     {
-        // Not `ready_chunks`, which allocates room for the largest batch each time.
+        // `ready_chunks` would allocate capacity for the largest batch every time.
         let mut stream = entries.fuse();
         while let Some(first) = stream.next().await {
-            let ready = iter::from_fn(|| stream.next().now_or_never().flatten());
-            let batch = iter::once(first).chain(ready).take(APPLY_ENTRIES_MAX);
+            let ready_entries = iter::from_fn(|| stream.next().now_or_never().flatten());
+            let batch = iter::once(first).chain(ready_entries).take(APPLY_ENTRIES_MAX);
             let (entries, responders): (Vec<_>, Vec<_>) = batch.collect::<io::Result<_>>()?;
             let machine = self.clone();
-            let apply = move || machine.apply_and_tell(&entries, responders);
+            let apply = move || machine.apply_and_notify(&entries, responders);
             self.store.shelf().run_io(apply).await.map_err(io_error)?;
         }
         Ok(())
@@ -454,33 +458,38 @@ impl<C: GroupTypes> RaftStateMachine<C> for Machine {
 
     async fn install_snapshot(&mut self, meta: &GroupSnapshotMeta, snapshot: GroupSnapshot) -> Result<(), io::Error> {
         let Some(last) = meta.last_log_id else { return Ok(()) };
-        let gathered = match snapshot {
-            GroupSnapshot::Staged(gathered) => gathered,
+        let staged = match snapshot {
+            GroupSnapshot::Staged(staged) => staged,
             GroupSnapshot::View(view, _) => {
                 let machine = self.clone();
-                let gather = self
+                let staging = self
                     .store
                     .shelf()
-                    .run_io(move || machine.gather(&last.to_record(), &view));
-                gather.await.map_err(io_error)?
+                    .run_io(move || machine.stage_view(&last.to_record(), &view));
+                staging.await.map_err(io_error)?
             }
         };
-        let installed = durably(&self.store, |done| gathered.install(LogIndex(last.index), done));
+        let installed = durably(&self.store, |done| staged.install(LogIndex(last.index), done));
         installed.await.map_err(io_error)?;
         self.read_level().await.map_err(io_error)?;
         self.has_snapshot.store(true, Ordering::Relaxed);
-        self.applied.replace(Token(last.index));
-        self.feeds.lag();
+        self.applied_index.replace(Token(last.index));
+        self.feeds.notify_lagged();
         Ok(())
     }
 
-    /// There is one once one was built or installed, and whenever entries were purged: made of what is applied now, which
-    /// reaches past any purge.
+    /// A snapshot exists once a snapshot was built or installed, or entries were purged. It is built from the applied state,
+    /// which covers any purged entries.
     async fn get_current_snapshot(&mut self) -> Result<Option<RaftSnapshot>, io::Error> {
         let machine = self.clone();
         let read = self.store.shelf().run_io(move || {
-            let has_one = machine.has_snapshot.load(Ordering::Relaxed) || machine.store.bounds()?.purged.is_some();
-            if has_one { machine.build().map(Some) } else { Ok(None) }
+            let snapshot_exists =
+                machine.has_snapshot.load(Ordering::Relaxed) || machine.store.bounds()?.purged.is_some();
+            if snapshot_exists {
+                machine.snapshot_now().map(Some)
+            } else {
+                Ok(None)
+            }
         });
         read.await.map_err(io_error)
     }
@@ -491,10 +500,10 @@ impl<C: GroupTypes> RaftSnapshotBuilder<C> for Machine {
 
     async fn build_snapshot(&mut self) -> Result<RaftSnapshot, io::Error> {
         let machine = self.clone();
-        let built = self.store.shelf().run_io(move || machine.build()).await;
-        let built = built.map_err(io_error)?;
+        let snapshot = self.store.shelf().run_io(move || machine.snapshot_now()).await;
+        let snapshot = snapshot.map_err(io_error)?;
         self.has_snapshot.store(true, Ordering::Relaxed);
-        Ok(built)
+        Ok(snapshot)
     }
 }
 
@@ -504,7 +513,7 @@ mod tests {
     use shelf::{Crash, MemDisk, MemFaults, Shelf};
 
     use super::*;
-    use crate::raft::conformance::Nothing;
+    use crate::raft::conformance::NoopMachine;
     use crate::types::{Incarnation, RequestId, TokioTypes};
 
     fn blank(index: u64) -> Entry {
@@ -519,26 +528,26 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_is_applied_once_when_an_instance_that_was_stopped_is_still_at_it() {
+    fn entry_is_applied_once_while_a_stopped_instance_is_still_applying() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let machine = || Machine::open(store.clone(), Arc::new(Nothing), Arc::default()).unwrap();
+        let machine = || Machine::open(store.clone(), Arc::new(NoopMachine), Arc::default()).unwrap();
         let (stopped, next) = (machine(), machine());
         stopped.apply_entries(&[blank(0), blank(1)]).unwrap();
-        for wrong in [0, 1] {
-            let error = next.apply_entries(&[blank(wrong)]).unwrap_err();
+        for applied_index in [0, 1] {
+            let error = next.apply_entries(&[blank(applied_index)]).unwrap_err();
             assert_eq!(error.class(), ErrorClass::Refused, "{error}");
         }
         next.apply_entries(&[blank(2)]).unwrap();
     }
 
     #[test]
-    fn nobody_is_told_of_an_entry_that_could_not_be_written() {
+    fn failed_state_write_notifies_no_waiter() {
         let disk = MemDisk::new("mem");
         let shelf = Shelf::simulated(disk.open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let machine = Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
-        let apply = |index| machine.apply_and_tell::<TokioTypes>(&[blank(index)], vec![None]);
+        let machine = Machine::open(store, Arc::new(NoopMachine), Arc::default()).unwrap();
+        let apply = |index| machine.apply_and_notify::<TokioTypes>(&[blank(index)], vec![None]);
         apply(1).unwrap();
         disk.set_faults(MemFaults {
             fail_writes: Some(ErrorClass::Full),
@@ -552,17 +561,17 @@ mod tests {
     fn log_time_never_falls_whatever_the_next_leader_stamps() {
         let shelf = Shelf::simulated(MemDisk::new("mem").open()).unwrap();
         let store = shelf.create_replica(ReplicaId(1), GroupId(1)).unwrap();
-        let machine = Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
+        let machine = Machine::open(store, Arc::new(NoopMachine), Arc::default()).unwrap();
         let request = RequestId {
             node: NodeId([1; 16]),
             incarnation: Incarnation::default(),
             counter: 0,
             acked_below: 0,
         };
-        for (index, stamped, log_time) in [(1, 7, 7), (2, 5, 7), (3, 9, 9)] {
+        for (index, stamped_ms, log_time) in [(1, 7, 7), (2, 5, 7), (3, 9, 9)] {
             let command = LogCommand {
-                log_time_ms: stamped,
-                ..LogCommand::bare(CommandKind::OpenSession, request)
+                log_time_ms: stamped_ms,
+                ..LogCommand::without_payload(CommandKind::OpenSession, request)
             };
             let entry = Entry {
                 payload: EntryPayload::Normal(command),
@@ -575,15 +584,15 @@ mod tests {
 
     #[test]
     fn only_the_system_group_keeps_its_applied_state_through_a_power_cut() {
-        for (group, kept) in [(GroupId::SYSTEM, 1), (GroupId(1), 0)] {
+        for (group, surviving_index) in [(GroupId::SYSTEM, 1), (GroupId(1), 0)] {
             let disk = MemDisk::new("mem");
             let shelf = || Shelf::simulated(disk.open()).unwrap();
-            let open = |store| Machine::open(store, Arc::new(Nothing), Arc::default()).unwrap();
+            let open = |store| Machine::open(store, Arc::new(NoopMachine), Arc::default()).unwrap();
             let machine = open(shelf().create_replica(ReplicaId(1), group).unwrap());
-            machine.apply_and_tell::<TokioTypes>(&[blank(1)], vec![None]).unwrap();
+            machine.apply_and_notify::<TokioTypes>(&[blank(1)], vec![None]).unwrap();
             disk.crash(Crash::LoseUnsynced);
             let machine = open(shelf().replica(ReplicaId(1)).unwrap());
-            assert_eq!(*machine.applied().borrow(), Token(kept));
+            assert_eq!(*machine.applied().borrow(), Token(surviving_index));
         }
     }
 }

@@ -17,8 +17,9 @@ use openraft::raft::{
     VoteRequest, VoteResponse,
 };
 
-use super::commit_news::{self, Followers};
-use super::log_store::{LogStore, Synced};
+use super::commit_index;
+use super::commit_index::Followers;
+use super::log_store::{LogStore, SyncedLogId};
 use super::machine::{GroupSnapshot, RaftSnapshot};
 use super::seen::SeenTable;
 use super::snapshot;
@@ -27,36 +28,36 @@ use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::{Class, ReplicaTransport, TransportError};
 use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 
-/// Makes peers for one group.
+/// Creates the [`Peer`] clients of one group.
 pub(crate) struct PeerFactory<C> {
     transport: Arc<dyn ReplicaTransport>,
-    seen: Arc<SeenTable>,
+    seen_table: Arc<SeenTable>,
     log: LogStore,
     followers: Followers,
     _types: PhantomData<C>,
 }
 
 impl<C> PeerFactory<C> {
-    /// `log` is this replica's own; what peers acknowledge is noted in `seen`.
+    /// `log` is this replica's log. Peers' acknowledgements are recorded in `seen`.
     pub(crate) fn new(transport: Arc<dyn ReplicaTransport>, seen: Arc<SeenTable>, log: LogStore) -> Self {
         Self {
             transport,
-            seen,
+            seen_table: seen,
             log,
             followers: Followers::default(),
             _types: PhantomData,
         }
     }
 
-    fn peer(&self, target: ReplicaId, place: ReplicaPlace, has: Arc<AtomicU64>) -> Peer<C> {
+    fn peer(&self, target: ReplicaId, place: ReplicaPlace, acked_index: Arc<AtomicU64>) -> Peer<C> {
         Peer {
             target,
             place,
             transport: self.transport.clone(),
-            seen: self.seen.clone(),
+            seen_table: self.seen_table.clone(),
             log: self.log.clone(),
             followers: self.followers.clone(),
-            has,
+            acked_index,
             synced: self.log.synced(),
             _types: PhantomData,
         }
@@ -67,7 +68,7 @@ impl<C: GroupTypes> RaftNetworkFactory<C> for PeerFactory<C> {
     type Network = Peer<C>;
 
     async fn new_client(&mut self, target: ReplicaId, place: &ReplicaPlace) -> Peer<C> {
-        self.peer(target, *place, self.followers.join())
+        self.peer(target, *place, self.followers.register())
     }
 
     async fn new_heartbeat_client(&mut self, target: ReplicaId, place: &ReplicaPlace) -> Peer<C> {
@@ -75,19 +76,19 @@ impl<C: GroupTypes> RaftNetworkFactory<C> for PeerFactory<C> {
     }
 }
 
-/// A replica elsewhere.
+/// The client for one other replica.
 pub(crate) struct Peer<C> {
     target: ReplicaId,
     place: ReplicaPlace,
     transport: Arc<dyn ReplicaTransport>,
-    seen: Arc<SeenTable>,
-    /// Of this replica.
+    seen_table: Arc<SeenTable>,
+    /// The local replica's log.
     log: LogStore,
-    /// All that this replica sends entries to.
+    /// All followers of the local replica.
     followers: Followers,
-    /// Up to which index this one has said to have them.
-    has: Arc<AtomicU64>,
-    synced: Synced,
+    /// The last index that this peer has acknowledged.
+    acked_index: Arc<AtomicU64>,
+    synced: SyncedLogId,
     _types: PhantomData<C>,
 }
 
@@ -111,22 +112,22 @@ impl<C: GroupTypes> Peer<C> {
             .transport
             .call(self.place.node, class, frame, option.soft_ttl())
             .await;
-        Self::read(reply)
+        Self::decode_reply(reply)
     }
 
-    fn read(reply: Result<Bytes, TransportError>) -> Result<(ReplyRow, Bytes), RPCError<C>> {
+    fn decode_reply(reply: Result<Bytes, TransportError>) -> Result<(ReplyRow, Bytes), RPCError<C>> {
         let reply = reply.map_err(|error| match error {
             TransportError::Unreachable(_) => RPCError::Unreachable(Unreachable::new(&error)),
             TransportError::NoReply(..) => RPCError::Network(NetworkError::new(&error)),
         })?;
         match rpc::read_reply(&reply) {
-            // Not there, or stopped: worth a pause before the next try.
+            // The replica is missing or stopped. `Unreachable` makes openraft back off.
             Ok((ReplyRow::Refused { reason }, _)) => Err(RPCError::Unreachable(Unreachable::from_string(reason))),
-            Ok((ReplyRow::Newer { upto }, _)) => {
-                let reason = format!("its program knows levels up to {upto}");
+            Ok((ReplyRow::Newer { max_level: upto }, _)) => {
+                let reason = format!("the peer's release supports levels only up to {upto}");
                 Err(RPCError::Unreachable(Unreachable::from_string(reason)))
             }
-            Ok(read) => Ok(read),
+            Ok(decoded) => Ok(decoded),
             Err(error) => Err(RPCError::Network(NetworkError::new(&error))),
         }
     }
@@ -141,35 +142,36 @@ impl<C: GroupTypes> Peer<C> {
         match self.call(Class::Vote, frame, option).await? {
             (ReplyRow::Vote { vote, granted, last }, _) => {
                 if granted && !pre_vote {
-                    self.seen.note(self.target, rpc.vote.leader_id, None);
+                    self.seen_table.record(self.target, rpc.vote.leader_id, None);
                 }
                 Ok(VoteResponse::new(Vote::from(vote), last.map(Into::into), granted))
             }
-            _ => Err(odd_reply()),
+            _ => Err(unexpected_reply()),
         }
     }
 }
 
-/// What a peer acknowledges is on its disk, and remembered here (DESIGN D10).
+/// Records a peer's acknowledgements, which are durable on its disk (DESIGN D10).
 impl<C: GroupTypes> Peer<C> {
-    fn note_acknowledged(&self, rpc: &AppendEntriesRequest<C>, reply: &AppendEntriesResponse<C>) {
+    fn record_acknowledged(&self, rpc: &AppendEntriesRequest<C>, reply: &AppendEntriesResponse<C>) {
         let upto = match reply {
             AppendEntriesResponse::Success => rpc.entries.last().map(|entry| entry.log_id).or(rpc.prev_log_id),
             AppendEntriesResponse::PartialSuccess(upto) => *upto,
             AppendEntriesResponse::Conflict | AppendEntriesResponse::HigherVote(_) => return,
         };
-        self.seen.note(self.target, rpc.vote.leader_id, upto);
-        self.has.fetch_max(upto.map_or(0, |upto| upto.index), Ordering::Relaxed);
+        self.seen_table.record(self.target, rpc.vote.leader_id, upto);
+        self.acked_index
+            .fetch_max(upto.map_or(0, |upto| upto.index), Ordering::Relaxed);
     }
 
-    pub(crate) fn note_installed(&self, vote: &Vote, last: LogId) {
-        self.seen.note(self.target, vote.leader_id, Some(last));
+    pub(crate) fn record_installed(&self, vote: &Vote, last: LogId) {
+        self.seen_table.record(self.target, vote.leader_id, Some(last));
     }
 }
 
-/// The peer speaks another protocol than we do.
-fn odd_reply<C: GroupTypes>() -> RPCError<C> {
-    RPCError::Network(NetworkError::from_string("the reply does not fit the request"))
+/// The error for a peer that speaks a different protocol.
+fn unexpected_reply<C: GroupTypes>() -> RPCError<C> {
+    RPCError::Network(NetworkError::from_string("the reply does not match the request"))
 }
 
 impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
@@ -180,20 +182,20 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         rpc: AppendEntriesRequest<C>,
         option: RPCOption,
     ) -> Result<AppendEntriesResponse<C>, RPCError<C>> {
-        // Without entries it is a heartbeat, which must not wait behind bodies.
+        // A request without entries is a heartbeat, which must not wait behind bodies.
         let class = if rpc.entries.is_empty() {
             Class::Vote
         } else {
             Class::Log
         };
         let frame = rpc::append_request(self.target, &rpc, self.synced.get());
-        match Self::read(self.transport.append(self.place, class, frame, option.soft_ttl()).await)? {
+        match Self::decode_reply(self.transport.append(self.place, class, frame, option.soft_ttl()).await)? {
             (ReplyRow::Append { outcome }, _) => {
                 let reply = outcome.into();
-                self.note_acknowledged(&rpc, &reply);
+                self.record_acknowledged(&rpc, &reply);
                 Ok(reply)
             }
-            _ => Err(odd_reply()),
+            _ => Err(unexpected_reply()),
         }
     }
 
@@ -205,8 +207,8 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
     where
         S: Stream<Item = AppendEntriesRequest<C>> + OptionalSend + Unpin + 'static,
     {
-        let spared = commit_news::sparing::<C>(self.log.group(), self.followers.clone(), Box::pin(input));
-        stream_append_sequential(self, spared, option)
+        let coalesced = commit_index::coalesce_commits::<C>(self.log.group(), self.followers.clone(), Box::pin(input));
+        stream_append_sequential(self, coalesced, option)
     }
 
     async fn vote(&mut self, rpc: VoteRequest<C>, option: RPCOption) -> Result<VoteResponse<C>, RPCError<C>> {
@@ -229,7 +231,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         futures::pin_mut!(send);
         match futures::future::select(cancel, send).await {
             futures::future::Either::Left((closed, _)) => Err(StreamingError::Closed(closed)),
-            futures::future::Either::Right((sent, _)) => sent,
+            futures::future::Either::Right((send_result, _)) => send_result,
         }
     }
 
@@ -245,7 +247,7 @@ impl<C: GroupTypes> RaftNetworkV2<C> for Peer<C> {
         };
         match self.call(Class::Vote, rpc::write_request(&row, &[]), &option).await? {
             (ReplyRow::Done, _) => Ok(Ok(())),
-            _ => Err(odd_reply()),
+            _ => Err(unexpected_reply()),
         }
     }
 }

@@ -1,52 +1,54 @@
-//! The pace of transfers: who moves much to or from a shelf takes turns, and users go first.
+//! Throttles bulk transfers to and from a shelf. Transfers run one step at a time and yield to user traffic.
 //!
 //! Invariants
-//! - One step of one transfer at a time works on a shelf, however many groups are being rebuilt.
-//! - On a shelf without users a transfer never pauses.
-//! - A transfer always gets on: it pauses a bounded time for each [`PACED_BYTES`].
+//! - Only one transfer step runs on a shelf at a time, however many groups are being rebuilt.
+//! - A transfer never pauses on a shelf without user traffic.
+//! - A transfer always progresses: the pause per [`TRANSFER_BYTES_PER_YIELD`] is bounded.
 
 use std::mem;
 use std::time::Duration;
 
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
-use shelf::{BulkWork, Shelf, ShelfError};
+use shelf::{BulkProgress, Shelf, ShelfError};
 
-use crate::limits::{PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MAX, PACE_PAUSE_MS_MIN, PACED_BYTES, USERS_PRESENT_MS};
+use crate::limits::{
+    PACE_PAUSE_FACTOR, PACE_PAUSE_MS_MAX, PACE_PAUSE_MS_MIN, TRANSFER_BYTES_PER_YIELD, USER_TRAFFIC_WINDOW_MS,
+};
 use crate::types::GroupTypes;
 
-/// Runs one step of a transfer on an I/O thread, in its turn. `step` also returns how many bytes it has read or written.
+/// Runs one transfer step on an I/O thread, under the shelf's throttle. `step` also returns the bytes that it read or wrote.
 ///
 /// # Errors
-/// Those of `step`, or the one that ended the shelf.
-pub(crate) async fn in_turn<C: GroupTypes, T: Send + 'static>(
+/// The error of `step`, or the error with which the shelf failed or was closed.
+pub(crate) async fn run_throttled<C: GroupTypes, T: Send + 'static>(
     shelf: &Shelf,
     step: impl FnOnce() -> Result<(T, usize), ShelfError> + Send + 'static,
 ) -> Result<T, ShelfError> {
-    let mut work = shelf.bulk().turn().await;
-    if let Some(pause) = next_pause(&mut work, shelf.bulk().take_users()) {
+    let mut progress = shelf.bulk().lock_step().await;
+    if let Some(pause) = next_pause(&mut progress, shelf.bulk().take_user_activity()) {
         C::sleep(pause).await;
     }
-    let began = C::now();
+    let started_at = C::now();
     let (outcome, bytes) = shelf.run_io(step).await?;
-    work.bytes += bytes;
-    work.took += began.elapsed();
+    progress.bytes += bytes;
+    progress.elapsed += started_at.elapsed();
     Ok(outcome)
 }
 
-/// The pause that is due before the next step. It grows with the time of the last steps, so a slow disk gets longer ones.
-fn next_pause(work: &mut BulkWork, has_had_users: bool) -> Option<Duration> {
-    if has_had_users {
-        work.users_for = Duration::from_millis(USERS_PRESENT_MS);
+/// The pause before the next step. It grows with the duration of the last steps, so a slow disk gets longer pauses.
+fn next_pause(progress: &mut BulkProgress, had_user_traffic: bool) -> Option<Duration> {
+    if had_user_traffic {
+        progress.users_active_for = Duration::from_millis(USER_TRAFFIC_WINDOW_MS);
     }
-    if work.bytes < PACED_BYTES {
+    if progress.bytes < TRANSFER_BYTES_PER_YIELD {
         return None;
     }
-    work.bytes = 0;
-    let [least, most] = [PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX].map(Duration::from_millis);
-    let pause = (mem::take(&mut work.took) * PACE_PAUSE_FACTOR).clamp(least, most);
-    let is_due = !work.users_for.is_zero();
-    work.users_for = work.users_for.saturating_sub(pause);
+    progress.bytes = 0;
+    let [min_pause, max_pause] = [PACE_PAUSE_MS_MIN, PACE_PAUSE_MS_MAX].map(Duration::from_millis);
+    let pause = (mem::take(&mut progress.elapsed) * PACE_PAUSE_FACTOR).clamp(min_pause, max_pause);
+    let is_due = !progress.users_active_for.is_zero();
+    progress.users_active_for = progress.users_active_for.saturating_sub(pause);
     is_due.then_some(pause)
 }
 
@@ -54,33 +56,50 @@ fn next_pause(work: &mut BulkWork, has_had_users: bool) -> Option<Duration> {
 mod tests {
     use super::*;
 
-    /// The pause, in milliseconds, after a step that has moved and taken so much.
-    fn after(work: &mut BulkWork, bytes: usize, took_ms: u64, has_had_users: bool) -> Option<u64> {
-        work.bytes += bytes;
-        work.took += Duration::from_millis(took_ms);
-        next_pause(work, has_had_users).map(|pause| pause.as_millis().try_into().unwrap())
+    /// The pause in milliseconds after a step of this size and duration.
+    fn pause_after_step(
+        progress: &mut BulkProgress,
+        bytes: usize,
+        took_ms: u64,
+        had_user_traffic: bool,
+    ) -> Option<u64> {
+        progress.bytes += bytes;
+        progress.elapsed += Duration::from_millis(took_ms);
+        next_pause(progress, had_user_traffic).map(|pause| pause.as_millis().try_into().unwrap())
     }
 
     #[test]
-    fn a_transfer_pauses_only_while_users_come() {
-        let work = &mut BulkWork::default();
-        assert_eq!(after(work, PACED_BYTES, 1, false), None);
-        assert_eq!(after(work, PACED_BYTES / 2, 0, true), None, "small steps add up");
-        assert_eq!(after(work, PACED_BYTES / 2, 0, false), Some(PACE_PAUSE_MS_MIN));
-        let further: u64 = (0..1_000).map_while(|_| after(work, PACED_BYTES, 0, false)).sum();
+    fn transfer_pauses_only_while_there_is_user_traffic() {
+        let progress = &mut BulkProgress::default();
+        assert_eq!(pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 1, false), None);
         assert_eq!(
-            PACE_PAUSE_MS_MIN + further,
-            USERS_PRESENT_MS.next_multiple_of(PACE_PAUSE_MS_MIN)
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD / 2, 0, true),
+            None,
+            "small steps add up"
+        );
+        assert_eq!(
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD / 2, 0, false),
+            Some(PACE_PAUSE_MS_MIN)
+        );
+        let total_pause_ms: u64 = (0..1_000)
+            .map_while(|_| pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 0, false))
+            .sum();
+        assert_eq!(
+            PACE_PAUSE_MS_MIN + total_pause_ms,
+            USER_TRAFFIC_WINDOW_MS.next_multiple_of(PACE_PAUSE_MS_MIN)
         );
     }
 
     #[test]
     fn a_slow_disk_gets_longer_pauses_up_to_a_bound() {
-        let work = &mut BulkWork::default();
+        let progress = &mut BulkProgress::default();
         assert_eq!(
-            after(work, PACED_BYTES, 10, true),
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 10, true),
             Some(10 * u64::from(PACE_PAUSE_FACTOR))
         );
-        assert_eq!(after(work, PACED_BYTES, 5_000, true), Some(PACE_PAUSE_MS_MAX));
+        assert_eq!(
+            pause_after_step(progress, TRANSFER_BYTES_PER_YIELD, 5_000, true),
+            Some(PACE_PAUSE_MS_MAX)
+        );
     }
 }

@@ -1,18 +1,21 @@
-//! Whether the record of a piece that was read here may be used, or another replica's has to take its place.
+//! Checks whether a locally read piece record is usable or must be replaced by another replica's copy.
 
 use bytes::Bytes;
 use shelf::piece::{self, PieceError};
 use shelf::{ErrorClass, ShelfError, ShelfLabel};
 
-/// The record if it is whole; `None` if it is damaged or not there.
+/// Returns the record if it is intact, and `None` if it is damaged or missing.
 ///
 /// # Errors
-/// Of class [`ErrorClass::Newer`] for a record that a later program wrote: it may be right, so nothing may take its place. Else
-/// what the shelf reports, but for damage.
-pub(crate) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>) -> Result<Option<Bytes>, ShelfError> {
-    let record = match read {
+/// [`ErrorClass::Newer`] for a record from a later release, which may be valid and must not be replaced. Also any shelf error
+/// other than damage.
+pub(crate) fn intact_record(
+    shelf: &ShelfLabel,
+    read_result: Result<Option<Bytes>, ShelfError>,
+) -> Result<Option<Bytes>, ShelfError> {
+    let record = match read_result {
         Err(error) if error.class() == ErrorClass::Medium => None,
-        read => read?,
+        read_result => read_result?,
     };
     match record.as_ref().map(piece::verify) {
         Some(Ok(_)) => Ok(record),
@@ -23,11 +26,11 @@ pub(crate) fn whole(shelf: &ShelfLabel, read: Result<Option<Bytes>, ShelfError>)
     }
 }
 
-/// The record of a piece in a form that only later programs know.
+/// A piece record in a format that only later releases support.
 #[cfg(test)]
-pub(crate) fn of_later_program() -> Bytes {
-    let known = piece::encode(b"a body", piece::PiecePlace::Whole).expect("small");
-    let mut record = known.record.to_vec();
+pub(crate) fn newer_format_record() -> Bytes {
+    let current_format = piece::encode(b"a body", piece::PiecePosition::Whole).expect("small");
+    let mut record = current_format.record.to_vec();
     // Every record begins with its version.
     record[0] += 1;
     Bytes::from(record)
@@ -38,26 +41,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_damaged_or_missing_is_replaced() {
+    fn only_damaged_or_missing_pieces_are_replaced() {
         let shelf = ShelfLabel::new("s", 1);
-        let found = |record: &[u8]| whole(&shelf, Ok(Some(Bytes::copy_from_slice(record))));
-        let good = piece::encode(b"a body", piece::PiecePlace::Whole)
+        let check_record = |record: &[u8]| intact_record(&shelf, Ok(Some(Bytes::copy_from_slice(record))));
+        let intact = piece::encode(b"a body", piece::PiecePosition::Whole)
             .expect("small")
             .record;
-        assert_eq!(found(&good).expect("read").as_ref(), Some(&good));
-        let (last, others) = good.split_last().expect("not empty");
-        let damaged = [others, &[last ^ 1]].concat();
-        assert_eq!(found(&damaged).expect("read"), None);
-        assert_eq!(found(&piece::lost()).expect("read"), None);
-        assert_eq!(whole(&shelf, Ok(None)).expect("read"), None);
-        let unreadable = |class| whole(&shelf, Err(ShelfError::new(&shelf, class, "read", "a test")));
+        assert_eq!(check_record(&intact).expect("read").as_ref(), Some(&intact));
+        let (last, leading_bytes) = intact.split_last().expect("not empty");
+        let damaged = [leading_bytes, &[last ^ 1]].concat();
+        assert_eq!(check_record(&damaged).expect("read"), None);
+        assert_eq!(check_record(&piece::lost()).expect("read"), None);
+        assert_eq!(intact_record(&shelf, Ok(None)).expect("read"), None);
+        let unreadable = |class| intact_record(&shelf, Err(ShelfError::new(&shelf, class, "read", "a test")));
         assert_eq!(unreadable(ErrorClass::Medium).expect("damage"), None);
         assert_eq!(
             unreadable(ErrorClass::Closed).expect_err("no damage").class(),
             ErrorClass::Closed
         );
         assert_eq!(
-            found(&of_later_program()).expect_err("newer").class(),
+            check_record(&newer_format_record()).expect_err("newer").class(),
             ErrorClass::Newer
         );
     }

@@ -1,13 +1,13 @@
-//! What this node saw from replicas elsewhere, for the day on which one of them comes back and has forgotten it (DESIGN
-//! D10): the vote that it gave last, and how far its log reached on disk under that vote.
+//! Records what this node saw from other replicas, to detect a replica that returns with lost data (DESIGN D10). A record holds
+//! the replica's last vote, and how far its log was durable under that vote.
 //!
 //! Invariants
-//! - Only what is on the replica's disk is noted: votes that it gave or campaigned with, entries that it acknowledged.
-//! - A note only grows: by the vote, then by the log under it.
-//! - Under a later vote a log may be cut, so a note says nothing of a log below another vote. Nor need it: votes and
-//!   entries share one write-ahead log, so who still has the later vote has what was written before it.
+//! - Only data on the replica's disk is recorded: votes that it granted or campaigned with, and entries that it acknowledged.
+//! - A record only increases, ordered by vote and then by log id.
+//! - A later vote may truncate the log, so a record says nothing about the log under another vote. That is sufficient: votes and
+//!   entries share one write-ahead log, so a replica that still has the later vote has everything written before it.
 //!
-//! Nothing of it is stored. Who remembers nothing objects to nothing; that only weakens detection.
+//! The table is not persisted. A node without records reports no data loss, which only weakens detection.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -18,16 +18,16 @@ use mail_model::ReplicaId;
 use crate::rpc::SeenRow;
 use crate::types::{LeaderId, LogId};
 
-/// What was seen of one replica.
+/// The last vote and entry seen from one replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Seen {
-    /// The vote that it held on disk.
+pub(crate) struct SeenPosition {
+    /// The vote that the replica held on disk.
     pub(crate) vote: LeaderId,
-    /// The last entry that it acknowledged under that vote.
+    /// The last entry that the replica acknowledged under that vote.
     pub(crate) last: Option<LogId>,
 }
 
-impl Seen {
+impl SeenPosition {
     pub(crate) fn to_row(self, replica: ReplicaId) -> SeenRow {
         SeenRow {
             replica,
@@ -37,7 +37,7 @@ impl Seen {
     }
 }
 
-impl From<SeenRow> for Seen {
+impl From<SeenRow> for SeenPosition {
     fn from(row: SeenRow) -> Self {
         Self {
             vote: row.vote.into(),
@@ -46,29 +46,29 @@ impl From<SeenRow> for Seen {
     }
 }
 
-impl fmt::Display for Seen {
+impl fmt::Display for SeenPosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let index = self.last.map_or(0, |last| last.index);
         write!(f, "vote {} and entry {index}", self.vote)
     }
 }
 
-/// What a replica finds on its own disk.
+/// The vote and last entry on a replica's own disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Held {
+pub(crate) struct DurablePosition {
     pub(crate) vote: Option<LeaderId>,
-    /// Of its log, or of its applied state if that reaches further.
+    /// The last log id of the replica's log or of its applied state, whichever is later.
     pub(crate) last: Option<LogId>,
 }
 
-impl Held {
-    /// Whether it has forgotten something of what others saw.
-    pub(crate) fn is_less_than(&self, seen: &Seen) -> bool {
-        self.vote < Some(seen.vote) || (self.vote == Some(seen.vote) && self.last < seen.last)
+impl DurablePosition {
+    /// Whether the replica has lost data that other nodes saw from it.
+    pub(crate) fn is_behind(&self, observed: &SeenPosition) -> bool {
+        self.vote < Some(observed.vote) || (self.vote == Some(observed.vote) && self.last < observed.last)
     }
 }
 
-impl fmt::Display for Held {
+impl fmt::Display for DurablePosition {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.vote {
             Some(vote) => write!(f, "vote {vote}")?,
@@ -78,28 +78,28 @@ impl fmt::Display for Held {
     }
 }
 
-/// The notes of this node, by replica.
+/// This node's records, by replica.
 #[derive(Default)]
-pub(crate) struct SeenTable(Mutex<BTreeMap<ReplicaId, Seen>>);
+pub(crate) struct SeenTable(Mutex<BTreeMap<ReplicaId, SeenPosition>>);
 
 impl SeenTable {
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, Seen>> {
+    fn lock(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, SeenPosition>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// `replica` has `vote` on its disk, and under it the log up to `last`.
-    pub(crate) fn note(&self, replica: ReplicaId, vote: LeaderId, last: Option<LogId>) {
-        let now = Seen { vote, last };
+    /// Records that `replica` has `vote` on its disk, and the log up to `last` under that vote.
+    pub(crate) fn record(&self, replica: ReplicaId, vote: LeaderId, last: Option<LogId>) {
+        let latest = SeenPosition { vote, last };
         let mut rows = self.lock();
-        let row = rows.entry(replica).or_insert(now);
-        *row = now.max(*row);
+        let row = rows.entry(replica).or_insert(latest);
+        *row = latest.max(*row);
     }
 
-    /// What is known of those of `replicas` that anything is known of.
-    pub(crate) fn of(&self, replicas: &[ReplicaId]) -> Vec<(ReplicaId, Seen)> {
+    /// The records that exist for `replicas`.
+    pub(crate) fn records_for(&self, replicas: &[ReplicaId]) -> Vec<(ReplicaId, SeenPosition)> {
         let rows = self.lock();
-        let known = |replica: &ReplicaId| rows.get(replica).map(|seen| (*replica, *seen));
-        replicas.iter().filter_map(known).collect()
+        let record_of = |replica: &ReplicaId| rows.get(replica).map(|seen| (*replica, *seen));
+        replicas.iter().filter_map(record_of).collect()
     }
 }
 
@@ -119,56 +119,56 @@ mod tests {
         Some(LogId { leader_id, index })
     }
 
-    fn held(term: u64, last: Option<LogId>) -> Held {
-        Held {
+    fn durable_position(term: u64, last: Option<LogId>) -> DurablePosition {
+        DurablePosition {
             vote: Some(vote(term, 1)),
             last,
         }
     }
 
     #[test]
-    fn a_note_only_grows() {
+    fn seen_position_only_increases() {
         let table = SeenTable::default();
         let one = ReplicaId(1);
-        table.note(one, vote(2, 1), entry(2, 9));
-        table.note(one, vote(2, 1), entry(2, 7));
-        table.note(one, vote(1, 1), entry(1, 99));
-        let seen = |last| Seen { vote: vote(2, 1), last };
-        assert_eq!(table.of(&[one, ReplicaId(2)]), [(one, seen(entry(2, 9)))]);
-        table.note(one, vote(3, 1), None);
-        let later = Seen {
+        table.record(one, vote(2, 1), entry(2, 9));
+        table.record(one, vote(2, 1), entry(2, 7));
+        table.record(one, vote(1, 1), entry(1, 99));
+        let seen = |last| SeenPosition { vote: vote(2, 1), last };
+        assert_eq!(table.records_for(&[one, ReplicaId(2)]), [(one, seen(entry(2, 9)))]);
+        table.record(one, vote(3, 1), None);
+        let later = SeenPosition {
             vote: vote(3, 1),
             last: None,
         };
-        assert_eq!(table.of(&[one]), [(one, later)]);
+        assert_eq!(table.records_for(&[one]), [(one, later)]);
     }
 
     #[test]
-    fn less_than_was_seen_under_the_same_vote_is_less() {
-        let seen = Seen {
+    fn shorter_log_under_the_same_vote_is_behind() {
+        let seen = SeenPosition {
             vote: vote(3, 1),
             last: entry(3, 10),
         };
-        assert!(held(3, entry(3, 9)).is_less_than(&seen));
+        assert!(durable_position(3, entry(3, 9)).is_behind(&seen));
         assert!(
-            held(3, entry(2, 50)).is_less_than(&seen),
+            durable_position(3, entry(2, 50)).is_behind(&seen),
             "a stale tail is not what was acknowledged"
         );
-        assert!(held(3, None).is_less_than(&seen));
-        assert!(!held(3, entry(3, 10)).is_less_than(&seen));
-        assert!(!held(3, entry(3, 11)).is_less_than(&seen));
+        assert!(durable_position(3, None).is_behind(&seen));
+        assert!(!durable_position(3, entry(3, 10)).is_behind(&seen));
+        assert!(!durable_position(3, entry(3, 11)).is_behind(&seen));
     }
 
     #[test]
-    fn a_forgotten_vote_is_less_and_a_later_one_vouches_for_what_was_before() {
-        let seen = Seen {
+    fn lost_vote_is_behind_and_a_later_vote_is_not() {
+        let seen = SeenPosition {
             vote: vote(3, 1),
             last: entry(3, 10),
         };
-        assert!(held(2, entry(2, 99)).is_less_than(&seen));
-        assert!(Held { vote: None, last: None }.is_less_than(&seen));
+        assert!(durable_position(2, entry(2, 99)).is_behind(&seen));
+        assert!(DurablePosition { vote: None, last: None }.is_behind(&seen));
         assert!(
-            !held(4, entry(2, 5)).is_less_than(&seen),
+            !durable_position(4, entry(2, 5)).is_behind(&seen),
             "a later leader may have cut it"
         );
     }

@@ -1,21 +1,22 @@
-//! Exactly once: what a group remembers of requests, so that one that comes again is answered and not done twice
-//! (DESIGN D5).
+//! Exactly-once requests. A group stores request outcomes, so that a retry gets the same reply and is not applied twice (DESIGN
+//! D5).
 //!
-//! A front node has one session in each group; limits and errors call it a lane. Its rows are in the replicated state:
+//! Each node that sends requests has one session in each group. Some limit names and error messages call a session a lane. Its
+//! rows are in the replicated state:
 //!
 //! | key | value |
 //! |---|---|
 //! | `FF 10` node | the session: incarnation, acked-below, and the outcomes of the last requests |
-//! | `FF 12` node, counter (big-endian) | an outcome that the session has no room for |
+//! | `FF 12` node, counter (big-endian) | an outcome that does not fit in the session row |
 //!
-//! Most senders have few requests under way, and acknowledge what came before with the next one: then the session is all
-//! there is, one row that is read from memory and written once for all entries of a batch.
+//! Most senders have few requests in flight, and each request acknowledges the earlier requests. Then only the session row
+//! exists. It is read from memory and written once per batch.
 //!
 //! Invariants
-//! - A request takes effect at most once, whatever is proposed how often, in whatever order.
-//! - acked-below only grows within an incarnation; no outcome lies under it, in the session or in a row of its own.
-//! - Rows of their own lie under `rows_below`, so that above it none has to be looked for.
-//! - An incarnation is replaced only by a later one, and its rows go with it.
+//! - A request takes effect at most once, however often and in whatever order it is proposed.
+//! - `acked_below` only grows within an incarnation. No outcome with a lower counter exists, in the session or in a separate row.
+//! - Separate rows have counters below `rows_below`, so higher counters need no lookup.
+//! - An incarnation is replaced only by a later incarnation, which deletes the rows of the earlier one.
 
 use std::ops::ControlFlow;
 
@@ -25,25 +26,25 @@ use minicbor::{Decode, Encode};
 use shelf::{KeyRange, ShelfError, StateTxn};
 
 use super::state_rows::StateRowError;
-use crate::limits::{LANE_OUTCOMES_MAX, LANE_REPLY_BYTES_MAX};
-use crate::record::{open, seal};
+use crate::limits::{SESSION_OUTCOMES_MAX, SESSION_REPLY_BYTES_MAX};
+use crate::record::{decode_record, encode_record};
 use crate::types::{Incarnation, RequestId, RequestOutcome};
 
-const SESSION: u8 = 0x10;
-const OUTCOME: u8 = 0x12;
+const SESSION_KEY_TAG: u8 = 0x10;
+const OUTCOME_KEY_TAG: u8 = 0x12;
 
-/// What a group remembers of one front node.
+/// The session of one sending node in a group.
 #[derive(Encode, Decode)]
 pub(crate) struct Session {
-    /// Requests of any other one do not count.
+    /// Requests from other incarnations are rejected.
     #[n(0)]
     incarnation: Incarnation,
-    /// Requests under it are answered and forgotten.
+    /// Requests below this counter are answered, and their outcomes deleted.
     #[n(1)]
     acked_below: u64,
     #[n(2)]
     outcomes: Vec<SessionOutcome>,
-    /// Outcomes that have rows of their own are of requests under it.
+    /// Outcomes in separate rows have counters below this.
     #[n(3)]
     rows_below: u64,
 }
@@ -52,12 +53,12 @@ pub(crate) struct Session {
 struct SessionOutcome {
     #[n(0)]
     counter: u64,
-    /// The row as it would stand by itself.
+    /// The outcome, encoded as for a separate row.
     #[cbor(n(1), with = "minicbor::bytes")]
     row: Vec<u8>,
 }
 
-/// The reply follows the row.
+/// A stored request outcome. The reply bytes follow the encoded row.
 #[derive(Encode, Decode)]
 enum StoredOutcome {
     #[n(0)]
@@ -69,36 +70,36 @@ enum StoredOutcome {
     Cancelled,
 }
 
-/// What is known of a request before it is done.
-pub(crate) enum Known {
-    /// It must not be done (again).
+/// The result of looking up a request before it is applied.
+pub(crate) enum SessionLookup {
+    /// The request must not be applied, or not again.
     Done(RequestOutcome),
-    /// It may be done; the session is told of it then.
+    /// The request may be applied. The caller then records its outcome in this session.
     New(Session),
 }
 
-/// Whether a row of the state is one of these.
-pub(crate) fn has_key(key: &[u8]) -> bool {
-    matches!(key, [0xFF, SESSION | OUTCOME, ..])
+/// Whether a state key belongs to a session.
+pub(crate) fn is_session_key(key: &[u8]) -> bool {
+    matches!(key, [0xFF, SESSION_KEY_TAG | OUTCOME_KEY_TAG, ..])
 }
 
 fn session_key(node: NodeId) -> Vec<u8> {
-    [&[0xFF, SESSION], node.0.as_slice()].concat()
+    [&[0xFF, SESSION_KEY_TAG], node.0.as_slice()].concat()
 }
 
 fn outcome_key(node: NodeId, counter: u64) -> Vec<u8> {
-    [&[0xFF, OUTCOME], node.0.as_slice(), &counter.to_be_bytes()].concat()
+    [&[0xFF, OUTCOME_KEY_TAG], node.0.as_slice(), &counter.to_be_bytes()].concat()
 }
 
-fn outcome(row: &Bytes) -> Result<RequestOutcome, StateRowError> {
-    let (row, reply) = open("outcome", row)?;
+fn decode_outcome(row: &Bytes) -> Result<RequestOutcome, StateRowError> {
+    let (row, reply) = decode_record("outcome", row)?;
     Ok(match row {
         StoredOutcome::Reply { index } => RequestOutcome::Reply { index, reply },
         StoredOutcome::Cancelled => RequestOutcome::Cancelled,
     })
 }
 
-/// Begins the session anew for a later incarnation of its node. The same one again changes nothing.
+/// Resets the session for a later incarnation of its node. Idempotent for the same incarnation.
 ///
 /// # Errors
 /// When the shelf fails or a row is damaged.
@@ -123,29 +124,33 @@ pub(crate) fn open_session(txn: &mut StateTxn<'_>, request: &RequestId) -> Resul
     Ok(RequestOutcome::Nothing)
 }
 
-/// What is known of a request.
+/// Looks up a request in its session.
 ///
 /// # Errors
 /// When the shelf fails or a row is damaged.
-pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<Known, StateRowError> {
+pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<SessionLookup, StateRowError> {
     let Some(session) = Session::read(txn, request.node)? else {
-        return Ok(Known::Done(RequestOutcome::NoSession(None)));
+        return Ok(SessionLookup::Done(RequestOutcome::NoSession(None)));
     };
     if session.incarnation > request.incarnation || session.is_acked(request) {
-        return Ok(Known::Done(RequestOutcome::Stale));
+        return Ok(SessionLookup::Done(RequestOutcome::Stale));
     }
     if session.incarnation < request.incarnation {
-        return Ok(Known::Done(RequestOutcome::NoSession(Some(session.incarnation))));
+        return Ok(SessionLookup::Done(RequestOutcome::NoSession(Some(
+            session.incarnation,
+        ))));
     }
-    if let Some(known) = session.outcomes.iter().find(|known| known.counter == request.counter) {
-        return Ok(Known::Done(outcome(&Bytes::copy_from_slice(&known.row))?));
+    if let Some(stored) = session.outcomes.iter().find(|stored| stored.counter == request.counter) {
+        return Ok(SessionLookup::Done(decode_outcome(&Bytes::copy_from_slice(
+            &stored.row,
+        ))?));
     }
     if request.counter < session.rows_below
         && let Some(row) = txn.get(&outcome_key(request.node, request.counter))?
     {
-        return Ok(Known::Done(outcome(&row)?));
+        return Ok(SessionLookup::Done(decode_outcome(&row)?));
     }
-    Ok(Known::New(session))
+    Ok(SessionLookup::New(session))
 }
 
 /// Makes sure that a request without an outcome never takes effect.
@@ -154,9 +159,9 @@ pub(crate) fn look_up(txn: &StateTxn<'_>, request: &RequestId) -> Result<Known, 
 /// When the shelf fails or a row is damaged.
 pub(crate) fn cancel(txn: &mut StateTxn<'_>, request: &RequestId) -> Result<RequestOutcome, StateRowError> {
     match look_up(txn, request)? {
-        Known::Done(outcome) => Ok(outcome),
-        Known::New(session) => {
-            session.remember(txn, request, seal(&StoredOutcome::Cancelled, &[]))?;
+        SessionLookup::Done(outcome) => Ok(outcome),
+        SessionLookup::New(session) => {
+            session.store_outcome(txn, request, encode_record(&StoredOutcome::Cancelled, &[]))?;
             Ok(RequestOutcome::Cancelled)
         }
     }
@@ -166,48 +171,48 @@ impl Session {
     fn read(txn: &StateTxn<'_>, node: NodeId) -> Result<Option<Self>, StateRowError> {
         let row = txn.get(&session_key(node))?;
         Ok(row
-            .map(|row| open("lane", &row))
+            .map(|row| decode_record("lane", &row))
             .transpose()?
             .map(|(session, _)| session))
     }
 
     fn write(&self, txn: &mut StateTxn<'_>, node: NodeId) {
-        txn.put(session_key(node), seal(self, &[]));
+        txn.put(session_key(node), encode_record(self, &[]));
     }
 
     fn is_acked(&self, request: &RequestId) -> bool {
         self.incarnation == request.incarnation && request.counter < self.acked_below
     }
 
-    /// Keeps the reply of a request that was just done, and forgets those that its sender no longer needs.
+    /// Stores the reply of a request that was just applied, and deletes the outcomes that its sender has acknowledged.
     ///
     /// # Errors
     /// When the shelf fails.
-    pub(crate) fn remember_reply(
+    pub(crate) fn store_reply(
         self,
         txn: &mut StateTxn<'_>,
         request: &RequestId,
         reply: &Bytes,
     ) -> Result<(), StateRowError> {
         let index = txn.index();
-        self.remember(txn, request, seal(&StoredOutcome::Reply { index }, reply))
+        self.store_outcome(txn, request, encode_record(&StoredOutcome::Reply { index }, reply))
     }
 
-    fn remember(mut self, txn: &mut StateTxn<'_>, request: &RequestId, row: Bytes) -> Result<(), StateRowError> {
+    fn store_outcome(mut self, txn: &mut StateTxn<'_>, request: &RequestId, row: Bytes) -> Result<(), StateRowError> {
         let node = request.node;
-        // A sender never acknowledges what it still asks.
+        // A sender never acknowledges a request that it is still sending.
         let acked_below = request.acked_below.min(request.counter);
         if acked_below > self.acked_below {
             self.delete_rows(txn, node, acked_below)?;
-            self.outcomes.retain(|known| known.counter >= acked_below);
+            self.outcomes.retain(|stored| stored.counter >= acked_below);
             self.acked_below = acked_below;
         }
-        if row.len() > LANE_REPLY_BYTES_MAX {
-            self.set_apart(txn, node, request.counter, row);
+        if row.len() > SESSION_REPLY_BYTES_MAX {
+            self.store_in_separate_row(txn, node, request.counter, row);
         } else {
-            if self.outcomes.len() >= LANE_OUTCOMES_MAX {
-                for known in std::mem::take(&mut self.outcomes) {
-                    self.set_apart(txn, node, known.counter, Bytes::from(known.row));
+            if self.outcomes.len() >= SESSION_OUTCOMES_MAX {
+                for stored in std::mem::take(&mut self.outcomes) {
+                    self.store_in_separate_row(txn, node, stored.counter, Bytes::from(stored.row));
                 }
             }
             self.outcomes.push(SessionOutcome {
@@ -219,25 +224,25 @@ impl Session {
         Ok(())
     }
 
-    /// Gives an outcome a row of its own.
-    fn set_apart(&mut self, txn: &mut StateTxn<'_>, node: NodeId, counter: u64, row: Bytes) {
+    /// Stores an outcome in a separate row.
+    fn store_in_separate_row(&mut self, txn: &mut StateTxn<'_>, node: NodeId, counter: u64, row: Bytes) {
         self.rows_below = self.rows_below.max(counter + 1);
         txn.put(outcome_key(node, counter), row);
     }
 
-    /// Deletes the rows of outcomes under `below`.
-    fn delete_rows(&self, txn: &mut StateTxn<'_>, node: NodeId, below: u64) -> Result<(), ShelfError> {
-        let below = below.min(self.rows_below);
-        if below <= self.acked_below {
+    /// Deletes the outcome rows with counters below `end_counter`.
+    fn delete_rows(&self, txn: &mut StateTxn<'_>, node: NodeId, end_counter: u64) -> Result<(), ShelfError> {
+        let end_counter = end_counter.min(self.rows_below);
+        if end_counter <= self.acked_below {
             return Ok(());
         }
-        let range = KeyRange::new(outcome_key(node, self.acked_below), outcome_key(node, below));
-        let mut gone = Vec::new();
+        let range = KeyRange::new(outcome_key(node, self.acked_below), outcome_key(node, end_counter));
+        let mut keys = Vec::new();
         txn.scan(&range, &mut |key, _| {
-            gone.push(key.to_vec());
+            keys.push(key.to_vec());
             ControlFlow::Continue(())
         })?;
-        gone.into_iter().for_each(|key| txn.delete(key));
+        keys.into_iter().for_each(|key| txn.delete(key));
         Ok(())
     }
 }
@@ -268,20 +273,20 @@ mod tests {
 
     fn known_outcome(txn: &StateTxn<'_>, request: &RequestId) -> Result<Option<RequestOutcome>, StateRowError> {
         Ok(match look_up(txn, request)? {
-            Known::Done(outcome) => Some(outcome),
-            Known::New(_) => None,
+            SessionLookup::Done(outcome) => Some(outcome),
+            SessionLookup::New(_) => None,
         })
     }
 
-    fn remember_reply(txn: &mut StateTxn<'_>, request: &RequestId, reply: &Bytes) -> Result<(), StateRowError> {
+    fn store_reply(txn: &mut StateTxn<'_>, request: &RequestId, reply: &Bytes) -> Result<(), StateRowError> {
         match look_up(txn, request)? {
-            Known::Done(outcome) => panic!("done already: {outcome}"),
-            Known::New(session) => session.remember_reply(txn, request, reply),
+            SessionLookup::Done(outcome) => panic!("done already: {outcome}"),
+            SessionLookup::New(session) => session.store_reply(txn, request, reply),
         }
     }
 
-    /// Outcomes that have rows of their own.
-    fn rows_apart(txn: &StateTxn<'_>) -> usize {
+    /// The number of outcomes that are stored in separate rows.
+    fn separate_row_count(txn: &StateTxn<'_>) -> usize {
         let mut rows = 0;
         let range = KeyRange::new(outcome_key(NODE, 0), outcome_key(NODE, u64::MAX));
         txn.scan(&range, &mut |_, _| {
@@ -296,8 +301,8 @@ mod tests {
         Bytes::from_static(text.as_bytes())
     }
 
-    /// All of these tests are one entry.
-    fn replied(text: &'static str) -> RequestOutcome {
+    /// All these tests run within one entry.
+    fn reply_outcome(text: &'static str) -> RequestOutcome {
         RequestOutcome::Reply {
             index: LogIndex(1),
             reply: reply(text),
@@ -305,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_that_comes_again_gets_its_first_reply() {
+    fn retried_request_gets_its_first_reply() {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         assert_eq!(
@@ -313,8 +318,11 @@ mod tests {
             RequestOutcome::Nothing
         );
         assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), None);
-        remember_reply(&mut txn, &request(1, 1, 0), &reply("first")).unwrap();
-        assert_eq!(known_outcome(&txn, &request(1, 1, 0)).unwrap(), Some(replied("first")));
+        store_reply(&mut txn, &request(1, 1, 0), &reply("first")).unwrap();
+        assert_eq!(
+            known_outcome(&txn, &request(1, 1, 0)).unwrap(),
+            Some(reply_outcome("first"))
+        );
     }
 
     #[test]
@@ -322,15 +330,18 @@ mod tests {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
-        remember_reply(&mut txn, &request(1, 1, 0), &reply("one")).unwrap();
-        remember_reply(&mut txn, &request(1, 3, 3), &reply("three")).unwrap();
+        store_reply(&mut txn, &request(1, 1, 0), &reply("one")).unwrap();
+        store_reply(&mut txn, &request(1, 3, 3), &reply("three")).unwrap();
         for counter in [1, 2] {
             assert_eq!(
                 known_outcome(&txn, &request(1, counter, 0)).unwrap(),
                 Some(RequestOutcome::Stale)
             );
         }
-        assert_eq!(known_outcome(&txn, &request(1, 3, 0)).unwrap(), Some(replied("three")));
+        assert_eq!(
+            known_outcome(&txn, &request(1, 3, 0)).unwrap(),
+            Some(reply_outcome("three"))
+        );
     }
 
     #[test]
@@ -343,8 +354,8 @@ mod tests {
             known_outcome(&txn, &request(1, 5, 0)).unwrap(),
             Some(RequestOutcome::Cancelled)
         );
-        remember_reply(&mut txn, &request(1, 6, 0), &reply("done")).unwrap();
-        assert_eq!(cancel(&mut txn, &request(1, 6, 0)).unwrap(), replied("done"));
+        store_reply(&mut txn, &request(1, 6, 0), &reply("done")).unwrap();
+        assert_eq!(cancel(&mut txn, &request(1, 6, 0)).unwrap(), reply_outcome("done"));
     }
 
     #[test]
@@ -356,11 +367,11 @@ mod tests {
             Some(RequestOutcome::NoSession(None))
         );
         open_session(&mut txn, &request(2, 0, 0)).unwrap();
-        remember_reply(&mut txn, &request(2, 1, 0), &reply("of 2")).unwrap();
-        let known = Some(request(2, 0, 0).incarnation);
+        store_reply(&mut txn, &request(2, 1, 0), &reply("of 2")).unwrap();
+        let known_incarnation = Some(request(2, 0, 0).incarnation);
         assert_eq!(
             known_outcome(&txn, &request(3, 1, 0)).unwrap(),
-            Some(RequestOutcome::NoSession(known))
+            Some(RequestOutcome::NoSession(known_incarnation))
         );
         open_session(&mut txn, &request(3, 0, 0)).unwrap();
         assert_eq!(known_outcome(&txn, &request(3, 1, 0)).unwrap(), None);
@@ -368,23 +379,23 @@ mod tests {
             known_outcome(&txn, &request(2, 1, 0)).unwrap(),
             Some(RequestOutcome::Stale)
         );
-        let known = Some(request(3, 0, 0).incarnation);
+        let known_incarnation = Some(request(3, 0, 0).incarnation);
         assert_eq!(
             open_session(&mut txn, &request(2, 0, 0)).unwrap(),
-            RequestOutcome::NoSession(known)
+            RequestOutcome::NoSession(known_incarnation)
         );
     }
     #[test]
-    fn what_the_session_has_no_room_for_is_remembered_all_the_same_until_it_is_acknowledged() {
+    fn overflowing_outcomes_are_stored_in_rows_until_acknowledged() {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
-        let large = Bytes::from(vec![b'x'; LANE_REPLY_BYTES_MAX]);
-        // The first one is still asked for, so nothing is acknowledged.
-        let last = 3 * LANE_OUTCOMES_MAX as u64;
+        let large = Bytes::from(vec![b'x'; SESSION_REPLY_BYTES_MAX]);
+        // The first request is still pending, so nothing is acknowledged.
+        let last = 3 * SESSION_OUTCOMES_MAX as u64;
         for counter in (2..last).chain([1]) {
             let reply = if counter == 7 { large.clone() } else { reply("small") };
-            remember_reply(&mut txn, &request(1, counter, 1), &reply).unwrap();
+            store_reply(&mut txn, &request(1, counter, 1), &reply).unwrap();
         }
         for counter in 1..last {
             let Some(RequestOutcome::Reply { reply, .. }) = known_outcome(&txn, &request(1, counter, 1)).unwrap()
@@ -394,25 +405,25 @@ mod tests {
             assert_eq!(reply.len() == large.len(), counter == 7);
         }
         assert_eq!(known_outcome(&txn, &request(1, last, 1)).unwrap(), None);
-        assert!(rows_apart(&txn) >= LANE_OUTCOMES_MAX);
-        remember_reply(&mut txn, &request(1, last, last), &reply("after all")).unwrap();
-        assert_eq!(rows_apart(&txn), 0);
+        assert!(separate_row_count(&txn) >= SESSION_OUTCOMES_MAX);
+        store_reply(&mut txn, &request(1, last, last), &reply("after all")).unwrap();
+        assert_eq!(separate_row_count(&txn), 0);
         for counter in 1..last {
-            let known = known_outcome(&txn, &request(1, counter, 1)).unwrap();
-            assert_eq!(known, Some(RequestOutcome::Stale), "{counter}");
+            let outcome = known_outcome(&txn, &request(1, counter, 1)).unwrap();
+            assert_eq!(outcome, Some(RequestOutcome::Stale), "{counter}");
         }
     }
 
     #[test]
-    fn a_later_incarnation_takes_rows_of_their_own_with_it() {
+    fn later_incarnation_deletes_the_separate_outcome_rows() {
         let view = empty_view();
         let mut txn = StateTxn::new(&view, LogIndex(1));
         open_session(&mut txn, &request(1, 0, 0)).unwrap();
-        let large = Bytes::from(vec![b'x'; LANE_REPLY_BYTES_MAX]);
-        remember_reply(&mut txn, &request(1, 5, 0), &large).unwrap();
-        assert_eq!(rows_apart(&txn), 1);
+        let large = Bytes::from(vec![b'x'; SESSION_REPLY_BYTES_MAX]);
+        store_reply(&mut txn, &request(1, 5, 0), &large).unwrap();
+        assert_eq!(separate_row_count(&txn), 1);
         open_session(&mut txn, &request(2, 0, 0)).unwrap();
-        assert_eq!(rows_apart(&txn), 0);
+        assert_eq!(separate_row_count(&txn), 0);
         assert_eq!(known_outcome(&txn, &request(2, 5, 0)).unwrap(), None);
     }
 }

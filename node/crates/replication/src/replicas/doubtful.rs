@@ -1,10 +1,10 @@
-//! Replicas whose shelf has lost something that it had acknowledged, or cannot show that it has not. They may be the best that is
-//! left of a group, so nothing of them is thrown away before the group has a majority without them.
+//! Doubtful replicas: their shelf has lost acknowledged data, or cannot prove that it has not. A doubtful replica may be a
+//! group's best remaining copy, so its data is kept until the group has a majority without it.
 //!
 //! Invariants
-//! - A doubtful replica does not run: it votes for nobody, takes no entries, and answers no reader. It says how far its log
-//!   reaches, for an administrator to have its group go on from it (`members/recovery.rs`).
-//! - It counts for no majority.
+//! - A doubtful replica does not run: it does not vote, accept entries or serve reads. It reports the end of its log, so that an
+//!   administrator can recover the group from it (`members/recovery.rs`).
+//! - A doubtful replica never counts towards a majority.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -13,37 +13,37 @@ use bytes::Bytes;
 use mail_model::{GroupId, ReplicaId};
 use shelf::ShelfError;
 
-use super::Starting;
+use super::ReplicaSpec;
 use crate::raft::machine::Machine;
 use crate::raft::state_rows;
 use crate::record::{LogIdRow, VoteRow};
 use crate::rpc::{self, ReplyRow};
 use crate::types::{LeaderId, Vote};
 
-/// Whom a replica has voted for that never voted.
+/// The placeholder vote of a replica that has never voted.
 const NO_LEADER: LeaderId = LeaderId {
     term: 0,
     node_id: ReplicaId(0),
 };
 
-/// Those of this node.
+/// The doubtful replicas of this node.
 #[derive(Default)]
-pub(crate) struct DoubtfulReplicas(RwLock<BTreeMap<ReplicaId, Starting>>);
+pub(crate) struct DoubtfulReplicas(RwLock<BTreeMap<ReplicaId, ReplicaSpec>>);
 
 impl DoubtfulReplicas {
-    pub(crate) fn get(&self, replica: ReplicaId) -> Option<Starting> {
-        let kept = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        kept.get(&replica).cloned()
+    pub(crate) fn get(&self, replica: ReplicaId) -> Option<ReplicaSpec> {
+        let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        replicas.get(&replica).cloned()
     }
 
-    pub(crate) fn of_group(&self, group: GroupId) -> Option<Starting> {
-        let kept = self.0.read().unwrap_or_else(PoisonError::into_inner);
-        kept.values().find(|one| one.store.group() == group).cloned()
+    pub(crate) fn of_group(&self, group: GroupId) -> Option<ReplicaSpec> {
+        let replicas = self.0.read().unwrap_or_else(PoisonError::into_inner);
+        replicas.values().find(|spec| spec.store.group() == group).cloned()
     }
 
-    pub(crate) fn keep(&self, one: Starting) {
-        let mut kept = self.0.write().unwrap_or_else(PoisonError::into_inner);
-        kept.insert(one.store.id(), one);
+    pub(crate) fn insert(&self, replica: ReplicaSpec) {
+        let mut replicas = self.0.write().unwrap_or_else(PoisonError::into_inner);
+        replicas.insert(replica.store.id(), replica);
     }
 
     pub(super) fn remove(&self, replica: ReplicaId) {
@@ -51,8 +51,8 @@ impl DoubtfulReplicas {
     }
 }
 
-impl Starting {
-    /// The state of a replica that does not run, or is as it was a moment ago. Blocks on the disk.
+impl ReplicaSpec {
+    /// Opens the state of a replica. If the replica is running, the state may be slightly stale. Blocks on the disk.
     pub(crate) fn machine(&self) -> Result<Machine, ShelfError> {
         Machine::open(self.store.clone(), self.app.clone(), Arc::default())
     }
@@ -60,15 +60,19 @@ impl Starting {
     /// See [`super::Replica::log_end`].
     pub(super) async fn log_end(&self) -> Bytes {
         let store = self.store.clone();
-        let held = self.store.shelf().run_io(move || state_rows::held(&store)).await;
-        match held {
-            Ok(held) => {
+        let position = self
+            .store
+            .shelf()
+            .run_io(move || state_rows::durable_position(&store))
+            .await;
+        match position {
+            Ok(position) => {
                 let vote = Vote {
-                    leader_id: held.vote.unwrap_or(NO_LEADER),
+                    leader_id: position.vote.unwrap_or(NO_LEADER),
                     committed: false,
                 };
                 let row = ReplyRow::LogEnd {
-                    last: held.last.as_ref().map(LogIdRow::from),
+                    last: position.last.as_ref().map(LogIdRow::from),
                     vote: VoteRow::from(&vote),
                     is_doubtful: true,
                 };

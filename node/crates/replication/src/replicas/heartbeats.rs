@@ -1,6 +1,6 @@
-//! The timers of the replicas here: those that lead send heartbeats, all at one instant. openraft's own timers, which look at a
-//! group ten times a second, run only for replicas that miss a leader (`Replica::beat`). For groups that rest, one roll call
-//! to each node takes the place of their heartbeats (`replica/rest.rs`).
+//! Drives the timers of local replicas. All leaders send heartbeats at the same instant. openraft's own timers, which tick ten
+//! times a second per group, run only for replicas that have not heard from a leader (`Replica::tick`). For quiescent groups, one
+//! roll call (a batched liveness check of the followers) per node replaces the heartbeats (`replica/quiescence.rs`).
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Weak};
@@ -11,86 +11,91 @@ use futures::future::{join, join_all};
 use mail_model::{NodeId, ReplicaId};
 use openraft::type_config::TypeConfigExt;
 
-use super::replica::Beat;
+use super::replica::LeaderTick;
 use super::{Replica, Replicas};
-use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_MS};
+use crate::limits::{GROUPS_PER_FRAME_MAX, HEARTBEAT_MS, ROLL_CALL_TIMEOUT_MS};
 use crate::record::LogIdRow;
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId};
 
-/// A follower in a group that rests, with its leader here and their last entry.
-type Called<'r, C> = (ReplicaId, &'r Replica<C>, LogId);
+/// A follower in a quiescent group, with its local leader and their last entry.
+type RollCallEntry<'r, C> = (ReplicaId, &'r Replica<C>, LogId);
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Sees to the timers of all replicas from now on. Ends with this value.
-    pub(crate) fn keep_beating(self: &Arc<Self>) {
-        drop(C::spawn(keep_beating(Arc::downgrade(self))));
+    /// Starts the timer task for all replicas. It exits when this value is dropped.
+    pub(crate) fn run_heartbeats(self: &Arc<Self>) {
+        drop(C::spawn(run_heartbeats(Arc::downgrade(self))));
     }
 
-    /// One beat of all replicas.
-    async fn beat(self: Arc<Self>) {
+    /// One heartbeat tick for all replicas.
+    async fn tick(self: Arc<Self>) {
         let replicas = self.all();
         let mut heartbeats = Vec::new();
-        let mut rolls = BTreeMap::<NodeId, Vec<Called<'_, C>>>::new();
+        let mut entries_by_node = BTreeMap::<NodeId, Vec<RollCallEntry<'_, C>>>::new();
         for replica in &replicas {
-            match replica.beat() {
+            match replica.tick() {
                 None => {}
-                Some(Beat::Heartbeat) => heartbeats.push(replica.send_heartbeats()),
-                Some(Beat::RollCall(last)) => {
+                Some(LeaderTick::Heartbeat) => heartbeats.push(replica.send_heartbeats()),
+                Some(LeaderTick::RollCall(last)) => {
                     for (id, place) in replica.membership().nodes().filter(|(id, _)| **id != replica.id()) {
-                        rolls.entry(place.node).or_default().push((*id, replica, last));
+                        entries_by_node
+                            .entry(place.node)
+                            .or_default()
+                            .push((*id, replica, last));
                     }
                 }
             }
         }
         let mut calls = Vec::new();
-        for (node, roll) in &rolls {
+        for (node, node_entries) in &entries_by_node {
             calls.extend(
-                roll.chunks(GROUPS_PER_FRAME_MAX)
-                    .map(|part| self.call_roll(*node, part)),
+                node_entries
+                    .chunks(GROUPS_PER_FRAME_MAX)
+                    .map(|part| self.send_roll_call(*node, part)),
             );
         }
         join(join_all(heartbeats), join_all(calls)).await;
     }
 
-    /// Wakes each group whose follower is not present.
-    async fn call_roll(&self, node: NodeId, roll: &[Called<'_, C>]) {
-        let of = roll.iter().map(|(id, _, last)| (*id, last.into())).collect();
-        let frame = rpc::write_request(&RequestRow::RollCall { of }, &[]);
+    /// Sends a roll call to `node`, and wakes each group whose follower is not present.
+    async fn send_roll_call(&self, node: NodeId, entries: &[RollCallEntry<'_, C>]) {
+        let followers = entries.iter().map(|(id, _, last)| (*id, last.into())).collect();
+        let frame = rpc::write_request(&RequestRow::RollCall { followers }, &[]);
         let reply = self
             .peers
-            .call(node, Class::Vote, frame, Duration::from_millis(ROLL_CALL_MS));
-        let present = match reply.await.map(|reply| rpc::read_reply(&reply)) {
-            Ok(Ok((ReplyRow::Present { each }, _))) => each,
+            .call(node, Class::Vote, frame, Duration::from_millis(ROLL_CALL_TIMEOUT_MS));
+        let presence = match reply.await.map(|reply| rpc::read_reply(&reply)) {
+            Ok(Ok((ReplyRow::Present { is_present: each }, _))) => each,
             _ => Vec::new(),
         };
         let mut heartbeats = Vec::new();
-        for (at, (_, leader, _)) in roll.iter().enumerate() {
-            if present.get(at) != Some(&true) {
-                leader.end_rest();
+        for (position, (_, leader, _)) in entries.iter().enumerate() {
+            if presence.get(position) != Some(&true) {
+                leader.end_quiescence();
                 heartbeats.push(leader.send_heartbeats());
             }
         }
         join_all(heartbeats).await;
     }
 
-    /// Says which of these replicas follow the leader of that entry and have applied it. Never waits.
-    pub(crate) fn answer_roll_call(&self, of: Vec<(ReplicaId, LogIdRow)>) -> Bytes {
+    /// Reports which of these replicas follow the leader of the given entry and have applied it. Never waits.
+    pub(crate) fn answer_roll_call(&self, followers: Vec<(ReplicaId, LogIdRow)>) -> Bytes {
         let is_present = |(id, last)| {
             let last = LogId::from(last);
-            !self.retired.has(last.leader_id.node_id) && self.get(id).is_some_and(|replica| replica.is_present(last))
+            !self.retired.contains(last.leader_id.node_id)
+                && self.get(id).is_some_and(|replica| replica.is_present(last))
         };
-        let each = of.into_iter().map(is_present).collect();
-        rpc::write_reply(&ReplyRow::Present { each }, &[])
+        let presence = followers.into_iter().map(is_present).collect();
+        rpc::write_reply(&ReplyRow::Present { is_present: presence }, &[])
     }
 }
 
-async fn keep_beating<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
-    let every = Duration::from_millis(HEARTBEAT_MS);
+async fn run_heartbeats<C: GroupTypes>(replicas: Weak<Replicas<C>>) {
+    let interval = Duration::from_millis(HEARTBEAT_MS);
     loop {
         let Some(replicas) = replicas.upgrade() else { return };
-        // One that hangs takes thousands of heartbeats, and then holds up no other.
-        let _ = join(C::timeout(every, replicas.beat()), C::sleep(every)).await;
+        // A stuck replica queues thousands of heartbeats and then blocks. The timeout keeps it from delaying the other replicas.
+        let _ = join(C::timeout(interval, replicas.tick()), C::sleep(interval)).await;
     }
 }

@@ -1,10 +1,9 @@
-//! Which levels this program knows, and that nothing of a later one gets to its shelves. `docs/developer/levels.md` has the life
-//! of a level.
+//! Keeps data of unsupported levels off this node's shelves. `docs/developer/levels.md` describes the life cycle of a level.
 //!
 //! Invariants
-//! - A node takes nothing of a level that its program does not know: no entry, no snapshot, no replica.
-//! - A shelf says, durably, which level it may hold before the first byte of that level gets there ([`KnownLevels::admit`]).
-//! - What is refused for its level stays as it is: nothing is given up, put aside or called damaged.
+//! - A node accepts no entry, snapshot or replica of a level that its release does not support.
+//! - A shelf durably records which level it may hold before the first byte of that level reaches it ([`KnownLevels::admit`]).
+//! - Data rejected for its level is left unchanged. It is not retired, set aside or treated as damaged.
 
 use bytes::Bytes;
 use mail_model::{Level, LevelMark};
@@ -14,75 +13,75 @@ use crate::raft::level::level_of;
 use crate::rpc;
 use crate::watched::Watched;
 
-/// Why a node does not take what is of a level.
+/// Why a node rejects data of a level.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NotAdmitted {
-    /// Its program does not know the level.
+    /// The node's release does not support the level.
     #[error("this program does not know {0}")]
     Newer(LevelMark),
-    /// The shelf cannot note the level.
+    /// The shelf failed to record the level.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
 }
 
-/// See the module.
+/// The highest level that this release supports, and any higher level that the node has encountered.
 pub(crate) struct KnownLevels {
-    last: Level,
-    /// The highest level above that which this node was to take something of.
-    met: Watched<Option<LevelMark>>,
+    max_level: Level,
+    /// The highest unsupported level encountered.
+    unsupported: Watched<Option<LevelMark>>,
 }
 
 impl KnownLevels {
-    /// `last` is the highest level that this program knows.
-    pub(crate) fn new(last: Level) -> Self {
+    /// `max_level` is the highest level that this release supports.
+    pub(crate) fn new(max_level: Level) -> Self {
         Self {
-            last,
-            met: Watched::default(),
+            max_level,
+            unsupported: Watched::default(),
         }
     }
 
-    /// Says that a request had no effect, since it needs another program than this one.
-    pub(crate) fn newer(&self) -> Bytes {
-        rpc::newer(self.last)
+    /// The reply for a request that had no effect because it needs a later release.
+    pub(crate) fn too_new_reply(&self) -> Bytes {
+        rpc::too_new_reply(self.max_level)
     }
 
-    /// Lets a shelf of this node get what is of a level: it says from then on that it may hold that.
+    /// Lets a local shelf receive data of a level, by recording that level on the shelf.
     pub(crate) async fn admit(&self, shelf: &Shelf, mark: &LevelMark) -> Result<(), NotAdmitted> {
-        if self.meets_unknown(mark) {
+        if self.record_if_unsupported(mark) {
             return Err(NotAdmitted::Newer(mark.clone()));
         }
         if shelf.level().level < mark.level {
-            let (of_call, mark) = (shelf.clone(), mark.clone());
-            shelf.run_io(move || of_call.raise_level(&mark)).await?;
+            let (task_shelf, mark) = (shelf.clone(), mark.clone());
+            shelf.run_io(move || task_shelf.raise_level(&mark)).await?;
         }
         Ok(())
     }
 
-    /// What [`KnownLevels::admit`] says, as an answer; `None` when it lets the shelf have it.
-    pub(crate) async fn refuse(&self, shelf: &Shelf, mark: &LevelMark) -> Option<Bytes> {
+    /// Calls [`KnownLevels::admit`] and encodes a failure as a reply. Returns `None` on success.
+    pub(crate) async fn admit_or_refusal(&self, shelf: &Shelf, mark: &LevelMark) -> Option<Bytes> {
         match self.admit(shelf, mark).await {
             Ok(()) => None,
-            Err(NotAdmitted::Newer(_)) => Some(self.newer()),
+            Err(NotAdmitted::Newer(_)) => Some(self.too_new_reply()),
             Err(NotAdmitted::Shelf(error)) => Some(rpc::refused(error)),
         }
     }
 
-    /// Refuses a replica whose state is of a level that this program does not know. Its shelf says that level, too, unless
-    /// somebody has removed the file: then it says so again.
+    /// Rejects a replica whose state has an unsupported level. A supported level is recorded on the shelf again, in case the
+    /// shelf's level file was removed.
     ///
     /// # Errors
-    /// Of class [`ErrorClass::Newer`] for such a replica; else what the shelf reports.
+    /// [`ErrorClass::Newer`] for such a replica, or a shelf error.
     pub(crate) async fn check_replica(&self, store: &ReplicaStore) -> Result<(), ShelfError> {
-        let (of_call, last) = (store.clone(), self.last);
+        let (task_store, max_level) = (store.clone(), self.max_level);
         let read = move || {
-            let mark = level_of(&of_call.state_view()?).map_err(|error| error.of(&of_call))?;
-            if mark.level <= last {
-                of_call.shelf().raise_level(&mark)?;
+            let mark = level_of(&task_store.state_view()?).map_err(|error| error.into_shelf_error(&task_store))?;
+            if mark.level <= max_level {
+                task_store.shelf().raise_level(&mark)?;
             }
             Ok(mark)
         };
         let mark = store.shelf().run_io(read).await?;
-        if !self.meets_unknown(&mark) {
+        if !self.record_if_unsupported(&mark) {
             return Ok(());
         }
         let detail = format_args!("replica {} is at {mark}", store.id());
@@ -90,27 +89,27 @@ impl KnownLevels {
         Err(ShelfError::new(label, ErrorClass::Newer, "start replica", detail))
     }
 
-    /// Takes note of a level that needs another program than this one. Returns whether it does.
-    pub(crate) fn meets_unknown(&self, mark: &LevelMark) -> bool {
-        if mark.level <= self.last {
+    /// Returns whether a level needs a later release, and records the level if so.
+    pub(crate) fn record_if_unsupported(&self, mark: &LevelMark) -> bool {
+        if mark.level <= self.max_level {
             return false;
         }
-        self.met.modify(|met| {
-            let is_higher = met.as_ref().is_none_or(|met| *met < *mark);
+        self.unsupported.modify(|highest| {
+            let is_higher = highest.as_ref().is_none_or(|highest| *highest < *mark);
             if is_higher {
-                tracing::error!(known = %self.last, "this program is too old for {mark}");
-                *met = Some(mark.clone());
+                tracing::error!(known = %self.max_level, "this program is too old for {mark}");
+                *highest = Some(mark.clone());
             }
             is_higher
         });
         true
     }
 
-    /// Waits until this node meets a level that its program does not know. Cancel safe.
-    pub(crate) async fn met_unknown(&self) -> LevelMark {
+    /// Waits until this node encounters an unsupported level. Cancel safe.
+    pub(crate) async fn wait_for_unsupported(&self) -> LevelMark {
         loop {
-            self.met.wait_for(Option::is_some).await;
-            if let Some(mark) = self.met.borrow().clone() {
+            self.unsupported.wait_for(Option::is_some).await;
+            if let Some(mark) = self.unsupported.borrow().clone() {
                 return mark;
             }
         }

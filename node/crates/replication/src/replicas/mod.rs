@@ -1,22 +1,21 @@
-//! The replicas of this node: those that run, those that are doubtful, those that never run again; and where all others of their
-//! groups are.
+//! This node's running, doubtful and retired replicas, and the locations of the other replicas of their groups.
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | [`Running`]: what runs here | starting and ending replicas, failing shelves | every request |
-//! | [`Plans`]: where replicas ought to be | the layer above | whoever looks for a group without a replica here |
-//! | [`RetiredReplicas`]: those that never run again | the layer above, other nodes, shelves that are read | every vote and entry that arrives |
-//! | [`KnownLevels`]: what this program knows, and what it has met | entries, snapshots and replicas of a later level | who waits for a reason to end this program |
-//! | [`DoubtfulReplicas`], and those that could not be started | starting and ending replicas | recovery; the next attempt |
+//! | [`RunningReplicas`]: the running local replicas | starting and ending replicas, failing shelves | every request |
+//! | [`Plans`]: the planned locations of replicas | the layer above | requests for groups without a local replica |
+//! | [`RetiredReplicas`]: replicas that must never run again | the layer above, other nodes, shelves that are read | every vote and entry that arrives |
+//! | [`KnownLevels`]: supported and encountered levels | entries, snapshots and replicas of a later level | the task that stops an outdated node |
+//! | [`DoubtfulReplicas`], and replicas that could not be started | starting and ending replicas | recovery; the next attempt |
 //!
 //! Invariants
-//! - A frame for a replica that does not run here is refused; it never reaches another one.
+//! - A frame for a replica that does not run on this node is refused; it never reaches another replica.
 //! - Votes and entries of a retired replica are refused.
 //!
-//! Must not know: what commands mean, who asks for them.
+//! Must not know: the meaning of commands, and who sends them.
 
-mod answers;
 mod doubtful;
+mod handlers;
 mod heartbeats;
 mod holds;
 mod levels;
@@ -41,149 +40,153 @@ use tokio::sync::mpsc::Sender;
 use self::doubtful::DoubtfulReplicas;
 use self::levels::KnownLevels;
 use self::retired::RetiredReplicas;
-use self::running::Running;
+use self::running::RunningReplicas;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
-use crate::limits::{HAND_OVER_MS, LIVENESS_MS};
+use crate::limits::{HAND_OVER_TIMEOUT_MS, LIVENESS_INTERVAL_MS};
 use crate::peers::Peers;
 use crate::raft::log_store::BlobSource;
 use crate::raft::seen::SeenTable;
 use crate::record::LogIdRow;
 use crate::types::{GroupTypes, LogId, ReplicaPlace, Vote};
 
-pub(crate) use self::holds::Holds;
+pub(crate) use self::holds::LogHolds;
 pub(crate) use self::plans::Plans;
 pub use self::replica::ReplicaStatus;
-pub(crate) use self::replica::{Proposed, Replica, Roster, members_of};
-pub use self::start::{StartError, Starting};
+pub(crate) use self::replica::{MemberList, ProposalResult, Replica, members_of};
+pub use self::start::{ReplicaSpec, StartError};
 
-/// What the replicas here, and those who follow them, get from other nodes. The layer above knows whom to ask for it.
-pub(crate) trait Elsewhere: Send + Sync + 'static {
-    /// The whole record of a blob from another replica of its group. [`ReadError::Unavailable`] unless all have answered.
+/// Gives local replicas and their subscribers access to other nodes. The layer above implements it and routes the requests.
+pub(crate) trait RemoteReplicas: Send + Sync + 'static {
+    /// Fetches an intact blob record from another replica of its group. A failure is [`ReadError::Unavailable`] unless all
+    /// replicas answered.
     fn fetch_blob(&self, group: GroupId, index: LogIndex) -> BoxFuture<'_, Result<Bytes, ReadError>>;
 
-    /// Tells a subscriber of the events of a topic that other nodes have, until a replica here is in order again.
-    fn follow(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>);
+    /// Forwards a topic's events from other nodes to a subscriber, until a local replica is healthy again.
+    fn subscribe_remote(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>);
 }
 
-/// See the module.
+/// The registry of this node's replicas.
 pub(crate) struct Replicas<C: GroupTypes> {
     peers: Arc<Peers<C>>,
-    elsewhere: OnceLock<Weak<dyn Elsewhere>>,
-    running: RwLock<Running<Replica<C>>>,
-    /// Where replicas ought to be.
+    remote: OnceLock<Weak<dyn RemoteReplicas>>,
+    running: RwLock<RunningReplicas<Replica<C>>>,
+    /// The planned locations of replicas.
     pub(crate) plans: Plans,
-    /// Those that nobody listens to any more (DESIGN D2).
+    /// Retired replicas, whose messages are ignored (DESIGN D2).
     pub(crate) retired: RetiredReplicas,
-    /// What this program knows.
+    /// The levels that this release supports.
     pub(crate) levels: KnownLevels,
-    /// Those that may have forgotten what they promised, and do not run.
+    /// Replicas that may have lost acknowledged data. They do not run.
     pub(crate) doubtful: DoubtfulReplicas,
-    /// Where backups hold their logs.
-    pub(crate) holds: Arc<Holds>,
-    /// Those that could not be started, and are tried again.
-    left_out: Mutex<BTreeMap<ReplicaId, Starting>>,
-    seen: Arc<SeenTable>,
+    /// Log retention holds for backups.
+    pub(crate) holds: Arc<LogHolds>,
+    /// Replicas that failed to start and will be retried.
+    failed_to_start: Mutex<BTreeMap<ReplicaId, ReplicaSpec>>,
+    seen_table: Arc<SeenTable>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Runs none yet. `shelves` are those of this node, none of which has been read; `knows` is the highest level that this
-    /// program knows.
-    pub(crate) fn new(peers: Arc<Peers<C>>, plans: Plans, shelves: BTreeSet<ShelfId>, knows: Level) -> Self {
+    /// Creates an empty registry. `shelves` are this node's shelves, all still unread. `max_level` is the highest level that this
+    /// release supports.
+    pub(crate) fn new(peers: Arc<Peers<C>>, plans: Plans, shelves: BTreeSet<ShelfId>, max_level: Level) -> Self {
         Self {
             peers,
-            elsewhere: OnceLock::new(),
+            remote: OnceLock::new(),
             running: RwLock::default(),
             plans,
             retired: RetiredReplicas::new(shelves),
-            levels: KnownLevels::new(knows),
+            levels: KnownLevels::new(max_level),
             doubtful: DoubtfulReplicas::default(),
             holds: Arc::default(),
-            left_out: Mutex::default(),
-            seen: Arc::default(),
+            failed_to_start: Mutex::default(),
+            seen_table: Arc::default(),
         }
     }
 
-    /// Says who gets things from other nodes. Only the first call counts.
-    pub(crate) fn ask_elsewhere_by(&self, elsewhere: Weak<dyn Elsewhere>) {
-        let _ = self.elsewhere.set(elsewhere);
+    /// Sets the component that fetches from other nodes. Only the first call has an effect.
+    pub(crate) fn set_remote(&self, remote: Weak<dyn RemoteReplicas>) {
+        let _ = self.remote.set(remote);
     }
 
-    fn left_out(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, Starting>> {
-        self.left_out.lock().unwrap_or_else(PoisonError::into_inner)
+    fn failed_to_start(&self) -> MutexGuard<'_, BTreeMap<ReplicaId, ReplicaSpec>> {
+        self.failed_to_start.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The replica with this id, if it runs here.
+    /// The replica with this id, if it runs on this node.
     pub(crate) fn get(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
         self.running.read().unwrap_or_else(PoisonError::into_inner).get(id)
     }
 
-    /// All that run here.
+    /// All running local replicas.
     pub(crate) fn all(&self) -> Vec<Arc<Replica<C>>> {
         self.running.read().unwrap_or_else(PoisonError::into_inner).all()
     }
 
-    /// Those of a group that run here.
+    /// A group's running local replicas.
     pub(crate) fn of_group(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
         let running = self.running.read().unwrap_or_else(PoisonError::into_inner);
         running.of_group(group)
     }
 
-    /// The same, the one first that has applied most: one that its group has let go gets no more of it.
-    pub(crate) fn furthest_first(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
+    /// Like `of_group`, sorted by applied index, highest first. A replica that its group has removed receives no more entries.
+    pub(crate) fn most_applied_first(&self, group: GroupId) -> Vec<Arc<Replica<C>>> {
         let mut replicas = self.of_group(group);
         replicas.sort_by_key(|replica| Reverse(replica.applied()));
         replicas
     }
 
-    /// The replica here that leads a group.
+    /// The local replica that leads a group.
     pub(crate) fn leader_of(&self, group: GroupId) -> Option<Arc<Replica<C>>> {
         self.of_group(group).into_iter().find(|replica| replica.leads())
     }
 
-    /// Where the leader of a group is, as the replicas here know it.
+    /// The location of a group's leader, according to the local replicas.
     pub(crate) fn known_leader(&self, group: GroupId) -> Option<ReplicaPlace> {
-        let here = self.of_group(group);
-        let leader = here.iter().find_map(|replica| replica.leader());
+        let local_replicas = self.of_group(group);
+        let leader = local_replicas.iter().find_map(|replica| replica.leader());
         leader.map(|(_, place)| place)
     }
 
-    /// Where the replicas of a group are: as a replica here knows, else as planned.
+    /// The locations of a group's replicas, from a local replica or else from the plan.
     pub(crate) fn members(&self, group: GroupId) -> Vec<(ReplicaId, ReplicaPlace)> {
-        let here = self.furthest_first(group).into_iter();
-        let mut known = here.map(|replica| replica.members());
-        let members = known.find(|members| !members.is_empty());
+        let local_replicas = self.most_applied_first(group).into_iter();
+        let mut member_lists = local_replicas.map(|replica| replica.members());
+        let members = member_lists.find(|members| !members.is_empty());
         let members = members.unwrap_or_else(|| self.plans.members(group));
         members.into_iter().map(|(id, place, _)| (id, place)).collect()
     }
 
-    /// The level of a group: as a replica here has it, or as its plan says. It may have risen meanwhile.
+    /// A group's level, from a local replica or from its plan. It may be stale.
     pub(crate) fn level(&self, group: GroupId) -> Level {
-        let here = self.of_group(group).into_iter();
-        let here = here.map(|replica| replica.machine().level()).max();
-        here.unwrap_or_default().max(self.plans.level(group))
+        let local_levels = self.of_group(group).into_iter();
+        let local_levels = local_levels.map(|replica| replica.machine().level()).max();
+        local_levels.unwrap_or_default().max(self.plans.level(group))
     }
 
-    /// What the replicas of a group that run here have voted for last.
+    /// The last votes of a group's running local replicas.
     pub(crate) fn last_votes(&self, group: GroupId) -> Vec<(ReplicaId, Vote)> {
-        let here = self.of_group(group);
-        here.iter()
+        let local_replicas = self.of_group(group);
+        local_replicas
+            .iter()
             .filter_map(|replica| Some((replica.id(), replica.last_vote()?)))
             .collect()
     }
 
-    /// Tells the replicas of a group what its leader has said to be committed.
-    pub(crate) fn hear_committed(&self, group: GroupId, committed: Option<LogIdRow>) {
+    /// Passes the leader's commit index to a group's local replicas.
+    pub(crate) fn record_committed(&self, group: GroupId, committed: Option<LogIdRow>) {
         let Some(committed) = committed.map(LogId::from) else {
             return;
         };
-        if !self.retired.has(committed.leader_id.node_id) {
-            let here = self.of_group(group);
-            here.iter().for_each(|replica| replica.hear_committed(committed));
+        if !self.retired.contains(committed.leader_id.node_id) {
+            let local_replicas = self.of_group(group);
+            local_replicas
+                .iter()
+                .for_each(|replica| replica.record_committed(committed));
         }
     }
 
-    /// Has `subscriber` get the events of a replica that runs here. Gives it back when none is in order.
-    pub(crate) fn follow(
+    /// Subscribes to the events of a running local replica. Returns the subscriber as an error if no local replica is healthy.
+    pub(crate) fn subscribe(
         &self,
         group: GroupId,
         topic: u64,
@@ -197,24 +200,24 @@ impl<C: GroupTypes> Replicas<C> {
             }
             match replica.feeds().subscribe(topic, subscriber) {
                 Ok(()) => return Ok(()),
-                Err(back) => subscriber = back,
+                Err(returned) => subscriber = returned,
             }
         }
         Err(subscriber)
     }
 
-    fn follow_elsewhere(&self, group: GroupId, followers: Vec<(u64, Sender<FeedEvent>)>) {
-        let Some(elsewhere) = self.elsewhere.get().and_then(Weak::upgrade) else {
+    fn move_subscribers(&self, group: GroupId, subscribers: Vec<(u64, Sender<FeedEvent>)>) {
+        let Some(remote) = self.remote.get().and_then(Weak::upgrade) else {
             return;
         };
-        for (topic, subscriber) in followers {
-            elsewhere.clone().follow(group, topic, subscriber);
+        for (topic, subscriber) in subscribers {
+            remote.clone().subscribe_remote(group, topic, subscriber);
         }
     }
 
-    /// A replica of this node, running or doubtful, to be read or to be started anew.
-    pub(crate) fn copy(&self, replica: ReplicaId) -> Option<Starting> {
-        let running = self.get(replica).map(|running| Starting {
+    /// A handle for reading or restarting a running or doubtful local replica.
+    pub(crate) fn start_spec(&self, replica: ReplicaId) -> Option<ReplicaSpec> {
+        let running = self.get(replica).map(|running| ReplicaSpec {
             store: running.machine().store().clone(),
             place: running.place(),
             app: running.machine().app().clone(),
@@ -222,69 +225,69 @@ impl<C: GroupTypes> Replicas<C> {
         running.or_else(|| self.doubtful.get(replica))
     }
 
-    /// From now on a replica answers nobody.
-    fn take_out(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
+    /// Unregisters a replica, so that it receives no more requests.
+    fn unregister(&self, id: ReplicaId) -> Option<Arc<Replica<C>>> {
         self.running.write().unwrap_or_else(PoisonError::into_inner).remove(id)
     }
 
-    /// Ends a replica that was taken out. Who waits for its events gets those of others.
-    async fn end_taken(&self, replica: &Replica<C>) {
-        self.follow_elsewhere(replica.group(), replica.feeds().close());
+    /// Stops an unregistered replica. Its subscribers switch to other replicas.
+    async fn stop_unregistered(&self, replica: &Replica<C>) {
+        self.move_subscribers(replica.group(), replica.feeds().close());
         replica.stop().await;
     }
 
-    /// Ends a replica, running or not, that is no longer to run. Who waits for its events gets those of others.
-    pub(crate) async fn end(&self, id: ReplicaId) {
+    /// Removes a replica, whether or not it is running. Its subscribers switch to other replicas.
+    pub(crate) async fn remove(&self, id: ReplicaId) {
         self.doubtful.remove(id);
-        self.left_out().remove(&id);
-        if let Some(replica) = self.take_out(id) {
-            self.end_taken(&replica).await;
+        self.failed_to_start().remove(&id);
+        if let Some(replica) = self.unregister(id) {
+            self.stop_unregistered(&replica).await;
         }
     }
 
-    /// Has every group that is led from here led from elsewhere, then stops all replicas.
+    /// Transfers leadership of all locally led groups, then stops all replicas.
     pub(crate) async fn stop(&self) {
         for replica in self.all() {
             replica.hand_over(self.peers.unfit_to_lead()).await;
         }
-        let led_elsewhere = async {
+        let transfers_done = async {
             while self.all().iter().any(|replica| replica.leads()) {
-                C::sleep(Duration::from_millis(LIVENESS_MS)).await;
+                C::sleep(Duration::from_millis(LIVENESS_INTERVAL_MS)).await;
             }
         };
-        // Alone in its group, or without a majority, a leader has nobody to hand over to.
-        let _ = C::timeout(Duration::from_millis(HAND_OVER_MS), led_elsewhere).await;
-        let all = std::mem::take(&mut *self.running.write().unwrap_or_else(PoisonError::into_inner));
-        for replica in all.all() {
+        // A leader that is alone in its group, or has no majority, cannot transfer leadership.
+        let _ = C::timeout(Duration::from_millis(HAND_OVER_TIMEOUT_MS), transfers_done).await;
+        let running_replicas = std::mem::take(&mut *self.running.write().unwrap_or_else(PoisonError::into_inner));
+        for replica in running_replicas.all() {
             replica.stop().await;
         }
     }
 
-    /// A shelf has failed: its replicas answer nobody any more.
-    async fn lose(&self, id: ReplicaId, error: &ShelfError) {
-        let Some(replica) = self.take_out(id) else { return };
+    /// Stops a replica whose shelf has failed.
+    async fn stop_after_shelf_failure(&self, id: ReplicaId, error: &ShelfError) {
+        let Some(replica) = self.unregister(id) else { return };
         tracing::error!(group = %replica.group(), replica = %id, %error, "replica stopped: its shelf has failed");
-        self.peers.set_own_shelf(replica.place().shelf, true);
-        self.end_taken(&replica).await;
+        self.peers.set_local_shelf_failed(replica.place().shelf, true);
+        self.stop_unregistered(&replica).await;
     }
 
-    /// A shelf of this node cannot be used, or not now. Who waits for events of replicas on it gets those of others.
-    pub(crate) fn shelf_is_away(&self, shelf: ShelfId) {
-        self.retired.was_read(shelf);
-        self.peers.set_own_shelf(shelf, true);
+    /// Marks a local shelf as unavailable, perhaps temporarily. Subscribers of its replicas switch to other replicas.
+    pub(crate) fn mark_shelf_unavailable(&self, shelf: ShelfId) {
+        self.retired.mark_shelf_read(shelf);
+        self.peers.set_local_shelf_failed(shelf, true);
         for replica in self.all().iter().filter(|replica| replica.place().shelf == shelf) {
-            self.follow_elsewhere(replica.group(), replica.feeds().hand_on());
+            self.move_subscribers(replica.group(), replica.feeds().take_subscribers());
         }
     }
 
-    /// A shelf of this node that had failed is in order again, and its replicas run.
-    pub(crate) fn shelf_is_back(&self, shelf: ShelfId) {
-        self.retired.was_read(shelf);
-        self.peers.set_own_shelf(shelf, false);
+    /// Marks a failed local shelf as healthy again, with its replicas running.
+    pub(crate) fn mark_shelf_available(&self, shelf: ShelfId) {
+        self.retired.mark_shelf_read(shelf);
+        self.peers.set_local_shelf_failed(shelf, false);
     }
 }
 
-/// Where a replica's missing or damaged blobs come from: the other replicas of its group.
+/// Fetches a replica's missing or damaged blobs from the other replicas of its group.
 struct PeerBlobs<C: GroupTypes> {
     replicas: Weak<Replicas<C>>,
     group: GroupId,
@@ -293,8 +296,8 @@ struct PeerBlobs<C: GroupTypes> {
 impl<C: GroupTypes> BlobSource for PeerBlobs<C> {
     fn fetch(&self, index: LogIndex) -> BoxFuture<'_, Option<Bytes>> {
         Box::pin(async move {
-            let elsewhere = self.replicas.upgrade()?.elsewhere.get()?.upgrade()?;
-            elsewhere.fetch_blob(self.group, index).await.ok()
+            let remote = self.replicas.upgrade()?.remote.get()?.upgrade()?;
+            remote.fetch_blob(self.group, index).await.ok()
         })
     }
 }

@@ -1,4 +1,5 @@
-//! Where replicas ought to be: as founded, then as the layer above says. A group's own membership counts wherever that is known.
+//! The planned locations of replicas: from the bootstrap at first, later from the layer above. A group's own membership takes
+//! precedence wherever it is known.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{PoisonError, RwLock, RwLockReadGuard};
@@ -6,10 +7,10 @@ use std::sync::{PoisonError, RwLock, RwLockReadGuard};
 use mail_model::{GroupId, Level, NodeId, ReplicaId, Votes};
 use placement::GroupPlan;
 
-use super::Roster;
+use super::MemberList;
 use crate::types::ReplicaPlace;
 
-/// See the module.
+/// The plan of each group.
 pub(crate) struct Plans(RwLock<BTreeMap<GroupId, GroupPlan>>);
 
 fn by_group(groups: Vec<GroupPlan>) -> BTreeMap<GroupId, GroupPlan> {
@@ -25,23 +26,23 @@ impl Plans {
         self.0.read().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Forgets what was planned before.
+    /// Replaces all plans.
     pub(crate) fn replace(&self, groups: Vec<GroupPlan>) {
         *self.0.write().unwrap_or_else(PoisonError::into_inner) = by_group(groups);
     }
 
-    /// By group.
+    /// All plans, ordered by group.
     pub(crate) fn all(&self) -> Vec<GroupPlan> {
         self.read().values().cloned().collect()
     }
 
-    /// Where the replicas of a group are.
-    pub(crate) fn members(&self, group: GroupId) -> Roster {
-        let of =
+    /// The planned members of a group, with their locations.
+    pub(crate) fn members(&self, group: GroupId) -> MemberList {
+        let to_members =
             |rows: &[(ReplicaId, ReplicaPlace)], votes| rows.iter().map(|(id, place)| (*id, *place, votes)).collect();
         self.read().get(&group).map_or_else(Vec::new, |plan| {
-            let voters: Vec<_> = of(&plan.voters, Votes::BOTH);
-            [voters, of(&plan.learners, Votes::NONE)].concat()
+            let voters: Vec<_> = to_members(&plan.voters, Votes::BOTH);
+            [voters, to_members(&plan.learners, Votes::NONE)].concat()
         })
     }
 

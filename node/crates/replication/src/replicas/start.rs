@@ -1,11 +1,12 @@
-//! Starting the replicas of this node: first the others are asked what they saw from them, then those that still have it
-//! run (DESIGN D10).
+//! Starts this node's replicas. The node first asks the other nodes what they saw from each replica, and then runs the replicas
+//! that still have that data (DESIGN D10).
 //!
 //! Invariants
-//! - No replica runs before every other node was asked, or stayed silent for its time.
-//! - One that its group has given up never runs again, and that is on its disk before this is told (`retired.rs`).
-//! - Who has less than was seen from it is doubtful, and never runs again beside others of its group: that is on its disk before
-//!   this is told. A shelf has one write-ahead log, so all its replicas go with the one that was found out.
+//! - No replica runs until every other node has answered or timed out.
+//! - A retired replica never runs again. The retirement is written to its disk before it is reported (`retired.rs`).
+//! - A replica that has less data than other nodes saw from it is doubtful, and never runs with the rest of its group again. That
+//!   status is written to its disk before it is reported. A shelf has one write-ahead log, so all its replicas become doubtful
+//!   together.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, PoisonError};
@@ -17,12 +18,12 @@ use mail_model::{GroupId, NodeId, ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 use shelf::{ReplicaState, ReplicaStore, Shelf, ShelfError};
 
-use super::replica::Surroundings;
+use super::replica::ReplicaContext;
 use super::{PeerBlobs, Replica, Replicas};
-use crate::api::{GivenUp, StateMachine};
-use crate::limits::ASK_SEEN_MS;
+use crate::api::{DirectoryRetiredReplicas, StateMachine};
+use crate::limits::STARTUP_QUERY_TIMEOUT_MS;
 use crate::peers::Outgoing;
-use crate::raft::seen::{Held, Seen};
+use crate::raft::seen::{DurablePosition, SeenPosition};
 use crate::raft::{durably, state_rows};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
@@ -34,95 +35,95 @@ pub enum StartError {
     /// The shelf reports an error.
     #[error(transparent)]
     Shelf(#[from] ShelfError),
-    /// It has forgotten what it promised, and is doubtful.
+    /// The replica has lost acknowledged data and is doubtful.
     #[error("replica {replica} of group {group} is doubtful: others saw {seen} from it, and it has {held}")]
-    Forgot {
+    LostData {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
-        /// What others saw of its vote and log.
+        /// The vote and entry that other nodes saw from the replica.
         seen: String,
-        /// What it has of them.
+        /// The vote and entry that the replica has on disk.
         held: String,
     },
-    /// Another replica of its shelf has forgotten what it promised, so this one is doubtful too.
+    /// Another replica on the same shelf has lost acknowledged data, so this replica is doubtful too.
     #[error("replica {replica} of group {group} is doubtful: its shelf has lost acknowledged writes")]
-    ShelfForgot {
+    ShelfLostData {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
     },
-    /// Its group has given it up, and goes on without it.
+    /// The group has retired the replica and continues without it.
     #[error("replica {replica} of group {group} is retired: its group has given it up")]
     GivenUp {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
     },
-    /// openraft does not accept what is there.
+    /// openraft rejects the stored data.
     #[error("replica {replica} of group {group} cannot run: {cause}")]
     Raft {
         /// The replica.
         replica: ReplicaId,
-        /// Its group.
+        /// The replica's group.
         group: GroupId,
-        /// What openraft says.
+        /// openraft's error.
         cause: String,
     },
 }
 
-/// A replica that is to run.
+/// A replica to be started.
 #[derive(Clone)]
-pub struct Starting {
-    /// On its shelf.
+pub struct ReplicaSpec {
+    /// The replica's storage.
     pub store: ReplicaStore,
-    /// Where that is.
+    /// The replica's location.
     pub place: ReplicaPlace,
-    /// What its commands mean.
+    /// The replica's state machine.
     pub app: Arc<dyn StateMachine>,
 }
 
 impl<C: GroupTypes> Replicas<C> {
-    /// Runs replicas of shelves of this node until they are ended, or until their shelf fails. Asks the other nodes first what they
-    /// saw from them, all in one, and waits [`ASK_SEEN_MS`] for an answer at most. Outcomes come in the order of `starting`.
-    pub(crate) async fn start(self: &Arc<Self>, starting: Vec<Starting>) -> Vec<Result<(), StartError>> {
-        if starting.is_empty() {
+    /// Runs local replicas until they are stopped or their shelf fails. First asks the other nodes, in one batch, what they saw
+    /// from these replicas, and waits at most [`STARTUP_QUERY_TIMEOUT_MS`]. The results are in the order of `specs`.
+    pub(crate) async fn start(self: &Arc<Self>, specs: Vec<ReplicaSpec>) -> Vec<Result<(), StartError>> {
+        if specs.is_empty() {
             return Vec::new();
         }
-        // Of an earlier opening of their shelf, perhaps.
-        self.left_out()
-            .retain(|id, _| starting.iter().all(|one| one.store.id() != *id));
-        self.read_retired(&starting).await;
-        for one in &starting {
-            self.retired.was_read(one.place.shelf);
+        // Drop pending retries, which may refer to an earlier opening of the shelf.
+        self.failed_to_start()
+            .retain(|id, _| specs.iter().all(|spec| spec.store.id() != *id));
+        self.read_retired(&specs).await;
+        for spec in &specs {
+            self.retired.mark_shelf_read(spec.place.shelf);
         }
-        let forgot = self.find_forgetful(&starting).await;
-        let forgetful = starting.iter().filter(|one| forgot.contains_key(&one.store.id()));
-        let shelves: BTreeMap<_, _> = forgetful
-            .map(|one| (one.place.shelf, one.store.shelf().clone()))
+        let data_loss = self.find_data_loss(&specs).await;
+        let affected = specs.iter().filter(|spec| data_loss.contains_key(&spec.store.id()));
+        let shelves: BTreeMap<_, _> = affected
+            .map(|spec| (spec.place.shelf, spec.store.shelf().clone()))
             .collect();
-        let mut bad = BTreeMap::new();
+        let mut doubtful_shelves = BTreeMap::new();
         for (id, shelf) in shelves {
-            bad.insert(id, self.doubt_shelf(id, &shelf).await);
+            doubtful_shelves.insert(id, self.mark_shelf_doubtful(id, &shelf).await);
         }
-        let mut outcomes = Vec::with_capacity(starting.len());
-        for one in starting {
-            outcomes.push(match bad.get(&one.place.shelf) {
-                None => self.start_one(one).await,
+        let mut outcomes = Vec::with_capacity(specs.len());
+        for spec in specs {
+            outcomes.push(match doubtful_shelves.get(&spec.place.shelf) {
+                None => self.start_one(spec).await,
                 Some(Err(error)) => Err(error.clone().into()),
                 Some(Ok(())) => {
-                    let (replica, group) = (one.store.id(), one.store.group());
-                    self.doubtful.keep(one);
-                    Err(match forgot.get(&replica) {
-                        None => StartError::ShelfForgot { replica, group },
-                        Some((seen, held)) => StartError::Forgot {
+                    let (replica, group) = (spec.store.id(), spec.store.group());
+                    self.doubtful.insert(spec);
+                    Err(match data_loss.get(&replica) {
+                        None => StartError::ShelfLostData { replica, group },
+                        Some((seen, on_disk)) => StartError::LostData {
                             replica,
                             group,
                             seen: seen.to_string(),
-                            held: held.to_string(),
+                            held: on_disk.to_string(),
                         },
                     })
                 }
@@ -131,110 +132,119 @@ impl<C: GroupTypes> Replicas<C> {
         outcomes
     }
 
-    /// Those among `starting` that have less than others saw from them, with what was seen and what they have.
-    async fn find_forgetful(&self, starting: &[Starting]) -> BTreeMap<ReplicaId, (Seen, Held)> {
-        let ids = starting.iter().map(|one| one.store.id()).collect();
+    /// The replicas in `specs` that have less data than other nodes saw from them, with both positions.
+    async fn find_data_loss(&self, specs: &[ReplicaSpec]) -> BTreeMap<ReplicaId, (SeenPosition, DurablePosition)> {
+        let ids = specs.iter().map(|spec| spec.store.id()).collect();
         let mut nodes = self.plans.other_nodes(self.peers.node());
         nodes.extend(self.peers.others());
         nodes.insert(self.peers.node());
-        let seen = self.ask_what_was_seen(nodes, ids, false).await;
-        let mut forgot = BTreeMap::new();
-        for one in starting {
-            // One that cannot be read is told so when it is started.
-            if let (Some(seen), Ok(held)) = (seen.get(&one.store.id()), held(&one.store).await)
-                && held.is_less_than(seen)
+        let observed = self.request_seen(nodes, ids, false).await;
+        let mut data_loss = BTreeMap::new();
+        for spec in specs {
+            // A read error is reported later, when the replica starts.
+            if let (Some(observed), Ok(on_disk)) =
+                (observed.get(&spec.store.id()), read_durable_position(&spec.store).await)
+                && on_disk.is_behind(observed)
             {
-                forgot.insert(one.store.id(), (*seen, held));
+                data_loss.insert(spec.store.id(), (*observed, on_disk));
             }
         }
-        forgot
+        data_loss
     }
 
-    /// Notes of every replica of a shelf, durably, that it is doubtful, and ends those that run.
-    async fn doubt_shelf(&self, id: ShelfId, shelf: &Shelf) -> Result<(), ShelfError> {
-        // One that runs already may have forgotten something as well.
+    /// Durably marks every replica of a shelf as doubtful, and stops those that are running.
+    async fn mark_shelf_doubtful(&self, id: ShelfId, shelf: &Shelf) -> Result<(), ShelfError> {
+        // A replica that is already running may have lost data too.
         for running in self.all().iter().filter(|running| running.place().shelf == id) {
-            let copy = self.copy(running.id());
-            self.end(running.id()).await;
-            copy.into_iter().for_each(|copy| self.doubtful.keep(copy));
+            let spec = self.start_spec(running.id());
+            self.remove(running.id()).await;
+            spec.into_iter().for_each(|spec| self.doubtful.insert(spec));
         }
-        let of_call = shelf.clone();
-        let doubt = move || {
-            let all = of_call.replicas()?;
-            let mut active = all.iter().filter(|replica| replica.state == ReplicaState::Active);
-            active.try_for_each(|replica| of_call.doubt_replica(replica.id))
+        let task_shelf = shelf.clone();
+        let mark_all_doubtful = move || {
+            let shelf_replicas = task_shelf.replicas()?;
+            let mut active = shelf_replicas
+                .iter()
+                .filter(|replica| replica.state == ReplicaState::Active);
+            active.try_for_each(|replica| task_shelf.mark_replica_doubtful(replica.id))
         };
-        shelf.run_io(doubt).await
+        shelf.run_io(mark_all_doubtful).await
     }
 
-    /// Runs a replica that has forgotten nothing, unless it is retired.
-    async fn start_one(self: &Arc<Self>, one: Starting) -> Result<(), StartError> {
-        let (replica, group) = (one.store.id(), one.store.group());
-        if self.retired.has(replica) {
-            let shelf = one.store.shelf().clone();
-            one.store.shelf().run_io(move || shelf.retire_replica(replica)).await?;
+    /// Runs a replica that has lost no data, unless it is retired.
+    async fn start_one(self: &Arc<Self>, spec: ReplicaSpec) -> Result<(), StartError> {
+        let (replica, group) = (spec.store.id(), spec.store.group());
+        if self.retired.contains(replica) {
+            let shelf = spec.store.shelf().clone();
+            spec.store.shelf().run_io(move || shelf.retire_replica(replica)).await?;
             return Err(StartError::GivenUp { replica, group });
         }
-        let again = one.clone();
-        let outcome = self.run(one).await;
-        // A shelf that has failed is opened anew, with all that is on it then.
-        if outcome.is_err() && again.store.shelf().failure().is_none() {
-            self.left_out().insert(replica, again);
+        let retry_spec = spec.clone();
+        let outcome = self.run(spec).await;
+        // A failed shelf is reopened with all its replicas, so it needs no retry here.
+        if outcome.is_err() && retry_spec.store.shelf().failure().is_none() {
+            self.failed_to_start().insert(replica, retry_spec);
         }
         outcome
     }
 
-    /// Starts those replicas of a shelf anew that have stopped by themselves, such as over a body that could be read nowhere at
-    /// that moment, and those that could not be started the last time. The others of the shelf go on meanwhile.
+    /// Restarts a shelf's replicas that stopped by themselves, for example because a body was unreadable on all replicas, or that
+    /// failed to start last time. The shelf's other replicas keep running.
     pub(crate) async fn restart_stopped(self: &Arc<Self>, shelf: ShelfId) {
-        let left_out: Vec<Starting> = {
-            let mut all = self.left_out();
-            let of_shelf: Vec<_> = all.extract_if(.., |_, one| one.place.shelf == shelf).collect();
-            of_shelf.into_iter().map(|(_, one)| one).collect()
+        let pending: Vec<ReplicaSpec> = {
+            let mut failed_specs = self.failed_to_start();
+            let shelf_specs: Vec<_> = failed_specs
+                .extract_if(.., |_, spec| spec.place.shelf == shelf)
+                .collect();
+            shelf_specs.into_iter().map(|(_, spec)| spec).collect()
         };
-        for one in left_out {
-            let (id, group) = (one.store.id(), one.store.group());
-            match self.start(vec![one]).await.pop() {
-                Some(Err(error)) => tracing::error!(replica = %id, %group, %error, "replica still does not start"),
-                _ => tracing::warn!(replica = %id, %group, "replica could not be started before, and runs now"),
+        for spec in pending {
+            let (id, group) = (spec.store.id(), spec.store.group());
+            match self.start(vec![spec]).await.pop() {
+                Some(Err(error)) => tracing::error!(replica = %id, %group, %error, "replica failed to start again"),
+                _ => tracing::warn!(replica = %id, %group, "replica started after an earlier failure"),
             }
         }
         let on_shelf = self.all().into_iter().filter(|replica| replica.place().shelf == shelf);
         for replica in on_shelf.filter(|replica| replica.has_stopped()) {
             let (id, group) = (replica.id(), replica.group());
             let (store, app) = (replica.machine().store().clone(), replica.machine().app().clone());
-            self.end(id).await;
-            // What the next one finds counts as durable.
-            let started = match durably(&store, |done| store.append(Vec::new(), done)).await {
+            self.remove(id).await;
+            // Sync first, because the next instance treats everything that it finds as durable.
+            let start_result = match durably(&store, |done| store.append(Vec::new(), done)).await {
                 Ok(()) => {
                     let place = replica.place();
-                    let started = self.start(vec![Starting { store, place, app }]).await;
-                    started.into_iter().collect()
+                    let start_result = self.start(vec![ReplicaSpec { store, place, app }]).await;
+                    start_result.into_iter().collect()
                 }
                 Err(error) => Err(error.into()),
             };
-            match started {
-                Ok(()) => tracing::warn!(replica = %id, %group, "replica had stopped, and runs again"),
-                Err(error) => tracing::error!(replica = %id, %group, %error, "replica had stopped, and does not start"),
+            match start_result {
+                Ok(()) => tracing::warn!(replica = %id, %group, "restarted a stopped replica"),
+                Err(error) => tracing::error!(replica = %id, %group, %error, "failed to restart a stopped replica"),
             }
         }
     }
 
-    /// Takes note of doubtful replicas of a shelf of this node, until they are ended.
-    pub(crate) async fn keep_doubtful(&self, doubtful: Vec<Starting>) {
-        self.read_retired(&doubtful).await;
-        doubtful.into_iter().for_each(|one| self.doubtful.keep(one));
+    /// Registers doubtful replicas of a local shelf, until they are removed.
+    pub(crate) async fn register_doubtful(&self, specs: Vec<ReplicaSpec>) {
+        self.read_retired(&specs).await;
+        specs.into_iter().for_each(|spec| self.doubtful.insert(spec));
     }
 
-    /// Gives the groups whose first voter runs here their founding members. Does nothing for groups that have members already.
+    /// Sets the initial members of the groups whose first voter runs here. Skips groups that already have members.
     ///
     /// # Errors
-    /// What a group says that cannot take its members; the others go on.
-    pub(crate) async fn found(&self) -> Result<(), String> {
+    /// The error of a group that rejected its members. The other groups are still bootstrapped.
+    pub(crate) async fn bootstrap(&self) -> Result<(), String> {
         let mut outcome = Ok(());
         for plan in self.plans.all() {
-            let first = plan.voters.iter().min().and_then(|(first, _)| self.get(*first));
-            let Some(replica) = first else { continue };
+            let first_voter = plan
+                .voters
+                .iter()
+                .min()
+                .and_then(|(first_voter, _)| self.get(*first_voter));
+            let Some(replica) = first_voter else { continue };
             if let Err(error) = replica.initialize(plan.voters).await {
                 outcome = Err(format!("group {}: {error}", plan.group));
             }
@@ -242,56 +252,62 @@ impl<C: GroupTypes> Replicas<C> {
         outcome
     }
 
-    /// Runs a replica without asking anybody.
+    /// Runs a replica without asking other nodes.
     ///
     /// # Errors
-    /// When the shelf cannot be read, or what is on it makes no replica.
-    pub(crate) async fn run(self: &Arc<Self>, one: Starting) -> Result<(), StartError> {
-        self.levels.check_replica(&one.store).await?;
+    /// The shelf is unreadable, or its data is not a valid replica.
+    pub(crate) async fn run(self: &Arc<Self>, spec: ReplicaSpec) -> Result<(), StartError> {
+        self.levels.check_replica(&spec.store).await?;
         let peers = Arc::downgrade(&self.peers);
-        let surroundings = Surroundings {
+        let context = ReplicaContext {
             blobs: Arc::new(PeerBlobs {
                 replicas: Arc::downgrade(self),
-                group: one.store.group(),
+                group: spec.store.group(),
             }),
             transport: Arc::new(Outgoing(peers)),
-            seen: self.seen.clone(),
+            seen_table: self.seen_table.clone(),
         };
-        let shelf = one.store.shelf().clone();
-        let replica = Arc::new(Replica::start(one, surroundings).await?);
+        let shelf = spec.store.shelf().clone();
+        let replica = Arc::new(Replica::start(spec, context).await?);
         let id = replica.id();
         self.running
             .write()
             .unwrap_or_else(PoisonError::into_inner)
             .insert(id, replica.group(), replica);
         let replicas = Arc::downgrade(self);
-        let watching = async move {
+        let watch_shelf = async move {
             let error = shelf.failed().await;
             if let Some(replicas) = replicas.upgrade() {
-                replicas.lose(id, &error).await;
+                replicas.stop_after_shelf_failure(id, &error).await;
             }
         };
-        drop(C::spawn(watching));
+        drop(C::spawn(watch_shelf));
         Ok(())
     }
 
-    /// The most that any of `nodes` saw from each of `of`, as far as they answer in time; nothing of those that `are_running`. Takes
-    /// note of those that they say are retired.
-    pub(super) async fn ask_what_was_seen(
+    /// Asks `nodes` what they saw from each replica in `replica_ids`, and returns the maximum of the answers that arrive in time.
+    /// The result is empty if `are_running` is set. Records the replicas that are reported as retired.
+    pub(super) async fn request_seen(
         &self,
         nodes: BTreeSet<NodeId>,
-        of: Vec<ReplicaId>,
+        replica_ids: Vec<ReplicaId>,
         are_running: bool,
-    ) -> BTreeMap<ReplicaId, Seen> {
-        let frame = rpc::write_request(&RequestRow::Seen { of, are_running }, &[]);
-        let within = Duration::from_millis(ASK_SEEN_MS);
-        let asked = nodes.into_iter().map(|node| {
+    ) -> BTreeMap<ReplicaId, SeenPosition> {
+        let frame = rpc::write_request(
+            &RequestRow::Seen {
+                replicas: replica_ids,
+                are_running,
+            },
+            &[],
+        );
+        let timeout = Duration::from_millis(STARTUP_QUERY_TIMEOUT_MS);
+        let requests = nodes.into_iter().map(|node| {
             let frame = frame.clone();
-            // The transport keeps to the time as well; here it is what boot relies on.
-            async move { C::timeout(within, self.peers.call(node, Class::Vote, frame, within)).await }
+            // The transport also enforces the timeout, but start-up must not depend on the transport for that.
+            async move { C::timeout(timeout, self.peers.call(node, Class::Vote, frame, timeout)).await }
         });
-        let mut most: BTreeMap<ReplicaId, Seen> = BTreeMap::new();
-        for answer in join_all(asked).await {
+        let mut latest: BTreeMap<ReplicaId, SeenPosition> = BTreeMap::new();
+        for answer in join_all(requests).await {
             let Ok(Ok(reply)) = answer else { continue };
             let Ok((
                 ReplyRow::Seen {
@@ -304,27 +320,31 @@ impl<C: GroupTypes> Replicas<C> {
             else {
                 continue;
             };
-            self.retired.learn(GivenUp {
+            self.retired.merge(DirectoryRetiredReplicas {
                 recovered_ms,
                 replicas: retired.into_iter().collect(),
-                ..GivenUp::default()
+                ..DirectoryRetiredReplicas::default()
             });
             for row in rows {
-                let seen = Seen::from(row);
-                let known = most.entry(row.replica).or_insert(seen);
-                *known = seen.max(*known);
+                let seen = SeenPosition::from(row);
+                let highest = latest.entry(row.replica).or_insert(seen);
+                *highest = seen.max(*highest);
             }
         }
-        most
+        latest
     }
 
-    /// Answers [`Replicas::ask_what_was_seen`].
-    pub(crate) async fn say_what_was_seen(&self, of: &[ReplicaId], are_running: bool) -> Bytes {
-        let GivenUp {
+    /// Answers [`Replicas::request_seen`].
+    pub(crate) async fn answer_seen(&self, replica_ids: &[ReplicaId], are_running: bool) -> Bytes {
+        let DirectoryRetiredReplicas {
             recovered_ms, replicas, ..
-        } = self.retired_among(of).await;
-        // Each node asks for all that it runs each second.
-        let rows = if are_running { Vec::new() } else { self.seen.of(of) };
+        } = self.retired_among(replica_ids).await;
+        // Every node asks about all its running replicas once a second.
+        let rows = if are_running {
+            Vec::new()
+        } else {
+            self.seen_table.records_for(replica_ids)
+        };
         let rows = rows.into_iter().map(|(replica, seen)| seen.to_row(replica));
         let row = ReplyRow::Seen {
             rows: rows.collect(),
@@ -335,8 +355,11 @@ impl<C: GroupTypes> Replicas<C> {
     }
 }
 
-/// What a replica finds on its disk.
-async fn held(store: &ReplicaStore) -> Result<Held, ShelfError> {
-    let of_call = store.clone();
-    store.shelf().run_io(move || state_rows::held(&of_call)).await
+/// Reads the vote and last entry on a replica's disk.
+async fn read_durable_position(store: &ReplicaStore) -> Result<DurablePosition, ShelfError> {
+    let task_store = store.clone();
+    store
+        .shelf()
+        .run_io(move || state_rows::durable_position(&task_store))
+        .await
 }

@@ -1,7 +1,7 @@
-//! Pieces of bodies: from a replica of this node that has them whole, else from any other of their group. What was found damaged
-//! on the way is mended.
+//! Reads body pieces from an intact local replica, or else from any other replica of the group. Damaged copies found on the way
+//! are repaired.
 //!
-//! Invariant: a piece in a form that only later programs know is not damaged. Nothing takes its place.
+//! Invariant: a piece in a later release's format does not count as damaged and is never replaced.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,90 +14,92 @@ use shelf::piece::{self, PieceError};
 
 use super::Requests;
 use crate::api::{CheckedPiece, ReadError};
-use crate::peers::{Deadline, Pauses};
+use crate::peers::{Backoff, Deadline};
 use crate::replicas::Replica;
 use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::Class;
 use crate::types::{GroupTypes, ReplicaPlace};
 
-/// What a place has of a blob.
-enum Copy {
-    Whole(Bytes),
+/// The state of a blob at one location.
+enum BlobCopy {
+    Intact(Bytes),
     Damaged,
     Absent,
 }
 
 impl<C: GroupTypes> Requests<C> {
-    /// The checked record of a blob from whoever of its group has it whole. Asks round after round, since a node that is
-    /// thought dead may answer again, until every member has said that it has none, or a damaged one.
+    /// Fetches and verifies a blob record from any replica with an intact copy. Retries until every member has reported a missing
+    /// or damaged copy, because a node that seems dead may answer again.
     pub(crate) async fn fetch_blob(
         &self,
         group: GroupId,
         index: LogIndex,
-        within: Duration,
+        timeout: Duration,
     ) -> Result<Bytes, ReadError> {
-        let deadline = Deadline::<C>::after(within);
-        let mut pauses = Pauses::new(index.0);
+        let deadline = Deadline::<C>::after(timeout);
+        let mut backoff = Backoff::new(index.0);
         loop {
             let mut members = self.replicas.members(group);
-            // What is here was tried, and may be held up.
+            // Try local replicas last. They were already tried and may be stalled.
             members.sort_by_key(|(_, place)| place.node == self.peers.node());
-            let (mut absent, mut damaged) = (0, 0);
+            let (mut absent_count, mut damaged_count) = (0, 0);
             for (_, place) in &members {
-                match self.ask_for_blob(group, index, *place, deadline).await {
-                    Some(Copy::Whole(record)) => return Ok(record),
-                    Some(Copy::Damaged) => damaged += 1,
-                    Some(Copy::Absent) => absent += 1,
+                match self.request_blob(group, index, *place, deadline).await {
+                    Some(BlobCopy::Intact(record)) => return Ok(record),
+                    Some(BlobCopy::Damaged) => damaged_count += 1,
+                    Some(BlobCopy::Absent) => absent_count += 1,
                     None => {}
                 }
             }
-            if absent + damaged == members.len() && !members.is_empty() {
+            if absent_count + damaged_count == members.len() && !members.is_empty() {
                 let blob = BlobId { group, index };
-                return Err(match damaged {
+                return Err(match damaged_count {
                     0 => ReadError::NoSuchBlob(blob),
                     _ => ReadError::Damaged(blob),
                 });
             }
-            if deadline.is_over() {
-                let reason = format!("no replica in reach has blob {index}");
+            if deadline.is_expired() {
+                let reason = format!("no reachable replica has blob {index}");
                 return Err(ReadError::Unavailable { group, reason });
             }
-            C::sleep(pauses.next().min(deadline.left())).await;
+            C::sleep(backoff.next().min(deadline.remaining())).await;
         }
     }
 
-    /// `None` when that place does not say.
-    async fn ask_for_blob(
+    /// Returns `None` if that location gives no usable answer.
+    async fn request_blob(
         &self,
         group: GroupId,
         index: LogIndex,
         place: ReplicaPlace,
         deadline: Deadline<C>,
-    ) -> Option<Copy> {
+    ) -> Option<BlobCopy> {
         if self.peers.health().is_bad(place) {
             return None;
         }
         let blob = BlobId { group, index };
         let frame = rpc::write_request(&RequestRow::Blob { blob }, &[]);
-        let reply = self.peers.call_place(place, Class::Bulk, frame, deadline.left()).await;
+        let reply = self
+            .peers
+            .call_place(place, Class::Bulk, frame, deadline.remaining())
+            .await;
         match rpc::read_reply(&reply.ok()?) {
             Ok((ReplyRow::Blob { found: true, .. }, record)) => {
-                piece::verify(&record).is_ok().then_some(Copy::Whole(record))
+                piece::verify(&record).is_ok().then_some(BlobCopy::Intact(record))
             }
-            Ok((ReplyRow::Blob { is_damaged: true, .. }, _)) => Some(Copy::Damaged),
-            Ok((ReplyRow::Blob { .. }, _)) => Some(Copy::Absent),
+            Ok((ReplyRow::Blob { is_damaged: true, .. }, _)) => Some(BlobCopy::Damaged),
+            Ok((ReplyRow::Blob { .. }, _)) => Some(BlobCopy::Absent),
             _ => None,
         }
     }
 
-    /// The plain bytes of a blob, from here if any replica here has them whole, else from elsewhere. Copies here that were
-    /// found damaged on the way are mended.
+    /// Reads a blob's plain bytes from a local replica, or else from another node. Repairs local copies found to be damaged.
     pub(crate) async fn read_blob(&self, id: BlobId, deadline: Deadline<C>) -> Result<CheckedPiece, ReadError> {
-        let mut damaged = Vec::new();
-        let (record, piece) = match self.find_blob_here(id, &mut damaged).await {
+        let mut damaged_replicas = Vec::new();
+        let (record, piece) = match self.find_local_blob(id, &mut damaged_replicas).await {
             Some(found) => found,
             None => {
-                let record = self.fetch_blob(id.group, id.index, deadline.left()).await?;
+                let record = self.fetch_blob(id.group, id.index, deadline.remaining()).await?;
                 let piece = piece::decode(&record).map_err(|error| ReadError::Unavailable {
                     group: id.group,
                     reason: format!("blob {id}: {error}"),
@@ -105,26 +107,26 @@ impl<C: GroupTypes> Requests<C> {
                 (record, piece)
             }
         };
-        for replica in damaged {
-            replica.mend_blob(id.index, record.clone());
+        for replica in damaged_replicas {
+            replica.repair_blob(id.index, record.clone());
         }
         Ok(piece)
     }
 
-    /// The first whole record of a blob that a replica here has, and what is in it. Adds those whose copy is damaged.
-    async fn find_blob_here(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<(Bytes, CheckedPiece)> {
+    /// The first intact local record of a blob, and its decoded piece. Adds replicas with a damaged copy to `damaged`.
+    async fn find_local_blob(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<(Bytes, CheckedPiece)> {
         for replica in self.replicas.of_group(id.group) {
-            let reading = replica.clone();
+            let task_replica = replica.clone();
             let shelf = replica.machine().store().shelf();
-            let read = shelf.run_io(move || reading.blob(id.index));
-            let Some(read) = self.unless_slow(replica.place(), read).await else {
+            let read = shelf.run_io(move || task_replica.blob(id.index));
+            let Some(read) = self.with_local_timeout(replica.place(), read).await else {
                 continue;
             };
             match read {
                 Ok(Some(record)) => match piece::decode(&record) {
                     Ok(piece) => return Some((record, piece)),
                     Err(error @ PieceError::Unknown { .. }) => {
-                        tracing::error!(blob = %id, replica = %replica.id(), %error, "blob is of a later program");
+                        tracing::error!(blob = %id, replica = %replica.id(), %error, "blob was written by a later version");
                     }
                     Err(error) => {
                         tracing::error!(blob = %id, replica = %replica.id(), %error, "blob is damaged here");
@@ -133,7 +135,7 @@ impl<C: GroupTypes> Requests<C> {
                 },
                 Ok(None) => {}
                 Err(error) => {
-                    tracing::error!(blob = %id, replica = %replica.id(), %error, "blob cannot be read here");
+                    tracing::error!(blob = %id, replica = %replica.id(), %error, "failed to read the local blob");
                     if error.class() == ErrorClass::Medium {
                         damaged.push(replica);
                     }
@@ -143,39 +145,39 @@ impl<C: GroupTypes> Requests<C> {
         None
     }
 
-    /// See [`crate::GroupClient::read_blobs`]. What is wrong with a blob is said, and made good, by whoever asks for it alone.
+    /// See [`crate::GroupClient::read_blobs`]. Damage is reported and repaired only when the caller reads the blob individually.
     pub(crate) async fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> Vec<Option<CheckedPiece>> {
-        let nothing = vec![None; indexes.len()];
+        let none_found = vec![None; indexes.len()];
         let last = indexes.iter().max().copied().unwrap_or_default();
-        let mut here = self.replicas.of_group(group).into_iter();
-        let Some(replica) = here.find(|replica| replica.has_applied(last)) else {
-            return nothing;
+        let mut local_replicas = self.replicas.of_group(group).into_iter();
+        let Some(replica) = local_replicas.find(|replica| replica.has_applied(last)) else {
+            return none_found;
         };
-        let reading = replica.clone();
+        let task_replica = replica.clone();
         let shelf = replica.machine().store().shelf();
-        shelf.bulk().note_user();
+        shelf.bulk().record_user_activity();
         let read = shelf.run_io(move || {
-            let records = reading.machine().store().blobs(&indexes)?;
+            let records = task_replica.machine().store().blobs(&indexes)?;
             let pieces = records.into_iter().map(|record| piece::decode(&record?).ok());
             Ok(pieces.collect())
         });
-        let read = self.unless_slow(replica.place(), read).await;
-        read.and_then(Result::ok).unwrap_or(nothing)
+        let read = self.with_local_timeout(replica.place(), read).await;
+        read.and_then(Result::ok).unwrap_or(none_found)
     }
 
-    /// Answers a question for the record of a blob, from the replicas here.
+    /// Answers a request for a blob record from the local replicas.
     pub(crate) async fn answer_blob(&self, group: GroupId, index: LogIndex) -> Bytes {
-        let here = self.replicas.of_group(group);
-        let is_behind = here.iter().any(|replica| !replica.has_applied(index));
-        if here.is_empty() {
-            // Its shelf may be about to be opened.
+        let local_replicas = self.replicas.of_group(group);
+        let is_behind = local_replicas.iter().any(|replica| !replica.has_applied(index));
+        if local_replicas.is_empty() {
+            // The shelf of the group's local replica may be about to be opened.
             return refused(format!("no replica of group {group} here"));
         }
         let (mut is_damaged, mut is_newer) = (false, false);
-        for replica in here {
-            let reading = replica.clone();
+        for replica in local_replicas {
+            let task_replica = replica.clone();
             let shelf = replica.machine().store().shelf();
-            let record = match shelf.run_io(move || reading.blob(index)).await {
+            let record = match shelf.run_io(move || task_replica.blob(index)).await {
                 Ok(Some(record)) => record,
                 Ok(None) => continue,
                 Err(error) if error.class() == ErrorClass::Medium => {
@@ -194,7 +196,7 @@ impl<C: GroupTypes> Requests<C> {
             }
         }
         if is_newer {
-            return self.replicas.levels.newer();
+            return self.replicas.levels.too_new_reply();
         }
         if is_behind {
             return refused(format!("entry {index} is not applied here yet"));

@@ -1,4 +1,4 @@
-//! Change feeds for who follows a group from this node: from a replica here, else in long questions from other nodes.
+//! Change feeds for local subscribers: from a local replica, or else by long polling other nodes.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,40 +10,40 @@ use tokio::sync::mpsc::Sender;
 
 use super::Requests;
 use crate::api::{Feed, FeedEvent, Token};
-use crate::limits::{ATTEMPT_MS, FOLLOW_CROWDED_MS, FOLLOW_MS, RETRY_MS_MAX};
+use crate::limits::{ATTEMPT_TIMEOUT_MS, LONG_POLL_BUSY_TIMEOUT_MS, LONG_POLL_TIMEOUT_MS, RETRY_MS_MAX};
 use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::Class;
 use crate::types::GroupTypes;
 
 impl<C: GroupTypes> Requests<C> {
-    /// Subscribes to what `apply` emits under `topic`, wherever it happens.
+    /// Subscribes to what `apply` emits under `topic`, on any replica.
     pub(crate) fn subscribe(self: &Arc<Self>, group: GroupId, topic: u64) -> Feed {
         let (sender, feed) = Feed::new();
-        if let Err(sender) = self.replicas.follow(group, topic, sender) {
-            self.follow_elsewhere(group, topic, sender);
+        if let Err(sender) = self.replicas.subscribe(group, topic, sender) {
+            self.forward_remote_events(group, topic, sender);
         }
         feed
     }
 
-    /// Tells a subscriber of the events that other nodes have, until it is gone or a replica here is in order again.
-    pub(super) fn follow_elsewhere(self: &Arc<Self>, group: GroupId, topic: u64, sender: Sender<FeedEvent>) {
+    /// Forwards other nodes' events to a subscriber, until it closes or a local replica is healthy again.
+    pub(super) fn forward_remote_events(self: &Arc<Self>, group: GroupId, topic: u64, sender: Sender<FeedEvent>) {
         let requests = Arc::downgrade(self);
-        let following = async move {
+        let forwarding = async move {
             let mut sender = sender;
-            for number in 0.. {
+            for poll_number in 0.. {
                 let Some(requests) = requests.upgrade() else { return };
-                if number > 0 {
+                if poll_number > 0 {
                     let subscriber = sender.clone();
-                    match requests.replicas.follow(group, topic, sender) {
-                        // It may have missed something in between.
+                    match requests.replicas.subscribe(group, topic, sender) {
+                        // The subscriber may have missed events during the switch.
                         Ok(()) => return drop(subscriber.send(FeedEvent::Lagged).await),
-                        Err(back) => sender = back,
+                        Err(returned) => sender = returned,
                     }
                 }
                 let events = tokio::select! {
                     biased;
                     () = sender.closed() => return,
-                    events = requests.next_events(group, topic, number) => events,
+                    events = requests.next_events(group, topic, poll_number) => events,
                 };
                 drop(requests);
                 let is_answered = events.is_ok();
@@ -57,62 +57,63 @@ impl<C: GroupTypes> Requests<C> {
                 }
             }
         };
-        drop(C::spawn(following));
+        drop(C::spawn(forwarding));
     }
 
-    /// Events of a topic from another node, in long questions. Between two of them some may be lost.
-    async fn next_events(&self, group: GroupId, topic: u64, number: usize) -> Result<Vec<FeedEvent>, String> {
-        let turn = self.follows.acquire().await;
-        let _turn = turn.map_err(|error| error.to_string())?;
-        let within_ms = match number {
-            // The first question only finds somebody to ask, for what has happened meanwhile not to wait for the next.
+    /// Long-polls another node for a topic's events. Events between two polls may be lost.
+    async fn next_events(&self, group: GroupId, topic: u64, poll_number: usize) -> Result<Vec<FeedEvent>, String> {
+        let permit = self.long_poll_permits.acquire().await;
+        let _permit = permit.map_err(|error| error.to_string())?;
+        let wait_ms = match poll_number {
+            // The first poll only locates a node and returns immediately, so that earlier changes are noticed without waiting for
+            // the next event.
             0 => 0,
-            _ if self.follows.available_permits() == 0 => FOLLOW_CROWDED_MS,
-            _ => FOLLOW_MS,
+            _ if self.long_poll_permits.available_permits() == 0 => LONG_POLL_BUSY_TIMEOUT_MS,
+            _ => LONG_POLL_TIMEOUT_MS,
         };
         let row = RequestRow::Follow {
             group,
             topic,
-            within_ms,
+            timeout_ms: wait_ms,
         };
         let place = self
-            .likely_leader(group, number)
-            .ok_or_else(|| "no replica in order".to_owned())?;
-        let within = Duration::from_millis(within_ms + ATTEMPT_MS);
+            .likely_leader(group, poll_number)
+            .ok_or_else(|| "no healthy replica".to_owned())?;
+        let timeout = Duration::from_millis(wait_ms + ATTEMPT_TIMEOUT_MS);
         let frame = rpc::write_request(&row, &[]);
-        let reply = self.peers.call_place(place, Class::Log, frame, within).await;
+        let reply = self.peers.call_place(place, Class::Log, frame, timeout).await;
         let reply = reply.map_err(|error| error.to_string())?;
         match rpc::read_reply(&reply).map_err(|error| error.to_string())? {
-            (ReplyRow::Events { events }, mut rest) => events
+            (ReplyRow::Events { events }, mut body) => events
                 .into_iter()
                 .map(|(index, len)| {
-                    let event = rpc::take(&mut rest, len).map_err(|error| error.to_string())?;
+                    let event = rpc::take(&mut body, len).map_err(|error| error.to_string())?;
                     let token = Token(index);
                     Ok(FeedEvent::Event { token, event })
                 })
                 .collect(),
             (ReplyRow::Refused { reason }, _) => Err(reason),
-            _ => Err("the reply does not fit the request".to_owned()),
+            _ => Err("the reply does not match the request".to_owned()),
         }
     }
 
-    /// Answers a question for events, from a replica here.
-    pub(crate) async fn answer_follow(&self, group: GroupId, topic: u64, within_ms: u64) -> Bytes {
+    /// Answers a long poll for events from a local replica.
+    pub(crate) async fn answer_follow(&self, group: GroupId, topic: u64, wait_ms: u64) -> Bytes {
         let (sender, mut feed) = Feed::new();
-        if self.replicas.follow(group, topic, sender).is_err() {
+        if self.replicas.subscribe(group, topic, sender).is_err() {
             return refused(format!("no replica of group {group} here"));
         }
-        let within = Duration::from_millis(within_ms.min(FOLLOW_MS));
+        let timeout = Duration::from_millis(wait_ms.min(LONG_POLL_TIMEOUT_MS));
         let mut events = Vec::new();
-        let mut rest = BytesMut::new();
-        let mut next = C::timeout(within, feed.next()).await.ok().flatten();
+        let mut body = BytesMut::new();
+        let mut next = C::timeout(timeout, feed.next()).await.ok().flatten();
         while let Some(event) = next {
             if let FeedEvent::Event { token, event } = event {
                 events.push((token.0, rpc::len_u32(&event)));
-                rest.extend_from_slice(&event);
+                body.extend_from_slice(&event);
             }
             next = feed.try_next();
         }
-        rpc::write_reply(&ReplyRow::Events { events }, &rest)
+        rpc::write_reply(&ReplyRow::Events { events }, &body)
     }
 }

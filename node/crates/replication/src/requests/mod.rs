@@ -1,27 +1,27 @@
-//! Requests to groups, from the side that asks and from the side that answers for a group.
+//! Requests to groups: the client side and the server side.
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | [`ClientSessions`]: requests of this process that are under way | each change of a group | the names of requests |
-//! | who said last that it leads a group | answers | the next request |
-//! | [`SharedReads`], [`ReadIndexes`]: who waits for a group's latest position | readers | the question that is under way |
-//! | questions for events that are under way | feeds | feeds, of which some have to wait |
+//! | [`ClientSessions`]: this process's requests in flight | each change of a group | request ids |
+//! | leader hints | answers | the next request |
+//! | [`SharedReads`], [`ReadIndexes`]: readers waiting for a group's latest position | readers | the request in flight |
+//! | permits for long polls | feeds | feeds, which wait when no permit is free |
 //!
 //! Invariants
 //! - A request takes effect once, however often it is sent.
-//! - What is answered from a replica here covers what the caller asked for.
+//! - A local replica answers only if it has applied the index that the caller requires.
 //!
-//! Must not know: who keeps groups in order.
+//! Must not know: group maintenance (`members`).
 
-mod answers;
-mod asking;
 mod bodies;
 mod events;
-mod mend;
+mod handlers;
 mod proposals;
 mod queries;
 mod read_index;
+mod repair;
 mod rounds;
+mod routing;
 mod sessions;
 mod shared_reads;
 
@@ -38,67 +38,67 @@ use self::read_index::ReadIndexes;
 use self::sessions::ClientSessions;
 use self::shared_reads::SharedReads;
 use crate::api::{BoxFuture, FeedEvent, ReadError};
-use crate::limits::{ATTEMPT_MS, FOLLOWS_MAX};
+use crate::limits::{ATTEMPT_TIMEOUT_MS, LONG_POLLS_MAX};
 use crate::peers::Peers;
-use crate::replicas::{Elsewhere, Replicas};
+use crate::replicas::{RemoteReplicas, Replicas};
 use crate::types::{CommandKind, GroupTypes, Incarnation, LogCommand, ReplicaPlace, RequestId};
 
-pub use self::mend::MendPieceError;
+pub use self::repair::RepairPieceError;
 
-/// See the module.
+/// Sends requests to groups, and answers them for local replicas.
 pub(crate) struct Requests<C: GroupTypes> {
     peers: Arc<Peers<C>>,
     replicas: Arc<Replicas<C>>,
     sessions: ClientSessions,
-    /// Where a group's leader is, as somebody said last.
-    hints: Mutex<HashMap<GroupId, ReplicaPlace>>,
-    reads: ReadIndexes,
+    /// The last reported leader of each group.
+    leader_hints: Mutex<HashMap<GroupId, ReplicaPlace>>,
+    read_indexes: ReadIndexes,
     shared_reads: SharedReads,
-    /// Places for questions for events at other nodes, which take long: they must leave some to everything else.
-    follows: Semaphore,
+    /// Limits long polls at other nodes, so that they leave call slots for other requests.
+    long_poll_permits: Semaphore,
 }
 
 impl<C: GroupTypes> Requests<C> {
-    /// For this start of the node.
+    /// Creates the request layer for this run of the node.
     pub(crate) fn new(peers: Arc<Peers<C>>, replicas: Arc<Replicas<C>>, incarnation: Incarnation) -> Self {
         Self {
             sessions: ClientSessions::new(peers.node(), incarnation),
-            hints: Mutex::default(),
-            reads: ReadIndexes::default(),
+            leader_hints: Mutex::default(),
+            read_indexes: ReadIndexes::default(),
             shared_reads: SharedReads::default(),
-            follows: Semaphore::new(FOLLOWS_MAX),
+            long_poll_permits: Semaphore::new(LONG_POLLS_MAX),
             peers,
             replicas,
         }
     }
 
-    /// A command for the leader of a group, which is here, that has no effect on the state above and is not remembered.
-    pub(crate) fn command(&self, group: GroupId, kind: CommandKind) -> LogCommand {
+    /// An internal command for a group's local leader. It does not affect the application's state, and no outcome is stored.
+    pub(crate) fn internal_command(&self, group: GroupId, kind: CommandKind) -> LogCommand {
         LogCommand {
             log_time_ms: self.peers.timeline().stamp_ms(),
-            ..LogCommand::bare(kind, self.sessions.of(group).opener())
+            ..LogCommand::without_payload(kind, self.sessions.for_group(group).open_request())
         }
     }
 
-    /// An entry that changes nothing: nobody has ever asked for what it cancels.
-    pub(crate) fn nothing(&self) -> LogCommand {
-        let never = RequestId {
+    /// A no-op entry: it cancels a request that was never made.
+    pub(crate) fn noop_command(&self) -> LogCommand {
+        let unused_request = RequestId {
             node: self.peers.node(),
             incarnation: Incarnation::default(),
             counter: 1,
             acked_below: 0,
         };
-        LogCommand::bare(CommandKind::Cancel, never)
+        LogCommand::without_payload(CommandKind::Cancel, unused_request)
     }
 }
 
-impl<C: GroupTypes> Elsewhere for Requests<C> {
+impl<C: GroupTypes> RemoteReplicas for Requests<C> {
     fn fetch_blob(&self, group: GroupId, index: LogIndex) -> BoxFuture<'_, Result<Bytes, ReadError>> {
-        let within = Duration::from_millis(ATTEMPT_MS);
-        Box::pin(self.fetch_blob(group, index, within))
+        let timeout = Duration::from_millis(ATTEMPT_TIMEOUT_MS);
+        Box::pin(self.fetch_blob(group, index, timeout))
     }
 
-    fn follow(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>) {
-        self.follow_elsewhere(group, topic, subscriber);
+    fn subscribe_remote(self: Arc<Self>, group: GroupId, topic: u64, subscriber: Sender<FeedEvent>) {
+        self.forward_remote_events(group, topic, subscriber);
     }
 }

@@ -1,11 +1,11 @@
-//! Callers that share one question: one round for each key is under way, and who comes meanwhile waits for the next.
+//! Request coalescing. One round per key is in flight, and callers that arrive meanwhile wait for the next round.
 //!
-//! Invariant: a caller's round begins after the caller has come.
+//! Invariant: a caller's round begins after the caller arrives.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 
-/// See the module. A key is there while its rounds run.
+/// The waiters for the next round, by key. A key is present while its rounds run.
 pub(super) struct Rounds<K, W>(Mutex<BTreeMap<K, Vec<W>>>);
 
 impl<K, W> Default for Rounds<K, W> {
@@ -23,11 +23,11 @@ impl<K: Ord, W> Rounds<K, W> {
         !is_running
     }
 
-    /// Begins a round for the first `most` that wait. If nobody waits, the rounds end.
-    pub(super) fn begin(&self, key: K, most: usize) -> Vec<W> {
+    /// Begins a round for the first `limit` waiters. If there are no waiters, the rounds end.
+    pub(super) fn begin(&self, key: K, limit: usize) -> Vec<W> {
         let mut rounds = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         match rounds.get_mut(&key).filter(|waiting| !waiting.is_empty()) {
-            Some(waiting) => waiting.drain(..most.min(waiting.len())).collect(),
+            Some(waiting) => waiting.drain(..limit.min(waiting.len())).collect(),
             None => rounds.remove(&key).unwrap_or_default(),
         }
     }
@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_comes_during_a_round_waits_for_the_next_one() {
+    fn caller_arriving_during_a_round_waits_for_the_next() {
         let rounds = Rounds::default();
         assert!(rounds.join((), 1));
         assert_eq!(rounds.begin((), 2), [1]);

@@ -1,10 +1,10 @@
-//! The asking side of exactly-once: which requests of this process are under way in each group (DESIGN D5; the answering side is
-//! `raft/sessions.rs`).
+//! The client side of exactly-once requests. Tracks this process's requests in flight in each group (DESIGN D5). The server side
+//! is `raft/sessions.rs`.
 //!
 //! Invariants
-//! - A counter is given once per incarnation and group.
-//! - A request keeps the incarnation that it began with, so a reopened session never repeats it under another name.
-//! - acked-below is the lowest counter under way: a request that still may be asked again is never below it.
+//! - A counter is used once per incarnation and group.
+//! - A request keeps its original incarnation, so a reopened session never repeats it under another id.
+//! - `acked_below` is the lowest counter in flight. A request that may still be retried never has a lower counter.
 
 use std::collections::{BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -16,16 +16,16 @@ use crate::types::{Incarnation, RequestId};
 struct State {
     incarnation: Incarnation,
     is_open: bool,
-    next: u64,
-    under_way: BTreeSet<u64>,
+    next_counter: u64,
+    in_flight: BTreeSet<u64>,
 }
 
 /// The session of this process in one group.
 pub(crate) struct ClientSession {
     node: NodeId,
     state: Mutex<State>,
-    /// Held by whoever opens the session, so that the others wait for it.
-    pub(super) opening: tokio::sync::Mutex<()>,
+    /// Held by the task that opens the session, so that other tasks wait for it.
+    pub(super) open_lock: tokio::sync::Mutex<()>,
 }
 
 impl ClientSession {
@@ -33,13 +33,13 @@ impl ClientSession {
         let state = State {
             incarnation,
             is_open: false,
-            next: 1,
-            under_way: BTreeSet::new(),
+            next_counter: 1,
+            in_flight: BTreeSet::new(),
         };
         Self {
             node,
             state: Mutex::new(state),
-            opening: tokio::sync::Mutex::new(()),
+            open_lock: tokio::sync::Mutex::new(()),
         }
     }
 
@@ -51,13 +51,13 @@ impl ClientSession {
         self.lock().is_open
     }
 
-    /// The group knows this incarnation now, or has forgotten it.
+    /// Records whether the group knows this incarnation.
     pub(crate) fn set_open(&self, is_open: bool) {
         self.lock().is_open = is_open;
     }
 
     /// The request that opens the session.
-    pub(crate) fn opener(&self) -> RequestId {
+    pub(crate) fn open_request(&self) -> RequestId {
         RequestId {
             node: self.node,
             incarnation: self.lock().incarnation,
@@ -66,22 +66,22 @@ impl ClientSession {
         }
     }
 
-    /// Goes above an incarnation that the group knows. Only while the session is not open.
-    pub(crate) fn supersede(&self, known: Incarnation) {
+    /// Raises the incarnation above `known_incarnation`, which the group has stored. Call it only while the session is not open.
+    pub(crate) fn supersede(&self, known_incarnation: Incarnation) {
         let mut state = self.lock();
-        if state.incarnation <= known {
-            state.incarnation.started_ms = known.started_ms.saturating_add(1);
+        if state.incarnation <= known_incarnation {
+            state.incarnation.started_ms = known_incarnation.started_ms.saturating_add(1);
         }
     }
 
-    /// A new request.
-    pub(crate) fn begin(self: &Arc<Self>) -> Ticket {
+    /// Starts a new request.
+    pub(crate) fn begin(self: &Arc<Self>) -> PendingRequest {
         let mut state = self.lock();
-        let (incarnation, counter) = (state.incarnation, state.next);
-        state.next += 1;
-        state.under_way.insert(counter);
+        let (incarnation, counter) = (state.incarnation, state.next_counter);
+        state.next_counter += 1;
+        state.in_flight.insert(counter);
         drop(state);
-        Ticket {
+        PendingRequest {
             session: self.clone(),
             incarnation,
             counter,
@@ -89,27 +89,27 @@ impl ClientSession {
     }
 }
 
-/// A request under way; over when dropped.
-pub(crate) struct Ticket {
+/// A request in flight. Dropping it ends the request.
+pub(crate) struct PendingRequest {
     session: Arc<ClientSession>,
     incarnation: Incarnation,
     counter: u64,
 }
 
-impl Ticket {
-    /// Its name, with what is acknowledged by now.
+impl PendingRequest {
+    /// The request id, with the current `acked_below`.
     pub(crate) fn request(&self) -> RequestId {
         let state = self.session.lock();
         RequestId {
             node: self.session.node,
             incarnation: self.incarnation,
             counter: self.counter,
-            acked_below: state.under_way.first().copied().unwrap_or(self.counter),
+            acked_below: state.in_flight.first().copied().unwrap_or(self.counter),
         }
     }
 
-    /// Another process has opened a session under this node's name. The next request opens a later one.
-    pub(crate) fn was_superseded(&self) {
+    /// Records that another process has opened a session under this node's name. The next request opens a later session.
+    pub(crate) fn mark_superseded(&self) {
         let mut state = self.session.lock();
         if state.incarnation == self.incarnation {
             state.is_open = false;
@@ -117,9 +117,9 @@ impl Ticket {
     }
 }
 
-impl Drop for Ticket {
+impl Drop for PendingRequest {
     fn drop(&mut self) {
-        self.session.lock().under_way.remove(&self.counter);
+        self.session.lock().in_flight.remove(&self.counter);
     }
 }
 
@@ -139,10 +139,10 @@ impl ClientSessions {
         }
     }
 
-    pub(crate) fn of(&self, group: GroupId) -> Arc<ClientSession> {
+    pub(crate) fn for_group(&self, group: GroupId) -> Arc<ClientSession> {
         let mut sessions = self.sessions.lock().unwrap_or_else(PoisonError::into_inner);
-        let new = || Arc::new(ClientSession::new(self.node, self.incarnation));
-        sessions.entry(group).or_insert_with(new).clone()
+        let new_session = || Arc::new(ClientSession::new(self.node, self.incarnation));
+        sessions.entry(group).or_insert_with(new_session).clone()
     }
 }
 
@@ -151,9 +151,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn acked_below_never_passes_a_request_under_way() {
+    fn acked_below_never_passes_a_request_in_flight() {
         let sessions = ClientSessions::new(NodeId([1; 16]), Incarnation::default());
-        let session = sessions.of(GroupId(1));
+        let session = sessions.for_group(GroupId(1));
         let (first, second) = (session.begin(), session.begin());
         assert_eq!((first.request().counter, first.request().acked_below), (1, 1));
         assert_eq!((second.request().counter, second.request().acked_below), (2, 1));
@@ -165,25 +165,25 @@ mod tests {
     }
 
     #[test]
-    fn a_request_keeps_its_name_when_the_session_is_reopened() {
-        let session = ClientSessions::new(NodeId([1; 16]), Incarnation::default()).of(GroupId(1));
+    fn request_keeps_its_id_when_the_session_is_reopened() {
+        let session = ClientSessions::new(NodeId([1; 16]), Incarnation::default()).for_group(GroupId(1));
         session.set_open(true);
-        let (first, late) = (session.begin(), session.begin());
-        let name = late.request();
-        first.was_superseded();
+        let (first, late_request) = (session.begin(), session.begin());
+        let request_id = late_request.request();
+        first.mark_superseded();
         assert!(!session.is_open());
         session.supersede(Incarnation {
             started_ms: 7,
             random: 1,
         });
         session.set_open(true);
-        assert_eq!(late.request(), name);
-        late.was_superseded();
+        assert_eq!(late_request.request(), request_id);
+        late_request.mark_superseded();
         assert!(session.is_open());
     }
 
     #[test]
-    fn a_session_that_was_superseded_goes_above() {
+    fn superseded_session_reopens_with_a_higher_incarnation() {
         let sessions = ClientSessions::new(
             NodeId([1; 16]),
             Incarnation {
@@ -191,16 +191,16 @@ mod tests {
                 random: 9,
             },
         );
-        let session = sessions.of(GroupId(1));
+        let session = sessions.for_group(GroupId(1));
         session.supersede(Incarnation {
             started_ms: 4,
             random: 1,
         });
-        assert_eq!(session.opener().incarnation.started_ms, 5);
+        assert_eq!(session.open_request().incarnation.started_ms, 5);
         session.supersede(Incarnation {
             started_ms: 7,
             random: 1,
         });
-        assert_eq!(session.opener().incarnation.started_ms, 8);
+        assert_eq!(session.open_request().incarnation.started_ms, 8);
     }
 }

@@ -1,13 +1,14 @@
-//! One exchange between two nodes confirms the reads that wait for any group of which they have the leader and a majority.
+//! Batched read confirmation. One exchange between two nodes confirms the pending reads of every group whose leader and majority
+//! are on those two nodes.
 //!
 //! | the leader is at | the exchange carries | the leader checks |
 //! |---|---|---|
-//! | the other node | this node's votes there, and the committed position back | before the reply |
-//! | this node | the other node's votes back | after the reply |
+//! | the other node | this node's votes in the request, and the committed position in the reply | before the reply |
+//! | this node | the other node's votes in the reply | after the reply |
 //!
 //! Invariants
 //! - Both nodes read their votes after the read has arrived. No clock is involved.
-//! - An exchange confirms a read or says nothing. Then `read_index.rs` asks the group by itself.
+//! - An exchange either confirms a read or gives no result. Without a result, `read_index.rs` asks the group separately.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -21,27 +22,27 @@ use tokio::sync::oneshot;
 use super::Requests;
 use super::rounds::Rounds;
 use crate::api::Token;
-use crate::limits::{CONFIRM_WITHIN_MS, GROUPS_PER_FRAME_MAX, SHARED_READ_MS};
+use crate::limits::{CONFIRM_TIMEOUT_MS, GROUPS_PER_FRAME_MAX, SHARED_READ_TIMEOUT_MS};
 use crate::record::{LogIdRow, VoteRow};
 use crate::replicas::Replica;
 use crate::rpc::{self, ConfirmedRow, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId};
 
-/// Who waits for an exchange with which node.
+/// The readers waiting for an exchange, by node.
 pub(super) type SharedReads = Rounds<NodeId, (GroupId, oneshot::Sender<ConfirmedRow>)>;
 
 type VoteRows = Vec<(ReplicaId, VoteRow)>;
 
 impl<C: GroupTypes> Requests<C> {
-    /// The group's latest position, if an exchange confirms it soon. `here` are the group's replicas on this node.
+    /// The group's latest position, if an exchange confirms it soon. `local_replicas` are the group's replicas on this node.
     pub(super) async fn shared_read(
         self: &Arc<Self>,
         group: GroupId,
-        here: &[Arc<Replica<C>>],
-        within: Duration,
+        local_replicas: &[Arc<Replica<C>>],
+        timeout: Duration,
     ) -> Option<Token> {
-        let partner = here.iter().find_map(|replica| self.partner_of(replica))?;
+        let partner = local_replicas.iter().find_map(|replica| self.partner_of(replica))?;
         let read = async {
             if partner == self.peers.node() {
                 return self.confirm(group, Vec::new()).await;
@@ -56,52 +57,52 @@ impl<C: GroupTypes> Requests<C> {
                 None => self.confirm(group, answer.votes).await,
             }
         };
-        let within = within.min(Duration::from_millis(SHARED_READ_MS));
-        let committed = C::timeout(within, read).await.ok()??;
-        self.replicas.hear_committed(group, Some((&committed).into()));
+        let timeout = timeout.min(Duration::from_millis(SHARED_READ_TIMEOUT_MS));
+        let committed = C::timeout(timeout, read).await.ok()??;
+        self.replicas.record_committed(group, Some((&committed).into()));
         Some(Token(committed.index))
     }
 
-    /// The nearest node that has the leader and a majority together with this one. That may be this node itself.
+    /// The nearest node that, together with this node, has the group's leader and a majority. That may be this node itself.
     fn partner_of(&self, replica: &Replica<C>) -> Option<NodeId> {
-        let (this, (_, leader)) = (self.peers.node(), replica.leader()?);
+        let (local_node, (_, leader)) = (self.peers.node(), replica.leader()?);
         let members = replica.members();
         let health = self.peers.health();
         if replica.machine().level() < Level::SHARED_FRAMES || health.is_bad(leader) {
             return None;
         }
-        let suffices = |other: &NodeId| {
-            let is_of_pair = |node| node == this || node == *other;
+        let forms_majority = |other: &NodeId| {
+            let is_in_pair = |node| node == local_node || node == *other;
             let voters = members.iter();
-            let voters = voters.map(|(_, place, votes)| (*votes, is_of_pair(place.node) && !health.is_bad(*place)));
-            is_of_pair(leader.node) && self.peers.is_near(*other) && is_majority(voters)
+            let voters = voters.map(|(_, place, votes)| (*votes, is_in_pair(place.node) && !health.is_bad(*place)));
+            is_in_pair(leader.node) && self.peers.has_low_latency(*other) && is_majority(voters)
         };
         let nodes = members.iter().map(|(_, place, _)| place.node);
         nodes
-            .filter(suffices)
-            .min_by_key(|node| (*node != this, self.peers.round_trip(*node)))
+            .filter(forms_majority)
+            .min_by_key(|node| (*node != local_node, self.peers.round_trip(*node)))
     }
 
     async fn exchange_with(self: Arc<Self>, node: NodeId) {
-        let within = Duration::from_millis(SHARED_READ_MS);
+        let timeout = Duration::from_millis(SHARED_READ_TIMEOUT_MS);
         loop {
-            let mut waiting = self.shared_reads.begin(node, GROUPS_PER_FRAME_MAX);
-            if waiting.is_empty() {
+            let mut waiters = self.shared_reads.begin(node, GROUPS_PER_FRAME_MAX);
+            if waiters.is_empty() {
                 return;
             }
-            waiting.retain(|(_, waiter)| !waiter.is_closed());
-            if waiting.is_empty() {
+            waiters.retain(|(_, waiter)| !waiter.is_closed());
+            if waiters.is_empty() {
                 continue;
             }
-            let groups = waiting
+            let groups = waiters
                 .iter()
                 .map(|(group, _)| (*group, self.vote_rows(*group)))
                 .collect();
             let frame = rpc::write_request(&RequestRow::Confirm { groups }, &[]);
-            if let Ok(reply) = self.peers.call(node, Class::Vote, frame, within).await
+            if let Ok(reply) = self.peers.call(node, Class::Vote, frame, timeout).await
                 && let Ok((ReplyRow::Confirmed { groups }, _)) = rpc::read_reply(&reply)
             {
-                for ((_, waiter), answer) in waiting.into_iter().zip(groups) {
+                for ((_, waiter), answer) in waiters.into_iter().zip(groups) {
                     // A caller that gave up needs no answer.
                     let _ = waiter.send(answer);
                 }
@@ -109,10 +110,14 @@ impl<C: GroupTypes> Requests<C> {
         }
     }
 
-    /// Answers an exchange. A leader that hangs is left out.
+    /// Answers an exchange. A stuck leader is skipped.
     pub(crate) async fn answer_confirm(&self, groups: Vec<(GroupId, VoteRows)>) -> Bytes {
-        let answers = groups.into_iter().map(|(group, theirs)| async move {
-            let committed = C::timeout(Duration::from_millis(CONFIRM_WITHIN_MS), self.confirm(group, theirs)).await;
+        let answers = groups.into_iter().map(|(group, peer_votes)| async move {
+            let committed = C::timeout(
+                Duration::from_millis(CONFIRM_TIMEOUT_MS),
+                self.confirm(group, peer_votes),
+            )
+            .await;
             ConfirmedRow {
                 votes: self.vote_rows(group),
                 committed: committed.ok().flatten().as_ref().map(LogIdRow::from),
@@ -122,18 +127,18 @@ impl<C: GroupTypes> Requests<C> {
         rpc::write_reply(&ReplyRow::Confirmed { groups }, &[])
     }
 
-    /// What is committed, if a replica here leads the group, and these votes and this node's own confirm that.
-    async fn confirm(&self, group: GroupId, theirs: VoteRows) -> Option<LogId> {
+    /// The committed log id, if a local replica leads the group and `peer_votes` and the local votes confirm its leadership.
+    async fn confirm(&self, group: GroupId, peer_votes: VoteRows) -> Option<LogId> {
         let leader = self.replicas.leader_of(group)?;
         let mut votes = self.replicas.last_votes(group);
-        votes.extend(theirs.into_iter().map(|(id, vote)| (id, vote.into())));
+        votes.extend(peer_votes.into_iter().map(|(id, vote)| (id, vote.into())));
         leader.confirm(votes).await
     }
 
-    /// The last votes of the group's replicas here, for a frame. A retired leader gets none.
+    /// The last votes of the group's local replicas, encoded for a frame. Votes for a retired leader are omitted.
     pub(super) fn vote_rows(&self, group: GroupId) -> VoteRows {
         let votes = self.replicas.last_votes(group).into_iter();
-        let votes = votes.filter(|(_, vote)| !self.replicas.retired.has(vote.leader_id.node_id));
+        let votes = votes.filter(|(_, vote)| !self.replicas.retired.contains(vote.leader_id.node_id));
         votes.map(|(id, vote)| (id, (&vote).into())).collect()
     }
 }

@@ -1,11 +1,12 @@
-//! Frames between nodes: requests, replies, and how they are written. `docs/developer/replication.md` has the table.
+//! The encoding of requests and replies between nodes. `docs/developer/replication.md` has the table.
 //!
-//! A frame is a version byte, a row of numbered fields, and after it the bytes that are not worth a copy: entry heads,
-//! blobs, payloads. Lengths of those stand in the row.
+//! A frame is a version byte, a row of numbered fields, and then raw bytes that should not be copied: entry heads, blobs and
+//! payloads. The row holds their lengths.
 //!
 //! Invariants
-//! - A request to a replica names it; whoever does not run that replica refuses, so a late frame reaches nobody else.
-//! - A frame that does not read as written is refused whole.
+//! - A request to a replica names that replica. A node that does not run the replica refuses the request, so a late frame never
+//!   reaches another replica.
+//! - A frame that fails to decode is refused entirely.
 
 mod rows;
 
@@ -15,44 +16,44 @@ use minicbor::Encode;
 use openraft::EntryPayload;
 use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
 
-use crate::record::{Record, RecordError, VoteRow, open, seal, seal_parts};
+use crate::record::{Record, RecordError, VoteRow, decode_record, encode_record, encode_record_parts};
 use crate::types::{Entry, GroupTypes, LogCommand, LogId, RequestOutcome};
 
 pub(crate) use self::rows::{AppendRow, ConfirmedRow, OutcomeRow, ReplyRow, RequestRow, SeenRow};
 
-pub(crate) fn write_request(row: &RequestRow, rest: &[u8]) -> Bytes {
-    seal(row, rest)
+pub(crate) fn write_request(row: &RequestRow, body: &[u8]) -> Bytes {
+    encode_record(row, body)
 }
 
 pub(crate) fn read_request(frame: &Bytes) -> Result<(RequestRow, Bytes), RecordError> {
-    open("request", frame)
+    decode_record("request", frame)
 }
 
-pub(crate) fn write_reply(row: &ReplyRow, rest: &[u8]) -> Bytes {
-    seal(row, rest)
+pub(crate) fn write_reply(row: &ReplyRow, body: &[u8]) -> Bytes {
+    encode_record(row, body)
 }
 
 pub(crate) fn read_reply(frame: &Bytes) -> Result<(ReplyRow, Bytes), RecordError> {
-    open("reply", frame)
+    decode_record("reply", frame)
 }
 
-/// Says that a request had no effect, and why.
+/// The reply for a request that had no effect, with the reason.
 pub(crate) fn refused(reason: impl ToString) -> Bytes {
     let reason = reason.to_string();
     write_reply(&ReplyRow::Refused { reason }, &[])
 }
 
-/// Says that a request had no effect, since it is of a level above `upto`.
-pub(crate) fn newer(upto: Level) -> Bytes {
-    write_reply(&ReplyRow::Newer { upto }, &[])
+/// The reply for a request that had no effect because its level is above `upto`.
+pub(crate) fn too_new_reply(upto: Level) -> Bytes {
+    write_reply(&ReplyRow::Newer { max_level: upto }, &[])
 }
 
-/// Says that a request was for a replica that does not run here.
+/// The reply for a request to a replica that does not run on this node.
 pub(crate) fn not_here(replica: ReplicaId) -> Bytes {
     refused(format!("replica {replica} does not run here"))
 }
 
-/// Lengths fit: heads, payloads and blobs are bounded far below 4 GiB where they are made.
+/// Lengths always fit, because heads, payloads and blobs are limited to far below 4 GiB when they are created.
 pub(crate) fn len_u32(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len()).unwrap_or(u32::MAX)
 }
@@ -101,15 +102,15 @@ pub(crate) fn append_request<C: GroupTypes>(
         lengths,
         synced: synced.as_ref().map(Into::into),
     };
-    seal_parts(&row, &parts)
+    encode_record_parts(&row, &parts)
 }
 
 /// The entries that follow an `Append` row.
-pub(crate) fn append_entries(lengths: &[(u32, u32)], mut rest: Bytes) -> Result<Vec<Entry>, RecordError> {
+pub(crate) fn append_entries(lengths: &[(u32, u32)], mut body: Bytes) -> Result<Vec<Entry>, RecordError> {
     let mut entries = Vec::with_capacity(lengths.len());
     for (head_len, blob_len) in lengths {
-        let head = take(&mut rest, *head_len)?;
-        let blob = take(&mut rest, *blob_len)?;
+        let head = take(&mut body, *head_len)?;
+        let blob = take(&mut body, *blob_len)?;
         let mut entry = Entry::from_record(&head)?;
         if let EntryPayload::Normal(command) = &mut entry.payload {
             command.blob = command.blob_len.map(|_| blob);
@@ -119,19 +120,22 @@ pub(crate) fn append_entries(lengths: &[(u32, u32)], mut rest: Bytes) -> Result<
     Ok(entries)
 }
 
-pub(crate) fn take(rest: &mut Bytes, len: u32) -> Result<Bytes, RecordError> {
+pub(crate) fn take(body: &mut Bytes, len: u32) -> Result<Bytes, RecordError> {
     let len = usize::try_from(len).unwrap_or(usize::MAX);
-    if len > rest.len() {
-        return Err(RecordError::malformed("request", "shorter than the lengths in it"));
+    if len > body.len() {
+        return Err(RecordError::malformed(
+            "request",
+            "the frame is shorter than its length fields say",
+        ));
     }
-    Ok(rest.split_to(len))
+    Ok(body.split_to(len))
 }
 
 pub(crate) fn append_reply<C: GroupTypes>(reply: &AppendEntriesResponse<C>) -> Bytes {
     let outcome = match reply {
         AppendEntriesResponse::Success => AppendRow::Success,
         AppendEntriesResponse::PartialSuccess(upto) => AppendRow::Partial {
-            upto: upto.as_ref().map(Into::into),
+            last_matching: upto.as_ref().map(Into::into),
         },
         AppendEntriesResponse::Conflict => AppendRow::Conflict,
         AppendEntriesResponse::HigherVote(vote) => AppendRow::HigherVote { vote: vote.into() },
@@ -139,37 +143,37 @@ pub(crate) fn append_reply<C: GroupTypes>(reply: &AppendEntriesResponse<C>) -> B
     write_reply(&ReplyRow::Append { outcome }, &[])
 }
 
-/// The row that is made of the lengths of `frames`, and these behind it.
-fn together<T: Encode<()>>(frames: &[Bytes], row: impl FnOnce(Vec<u32>) -> T) -> Bytes {
+/// Encodes a row built from the lengths of `frames`, followed by the frames.
+fn encode_batch<T: Encode<()>>(frames: &[Bytes], row: impl FnOnce(Vec<u32>) -> T) -> Bytes {
     let parts: Vec<&[u8]> = frames.iter().map(AsRef::as_ref).collect();
-    seal_parts(&row(parts.iter().map(|part| len_u32(part)).collect()), &parts)
+    encode_record_parts(&row(parts.iter().map(|part| len_u32(part)).collect()), &parts)
 }
 
 pub(crate) fn shared_request(requests: &[Bytes]) -> Bytes {
-    together(requests, |lengths| RequestRow::Shared { lengths })
+    encode_batch(requests, |lengths| RequestRow::Shared { lengths })
 }
 
 pub(crate) fn shared_reply(replies: &[Bytes]) -> Bytes {
-    together(replies, |lengths| ReplyRow::Shared { lengths })
+    encode_batch(replies, |lengths| ReplyRow::Shared { lengths })
 }
 
 /// The frames that follow a `Shared` row of either kind.
-pub(crate) fn shared_parts(lengths: &[u32], mut rest: Bytes) -> Result<Vec<Bytes>, RecordError> {
-    lengths.iter().map(|len| take(&mut rest, *len)).collect()
+pub(crate) fn shared_parts(lengths: &[u32], mut body: Bytes) -> Result<Vec<Bytes>, RecordError> {
+    lengths.iter().map(|len| take(&mut body, *len)).collect()
 }
 
 impl<C: GroupTypes> From<AppendRow> for AppendEntriesResponse<C> {
     fn from(row: AppendRow) -> Self {
         match row {
             AppendRow::Success => Self::Success,
-            AppendRow::Partial { upto } => Self::PartialSuccess(upto.map(Into::into)),
+            AppendRow::Partial { last_matching: upto } => Self::PartialSuccess(upto.map(Into::into)),
             AppendRow::Conflict => Self::Conflict,
             AppendRow::HigherVote { vote } => Self::HigherVote(vote.into()),
         }
     }
 }
 
-/// `level` is the lowest at which the group takes the command.
+/// `level` is the minimum group level for the command.
 pub(crate) fn propose_request(group: GroupId, command: &LogCommand, level: Level) -> Bytes {
     let row = RequestRow::Propose {
         group,
@@ -179,30 +183,35 @@ pub(crate) fn propose_request(group: GroupId, command: &LogCommand, level: Level
         blob_len: command.blob.as_deref().map(len_u32),
         level,
     };
-    seal_parts(&row, &[&command.payload, command.blob.as_deref().unwrap_or_default()])
+    encode_record_parts(&row, &[&command.payload, command.blob.as_deref().unwrap_or_default()])
 }
 
 /// Payload and blob that follow a `Propose` row.
 pub(crate) fn proposed_parts(
     payload_len: u32,
     blob_len: Option<u32>,
-    mut rest: Bytes,
+    mut body: Bytes,
 ) -> Result<(Bytes, Option<Bytes>), RecordError> {
-    let payload = take(&mut rest, payload_len)?;
-    let blob = blob_len.map(|len| take(&mut rest, len)).transpose()?;
+    let payload = take(&mut body, payload_len)?;
+    let blob = blob_len.map(|len| take(&mut body, len)).transpose()?;
     Ok((payload, blob))
 }
 
 pub(crate) fn outcome_reply(outcome: &RequestOutcome, committed: &LogId) -> Bytes {
-    let (outcome, rest): (_, &[u8]) = match outcome {
+    let (outcome, body): (_, &[u8]) = match outcome {
         RequestOutcome::Nothing => (OutcomeRow::Nothing, &[]),
         RequestOutcome::Reply { index, reply } => (OutcomeRow::Reply { index: *index }, reply),
         RequestOutcome::Cancelled => (OutcomeRow::Cancelled, &[]),
         RequestOutcome::Stale => (OutcomeRow::Stale, &[]),
-        RequestOutcome::NoSession(known) => (OutcomeRow::NoSession { known: *known }, &[]),
+        RequestOutcome::NoSession(incarnation) => (
+            OutcomeRow::NoSession {
+                known_incarnation: *incarnation,
+            },
+            &[],
+        ),
     };
     let committed = Some(committed.into());
-    write_reply(&ReplyRow::Proposed { outcome, committed }, rest)
+    write_reply(&ReplyRow::Proposed { outcome, committed }, body)
 }
 
 impl OutcomeRow {
@@ -212,7 +221,9 @@ impl OutcomeRow {
             Self::Reply { index } => RequestOutcome::Reply { index, reply },
             Self::Cancelled => RequestOutcome::Cancelled,
             Self::Stale => RequestOutcome::Stale,
-            Self::NoSession { known } => RequestOutcome::NoSession(known),
+            Self::NoSession {
+                known_incarnation: incarnation,
+            } => RequestOutcome::NoSession(incarnation),
         }
     }
 }

@@ -16,16 +16,16 @@ use crate::api::{
 
 const REASON: &str = "a test injects a fault";
 
-/// How a group fails. Calls that a fault does not name succeed.
+/// How a group fails. Calls that a fault's description does not mention succeed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fault {
     /// A proposal is refused, and has no effect.
     NotDone,
-    /// The same, because the shelves are full.
+    /// Like `NotDone`, because the shelves are full.
     NoSpace,
     /// A proposal takes effect, but its answer is lost.
     LostAnswer,
-    /// Other proposals overtake it.
+    /// A proposal is delayed, so that other proposals overtake it.
     Slow,
     /// A proposal is applied a second time under another index, as if exactly-once had failed.
     Twice,
@@ -33,67 +33,68 @@ pub enum Fault {
     Held,
     /// Proposals and queries never return.
     Hangs,
-    /// Proposals are uncertain and have no effect. ReadIndex fails. The local replica still answers what it knows.
+    /// Proposals return an uncertain outcome and have no effect. ReadIndex fails. The local replica still answers queries from
+    /// its applied state.
     NoLeader,
     /// ReadIndex and queries fail.
     Unreadable,
     /// Blobs do not exist.
     BlobsGone {
-        /// So many reads succeed first.
-        after: usize,
+        /// The number of reads that succeed first.
+        good_reads: usize,
     },
     /// Blobs are damaged in all replicas.
     BlobsDamaged {
-        /// So many reads succeed first.
-        after: usize,
+        /// The number of reads that succeed first.
+        good_reads: usize,
     },
     /// This one blob is damaged in all replicas.
     BlobDamaged(LogIndex),
 }
 
-/// The calls so far.
+/// Call counters.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Counts {
-    /// Proposals, whatever became of them.
+    /// Proposals, whatever their outcome.
     pub proposals: u64,
-    /// Proposals that met [`Fault::Held`].
+    /// Proposals that were blocked by [`Fault::Held`].
     pub held: u64,
     /// Proposals that took effect.
     pub applied: u64,
-    /// Those of them that had a blob.
+    /// Applied proposals that had a blob.
     pub blobs: usize,
-    /// Queries that were passed on.
+    /// Queries that were forwarded to the wrapped client.
     pub queries: u64,
     /// Queries and ReadIndex calls that a fault refused.
     pub refused_reads: u64,
-    /// The most bytes of blobs that were in flight at one time.
+    /// The peak number of blob bytes in flight.
     pub in_flight_bytes_max: usize,
     in_flight_bytes: usize,
 }
 
 #[derive(Default)]
 struct Group {
-    lasting: Option<Fault>,
-    planned: VecDeque<Option<Fault>>,
+    persistent: Option<Fault>,
+    queued: VecDeque<Option<Fault>>,
     counts: Counts,
 }
 
-/// See the module.
+/// A [`GroupClient`] wrapper that injects faults and counts calls.
 pub struct FaultyGroups<G> {
     inner: G,
     groups: Mutex<BTreeMap<GroupId, Group>>,
     total: Mutex<Counts>,
-    released: Semaphore,
+    release_permits: Semaphore,
 }
 
 impl<G: GroupClient> FaultyGroups<G> {
-    /// Without a fault so far.
+    /// Wraps a client, with no faults set.
     pub fn new(inner: G) -> Self {
         Self {
             inner,
             groups: Mutex::default(),
             total: Mutex::default(),
-            released: Semaphore::new(0),
+            release_permits: Semaphore::new(0),
         }
     }
 
@@ -102,39 +103,40 @@ impl<G: GroupClient> FaultyGroups<G> {
         &self.inner
     }
 
-    /// All calls to a group meet this fault from now on; `None` ends it.
+    /// Injects this fault into all further calls to a group. `None` clears it.
     pub fn set(&self, group: GroupId, fault: impl Into<Option<Fault>>) {
-        self.with(group, |group| group.lasting = fault.into());
+        self.with_group(group, |group| group.persistent = fault.into());
     }
 
-    /// The same for every mail group.
+    /// Like `set`, for every mail group.
     pub fn set_all(&self, fault: Fault) {
         for group in self.inner.mail_groups() {
             self.set(group, fault);
         }
     }
 
-    /// The next proposals to a group meet these faults, one each; `None` lets one succeed. A plan goes before a lasting fault.
-    pub fn plan(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
-        self.with(group, |group| group.planned.extend(faults));
+    /// Injects these faults into a group's next proposals, one each. `None` lets one succeed. They take precedence over a
+    /// persistent fault.
+    pub fn queue_faults(&self, group: GroupId, faults: impl IntoIterator<Item = Option<Fault>>) {
+        self.with_group(group, |group| group.queued.extend(faults));
     }
 
-    /// Ends all faults, lasting and planned. A call that hangs or is held keeps waiting.
-    pub fn heal(&self) {
+    /// Clears all faults, persistent and queued. A call that hangs or is held keeps waiting.
+    pub fn clear_faults(&self) {
         for group in lock(&self.groups).values_mut() {
-            group.lasting = None;
-            group.planned.clear();
+            group.persistent = None;
+            group.queued.clear();
         }
     }
 
     /// Lets one held proposal continue.
     pub fn release_one(&self) {
-        self.released.add_permits(1);
+        self.release_permits.add_permits(1);
     }
 
     /// The calls to one group.
     pub fn counts(&self, group: GroupId) -> Counts {
-        self.with(group, |group| group.counts)
+        self.with_group(group, |group| group.counts)
     }
 
     /// The calls to all groups.
@@ -142,16 +144,16 @@ impl<G: GroupClient> FaultyGroups<G> {
         *lock(&self.total)
     }
 
-    fn with<T>(&self, group: GroupId, visit: impl FnOnce(&mut Group) -> T) -> T {
+    fn with_group<T>(&self, group: GroupId, visit: impl FnOnce(&mut Group) -> T) -> T {
         visit(lock(&self.groups).entry(group).or_default())
     }
 
-    fn lasting(&self, group: GroupId) -> Option<Fault> {
-        self.with(group, |group| group.lasting)
+    fn persistent_fault(&self, group: GroupId) -> Option<Fault> {
+        self.with_group(group, |group| group.persistent)
     }
 
     fn count(&self, group: GroupId, count: impl Fn(&mut Counts)) {
-        self.with(group, |group| count(&mut group.counts));
+        self.with_group(group, |group| count(&mut group.counts));
         count(&mut lock(&self.total));
     }
 
@@ -161,13 +163,18 @@ impl<G: GroupClient> FaultyGroups<G> {
         Box::pin(ready(Err(ReadError::Unavailable { group, reason })))
     }
 
-    async fn pass_on(&self, group: GroupId, command: Command, within: Duration) -> Result<Applied, ProposeError> {
+    async fn forward_proposal(
+        &self,
+        group: GroupId,
+        command: Command,
+        timeout: Duration,
+    ) -> Result<Applied, ProposeError> {
         let bytes = command.blob.as_ref().map_or(0, Bytes::len);
         self.count(group, |counts| {
             counts.in_flight_bytes += bytes;
             counts.in_flight_bytes_max = counts.in_flight_bytes_max.max(counts.in_flight_bytes);
         });
-        let applied = self.inner.propose(group, command, within).await;
+        let applied = self.inner.propose(group, command, timeout).await;
         self.count(group, |counts| {
             counts.in_flight_bytes -= bytes;
             counts.applied += u64::from(applied.is_ok());
@@ -182,10 +189,10 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
         &self,
         group: GroupId,
         command: Command,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<Applied, ProposeError>> {
         Box::pin(async move {
-            let fault = self.with(group, |group| group.planned.pop_front().unwrap_or(group.lasting));
+            let fault = self.with_group(group, |group| group.queued.pop_front().unwrap_or(group.persistent));
             // As on a network, other tasks run before the proposal arrives.
             for _ in 0..if fault == Some(Fault::Slow) { 9 } else { 1 } {
                 tokio::task::yield_now().await;
@@ -198,28 +205,32 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
                 Some(Fault::NoLeader) => Err(ProposeError::Uncertain { group, reason }),
                 Some(Fault::Hangs) => pending().await,
                 Some(Fault::LostAnswer) => {
-                    self.pass_on(group, command, within).await?;
+                    self.forward_proposal(group, command, timeout).await?;
                     Err(ProposeError::Uncertain { group, reason })
                 }
                 Some(Fault::Twice) => {
-                    let reply = self.pass_on(group, command.clone(), within).await?.reply;
-                    let index = self.pass_on(group, command, within).await?.index;
+                    let reply = self.forward_proposal(group, command.clone(), timeout).await?.reply;
+                    let index = self.forward_proposal(group, command, timeout).await?.index;
                     Ok(Applied { index, reply })
                 }
                 Some(Fault::Held) => {
                     self.count(group, |counts| counts.held += 1);
-                    self.released.acquire().await.expect("is never closed").forget();
-                    self.pass_on(group, command, within).await
+                    self.release_permits
+                        .acquire()
+                        .await
+                        .expect("the semaphore is never closed")
+                        .forget();
+                    self.forward_proposal(group, command, timeout).await
                 }
-                _ => self.pass_on(group, command, within).await,
+                _ => self.forward_proposal(group, command, timeout).await,
             }
         })
     }
 
-    fn read_index(&self, group: GroupId, within: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
-        match self.lasting(group) {
+    fn read_index(&self, group: GroupId, timeout: Duration) -> BoxFuture<'_, Result<Token, ReadError>> {
+        match self.persistent_fault(group) {
             Some(Fault::NoLeader | Fault::Unreadable) => self.refuse_read(group),
-            _ => self.inner.read_index(group, within),
+            _ => self.inner.read_index(group, timeout),
         }
     }
 
@@ -228,25 +239,25 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
         group: GroupId,
         at_least: Token,
         request: Bytes,
-        within: Duration,
+        timeout: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
-        match self.lasting(group) {
+        match self.persistent_fault(group) {
             Some(Fault::Hangs) => Box::pin(pending()),
             Some(Fault::Unreadable) => self.refuse_read(group),
-            Some(Fault::NoLeader) if self.inner.applied_here(group) < Some(at_least) => self.refuse_read(group),
+            Some(Fault::NoLeader) if self.inner.local_applied_index(group) < Some(at_least) => self.refuse_read(group),
             _ => {
                 self.count(group, |counts| counts.queries += 1);
-                self.inner.query(group, at_least, request, within)
+                self.inner.query(group, at_least, request, timeout)
             }
         }
     }
 
-    fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
-        let error = self.with(id.group, |group| match group.lasting.as_mut()? {
-            Fault::BlobsGone { after: 0 } => Some(ReadError::NoSuchBlob(id)),
-            Fault::BlobsDamaged { after: 0 } => Some(ReadError::Damaged(id)),
+    fn read_blob(&self, id: BlobId, timeout: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>> {
+        let error = self.with_group(id.group, |group| match group.persistent.as_mut()? {
+            Fault::BlobsGone { good_reads: 0 } => Some(ReadError::NoSuchBlob(id)),
+            Fault::BlobsDamaged { good_reads: 0 } => Some(ReadError::Damaged(id)),
             Fault::BlobDamaged(index) if *index == id.index => Some(ReadError::Damaged(id)),
-            Fault::BlobsGone { after } | Fault::BlobsDamaged { after } => {
+            Fault::BlobsGone { good_reads: after } | Fault::BlobsDamaged { good_reads: after } => {
                 *after -= 1;
                 None
             }
@@ -254,13 +265,13 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
         });
         match error {
             Some(error) => Box::pin(ready(Err(error))),
-            None => self.inner.read_blob(id, within),
+            None => self.inner.read_blob(id, timeout),
         }
     }
 
     fn read_blobs(&self, group: GroupId, indexes: Vec<LogIndex>) -> BoxFuture<'_, Vec<Option<CheckedPiece>>> {
-        match self.lasting(group) {
-            // The caller then reads each blob alone, and meets the fault there.
+        match self.persistent_fault(group) {
+            // The caller then reads each blob individually, and those reads hit the fault.
             Some(Fault::BlobsGone { .. } | Fault::BlobsDamaged { .. } | Fault::BlobDamaged(_)) => {
                 Box::pin(ready(vec![None; indexes.len()]))
             }
@@ -277,14 +288,14 @@ impl<G: GroupClient> GroupClient for FaultyGroups<G> {
     }
 
     fn leads(&self, group: GroupId) -> bool {
-        self.lasting(group) != Some(Fault::NoLeader) && self.inner.leads(group)
+        self.persistent_fault(group) != Some(Fault::NoLeader) && self.inner.leads(group)
     }
 
     fn level(&self, group: GroupId) -> Level {
         self.inner.level(group)
     }
 
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
-        self.inner.applied_here(group)
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
+        self.inner.local_applied_index(group)
     }
 }

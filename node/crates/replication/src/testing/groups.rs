@@ -1,6 +1,6 @@
-//! A client whose groups are one memory replica each. It applies a proposal at once.
+//! A client whose groups each consist of one in-memory replica. Proposals are applied immediately.
 //!
-//! `bench micro` counts instructions through this client, so it does as little as it can.
+//! `bench micro` counts instructions through this client, so the client does as little work as possible.
 
 use std::collections::BTreeMap;
 use std::future::ready;
@@ -18,7 +18,7 @@ use crate::api::{
     StateMachine, Token,
 };
 
-/// See the module.
+/// An in-memory [`GroupClient`] with one replica per group.
 pub struct MemoryGroups<M> {
     groups: BTreeMap<GroupId, Mutex<Group<M>>>,
 }
@@ -26,8 +26,8 @@ pub struct MemoryGroups<M> {
 struct Group<M> {
     replica: MemoryReplica<M>,
     /// The state of the local replica, while it lags behind the group.
-    frozen: Option<(Token, StateView)>,
-    /// Each with its topic.
+    frozen_state: Option<(Token, StateView)>,
+    /// The subscribers and their topics.
     subscribers: Vec<(u64, Sender<FeedEvent>)>,
 }
 
@@ -36,7 +36,7 @@ impl<M: StateMachine> MemoryGroups<M> {
     pub fn new(replicas: impl IntoIterator<Item = MemoryReplica<M>>) -> Self {
         let groups = replicas.into_iter().map(|replica| Group {
             replica,
-            frozen: None,
+            frozen_state: None,
             subscribers: Vec::new(),
         });
         Self {
@@ -49,15 +49,15 @@ impl<M: StateMachine> MemoryGroups<M> {
         visit(&mut self.group(group).replica)
     }
 
-    /// From now on queries see the present state, unless their token asks for a later one.
+    /// Freezes the state that queries see, unless a query's token requires a later state.
     pub fn freeze_local_replica(&self, group: GroupId) {
         let mut group = self.group(group);
-        group.frozen = Some((Token(group.replica.applied), group.replica.view()));
+        group.frozen_state = Some((Token(group.replica.applied), group.replica.view()));
     }
 
     /// All queries see the latest state again.
     pub fn thaw_local_replica(&self, group: GroupId) {
-        self.group(group).frozen = None;
+        self.group(group).frozen_state = None;
     }
 
     fn group(&self, id: GroupId) -> MutexGuard<'_, Group<M>> {
@@ -93,7 +93,7 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
         _: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>> {
         let group = self.group(group);
-        let (token, view) = match &group.frozen {
+        let (token, view) = match &group.frozen_state {
             Some((token, view)) if *token >= at_least => (*token, view.clone()),
             _ => (Token(group.replica.applied), group.replica.view()),
         };
@@ -130,9 +130,9 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
         self.group(group).replica.level
     }
 
-    fn applied_here(&self, group: GroupId) -> Option<Token> {
+    fn local_applied_index(&self, group: GroupId) -> Option<Token> {
         let group = self.group(group);
-        let frozen = group.frozen.as_ref().map(|(token, _)| *token);
+        let frozen = group.frozen_state.as_ref().map(|(token, _)| *token);
         frozen.or(Some(Token(group.replica.applied)))
     }
 }

@@ -18,17 +18,17 @@ pub struct Entry {
     log_time_ms: u64,
 }
 
-/// What one transaction did.
+/// The effects of one transaction.
 pub struct Effects {
-    /// The reply to its last entry.
+    /// The reply to the transaction's last entry.
     pub reply: Vec<u8>,
     /// The events of all its entries.
     pub events: Vec<StateEvent>,
-    /// Whether it wrote anything.
+    /// Whether the transaction wrote anything.
     pub has_written: bool,
 }
 
-/// See the module.
+/// A replica on a memory shelf, without Raft.
 pub struct MemoryReplica<M> {
     pub(super) machine: M,
     pub(super) group: GroupId,
@@ -36,15 +36,15 @@ pub struct MemoryReplica<M> {
     pub store: ReplicaStore,
     /// The index of the last entry.
     pub applied: u64,
-    /// The level at which it applies entries and answers queries. The first one at first.
+    /// The level at which the replica applies entries and answers queries. Initially the first level.
     pub level: Level,
     /// The log time, in milliseconds since 1970.
     pub now_ms: u64,
-    /// The log time advances by this much before each new entry. Zero at first.
+    /// Log time advances by this much before each new entry. Initially zero.
     pub tick_ms: u64,
-    /// Runs after every transaction: the place for an assertion that holds for all commands.
+    /// Runs after every transaction, for assertions that hold for all commands.
     pub invariant: fn(&Effects),
-    /// The blob of each entry that had one, by index. Freed blobs stay.
+    /// The blob of each entry that had one, by index. Freed blobs are not removed from this map.
     pub blobs: BTreeMap<u64, Bytes>,
     /// All entries so far.
     pub log: Vec<Entry>,
@@ -96,7 +96,7 @@ impl<M: StateMachine> MemoryReplica<M> {
         let mut reply = Vec::new();
         for entry in entries {
             self.applied += 1;
-            let at = AppliedAt {
+            let applied_at = AppliedAt {
                 group: self.group,
                 index: LogIndex(self.applied),
                 log_time_ms: entry.log_time_ms,
@@ -106,8 +106,11 @@ impl<M: StateMachine> MemoryReplica<M> {
                     .map(|blob| u32::try_from(blob.len()).expect("small")),
                 level: self.level,
             };
-            txn.set_index(at.index);
-            reply = self.machine.apply(&mut txn, &at, &entry.payload).expect("applies");
+            txn.set_index(applied_at.index);
+            reply = self
+                .machine
+                .apply(&mut txn, &applied_at, &entry.payload)
+                .expect("applies");
             if let Some(blob) = &entry.blob {
                 self.blobs.insert(self.applied, blob.clone());
             }
@@ -154,7 +157,7 @@ impl<M: StateMachine> MemoryReplica<M> {
         rows
     }
 
-    /// How many keys begin with this byte.
+    /// Counts the keys that begin with the byte `table`.
     #[must_use]
     pub fn count_rows(&self, table: u8) -> usize {
         self.rows()

@@ -1,4 +1,4 @@
-//! A group of three replicas on disks in memory, on one node or on three, and the wires between them.
+//! A group of three replicas on in-memory disks, on one node or three, and the network between them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -8,25 +8,26 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{GroupId, Level, LogIndex, NodeId, ReplicaId, ShelfId};
-use replication::piece::{self, PiecePlace};
+use replication::piece::{self, PiecePosition};
 use replication::{
-    AppliedAt, BoxFuture, Class, Command, GivenUp, GroupClient, GroupPlan, Handler, Incarnation, KeyRange, MendError,
-    Mending, ReplicaPlace, Replicator, ReplicatorConfig, ShelfError, ShelfLabel, StateMachine, StateTxn, StateView,
-    SystemClock, TokioTypes, Transport, TransportError,
+    AppliedAt, BoxFuture, Class, Command, DirectoryRetiredReplicas, GroupClient, GroupPlan, Handler, Incarnation,
+    KeyRange, MemberChangeError, MemberProgress, ReplicaPlace, Replicator, ReplicatorConfig, ShelfError, ShelfLabel,
+    StateMachine, StateTxn, StateView, SystemClock, TokioTypes, Transport, TransportError,
 };
-use shelf::{Column, DamagedPiece, MemDisk, Scrubbed, Shelf};
+use shelf::{Column, DamagedPiece, MemDisk, ScrubStep, Shelf};
 
 pub(crate) const GROUP: GroupId = GroupId(1);
 pub(crate) const REPLICAS: u8 = 3;
-pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
-/// Of noise, so that it is as large as it looks.
-pub(crate) const PIECE: usize = 250_000;
+pub(crate) const WAIT_TIMEOUT: Duration = Duration::from_secs(60);
+/// The piece size. Pieces are random bytes, so that they do not compress.
+pub(crate) const PIECE_SIZE: usize = 250_000;
 
-/// Its state has a row for each blob, until a command names its entry. It answers with the level at which it was asked.
-pub(crate) struct Blobs;
+/// A state machine that keeps one row per blob, until a later command names the blob's entry. It replies with the level at which
+/// it was called.
+pub(crate) struct BlobStateMachine;
 
-impl StateMachine for Blobs {
-    fn grows(&self, _: &[u8]) -> bool {
+impl StateMachine for BlobStateMachine {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         false
     }
 
@@ -63,21 +64,21 @@ impl StateMachine for Blobs {
 
 /// The network between nodes of this process.
 #[derive(Default)]
-pub(crate) struct Wires {
+pub(crate) struct TestNetwork {
     pub(crate) nodes: OnceLock<BTreeMap<NodeId, Replicator<TokioTypes>>>,
     pub(crate) bytes: AtomicUsize,
-    /// From one of them to another passes only what has entries or a question in it.
-    pub(crate) quiet: OnceLock<(NodeId, NodeId)>,
-    /// They reach nobody, and nobody reaches them.
-    pub(crate) away: Mutex<BTreeSet<NodeId>>,
+    /// From the first node to the second, only frames with entries or a request are delivered.
+    pub(crate) muted_link: OnceLock<(NodeId, NodeId)>,
+    /// Nodes that are partitioned from all others.
+    pub(crate) partitioned: Mutex<BTreeSet<NodeId>>,
     /// The last frame with entries that each node has sent.
-    pub(crate) frames: Mutex<BTreeMap<NodeId, Bytes>>,
+    pub(crate) last_frames: Mutex<BTreeMap<NodeId, Bytes>>,
 }
 
-/// Its end at one node.
-pub(crate) struct Wire(pub(crate) NodeId, pub(crate) Arc<Wires>);
+/// One node's end of the network.
+pub(crate) struct TestTransport(pub(crate) NodeId, pub(crate) Arc<TestNetwork>);
 
-impl Transport for Wire {
+impl Transport for TestTransport {
     fn call(
         &self,
         to: NodeId,
@@ -86,63 +87,65 @@ impl Transport for Wire {
         within: Duration,
     ) -> BoxFuture<'_, Result<Bytes, TransportError>> {
         Box::pin(async move {
-            let away = self.1.away.lock().expect("not poisoned").clone();
-            if away.contains(&self.0) || away.contains(&to) {
+            let partitioned = self.1.partitioned.lock().expect("not poisoned").clone();
+            if partitioned.contains(&self.0) || partitioned.contains(&to) {
                 return Err(TransportError::Unreachable(to));
             }
-            if class == Class::Vote && self.1.quiet.get() == Some(&(self.0, to)) {
+            if class == Class::Vote && self.1.muted_link.get() == Some(&(self.0, to)) {
                 return Err(TransportError::Unreachable(to));
             }
             let node = self.1.nodes.get().and_then(|nodes| nodes.get(&to));
             let node = node.ok_or(TransportError::Unreachable(to))?;
             if class == Class::Log {
-                let mut frames = self.1.frames.lock().expect("not poisoned");
+                let mut frames = self.1.last_frames.lock().expect("not poisoned");
                 frames.insert(self.0, request.clone());
             }
-            let sent = request.len();
+            let request_bytes = request.len();
             let reply = tokio::time::timeout(within, node.handle(self.0, request)).await;
             let reply = reply.map_err(|_| TransportError::NoReply(to, "it takes too long".to_owned()))?;
-            self.1.bytes.fetch_add(sent + reply.len(), Ordering::Relaxed);
+            self.1.bytes.fetch_add(request_bytes + reply.len(), Ordering::Relaxed);
             Ok(reply)
         })
     }
 }
 
-/// Where a replica is, and what is there.
-pub(crate) struct Home {
+/// A replica's location, and the disk, shelf and replicator at that location.
+pub(crate) struct ReplicaHost {
     pub(crate) place: ReplicaPlace,
     pub(crate) disk: MemDisk,
     pub(crate) shelf: Shelf,
     pub(crate) replicator: Replicator<TokioTypes>,
 }
 
-impl Home {
-    pub(crate) async fn begin(&self, replica: ReplicaId) {
+impl ReplicaHost {
+    pub(crate) async fn start_replica(&self, replica: ReplicaId) {
         let store = self.shelf.create_replica(replica, GROUP).expect("created");
-        let started = self.replicator.start_replica(store, self.place, Arc::new(Blobs));
+        let started = self
+            .replicator
+            .start_replica(store, self.place, Arc::new(BlobStateMachine));
         started.await.expect("it runs");
     }
 
-    /// How many rows of a column are this replica's.
-    pub(crate) fn keys_of(&self, replica: ReplicaId, column: Column) -> usize {
+    /// Counts this replica's rows in a column.
+    pub(crate) fn count_keys(&self, replica: ReplicaId, column: Column) -> usize {
         let keys = self.disk.keys(column).into_iter();
         keys.filter(|key| key.starts_with(&replica.0.to_be_bytes())).count()
     }
 }
 
 pub(crate) struct Rig {
-    pub(crate) homes: Vec<Home>,
-    pub(crate) wires: Arc<Wires>,
+    pub(crate) homes: Vec<ReplicaHost>,
+    pub(crate) wires: Arc<TestNetwork>,
 }
 
 impl Rig {
-    /// On as many nodes, or all on one.
+    /// A rig on three nodes or on one.
     pub(crate) async fn new(nodes: u8) -> Self {
-        Self::of_programs(nodes, |_| Level::KNOWN).await
+        Self::with_max_levels(nodes, |_| Level::MAX_SUPPORTED).await
     }
 
-    /// The same, with programs that know these levels.
-    pub(crate) async fn of_programs(nodes: u8, knows: impl Fn(u8) -> Level) -> Self {
+    /// Like `new`, with nodes that support the given levels.
+    pub(crate) async fn with_max_levels(nodes: u8, max_level_of: impl Fn(u8) -> Level) -> Self {
         let place = |number: u8| ReplicaPlace {
             node: NodeId([number.min(nodes); 16]),
             shelf: ShelfId([number; 16]),
@@ -154,7 +157,7 @@ impl Rig {
             learners: Vec::new(),
             level: Level::FIRST,
         };
-        let wires = Arc::new(Wires::default());
+        let network = Arc::new(TestNetwork::default());
         let replicator = |number: u8| {
             let node = NodeId([number; 16]);
             let replicator = Replicator::new(ReplicatorConfig {
@@ -166,15 +169,15 @@ impl Rig {
                 groups: vec![plan.clone()],
                 shelves: BTreeSet::new(),
                 clock: Arc::new(SystemClock),
-                knows: knows(number),
+                max_level: max_level_of(number),
             });
-            replicator.connect(Arc::new(Wire(node, wires.clone())));
+            replicator.connect(Arc::new(TestTransport(node, network.clone())));
             (node, replicator)
         };
         let replicators: BTreeMap<_, _> = (1..=nodes).map(replicator).collect();
         let home = |(number, (_, place)): (u8, &(ReplicaId, ReplicaPlace))| {
             let disk = MemDisk::new(&number.to_string());
-            Home {
+            ReplicaHost {
                 place: *place,
                 shelf: Shelf::start(ShelfLabel::new("s", 1), Arc::new(disk.open())).expect("starts"),
                 disk,
@@ -182,34 +185,37 @@ impl Rig {
             }
         };
         let homes: Vec<_> = (1..).zip(&plan.voters).map(home).collect();
-        assert!(wires.nodes.set(replicators.clone()).is_ok());
+        assert!(network.nodes.set(replicators.clone()).is_ok());
         for (home, (replica, _)) in homes.iter().zip(&plan.voters) {
-            home.begin(*replica).await;
+            home.start_replica(*replica).await;
         }
         for replicator in replicators.values() {
-            replicator.found().await.expect("founded");
+            replicator.bootstrap().await.expect("founded");
         }
-        Self { homes, wires }
+        Self { homes, wires: network }
     }
 
     pub(crate) fn replicator(&self) -> &Replicator<TokioTypes> {
         &self.homes[0].replicator
     }
 
-    /// Who leads the group, and its replica there. For a group that has taken something.
-    pub(crate) fn leader(&self) -> (ReplicaId, &Home) {
+    /// The group's leader and its location. The group must have accepted an entry.
+    pub(crate) fn leader(&self) -> (ReplicaId, &ReplicaHost) {
         let mut homes = (1..).map(ReplicaId).zip(&self.homes);
         let leader = homes.find(|(_, home)| home.replicator.leads(GROUP));
         leader.expect("somebody leads")
     }
 
-    /// Has the group take an entry with a piece.
+    /// Commits an entry with a piece.
     pub(crate) async fn propose(&self, number: u8) -> LogIndex {
-        let applied = self.replicator().propose(GROUP, with_piece(number), PATIENCE).await;
+        let applied = self
+            .replicator()
+            .propose(GROUP, piece_command(number), WAIT_TIMEOUT)
+            .await;
         applied.expect("taken").index
     }
 
-    /// Has every replica apply entries with so many pieces.
+    /// Writes `pieces` pieces and waits until every replica has applied them.
     pub(crate) async fn write(&self, pieces: u8) -> Vec<LogIndex> {
         let mut indexes = Vec::new();
         for number in 0..pieces {
@@ -236,90 +242,96 @@ impl Rig {
         disk.corrupt(Column::Blob, key.expect("written"));
     }
 
-    /// The third shelf has lost its replica, and gets another one, which becomes a member.
-    pub(crate) async fn succeed(&self, lost: ReplicaId, new: ReplicaId) {
-        let succeeded = self.try_to_succeed(lost, new).await;
+    /// Replaces the third shelf's lost replica with a new one, which becomes a member.
+    pub(crate) async fn replace_replica(&self, lost: ReplicaId, new: ReplicaId) {
+        let succeeded = self.try_replace_replica(lost, new).await;
         succeeded.expect("all have the same");
     }
 
-    /// The same, unless replicas differ: then nobody gets a vote.
-    pub(crate) async fn try_to_succeed(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MendError> {
+    /// Like `replace_replica`, but if the replicas differ, the new replica is not promoted.
+    pub(crate) async fn try_replace_replica(&self, lost: ReplicaId, new: ReplicaId) -> Result<(), MemberChangeError> {
         let home = &self.homes[2];
-        home.replicator.end_replica(lost).await;
+        home.replicator.stop_replica(lost).await;
         home.shelf.retire_replica(lost).expect("retired");
         for home in &self.homes {
-            let given_up = GivenUp {
+            let given_up = DirectoryRetiredReplicas {
                 recovered_ms: 0,
                 replicas: [lost].into(),
-                ..GivenUp::default()
+                ..DirectoryRetiredReplicas::default()
             };
             home.replicator.set_placement(Vec::new(), given_up);
         }
-        home.begin(new).await;
-        let wanted: BTreeMap<_, _> = [(1, 0), (2, 1), (new.0, 2)]
+        home.start_replica(new).await;
+        let desired_members: BTreeMap<_, _> = [(1, 0), (2, 1), (new.0, 2)]
             .map(|(id, home): (u64, usize)| (ReplicaId(id), (self.homes[home].place, true)))
             .into();
         let began = std::time::Instant::now();
         loop {
-            assert!(began.elapsed() < PATIENCE, "it is no member yet");
-            let mut mended = Vec::new();
+            assert!(began.elapsed() < WAIT_TIMEOUT, "it is no member yet");
+            let mut results = Vec::new();
             for home in &self.homes {
-                mended.push(home.replicator.mend_members(GROUP, &wanted, async { true }).await);
+                results.push(
+                    home.replicator
+                        .reconcile_members(GROUP, &desired_members, async { true })
+                        .await,
+                );
             }
-            if mended.contains(&Ok(Mending::Done)) {
+            if results.contains(&Ok(MemberProgress::Done)) {
                 return Ok(());
             }
-            let mut errors = mended.into_iter().filter_map(Result::err);
-            if let Some(differ) = errors.find(|error| matches!(error, MendError::Differ { .. })) {
+            let mut errors = results.into_iter().filter_map(Result::err);
+            if let Some(differ) = errors.find(|error| matches!(error, MemberChangeError::Diverged { .. })) {
                 return Err(differ);
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
     }
 
-    /// Lets go of logs that had so many pieces: a new replica gets a snapshot.
+    /// Purges logs that held this many pieces, so that a new replica gets a snapshot.
     pub(crate) async fn purge_logs(&self, pieces: u8) {
-        self.homes.iter().for_each(|home| home.replicator.tend_logs(1));
-        let entries = |home: &Home| home.disk.keys(Column::Log).len();
+        self.homes
+            .iter()
+            .for_each(|home| home.replicator.start_log_retention(1));
+        let entries = |home: &ReplicaHost| home.disk.keys(Column::Log).len();
         eventually(|| self.homes.iter().all(|home| entries(home) < pieces.into())).await;
     }
 
-    /// How many rows the log of each founding replica has.
-    pub(crate) fn entries(&self) -> Vec<usize> {
-        let of_home = |(number, home): (u64, &Home)| home.keys_of(ReplicaId(number), Column::Log);
-        (1..).zip(&self.homes).map(of_home).collect()
+    /// The number of log rows of each initial replica.
+    pub(crate) fn log_row_counts(&self) -> Vec<usize> {
+        let count_rows = |(number, home): (u64, &ReplicaHost)| home.count_keys(ReplicaId(number), Column::Log);
+        (1..).zip(&self.homes).map(count_rows).collect()
     }
 
-    pub(crate) fn damaged(&self, replica: usize) -> Vec<DamagedPiece> {
+    pub(crate) fn damaged_pieces(&self, replica: usize) -> Vec<DamagedPiece> {
         let mut scrub = self.homes[replica].shelf.scrub(u64::MAX).expect("begins");
         let mut damaged = Vec::new();
-        while let Scrubbed::Page(found) = scrub.step().expect("reads") {
+        while let ScrubStep::Page(found) = scrub.step().expect("reads") {
             damaged.extend(found);
         }
         damaged
     }
 }
 
-/// A command with a piece that no other number has.
-pub(crate) fn with_piece(number: u8) -> Command {
-    let mut plain = vec![0; PIECE];
+/// Builds a command with a piece that is unique to `number`.
+pub(crate) fn piece_command(number: u8) -> Command {
+    let mut plain = vec![0; PIECE_SIZE];
     blake3::Hasher::new().update(&[number]).finalize_xof().fill(&mut plain);
     Command {
         payload: Bytes::new(),
-        blob: Some(piece::encode(&plain, PiecePlace::Whole).expect("fits").record),
+        blob: Some(piece::encode(&plain, PiecePosition::Whole).expect("fits").record),
         level: Level::FIRST,
     }
 }
 
-/// Whether the answer to a frame has these words in it.
-pub(crate) fn says(answer: &Bytes, words: &str) -> bool {
-    answer.windows(words.len()).any(|part| part == words.as_bytes())
+/// Whether a reply contains this text.
+pub(crate) fn reply_contains(answer: &Bytes, text: &str) -> bool {
+    answer.windows(text.len()).any(|part| part == text.as_bytes())
 }
 
-pub(crate) async fn eventually(holds: impl Fn() -> bool) {
+pub(crate) async fn eventually(condition: impl Fn() -> bool) {
     let began = std::time::Instant::now();
-    while !holds() {
-        assert!(began.elapsed() < PATIENCE, "it never came to that");
+    while !condition() {
+        assert!(began.elapsed() < WAIT_TIMEOUT, "it never came to that");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
 }

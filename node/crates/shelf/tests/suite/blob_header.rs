@@ -1,4 +1,4 @@
-//! A header of a blob file that was misread once costs no piece, whoever reads next.
+//! Tests that one misread of a blob file's header loses no piece, whichever operation reads next.
 
 use std::fs;
 use std::ops::ControlFlow;
@@ -7,32 +7,33 @@ use std::sync::{Arc, mpsc};
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
-use shelf::piece::{self, PiecePlace};
+use shelf::piece::{self, PiecePosition};
 use shelf::{
-    Column, Engine, KeyRange, LogEntry, Next, ReplicaStore, RocksEngine, Scrubbed, Shelf, ShelfLabel, Verdict, judge,
+    Column, Engine, KeyRange, LogEntry, NextAction, ReplicaStore, RocksEngine, ScrubStep, Shelf, ShelfLabel, Verdict,
+    judge,
 };
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 /// The offset of the byte that names the compression.
-const COMPRESSION: usize = 13;
-/// Entries with a piece. Each has a blob file of its own.
+const COMPRESSION_OFFSET: usize = 13;
+/// The indexes of the entries that have a piece. Each piece is in a separate blob file.
 const PIECES: [u64; 2] = [300, 700];
 
 fn record(index: u64) -> Bytes {
-    piece::encode(&index.to_be_bytes(), PiecePlace::Whole)
+    piece::encode(&index.to_be_bytes(), PiecePosition::Whole)
         .expect("fits")
         .record
 }
 
 /// Flips a bit in the header of the newest blob file.
-fn flip(database: &Path) {
+fn flip_header_bit(database: &Path) {
     let files = fs::read_dir(database).expect("lists");
     let files = files.map(|file| file.expect("listed").path());
     let newest = files.filter(|path| path.extension().is_some_and(|end| end == "blob"));
     let newest = newest.max().expect("written");
     let mut bytes = fs::read(&newest).expect("reads");
-    bytes[COMPRESSION] ^= 1;
+    bytes[COMPRESSION_OFFSET] ^= 1;
     fs::write(newest, bytes).expect("written");
 }
 
@@ -41,7 +42,7 @@ fn after_a_misread(read: impl FnOnce(&Shelf, &ReplicaStore)) {
     let rig = Rig::new();
     let mut next = 0;
     for last in PIECES {
-        let (shelf, _) = rig.sound();
+        let (shelf, _) = rig.open_trusted();
         let store = match next {
             0 => shelf.create_replica(REPLICA, GroupId(1)),
             _ => shelf.replica(REPLICA),
@@ -51,33 +52,33 @@ fn after_a_misread(read: impl FnOnce(&Shelf, &ReplicaStore)) {
         store
             .expect("opens")
             .append(entries, Box::new(|done| done.expect("durable")));
-        assert!(shelf.close(PATIENCE));
+        assert!(shelf.close(TIMEOUT));
         next = last + 1;
     }
-    assert!(rig.sound().0.close(PATIENCE));
+    assert!(rig.open_trusted().0.close(TIMEOUT));
 
     let (label, database) = (ShelfLabel::new("s", 1), rig.path("shelf/db"));
-    flip(&database);
+    flip_header_bit(&database);
     let engine = RocksEngine::open(&label, &database, &rig.pool).expect("opens");
-    let scan = || engine.scan_once(Column::Blob, &KeyRange::all(), &mut |_, _| ControlFlow::Continue(()));
+    let scan = || engine.scan_uncached(Column::Blob, &KeyRange::all(), &mut |_, _| ControlFlow::Continue(()));
     scan().expect_err("the header is wrong");
-    flip(&database);
+    flip_header_bit(&database);
     scan().expect_err("the wrong header is cached");
 
     let shelf = Shelf::start(label, Arc::new(engine)).expect("starts");
     read(&shelf, &shelf.replica(REPLICA).expect("opens"));
     let incidents = shelf.incidents();
-    let judged = judge(&incidents, &[]);
+    let judgement = judge(&incidents, &[]);
     assert_eq!(
-        (judged.verdict, judged.next),
-        (Verdict::TransientLink, Next::Use),
+        (judgement.verdict, judgement.next_action),
+        (Verdict::TransientLink, NextAction::Use),
         "{incidents:?}"
     );
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
 }
 
 #[test]
-fn the_log_has_its_pieces() {
+fn log_read_returns_pieces_after_a_header_misread() {
     after_a_misread(|_, store| {
         let log = store.read_log(LogIndex(0)..LogIndex(u64::MAX), usize::MAX, true);
         let pieces = log.expect("reads").into_iter().filter_map(|entry| entry.blob);
@@ -86,10 +87,10 @@ fn the_log_has_its_pieces() {
 }
 
 #[test]
-fn a_scrub_finds_no_damage() {
+fn scrub_finds_no_damage_after_a_header_misread() {
     after_a_misread(|shelf, _| {
         let mut scrub = shelf.scrub(u64::MAX).expect("begins");
-        while let Scrubbed::Page(damaged) = scrub.step().expect("reads") {
+        while let ScrubStep::Page(damaged) = scrub.step().expect("reads") {
             assert_eq!(damaged, []);
         }
     });
@@ -99,8 +100,8 @@ fn a_scrub_finds_no_damage() {
 fn an_install_keeps_the_pieces_of_later_entries() {
     after_a_misread(|_, store| {
         let (sender, done) = mpsc::channel();
-        let gathered = store.stage(b"snapshot").expect("stages").complete().expect("flushed");
-        gathered.install(LogIndex(1), Box::new(move |result| drop(sender.send(result))));
+        let staged = store.stage(b"snapshot").expect("stages").complete().expect("flushed");
+        staged.install(LogIndex(1), Box::new(move |result| drop(sender.send(result))));
         done.recv().expect("called").expect("durable");
         let pieces = store.blobs(&PIECES.map(LogIndex)).expect("reads");
         assert_eq!(pieces, PIECES.map(|index| Some(record(index))));

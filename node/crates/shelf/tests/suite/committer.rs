@@ -1,4 +1,4 @@
-//! The committer and the I/O threads on an engine that a test can hold up, count and watch.
+//! Tests of the committer and the I/O threads, on an engine that can block, count and record calls.
 
 use std::sync::{Arc, Condvar, Mutex, mpsc};
 use std::time::Duration;
@@ -6,54 +6,54 @@ use std::time::Duration;
 use bytes::Bytes;
 use mail_model::{GroupId, LevelMark, LogIndex, ReplicaId};
 use shelf::{
-    Batch, BatchOp, Column, Done, Engine, EngineSnapshot, ErrorClass, LogEntry, MemDisk, MemEngine, ReplicaStore,
+    Batch, BatchOp, Column, Completion, Engine, EngineSnapshot, ErrorClass, LogEntry, MemDisk, MemEngine, ReplicaStore,
     Shelf, ShelfError, ShelfLabel, StateTxn,
 };
 
 #[derive(Default)]
-struct Seen {
-    /// Writes of log entries alone.
+struct GateState {
+    /// Blocks only the writes that contain log entries.
     entries_held: bool,
     syncs_held: bool,
     syncs: usize,
-    /// Calls that stand at a closed gate.
-    standing: usize,
+    /// Calls that are blocked at a closed gate.
+    blocked_calls: usize,
 }
 
 /// Gates in front of a memory engine.
-struct Gated {
+struct GatedEngine {
     inner: MemEngine,
-    seen: Mutex<Seen>,
+    seen: Mutex<GateState>,
     changed: Condvar,
 }
 
-impl Gated {
-    fn change(&self, change: impl FnOnce(&mut Seen)) {
+impl GatedEngine {
+    fn change(&self, change: impl FnOnce(&mut GateState)) {
         change(&mut self.seen.lock().expect("not poisoned"));
         self.changed.notify_all();
     }
 
-    fn wait(&self, until: impl Fn(&Seen) -> bool) {
-        let seen = self.seen.lock().expect("not poisoned");
+    fn wait(&self, condition: impl Fn(&GateState) -> bool) {
+        let state = self.seen.lock().expect("not poisoned");
         drop(
             self.changed
-                .wait_while(seen, |seen| !until(seen))
+                .wait_while(state, |state| !condition(state))
                 .expect("not poisoned"),
         );
     }
 
-    /// Counts only who is held: the others are gone before anybody has looked.
-    fn pass(&self, held: impl Fn(&Seen) -> bool) {
-        if !held(&self.seen.lock().expect("not poisoned")) {
+    /// Counts only blocked calls: other calls return before a test could observe them.
+    fn pass_gate(&self, is_held: impl Fn(&GateState) -> bool) {
+        if !is_held(&self.seen.lock().expect("not poisoned")) {
             return;
         }
-        self.change(|seen| seen.standing += 1);
-        self.wait(|seen| !held(seen));
-        self.change(|seen| seen.standing -= 1);
+        self.change(|seen| seen.blocked_calls += 1);
+        self.wait(|seen| !is_held(seen));
+        self.change(|seen| seen.blocked_calls -= 1);
     }
 }
 
-impl Engine for Gated {
+impl Engine for GatedEngine {
     fn write(&self, batch: &Batch) -> Result<(), ShelfError> {
         let is_entry = |op: &BatchOp| {
             matches!(
@@ -65,12 +65,12 @@ impl Engine for Gated {
             )
         };
         let has_entries = batch.ops().iter().any(is_entry);
-        self.pass(|seen| seen.entries_held && has_entries);
+        self.pass_gate(|seen| seen.entries_held && has_entries);
         self.inner.write(batch)
     }
 
     fn sync(&self) -> Result<(), ShelfError> {
-        self.pass(|seen| seen.syncs_held);
+        self.pass_gate(|seen| seen.syncs_held);
         self.change(|seen| seen.syncs += 1);
         self.inner.sync()
     }
@@ -99,8 +99,8 @@ impl Engine for Gated {
         self.inner.snapshot()
     }
 
-    fn level_found(&self) -> LevelMark {
-        self.inner.level_found()
+    fn level_at_open(&self) -> LevelMark {
+        self.inner.level_at_open()
     }
 
     fn write_level(&self, mark: &LevelMark) -> Result<(), ShelfError> {
@@ -108,16 +108,16 @@ impl Engine for Gated {
     }
 }
 
-fn rig() -> (Arc<Gated>, Shelf, ReplicaStore) {
+fn rig() -> (Arc<GatedEngine>, Shelf, ReplicaStore) {
     let inner = MemDisk::new("gated").open();
-    let gated = Arc::new(Gated {
+    let gated = Arc::new(GatedEngine {
         inner,
         seen: Mutex::default(),
         changed: Condvar::new(),
     });
     let shelf = Shelf::start(ShelfLabel::new("gated", 1), gated.clone()).expect("starts");
     let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("created");
-    gated.change(|seen| *seen = Seen::default());
+    gated.change(|seen| *seen = GateState::default());
     (gated, shelf, store)
 }
 
@@ -125,15 +125,15 @@ fn entry(index: u64) -> LogEntry {
     LogEntry::new(LogIndex(index), Bytes::from_static(b"head"), None)
 }
 
-type Told = mpsc::Receiver<(&'static str, Result<(), ShelfError>)>;
+type CallbackResults = mpsc::Receiver<(&'static str, Result<(), ShelfError>)>;
 
 /// Callbacks that report their name.
-fn callbacks() -> (impl Fn(&'static str) -> Done, Told) {
+fn callbacks() -> (impl Fn(&'static str) -> Completion, CallbackResults) {
     let (sender, receiver) = mpsc::channel();
-    let done = move |name| -> Done {
+    let done = move |name| -> Completion {
         let sender = sender.clone();
         Box::new(move |result| {
-            // A test may have seen enough.
+            // The test may have dropped the receiver.
             let _ = sender.send((name, result));
         })
     };
@@ -141,48 +141,48 @@ fn callbacks() -> (impl Fn(&'static str) -> Done, Told) {
 }
 
 #[test]
-fn what_is_queued_during_one_sync_shares_the_next() {
+fn writes_queued_during_a_sync_share_the_next_sync() {
     let (gated, shelf, store) = rig();
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("first"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     for index in 1..50 {
         store.append(vec![entry(index)], done("later"));
     }
-    assert!(told.try_recv().is_err(), "nothing is durable yet");
+    assert!(results.try_recv().is_err(), "nothing is durable yet");
     gated.change(|seen| seen.syncs_held = false);
-    assert!((0..50).all(|_| told.recv().expect("told").1.is_ok()));
+    assert!((0..50).all(|_| results.recv().expect("told").1.is_ok()));
     gated.wait(|seen| seen.syncs == 2);
     assert_eq!(shelf.high_water(), 3, "one batch made the replica");
 }
 
 #[test]
-fn a_vote_goes_before_the_bulk_of_other_replicas() {
+fn vote_is_written_before_bulk_data_of_other_replicas() {
     let (gated, shelf, store) = rig();
     let other = shelf.create_replica(ReplicaId(2), GroupId(2)).expect("created");
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("first"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     let bulk = |index| LogEntry::new(LogIndex(index), Bytes::new(), Some(Bytes::from(vec![0; 1 << 20])));
     for index in 1..9 {
         store.append(vec![bulk(index)], done("bulk"));
     }
     other.save_vote(Bytes::from_static(b"vote"), done("vote"));
     gated.change(|seen| seen.syncs_held = false);
-    assert_eq!(told.recv().expect("told").0, "first");
-    assert_eq!(told.recv().expect("told").0, "vote");
+    assert_eq!(results.recv().expect("told").0, "first");
+    assert_eq!(results.recv().expect("told").0, "vote");
 }
 
 #[test]
-fn applied_state_waits_for_its_log_entries_however_much_else_is_written() {
+fn applied_state_waits_for_its_log_entries_despite_other_writes() {
     let (gated, shelf, store) = rig();
     let other = shelf.create_replica(ReplicaId(2), GroupId(2)).expect("created");
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.entries_held = true);
     store.append(vec![entry(0)], done("append"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     let apply = |store: &ReplicaStore| {
         let view = store.state_view().expect("opens");
         let mut txn = StateTxn::new(&view, LogIndex(0));
@@ -196,7 +196,7 @@ fn applied_state_waits_for_its_log_entries_however_much_else_is_written() {
             apply(&store)
         });
         waits.recv().expect("started");
-        // The other one has no entry that is under way.
+        // The other replica has no pending entry.
         for _ in 0..20_000 {
             apply(&other).expect("written");
         }
@@ -205,24 +205,24 @@ fn applied_state_waits_for_its_log_entries_however_much_else_is_written() {
         writer.join().expect("no panic").expect("written");
         assert!(!was_early, "its entry was not written yet");
     });
-    told.recv().expect("told").1.expect("durable");
+    results.recv().expect("told").1.expect("durable");
 }
 
 #[test]
-fn a_shelf_that_hangs_lets_go_of_everybody_when_it_is_failed() {
+fn failing_a_hung_shelf_releases_all_waiters() {
     let (gated, shelf, store) = rig();
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     gated.change(|seen| seen.syncs_held = true);
     store.append(vec![entry(0)], done("in the disk"));
-    gated.wait(|seen| seen.standing == 1);
+    gated.wait(|seen| seen.blocked_calls == 1);
     store.append(vec![entry(1)], done("queued"));
-    let hangs = gated.clone();
-    let read = shelf.run_io(move || hangs.sync());
-    gated.wait(|seen| seen.standing == 2);
+    let hung_engine = gated.clone();
+    let read = shelf.run_io(move || hung_engine.sync());
+    gated.wait(|seen| seen.blocked_calls == 2);
     assert_eq!(shelf.oldest_in_flight().map(|call| call.operation), Some("sync log"));
 
     shelf.fail(ErrorClass::Stalled, "a sync takes longer than 10 s");
-    let (name, result) = told.recv().expect("told");
+    let (name, result) = results.recv().expect("told");
     assert_eq!(
         (name, result.expect_err("failed").class()),
         ("queued", ErrorClass::Stalled)
@@ -232,57 +232,61 @@ fn a_shelf_that_hangs_lets_go_of_everybody_when_it_is_failed() {
     assert_eq!(runtime.block_on(shelf.failed()).class(), ErrorClass::Stalled);
     assert!(!shelf.close(Duration::from_millis(20)), "its threads still hang");
 
-    // The disk answers after all: the one that hung in it is told what really happened to it, once.
+    // The disk finally responds. The hung call gets its real result, once.
     gated.change(|seen| seen.syncs_held = false);
-    assert_eq!(told.recv().expect("told").0, "in the disk");
+    assert_eq!(results.recv().expect("told").0, "in the disk");
     store.append(vec![entry(2)], done("later"));
     assert_eq!(
-        told.recv().expect("told").1.expect_err("failed").class(),
+        results.recv().expect("told").1.expect_err("failed").class(),
         ErrorClass::Stalled
     );
 }
 
 #[test]
-fn calls_run_on_threads_and_a_panic_ends_one_call_alone() {
+fn calls_run_on_io_threads_and_a_panic_fails_only_that_call() {
     let (_gated, shelf, _store) = rig();
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("runtime");
-    let here = std::thread::current().id();
-    let there = runtime
+    let test_thread = std::thread::current().id();
+    let io_thread = runtime
         .block_on(shelf.run_io(|| Ok(std::thread::current().id())))
         .expect("runs");
-    assert_ne!(here, there);
+    assert_ne!(test_thread, io_thread);
     let panicked: Result<(), _> = runtime.block_on(shelf.run_io(|| panic!("injected")));
     assert_eq!(panicked.expect_err("no answer").class(), ErrorClass::Bug);
     assert_eq!(runtime.block_on(shelf.run_io(|| Ok(5))).expect("runs"), 5);
 }
 
 #[test]
-fn long_work_takes_turns_holds_up_no_call_and_ends_with_the_shelf() {
+fn background_jobs_run_serially_block_no_call_and_stop_on_close() {
     let (gated, shelf, _store) = rig();
-    let (begun, begins) = mpsc::channel();
+    let (started_sender, started_receiver) = mpsc::channel();
     for number in 0..2 * shelf::limits::IO_THREADS {
-        let (of_work, begun) = (shelf.clone(), begun.clone());
-        let work = move || {
-            begun.send(number).expect("the test waits");
-            while of_work.give_way().is_ok() {
+        let (job_shelf, started_sender) = (shelf.clone(), started_sender.clone());
+        let job = move || {
+            started_sender.send(number).expect("the test waits");
+            while job_shelf.yield_to_foreground().is_ok() {
                 std::thread::sleep(Duration::from_millis(1));
             }
         };
-        shelf.run_aside(work).expect("taken");
+        shelf.run_background(job).expect("taken");
     }
-    assert_eq!(begins.recv().expect("it begins"), 0);
+    assert_eq!(started_receiver.recv().expect("it begins"), 0);
     let runtime = tokio::runtime::Builder::new_current_thread().build().expect("runtime");
     assert_eq!(runtime.block_on(shelf.run_io(|| Ok(5))).expect("runs"), 5);
     drop(gated);
     assert!(shelf.close(Duration::from_secs(120)), "the work has ended");
-    assert_eq!(begins.try_iter().count(), 0, "one at a time, and none after the end");
-    assert!(shelf.run_aside(|| ()).is_err());
+    assert_eq!(
+        started_receiver.try_iter().count(),
+        0,
+        "one at a time, and none after the end"
+    );
+    assert!(shelf.run_background(|| ()).is_err());
 }
 
 #[test]
 fn closing_commits_what_is_queued_first() {
     let (gated, shelf, store) = rig();
-    let (done, told) = callbacks();
+    let (done, results) = callbacks();
     for index in 0..100 {
         store.append(vec![entry(index)], done("queued"));
     }
@@ -291,10 +295,10 @@ fn closing_commits_what_is_queued_first() {
         shelf.close(Duration::from_secs(120)),
         "nobody holds the engine any more"
     );
-    assert!((0..100).all(|_| told.recv().expect("told").1.is_ok()));
+    assert!((0..100).all(|_| results.recv().expect("told").1.is_ok()));
     store.append(vec![entry(100)], done("late"));
     assert_eq!(
-        told.recv().expect("told").1.expect_err("closed").class(),
+        results.recv().expect("told").1.expect_err("closed").class(),
         ErrorClass::Closed
     );
 }

@@ -1,4 +1,4 @@
-//! What every engine owes (see `engine.rs`), run by both.
+//! The contract of every engine (see `engine.rs`), tested on both.
 
 use std::collections::BTreeMap;
 use std::ops::{Bound, ControlFlow};
@@ -12,7 +12,7 @@ use shelf::{
     Batch, Column, Crash, Engine, EngineSnapshot, KeyRange, MemDisk, RocksEngine, SharedPool, ShelfIdentity, ShelfLabel,
 };
 
-/// A place where an engine can be opened again and again.
+/// Storage on which an engine can be opened repeatedly.
 enum Rig {
     Mem(MemDisk),
     Rocks { dir: tempfile::TempDir, pool: SharedPool },
@@ -38,7 +38,7 @@ impl Rig {
         }
     }
 
-    /// Opens; any engine opened before must be gone.
+    /// Opens an engine. Any engine opened earlier must have been dropped.
     fn open(&self) -> Arc<dyn Engine> {
         match self {
             Self::Mem(disk) => {
@@ -69,7 +69,7 @@ fn rows(view: &dyn EngineSnapshot, column: Column, range: &KeyRange, reverse: bo
 }
 
 #[test]
-fn steps_of_a_batch_count_in_their_order() {
+fn batch_operations_apply_in_order() {
     for rig in Rig::both() {
         let engine = rig.open();
         let mut batch = Batch::new();
@@ -95,7 +95,7 @@ fn steps_of_a_batch_count_in_their_order() {
 }
 
 #[test]
-fn blobs_past_the_log_are_durable_after_a_flush_and_not_after_a_sync() {
+fn unlogged_blobs_are_durable_after_a_flush_but_not_a_sync() {
     for rig in Rig::both() {
         let engine = rig.open();
         let blobs = |keys: &[&str]| {
@@ -111,17 +111,17 @@ fn blobs_past_the_log_are_durable_after_a_flush_and_not_after_a_sync() {
         engine.write_unlogged(&blobs(&["synced"])).expect("written");
         engine.write(&blobs(&["logged"])).expect("written");
         engine.sync().expect("synced");
-        let are_there = |engine: Arc<dyn Engine>| {
+        let existing_keys = |engine: Arc<dyn Engine>| {
             let keys = ["flushed", "deleted", "synced", "logged"];
             keys.map(|key| engine.get(Column::Blob, key.as_bytes()).expect("reads").is_some())
         };
-        assert_eq!(are_there(engine), [true, false, true, true], "{}", rig.name());
-        assert_eq!(are_there(rig.open()), [true, false, false, true], "{}", rig.name());
+        assert_eq!(existing_keys(engine), [true, false, true, true], "{}", rig.name());
+        assert_eq!(existing_keys(rig.open()), [true, false, false, true], "{}", rig.name());
     }
 }
 
 #[test]
-fn a_snapshot_does_not_see_what_comes_later() {
+fn snapshot_does_not_see_later_writes() {
     for rig in Rig::both() {
         let engine = rig.open();
         let put = |value: &'static str| {
@@ -160,7 +160,7 @@ fn a_snapshot_does_not_see_what_comes_later() {
 }
 
 #[test]
-fn long_scans_are_complete_in_both_directions_and_stop_when_told() {
+fn long_scans_are_complete_in_both_directions_and_stop_on_break() {
     for rig in Rig::both() {
         let engine = rig.open();
         let mut batch = Batch::new();
@@ -188,30 +188,30 @@ fn long_scans_are_complete_in_both_directions_and_stop_when_told() {
             "{}",
             rig.name()
         );
-        let mut once = Vec::new();
+        let mut uncached_rows = Vec::new();
         let range = KeyRange::starting_at(7_u32.to_be_bytes());
-        let scanned = engine.scan_once(Column::State, &range, &mut |key, value| {
-            once.push((key.to_vec(), value.to_vec()));
+        let scanned = engine.scan_uncached(Column::State, &range, &mut |key, value| {
+            uncached_rows.push((key.to_vec(), value.to_vec()));
             ControlFlow::Continue(())
         });
         scanned.expect("scans");
-        assert!(once == forward[7..], "{}", rig.name());
-        let mut seen = 0;
+        assert!(uncached_rows == forward[7..], "{}", rig.name());
+        let mut visited_rows = 0;
         let mut visit = |_: &[u8], _: &[u8]| {
-            seen += 1;
-            if seen < 100 {
+            visited_rows += 1;
+            if visited_rows < 100 {
                 ControlFlow::Continue(())
             } else {
                 ControlFlow::Break(())
             }
         };
         view.scan(Column::State, &KeyRange::all(), &mut visit).expect("scans");
-        assert_eq!(seen, 100, "{}", rig.name());
+        assert_eq!(visited_rows, 100, "{}", rig.name());
     }
 }
 
 #[test]
-fn what_was_synced_is_there_after_opening_again() {
+fn synced_data_survives_reopening() {
     for rig in Rig::both() {
         let engine = rig.open();
         for column in Column::ALL {

@@ -1,6 +1,6 @@
-//! A disk that runs out of room in the middle of a flush.
+//! A disk that fills up in the middle of a flush.
 //!
-//! The test starts this program again, with a small file system of its own as the temporary directory.
+//! The test re-executes its own binary, with a small dedicated file system as the temporary directory.
 
 use std::process::Command;
 use std::sync::mpsc;
@@ -10,22 +10,22 @@ use bytes::Bytes;
 use mail_model::{GroupId, LogIndex};
 use shelf::{ErrorClass, LogEntry};
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
-const INSIDE: &str = "ON_SMALL_DISK";
-const SMALL: &str = r#"mount -t tmpfs -o size=16m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;
+const SMALL_DISK_ENV: &str = "ON_SMALL_DISK";
+const MOUNT_SCRIPT: &str = r#"mount -t tmpfs -o size=16m small "$TMPDIR" && exec "$0" --nocapture full_disk::"#;
 
 #[test]
-fn a_flush_without_room_ends_the_opening_and_loses_nothing() {
-    if env::var_os(INSIDE).is_some() {
-        return flush_without_room();
+fn flush_on_a_full_disk_fails_the_shelf_and_loses_nothing() {
+    if env::var_os(SMALL_DISK_ENV).is_some() {
+        return flush_on_full_disk();
     }
     let dir = tempfile::tempdir().expect("temporary directory");
-    let mut again = Command::new("unshare");
-    again.args(["--mount", "--map-root-user", "sh", "-c", SMALL]);
-    again.arg(env::current_exe().expect("this program has a path"));
-    let output = again
-        .env(INSIDE, "1")
+    let mut child = Command::new("unshare");
+    child.args(["--mount", "--map-root-user", "sh", "-c", MOUNT_SCRIPT]);
+    child.arg(env::current_exe().expect("this program has a path"));
+    let output = child
+        .env(SMALL_DISK_ENV, "1")
         .env("TMPDIR", dir.path())
         .output()
         .expect("it runs");
@@ -35,9 +35,9 @@ fn a_flush_without_room_ends_the_opening_and_loses_nothing() {
     );
 }
 
-fn flush_without_room() {
+fn flush_on_full_disk() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     let store = shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     let body = Bytes::from(vec![7; 1 << 20]);
     let append = |index, blob| {
@@ -50,10 +50,10 @@ fn flush_without_room() {
         receiver.recv().expect("called")
     };
     append(0, Some(body.clone())).expect("durable");
-    while !rig.mark_is(shelf.high_water()) {
+    while !rig.has_mark(shelf.high_water()) {
         std::thread::yield_now();
     }
-    // There is room for a new log, and not for the body.
+    // There is space for a new log, but not for the body.
     fs::write(rig.path("spare"), vec![0; body.len() / 2]).expect("written");
     fs::write(rig.path("filler"), vec![0; 16 << 20]).expect_err("too large");
     fs::remove_file(rig.path("spare")).expect("removed");
@@ -63,7 +63,7 @@ fn flush_without_room() {
     assert_eq!(shelf.failure().map(|error| error.class()), Some(ErrorClass::Full));
 
     fs::remove_file(rig.path("filler")).expect("removed");
-    assert!(shelf.close(PATIENCE));
-    let store = rig.sound().0.replica(REPLICA).expect("opens");
+    assert!(shelf.close(TIMEOUT));
+    let store = rig.open_trusted().0.replica(REPLICA).expect("opens");
     assert!(store.blob(LogIndex(0)).expect("reads") == Some(body));
 }

@@ -1,20 +1,20 @@
-//! Garbage collection on real files: the room comes back, and a damaged piece harms nothing else.
+//! Garbage collection on real files: space is reclaimed, and a damaged piece affects nothing else.
 
 use std::fs;
 use std::path::PathBuf;
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
-use shelf::{Collected, Collector, DamagedPiece, LogEntry, Shelf};
+use shelf::{CollectStep, Collector, DamagedPiece, LogEntry, Shelf};
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 const PIECES: u8 = 8;
 const PIECE_BYTES: usize = 10_000;
-const ROTTEN: u8 = 3;
+const CORRUPT_PIECE: u8 = 3;
 const DAMAGED: DamagedPiece = DamagedPiece {
     replica: REPLICA,
-    index: LogIndex(ROTTEN as u64),
+    index: LogIndex(CORRUPT_PIECE as u64),
 };
 
 fn body(number: u8) -> Bytes {
@@ -30,9 +30,9 @@ fn blob_files(rig: &Rig) -> Vec<PathBuf> {
 }
 
 /// A shelf with one blob file, half of which is garbage.
-fn half_deleted(is_rotten: bool) -> (Rig, Shelf) {
+fn half_deleted(is_corrupt: bool) -> (Rig, Shelf) {
     let (rig, removed) = (Rig::new(), ReplicaId(REPLICA.0 + 1));
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     for id in [REPLICA, removed] {
         let entry = |number: u8| LogEntry::new(LogIndex(number.into()), Bytes::new(), Some(body(number)));
         let store = shelf.create_replica(id, GroupId(1)).expect("created");
@@ -41,39 +41,42 @@ fn half_deleted(is_rotten: bool) -> (Rig, Shelf) {
             Box::new(|done| done.expect("durable")),
         );
     }
-    assert!(shelf.close(PATIENCE));
-    let (shelf, _) = rig.sound();
+    assert!(shelf.close(TIMEOUT));
+    let (shelf, _) = rig.open_trusted();
     shelf.retire_replica(removed).expect("retired");
     shelf.remove_retired(removed).expect("removed");
-    if is_rotten {
+    if is_corrupt {
         let file = blob_files(&rig).remove(0);
         let mut bytes = fs::read(&file).expect("reads");
-        bytes[usize::from(ROTTEN) * PIECE_BYTES + PIECE_BYTES / 2] ^= 1;
+        bytes[usize::from(CORRUPT_PIECE) * PIECE_BYTES + PIECE_BYTES / 2] ^= 1;
         fs::write(file, bytes).expect("written");
     }
     (rig, shelf)
 }
 
 /// Steps until the collector is idle or has found damage.
-fn collect(collector: &mut Collector) -> Collected {
+fn collect(collector: &mut Collector) -> CollectStep {
     let mut steps = (0..100).map(|_| collector.step().expect("goes on"));
-    steps.find(|step| *step != Collected::More).expect("it comes to an end")
+    steps
+        .find(|step| *step != CollectStep::More)
+        .expect("it comes to an end")
 }
 
-fn unreadable(shelf: &Shelf) -> Vec<u8> {
+fn unreadable_pieces(shelf: &Shelf) -> Vec<u8> {
     let store = shelf.replica(REPLICA).expect("opens");
-    let is_right = |number: u8| {
+    let is_intact = |number: u8| {
         store
             .blob(LogIndex(number.into()))
             .is_ok_and(|read| read == Some(body(number)))
     };
-    (0..PIECES).filter(|number| !is_right(*number)).collect()
+    (0..PIECES).filter(|number| !is_intact(*number)).collect()
 }
 
-/// Closes the shelf, which has to take writes until then. Returns how many pieces its files hold, deleted ones included.
+/// Closes the shelf, which must still accept writes at that point. Returns how many pieces its files hold, including deleted
+/// pieces.
 fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
-    shelf.ask_for_scrub().expect("it takes writes");
-    assert!(shelf.close(PATIENCE));
+    shelf.request_scrub().expect("it takes writes");
+    assert!(shelf.close(TIMEOUT));
     let sizes = blob_files(rig)
         .into_iter()
         .map(|file| fs::metadata(file).expect("there").len());
@@ -81,76 +84,76 @@ fn pieces_on_disk(rig: &Rig, shelf: &Shelf) -> u8 {
 }
 
 #[test]
-fn a_rotten_piece_is_reported_and_its_file_goes_once_it_is_replaced() {
+fn corrupt_piece_is_reported_and_its_file_deleted_after_repair() {
     let (rig, shelf) = half_deleted(true);
     let mut collector = shelf.collector(u64::MAX, 1_000);
-    assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
+    assert_eq!(collect(&mut collector), CollectStep::Damaged(DAMAGED));
     let store = shelf.replica(REPLICA).expect("opens");
-    store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
-    assert_eq!(collect(&mut collector), Collected::Idle);
-    assert_eq!(unreadable(&shelf), []);
+    store.restore_blob(DAMAGED.index, body(CORRUPT_PIECE)).expect("written");
+    assert_eq!(collect(&mut collector), CollectStep::Idle);
+    assert_eq!(unreadable_pieces(&shelf), []);
     assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
 }
 
 #[test]
-fn a_rotten_piece_without_a_good_copy_keeps_its_file_and_is_tried_once() {
+fn unrepaired_corrupt_piece_keeps_its_file_and_is_not_retried() {
     let (rig, shelf) = half_deleted(true);
     let mut collector = shelf.collector(u64::MAX, 1_000);
-    assert_eq!(collect(&mut collector), Collected::Damaged(DAMAGED));
-    assert_eq!(collect(&mut collector), Collected::Idle);
-    assert_eq!(collector.step().expect("looks"), Collected::Idle);
-    assert_eq!(unreadable(&shelf), [ROTTEN]);
+    assert_eq!(collect(&mut collector), CollectStep::Damaged(DAMAGED));
+    assert_eq!(collect(&mut collector), CollectStep::Idle);
+    assert_eq!(collector.step().expect("looks"), CollectStep::Idle);
+    assert_eq!(unreadable_pieces(&shelf), [CORRUPT_PIECE]);
     assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
 }
 
 #[test]
-fn a_rotten_piece_behind_an_installed_snapshot_is_kept_aside_and_can_be_replaced() {
+fn corrupt_piece_past_an_installed_snapshot_is_quarantined_and_repairable() {
     let (rig, shelf) = half_deleted(true);
     let store = shelf.replica(REPLICA).expect("opens");
     let (done, is_done) = std::sync::mpsc::channel();
     let snapshot = store.stage(b"empty").expect("begun").complete().expect("flushed");
     snapshot.install(LogIndex(0), Box::new(move |outcome| drop(done.send(outcome))));
     is_done.recv().expect("answered").expect("installed");
-    assert_eq!(unreadable(&shelf), [0, ROTTEN]);
-    let kept = fs::read(rig.path(&format!("shelf/damaged/piece-{REPLICA}-{ROTTEN}")));
-    assert_eq!(kept.expect("kept").len(), PIECE_BYTES);
-    store.restore_blob(DAMAGED.index, body(ROTTEN)).expect("written");
-    assert_eq!(unreadable(&shelf), [0]);
-    assert!(shelf.close(PATIENCE));
+    assert_eq!(unreadable_pieces(&shelf), [0, CORRUPT_PIECE]);
+    let quarantined = fs::read(rig.path(&format!("shelf/damaged/piece-{REPLICA}-{CORRUPT_PIECE}")));
+    assert_eq!(quarantined.expect("kept").len(), PIECE_BYTES);
+    store.restore_blob(DAMAGED.index, body(CORRUPT_PIECE)).expect("written");
+    assert_eq!(unreadable_pieces(&shelf), [0]);
+    assert!(shelf.close(TIMEOUT));
 }
 
 #[test]
-fn nobody_is_asked_to_replace_a_piece_of_a_retired_replica() {
+fn corrupt_piece_of_a_retired_replica_is_not_reported() {
     let (rig, shelf) = half_deleted(true);
     shelf.retire_replica(REPLICA).expect("retired");
-    assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), Collected::Idle);
+    assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
     assert_eq!(pieces_on_disk(&rig, &shelf), 3 * PIECES - 1);
 }
 
 #[test]
-fn a_round_ends_only_after_the_views_that_see_its_old_files() {
+fn round_waits_for_views_that_see_its_old_files() {
     let (rig, shelf) = half_deleted(false);
     let store = shelf.replica(REPLICA).expect("opens");
     let older = store.state_view().expect("taken");
     let mut collector = shelf.collector(u64::MAX, 1_000);
-    assert_eq!(collect(&mut collector), Collected::Idle);
+    assert_eq!(collect(&mut collector), CollectStep::Idle);
     let newer = store.state_view().expect("taken");
     drop(older);
-    assert_eq!(collector.step().expect("compacts"), Collected::More);
+    assert_eq!(collector.step().expect("compacts"), CollectStep::More);
     drop(newer);
     assert_eq!(pieces_on_disk(&rig, &shelf), PIECES);
 }
 
 #[test]
-fn the_next_opening_gets_the_room_back_wherever_a_round_was_interrupted() {
+fn space_is_reclaimed_after_reopening_an_interrupted_round() {
     for steps in 2..=4 {
         let (rig, shelf) = half_deleted(false);
         let mut collector = shelf.collector(u64::MAX, 1_000);
-        (0..steps).for_each(|_| assert_eq!(collector.step().expect("goes on"), Collected::More));
-        assert!(shelf.close(PATIENCE));
-        let (shelf, _) = rig.sound();
-        assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), Collected::Idle);
-        assert_eq!(unreadable(&shelf), []);
+        (0..steps).for_each(|_| assert_eq!(collector.step().expect("goes on"), CollectStep::More));
+        assert!(shelf.close(TIMEOUT));
+        let (shelf, _) = rig.open_trusted();
+        assert_eq!(collect(&mut shelf.collector(u64::MAX, 1_000)), CollectStep::Idle);
+        assert_eq!(unreadable_pieces(&shelf), []);
         assert_eq!(pieces_on_disk(&rig, &shelf), PIECES, "after {steps} steps");
     }
 }

@@ -1,5 +1,5 @@
-//! Random histories of a replica, as raft would make them, against a model: on every kind of shelf they read back as the
-//! model says, and after a power cut the shelf is what it was after some step not before the last acknowledged one.
+//! Compares random raft-like histories of a replica with a model, on every kind of shelf. After a power failure, the shelf must
+//! match the model at the last acknowledged step or a later one.
 
 use std::collections::BTreeMap;
 use std::ops::ControlFlow;
@@ -12,12 +12,12 @@ use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
 use proptest::prelude::*;
 use proptest::test_runner::FileFailurePersistence;
 use shelf::{
-    Crash, Done, KeyRange, LogEntry, MemDisk, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity,
-    StateTxn, StateView,
+    Completion, Crash, KeyRange, LogEntry, MemDisk, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig,
+    ShelfIdentity, StateTxn, StateView,
 };
 
 const REPLICA: ReplicaId = ReplicaId(1);
-/// Past any index that a history reaches.
+/// An upper bound on the indexes that a history reaches.
 const INDEXES: u64 = 200;
 
 /// What a reader can see of a replica.
@@ -86,13 +86,13 @@ impl Image {
 enum Step {
     /// Append this many entries.
     Append(u64),
-    /// Cut off this many entries, none of them applied.
+    /// Truncate this many entries, none of which is applied.
     Truncate(u64),
     /// Purge, keeping this many applied entries.
     Purge(u64),
     Vote(u8),
     Apply(u64),
-    /// Install a snapshot this far past what is applied, and purge up to it.
+    /// Install a snapshot this far past the applied index, and purge up to the snapshot.
     Install(u64),
     /// In a simulation: sync.
     Pump,
@@ -110,18 +110,18 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Runs a history and keeps what a reader should see after each step.
+/// Runs a history and records what a reader should see after each step.
 struct Driver {
     shelf: Shelf,
     store: ReplicaStore,
     image: Image,
-    /// (freeing entry, blob) that no purge has passed.
+    /// The (freeing entry, blob) pairs that have not been purged yet.
     freed: Vec<(u64, u64)>,
-    /// One per step that changes anything.
+    /// One image per step that changes anything.
     images: Vec<Image>,
     /// Number of the last image known to be durable.
     acknowledged: Arc<AtomicUsize>,
-    /// Makes bytes of entries that take each other's place differ.
+    /// Makes an entry differ from the entry that it replaces.
     version: u32,
 }
 
@@ -140,7 +140,7 @@ impl Driver {
         }
     }
 
-    fn done(&self) -> Done {
+    fn done(&self) -> Completion {
         let (acknowledged, image) = (self.acknowledged.clone(), self.images.len());
         Box::new(move |result| {
             result.expect("durable");
@@ -148,7 +148,7 @@ impl Driver {
         })
     }
 
-    fn keep(&mut self) {
+    fn record_image(&mut self) {
         self.images.push(self.image.clone());
     }
 
@@ -168,7 +168,7 @@ impl Driver {
                 let vote = Bytes::from(vec![vote; 3]);
                 self.store.save_vote(vote.clone(), self.done());
                 self.image.vote = Some(vote);
-                self.keep();
+                self.record_image();
             }
             Step::Apply(count) => self.apply(count),
             Step::Install(ahead) => self.install(self.image.applied() + ahead),
@@ -189,7 +189,7 @@ impl Driver {
             self.image.blobs.extend(blob.map(|blob| (index, blob)));
         }
         self.store.append(entries, self.done());
-        self.keep();
+        self.record_image();
     }
 
     fn truncate(&mut self, count: u64) {
@@ -206,7 +206,7 @@ impl Driver {
             .truncate_after(keep.checked_sub(1).map(LogIndex), self.done());
         self.image.entries.retain(|index, _| *index < keep);
         self.image.blobs.retain(|index, _| *index < keep);
-        self.keep();
+        self.record_image();
     }
 
     fn purge(&mut self, upto: u64) {
@@ -214,15 +214,15 @@ impl Driver {
             .purge(LogIndex(upto), Bytes::from(format!("marker {upto}")), self.done());
         self.image.purged = Some(upto);
         self.image.entries.retain(|index, _| *index > upto);
-        let (gone, kept): (Vec<_>, Vec<_>) = self.freed.drain(..).partition(|(freeing, _)| *freeing <= upto);
-        self.freed = kept;
-        gone.iter().for_each(|(_, blob)| {
+        let (purged, remaining): (Vec<_>, Vec<_>) = self.freed.drain(..).partition(|(freeing, _)| *freeing <= upto);
+        self.freed = remaining;
+        purged.iter().for_each(|(_, blob)| {
             self.image.blobs.remove(blob);
         });
-        self.keep();
+        self.record_image();
     }
 
-    /// Applies the next entries: each sets a key, and every fourth gives up a blob of two entries before.
+    /// Applies the next entries. Each sets a key, and every fourth frees the blob of two entries earlier.
     fn apply(&mut self, count: u64) {
         let from = self.image.applied();
         let to = self.image.end().min(from + count);
@@ -253,17 +253,17 @@ impl Driver {
             .write_state(LogIndex(to - 1), &txn.finish().batch)
             .expect("written");
         check_state(&view, &before);
-        // All that was asked for before is in memory.
+        // All rows that were read before are cached.
         check_state(
             &self.store.memory_view().expect("nothing is written"),
             &self.image.state,
         );
         check_state(&self.store.state_view().expect("opens"), &self.image.state);
-        self.keep();
+        self.record_image();
     }
 
     fn install(&mut self, upto: u64) {
-        // What is in memory of the state before the install must not be taken for the one after it.
+        // Rows cached before the install must not be returned after it.
         check_state(&self.store.state_view().expect("opens"), &self.image.state);
         if self.image.purged >= Some(upto) {
             return;
@@ -277,38 +277,38 @@ impl Driver {
         ];
         staging.put_state(state.clone()).expect("written");
         staging.put_blobs([(LogIndex(upto), blob.clone())]).expect("written");
-        let gathered = staging.complete().expect("flushed");
-        // Openraft purges right behind an install, so a state ahead of the log is never left for long; here both wait
-        // in one queue.
+        let staged = staging.complete().expect("flushed");
+        // Openraft purges immediately after an install, so the state is never ahead of the log for long. Here both operations
+        // wait in the same queue.
         self.image.state = state.into_iter().collect();
         self.image.blobs.retain(|index, _| *index > upto);
         self.image.blobs.insert(upto, blob);
         self.freed.clear();
         let done = self.done();
         let (sender, receiver) = mpsc::channel();
-        let told = move |result: Result<(), shelf::ShelfError>| {
+        let on_done = move |result: Result<(), shelf::ShelfError>| {
             sender.send(result.is_ok()).expect("test waits");
             done(result);
         };
         let first_image = self.images.len();
         if upto < self.image.end() {
-            gathered.install(LogIndex(upto), Box::new(told));
-            self.keep();
+            staged.install(LogIndex(upto), Box::new(on_done));
+            self.record_image();
             self.shelf.pump();
             assert!(receiver.recv().expect("told"));
             self.purge(upto);
         } else {
-            // A log that ends before the snapshot: nothing of it may be seen once the state is ahead of it.
+            // If the log ends before the snapshot, none of its entries may be visible once the state is ahead of the log.
             self.store
                 .purge(LogIndex(upto), Bytes::from(format!("marker {upto}")), self.done());
-            gathered.install(LogIndex(upto), Box::new(told));
+            staged.install(LogIndex(upto), Box::new(on_done));
             self.image.purged = Some(upto);
             self.image.entries.clear();
-            let mut between = self.images[first_image - 1].clone();
-            between.purged = Some(upto);
-            between.entries.clear();
-            self.images.push(between);
-            self.keep();
+            let mut intermediate_image = self.images[first_image - 1].clone();
+            intermediate_image.purged = Some(upto);
+            intermediate_image.entries.clear();
+            self.images.push(intermediate_image);
+            self.record_image();
             self.shelf.pump();
             assert!(receiver.recv().expect("told"));
         }
@@ -319,10 +319,10 @@ fn matches_model(shelf: Shelf, history: &[Step]) -> (Shelf, ReplicaStore, Image)
     let mut driver = Driver::new(shelf);
     for step in history {
         driver.run(step);
-        // A blob that was given up may still be there until the committer has got round to it.
-        let mut seen = Image::read(&driver.store);
-        seen.blobs.retain(|index, _| driver.image.blobs.contains_key(index));
-        assert_eq!(seen, driver.image, "after {step:?}");
+        // A freed blob may still exist until the committer deletes it.
+        let mut actual = Image::read(&driver.store);
+        actual.blobs.retain(|index, _| driver.image.blobs.contains_key(index));
+        assert_eq!(actual, driver.image, "after {step:?}");
     }
     let (sender, receiver) = mpsc::channel();
     driver.store.append(
@@ -335,7 +335,7 @@ fn matches_model(shelf: Shelf, history: &[Step]) -> (Shelf, ReplicaStore, Image)
     (driver.shelf, driver.store, driver.image)
 }
 
-/// Failing seeds are kept beside this file.
+/// Failing seeds are saved next to this file.
 fn config(cases: u32) -> ProptestConfig {
     let failure_persistence = Some(Box::new(FileFailurePersistence::WithSource("regressions")) as Box<_>);
     ProptestConfig {
@@ -345,13 +345,13 @@ fn config(cases: u32) -> ProptestConfig {
     }
 }
 
-const PATIENCE: Duration = Duration::from_secs(120);
+const TIMEOUT: Duration = Duration::from_secs(120);
 
 proptest! {
     #![proptest_config(config(200))]
 
     #[test]
-    fn after_a_power_cut_nothing_acknowledged_is_missing_and_nothing_is_out_of_order(
+    fn power_cut_preserves_acknowledged_writes_and_their_order(
         history in proptest::collection::vec(step(), 1..40),
         seed: u64,
     ) {
@@ -373,7 +373,7 @@ proptest! {
     }
 
     #[test]
-    fn any_history_reads_as_the_model_in_a_simulation(history in proptest::collection::vec(step(), 1..40)) {
+    fn random_history_matches_the_model_in_simulation(history in proptest::collection::vec(step(), 1..40)) {
         let disk = MemDisk::new("m");
         let (_, _, image) = matches_model(Shelf::simulated(disk.open()).expect("opens"), &history);
         disk.crash(Crash::LoseUnsynced);
@@ -387,7 +387,7 @@ proptest! {
     #![proptest_config(config(12))]
 
     #[test]
-    fn any_history_reads_as_the_model_on_a_disk(history in proptest::collection::vec(step(), 1..40)) {
+    fn random_history_matches_the_model_on_disk(history in proptest::collection::vec(step(), 1..40)) {
         let root = tempfile::tempdir().expect("temporary directory");
         let pool = SharedPool::new(1, 8 << 20).expect("pool");
         let identity = ShelfIdentity { cluster: ClusterId([1; 16]), node: NodeId([2; 16]), shelf: ShelfId([3; 16]) };
@@ -399,24 +399,24 @@ proptest! {
             state_dir: root.path().to_path_buf(),
             siblings: Vec::new(),
             epoch: 1,
-            knows: mail_model::Level::KNOWN,
+            max_level: mail_model::Level::MAX_SUPPORTED,
         };
         std::fs::create_dir(&config.dir).expect("made");
         shelf::init("disk", &config.dir, &identity, &pool).expect("made");
         let open = || match shelf::open(&config, &pool).expect("opens") {
-            Opened::Sound(shelf, _) => shelf,
-            Opened::Doubtful(doubtful) => panic!("doubtful: {:?}", doubtful.verdict()),
+            OpenOutcome::Trusted(shelf, _) => shelf,
+            OpenOutcome::Doubtful(doubtful) => panic!("doubtful: {:?}", doubtful.verdict()),
         };
         let (shelf, store, image) = matches_model(open(), &history);
         drop(store);
-        assert!(shelf.close(PATIENCE), "released");
+        assert!(shelf.close(TIMEOUT), "released");
         let shelf = open();
         prop_assert_eq!(Image::read(&shelf.replica(REPLICA).expect("opens")), image);
-        assert!(shelf.close(PATIENCE), "released");
+        assert!(shelf.close(TIMEOUT), "released");
     }
 }
 
-/// Asks for every key that these histories know.
+/// Reads every key that these histories use.
 fn check_state(view: &StateView, expected: &BTreeMap<Vec<u8>, Bytes>) {
     let numbered = (0..5).map(|number| vec![b'k', number]);
     for key in numbered.chain([b"applied".to_vec(), b"from snapshot".to_vec()]) {

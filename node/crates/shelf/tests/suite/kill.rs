@@ -1,7 +1,7 @@
-//! A process that writes to a real shelf is killed with SIGKILL at random points, again and again. Whatever it had been
-//! told is durable must be there, in order, with its bytes, and applied state must not be ahead of the log.
+//! Repeatedly kills a process that writes to a real shelf, with SIGKILL at random points. Every write reported as durable must be
+//! present, in order and intact. Applied state must not be ahead of the log.
 //!
-//! The test starts itself as the writer, which the environment then tells its directory. The seed of a run is printed;
+//! The test runs itself as the writer, and passes the directory in the environment. It prints the seed of a run;
 //! `SHELF_KILL_SEED` repeats one.
 
 use std::io::{BufRead, BufReader, Write};
@@ -10,14 +10,14 @@ use std::process::{Command, Stdio};
 
 use bytes::Bytes;
 use mail_model::{ClusterId, GroupId, LogIndex, NodeId, ReplicaId, ShelfId};
-use shelf::{LogEntry, Opened, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity, StateTxn};
+use shelf::{LogEntry, OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity, StateTxn};
 
 const ROUNDS: u64 = 12;
 const REPLICAS: u64 = 3;
-const DIR: &str = "SHELF_KILL_DIR";
-/// The first line of the writer. What stands before it is the test harness's.
+const DIR_ENV: &str = "SHELF_KILL_DIR";
+/// The writer's first line. Earlier output comes from the test harness.
 const READY: &str = "ready";
-const SEED: &str = "SHELF_KILL_SEED";
+const SEED_ENV: &str = "SHELF_KILL_SEED";
 const IDENTITY: ShelfIdentity = ShelfIdentity {
     cluster: ClusterId([1; 16]),
     node: NodeId([2; 16]),
@@ -26,9 +26,9 @@ const IDENTITY: ShelfIdentity = ShelfIdentity {
 
 #[test]
 fn what_was_durable_survives_sigkill() {
-    match std::env::var_os(DIR) {
-        Some(dir) => write_for_ever(&PathBuf::from(dir)),
-        None => kill_again_and_again(),
+    match std::env::var_os(DIR_ENV) {
+        Some(dir) => write_forever(&PathBuf::from(dir)),
+        None => kill_repeatedly(),
     }
 }
 
@@ -45,15 +45,15 @@ fn open(root: &Path, pool: &SharedPool) -> Shelf {
         state_dir: root.join("state"),
         siblings: Vec::new(),
         epoch: 1,
-        knows: mail_model::Level::KNOWN,
+        max_level: mail_model::Level::MAX_SUPPORTED,
     };
     match shelf::open(&config, pool).expect("opens") {
-        Opened::Sound(shelf, _) => shelf,
-        Opened::Doubtful(doubtful) => panic!("SIGKILL loses nothing, yet {:?}", doubtful.verdict()),
+        OpenOutcome::Trusted(shelf, _) => shelf,
+        OpenOutcome::Doubtful(doubtful) => panic!("SIGKILL loses nothing, yet {:?}", doubtful.verdict()),
     }
 }
 
-/// Entry `index` of a replica says what it must say.
+/// The expected contents of entry `index` of a replica.
 fn entry(replica: u64, index: u64) -> LogEntry {
     let blob = (index % 2 == 1).then(|| {
         let len = usize::try_from(index * 7919 % 60_000).expect("small");
@@ -82,8 +82,8 @@ fn end(store: &ReplicaStore) -> u64 {
     last.map_or(0, |last| last.0 + 1)
 }
 
-/// The writer: appends, votes, applies and purges as fast as it can, and says on standard output what is durable.
-fn write_for_ever(root: &Path) {
+/// The writer: appends, votes, applies and purges as fast as it can, and reports durable writes on standard output.
+fn write_forever(root: &Path) {
     let shelf = open(root, &pool());
     let threads: Vec<_> = (1..=REPLICAS)
         .map(|id| {
@@ -104,12 +104,12 @@ fn write_replica(store: &ReplicaStore, id: u64) {
         let upto = next + 1 + next % 7;
         store.append(
             (next..upto).map(|index| entry(id, index)).collect(),
-            tell(id, "log", upto, sender.clone()),
+            report_when_durable(id, "log", upto, sender.clone()),
         );
         if next.is_multiple_of(5) {
             store.save_vote(
                 Bytes::copy_from_slice(&next.to_be_bytes()),
-                tell(id, "vote", next, sender.clone()),
+                report_when_durable(id, "vote", next, sender.clone()),
             );
         }
         let view = store.state_view().expect("opens");
@@ -123,7 +123,7 @@ fn write_replica(store: &ReplicaStore, id: u64) {
             store.purge(
                 LogIndex(next - 50),
                 marker,
-                tell(id, "purge", next - 50, sender.clone()),
+                report_when_durable(id, "purge", next - 50, sender.clone()),
             );
         }
         drop(sender);
@@ -132,10 +132,15 @@ fn write_replica(store: &ReplicaStore, id: u64) {
     }
 }
 
-fn tell(id: u64, what: &'static str, value: u64, finished: std::sync::mpsc::Sender<()>) -> shelf::Done {
+fn report_when_durable(
+    id: u64,
+    what: &'static str,
+    value: u64,
+    finished: std::sync::mpsc::Sender<()>,
+) -> shelf::Completion {
     Box::new(move |result| {
         result.expect("durable");
-        // One write, so that a line is there whole or not at all.
+        // Use a single write, so that a line is printed completely or not at all.
         std::io::stdout()
             .lock()
             .write_all(format!("{what} {id} {value}\n").as_bytes())
@@ -144,7 +149,7 @@ fn tell(id: u64, what: &'static str, value: u64, finished: std::sync::mpsc::Send
     })
 }
 
-/// What the writer was told.
+/// The writes that were reported to the writer as durable.
 #[derive(Clone, Copy, Debug, Default)]
 struct Durable {
     log: u64,
@@ -152,9 +157,9 @@ struct Durable {
     purge: u64,
 }
 
-fn kill_again_and_again() {
-    let seed: u64 = std::env::var(SEED).map_or(1, |seed| seed.parse().expect("a number"));
-    println!("{ROUNDS} rounds of SIGKILL, {SEED}={seed}");
+fn kill_repeatedly() {
+    let seed: u64 = std::env::var(SEED_ENV).map_or(1, |seed| seed.parse().expect("a number"));
+    println!("{ROUNDS} rounds of SIGKILL, {SEED_ENV}={seed}");
     let root = tempfile::tempdir().expect("temporary directory");
     for name in ["shelf", "state"] {
         std::fs::create_dir(root.path().join(name)).expect("made");
@@ -181,34 +186,34 @@ fn kill_again_and_again() {
     );
 }
 
-/// Runs the writer until it has reported `lines` times, kills it, and notes all that it had been told by then.
+/// Runs the writer until it has reported `lines` times, kills it, and records all durable writes that it reported.
 fn kill_after(root: &Path, lines: u64, durable: &mut [Durable]) {
     let program = std::env::current_exe().expect("known");
     let mut child = Command::new(program)
         .args(["--exact", "kill::what_was_durable_survives_sigkill", "--nocapture"])
-        .env(DIR, root)
+        .env(DIR_ENV, root)
         .stdout(Stdio::piped())
         .spawn()
         .expect("starts");
     let output = BufReader::new(child.stdout.take().expect("piped"));
-    let mut seen = 0;
+    let mut line_count = 0;
     let output = output
         .lines()
         .skip_while(|line| line.as_ref().is_ok_and(|line| line != READY));
     for line in output {
         let line = line.expect("text");
-        let words: Vec<_> = line.split(' ').collect();
-        if let [what, id, value] = words[..] {
-            let one = &mut durable[id.parse::<usize>().expect("a number") - 1];
+        let fields: Vec<_> = line.split(' ').collect();
+        if let [what, id, value] = fields[..] {
+            let replica_durable = &mut durable[id.parse::<usize>().expect("a number") - 1];
             let value = value.parse().expect("a number");
             match what {
-                "log" => one.log = value,
-                "vote" => one.vote = value,
-                _ => one.purge = value,
+                "log" => replica_durable.log = value,
+                "vote" => replica_durable.vote = value,
+                _ => replica_durable.purge = value,
             }
         }
-        seen += 1;
-        if seen == lines {
+        line_count += 1;
+        if line_count == lines {
             child.kill().expect("killed");
         }
     }

@@ -1,4 +1,4 @@
-//! Levels of shelves: who may open one, and that everybody else leaves it as it is.
+//! Tests of shelf levels: which releases may open a shelf, and that other releases leave it unchanged.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -7,20 +7,20 @@ use std::{fs, thread};
 
 use mail_model::{GroupId, Level, LevelMark};
 use shelf::{
-    Crash, ErrorClass, MemDisk, MemFaults, Opened, RestartVerdict, Shelf, ShelfConfig, ShelfError, ShelfLabel, Trial,
-    Verdict, examine, judge, keep_copy, probe, read_level,
+    Crash, ErrorClass, MemDisk, MemFaults, OpenOutcome, RecoveryEvent, RestartVerdict, Shelf, ShelfConfig, ShelfError,
+    ShelfLabel, Verdict, examine, judge, probe, read_level, store_copy,
 };
 
-use crate::rig::{PATIENCE, REPLICA, Rig};
+use crate::rig::{REPLICA, Rig, TIMEOUT};
 
 fn mark(level: u32) -> LevelMark {
     LevelMark {
         level: Level(level),
-        program: format!("0.{level}.0"),
+        release: format!("0.{level}.0"),
     }
 }
 
-/// The identity of the rig's shelf, as programs write it that know this format.
+/// The identity file of the rig's shelf, as written by a release that uses this format.
 fn identity(format: u8) -> Vec<u8> {
     let ids = [1, 2, 3].map(|id| [&[0x50][..], &[id; 16]].concat()).concat();
     let body = [&[0x84, format][..], &ids].concat();
@@ -30,12 +30,12 @@ fn identity(format: u8) -> Vec<u8> {
 
 /// Every file below a directory, with its bytes.
 fn image(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
-    let (mut files, mut left) = (BTreeMap::new(), vec![dir.to_owned()]);
-    while let Some(dir) = left.pop() {
+    let (mut files, mut pending_dirs) = (BTreeMap::new(), vec![dir.to_owned()]);
+    while let Some(dir) = pending_dirs.pop() {
         for entry in fs::read_dir(dir).expect("lists") {
             let path = entry.expect("listed").path();
             if path.is_dir() {
-                left.push(path);
+                pending_dirs.push(path);
             } else {
                 let bytes = fs::read(&path).expect("reads");
                 files.insert(path, bytes);
@@ -46,10 +46,10 @@ fn image(dir: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 }
 
 impl Rig {
-    /// As it is for a program that knows the levels up to this one.
-    fn up_to(&self, knows: u32) -> ShelfConfig {
+    /// The configuration of a release that supports the levels up to `max_level`.
+    fn config_for_level(&self, max_level: u32) -> ShelfConfig {
         ShelfConfig {
-            knows: Level(knows),
+            max_level: Level(max_level),
             ..self.config()
         }
     }
@@ -59,28 +59,28 @@ impl Rig {
     }
 }
 
-/// Whatever a program can do to a shelf, this one does nothing to it. Returns what is said of it.
-fn assert_left_alone(rig: &Rig, config: &ShelfConfig) -> String {
-    // Somebody died while opening it: what is left is for the program that can go on.
+/// Asserts that no operation with this configuration changes the shelf. Returns the error text.
+fn assert_unmodified(rig: &Rig, config: &ShelfConfig) -> String {
+    // A process died while opening the shelf. Only a release that supports the level may clean up.
     fs::create_dir(rig.path("shelf/db.before.new")).expect("made");
     fs::write(rig.path("shelf/db.before.new/CURRENT"), "a name").expect("written");
     let dir = fs::File::open(&config.dir).expect("opens");
     dir.set_modified(UNIX_EPOCH).expect("the directory is ours");
     let before = image(&config.dir);
     let error = shelf::open(config, &rig.pool).err().expect("refused");
-    let judgement = judge(&[], &[Trial::NotOpened(error.clone())]);
+    let judgement = judge(&[], &[RecoveryEvent::OpenFailed(error.clone())]);
     assert_eq!(judgement.verdict, Verdict::NewerProgram, "{error}");
     let errors = [
         error.clone(),
         shelf::renew(config, &rig.pool).expect_err("refused"),
-        keep_copy(config, "ca.pem", b"a copy").expect_err("refused"),
+        store_copy(config, "ca.pem", b"a copy").expect_err("refused"),
     ];
     for error in errors {
         assert_eq!(error.class(), ErrorClass::Newer, "{error}");
     }
-    for found in [examine(config), probe(config, false), probe(config, true)] {
-        let judgement = judge(&[], &[Trial::Looked(found)]);
-        assert_eq!(judgement.verdict, Verdict::NewerProgram, "{}", judgement.because);
+    for examination in [examine(config), probe(config, false), probe(config, true)] {
+        let judgement = judge(&[], &[RecoveryEvent::Examined(examination)]);
+        assert_eq!(judgement.verdict, Verdict::NewerProgram, "{}", judgement.reason);
     }
     rig.init().expect_err("it is a shelf already");
     shelf::reserve(&ShelfLabel::new("sun0", 0), &config.dir).expect_err("it is a shelf already");
@@ -91,20 +91,20 @@ fn assert_left_alone(rig: &Rig, config: &ShelfConfig) -> String {
 }
 
 #[test]
-fn a_shelf_above_what_a_program_knows_stays_as_it_is_and_is_whole_for_one_that_knows_it() {
+fn shelf_at_an_unknown_level_is_untouched_and_opens_in_a_newer_release() {
     let rig = Rig::new();
     assert_eq!(rig.level().expect("reads"), LevelMark::default());
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     shelf.create_replica(REPLICA, GroupId(1)).expect("created");
     shelf.raise_level(&mark(2)).expect("noted");
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
 
-    let said = assert_left_alone(&rig, &rig.up_to(1));
+    let error_text = assert_unmodified(&rig, &rig.config_for_level(1));
     let reason = "the shelf is at level 2, which needs holdfast 0.2.0 or later";
-    assert!(said.ends_with(reason), "{said}");
+    assert!(error_text.ends_with(reason), "{error_text}");
 
     assert_eq!(rig.level().expect("reads"), mark(2));
-    let Ok(Opened::Sound(shelf, _)) = shelf::open(&rig.up_to(2), &rig.pool) else {
+    let Ok(OpenOutcome::Trusted(shelf, _)) = shelf::open(&rig.config_for_level(2), &rig.pool) else {
         panic!("this program knows it")
     };
     assert_eq!(shelf.level(), mark(2));
@@ -112,45 +112,53 @@ fn a_shelf_above_what_a_program_knows_stays_as_it_is_and_is_whole_for_one_that_k
 }
 
 #[test]
-fn a_shelf_of_a_newer_format_stays_as_it_is() {
+fn shelf_of_a_newer_format_is_untouched() {
     let rig = Rig::new();
     fs::write(rig.path("shelf/holdfast-shelf"), identity(3)).expect("written");
-    let said = assert_left_alone(&rig, &rig.config());
-    assert!(said.contains("the shelf has format 3, this program knows 2"), "{said}");
+    let error_text = assert_unmodified(&rig, &rig.config());
+    assert!(
+        error_text.contains("the shelf has format 3, this release supports 2"),
+        "{error_text}"
+    );
     assert_eq!(rig.level().expect_err("newer").class(), ErrorClass::Newer);
 }
 
 #[test]
-fn a_shelf_whose_level_nobody_can_read_is_neither_opened_nor_damaged() {
+fn unreadable_level_is_refused_but_not_classified_as_damage() {
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     shelf.raise_level(&mark(1)).expect("noted");
-    assert!(shelf.close(PATIENCE));
+    assert!(shelf.close(TIMEOUT));
     fs::write(rig.path("shelf/level"), [0; 99]).expect("written");
     let before = image(&rig.path("shelf"));
-    let error = shelf::open(&rig.up_to(1), &rig.pool).err().expect("refused");
+    let error = shelf::open(&rig.config_for_level(1), &rig.pool).err().expect("refused");
     assert_eq!(error.class(), ErrorClass::Refused, "{error}");
     assert!(error.to_string().contains("remove the file"), "{error}");
-    let trials: Vec<_> = (0..9)
-        .flat_map(|_| [Trial::NotOpened(error.clone()), Trial::Looked(examine(&rig.up_to(1)))])
+    let events: Vec<_> = (0..9)
+        .flat_map(|_| {
+            [
+                RecoveryEvent::OpenFailed(error.clone()),
+                RecoveryEvent::Examined(examine(&rig.config_for_level(1))),
+            ]
+        })
         .collect();
-    let judgement = judge(&[], &trials);
+    let judgement = judge(&[], &events);
     assert_eq!(
-        (judgement.verdict, judgement.next),
-        (Verdict::Unknown, shelf::Next::Look)
+        (judgement.verdict, judgement.next_action),
+        (Verdict::Unknown, shelf::NextAction::Examine)
     );
-    assert!(judgement.because.contains("remove the file"), "{}", judgement.because);
+    assert!(judgement.reason.contains("remove the file"), "{}", judgement.reason);
     assert!(image(&rig.path("shelf")) == before, "something was written");
 
     fs::remove_file(rig.path("shelf/level")).expect("removed");
-    assert_eq!(rig.sound().0.level(), LevelMark::default());
+    assert_eq!(rig.open_trusted().0.level(), LevelMark::default());
 }
 
 #[test]
-fn a_level_only_grows_whoever_raises_it() {
+fn level_never_decreases() {
     const LAST: u32 = 20;
     let rig = Rig::new();
-    let (shelf, _) = rig.sound();
+    let (shelf, _) = rig.open_trusted();
     thread::scope(|threads| {
         for first in [1, 2] {
             let shelf = &shelf;
@@ -168,29 +176,29 @@ fn a_level_only_grows_whoever_raises_it() {
 }
 
 #[test]
-fn a_shelf_of_the_first_release_is_kept_from_that_program_once_it_is_open() {
+fn opening_a_first_release_shelf_locks_out_that_release() {
     let rig = Rig::new();
     let file = rig.path("shelf/holdfast-shelf");
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
     fs::write(&file, identity(1)).expect("written");
-    // What is left of somebody who died over it.
+    // A leftover of a process that died while raising the format.
     fs::write(rig.path("shelf/holdfast-shelf.tmp"), &identity(2)[..50]).expect("written");
     assert_eq!(rig.level().expect("reads"), LevelMark::default());
 
-    let found_before = fs::File::open(&file).expect("opens");
-    let (shelf, verdict) = rig.sound();
+    let old_file = fs::File::open(&file).expect("opens");
+    let (shelf, verdict) = rig.open_trusted();
     assert_eq!(verdict, RestartVerdict::CleanStop);
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
-    // One at a time, by the new file and by the old one.
+    // Both the new file and the old one are locked.
     let error = rig.open().err().expect("in use").to_string();
     assert!(error.contains("something else holds its lock"), "{error}");
-    assert!(found_before.try_lock().is_err());
-    assert!(shelf.close(PATIENCE));
-    assert_eq!(rig.sound().1, RestartVerdict::CleanStop);
+    assert!(old_file.try_lock().is_err());
+    assert!(shelf.close(TIMEOUT));
+    assert_eq!(rig.open_trusted().1, RestartVerdict::CleanStop);
 }
 
 #[test]
-fn a_shelf_that_cannot_be_opened_is_not_kept_from_the_program_before() {
+fn failed_open_does_not_lock_out_the_older_release() {
     let rig = Rig::new();
     let file = rig.path("shelf/holdfast-shelf");
     fs::write(&file, identity(1)).expect("written");
@@ -198,21 +206,21 @@ fn a_shelf_that_cannot_be_opened_is_not_kept_from_the_program_before() {
     let mut paths = names.map(|name| name.expect("listed").path());
     let manifest = paths.find(|path| path.to_string_lossy().contains("MANIFEST-"));
     let manifest = manifest.expect("it is there");
-    let good = fs::read(&manifest).expect("reads");
-    let mut bad = good.clone();
-    bad[good.len() / 2] ^= 1;
-    fs::write(&manifest, bad).expect("written");
+    let intact = fs::read(&manifest).expect("reads");
+    let mut corrupted = intact.clone();
+    corrupted[intact.len() / 2] ^= 1;
+    fs::write(&manifest, corrupted).expect("written");
     let error = rig.open().err().expect("damaged");
     assert_eq!(error.class(), ErrorClass::Medium, "{error}");
     assert_eq!(fs::read(&file).expect("reads"), identity(1));
 
-    fs::write(&manifest, good).expect("written");
-    drop(rig.sound());
+    fs::write(&manifest, intact).expect("written");
+    drop(rig.open_trusted());
     assert_eq!(fs::read(&file).expect("reads"), identity(2));
 }
 
 #[test]
-fn a_mark_in_memory_outlives_crashes_as_a_synced_file_does() {
+fn simulated_level_mark_survives_crashes() {
     let disk = MemDisk::new("m");
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     assert_eq!(

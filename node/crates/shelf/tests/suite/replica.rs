@@ -1,4 +1,4 @@
-//! What a replica's log, vote, state and blobs promise, on a simulated shelf where a test decides when a sync happens.
+//! Tests of a replica's log, vote, state and blobs, on a simulated shelf where the test controls syncs.
 
 use std::ops::ControlFlow;
 use std::sync::{Arc, Mutex};
@@ -6,19 +6,20 @@ use std::sync::{Arc, Mutex};
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
 use shelf::{
-    Batch, Crash, Done, ErrorClass, KeyRange, LogEntry, MemDisk, MemFaults, ReplicaStore, Shelf, ShelfError, StateTxn,
+    Batch, Completion, Crash, ErrorClass, KeyRange, LogEntry, MemDisk, MemFaults, ReplicaStore, Shelf, ShelfError,
+    StateTxn,
 };
 
 type NamedResult = (&'static str, Result<(), ShelfError>);
 
-/// Collects what callbacks are told.
+/// Collects the results that callbacks receive.
 #[derive(Clone, Default)]
-struct Told(Arc<Mutex<Vec<NamedResult>>>);
+struct CallbackResults(Arc<Mutex<Vec<NamedResult>>>);
 
-impl Told {
-    fn done(&self, name: &'static str) -> Done {
-        let told = self.0.clone();
-        Box::new(move |result| told.lock().expect("not poisoned").push((name, result)))
+impl CallbackResults {
+    fn done(&self, name: &'static str) -> Completion {
+        let results = self.0.clone();
+        Box::new(move |result| results.lock().expect("not poisoned").push((name, result)))
     }
 
     fn names(&self) -> Vec<&'static str> {
@@ -31,8 +32,9 @@ impl Told {
     }
 
     fn classes(&self) -> Vec<Option<ErrorClass>> {
-        let told = self.0.lock().expect("not poisoned");
-        told.iter()
+        let results = self.0.lock().expect("not poisoned");
+        results
+            .iter()
             .map(|(_, result)| result.as_ref().err().map(ShelfError::class))
             .collect()
     }
@@ -53,8 +55,8 @@ fn blob(index: u64) -> Bytes {
 fn open(disk: &MemDisk) -> (Shelf, ReplicaStore) {
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     let id = ReplicaId(1);
-    let known = shelf.replicas().expect("listed").iter().any(|replica| replica.id == id);
-    let store = if known {
+    let exists = shelf.replicas().expect("listed").iter().any(|replica| replica.id == id);
+    let store = if exists {
         shelf.replica(id)
     } else {
         shelf.create_replica(id, GroupId(9))
@@ -70,7 +72,7 @@ fn read(store: &ReplicaStore, range: std::ops::Range<u64>) -> Vec<(u64, String)>
     entries.iter().map(|entry| (entry.index.0, text(&entry.head))).collect()
 }
 
-fn ignore() -> Done {
+fn ignore() -> Completion {
     Box::new(|result| result.expect("durable"))
 }
 
@@ -84,12 +86,12 @@ fn reopen(shelf: Shelf, store: ReplicaStore, disk: &MemDisk, crash: Crash) -> (S
 fn entries_are_readable_at_once_and_acknowledged_after_the_sync() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
-    store.append(vec![entry(0, "a"), entry(1, "b")], told.done("append"));
+    let results = CallbackResults::default();
+    store.append(vec![entry(0, "a"), entry(1, "b")], results.done("append"));
     assert_eq!(read(&store, 0..9), [(0, "a".to_owned()), (1, "b".to_owned())]);
-    assert!(told.names().is_empty());
+    assert!(results.names().is_empty());
     shelf.pump();
-    assert_eq!((told.names(), told.classes()), (vec!["append"], vec![None]));
+    assert_eq!((results.names(), results.classes()), (vec!["append"], vec![None]));
     let (_shelf, store) = reopen(shelf, store, &disk, Crash::LoseUnsynced);
     assert_eq!(read(&store, 0..9), [(0, "a".to_owned()), (1, "b".to_owned())]);
 }
@@ -98,18 +100,18 @@ fn entries_are_readable_at_once_and_acknowledged_after_the_sync() {
 fn callbacks_come_in_the_order_of_the_calls() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
-    store.append(vec![entry(0, "a")], told.done("append"));
-    store.save_vote(Bytes::from_static(b"v"), told.done("vote"));
-    store.truncate_after(None, told.done("truncate"));
-    store.append(vec![], told.done("nothing"));
-    store.append(vec![entry(0, "b")], told.done("again"));
+    let results = CallbackResults::default();
+    store.append(vec![entry(0, "a")], results.done("append"));
+    store.save_vote(Bytes::from_static(b"v"), results.done("vote"));
+    store.truncate_after(None, results.done("truncate"));
+    store.append(vec![], results.done("nothing"));
+    store.append(vec![entry(0, "b")], results.done("again"));
     shelf.pump();
-    assert_eq!(told.names(), ["append", "vote", "truncate", "nothing", "again"]);
+    assert_eq!(results.names(), ["append", "vote", "truncate", "nothing", "again"]);
 }
 
 #[test]
-fn truncated_entries_and_their_blobs_give_way_to_new_ones() {
+fn truncated_entries_and_blobs_are_replaced_by_new_ones() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append((0..5).map(with_blob).collect(), ignore());
@@ -154,7 +156,7 @@ fn a_freed_blob_stays_until_the_log_is_purged_past_the_entry_that_freed_it() {
 }
 
 #[test]
-fn purging_past_the_end_lets_the_log_go_on_from_there() {
+fn log_continues_after_a_purge_past_its_end() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append(vec![entry(0, "a")], ignore());
@@ -166,7 +168,7 @@ fn purging_past_the_end_lets_the_log_go_on_from_there() {
 }
 
 #[test]
-fn the_last_vote_that_was_synced_is_found_again() {
+fn last_synced_vote_survives_reopening() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     assert_eq!(store.vote(), None);
@@ -265,22 +267,22 @@ fn reads_are_bounded_by_bytes_and_never_empty() {
 }
 
 #[test]
-fn a_failed_sync_fails_everything_that_waits_and_everything_after() {
+fn failed_sync_fails_all_pending_and_later_operations() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
+    let results = CallbackResults::default();
     disk.set_faults(MemFaults {
         fail_syncs: Some(ErrorClass::Link),
         ..MemFaults::default()
     });
-    store.append(vec![entry(0, "a")], told.done("first"));
-    store.append(vec![entry(1, "b")], told.done("second"));
+    store.append(vec![entry(0, "a")], results.done("first"));
+    store.append(vec![entry(1, "b")], results.done("second"));
     shelf.pump();
     disk.set_faults(MemFaults::default());
-    store.append(vec![entry(2, "c")], told.done("later"));
+    store.append(vec![entry(2, "c")], results.done("later"));
     shelf.pump();
-    assert_eq!(told.names(), ["first", "second", "later"]);
-    assert_eq!(told.classes(), [Some(ErrorClass::Link); 3]);
+    assert_eq!(results.names(), ["first", "second", "later"]);
+    assert_eq!(results.classes(), [Some(ErrorClass::Link); 3]);
     assert_eq!(shelf.failure().expect("failed").epoch(), store.epoch());
     assert!(store.write_state(LogIndex(0), &Batch::new()).is_err());
     assert!(store.read_log(LogIndex(0)..LogIndex(1), 0, false).is_err());
@@ -290,14 +292,14 @@ fn a_failed_sync_fails_everything_that_waits_and_everything_after() {
 fn appending_out_of_order_is_refused_and_changes_nothing() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
-    let told = Told::default();
+    let results = CallbackResults::default();
     store.append(vec![entry(0, "a")], ignore());
-    store.append(vec![entry(2, "c")], told.done("hole"));
+    store.append(vec![entry(2, "c")], results.done("hole"));
     store.purge(LogIndex(0), Bytes::new(), ignore());
-    store.truncate_after(None, told.done("below the marker"));
+    store.truncate_after(None, results.done("below the marker"));
     store.append(vec![entry(1, "b")], ignore());
     shelf.pump();
-    assert_eq!(told.classes(), [Some(ErrorClass::Bug); 2]);
+    assert_eq!(results.classes(), [Some(ErrorClass::Bug); 2]);
     assert_eq!(read(&store, 0..9), [(1, "b".to_owned())]);
 }
 
@@ -318,11 +320,11 @@ fn a_transaction_reads_its_own_writes_over_the_view() {
     txn.put("g", "3");
     txn.delete("f");
     txn.emit(7, "event");
-    let rows = |range: KeyRange, reverse: bool, most: usize| {
+    let rows = |range: KeyRange, reverse: bool, row_limit: usize| {
         let mut rows = Vec::new();
         let mut visit = |key: &[u8], value: &[u8]| {
             rows.push(format!("{}{}", key.escape_ascii(), value.escape_ascii()));
-            if rows.len() < most {
+            if rows.len() < row_limit {
                 ControlFlow::Continue(())
             } else {
                 ControlFlow::Break(())
@@ -376,20 +378,20 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
     shelf.pump();
     let (shelf, store) = reopen(shelf, store, &disk, Crash::KeepAll);
     let staging = store.stage(b"snapshot 2").expect("goes on");
-    let gathered = staging.view().expect("opens").blob(LogIndex(2)).expect("reads");
-    assert_eq!(gathered, None, "it went past the log");
+    let staged = staging.view().expect("opens").blob(LogIndex(2)).expect("reads");
+    assert_eq!(staged, None, "it went past the log");
     staging.put_blobs([(LogIndex(2), blob(2))]).expect("written");
     assert_eq!(
         store.state_view().expect("opens").get(b"old").expect("reads"),
         Some("1".into())
     );
 
-    // Another leader begins with one of its own.
-    let gathered = staging.complete().expect("flushed");
+    // Another leader begins to send a different snapshot.
+    let staged = staging.complete().expect("flushed");
     let refused = |begun: Result<shelf::Staging<'_>, ShelfError>| begun.err().map(|error| error.class());
     assert_eq!(refused(store.stage(b"snapshot 3")), Some(ErrorClass::Refused));
-    assert!(store.staged(b"snapshot 2").is_none() && store.forget_staged().is_err());
-    gathered.install(LogIndex(3), ignore());
+    assert!(store.staged(b"snapshot 2").is_none() && store.discard_staged().is_err());
+    staged.install(LogIndex(3), ignore());
     store.append(vec![with_blob(6)], ignore());
     shelf.pump();
     let (_shelf, store) = reopen(shelf, store, &disk, Crash::LoseUnsynced);
@@ -403,7 +405,7 @@ fn an_install_switches_state_and_keeps_the_log_past_it() {
 }
 
 #[test]
-fn blobs_that_were_gathered_serve_the_next_snapshot_and_no_other_row_does() {
+fn only_staged_blobs_are_reused_for_the_next_snapshot() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     let first = store.stage(b"snapshot 1").expect("stages");
@@ -414,61 +416,63 @@ fn blobs_that_were_gathered_serve_the_next_snapshot_and_no_other_row_does() {
     drop(first);
     let second = store.stage(b"snapshot 2").expect("stages");
     assert_eq!(second.view().expect("opens").get(b"row").expect("reads"), None);
-    // Of the first six this snapshot needs the even ones; what comes later is for another call.
-    let wanted = |index: LogIndex, record: &[u8]| index.0.is_multiple_of(2) && *record == blob(index.0);
-    let stay = second.sort_blobs(LogIndex(0)..LogIndex(6), wanted).expect("sorted");
-    assert!(stay.into_iter().eq([0, 2, 4].map(LogIndex)));
+    // Of the first six blobs this snapshot needs the even ones. Later blobs are handled by another call.
+    let should_retain = |index: LogIndex, record: &[u8]| index.0.is_multiple_of(2) && *record == blob(index.0);
+    let retained = second
+        .retain_blobs(LogIndex(0)..LogIndex(6), should_retain)
+        .expect("sorted");
+    assert!(retained.into_iter().eq([0, 2, 4].map(LogIndex)));
     let view = second.view().expect("opens");
-    let there = (0..9).filter(|index| view.blob(LogIndex(*index)).expect("reads").is_some());
-    assert_eq!(there.collect::<Vec<_>>(), [0, 2, 4, 6, 7, 8]);
+    let present = (0..9).filter(|index| view.blob(LogIndex(*index)).expect("reads").is_some());
+    assert_eq!(present.collect::<Vec<_>>(), [0, 2, 4, 6, 7, 8]);
     drop(view);
 
-    // What cannot be read goes, with what follows it: it comes again.
+    // An unreadable blob is dropped together with the blobs after it. The leader sends them again.
     let key = disk.keys(shelf::Column::Blob).remove(1);
     disk.corrupt(shelf::Column::Blob, &key);
-    let stay = second
-        .sort_blobs(LogIndex(0)..LogIndex(6), |_, _| true)
+    let retained = second
+        .retain_blobs(LogIndex(0)..LogIndex(6), |_, _| true)
         .expect("sorted");
-    assert!(stay.len() < 2, "{stay:?}");
+    assert!(retained.len() < 2, "{retained:?}");
     drop(second.complete());
     assert!(store.staged(b"snapshot 2").is_none());
     drop(store.stage(b"snapshot 2").expect("goes on"));
     assert!(store.staged(b"snapshot 1").is_none() && store.staged(b"snapshot 2").is_some());
-    store.forget_staged().expect("written");
+    store.discard_staged().expect("written");
     assert!(disk.keys(shelf::Column::Blob).is_empty() && store.staged(b"snapshot 2").is_none());
     drop(shelf);
 }
 
 #[test]
-fn what_a_retired_replica_has_left_is_there_for_its_group_until_it_is_removed() {
+fn blobs_of_a_retired_replica_stay_readable_until_it_is_removed() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append(vec![with_blob(0)], ignore());
     shelf.pump();
     let group = store.group();
     shelf.retire_replica(store.id()).expect("retired");
-    let of_group = |id, group| shelf.create_replica(ReplicaId(id), group).expect("created");
-    let (successor, stranger) = (of_group(8, group), of_group(9, GroupId(group.0 + 1)));
-    let left = successor.left_behind().expect("reads");
-    assert_eq!(left.len(), 1);
-    assert_eq!(left[0].blob(LogIndex(0)).expect("reads"), Some(blob(0)));
-    assert!(stranger.left_behind().expect("reads").is_empty());
-    drop(left);
+    let create_replica = |id, group| shelf.create_replica(ReplicaId(id), group).expect("created");
+    let (successor, other_group_replica) = (create_replica(8, group), create_replica(9, GroupId(group.0 + 1)));
+    let views = successor.inactive_replica_views().expect("reads");
+    assert_eq!(views.len(), 1);
+    assert_eq!(views[0].blob(LogIndex(0)).expect("reads"), Some(blob(0)));
+    assert!(other_group_replica.inactive_replica_views().expect("reads").is_empty());
+    drop(views);
     shelf.remove_retired(store.id()).expect("removed");
-    assert!(successor.left_behind().expect("reads").is_empty());
+    assert!(successor.inactive_replica_views().expect("reads").is_empty());
 }
 
 #[test]
-fn retired_ids_never_come_back() {
+fn retired_ids_cannot_be_reused() {
     let disk = MemDisk::new("m");
     let (shelf, store) = open(&disk);
     store.append(vec![with_blob(0)], ignore());
     shelf.pump();
     assert!(shelf.remove_retired(ReplicaId(1)).is_err(), "it is active");
     shelf.retire_replica(ReplicaId(1)).expect("retired");
-    let told = Told::default();
-    store.append(vec![entry(1, "b")], told.done("append"));
-    assert_eq!(told.classes(), [Some(ErrorClass::Closed)]);
+    let results = CallbackResults::default();
+    store.append(vec![entry(1, "b")], results.done("append"));
+    assert_eq!(results.classes(), [Some(ErrorClass::Closed)]);
     let (shelf, id) = {
         drop((shelf, store));
         disk.crash(Crash::LoseUnsynced);

@@ -1,4 +1,4 @@
-//! Reads that fail and are right later, reads that never are, and what a shelf says of them.
+//! Tests of transient and permanent read failures, and of how a shelf reports them.
 
 use std::ops::ControlFlow;
 
@@ -9,7 +9,7 @@ use shelf::{Column, ErrorClass, KeyRange, LogEntry, MemDisk, MemFaults, ReplicaS
 const ROWS: u64 = 1_000;
 
 /// A shelf with a replica that has one entry with a blob, and state.
-fn written() -> (MemDisk, Shelf, ReplicaStore) {
+fn populated_shelf() -> (MemDisk, Shelf, ReplicaStore) {
     let disk = MemDisk::new("m");
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     let store = shelf.create_replica(ReplicaId(1), GroupId(1)).expect("created");
@@ -25,7 +25,7 @@ fn written() -> (MemDisk, Shelf, ReplicaStore) {
     (0..ROWS).for_each(|row| txn.put(row.to_be_bytes(), row.to_string()));
     store.write_state(LogIndex(0), &txn.finish().batch).expect("written");
     drop((store, shelf));
-    // Opened anew, so that nothing is in memory.
+    // Reopen, so that nothing is cached.
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     let store = shelf.replica(ReplicaId(1)).expect("opens");
     (disk, shelf, store)
@@ -39,8 +39,8 @@ fn misread(disk: &MemDisk, misreads: u32) {
 }
 
 #[test]
-fn a_misread_is_an_incident_and_no_error() {
-    let (disk, shelf, store) = written();
+fn misread_records_an_incident_but_returns_no_error() {
+    let (disk, shelf, store) = populated_shelf();
     let view = store.state_view().expect("opens");
     misread(&disk, 2);
     let value = view.get(&7_u64.to_be_bytes()).expect("right at the third reading");
@@ -63,8 +63,8 @@ fn a_misread_is_an_incident_and_no_error() {
 }
 
 #[test]
-fn a_scan_that_misreads_goes_on_after_the_last_row() {
-    let (disk, shelf, store) = written();
+fn scan_resumes_after_the_last_row_on_a_misread() {
+    let (disk, shelf, store) = populated_shelf();
     let view = store.state_view().expect("opens");
     for reverse in [false, true] {
         let mut rows = Vec::new();
@@ -72,7 +72,7 @@ fn a_scan_that_misreads_goes_on_after_the_last_row() {
             rows.push(u64::from_be_bytes(key.try_into().expect("eight bytes")));
             ControlFlow::Continue(())
         };
-        // More often than one place may fail; but it gets further each time.
+        // There are more failures than the retry limit for one position, but the scan advances each time.
         misread(&disk, 8);
         let scanned = if reverse {
             view.scan_reverse(&KeyRange::all(), &mut visit)
@@ -89,22 +89,22 @@ fn a_scan_that_misreads_goes_on_after_the_last_row() {
 }
 
 #[test]
-fn a_scan_that_was_told_to_stop_does_not_go_on() {
-    let (disk, _shelf, store) = written();
+fn scan_does_not_resume_after_break() {
+    let (disk, _shelf, store) = populated_shelf();
     misread(&disk, 1);
-    let mut seen = 0;
+    let mut visited_rows = 0;
     let mut visit = |_: &[u8], _: &[u8]| {
-        seen += 1;
+        visited_rows += 1;
         ControlFlow::Break(())
     };
     let view = store.state_view().expect("opens");
     view.scan(&KeyRange::all(), &mut visit).expect("reads");
-    assert_eq!(seen, 1);
+    assert_eq!(visited_rows, 1);
 }
 
 #[test]
-fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
-    let (disk, shelf, store) = written();
+fn unreadable_state_fails_the_shelf_but_an_unreadable_blob_does_not() {
+    let (disk, shelf, store) = populated_shelf();
     for key in disk.keys(Column::Blob) {
         disk.corrupt(Column::Blob, &key);
     }
@@ -114,12 +114,12 @@ fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
     let good = Bytes::from_static(b"blob");
     store.restore_blob(LogIndex(0), good.clone()).expect("written");
     assert_eq!(store.blob(LogIndex(0)).expect("reads"), Some(good.clone()));
-    assert_eq!(shelf.mended_lately(), 1);
-    // What came as lost says nothing about this disk.
+    assert_eq!(shelf.repaired_recently(), 1);
+    // A blob that arrived marked as lost does not count against this disk.
     store.restore_blob(LogIndex(0), piece::lost()).expect("written");
-    let mended = shelf.mended_lately();
+    let repaired = shelf.repaired_recently();
     store.restore_blob(LogIndex(0), good).expect("written");
-    assert_eq!(shelf.mended_lately(), mended);
+    assert_eq!(shelf.repaired_recently(), repaired);
 
     let key = disk.keys(Column::State).remove(3);
     disk.corrupt(Column::State, &key);
@@ -127,13 +127,13 @@ fn state_that_is_wrong_each_time_ends_the_opening_and_a_blob_does_not() {
     assert!(view.get(&3_u64.to_be_bytes()).is_err());
     assert_eq!(shelf.failure().map(|error| error.class()), Some(ErrorClass::Medium));
     let outcomes: Vec<_> = shelf.incidents().iter().map(|incident| incident.outcome).collect();
-    // Only the checksum of the blob was wrong, so putting it back read it once more.
+    // Only the blob's checksum was wrong, so restoring the blob read it once more.
     assert_eq!(outcomes, [Reread::WrongEachTime; 3]);
 }
 
 #[test]
-fn a_link_that_stays_away_ends_the_opening_whatever_was_read() {
-    let (disk, shelf, store) = written();
+fn persistent_link_error_fails_the_shelf_for_any_column() {
+    let (disk, shelf, store) = populated_shelf();
     disk.set_faults(MemFaults {
         fail_reads: Some(ErrorClass::Link),
         ..MemFaults::default()
@@ -143,8 +143,8 @@ fn a_link_that_stays_away_ends_the_opening_whatever_was_read() {
 }
 
 #[test]
-fn a_failure_in_the_middle_of_opening_a_replica_does_not_wait_for_itself() {
-    let (disk, shelf, store) = written();
+fn failure_while_opening_a_replica_does_not_deadlock() {
+    let (disk, shelf, store) = populated_shelf();
     drop((store, shelf));
     let shelf = Shelf::simulated(disk.open()).expect("opens");
     for key in disk.keys(Column::Log) {

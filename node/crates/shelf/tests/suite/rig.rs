@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use mail_model::{ClusterId, Level, NodeId, ReplicaId, ShelfId};
-use shelf::{Opened, RestartVerdict, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity};
+use shelf::{OpenOutcome, RestartVerdict, SharedPool, Shelf, ShelfConfig, ShelfError, ShelfIdentity};
 
 pub(crate) const IDENTITY: ShelfIdentity = ShelfIdentity {
     cluster: ClusterId([1; 16]),
@@ -13,26 +13,26 @@ pub(crate) const IDENTITY: ShelfIdentity = ShelfIdentity {
     shelf: ShelfId([3; 16]),
 };
 pub(crate) const REPLICA: ReplicaId = ReplicaId(5);
-/// Long enough for any machine; nothing is measured by it.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(120);
+/// Long enough for any machine. No test measures time with it.
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(120);
 
-/// See the module. The shelf is in `shelf`, the state directory is `state`.
+/// A temporary directory with the shelf in `shelf` and the state directory in `state`.
 pub(crate) struct Rig {
     root: tempfile::TempDir,
     pub(crate) pool: SharedPool,
 }
 
-/// Threads of a shelf that was let go of may still be at work, and a process must not end before them.
+/// Threads of a dropped shelf may still be running, and the process must not exit before them.
 impl Drop for Rig {
     fn drop(&mut self) {
         let shelf = fs::File::open(self.path("shelf/holdfast-shelf"));
-        // There may be none.
+        // The shelf may not exist.
         let _ = shelf.and_then(|shelf| shelf.lock());
     }
 }
 
 impl Rig {
-    /// Both directories are empty.
+    /// Creates a rig in which both directories are empty.
     pub(crate) fn empty() -> Self {
         let rig = Self {
             root: tempfile::tempdir().expect("temporary directory"),
@@ -44,7 +44,7 @@ impl Rig {
         rig
     }
 
-    /// With a new shelf.
+    /// Creates a rig with a new shelf.
     pub(crate) fn new() -> Self {
         let rig = Self::empty();
         rig.init().expect("made");
@@ -68,36 +68,36 @@ impl Rig {
             state_dir: self.path("state"),
             siblings: Vec::new(),
             epoch: 1,
-            knows: Level::KNOWN,
+            max_level: Level::MAX_SUPPORTED,
         }
     }
 
-    pub(crate) fn open(&self) -> Result<Opened, ShelfError> {
+    pub(crate) fn open(&self) -> Result<OpenOutcome, ShelfError> {
         shelf::open(&self.config(), &self.pool)
     }
 
-    pub(crate) fn sound(&self) -> (Shelf, RestartVerdict) {
+    pub(crate) fn open_trusted(&self) -> (Shelf, RestartVerdict) {
         match self.open().expect("opens") {
-            Opened::Sound(shelf, verdict) => (shelf, verdict),
-            Opened::Doubtful(doubtful) => panic!("doubtful: {}", doubtful.verdict()),
+            OpenOutcome::Trusted(shelf, verdict) => (shelf, verdict),
+            OpenOutcome::Doubtful(doubtful) => panic!("doubtful: {}", doubtful.verdict()),
         }
     }
 
     /// Whether the state directory has this high-water mark.
-    pub(crate) fn mark_is(&self, wanted: u64) -> bool {
+    pub(crate) fn has_mark(&self, expected: u64) -> bool {
         let Ok(files) = fs::read_dir(self.path("state/marks")) else {
             return false;
         };
         files.flatten().any(|file| {
             let bytes = fs::read(file.path()).unwrap_or_default();
             // The batch number in each of the two slots, see docs/developer/formats.md.
-            let slots = [25, 4096 + 25].map(|at| bytes.get(at..at + 8) == Some(wanted.to_le_bytes().as_slice()));
+            let slots = [25, 4096 + 25].map(|at| bytes.get(at..at + 8) == Some(expected.to_le_bytes().as_slice()));
             slots.contains(&true)
         })
     }
 }
 
-/// Copies the files of a directory that has no others below it.
+/// Copies the files of a directory that has no subdirectories.
 pub(crate) fn copy_dir(from: &Path, to: &Path) {
     fs::create_dir(to).expect("made");
     for entry in fs::read_dir(from).expect("lists") {

@@ -1,19 +1,19 @@
-//! What a scrub reads, finds, and remembers.
+//! Tests of what a scrub reads, finds and saves.
 
 use bytes::Bytes;
 use mail_model::{GroupId, LogIndex, ReplicaId};
-use shelf::piece::{self, PiecePlace};
-use shelf::{Column, DamagedPiece, ErrorClass, LogEntry, MemDisk, ReplicaStore, ScrubReport, Scrubbed, Shelf};
+use shelf::piece::{self, PiecePosition};
+use shelf::{Column, DamagedPiece, ErrorClass, LogEntry, MemDisk, ReplicaStore, ScrubReport, ScrubStep, Shelf};
 
 const REPLICAS: [ReplicaId; 2] = [ReplicaId(3), ReplicaId(4)];
-/// Every second entry has a piece, and all of them are more than one page.
+/// Every second entry has a piece, and together the pieces fill more than one scrub page.
 const ENTRIES: u64 = 60;
 
 fn open(disk: &MemDisk) -> Shelf {
     Shelf::simulated(disk.open()).expect("opens")
 }
 
-fn written() -> MemDisk {
+fn populated_disk() -> MemDisk {
     let disk = MemDisk::new("m");
     let shelf = open(&disk);
     for id in REPLICAS {
@@ -26,13 +26,13 @@ fn written() -> MemDisk {
 
 /// The piece of an entry.
 fn record_of(index: u64) -> Bytes {
-    // Noise, so that it is as large as it looks.
+    // Random bytes, so that the piece does not compress.
     let mut plain = vec![0; 200_000];
     blake3::Hasher::new()
         .update(&index.to_le_bytes())
         .finalize_xof()
         .fill(&mut plain);
-    piece::encode(&plain, PiecePlace::Whole).expect("fits").record
+    piece::encode(&plain, PiecePosition::Whole).expect("fits").record
 }
 
 fn append(store: &ReplicaStore, index: u64) {
@@ -41,21 +41,21 @@ fn append(store: &ReplicaStore, index: u64) {
     store.append(vec![entry], Box::new(|result| result.expect("durable")));
 }
 
-/// Steps until everything is read, and what was found on the way.
+/// Runs a scrub to its end. Returns the damaged pieces and the report.
 fn scrub(shelf: &Shelf) -> (Vec<DamagedPiece>, ScrubReport) {
     let mut scrub = shelf.scrub(u64::MAX).expect("begins");
     let mut damaged = Vec::new();
     loop {
         match scrub.step().expect("reads") {
-            Scrubbed::Page(found) => damaged.extend(found),
-            Scrubbed::Whole(report) => return (damaged, report),
+            ScrubStep::Page(found) => damaged.extend(found),
+            ScrubStep::Finished(report) => return (damaged, report),
         }
     }
 }
 
 #[test]
 fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
-    let disk = written();
+    let disk = populated_disk();
     let shelf = open(&disk);
     assert_eq!(shelf.last_scrub().expect("reads"), None);
     let (damaged, healthy) = scrub(&shelf);
@@ -65,7 +65,7 @@ fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
         replica: REPLICAS[replica],
         index: LogIndex(index),
     };
-    // The first, two in a row, the last; the latter of another replica.
+    // Damage the first piece, two consecutive pieces, and the last piece, which belongs to another replica.
     let bad = [piece(0, 1), piece(0, 21), piece(0, 23), piece(1, ENTRIES - 1)];
     let keys = disk.keys(Column::Blob);
     for piece in bad {
@@ -74,25 +74,25 @@ fn damaged_pieces_are_found_one_by_one_and_the_rest_is_read() {
         };
         disk.corrupt(Column::Blob, keys.iter().find(ends_with).expect("written"));
     }
-    // One whose checksum holds and whose bytes are not a piece.
+    // A record with a valid checksum that is not a piece.
     let store = shelf.replica(REPLICAS[1]).expect("opens");
     store
         .restore_blob(LogIndex(5), Bytes::from_static(b"other bytes"))
         .expect("written");
     let (damaged, report) = scrub(&shelf);
-    let mut wanted = bad.to_vec();
-    wanted.insert(3, piece(1, 5));
-    assert_eq!(damaged, wanted);
-    assert_eq!((report.damaged, report.mended), (5, 0));
+    let mut expected = bad.to_vec();
+    expected.insert(3, piece(1, 5));
+    assert_eq!(damaged, expected);
+    assert_eq!((report.damaged, report.repaired), (5, 0));
     assert_eq!(shelf.last_scrub().expect("reads"), Some(report));
     assert!(shelf.failure().is_none());
 }
 
 #[test]
-fn a_piece_of_a_newer_program_is_not_damaged() {
-    let disk = written();
+fn a_piece_of_a_newer_release_is_not_damaged() {
+    let disk = populated_disk();
     for (at, unknown) in [(0, 2), (1, 3), (2, 1)] {
-        // Its version, its codec, the key that it is encrypted with.
+        // Change the record's version, its codec, or the id of its encryption key.
         disk.alter(Column::Blob, &disk.keys(Column::Blob)[at], |record| {
             record[at] = unknown
         });
@@ -102,56 +102,56 @@ fn a_piece_of_a_newer_program_is_not_damaged() {
 }
 
 #[test]
-fn what_was_mended_counts_once_and_only_if_it_was() {
-    let disk = written();
+fn only_repaired_pieces_are_counted_and_only_once() {
+    let disk = populated_disk();
     let keys = disk.keys(Column::Blob);
     let bad = [&keys[0], &keys[1]];
     bad.iter().for_each(|key| disk.corrupt(Column::Blob, key));
     let shelf = open(&disk);
     let store = shelf.replica(REPLICAS[0]).expect("opens");
     let good = record_of(1);
-    let mut begun = shelf.scrub(u64::MAX).expect("begins");
+    let mut running_scrub = shelf.scrub(u64::MAX).expect("begins");
     let found = loop {
-        match begun.step().expect("reads") {
-            Scrubbed::Page(found) if found.is_empty() => {}
-            Scrubbed::Page(found) => break found,
-            Scrubbed::Whole(report) => panic!("it found nothing: {report:?}"),
+        match running_scrub.step().expect("reads") {
+            ScrubStep::Page(found) if found.is_empty() => {}
+            ScrubStep::Page(found) => break found,
+            ScrubStep::Finished(report) => panic!("it found nothing: {report:?}"),
         }
     };
     assert_eq!(found[0].index, LogIndex(1));
     store.restore_blob(LogIndex(1), good).expect("written");
-    begun.note_mended();
-    assert_eq!(*shelf.mended_in_use().borrow(), 0, "the scrub reports it");
-    // It ends before the next page: what was found in this one is read again, and only what is still damaged counts.
-    drop((begun, store, shelf));
+    running_scrub.record_repair();
+    assert_eq!(*shelf.repaired_in_use().borrow(), 0, "the scrub reports it");
+    // The scrub stops before the next page. This page is read again, and only pieces that are still damaged count.
+    drop((running_scrub, store, shelf));
     let shelf = open(&disk);
-    assert!(shelf.is_scrub_under_way().expect("reads"));
+    assert!(shelf.is_scrub_in_progress().expect("reads"));
     let (_, report) = scrub(&shelf);
-    assert_eq!((report.damaged, report.mended), (1, 0));
-    assert!(!shelf.is_scrub_under_way().expect("reads"));
+    assert_eq!((report.damaged, report.repaired), (1, 0));
+    assert!(!shelf.is_scrub_in_progress().expect("reads"));
 }
 
 #[test]
-fn a_scrub_that_was_asked_for_is_still_wanted_after_a_restart() {
-    let disk = written();
+fn scrub_request_survives_a_restart() {
+    let disk = populated_disk();
     let shelf = open(&disk);
-    assert!(!shelf.is_scrub_under_way().expect("reads"));
-    shelf.ask_for_scrub().expect("noted");
+    assert!(!shelf.is_scrub_in_progress().expect("reads"));
+    shelf.request_scrub().expect("noted");
     drop(shelf);
     disk.crash(shelf::Crash::LoseUnsynced);
-    assert!(open(&disk).is_scrub_under_way().expect("reads"));
+    assert!(open(&disk).is_scrub_in_progress().expect("reads"));
 }
 
 #[test]
-fn a_scrub_goes_on_where_it_was() {
-    let disk = written();
+fn scrub_resumes_at_its_saved_position() {
+    let disk = populated_disk();
     let whole = scrub(&open(&disk)).1;
     let shelf = open(&disk);
-    let mut begun = shelf.scrub(u64::MAX).expect("begins");
+    let mut running_scrub = shelf.scrub(u64::MAX).expect("begins");
     for _ in 0..6 {
-        assert!(matches!(begun.step().expect("reads"), Scrubbed::Page(_)));
+        assert!(matches!(running_scrub.step().expect("reads"), ScrubStep::Page(_)));
     }
-    drop((begun, shelf));
+    drop((running_scrub, shelf));
     let (_, report) = scrub(&open(&disk));
     // Records about the scrub itself are rows, too.
     assert!(
@@ -161,16 +161,16 @@ fn a_scrub_goes_on_where_it_was() {
 }
 
 #[test]
-fn damage_in_state_ends_the_opening() {
-    let disk = written();
+fn damaged_state_fails_the_shelf() {
+    let disk = populated_disk();
     let shelf = open(&disk);
     let key = disk.keys(Column::Log).remove(7);
     disk.corrupt(Column::Log, &key);
     let mut scrub = shelf.scrub(u64::MAX).expect("begins");
     let error = loop {
         match scrub.step() {
-            Ok(Scrubbed::Page(_)) => {}
-            Ok(Scrubbed::Whole(report)) => panic!("it read everything: {report:?}"),
+            Ok(ScrubStep::Page(_)) => {}
+            Ok(ScrubStep::Finished(report)) => panic!("it read everything: {report:?}"),
             Err(error) => break error,
         }
     };

@@ -1,6 +1,6 @@
 //! Reads the replies of another server (RFC 5321 4.2), with their enhanced codes (RFC 3463).
 //!
-//! Invariant: a reply holds printable ASCII only, and is bounded. It can go into a log, a notice or a terminal as it is.
+//! Invariant: a reply is bounded and contains only printable ASCII. It is safe to write to a log, a DSN or a terminal.
 
 use std::fmt;
 
@@ -8,13 +8,13 @@ use mail_model::StatusCode;
 use memchr::memchr;
 
 use super::Failure;
-use crate::limits::{REPLY_KEPT_BYTES_MAX, REPLY_READ_BYTES_MAX};
+use crate::limits::{REPLY_READ_BYTES_MAX, REPLY_STORED_BYTES_MAX};
 
 /// One reply of another server.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reply {
     code: u16,
-    /// Its lines without their codes, joined by line feeds.
+    /// The reply's lines without their codes, joined by line feeds.
     text: String,
 }
 
@@ -29,8 +29,8 @@ impl Reply {
     #[must_use]
     pub fn status(&self) -> StatusCode {
         let class = (self.code / 100) as u8;
-        let written = self.lines().next().and_then(|line| Some(split_status(line)?.0));
-        written
+        let parsed = self.lines().next().and_then(|line| Some(split_status(line)?.0));
+        parsed
             .filter(|status| status.0 == class)
             .unwrap_or(StatusCode(class, 0, 0))
     }
@@ -40,19 +40,19 @@ impl Reply {
     }
 }
 
-/// One line of at most [`REPLY_KEPT_BYTES_MAX`] bytes, as in `550 5.1.1 no such user`.
+/// Formats the reply as one line of at most [`REPLY_STORED_BYTES_MAX`] bytes, as in `550 5.1.1 no such user`.
 impl fmt::Display for Reply {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut words = self.code.to_string();
+        let mut formatted = self.code.to_string();
         for (number, line) in self.lines().enumerate() {
             let repeated = split_status(line).filter(|_| number > 0);
             let line = repeated.map_or(line, |(_, rest)| rest).trim();
             if !line.is_empty() {
-                words.extend([" ", line]);
+                formatted.extend([" ", line]);
             }
         }
-        words.truncate(REPLY_KEPT_BYTES_MAX);
-        f.write_str(&words)
+        formatted.truncate(REPLY_STORED_BYTES_MAX);
+        f.write_str(&formatted)
     }
 }
 
@@ -64,23 +64,23 @@ fn split_status(line: &str) -> Option<(StatusCode, &str)> {
     Some((StatusCode(class.parse().ok()?, number(subject)?, number(detail)?), rest))
 }
 
-/// Gathers one reply at a time.
+/// Assembles one reply at a time.
 #[derive(Debug, Default)]
 pub(super) struct ReplyReader {
-    /// The line that has begun.
+    /// The current, incomplete line.
     line: Vec<u8>,
-    /// The lines before it.
-    begun: Option<Reply>,
-    bytes: usize,
+    /// The earlier lines of the current reply.
+    partial_reply: Option<Reply>,
+    reply_bytes: usize,
 }
 
 impl ReplyReader {
-    /// Takes bytes up to the next line end from `input`. Returns the reply that they complete.
+    /// Consumes `input` through the next line ending. Returns the reply if that completes one.
     pub(super) fn read(&mut self, input: &mut &[u8]) -> Result<Option<Reply>, Failure> {
         let (piece, rest) = input.split_at(memchr(b'\n', input).map_or(input.len(), |end| end + 1));
         *input = rest;
-        self.bytes += piece.len();
-        if self.bytes > REPLY_READ_BYTES_MAX {
+        self.reply_bytes += piece.len();
+        if self.reply_bytes > REPLY_READ_BYTES_MAX {
             return Err(Failure::EndlessReply);
         }
         self.line.extend_from_slice(piece);
@@ -89,19 +89,19 @@ impl ReplyReader {
         }
         let line = printable(self.line.trim_ascii_end());
         self.line.clear();
-        let garbled = || Failure::Garbled(line.chars().take(REPLY_KEPT_BYTES_MAX / 4).collect());
+        let garbled = || Failure::Garbled(line.chars().take(REPLY_STORED_BYTES_MAX / 4).collect());
         let (code, is_last, text) = split_line(&line).ok_or_else(garbled)?;
-        let text = match self.begun.take() {
+        let text = match self.partial_reply.take() {
             None => text.to_owned(),
-            Some(begun) if begun.code == code => begun.text + "\n" + text,
-            // Nobody can tell whether that is a yes or a no.
+            Some(partial) if partial.code == code => partial.text + "\n" + text,
+            // The lines have different codes, so the reply is ambiguous.
             Some(_) => return Err(garbled()),
         };
         if is_last {
-            self.bytes = 0;
+            self.reply_bytes = 0;
             return Ok(Some(Reply { code, text }));
         }
-        self.begun = Some(Reply { code, text });
+        self.partial_reply = Some(Reply { code, text });
         Ok(None)
     }
 }

@@ -3,7 +3,7 @@
 use super::{BadCommand, Command};
 use crate::limits::HELLO_BYTES_MAX;
 
-/// Which of the three a client said.
+/// The greeting command that the client used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum HelloVerb {
     /// SMTP without extensions.
@@ -14,14 +14,14 @@ pub enum HelloVerb {
     Lhlo,
 }
 
-/// What a client calls itself.
+/// The client's greeting.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hello {
-    /// How it said so.
+    /// The command that the client used.
     pub verb: HelloVerb,
-    /// Printable ASCII without spaces, 1 to [`HELLO_BYTES_MAX`] octets, with `?` for any other. Not checked further: clients behind
-    /// address translation cannot know their name, and mail programs send what they like, the name of the computer with an umlaut
-    /// or a space included (RFC 5321 4.1.4 forbids refusing it).
+    /// The client's name: 1 to [`HELLO_BYTES_MAX`] octets of printable ASCII without spaces. Any other octet is replaced by `?`.
+    /// There is no further validation, and RFC 5321 4.1.4 forbids rejecting the name. Clients behind NAT cannot know their name,
+    /// and mail clients send arbitrary text, such as a computer name with an umlaut or a space.
     pub name: String,
 }
 
@@ -29,14 +29,14 @@ pub(super) fn read(verb: HelloVerb, argument: &[u8]) -> Result<Command, BadComma
     if !(1..=HELLO_BYTES_MAX).contains(&argument.len()) {
         return Err(BadCommand::HelloArgument);
     }
-    let shown = |byte: &u8| {
+    let to_printable = |byte: &u8| {
         if byte.is_ascii_graphic() {
             char::from(*byte)
         } else {
             '?'
         }
     };
-    let name = argument.iter().map(shown).collect();
+    let name = argument.iter().map(to_printable).collect();
     Ok(Command::Hello(Hello { verb, name }))
 }
 
@@ -48,9 +48,9 @@ mod tests {
     fn a_name_becomes_one_printable_word() {
         let read = |text: &str| Command::read(text.as_bytes());
         let verb = HelloVerb::Ehlo;
-        for (said, name) in [("my_pc[1] ", "my_pc[1]"), ("M\u{dc}LLER PC", "M??LLER?PC")] {
+        for (input, name) in [("my_pc[1] ", "my_pc[1]"), ("M\u{dc}LLER PC", "M??LLER?PC")] {
             let name = name.to_owned();
-            assert_eq!(read(&format!("ehlo {said}")), Ok(Command::Hello(Hello { verb, name })));
+            assert_eq!(read(&format!("ehlo {input}")), Ok(Command::Hello(Hello { verb, name })));
         }
         for text in ["EHLO", "HELO "] {
             assert_eq!(read(text), Err(BadCommand::HelloArgument), "{text}");

@@ -5,24 +5,24 @@ use mail_model::{MessageDsn, ReversePath};
 use super::{BadCommand, Command, after_prefix, dsn, number, parameters};
 use crate::path::{Path, read_path};
 
-/// What a client says its message is made of (RFC 6152 3). Both are kept as they come.
+/// The body type that a client declares (RFC 6152 3). Both types are stored unchanged.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum BodyType {
-    /// Nothing over 127.
+    /// No byte above 127.
     #[default]
     SevenBit,
-    /// Any bytes in lines.
+    /// Lines that may contain 8-bit bytes.
     EightBitMime,
 }
 
-/// The beginning of a transaction.
+/// The arguments of MAIL, which begins a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MailRequest {
-    /// Where notices go.
+    /// The envelope sender, who receives DSNs.
     pub reverse_path: ReversePath,
     /// The size that the client declares, in octets; an estimate (RFC 1870 6.1).
     pub declared_bytes: Option<u64>,
-    /// As declared.
+    /// The declared body type.
     pub body: BodyType,
     /// SMTPUTF8: addresses and header fields may have UTF-8.
     pub is_utf8: bool,
@@ -36,7 +36,7 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
     let needs_utf8 = !argument[..argument.len() - rest.len()].is_ascii();
     let reverse_path = match path {
         Path::Mailbox(mailbox) => ReversePath::Mailbox(mailbox),
-        // Nobody could tell whoever has only a name, as old devices do, of anything.
+        // Old devices send a name without a domain. No DSN could reach it, so treat it as the null sender.
         Path::Null | Path::Name | Path::Postmaster => ReversePath::Null,
     };
     let mut request = MailRequest {
@@ -52,11 +52,11 @@ pub(super) fn read(argument: &[u8]) -> Result<Command, BadCommand> {
                 request.declared_bytes = Some(number(value).ok_or(BadCommand::ParameterValue)?);
             }
             (b"BODY", Some(value)) => request.body = body_type(value)?,
-            // Says on whose word the message was submitted elsewhere. Nothing here trusts it.
+            // The parameter names who submitted the message at another server. It is not trusted, and is ignored.
             (b"AUTH", Some(value)) if !value.is_empty() => {}
             (b"SMTPUTF8", None) => request.is_utf8 = true,
-            (b"RET", value) => dsn::set(&mut request.dsn.returned, value.and_then(dsn::returned))?,
-            (b"ENVID", value) => dsn::set(&mut request.dsn.envelope_id, value.and_then(dsn::envelope_id))?,
+            (b"RET", value) => dsn::set(&mut request.dsn.returned, value.and_then(dsn::parse_ret))?,
+            (b"ENVID", value) => dsn::set(&mut request.dsn.envelope_id, value.and_then(dsn::parse_envid))?,
             (b"SIZE" | b"BODY" | b"AUTH" | b"SMTPUTF8", _) => return Err(BadCommand::ParameterValue),
             _ => return Err(BadCommand::UnknownParameter),
         }
@@ -93,14 +93,14 @@ mod tests {
         assert_eq!(request.reverse_path.to_string(), "<Ann@example.org>");
         assert_eq!(request.declared_bytes, Some(12));
         assert_eq!(request.body, BodyType::EightBitMime);
-        for nobody in ["<>", "<root>", "<postmaster>"] {
-            let read = read(&format!("MAIL FROM:{nobody}")).unwrap();
+        for null_sender in ["<>", "<root>", "<postmaster>"] {
+            let read = read(&format!("MAIL FROM:{null_sender}")).unwrap();
             assert_eq!(read.reverse_path, ReversePath::Null);
         }
     }
 
     #[test]
-    fn each_fault_has_its_own_answer() {
+    fn each_syntax_error_has_a_distinct_reply() {
         for (text, expected) in [
             ("MAIL", BadCommand::Usage("MAIL FROM:<address>")),
             ("MAIL <a@b>", BadCommand::Usage("MAIL FROM:<address>")),

@@ -1,4 +1,4 @@
-//! What holds for any bytes, cut in any way.
+//! Properties for arbitrary input and arbitrary chunking.
 
 use std::time::Instant;
 
@@ -23,9 +23,9 @@ fn any_config() -> impl Strategy<Value = Config> {
     })
 }
 
-/// Pieces that lead deep into the machine, and any bytes between.
+/// Fragments that reach deep states of the machine, mixed with arbitrary bytes.
 fn any_input() -> impl Strategy<Value = Vec<u8>> {
-    let words = prop::sample::select(vec![
+    let fragments = prop::sample::select(vec![
         &b"EHLO a\r\n"[..],
         b"LHLO a\r\n",
         b"HELO a\r\n",
@@ -56,13 +56,13 @@ fn any_input() -> impl Strategy<Value = Vec<u8>> {
         b"QUIT\r\n",
     ]);
     let piece = prop_oneof![
-        8 => words.prop_map(<[u8]>::to_vec),
+        8 => fragments.prop_map(<[u8]>::to_vec),
         1 => prop::collection::vec(any::<u8>(), 0..40),
     ];
     prop::collection::vec(piece, 0..40).prop_map(|pieces| pieces.concat())
 }
 
-/// Runs the machine over `input` in pieces of `cuts` bytes in turn; chunks that follow each other are joined.
+/// Runs the machine over `input`, taking the piece sizes from `cuts`. Joins consecutive chunks.
 fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
     let now = Instant::now();
     let mut server = Server::new(config.clone(), now);
@@ -73,14 +73,14 @@ fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
     let mut cuts = cuts.iter().cycle();
     while !rest.is_empty() {
         let end = (*cuts.next().unwrap()).min(rest.len());
-        let taken = server.receive(&rest[..end], now);
-        rest = &rest[taken..];
+        let consumed = server.receive(&rest[..end], now);
+        rest = &rest[consumed..];
         while let Some(event) = server.next_event() {
             answer(&mut server, &event);
             join(&mut events, event);
         }
         output.extend_from_slice(&server.take_output());
-        if taken == 0 {
+        if consumed == 0 {
             break;
         }
     }
@@ -90,7 +90,7 @@ fn run(config: &Config, input: &[u8], cuts: &[usize]) -> (Vec<Event>, Vec<u8>) {
 fn answer(server: &mut Server, event: &Event) {
     match event {
         Event::Mail(_) | Event::Rcpt(..) | Event::DataStart | Event::Auth(_) => server.accept().unwrap(),
-        // A negotiation would have to be cut out of the input; refusing keeps what follows comparable.
+        // A TLS negotiation would have to be removed from the input. Refusing STARTTLS keeps the following input comparable.
         Event::StartTls => server.refuse(replies::tls_unavailable()).unwrap(),
         Event::DataEnd(_) => while server.conclude(&replies::delivered("x")).unwrap() > 0 {},
         Event::Hello(_) | Event::Chunk(_) | Event::DataRefused(_) | Event::Reset | Event::Quit | Event::Closed(_) => {}
@@ -100,7 +100,7 @@ fn answer(server: &mut Server, event: &Event) {
 fn join(events: &mut Vec<Event>, event: Event) {
     match (events.last_mut(), event) {
         (Some(Event::Chunk(last)), Event::Chunk(next)) => *last = Bytes::from([&last[..], &next[..]].concat()),
-        // How much of a message was handed out before it failed depends on how it was cut, and nothing hangs on it.
+        // How much of a message was emitted before it failed depends on the chunking, and does not matter.
         (Some(Event::Chunk(_)), Event::DataRefused(fault)) => {
             events.pop();
             events.push(Event::DataRefused(fault));
@@ -113,7 +113,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
     #[test]
-    fn any_cutting_of_any_input_gives_the_same_events_and_replies(
+    fn any_chunking_of_any_input_gives_the_same_events_and_replies(
         config in any_config(),
         input in any_input(),
         cuts in prop::collection::vec(1_usize..50, 1..8),
@@ -124,7 +124,7 @@ proptest! {
     }
 
     #[test]
-    fn what_is_stuffed_comes_out_as_it_was(
+    fn dot_stuffed_message_round_trips(
         lines in prop::collection::vec("[.]{0,3}[ -~]{0,20}", 0..12),
         cuts in prop::collection::vec(1_usize..50, 1..8),
     ) {
@@ -135,7 +135,7 @@ proptest! {
             tls: Tls::Absent,
             auth: AuthPolicy::Hidden,
         };
-        // An empty line first: what follows is no header.
+        // Start with an empty line, so that the following lines are not a header.
         let message: String = lines.iter().map(|line| format!("{line}\r\n")).collect();
         let message = format!("\r\n{message}");
         let stuffed: String = lines

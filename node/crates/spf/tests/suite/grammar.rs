@@ -1,4 +1,4 @@
-//! Each rule of the grammar in RFC 7208 section 12, with terms just inside it and just outside.
+//! Tests each rule of the grammar in RFC 7208 section 12, with terms that are just valid and just invalid.
 
 use crate::zone::{ann, check};
 
@@ -6,7 +6,7 @@ fn result(record: &str) -> &'static str {
     check(&format!("bank.test TXT {record}"), ann("192.0.2.1")).0
 }
 
-/// The rule, terms that it allows, and terms that it does not.
+/// Each rule, with terms that it allows and terms that it rejects.
 const RULES: &[(&str, &str, &str)] = &[
     (
         "qualifier",
@@ -78,9 +78,9 @@ const RULES: &[(&str, &str, &str)] = &[
     ),
 ];
 
-/// The term stands behind the one that matches, where it is never evaluated (section 4.6).
+/// The tested term follows the matching term, so it is parsed but never evaluated (section 4.6).
 #[test]
-fn a_term_is_legal_exactly_if_the_grammar_has_it() {
+fn term_is_accepted_exactly_if_it_matches_the_grammar() {
     for (rule, legal, illegal) in RULES {
         for (terms, expected) in [(legal, "pass"), (illegal, "permerror")] {
             for term in terms.split(' ') {
@@ -113,7 +113,7 @@ fn a_record_begins_with_its_version_and_only_spaces_separate_terms() {
 }
 
 #[test]
-fn a_typo_lets_nobody_pass_and_swallows_no_term() {
+fn typo_never_yields_pass_or_hides_a_term() {
     for terms in [
         "ip4:198.51.100.7/ -all",
         "ip4:198.51.100.0/ 24 -all",

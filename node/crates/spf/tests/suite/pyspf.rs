@@ -1,7 +1,7 @@
 //! Generated records get the same result from us and from pyspf (Debian's python3-spf). Half of them have a random typo.
 //!
-//! pyspf departs from RFC 7208 in a few places. The zone avoids some, and [`is_known_departure`] names the others. `grammar` and
-//! `evaluation` test the RFC's result for those.
+//! pyspf departs from RFC 7208 in a few places. The zone avoids some of these departures, and [`is_known_departure`] detects the
+//! others. `grammar` and `evaluation` test the RFC's result for those cases.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -17,7 +17,7 @@ use crate::zone::{ann, check};
 const SEED: u64 = 7_208;
 const CASES: usize = 20_000;
 
-/// Each MX host and each PTR name has an address of both families: pyspf would count a missing one as a void look-up.
+/// Each MX host and each PTR name has an address of both families: pyspf would count a missing address as a void lookup.
 const HOSTS: &str = "\
 192.0.2.1 PTR out.far.test
 192.0.2.130 PTR near.test
@@ -44,12 +44,12 @@ const NETWORKS: &str = "ip4:192.0.2.1 ip4:192.0.2.0/25 ip4:192.0.2.255/24 ip4:19
 struct Generator(StdRng);
 
 impl Generator {
-    fn pick<'a>(&mut self, words: &'a str) -> &'a str {
-        Vec::from_iter(words.split(' ')).choose(&mut self.0).unwrap()
+    fn pick<'a>(&mut self, choices: &'a str) -> &'a str {
+        Vec::from_iter(choices.split(' ')).choose(&mut self.0).unwrap()
     }
 
-    /// `others` are the domains that it may include.
-    fn term(&mut self, others: &str) -> String {
+    /// Generates a term. `includable` lists the domains that the term may include.
+    fn term(&mut self, includable: &str) -> String {
         let (qualifier, name) = (self.pick("   + - ~ ?"), self.pick(NAMES));
         let (host, prefixes) = (self.pick("a mx A"), self.pick("   /24 /0 /32 //64 //128 /25//120"));
         match self.0.random_range(0..12) {
@@ -58,41 +58,41 @@ impl Generator {
             4 | 5 => format!("{qualifier}{host}:{name}{prefixes}"),
             6 => format!("{qualifier}exists:{name}"),
             7 => format!("{qualifier}{}", self.pick("ptr ptr:far.test ptr:ar.test ptr:%{h}")),
-            8 | 9 => format!("{qualifier}include:{}", self.pick(others)),
-            10 => format!("redirect={}", self.pick(others)),
+            8 | 9 => format!("{qualifier}include:{}", self.pick(includable)),
+            10 => format!("redirect={}", self.pick(includable)),
             _ => self.pick("exp=why.test note= rp=x site-code=ab/cd x.y=%{i}").to_owned(),
         }
     }
 
-    fn record(&mut self, others: &str, has_typo: bool) -> String {
+    fn record(&mut self, includable: &str, has_typo: bool) -> String {
         let mut record = self.pick("v=spf1 v=spf1 V=SPF1").to_owned();
         for _ in 0..self.0.random_range(0..5) {
-            record = format!("{record} {}", self.term(others));
+            record = format!("{record} {}", self.term(includable));
         }
         record = format!("{record} {}", self.pick("  -all ~all ?all all"));
         if has_typo {
             let at = self.0.random_range(0..record.len());
             let end = at + self.0.random_range(0..2);
-            let typed = self.pick("    / / : . . - + = % { } 0 1 9 a r x _ , ; \u{e9}");
-            record.replace_range(at..end, if self.0.random_ratio(1, 8) { " " } else { typed });
+            let typo = self.pick("    / / : . . - + = % { } 0 1 9 a r x _ , ; \u{e9}");
+            record.replace_range(at..end, if self.0.random_ratio(1, 8) { " " } else { typo });
         }
         record
     }
 
     fn zone(&mut self) -> String {
         let has_typo = self.0.random_bool(0.5);
-        let own = self.record("one.test one.test two.test two.test none.test dead.test", has_typo);
+        let main_record = self.record("one.test one.test two.test two.test none.test dead.test", has_typo);
         let one = self.record("two.test", false);
         let two = self.pick("+all -all ip4:192.0.2.1 a:near.test/24 oops");
-        format!("bank.test TXT {own}\none.test TXT {one}\ntwo.test TXT v=spf1 {two}\n{HOSTS}")
+        format!("bank.test TXT {main_record}\none.test TXT {one}\ntwo.test TXT v=spf1 {two}\n{HOSTS}")
     }
 }
 
-/// Whether a record of the zone has something that pyspf reads otherwise than the RFC.
+/// Whether a record in the zone has something that pyspf interprets differently from the RFC.
 fn is_known_departure(zone: &str) -> bool {
     zone.lines().take(2).any(|line| {
         let terms = Vec::from_iter(line.split(' ').skip(3));
-        // It refuses a repeated unknown modifier.
+        // pyspf refuses a repeated unknown modifier.
         let modifiers = terms.iter().filter_map(|term| Some(term.split_once('=')?.0));
         let unknown = Vec::from_iter(modifiers.filter(|name| !["redirect", "exp"].contains(name)));
         let repeats = (0..unknown.len()).any(|at| unknown[..at].contains(&unknown[at]));
@@ -100,8 +100,8 @@ fn is_known_departure(zone: &str) -> bool {
     })
 }
 
-/// It takes a macro that lacks its `}` for text, and ignores whatever it does not understand behind the letter. It also
-/// overlooks a stray `%` behind `%%`.
+/// pyspf treats a macro without its `}` as text, and ignores anything it does not understand after the letter. It also overlooks
+/// a stray `%` after `%%`.
 fn has_malformed_macro(term: &str) -> bool {
     let has_stray = term
         .split("%%%")
@@ -138,21 +138,21 @@ fn generated_records_get_the_same_result_as_from_pyspf() {
     let texts = cases
         .iter()
         .map(|(client, zone)| format!("{client} ann-lee@bank.test\n{zone}"));
-    let theirs = pyspf(&Vec::from_iter(texts).join("\n\n"));
-    assert_eq!(theirs.lines().count(), CASES);
+    let pyspf_result = pyspf(&Vec::from_iter(texts).join("\n\n"));
+    assert_eq!(pyspf_result.lines().count(), CASES);
     let (mut counts, mut differences) = (BTreeMap::new(), Vec::new());
-    for ((client, zone), theirs) in cases.iter().zip(theirs.lines()) {
+    for ((client, zone), pyspf_result) in cases.iter().zip(pyspf_result.lines()) {
         let local = "ann-lee";
-        let (ours, _) = check(zone, Sender { local, ..ann(client) });
-        *counts.entry(ours).or_insert(0) += 1;
-        if ours != theirs {
+        let (our_result, _) = check(zone, Sender { local, ..ann(client) });
+        *counts.entry(our_result).or_insert(0) += 1;
+        if our_result != pyspf_result {
             let records = Vec::from_iter(zone.lines().take(3)).join(" | ");
-            differences.push(format!("{client}: {ours}, and pyspf {theirs}: {records}"));
+            differences.push(format!("{client}: {our_result}, and pyspf {pyspf_result}: {records}"));
         }
     }
     println!("{counts:?}");
     assert!(differences.is_empty(), "seed {SEED}:\n{}", differences.join("\n"));
-    // The cases are worth something only if each of the seven results is common.
+    // The cases are useful only if each of the seven results is common.
     assert!(
         counts.len() == 7 && counts.values().all(|count| *count > CASES / 100),
         "{counts:?}"

@@ -1,4 +1,4 @@
-//! A zone in place of the DNS. The fuzz target uses it, too.
+//! An in-memory zone that replaces the DNS. The fuzz target also uses it.
 
 use std::net::IpAddr;
 use std::pin::pin;
@@ -7,7 +7,7 @@ use std::task::{Context, Poll, Waker};
 
 use spf::{Dns, Error, Qualifier, Sender};
 
-/// Lines of name, type and data. The name of a PTR record is its address. For a name of the type `FAIL` the server fails.
+/// Lines of name, type and data. The name of a PTR record is its address. A lookup of a name with the type `FAIL` fails.
 pub(crate) struct Zone<'a> {
     lines: &'a str,
     asked: Mutex<Vec<String>>,
@@ -47,10 +47,10 @@ impl Zone<'_> {
         self.asked.lock().unwrap().push(name.to_owned());
         let mut records = Vec::new();
         for line in self.lines.split('\n') {
-            let mut words = line.trim_start().splitn(3, ' ');
-            match (words.next() == Some(name), words.next()) {
+            let mut fields = line.trim_start().splitn(3, ' ');
+            match (fields.next() == Some(name), fields.next()) {
                 (true, Some("FAIL")) => return Err(()),
-                (true, Some(found)) if found == kind => records.push(words.next().unwrap_or_default().to_owned()),
+                (true, Some(found)) if found == kind => records.push(fields.next().unwrap_or_default().to_owned()),
                 _ => {}
             }
         }
@@ -61,7 +61,7 @@ impl Zone<'_> {
 impl Dns for Zone<'_> {
     type Error = ();
 
-    async fn texts(&self, name: &str) -> Result<Vec<String>, ()> {
+    async fn txt_records(&self, name: &str) -> Result<Vec<String>, ()> {
         self.records(name, "TXT")
     }
 
@@ -70,11 +70,11 @@ impl Dns for Zone<'_> {
         Ok(records.iter().filter_map(|address| address.parse().ok()).collect())
     }
 
-    async fn exchanges(&self, name: &str) -> Result<Vec<String>, ()> {
+    async fn mx_hosts(&self, name: &str) -> Result<Vec<String>, ()> {
         self.records(name, "MX")
     }
 
-    async fn names(&self, address: IpAddr) -> Result<Vec<String>, ()> {
+    async fn ptr_names(&self, address: IpAddr) -> Result<Vec<String>, ()> {
         self.records(&address.to_string(), "PTR")
     }
 }

@@ -1,10 +1,10 @@
-//! Runs transcripts of `C:` and `S:` lines against the machine, with a session of three messages behind it.
+//! Runs transcripts of `C:` and `S:` lines against the state machine, backed by a test session with three messages.
 //!
-//! - `C: text` sends a line with CRLF; `C= text` sends octets without it, `\r`, `\n` and `\0` written so.
-//! - `S: text` expects the next reply line; all that is sent has to be expected before the next `C`.
-//! - `S! closed` expects that the connection was closed after the lines before.
+//! - `C: text` sends a line with CRLF. `C= text` sends octets without CRLF, and understands the escapes `\r`, `\n` and `\0`.
+//! - `S: text` expects the next reply line. Every line that the server sends must be expected before the next `C`.
+//! - `S! closed` expects that the connection was closed after the preceding lines.
 //!
-//! The session is small, but it answers with what the commands say, through the writers that the real one uses.
+//! The test session is minimal, but it builds its responses from the parsed commands, using the real response writers.
 
 mod session;
 
@@ -15,15 +15,15 @@ pub(crate) fn transcript(script: &str) {
     run(Session::new(), script);
 }
 
-/// The same with somebody logged in and the mailbox selected.
+/// Runs `script` with a user logged in and the mailbox selected.
 pub(crate) fn selected_transcript(script: &str) {
     run(Session::selected(), script);
 }
 
 fn run(mut session: Session, script: &str) {
-    for (at, line) in script.lines().enumerate() {
+    for (index, line) in script.lines().enumerate() {
         let line = line.trim_start();
-        let place = || format!("line {} of the transcript: {line}", at + 1);
+        let location = || format!("line {} of the transcript: {line}", index + 1);
         if line.is_empty() {
             continue;
         }
@@ -31,13 +31,13 @@ fn run(mut session: Session, script: &str) {
         let text = text.strip_prefix(' ').unwrap_or(text);
         match kind {
             "C:" | "C=" => {
-                assert_eq!(session.next_line(), None, "unexpected before {}", place());
+                assert_eq!(session.next_line(), None, "unexpected before {}", location());
                 let end = if kind == "C:" { "\r\n" } else { "" };
                 session.send(format!("{}{end}", unescape(text)).as_bytes());
             }
-            "S:" => assert_eq!(session.next_line().as_deref(), Some(text), "at {}", place()),
-            "S!" => assert!(session.is_closed(), "still open at {}", place()),
-            _ => panic!("what is {}", place()),
+            "S:" => assert_eq!(session.next_line().as_deref(), Some(text), "at {}", location()),
+            "S!" => assert!(session.is_closed(), "still open at {}", location()),
+            _ => panic!("what is {}", location()),
         }
     }
     assert_eq!(session.next_line(), None, "unexpected at the end");

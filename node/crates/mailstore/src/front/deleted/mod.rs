@@ -1,9 +1,10 @@
-//! Undelete (DESIGN M15): deleting so that mail is kept, bringing it back, and dropping it.
+//! Undelete (DESIGN M15): retains deleted mail, recovers it and purges it.
 //!
-//! Invariant: each step is one entry, and passes over what is no longer kept. So whoever was interrupted selects again and goes on.
+//! Invariant: each step is one entry, and skips mail that is no longer retained. An interrupted caller can select again and
+//! resume.
 
 mod headline;
-mod kept;
+mod retained;
 mod select;
 
 use std::sync::atomic::Ordering;
@@ -12,123 +13,131 @@ use mail_model::{GroupId, Level};
 use replication::Token;
 use tokio::time::Instant;
 
-pub use self::headline::Headline;
-pub use self::kept::DeletedMail;
+pub use self::headline::SenderAndSubject;
+pub use self::retained::DeletedMail;
 pub use self::select::{DeletedFilter, DeletedFolder, DeletedSelection};
 use super::{Account, Mailstore, StoreError};
-use crate::command::{Deleting, DropDeleted, Dropped, ForgetDeleted, GroupCommand, Keeping, Undelete};
-use crate::limits::{COMMAND_WITHIN, MESSAGES_PER_COMMAND, SWEEPS_PER_TURN};
+use crate::command::{DeleteCommand, GroupCommand, PurgeDeleted, PurgeMessages, PurgeOutcome, Retaining, Undelete};
+use crate::limits::{COMMAND_TIMEOUT, MESSAGES_PER_COMMAND, SWEEPS_PER_YIELD};
 use crate::query::GetOldestDeleted;
-use crate::record::{Amount, DeletedName};
+use crate::record::{Amount, DeletedItemId};
 
-/// How far a change to many kept messages has come.
+/// The progress of a bulk operation on deleted messages.
 #[derive(Debug)]
-pub struct Stepped {
-    /// The messages that it has changed.
-    pub done: Amount,
-    /// The entries that took effect.
+pub struct StepProgress {
+    /// The count and size of the messages that the operation has changed.
+    pub processed: Amount,
+    /// The number of log entries that took effect.
     pub steps: usize,
-    /// Whether the time was over before all was done; or the error of the last step.
+    /// `Ok(true)` if the deadline passed before all messages were processed, and `Ok(false)` if the operation finished. `Err`
+    /// holds the error of the step that failed.
     pub has_more: Result<bool, StoreError>,
 }
 
 impl Mailstore {
-    /// Says whether the policy keeps what sessions of this node delete. It does until this is called.
-    pub fn keep_deleted(&self, keeps: bool) {
-        self.inner.keeps_deleted.store(keeps, Ordering::Relaxed);
+    /// Sets whether mail deleted by this node's sessions is retained for undelete. The default is `true`.
+    pub fn set_retain_deleted(&self, retains_deleted: bool) {
+        self.inner.retains_deleted.store(retains_deleted, Ordering::Relaxed);
     }
 
     /// Whether a group is known to have reached [`Level::UNDELETE`].
     #[must_use]
-    pub fn has_undelete(&self, group: GroupId) -> bool {
+    pub fn supports_undelete(&self, group: GroupId) -> bool {
         self.client().level(group) >= Level::UNDELETE
     }
 
-    /// When the oldest mail that a group keeps was deleted, in milliseconds since 1970. The answer may be slightly old.
+    /// Returns the deletion time of the oldest mail that a group retains, in milliseconds since 1970. It may be slightly stale.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn oldest_deleted_ms(&self, group: GroupId) -> Result<Option<u64>, StoreError> {
-        if !self.has_undelete(group) {
+        if !self.supports_undelete(group) {
             return Ok(None);
         }
-        Ok(self.ask(group, Token::default(), GetOldestDeleted {}).await?.0)
+        Ok(self.query(group, Token::default(), GetOldestDeleted {}).await?.0)
     }
 
-    /// Drops the oldest mail that a group keeps, in at most [`SWEEPS_PER_TURN`] entries. Returns what they have dropped, and the
-    /// error that ended them. Cancel safe.
-    pub async fn drop_deleted(&self, group: GroupId, goal: DropDeleted) -> (Dropped, Result<(), StoreError>) {
-        let mut all = Dropped::default();
-        for _ in 0..SWEEPS_PER_TURN {
-            let enough_bytes = goal.enough_bytes.map(|bytes| bytes.saturating_sub(all.freed_bytes));
-            let step = DropDeleted { enough_bytes, ..goal };
-            let dropped = match self.run(group, step, None, COMMAND_WITHIN).await {
-                Ok((dropped, _)) => dropped,
-                Err(error) => return (all, Err(error)),
+    /// Purges a group's oldest deleted mail, in a bounded number of log entries. Returns what was purged, and the error that
+    /// stopped the purge, if any. Cancel safe.
+    pub async fn purge_deleted(&self, group: GroupId, goal: PurgeDeleted) -> (PurgeOutcome, Result<(), StoreError>) {
+        let mut total = PurgeOutcome::default();
+        for _ in 0..SWEEPS_PER_YIELD {
+            let remaining_bytes = goal.target_bytes.map(|bytes| bytes.saturating_sub(total.freed_bytes));
+            let step = PurgeDeleted {
+                target_bytes: remaining_bytes,
+                ..goal
             };
-            all.messages += dropped.messages;
-            all.freed_bytes += dropped.freed_bytes;
-            all.more = dropped.more;
-            if !all.more {
+            let outcome = match self.run(group, step, None, COMMAND_TIMEOUT).await {
+                Ok((outcome, _)) => outcome,
+                Err(error) => return (total, Err(error)),
+            };
+            total.messages += outcome.messages;
+            total.freed_bytes += outcome.freed_bytes;
+            total.has_more = outcome.has_more;
+            if !total.has_more {
                 break;
             }
         }
-        (all, Ok(()))
+        (total, Ok(()))
     }
 }
 
 impl Account {
-    /// Runs a command that deletes, so that the mail is kept if policy and level allow that.
+    /// Runs a deleting command, and retains the mail if the policy and the level allow it.
     pub(super) async fn run_deleting<C>(&self, command: C) -> Result<C::Reply, StoreError>
     where
-        C: Deleting,
-        Keeping<C>: GroupCommand<Reply = C::Reply>,
+        C: DeleteCommand,
+        Retaining<C>: GroupCommand<Reply = C::Reply>,
     {
         let store = self.store();
-        match store.inner.keeps_deleted.load(Ordering::Relaxed) && store.has_undelete(self.group()) {
-            true => self.run(Keeping(command), None).await,
+        match store.inner.retains_deleted.load(Ordering::Relaxed) && store.supports_undelete(self.group()) {
+            true => self.run(Retaining(command), None).await,
             false => self.run(command, None).await,
         }
     }
 
-    /// Brings back what [`Account::select_deleted`] has found. It begins no further step after `until`. Cancel safe.
-    pub async fn undelete(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
+    /// Recovers what [`Account::select_deleted`] found. Starts no further step after `deadline`. Cancel safe.
+    pub async fn undelete(&self, selection: &DeletedSelection, deadline: Instant) -> StepProgress {
         let account = self.id();
-        let step = |folder: &DeletedFolder, names| Undelete {
+        let step = |folder: &DeletedFolder, ids| Undelete {
             account,
-            names,
+            ids,
             to: folder.name.clone(),
         };
-        self.in_steps(selection, until, step).await
+        self.run_in_steps(selection, deadline, step).await
     }
 
-    /// Drops for ever what [`Account::select_to_forget`] has found, in the same way.
-    pub async fn forget_deleted(&self, selection: &DeletedSelection, until: Instant) -> Stepped {
+    /// Permanently purges what [`Account::select_to_purge`] found, in steps like [`Account::undelete`].
+    pub async fn purge_selection(&self, selection: &DeletedSelection, deadline: Instant) -> StepProgress {
         let account = self.id();
-        let step = |_: &DeletedFolder, names| ForgetDeleted { account, names };
-        self.in_steps(selection, until, step).await
+        let step = |_: &DeletedFolder, ids| PurgeMessages { account, ids };
+        self.run_in_steps(selection, deadline, step).await
     }
 
-    async fn in_steps<C: GroupCommand<Reply = Amount>>(
+    async fn run_in_steps<C: GroupCommand<Reply = Amount>>(
         &self,
         selection: &DeletedSelection,
-        until: Instant,
-        step: impl Fn(&DeletedFolder, Vec<DeletedName>) -> C,
-    ) -> Stepped {
-        let (mut done, mut steps) = (Amount::default(), 0);
-        let all = async {
+        deadline: Instant,
+        step: impl Fn(&DeletedFolder, Vec<DeletedItemId>) -> C,
+    ) -> StepProgress {
+        let (mut processed, mut steps) = (Amount::default(), 0);
+        let run_steps = async {
             for folder in &selection.folders {
-                for names in folder.names().chunks(MESSAGES_PER_COMMAND) {
-                    if steps > 0 && Instant::now() >= until {
+                for ids in folder.item_ids().chunks(MESSAGES_PER_COMMAND) {
+                    if steps > 0 && Instant::now() >= deadline {
                         return Ok(true);
                     }
-                    done = done.plus(self.run(step(folder, names.to_vec()), None).await?);
+                    processed = processed.plus(self.run(step(folder, ids.to_vec()), None).await?);
                     steps += 1;
                 }
             }
             Ok(false)
         };
-        let has_more = all.await;
-        Stepped { done, steps, has_more }
+        let has_more = run_steps.await;
+        StepProgress {
+            processed,
+            steps,
+            has_more,
+        }
     }
 }

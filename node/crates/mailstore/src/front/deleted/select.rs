@@ -1,69 +1,70 @@
-//! Selects kept mail for an administrator, and decides into which folder it belongs.
+//! Selects deleted mail for an administrator, and determines its target folder.
 //!
 //! Invariants
-//! - A selection for undelete has one copy of a message, and none if the account still has one.
-//! - What is kept is read before the mailboxes. So a message that another undelete brings back meanwhile is seen in one of the two.
+//! - A selection for undelete has at most one copy of each message, and no copy if the account still has that message in a
+//!   mailbox.
+//! - Deleted mail is read before the mailboxes, so a message that a concurrent undelete recovers is seen in one of the two.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{InvalidName, MailboxId, MailboxName, ModSeq, SEPARATOR, SpecialUse};
 
-use super::kept::{Bodies, DeletedMail, Kept};
+use super::retained::{Bodies, DeletedMail, RetainedMail};
 use crate::front::{Account, Freshness, StoreError};
 use crate::query::MailboxList;
-use crate::record::{Amount, DeletedName, MailboxPlace};
+use crate::record::{Amount, DeletedItemId, MailboxLocation};
 use crate::rejection::{LimitKind, Rejection};
 use crate::state::use_of;
 
-/// Which kept mail is meant. All conditions have to hold.
+/// A filter on deleted mail. All conditions must match.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeletedFilter {
-    /// Mail of this folder and those below it, by the name that it has now or had then. `A` also finds `Trash/A`, which then
-    /// comes back as `A`.
+    /// Mail of this folder and its subfolders, by current or former name. `A` also matches `Trash/A`, which is then recovered as
+    /// `A`.
     pub folder: Option<MailboxName>,
     /// Mail that was deleted at this time or later, in milliseconds since 1970.
     pub since_ms: Option<u64>,
     /// Mail that was deleted before this time.
     pub before_ms: Option<u64>,
-    /// A part of the From field, in any case.
+    /// A substring of the From field, ignoring case.
     pub from: Option<String>,
-    /// A part of the Subject field, in any case.
+    /// A substring of the Subject field, ignoring case.
     pub subject: Option<String>,
-    /// Expunged drafts, too. Mail programs expunge one each time that they save the next.
+    /// Includes expunged drafts. Mail clients expunge a draft each time they save a new version.
     pub with_drafts: bool,
-    /// A copy counts as a double only if it is in the same folder.
+    /// A copy counts as a duplicate only if it is in the same folder.
     pub with_copies: bool,
-    /// The mail goes here instead of into `folder`. Without a `folder`, all folders go below this one.
+    /// The mail goes to this folder instead of `folder`. If `folder` is not set, all folders are recovered below this folder.
     pub to: Option<MailboxName>,
 }
 
-/// What a filter has found.
+/// The deleted mail that matches a filter.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DeletedSelection {
     /// Ordered by name.
     pub folders: Vec<DeletedFolder>,
     /// Drafts that were left out.
     pub drafts: u64,
-    /// The folders that still have copies of messages that match, each with their number.
-    pub still_there: BTreeMap<String, u64>,
+    /// The folders that still have copies of matching messages, with the count for each.
+    pub remaining_copies: BTreeMap<String, u64>,
 }
 
-/// The selected mail that belongs into one folder.
+/// The selected mail for one target folder.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DeletedFolder {
-    /// The name that it has now, or gets again.
+    /// Its current name, or the name under which it is recreated.
     pub name: MailboxName,
-    /// Whether the account has it.
+    /// Whether the folder exists in the account.
     pub exists: bool,
-    /// Change and time, in milliseconds since 1970, of each selected DELETE of it.
+    /// The modseq and time, in milliseconds since 1970, of each selected DELETE of this folder.
     pub removals: Vec<(ModSeq, u64)>,
-    /// In the order that they had.
+    /// The selected messages, in their original order.
     pub mail: Vec<DeletedMail>,
 }
 
 impl DeletedSelection {
-    /// All its messages.
+    /// Returns the count and size of all selected messages.
     #[must_use]
     pub fn amount(&self) -> Amount {
         let mail = self.folders.iter().flat_map(|folder| &folder.mail);
@@ -75,138 +76,156 @@ impl DeletedSelection {
 }
 
 impl DeletedFolder {
-    pub(crate) fn names(&self) -> Vec<DeletedName> {
+    pub(crate) fn item_ids(&self) -> Vec<DeletedItemId> {
         let removals = self.removals.iter().map(|(deletion, _)| (*deletion, None));
         let mail = self.mail.iter().map(|mail| (mail.deletion, Some(mail.message.uid)));
-        let names = removals.chain(mail);
-        names.map(|(deletion, uid)| DeletedName { deletion, uid }).collect()
+        let ids = removals.chain(mail);
+        ids.map(|(deletion, uid)| DeletedItemId { deletion, uid }).collect()
     }
 }
 
-/// What follows from one [`MailboxPlace`] for a selection.
-struct Home {
-    /// Where its mail goes.
+/// How a selection treats one [`MailboxLocation`].
+struct FolderTarget {
+    /// The target mailbox.
     name: MailboxName,
     is_selected: bool,
     is_trash: bool,
     is_drafts: bool,
 }
 
-/// What is kept, with all that a selection has to know of the folders.
-struct Survey {
-    kept: Kept,
-    /// One for each of the places.
-    homes: Vec<Home>,
+/// The deleted mail, with the folder information that a selection needs.
+struct SelectionContext {
+    retained: RetainedMail,
+    /// One target for each entry of [`RetainedMail::locations`].
+    targets: Vec<FolderTarget>,
     list: MailboxList,
 }
 
 impl Account {
-    /// What [`Account::undelete`] would bring back. Reads a row for each kept message and for each message of the account.
+    /// Selects the mail for [`Account::undelete`]. Reads one row for each deleted message and each message of the account.
     ///
     /// # Errors
     /// See [`StoreError`]; `Limit(NameLength)` if `to` makes a name too long.
     pub async fn select_deleted(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
-        let survey = self.survey(filter).await?;
-        let home = |mail: &DeletedMail| &survey.homes[mail.place];
-        let mut mail = self.matching(&survey, filter).await?;
-        let with_drafts = mail.len();
-        let is_draft = |mail: &DeletedMail| !mail.is_of_mailbox && (mail.message.is_draft || home(mail).is_drafts);
+        let context = self.selection_context(filter).await?;
+        let target_of = |mail: &DeletedMail| &context.targets[mail.location_index];
+        let mut mail = self.matching(&context, filter).await?;
+        let count_with_drafts = mail.len();
+        let is_draft =
+            |mail: &DeletedMail| !mail.is_mailbox_deletion && (mail.message.is_draft || target_of(mail).is_drafts);
         mail.retain(|mail| filter.with_drafts || !is_draft(mail));
-        let drafts = (with_drafts - mail.len()) as u64;
+        let drafts = (count_with_drafts - mail.len()) as u64;
 
-        // COPY to Trash, EXPUNGE and emptying Trash leave two copies. The one from its own folder is the better.
-        let identity = |mail: &DeletedMail| (mail.message.body, filter.with_copies.then_some(&home(mail).name));
+        // COPY to Trash, EXPUNGE and emptying Trash leave two copies. Prefer the one from the original folder.
+        let identity = |mail: &DeletedMail| (mail.message.body, filter.with_copies.then_some(&target_of(mail).name));
         mail.sort_unstable_by_key(|mail| {
-            let rank = (home(mail).is_trash, Reverse(mail.deletion), mail.message.uid);
+            let rank = (target_of(mail).is_trash, Reverse(mail.deletion), mail.message.uid);
             (identity(mail), rank)
         });
         mail.dedup_by_key(|mail| identity(mail));
 
-        let mut copies = self.copies(&bodies(&mail)).await?;
+        let mut copies = self.find_copies(&bodies(&mail)).await?;
         if filter.with_copies {
-            let wanted = mail.iter().map(|mail| (home(mail).name.as_str(), mail.message.body));
-            let wanted: BTreeSet<_> = wanted.collect();
-            for (name, there) in &mut copies {
-                there.retain(|body| wanted.contains(&(name.as_str(), *body)));
+            let target_copies = mail
+                .iter()
+                .map(|mail| (target_of(mail).name.as_str(), mail.message.body));
+            let target_copies: BTreeSet<_> = target_copies.collect();
+            for (name, existing_bodies) in &mut copies {
+                existing_bodies.retain(|body| target_copies.contains(&(name.as_str(), *body)));
             }
         }
-        let anywhere: Bodies = copies.values().flatten().copied().collect();
+        let all_existing_bodies: Bodies = copies.values().flatten().copied().collect();
         mail.retain(|mail| {
-            let in_its_folder = copies.get(home(mail).name.as_str());
-            let there = if filter.with_copies {
+            let in_its_folder = copies.get(target_of(mail).name.as_str());
+            let existing_bodies = if filter.with_copies {
                 in_its_folder
             } else {
-                Some(&anywhere)
+                Some(&all_existing_bodies)
             };
-            there.is_none_or(|there| !there.contains(&mail.message.body))
+            existing_bodies.is_none_or(|existing_bodies| !existing_bodies.contains(&mail.message.body))
         });
 
-        let mut folders = survey.by_folder(filter, mail);
+        let mut folders = context.by_folder(filter, mail);
         folders.retain(|folder| !folder.exists || !folder.mail.is_empty());
         Ok(DeletedSelection {
             folders,
             drafts,
-            still_there: counted(copies),
+            remaining_copies: count_copies(copies),
         })
     }
 
-    /// What [`Account::forget_deleted`] would drop: all that matches, drafts too, and every other kept copy of that.
+    /// Selects the mail for [`Account::purge_selection`]: all matches, including drafts, and every other deleted copy of them.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn select_to_forget(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
-        let mut survey = self.survey(filter).await?;
-        let bodies = bodies(&self.matching(&survey, filter).await?);
-        let mut mail = std::mem::take(&mut survey.kept.mail);
+    pub async fn select_to_purge(&self, filter: &DeletedFilter) -> Result<DeletedSelection, StoreError> {
+        let mut context = self.selection_context(filter).await?;
+        let bodies = bodies(&self.matching(&context, filter).await?);
+        let mut mail = std::mem::take(&mut context.retained.mail);
         mail.retain(|mail| bodies.contains(&mail.message.body));
         Ok(DeletedSelection {
-            folders: survey.by_folder(filter, mail),
+            folders: context.by_folder(filter, mail),
             drafts: 0,
-            still_there: counted(self.copies(&bodies).await?),
+            remaining_copies: count_copies(self.find_copies(&bodies).await?),
         })
     }
 
-    async fn survey(&self, filter: &DeletedFilter) -> Result<Survey, StoreError> {
-        let kept = self.kept().await?;
+    async fn selection_context(&self, filter: &DeletedFilter) -> Result<SelectionContext, StoreError> {
+        let retained = self.retained_mail().await?;
         let list = self.list(Freshness::Seen).await?;
-        let names = last_names(&list, &kept);
-        let holder = |special| names.get(list.holders.as_ref()?.get(&special)?);
-        let mut homes = Vec::with_capacity(kept.places.len());
-        for place in &kept.places {
-            let name = present_name(place, &names);
-            let below = |special| {
-                let in_holder = holder(special).and_then(|at| within(name.as_str(), at));
-                in_holder.or_else(|| within_usual_name(name.as_str(), special))
+        let names = latest_names(&list, &retained);
+        let special_folder_name = |special| names.get(list.special_use_mailboxes.as_ref()?.get(&special)?);
+        let mut targets = Vec::with_capacity(retained.locations.len());
+        for location in &retained.locations {
+            let name = current_name(location, &names);
+            let suffix_below = |special| {
+                let in_holder =
+                    special_folder_name(special).and_then(|folder| strip_folder_prefix(name.as_str(), folder));
+                in_holder.or_else(|| strip_well_known_prefix(name.as_str(), special))
             };
-            let (in_trash, is_drafts) = (below(SpecialUse::Trash), below(SpecialUse::Drafts).is_some());
-            let target = filter.target(&name, &place.name, in_trash);
+            let (in_trash, is_drafts) = (
+                suffix_below(SpecialUse::Trash),
+                suffix_below(SpecialUse::Drafts).is_some(),
+            );
+            let target = filter.target(&name, &location.name, in_trash);
             let target = target
                 .transpose()
                 .map_err(|_| Rejection::Limit(LimitKind::NameLength))?;
-            homes.push(Home {
+            targets.push(FolderTarget {
                 is_selected: target.is_some(),
                 is_trash: in_trash.is_some(),
                 is_drafts,
                 name: target.unwrap_or(name),
             });
         }
-        Ok(Survey { kept, homes, list })
+        Ok(SelectionContext {
+            retained,
+            targets,
+            list,
+        })
     }
 
-    /// The kept messages that meet the conditions of a filter.
-    async fn matching(&self, survey: &Survey, filter: &DeletedFilter) -> Result<Vec<DeletedMail>, StoreError> {
-        let is_meant = |mail: &&DeletedMail| survey.homes[mail.place].is_selected && filter.covers(mail.deleted_ms);
-        let mut mail: Vec<_> = survey.kept.mail.iter().filter(is_meant).copied().collect();
+    /// Returns the deleted messages that match a filter.
+    async fn matching(
+        &self,
+        context: &SelectionContext,
+        filter: &DeletedFilter,
+    ) -> Result<Vec<DeletedMail>, StoreError> {
+        let is_match = |mail: &&DeletedMail| {
+            context.targets[mail.location_index].is_selected && filter.matches_time(mail.deleted_ms)
+        };
+        let mut mail: Vec<_> = context.retained.mail.iter().filter(is_match).copied().collect();
         let bodies: Vec<_> = mail.iter().map(|mail| mail.message.body).collect();
-        let verdicts = self.fitting(&bodies, filter.from.as_deref(), filter.subject.as_deref());
-        let mut verdicts = verdicts.await?.into_iter();
-        mail.retain(|_| verdicts.next() == Some(true));
+        let matches = self.match_headlines(&bodies, filter.from.as_deref(), filter.subject.as_deref());
+        let mut matches = matches.await?.into_iter();
+        mail.retain(|_| matches.next() == Some(true));
         Ok(mail)
     }
 }
 
 impl DeletedFilter {
-    /// Where the mail of a folder goes; `None` if the filter does not mean that folder. `in_trash` is what follows Trash in `name`.
+    /// Returns the target for a folder's mail; `None` if the filter excludes the folder. `in_trash` is what follows Trash in
+    /// `name`.
     fn target(
         &self,
         name: &MailboxName,
@@ -218,16 +237,17 @@ impl DeletedFilter {
         let Some(folder) = &self.folder else {
             return Some(moved(&format!("{SEPARATOR}{name}")));
         };
-        // Many mail programs move a folder into Trash before they delete it. Its owner knows it by the name before that.
-        let before_trash = in_trash.and_then(|rest| rest.strip_prefix(SEPARATOR));
-        if let Some(rest) = before_trash.and_then(|before| within(before, folder.as_str())) {
+        // Many mail clients move a folder into Trash before they delete it. The user knows it by its earlier name.
+        let name_before_trash = in_trash.and_then(|rest| rest.strip_prefix(SEPARATOR));
+        if let Some(rest) = name_before_trash.and_then(|before| strip_folder_prefix(before, folder.as_str())) {
             return Some(joined(self.to.as_ref().unwrap_or(folder), rest));
         }
-        let rest = within(name.as_str(), folder.as_str()).or_else(|| within(old_name, folder.as_str()));
+        let rest = strip_folder_prefix(name.as_str(), folder.as_str())
+            .or_else(|| strip_folder_prefix(old_name, folder.as_str()));
         rest.map(moved)
     }
 
-    fn covers(&self, deleted_ms: u64) -> bool {
+    fn matches_time(&self, deleted_ms: u64) -> bool {
         self.since_ms.is_none_or(|since| since <= deleted_ms) && self.before_ms.is_none_or(|before| deleted_ms < before)
     }
 
@@ -236,27 +256,27 @@ impl DeletedFilter {
     }
 }
 
-impl Survey {
-    /// Sorts mail into its folders, and adds the deleted folders that the filter means.
+impl SelectionContext {
+    /// Groups mail by folder, and adds the deleted folders that match the filter.
     fn by_folder(&self, filter: &DeletedFilter, mut mail: Vec<DeletedMail>) -> Vec<DeletedFolder> {
         let selectable = self.list.mailboxes.iter().filter(|info| !info.no_select);
         let existing: BTreeSet<_> = selectable.map(|info| info.name.as_str()).collect();
-        let new = |name: &&MailboxName| DeletedFolder {
+        let new_folder = |name: &&MailboxName| DeletedFolder {
             name: (*name).clone(),
             exists: existing.contains(name.as_str()),
             removals: Vec::new(),
             mail: Vec::new(),
         };
         let mut folders = BTreeMap::new();
-        mail.sort_unstable_by_key(|mail| (self.kept.places[mail.place].mailbox, mail.message.uid));
+        mail.sort_unstable_by_key(|mail| (self.retained.locations[mail.location_index].mailbox, mail.message.uid));
         for mail in mail {
-            let name = &self.homes[mail.place].name;
-            folders.entry(name).or_insert_with_key(new).mail.push(mail);
+            let name = &self.targets[mail.location_index].name;
+            folders.entry(name).or_insert_with_key(new_folder).mail.push(mail);
         }
-        for removal in self.kept.removals.values() {
-            let home = &self.homes[removal.place];
-            if home.is_selected && filter.covers(removal.deleted_ms) && !filter.reads_headers() {
-                let folder = folders.entry(&home.name).or_insert_with_key(new);
+        for removal in self.retained.mailbox_deletions.values() {
+            let target = &self.targets[removal.location_index];
+            if target.is_selected && filter.matches_time(removal.deleted_ms) && !filter.reads_headers() {
+                let folder = folders.entry(&target.name).or_insert_with_key(new_folder);
                 folder.removals.push((removal.deletion, removal.deleted_ms));
             }
         }
@@ -264,52 +284,57 @@ impl Survey {
     }
 }
 
-/// The names of the mailboxes, and of the deleted ones that are kept. So what left a mailbox before a RENAME and a DELETE joins
-/// the rest of it.
-fn last_names(list: &MailboxList, kept: &Kept) -> BTreeMap<MailboxId, String> {
+/// Returns the latest names of all mailboxes, including retained deleted ones. Mail expunged before a RENAME and a DELETE thus
+/// goes to the same folder as the rest of that mailbox.
+fn latest_names(list: &MailboxList, retained: &RetainedMail) -> BTreeMap<MailboxId, String> {
     let mut names = BTreeMap::from_iter(list.mailboxes.iter().map(|info| (info.id, info.name.clone())));
-    // The mailboxes above a deleted one were deleted later, if at all.
-    let mut removals = Vec::from_iter(kept.removals.values());
+    // The ancestors of a deleted mailbox were deleted later, if at all.
+    let mut removals = Vec::from_iter(retained.mailbox_deletions.values());
     removals.sort_unstable_by_key(|removal| Reverse(removal.deletion));
-    for place in removals.into_iter().map(|removal| &kept.places[removal.place]) {
-        let name = present_name(place, &names).to_string();
-        names.insert(place.mailbox, name);
+    for location in removals
+        .into_iter()
+        .map(|removal| &retained.locations[removal.location_index])
+    {
+        let name = current_name(location, &names).to_string();
+        names.insert(location.mailbox, name);
     }
     names
 }
 
-/// The name that a mailbox has among `names`. If it has none: its old name, below the nearest mailbox above it that has one.
-fn present_name(place: &MailboxPlace, names: &BTreeMap<MailboxId, String>) -> MailboxName {
-    let leaves: Vec<_> = place.name.split(SEPARATOR).collect();
-    let ids = place.above.iter().chain([&place.mailbox]);
-    let below = |(depth, id): (usize, &MailboxId)| {
+/// Returns a mailbox's name in `names`. If the mailbox is not in `names`, returns its old name under the nearest ancestor that
+/// is.
+fn current_name(location: &MailboxLocation, names: &BTreeMap<MailboxId, String>) -> MailboxName {
+    let leaves: Vec<_> = location.name.split(SEPARATOR).collect();
+    let ids = location.ancestors.iter().chain([&location.mailbox]);
+    let name_below_ancestor = |(depth, id): (usize, &MailboxId)| {
         let parts = [&[names.get(id)?.as_str()], leaves.get(depth + 1..)?].concat();
         MailboxName::new(&parts.join(&SEPARATOR.to_string())).ok()
     };
-    let nearest = ids.enumerate().filter_map(below).last();
-    let name = nearest.or_else(|| MailboxName::new(&place.name).ok());
+    let nearest = ids.enumerate().filter_map(name_below_ancestor).last();
+    let name = nearest.or_else(|| MailboxName::new(&location.name).ok());
     name.unwrap_or_else(MailboxName::inbox)
 }
 
-/// What follows `folder` in `name`, if that is the folder or lies below it.
-fn within<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
+/// Returns the part of `name` after `folder`, if `name` is that folder or one of its descendants.
+fn strip_folder_prefix<'n>(name: &'n str, folder: &str) -> Option<&'n str> {
     let rest = name.strip_prefix(folder)?;
     (rest.is_empty() || rest.starts_with(SEPARATOR)).then_some(rest)
 }
 
-/// The same for a folder with a usual name for a use, at the top or directly below INBOX.
-fn within_usual_name(name: &str, special: SpecialUse) -> Option<&str> {
-    let in_inbox = within(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
+/// Like `strip_folder_prefix`, for a folder with a well-known special-use name, at the top level or directly below INBOX.
+fn strip_well_known_prefix(name: &str, special_use: SpecialUse) -> Option<&str> {
+    let in_inbox =
+        strip_folder_prefix(name, MailboxName::inbox().as_str()).and_then(|rest| rest.strip_prefix(SEPARATOR));
     let name = in_inbox.unwrap_or(name);
     let leaf = name.split(SEPARATOR).next()?;
-    (use_of(leaf) == Some(special)).then(|| &name[leaf.len()..])
+    (use_of(leaf) == Some(special_use)).then(|| &name[leaf.len()..])
 }
 
 fn bodies(mail: &[DeletedMail]) -> Bodies {
     mail.iter().map(|mail| mail.message.body).collect()
 }
 
-fn counted(copies: BTreeMap<String, Bodies>) -> BTreeMap<String, u64> {
+fn count_copies(copies: BTreeMap<String, Bodies>) -> BTreeMap<String, u64> {
     let counts = copies.into_iter().map(|(name, bodies)| (name, bodies.len() as u64));
     counts.filter(|(_, count)| *count > 0).collect()
 }

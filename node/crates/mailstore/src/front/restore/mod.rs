@@ -1,7 +1,7 @@
-//! Restores (DESIGN D31): mail comes from an account as it was, which a read-only mail store shows, into an account of today.
+//! Restores (DESIGN D31): copies mail from a past state of an account, served by a read-only mail store, into a live account.
 //!
 //! Invariants
-//! - A message is known by its EMAILID, which it keeps. So whoever was interrupted selects again and goes on.
+//! - A message is identified by its EMAILID, which a restore preserves. An interrupted caller can select again and resume.
 //! - A restore only adds. Before each entry it reserves the space that the entry takes.
 
 mod bodies;
@@ -14,13 +14,14 @@ use mail_model::{FlagSet, GroupId, Keyword, Level, MailboxId, SystemFlags, Uid};
 
 pub use self::metadata::RestoredEntries;
 pub use self::select::{RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreSelection};
-pub use self::size::RestoreRoom;
+pub use self::size::RestoreSpace;
 pub use self::unreadable::Unreadable;
 use super::{Account, ErrorClass, Freshness, Mailstore, StoreError};
 use crate::command::{RestoreMailbox, RestoreMessages, RestoredItem};
 use crate::id::RestoreStep;
 use crate::limits::{
-    APPEND_BYTES_MAX, APPEND_ITEM_BYTES, DETAILS_PER_QUERY, RESTORE_PAUSE, RESTORE_STEP_BYTES, RESTORE_TRIES,
+    APPEND_BYTES_MAX, APPEND_ITEM_BYTES, DETAILS_PER_QUERY, RESTORE_ATTEMPTS_MAX, RESTORE_RETRY_DELAY,
+    RESTORE_STEP_BYTES,
 };
 use crate::query::Details;
 use crate::record::Amount;
@@ -31,81 +32,82 @@ use crate::state::BodySource;
 pub struct RestoreProgress {
     /// The index of its folder in the selection.
     pub folder: usize,
-    /// The messages that came back.
-    pub done: Amount,
-    /// Those whose bodies the backup does not have whole.
-    pub lacking: Vec<Details>,
+    /// The messages restored.
+    pub restored: Amount,
+    /// Messages without an intact body in the backup.
+    pub missing_bodies: Vec<Details>,
 }
 
-/// One folder on its way back.
-struct Restoring<'r> {
-    past: &'r Account,
+/// The restore of one folder.
+struct FolderRestore<'r> {
+    backup: &'r Account,
     account: &'r Account,
-    to: MailboxId,
+    target_mailbox: MailboxId,
     keywords: Vec<Keyword>,
-    /// In a mailbox that is in use, the next EXPUNGE would take a message with `\Deleted` away again.
-    without: SystemFlags,
+    /// Flags to clear. In a live mailbox, the next EXPUNGE would remove a message with `\Deleted` again.
+    cleared_flags: SystemFlags,
 }
 
 impl Mailstore {
     /// Whether a group is known to have reached [`Level::BACKUP`].
     #[must_use]
-    pub fn has_restore(&self, group: GroupId) -> bool {
+    pub fn supports_restore(&self, group: GroupId) -> bool {
         self.client().level(group) >= Level::BACKUP
     }
 }
 
 impl Account {
-    /// Brings back what [`Account::select_to_restore`] has found in `past`. It tells `progress` of each entry, also of one that only
-    /// makes a folder. Cancel safe.
+    /// Restores what [`Account::select_to_restore`] found in `backup`. Calls `progress` after each entry, including an entry that
+    /// only creates a folder. Cancel safe.
     ///
     /// # Errors
-    /// See [`StoreError`]; `OtherRestore` if another restore has added messages since the selection, `NoSpace` if `room`
+    /// See [`StoreError`]; `OtherRestore` if another restore has added messages since the selection, `NoSpace` if `space`
     /// refuses an entry.
     pub async fn restore(
         &self,
-        past: &Account,
+        backup: &Account,
         selection: &RestoreSelection,
-        room: &mut impl RestoreRoom,
+        space: &mut impl RestoreSpace,
         mut progress: impl FnMut(RestoreProgress),
     ) -> Result<(), StoreError> {
-        let (mut after, beside) = (selection.after, selection.beside);
-        for (at, folder) in selection.folders.iter().enumerate() {
-            if folder.exists && folder.uids.is_empty() && beside.is_none() {
+        let (mut previous_step, restored_folder) = (selection.previous_step, selection.restored_folder);
+        for (folder_index, folder) in selection.folders.iter().enumerate() {
+            if folder.exists && folder.uids.is_empty() && restored_folder.is_none() {
                 continue;
             }
-            let make = RestoreMailbox {
+            let create_command = RestoreMailbox {
                 account: self.id(),
-                name: folder.into.clone(),
-                subscribes: folder.was_subscribed && beside.is_none(),
-                beside,
+                name: folder.target.clone(),
+                subscribes: folder.was_subscribed && restored_folder.is_none(),
+                restored_folder,
             };
-            let restoring = Restoring {
-                past,
+            let restoring = FolderRestore {
+                backup,
                 account: self,
-                to: patiently(|| self.run(make.clone(), None)).await?,
-                keywords: past.mailbox(folder.id, Freshness::Seen).await?.keywords,
-                without: beside.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
+                target_mailbox: with_retries(|| self.run(create_command.clone(), None)).await?,
+                keywords: backup.mailbox(folder.id, Freshness::Seen).await?.keywords,
+                cleared_flags: restored_folder.map_or(SystemFlags::DELETED, |_| SystemFlags::NONE),
             };
             progress(RestoreProgress {
-                folder: at,
+                folder: folder_index,
                 ..RestoreProgress::default()
             });
             for uids in folder.uids.chunks(DETAILS_PER_QUERY) {
-                let mut left = uids;
-                while !left.is_empty() {
-                    let mut messages = past.next_details(folder.id, &mut left, true).await?;
+                let mut remaining_uids = uids;
+                while !remaining_uids.is_empty() {
+                    let mut messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
                     while !messages.is_empty() {
-                        let some: Vec<_> = messages.drain(..restoring.fitting(&messages)).collect();
-                        let bytes = patiently(|| self.bytes_to_store(&some)).await?;
-                        room.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
+                        let batch: Vec<_> = messages.drain(..restoring.batch_len(&messages)).collect();
+                        let bytes = with_retries(|| self.bytes_to_store(&batch)).await?;
+                        space.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
                         let step = RestoreStep::random();
-                        let (done, lacking) = patiently(|| restoring.step(&some, after, step)).await?;
-                        after = Some(step);
+                        let (restored, missing_bodies) =
+                            with_retries(|| restoring.step(&batch, previous_step, step)).await?;
+                        previous_step = Some(step);
                         progress(RestoreProgress {
-                            folder: at,
-                            done,
-                            lacking,
+                            folder: folder_index,
+                            restored,
+                            missing_bodies,
                         });
                     }
                 }
@@ -114,34 +116,35 @@ impl Account {
         Ok(())
     }
 
-    /// The details of the first of at most [`DETAILS_PER_QUERY`] ascending UIDs, which it takes from `left`.
+    /// Fetches details for a prefix of `remaining_uids`, and advances that slice. The slice must hold at most
+    /// [`DETAILS_PER_QUERY`] ascending UIDs.
     async fn next_details(
         &self,
         mailbox: MailboxId,
-        left: &mut &[Uid],
+        remaining_uids: &mut &[Uid],
         structure: bool,
     ) -> Result<Vec<Details>, StoreError> {
-        let (found, more) = self.details(mailbox, left, structure).await?;
-        *left = match found.last().filter(|_| more) {
-            Some(last) => &left[left.partition_point(|uid| *uid <= last.summary.uid)..],
+        let (found, has_more) = self.details(mailbox, remaining_uids, structure).await?;
+        *remaining_uids = match found.last().filter(|_| has_more) {
+            Some(last) => &remaining_uids[remaining_uids.partition_point(|uid| *uid <= last.summary.uid)..],
             None => &[],
         };
         Ok(found)
     }
 }
 
-impl Restoring<'_> {
+impl FolderRestore<'_> {
     fn flags(&self, message: &Details) -> FlagSet {
         let hot = &message.summary.hot;
         let keywords = hot.keywords.iter().filter_map(|number| self.keywords.get(number));
         FlagSet {
-            system: hot.flags.without(self.without),
+            system: hot.flags.without(self.cleared_flags),
             keywords: keywords.cloned().collect(),
         }
     }
 
     /// How many of these messages go into the next entry: one at least.
-    fn fitting(&self, messages: &[Details]) -> usize {
+    fn batch_len(&self, messages: &[Details]) -> usize {
         let (mut entry_bytes, mut body_bytes) = (0, 0);
         let fits = |message: &&Details| {
             let keywords = self.flags(message).keywords;
@@ -154,33 +157,33 @@ impl Restoring<'_> {
         messages.iter().take_while(fits).count().max(1)
     }
 
-    /// One entry with its bodies. Returns what came back, and what the backup lacks. It may be repeated.
+    /// Runs one entry with its bodies. Returns what was restored and what the backup lacks. Safe to retry.
     async fn step(
         &self,
         messages: &[Details],
-        after: Option<RestoreStep>,
+        previous_step: Option<RestoreStep>,
         step: RestoreStep,
     ) -> Result<(Amount, Vec<Details>), StoreError> {
-        let sources = self.account.sources(self.past, messages).await?;
-        let (mut items, mut done, mut lacking) = (Vec::new(), Amount::default(), Vec::new());
+        let sources = self.account.body_sources(self.backup, messages).await?;
+        let (mut items, mut restored, mut missing_bodies) = (Vec::new(), Amount::default(), Vec::new());
         for (message, source) in messages.iter().zip(sources) {
             match source {
                 Some(source) => {
                     items.push(self.item(message, source));
-                    done = done.plus(Amount::of(&message.summary.hot));
+                    restored = restored.plus(Amount::of(&message.summary.hot));
                 }
-                None => lacking.push(message.clone()),
+                None => missing_bodies.push(message.clone()),
             }
         }
         let command = RestoreMessages {
             account: self.account.id(),
-            mailbox: self.to,
-            after,
+            mailbox: self.target_mailbox,
+            previous_step,
             step,
             messages: items,
         };
         self.account.run(command, None).await?;
-        Ok((done, lacking))
+        Ok((restored, missing_bodies))
     }
 
     fn item(&self, message: &Details, source: BodySource) -> RestoredItem {
@@ -197,13 +200,13 @@ impl Restoring<'_> {
     }
 }
 
-/// Repeats a step that may be repeated, so that a long restore outlasts a change of leader or a broken connection to the backup.
-async fn patiently<T, F: Future<Output = Result<T, StoreError>>>(step: impl Fn() -> F) -> Result<T, StoreError> {
-    for _ in 1..RESTORE_TRIES {
+/// Retries an idempotent step, so that a long restore survives a leader change or a broken connection to the backup.
+async fn with_retries<T, F: Future<Output = Result<T, StoreError>>>(step: impl Fn() -> F) -> Result<T, StoreError> {
+    for _ in 1..RESTORE_ATTEMPTS_MAX {
         match step().await {
             Err(error) if matches!(error.class(), ErrorClass::Temporary | ErrorClass::Uncertain) => {
-                tracing::debug!(%error, "a step of a restore is tried again");
-                tokio::time::sleep(RESTORE_PAUSE).await;
+                tracing::debug!(%error, "a restore step failed, will retry");
+                tokio::time::sleep(RESTORE_RETRY_DELAY).await;
             }
             outcome => return outcome,
         }

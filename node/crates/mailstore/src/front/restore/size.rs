@@ -1,15 +1,16 @@
-//! How many bytes a restore adds to each replica of its group. Bodies count uncompressed, and not at all if the group has them.
+//! How many bytes a restore adds to each replica of its group. Bodies count with their uncompressed size, or as zero if the group
+//! already has them.
 
 use mail_model::GroupId;
 
-use super::{RestoreSelection, patiently};
+use super::{RestoreSelection, with_retries};
 use crate::front::{Account, StoreError};
 use crate::limits::{DETAILS_PER_QUERY, RESTORED_ROW_BYTES};
 use crate::query::Details;
 
 /// Decides whether the shelves of a group have space for the next entry of a restore.
-pub trait RestoreRoom: Send {
-    /// Reserves `bytes` on each of them. The error is a sentence for the administrator, and ends the restore.
+pub trait RestoreSpace: Send {
+    /// Reserves `bytes` on each shelf of the group. The error is a sentence for the administrator, and ends the restore.
     fn reserve(&mut self, group: GroupId, bytes: u64) -> impl Future<Output = Result<(), String>> + Send;
 }
 
@@ -18,20 +19,20 @@ impl Account {
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn bytes_to_restore(&self, past: &Account, selection: &RestoreSelection) -> Result<u64, StoreError> {
+    pub async fn bytes_to_restore(&self, backup: &Account, selection: &RestoreSelection) -> Result<u64, StoreError> {
         let mut bytes = 0;
         for folder in &selection.folders {
-            for mut left in folder.uids.chunks(DETAILS_PER_QUERY) {
-                while !left.is_empty() {
-                    let messages = past.next_details(folder.id, &mut left, true).await?;
-                    bytes += patiently(|| self.bytes_to_store(&messages)).await?;
+            for mut remaining_uids in folder.uids.chunks(DETAILS_PER_QUERY) {
+                while !remaining_uids.is_empty() {
+                    let messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
+                    bytes += with_retries(|| self.bytes_to_store(&messages)).await?;
                 }
             }
         }
         Ok(bytes)
     }
 
-    /// The same for at most [`DETAILS_PER_QUERY`] messages of the past.
+    /// Like [`Account::bytes_to_restore`], for at most [`DETAILS_PER_QUERY`] messages from the backup.
     pub(super) async fn bytes_to_store(&self, messages: &[Details]) -> Result<u64, StoreError> {
         let size = |(message, is_shared): (&Details, bool)| {
             let structure = message.summary.structure.as_ref().map_or(0, |row| row.bytes.len());

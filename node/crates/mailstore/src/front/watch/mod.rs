@@ -1,12 +1,12 @@
-//! A watch on all mailboxes of an account, for NOTIFY (RFC 5465). It keeps what it has seen last, and says what differs.
+//! A watch on all mailboxes of an account, for NOTIFY (RFC 5465). It holds its last snapshot and reports the differences.
 //!
-//! A watch has its own feed, which only wakes its session. The reading is done by a `Tracker`, once for all watches of the account
-//! on this node.
+//! A watch has its own feed, which only wakes its session. One `Tracker` does the reading for all watches of the account on this
+//! node.
 //!
 //! Invariants
-//! - The feed began before the first reading, so no change falls between them.
+//! - The feed starts before the first read, so no change is missed.
 //! - A tracker is locked only while it reads the group, never while a client is written to.
-//! - A look that fails changes nothing of what the watch has seen.
+//! - A failed `poll_changes` leaves the watch's snapshot unchanged.
 
 mod differences;
 mod tracker;
@@ -17,45 +17,45 @@ use mail_model::{EntryName, MailboxId, MailboxName, ModSeq};
 use tokio::sync::{Mutex as AsyncMutex, MutexGuard};
 use tokio::time::timeout;
 
-use self::tracker::{Seen, Tracker};
-use super::{Account, AccountFeed, FeedNews, Freshness, StoreError};
+use self::tracker::{MailboxesSnapshot, Tracker};
+use super::{Account, AccountFeed, FeedNotification, Freshness, StoreError};
 use crate::event::AccountEvent;
-use crate::limits::READ_WITHIN;
+use crate::limits::READ_TIMEOUT;
 use crate::query::{MailboxInfo, MailboxList};
 
-/// What differs between two looks.
+/// A difference between two snapshots.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
     /// A mailbox of this name, or one right below it, was created or deleted.
     Name(MailboxName),
-    /// A mailbox has another name.
+    /// A mailbox was renamed.
     Renamed {
-        /// The name that it had.
+        /// The old name.
         from: MailboxName,
-        /// The name that it has.
+        /// The new name.
         to: MailboxName,
-        /// It only came along with the mailbox above it.
+        /// It was renamed only because its parent was.
         follows_parent: bool,
     },
-    /// A name is subscribed, or no longer.
+    /// A name was subscribed or unsubscribed.
     Subscription(MailboxName),
     /// The messages of a mailbox have changed.
     Messages {
-        /// Which one.
+        /// The mailbox.
         mailbox: MailboxId,
-        /// What it was like; `None` if it is new under its name.
+        /// Its previous state; `None` if it is new under this name.
         before: Option<MailboxInfo>,
     },
     /// Metadata entries were set or removed.
     Entries {
-        /// Of which mailbox; `None` for the server.
+        /// The mailbox; `None` for the server.
         mailbox: Option<MailboxName>,
         /// At least one, ascending.
         names: Vec<EntryName>,
     },
 }
 
-/// `None` until the first reading has succeeded.
+/// `None` until the first read has succeeded.
 type SharedTracker = AsyncMutex<Option<Tracker>>;
 
 /// The trackers of one account while watches use them: without metadata, and with it.
@@ -64,17 +64,17 @@ pub(super) struct Trackers(Mutex<[Weak<SharedTracker>; 2]>);
 
 impl Trackers {
     fn get(&self, with_metadata: bool) -> Arc<SharedTracker> {
-        let mut both = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = &mut both[usize::from(with_metadata)];
-        let tracker = known.upgrade().unwrap_or_default();
-        *known = Arc::downgrade(&tracker);
+        let mut slots = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let slot = &mut slots[usize::from(with_metadata)];
+        let tracker = slot.upgrade().unwrap_or_default();
+        *slot = Arc::downgrade(&tracker);
         tracker
     }
 }
 
-/// The timeout keeps many sessions from waiting for a group that is down one after the other.
+/// Locks a tracker. The timeout prevents many sessions from waiting in sequence for a group that is down.
 async fn lock(tracker: &SharedTracker) -> Result<MutexGuard<'_, Option<Tracker>>, StoreError> {
-    let locked = timeout(READ_WITHIN, tracker.lock()).await;
+    let locked = timeout(READ_TIMEOUT, tracker.lock()).await;
     locked.map_err(|_| StoreError::Unavailable("timeout while another session reads the mailboxes".to_owned()))
 }
 
@@ -83,108 +83,109 @@ pub struct AccountWatch {
     account: Account,
     feed: AccountFeed,
     tracker: Arc<SharedTracker>,
-    seen: Arc<Seen>,
-    /// Every step of the account up to this one is in `seen`.
-    through: ModSeq,
-    /// The latest event after that.
-    heard: Option<AccountEvent>,
+    snapshot: Arc<MailboxesSnapshot>,
+    /// Every change of the account up to this modseq is in `snapshot`.
+    synced_modseq: ModSeq,
+    /// The latest event after `synced_modseq`.
+    latest_event: Option<AccountEvent>,
     may_lack_events: bool,
 }
 
 impl Account {
-    /// Begins with everything that any node acknowledged before. `with_metadata` needs [`Account::has_metadata`].
+    /// Starts a watch that reflects everything that any node acknowledged before. `with_metadata` needs
+    /// [`Account::supports_metadata`].
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn watch(&self, with_metadata: bool) -> Result<AccountWatch, StoreError> {
-        let (feed, shared) = (self.follow(), self.trackers().get(with_metadata));
-        let wanted = self.quota(Freshness::Latest).await?.modseq;
+        let (feed, shared) = (self.subscribe_changes(), self.trackers().get(with_metadata));
+        let min_modseq = self.quota(Freshness::Latest).await?.modseq;
         let mut slot = lock(&shared).await?;
         let tracker = match &mut *slot {
             Some(tracker) => tracker,
             empty => empty.insert(Tracker::new(self, with_metadata).await?),
         };
-        tracker.update(wanted, None).await?;
+        tracker.update(min_modseq, None).await?;
         Ok(AccountWatch {
             account: self.clone(),
             feed,
             tracker: shared.clone(),
-            seen: tracker.seen.clone(),
-            through: tracker.through,
-            heard: None,
+            snapshot: tracker.snapshot.clone(),
+            synced_modseq: tracker.synced_modseq,
+            latest_event: None,
             may_lack_events: false,
         })
     }
 }
 
 impl AccountWatch {
-    /// All mailboxes as of the last look.
+    /// All mailboxes as of the last `poll_changes`.
     #[must_use]
     pub fn list(&self) -> &MailboxList {
-        &self.seen.list
+        &self.snapshot.list
     }
 
-    /// One of them.
+    /// Returns the mailbox with this id, as of the last `poll_changes`.
     #[must_use]
     pub fn mailbox(&self, id: MailboxId) -> Option<&MailboxInfo> {
-        self.seen.mailbox(id)
+        self.snapshot.mailbox(id)
     }
 
-    /// The last step of the account, if the watch has nothing to look at.
-    pub fn rests_at(&mut self) -> Option<ModSeq> {
-        self.take_news();
-        (!self.has_news()).then_some(self.through)
+    /// Returns the account's last modseq, if the watch has no pending events.
+    pub fn idle_modseq(&mut self) -> Option<ModSeq> {
+        self.drain_feed();
+        (!self.has_pending_events()).then_some(self.synced_modseq)
     }
 
-    /// Waits until a look may find something. Cancel safe.
-    pub async fn news(&mut self) {
-        while !self.has_news() {
+    /// Waits until `poll_changes` may find a change. Cancel safe.
+    pub async fn wait_for_event(&mut self) {
+        while !self.has_pending_events() {
             match self.feed.next().await {
-                Some(news) => self.note(news),
-                // The node shuts down, and says so in another way.
+                Some(notification) => self.record_notification(notification),
+                // The node is shutting down; the session is notified separately.
                 None => std::future::pending().await,
             }
         }
     }
 
-    fn has_news(&self) -> bool {
-        self.may_lack_events || self.heard.is_some()
+    fn has_pending_events(&self) -> bool {
+        self.may_lack_events || self.latest_event.is_some()
     }
 
-    fn take_news(&mut self) {
-        while let Some(news) = self.feed.try_next() {
-            self.note(news);
+    fn drain_feed(&mut self) {
+        while let Some(notification) = self.feed.try_next() {
+            self.record_notification(notification);
         }
     }
 
-    fn note(&mut self, news: FeedNews) {
-        match news {
-            FeedNews::Anything => self.may_lack_events = true,
-            FeedNews::Changed(event) if event.modseq <= self.through => {}
-            FeedNews::Changed(event) => self.heard = Some(event),
+    fn record_notification(&mut self, notification: FeedNotification) {
+        match notification {
+            FeedNotification::Lagged => self.may_lack_events = true,
+            FeedNotification::Changed(event) if event.modseq <= self.synced_modseq => {}
+            FeedNotification::Changed(event) => self.latest_event = Some(event),
         }
     }
 
-    /// What has changed since the last look. Not cancel safe.
+    /// Returns the changes since the last call. Not cancel safe.
     ///
     /// # Errors
-    /// See [`StoreError`]; the next look finds the same changes.
-    pub async fn look(&mut self, freshness: Freshness) -> Result<Vec<Change>, StoreError> {
-        self.take_news();
-        let wanted = match self.may_lack_events || freshness == Freshness::Latest {
+    /// See [`StoreError`]; the next call finds the same changes.
+    pub async fn poll_changes(&mut self, freshness: Freshness) -> Result<Vec<Change>, StoreError> {
+        self.drain_feed();
+        let min_modseq = match self.may_lack_events || freshness == Freshness::Latest {
             true => self.account.quota(freshness).await?.modseq,
-            false => self.through,
+            false => self.synced_modseq,
         };
-        if wanted <= self.through && self.heard.is_none() {
+        if min_modseq <= self.synced_modseq && self.latest_event.is_none() {
             self.may_lack_events = false;
             return Ok(Vec::new());
         }
         let mut slot = lock(&self.tracker).await?;
-        let tracker = slot.as_mut().expect("a watch begins with a reading");
-        tracker.update(wanted, self.heard.as_ref()).await?;
-        let changes = tracker.changes_since(&self.seen);
-        (self.seen, self.through) = (tracker.seen.clone(), tracker.through);
-        (self.heard, self.may_lack_events) = (None, false);
+        let tracker = slot.as_mut().expect("a watch is created with a tracker");
+        tracker.update(min_modseq, self.latest_event.as_ref()).await?;
+        let changes = tracker.changes_since(&self.snapshot);
+        (self.snapshot, self.synced_modseq) = (tracker.snapshot.clone(), tracker.synced_modseq);
+        (self.latest_event, self.may_lack_events) = (None, false);
         Ok(changes)
     }
 }

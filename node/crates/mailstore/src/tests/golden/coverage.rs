@@ -1,18 +1,18 @@
-//! What must occur in golden logs: every command and every rejection that the program knows, each command both done and refused.
+//! Golden logs must contain every command, both applied and rejected, and every rejection that this release knows.
 //!
-//! What the program knows is asked of its decoders, by their numbers. So a new command or rejection is missing here until a log
-//! has it.
+//! The known variants are found by probing the decoders with variant numbers. So a new command or rejection is reported as
+//! missing until a log has it.
 
 use std::collections::BTreeSet;
 
+use cluster_directory::{DirectoryCommand, Rejection as DirectoryRejection};
 use minicbor::{Decode, Decoder};
 
 use super::log::{Log, Machine};
 use crate::command::AnyCommand;
 use crate::rejection::{LimitKind, Rejection};
-use directory::{DirectoryCommand, Rejection as DirectoryRejection};
 
-/// What cannot occur, with the reason.
+/// Cases that cannot occur, each with the reason.
 const EXCEPTIONS: &[(Occurrence, &str)] = &[
     (
         refused(Machine::Mail, 4),
@@ -23,7 +23,10 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
         "UnlockMaildrop passes over a lock that another holds",
     ),
     (refused(Machine::Mail, 18), "Sweep names nothing that could be missing"),
-    (refused(Machine::Mail, 23), "GoOn names nothing that could be missing"),
+    (
+        refused(Machine::Mail, 23),
+        "ResumeAfterRecovery names nothing that could be missing",
+    ),
     (refused(Machine::Mail, 70), "Reopen names nothing that could be missing"),
     (
         refused(Machine::Mail, 24),
@@ -31,15 +34,15 @@ const EXCEPTIONS: &[(Occurrence, &str)] = &[
     ),
     (
         refused(Machine::Mail, 32),
-        "GiveClaimsBack names nothing that could be missing",
+        "ReleaseClaims names nothing that could be missing",
     ),
     (
         refused(Machine::Mail, 55),
-        "DropDeleted names nothing that could be missing",
+        "PurgeDeleted names nothing that could be missing",
     ),
 ];
 
-/// Something that a log can hold, by the numbers that the log has.
+/// A case that a log can contain, identified by the variant numbers in the log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Occurrence {
     Done { machine: Machine, command: u32 },
@@ -52,28 +55,34 @@ const fn refused(machine: Machine, command: u32) -> Occurrence {
     Occurrence::Refused { machine, command }
 }
 
-/// Everything that should be in some log and is in none, or is there though it is said to be impossible.
+/// Reports cases that no log contains, and cases that a log contains although they are listed as impossible.
 pub(super) fn findings<'l>(logs: impl Iterator<Item = &'l Log>) -> Vec<String> {
-    let found: BTreeSet<Occurrence> = logs.flat_map(occurrences).collect();
+    let covered: BTreeSet<Occurrence> = logs.flat_map(occurrences).collect();
     let excepted: BTreeSet<Occurrence> = EXCEPTIONS.iter().map(|(occurrence, _)| *occurrence).collect();
-    let wanted = wanted();
-    let missing = wanted.difference(&found).filter(|missing| !excepted.contains(missing));
-    let possible = excepted
+    let wanted = required_occurrences();
+    let missing = wanted
+        .difference(&covered)
+        .filter(|missing| !excepted.contains(missing));
+    let stale_exceptions = excepted
         .iter()
-        .filter(|excepted| found.contains(excepted) || !wanted.contains(excepted));
+        .filter(|excepted| covered.contains(excepted) || !wanted.contains(excepted));
     let missing = missing.map(|missing| format!("no log has {missing:?}"));
-    let possible = possible.map(|possible| format!("{possible:?} is no exception"));
-    missing.chain(possible).collect()
+    let stale_exceptions = stale_exceptions.map(|stale_exceptions| format!("{stale_exceptions:?} is no exception"));
+    missing.chain(stale_exceptions).collect()
 }
 
-fn wanted() -> BTreeSet<Occurrence> {
+fn required_occurrences() -> BTreeSet<Occurrence> {
     let mut wanted = BTreeSet::new();
     for (machine, commands, rejections) in [
-        (Machine::Mail, known::<AnyCommand>(), known::<Rejection>()),
+        (
+            Machine::Mail,
+            known_variants::<AnyCommand>(),
+            known_variants::<Rejection>(),
+        ),
         (
             Machine::Directory,
-            known::<DirectoryCommand>(),
-            known::<DirectoryRejection>(),
+            known_variants::<DirectoryCommand>(),
+            known_variants::<DirectoryRejection>(),
         ),
     ] {
         for command in commands {
@@ -91,16 +100,16 @@ fn wanted() -> BTreeSet<Occurrence> {
     wanted
 }
 
-/// The numbers of the variants that the program can read.
-fn known<T: for<'b> Decode<'b, ()>>() -> Vec<u32> {
-    // An array of the number and of no fields.
+/// The numbers of the variants that this release can decode.
+fn known_variants<T: for<'b> Decode<'b, ()>>() -> Vec<u32> {
+    // Encodes an enum variant: an array of the variant number and an empty field list.
     let known = (0..=u8::MAX).filter(|number| is_known::<T>(&[0x82, 0x18, *number, 0x80]));
     known.map(u32::from).collect()
 }
 
 fn is_known<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> bool {
-    let read: Result<T, _> = minicbor::decode(bytes);
-    read.err().is_none_or(|error| !error.is_unknown_variant())
+    let decoded: Result<T, _> = minicbor::decode(bytes);
+    decoded.err().is_none_or(|error| !error.is_unknown_variant())
 }
 
 fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
@@ -112,8 +121,8 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
             found.insert(Occurrence::Rejection { machine, rejection });
             found.extend(kind.map(|kind| Occurrence::Limit { kind }));
         }
-        // Bytes that cannot be read are refused whatever their number says.
-        if let Some(command) = readable(machine, &entry.payload) {
+        // An undecodable payload is rejected regardless of its command number.
+        if let Some(command) = decodable_command(machine, &entry.payload) {
             found.insert(match rejection {
                 None => Occurrence::Done { machine, command },
                 Some(_) => Occurrence::Refused { machine, command },
@@ -123,8 +132,8 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
     found
 }
 
-/// The number of a command that the program can read.
-fn readable(machine: Machine, payload: &[u8]) -> Option<u32> {
+/// The command number of a payload, if this release can decode the payload.
+fn decodable_command(machine: Machine, payload: &[u8]) -> Option<u32> {
     let (_, payload) = payload.split_first()?;
     match machine {
         Machine::Mail => minicbor::decode::<AnyCommand>(payload).is_ok(),
@@ -134,7 +143,7 @@ fn readable(machine: Machine, payload: &[u8]) -> Option<u32> {
     variant(&mut Decoder::new(payload))
 }
 
-/// The rejection in a reply, and its kind if it is a limit of mail groups.
+/// The rejection number in a reply, and the limit kind if the rejection is a mail group limit.
 fn rejection(machine: Machine, reply: &[u8]) -> Option<(u32, Option<u32>)> {
     let mut reply = Decoder::new(reply.get(1..)?);
     let (rejected, limit) = match machine {
@@ -151,8 +160,8 @@ fn rejection(machine: Machine, reply: &[u8]) -> Option<(u32, Option<u32>)> {
     Some((rejection, kind))
 }
 
-/// An enum is an array of its number and its fields.
-fn variant(from: &mut Decoder<'_>) -> Option<u32> {
-    from.array().ok()?;
-    from.u32().ok()
+/// Reads the variant number of an enum, which is encoded as an array of that number and the fields.
+fn variant(decoder: &mut Decoder<'_>) -> Option<u32> {
+    decoder.array().ok()?;
+    decoder.u32().ok()
 }

@@ -1,9 +1,9 @@
-//! Golden limits: two programs that apply one log with different limits make replicas differ.
+//! Golden limits: replicas diverge if two releases apply one log with different limits.
 //!
-//! `golden/level-N/limits.txt` has crate, name and value of each limit that came with level N. A limit keeps its value, since the
-//! program still applies entries of that level. Another value takes a new level and a new constant.
+//! `golden/level-N/limits.txt` lists the crate, name and value of each limit introduced with level N. A limit keeps its value,
+//! since later releases still apply entries of that level. A different value requires a new level and a new constant.
 //!
-//! The test searches the sources for the names of limits, so it also notices one that `apply` begins to read.
+//! The test searches the sources for the names of limits, so it also notices when `apply` starts to read another limit.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,13 +12,17 @@ use std::path::{Path, PathBuf};
 use mail_model::Level;
 use mail_model::limits::Limit;
 
-/// The sources that `apply` runs: a crate, a file or folder in its `src`, and the names in that folder that it does not run.
+/// The sources that `apply` runs: a crate, a file or folder in its `src`, and the files in that folder that `apply` does not run.
 const SOURCES: &[(&str, &str, &[&str])] = &[
     ("mailstore", "", &["front", "query", "testing", "tests"]),
-    ("directory", "", &["front.rs", "histories.rs", "query", "testing.rs"]),
+    (
+        "cluster-directory",
+        "",
+        &["front.rs", "histories.rs", "query", "testing.rs"],
+    ),
     // Commands call these two queries.
-    ("directory", "query/resolve.rs", &[]),
-    ("directory", "query/topology.rs", &[]),
+    ("cluster-directory", "query/resolve.rs", &[]),
+    ("cluster-directory", "query/topology.rs", &[]),
     // Decoding a command checks its addresses, names and keywords.
     ("mail-model", "", &["lib.rs", "sasl.rs"]),
     ("placement", "rebalance.rs", &[]),
@@ -27,21 +31,21 @@ const SOURCES: &[(&str, &str, &[&str])] = &[
     ("replication", "raft/sessions.rs", &[]),
 ];
 
-/// The limits of this program, each with its crate.
+/// The limits of this release, each with its crate.
 fn all_limits() -> Vec<(&'static str, Limit)> {
     let tables = [
         ("mail-model", mail_model::limits::table()),
         ("replication", replication::limits::table()),
         ("placement", placement::limits::table()),
         ("shelf", shelf::limits::table()),
-        ("directory", directory::limits::table()),
+        ("cluster-directory", cluster_directory::limits::table()),
         ("mailstore", crate::limits::table()),
     ];
-    let mut all = Vec::new();
+    let mut limits = Vec::new();
     for (owner, table) in tables {
-        all.extend(table.into_iter().map(|limit| (owner, limit)));
+        limits.extend(table.into_iter().map(|limit| (owner, limit)));
     }
-    all
+    limits
 }
 
 fn in_crate(path: &str) -> PathBuf {
@@ -52,15 +56,15 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("read {}: {error}", path.display()))
 }
 
-/// The words in the code at `path`, without comments and unit tests.
-fn words(path: &Path, left_out: &[&str]) -> BTreeSet<String> {
+/// The identifiers in the code at `path`, without comments and unit tests.
+fn identifiers(path: &Path, excluded: &[&str]) -> BTreeSet<String> {
     if path.is_dir() {
         let paths = fs::read_dir(path).unwrap().map(|entry| entry.unwrap().path());
         let paths = paths.filter(|path| path.is_dir() || path.extension().is_some_and(|kind| kind == "rs"));
-        let is_left_out = |path: &Path| path.ends_with("limits.rs") || left_out.iter().any(|name| path.ends_with(name));
+        let is_excluded = |path: &Path| path.ends_with("limits.rs") || excluded.iter().any(|name| path.ends_with(name));
         return paths
-            .filter(|path| !is_left_out(path))
-            .flat_map(|path| words(&path, &[]))
+            .filter(|path| !is_excluded(path))
+            .flat_map(|path| identifiers(&path, &[]))
             .collect();
     }
     let text = read(path);
@@ -71,19 +75,23 @@ fn words(path: &Path, left_out: &[&str]) -> BTreeSet<String> {
 }
 
 /// The limits that [`SOURCES`] name, as lines of a table.
-fn read_by_apply() -> BTreeSet<String> {
+fn limits_read_by_apply() -> BTreeSet<String> {
     let limits = all_limits();
     let mut lines = BTreeSet::new();
-    for (user, path, left_out) in SOURCES {
-        for word in words(&in_crate(&format!("../{user}/src/{path}")), left_out) {
+    for (crate_name, path, excluded) in SOURCES {
+        for word in identifiers(&in_crate(&format!("../{crate_name}/src/{path}")), excluded) {
             // A range has two rows, `NAME.start` and `NAME.end`.
-            let named = limits
-                .iter()
-                .filter(|(_, limit)| limit.name.split('.').next() == Some(&word));
-            // If two crates have a limit of one name, each means its own.
-            let (own, others): (Vec<_>, Vec<_>) = named.partition(|(owner, _)| owner == user);
-            for (owner, Limit { name, value, .. }) in if own.is_empty() { others } else { own } {
-                lines.insert(format!("{owner} {name} {value}"));
+            let matching_limits = limits.iter().filter(|(_, limit)| limit.constant == word);
+            // If two crates define a limit of the same name, code refers to the limit of its own crate.
+            let (same_crate, other_crates): (Vec<_>, Vec<_>) =
+                matching_limits.partition(|(owner, _)| owner == crate_name);
+            for (owner, Limit { name, value, .. }) in if same_crate.is_empty() {
+                other_crates
+            } else {
+                same_crate
+            } {
+                // The tables name the crate `cluster-directory` by its short name.
+                lines.insert(format!("{} {name} {value}", owner.trim_start_matches("cluster-")));
             }
         }
     }
@@ -93,15 +101,15 @@ fn read_by_apply() -> BTreeSet<String> {
 #[test]
 fn apply_reads_the_limits_of_its_levels_and_no_others() {
     let mut golden = BTreeSet::new();
-    for level in 0..=Level::KNOWN.0 {
+    for level in 0..=Level::MAX_SUPPORTED.0 {
         let table = read(&in_crate(&format!("golden/level-{level}/limits.txt")));
         golden.extend(table.lines().filter(|line| !line.starts_with('#')).map(str::to_owned));
     }
-    let found = read_by_apply();
+    let actual = limits_read_by_apply();
     assert!(
-        found == golden,
+        actual == golden,
         "a change to the limits of `apply` takes a new level\nonly in the tables: {:?}\nonly in this program: {:?}",
-        golden.difference(&found).collect::<Vec<_>>(),
-        found.difference(&golden).collect::<Vec<_>>(),
+        golden.difference(&actual).collect::<Vec<_>>(),
+        actual.difference(&golden).collect::<Vec<_>>(),
     );
 }

@@ -1,6 +1,6 @@
-//! What a golden log holds, and its file: a version byte and CBOR with numbered fields, compressed with zstd.
+//! The contents of a golden log, and its file format: a version byte and CBOR with numbered fields, compressed with zstd.
 //!
-//! Invariant: a file holds bytes and numbers alone, no type of the program. So it can be read whatever becomes of those types.
+//! Invariant: a file holds only bytes and numbers, and no production types. So it stays readable however those types change.
 
 use std::path::PathBuf;
 
@@ -12,7 +12,7 @@ use crate::codec;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Encode, Decode)]
 #[cbor(index_only)]
 pub(super) enum Machine {
-    /// That of a mail group.
+    /// The state machine of a mail group.
     #[n(0)]
     Mail,
     /// The directory.
@@ -20,15 +20,15 @@ pub(super) enum Machine {
     Directory,
 }
 
-/// A log from its first entry, with everything that came of it.
+/// A log from its first entry, with all its effects.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Log {
     #[n(0)]
     pub(super) machine: Machine,
     #[n(1)]
     pub(super) steps: Vec<Step>,
-    /// Of all rows at the end, as replicas compare it: BLAKE3 over the length (8 bytes, little-endian) and the bytes of each key and
-    /// each value, in the order of the keys.
+    /// The digest of all final rows, as replicas compare it: BLAKE3 over the length (8 bytes, little-endian) and the bytes of
+    /// each key and each value, in key order.
     #[cbor(n(2), with = "minicbor::bytes")]
     pub(super) digest: [u8; 32],
 }
@@ -38,10 +38,10 @@ pub(super) struct Log {
 pub(super) struct Step {
     #[n(0)]
     pub(super) entries: Vec<Entry>,
-    /// What came of each entry.
+    /// The effects of each entry.
     #[n(1)]
     pub(super) effects: Vec<Effects>,
-    /// What came of all of them together.
+    /// The combined state changes.
     #[n(2)]
     pub(super) changes: Changes,
 }
@@ -53,32 +53,32 @@ pub(super) struct Entry {
     pub(super) index: u64,
     #[n(1)]
     pub(super) log_time_ms: u64,
-    /// Length of the blob that came with it. Its bytes are not kept: `apply` never reads them.
+    /// Length of the entry's blob. The blob's bytes are not recorded, because `apply` never reads them.
     #[n(2)]
     pub(super) blob_len: Option<u32>,
     #[cbor(n(3), with = "minicbor::bytes")]
     pub(super) payload: Vec<u8>,
-    /// The command's name, for people.
+    /// The command's name, for human readers.
     #[n(4)]
     pub(super) command: String,
-    /// What the entries from here on show, for people; empty where that is said already.
+    /// A description of this and the following entries; empty if an earlier description still applies.
     #[n(5)]
     pub(super) about: String,
 }
 
-/// What an entry gives beside rows.
+/// An entry's effects other than row changes.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Effects {
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(super) reply: Vec<u8>,
     #[n(1)]
     pub(super) events: Vec<Event>,
-    /// Blobs that it gave up, by their log indexes.
+    /// The log indexes of the blobs that the entry freed.
     #[n(2)]
     pub(super) freed: Vec<u64>,
 }
 
-/// Something announced to those who follow a topic.
+/// An event published to the subscribers of a topic.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Event {
     #[n(0)]
@@ -87,7 +87,7 @@ pub(super) struct Event {
     pub(super) event: Vec<u8>,
 }
 
-/// How the state differs from the one before.
+/// How the state differs from the state before the step.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub(super) struct Changes {
     #[n(0)]
@@ -95,7 +95,7 @@ pub(super) struct Changes {
     /// Blobs that a snapshot carries from now on.
     #[n(1)]
     pub(super) live: Vec<u64>,
-    /// Blobs that it carries no more.
+    /// Blobs that a snapshot no longer carries.
     #[n(2)]
     pub(super) dead: Vec<u64>,
 }
@@ -105,12 +105,12 @@ pub(super) struct Changes {
 pub(super) enum Rows {
     #[n(0)]
     Few(#[n(0)] Vec<Row>),
-    /// More than a file should hold.
+    /// Too many rows to store in the file.
     #[n(1)]
     Many {
         #[n(0)]
         count: u64,
-        /// BLAKE3 of the same rows as [`Rows::Few`] would have them.
+        /// BLAKE3 of the rows, in the form that [`Rows::Few`] would store.
         #[cbor(n(1), with = "minicbor::bytes")]
         digest: [u8; 32],
     },
@@ -121,7 +121,7 @@ pub(super) enum Rows {
 pub(super) struct Row {
     #[cbor(n(0), with = "minicbor::bytes")]
     pub(super) key: Vec<u8>,
-    /// `None` once it is removed.
+    /// `None` if the row was removed.
     #[cbor(n(1), with = "minicbor::bytes")]
     pub(super) value: Option<Vec<u8>>,
 }
@@ -132,18 +132,18 @@ pub(super) fn path(name: &str) -> PathBuf {
     folder.join(format!("{name}.zst"))
 }
 
-/// The beginning of the BLAKE3 of a file, as the list of logs has it.
-pub(super) fn sum(file: &[u8]) -> String {
+/// A prefix of a file's BLAKE3 hash, as recorded in the list of logs.
+pub(super) fn checksum(file: &[u8]) -> String {
     blake3::hash(file).to_hex()[..16].to_owned()
 }
 
 impl Log {
     pub(super) fn to_file(&self) -> Vec<u8> {
-        zstd::encode_all(codec::seal(self).as_slice(), 19).expect("compresses")
+        zstd::encode_all(codec::encode(self).as_slice(), 19).expect("compresses")
     }
 
     pub(super) fn from_file(file: &[u8]) -> Self {
         let bytes = zstd::decode_all(file).expect("a file that zstd can read");
-        codec::open("golden log", &bytes).expect("a golden log")
+        codec::decode("golden log", &bytes).expect("a golden log")
     }
 }

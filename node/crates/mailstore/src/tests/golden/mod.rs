@@ -1,20 +1,20 @@
-//! Golden logs: what the program of a level made of logs, held still. Whatever the program becomes, it has to apply these entries as
-//! that one did, with the same rows, the same replies, events and blobs, byte for byte (DESIGN D21).
+//! Golden logs: recordings of how the release of each level applied logs. Every later release must apply these entries with the
+//! same rows, replies, events and blobs, byte for byte (DESIGN D21).
 //!
-//! `golden/level-0/` has one file for each log. `log` says what is in it: each entry as replication hands it to the state machine, and
-//! everything that came of it. The scripts in `level_0` made them, with the released program 66f3db8. The files count, not the scripts:
-//! a script that stands in the way of a change may go, and its file stays.
+//! `golden/level-0/` has one file for each log. The module `log` defines the content: each entry as replication hands it to the
+//! state machine, and all its effects. The scripts in `level_0` recorded the files with release 66f3db8. The files are
+//! authoritative: a script that obstructs a change may be removed, but its file stays.
 //!
-//! `golden/every-level/` has the commands that levels are moved by, which have the same effect at each of them.
+//! `golden/every-level/` has the commands that change levels, which have the same effect at each level.
 //!
-//! A later level adds a folder of logs, and scripts for them in a folder of its own. This records every log that has a script
-//! and no file, and names it with its sum, which then belongs into [`LOGS`]:
+//! A later level adds a folder of logs and a folder of scripts. This command records every log that has a script but no file, and
+//! prints its name and checksum, which you then add to [`LOGS`]:
 //!
 //! ```text
 //! HOLDFAST_RECORD_GOLDEN=1 cargo test -p mailstore golden -- --nocapture
 //! ```
 //!
-//! Invariant: a file is never written again. Whoever thinks that one has to be has found a change that would make replicas differ.
+//! Invariant: a file is never rewritten. A change that seems to require that would make replicas diverge.
 
 mod announcements;
 mod coverage;
@@ -44,20 +44,21 @@ mod recorder;
 mod replay;
 mod replica;
 
+use crate::tables::{self, AccountTable};
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write as _;
 
-pub(super) use level_0::words;
+pub(super) use level_0::builders;
 use log::{Entry, Log, Machine};
 use mail_model::Level;
 use recorder::{BY_HAND, Recorder};
 
 use crate::codec;
 use crate::command::AnyCommand;
-use directory::DirectoryCommand;
+use cluster_directory::DirectoryCommand;
 
-/// Every log and the sum of its file, so that none is lost or changed without anybody noticing.
+/// Every log with the checksum of its file, so that a lost or changed file is detected.
 const LOGS: &[(&str, &str)] = &[
     ("level-0/mail-mailboxes", "5e9e8b3d18a7c51e"),
     ("level-0/mail-messages", "d9839238935c2f1a"),
@@ -137,10 +138,10 @@ const LOGS: &[(&str, &str)] = &[
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
 ];
 
-/// What makes a log.
+/// A script that records a log.
 type Script = (&'static str, Machine, fn(&mut Recorder));
 
-/// Logs that a later level applies differently, each with the last level at which it holds.
+/// Logs that a later level applies differently, each with the last level at which it is valid.
 const OUTDATED: &[(&str, Level)] = &[
     ("level-1/directory-drains", Level(1)),
     ("level-0/mail-mailboxes", Level(2)),
@@ -159,12 +160,12 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-3/mail-random", Level(3)),
 ];
 
-/// The levels at which a log holds: that of its folder, and all later ones.
+/// The levels at which a log is valid: the level of its folder, and all later levels.
 fn levels_of(name: &str) -> Vec<Level> {
     let number = name.strip_prefix("level-").and_then(|rest| rest.split_once('/'));
     let first = number.map_or(0, |(number, _)| number.parse().expect("the number of a level"));
     let outdated = OUTDATED.iter().find(|(log, _)| *log == name);
-    let last = outdated.map_or(Level::KNOWN, |(_, last)| *last);
+    let last = outdated.map_or(Level::MAX_SUPPORTED, |(_, last)| *last);
     (first..=last.0).map(Level).collect()
 }
 
@@ -177,7 +178,7 @@ fn logs() -> impl Iterator<Item = (&'static str, Log)> {
     LOGS.iter().map(|(name, sum)| {
         let file = fs::read(log::path(name)).unwrap_or_else(|error| panic!("golden log {name}: {error}"));
         assert_eq!(
-            log::sum(&file),
+            log::checksum(&file),
             *sum,
             "golden log {name} is not the one that was recorded"
         );
@@ -186,7 +187,7 @@ fn logs() -> impl Iterator<Item = (&'static str, Log)> {
 }
 
 #[test]
-fn old_logs_are_applied_as_ever() {
+fn golden_logs_replay_with_identical_effects() {
     let reports: Vec<String> = std::thread::scope(|scope| {
         let replays: Vec<_> = logs()
             .map(|(name, log)| scope.spawn(move || replay_at_its_levels(name, &log)))
@@ -203,23 +204,52 @@ fn old_logs_are_applied_as_ever() {
     );
 }
 
-/// What is proposed has to be read by the other nodes, which may still run the program of that level.
+/// Catches a table that was declared for the group, although each of its keys names an account.
 #[test]
-fn commands_are_written_as_ever() {
+fn no_table_of_an_account_is_missing_from_the_list() {
+    let mut keys = BTreeSet::new();
+    for (_, log) in logs().filter(|(_, log)| matches!(log.machine, Machine::Mail)) {
+        for step in log.steps {
+            if let log::Rows::Few(rows) = step.changes.rows {
+                keys.extend(rows.into_iter().map(|row| row.key));
+            }
+        }
+    }
+    let keys_in_table = |prefix: u8| keys.iter().filter(move |key| key[0] == prefix);
+    let accounts: BTreeSet<_> = keys_in_table(AccountTable::Account.prefix())
+        .map(|key| &key[1..])
+        .collect();
+    let is_keyed_by_account = |prefix: &u8| {
+        let ids: BTreeSet<_> = keys_in_table(*prefix)
+            .map(|key| key.get(1..9).unwrap_or_default())
+            .collect();
+        !ids.is_empty() && ids.is_subset(&accounts)
+    };
+    // The marker of an erased account outlives the account.
+    let found = (0..u8::MAX)
+        .filter(|prefix| *prefix != tables::ERASED)
+        .filter(is_keyed_by_account);
+    let listed = AccountTable::ALL.iter().map(|table| table.prefix());
+    assert_eq!(Vec::from_iter(found), Vec::from_iter(listed));
+}
+
+/// Other nodes may still run the release of that level, and must be able to decode what is proposed.
+#[test]
+fn golden_commands_reencode_to_identical_bytes() {
     for (name, log) in logs() {
         let entries = log.steps.iter().flat_map(|step| &step.entries);
         for entry in entries.filter(|entry| !entry.command.ends_with(BY_HAND)) {
-            let written = match log.machine {
+            let reencoded = match log.machine {
                 Machine::Mail => {
-                    codec::open::<AnyCommand>("command", &entry.payload).map(|command| codec::seal(&command))
+                    codec::decode::<AnyCommand>("command", &entry.payload).map(|command| codec::encode(&command))
                 }
                 Machine::Directory => {
-                    codec::open::<DirectoryCommand>("command", &entry.payload).map(|command| codec::seal(&command))
+                    codec::decode::<DirectoryCommand>("command", &entry.payload).map(|command| codec::encode(&command))
                 }
             };
             let Entry { index, command, .. } = entry;
             assert_eq!(
-                written.as_ref(),
+                reencoded.as_ref(),
                 Ok(&entry.payload),
                 "{name}, log index {index}: {command}"
             );
@@ -235,9 +265,9 @@ fn every_command_and_every_rejection_is_in_a_log() {
 }
 
 #[test]
-fn what_is_in_no_log_is_found() {
-    // No other has a mailbox that is moved below itself, or a name that becomes too long.
-    let others: Vec<Log> = logs()
+fn coverage_reports_cases_missing_from_the_logs() {
+    // No other log has a mailbox that is moved below itself, or a name that becomes too long.
+    let other_logs: Vec<Log> = logs()
         .filter(|(name, _)| !name.ends_with("/mail-mailboxes"))
         .map(|(_, log)| log)
         .collect();
@@ -245,12 +275,12 @@ fn what_is_in_no_log_is_found() {
         "no log has Rejection { machine: Mail, rejection: 6 }",
         "no log has Limit { kind: 7 }",
     ];
-    assert_eq!(coverage::findings(others.iter()), expected);
+    assert_eq!(coverage::findings(other_logs.iter()), expected);
 }
 
 #[test]
 fn every_script_has_its_log() {
-    let known: BTreeSet<&str> = LOGS.iter().map(|(name, _)| *name).collect();
+    let listed_names: BTreeSet<&str> = LOGS.iter().map(|(name, _)| *name).collect();
     let mut missing = Vec::new();
     for (name, machine, script) in level_0::SCRIPTS
         .iter()
@@ -276,7 +306,7 @@ fn every_script_has_its_log() {
         .chain(level_11::SCRIPTS)
     {
         if log::path(name).exists() {
-            missing.extend((!known.contains(name)).then(|| format!("{name}: not in the list of logs")));
+            missing.extend((!listed_names.contains(name)).then(|| format!("{name}: not in the list of logs")));
         } else if std::env::var_os("HOLDFAST_RECORD_GOLDEN").is_some() {
             record(name, *machine, *script);
         } else {
@@ -286,7 +316,7 @@ fn every_script_has_its_log() {
     assert!(missing.is_empty(), "{}", missing.join("\n"));
 }
 
-/// Writes a file that is not there yet.
+/// Records a log and writes its file, which must not exist yet.
 fn record(name: &str, machine: Machine, script: fn(&mut Recorder)) {
     let log = Recorder::record(machine, levels_of(name)[0], script);
     assert_eq!(
@@ -296,12 +326,12 @@ fn record(name: &str, machine: Machine, script: fn(&mut Recorder)) {
     );
     let (file, path) = (log.to_file(), log::path(name));
     fs::create_dir_all(path.parent().expect("a folder")).expect("a folder for the level");
-    let mut new = fs::File::create_new(path).expect("no log is written over");
-    new.write_all(&file).expect("written");
+    let mut output_file = fs::File::create_new(path).expect("no log is written over");
+    output_file.write_all(&file).expect("written");
     let entries: usize = log.steps.iter().map(|step| step.entries.len()).sum();
     println!(
         "    (\"{name}\", \"{}\"), // {entries} entries, {} bytes",
-        log::sum(&file),
+        log::checksum(&file),
         file.len()
     );
 }

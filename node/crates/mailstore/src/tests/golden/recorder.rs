@@ -1,5 +1,6 @@
-//! The language of the scripts that make golden logs: commands go in one after the other, and what comes of them is kept.
+//! The API for scripts that record golden logs: it applies commands in order and records their effects.
 
+use cluster_directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
 use mail_model::Level;
 use minicbor::{Decode, Encode};
 
@@ -8,12 +9,12 @@ use super::replica::Replica;
 use crate::codec;
 use crate::command::{Answer, AnyCommand, GroupCommand};
 use crate::rejection::Rejection;
-use directory::{ChangeReply, DirectoryCommand, Rejection as DirectoryRejection};
 
-/// Entries after which one log index is left out: replication has entries of its own between those of the state machine.
-const OWN_ENTRY_EVERY: u64 = 10;
+/// One log index is skipped after this many entries, because replication puts internal entries between those of the state
+/// machine.
+const INTERNAL_ENTRY_INTERVAL: u64 = 10;
 
-/// How the names of payloads end that the program would not write.
+/// The suffix in the names of payloads that production code would never write.
 pub(super) const BY_HAND: &str = "by hand";
 
 pub(super) struct Recorder {
@@ -25,16 +26,16 @@ pub(super) struct Recorder {
     pub(super) now_ms: u64,
 }
 
-/// A command on its way into the log.
+/// An encoded command.
 #[derive(Clone, Debug)]
-pub(super) struct Sealed {
+pub(super) struct EncodedCommand {
     name: String,
     payload: Vec<u8>,
     blob_len: Option<u32>,
 }
 
-impl Sealed {
-    /// Bytes that no command of today gives.
+impl EncodedCommand {
+    /// A payload that no current command produces.
     pub(super) fn bytes(payload: impl Into<Vec<u8>>) -> Self {
         Self {
             name: format!("bytes made {BY_HAND}"),
@@ -44,18 +45,18 @@ impl Sealed {
     }
 
     pub(super) fn mail(command: impl Into<AnyCommand>) -> Self {
-        Self::of(&command.into())
+        Self::from_command(&command.into())
     }
 
     pub(super) fn directory(command: impl Into<DirectoryCommand>) -> Self {
-        Self::of(&command.into())
+        Self::from_command(&command.into())
     }
 
-    fn of<C: Encode<()> + std::fmt::Debug>(command: &C) -> Self {
+    fn from_command<C: Encode<()> + std::fmt::Debug>(command: &C) -> Self {
         let text = format!("{command:?}");
         Self {
             name: text.split('(').next().unwrap_or_default().to_owned(),
-            payload: codec::seal(command),
+            payload: codec::encode(command),
             blob_len: None,
         }
     }
@@ -64,19 +65,23 @@ impl Sealed {
         &self.payload
     }
 
-    /// The same with a blob of some length.
+    /// Attaches a blob of arbitrary length to the command.
     pub(super) fn with_blob(mut self) -> Self {
         self.blob_len = Some(77);
         self
     }
 
-    /// The same with other bytes in the one place where `was` stands: for values that a type does not let anybody make.
-    pub(super) fn with(mut self, was: &[u8], is: &[u8]) -> Self {
-        let mut places = self.payload.windows(was.len()).enumerate();
-        let mut places = places.by_ref().filter(|(_, bytes)| *bytes == was).map(|(at, _)| at);
-        let at = places.next().expect("it stands there");
-        assert_eq!(places.next(), None, "it stands there once");
-        self.payload.splice(at..at + was.len(), is.iter().copied());
+    /// Replaces the single occurrence of `original` with `replacement`, to build values that the types do not allow.
+    pub(super) fn replace_bytes(mut self, original: &[u8], replacement: &[u8]) -> Self {
+        let mut offsets = self.payload.windows(original.len()).enumerate();
+        let mut offsets = offsets
+            .by_ref()
+            .filter(|(_, bytes)| *bytes == original)
+            .map(|(offset, _)| offset);
+        let offset = offsets.next().expect("it stands there");
+        assert_eq!(offsets.next(), None, "it stands there once");
+        self.payload
+            .splice(offset..offset + original.len(), replacement.iter().copied());
         self.name += ", changed ";
         self.name += BY_HAND;
         self
@@ -101,14 +106,14 @@ impl Recorder {
         recorder.log
     }
 
-    /// The last blobs that are live, the newest first.
+    /// The most recent live blobs, newest first.
     pub(super) fn live_blobs(&self, count: usize) -> Vec<u64> {
-        self.replica.live().iter().rev().take(count).copied().collect()
+        self.replica.live_blob_set().iter().rev().take(count).copied().collect()
     }
 
-    /// What the next entries show.
-    pub(super) fn about(&mut self, what: &str) {
-        what.clone_into(&mut self.about);
+    /// Describes the next entries.
+    pub(super) fn describe(&mut self, description: &str) {
+        description.clone_into(&mut self.about);
     }
 
     /// The log index of the last entry.
@@ -116,7 +121,7 @@ impl Recorder {
         self.index
     }
 
-    /// The log time of the next entry.
+    /// The timestamp of the next entry.
     pub(super) fn now_ms(&self) -> u64 {
         self.now_ms
     }
@@ -126,10 +131,10 @@ impl Recorder {
     }
 
     /// Applies commands in one transaction and returns their replies.
-    pub(super) fn together(&mut self, commands: impl IntoIterator<Item = Sealed>) -> Vec<Vec<u8>> {
+    pub(super) fn apply_batch(&mut self, commands: impl IntoIterator<Item = EncodedCommand>) -> Vec<Vec<u8>> {
         let mut entries = Vec::new();
         for command in commands {
-            self.index += 1 + u64::from(self.index.is_multiple_of(OWN_ENTRY_EVERY));
+            self.index += 1 + u64::from(self.index.is_multiple_of(INTERNAL_ENTRY_INTERVAL));
             entries.push(Entry {
                 index: self.index,
                 log_time_ms: self.now_ms,
@@ -149,62 +154,67 @@ impl Recorder {
         replies
     }
 
-    pub(super) fn apply(&mut self, command: Sealed) -> Vec<u8> {
-        self.together([command]).pop().expect("one reply")
+    pub(super) fn apply(&mut self, command: EncodedCommand) -> Vec<u8> {
+        self.apply_batch([command]).pop().expect("one reply")
     }
 }
 
-/// Of mail groups.
+/// Commands of mail groups.
 impl Recorder {
-    pub(super) fn answer<T: for<'b> Decode<'b, ()>>(&mut self, command: Sealed) -> Result<T, Rejection> {
-        match codec::open("reply", &self.apply(command)).expect("a reply") {
+    pub(super) fn answer<T: for<'b> Decode<'b, ()>>(&mut self, command: EncodedCommand) -> Result<T, Rejection> {
+        match codec::decode("reply", &self.apply(command)).expect("a reply") {
             Answer::Done(reply) => Ok(reply),
             Answer::Rejected(rejection) => Err(rejection),
         }
     }
 
     #[track_caller]
-    pub(super) fn done<C: GroupCommand>(&mut self, command: C) -> C::Reply {
-        self.answer(Sealed::mail(command)).expect("it is done")
+    pub(super) fn expect_ok<C: GroupCommand>(&mut self, command: C) -> C::Reply {
+        self.answer(EncodedCommand::mail(command)).expect("it is done")
     }
 
-    /// The same for a command whose message comes with it.
+    /// Like `expect_ok`, for a command with an inline body.
     #[track_caller]
-    pub(super) fn done_with_blob<C: GroupCommand>(&mut self, command: C) -> C::Reply {
-        self.answer(Sealed::mail(command).with_blob()).expect("it is done")
-    }
-
-    #[track_caller]
-    pub(super) fn refused(&mut self, why: Rejection, command: impl Into<AnyCommand>) {
-        self.refused_as(why, Sealed::mail(command));
+    pub(super) fn expect_ok_with_blob<C: GroupCommand>(&mut self, command: C) -> C::Reply {
+        self.answer(EncodedCommand::mail(command).with_blob())
+            .expect("it is done")
     }
 
     #[track_caller]
-    pub(super) fn refused_with_blob(&mut self, why: Rejection, command: impl Into<AnyCommand>) {
-        self.refused_as(why, Sealed::mail(command).with_blob());
+    pub(super) fn expect_rejected(&mut self, expected_rejection: Rejection, command: impl Into<AnyCommand>) {
+        self.expect_rejected_encoded(expected_rejection, EncodedCommand::mail(command));
     }
 
     #[track_caller]
-    pub(super) fn refused_as(&mut self, why: Rejection, command: Sealed) {
+    pub(super) fn expect_rejected_with_blob(&mut self, expected_rejection: Rejection, command: impl Into<AnyCommand>) {
+        self.expect_rejected_encoded(expected_rejection, EncodedCommand::mail(command).with_blob());
+    }
+
+    #[track_caller]
+    pub(super) fn expect_rejected_encoded(&mut self, expected_rejection: Rejection, command: EncodedCommand) {
         let reply = self.apply(command);
-        assert_eq!(reply, codec::seal(&Answer::<()>::Rejected(why)), "it is refused: {why}");
+        assert_eq!(
+            reply,
+            codec::encode(&Answer::<()>::Rejected(expected_rejection)),
+            "it is refused: {expected_rejection}"
+        );
     }
 }
 
-/// Of the directory.
+/// Commands of the directory.
 impl Recorder {
     pub(super) fn outcome(&mut self, command: impl Into<DirectoryCommand>) -> ChangeReply {
-        let reply = self.apply(Sealed::directory(command));
-        codec::open("outcome", &reply).expect("an outcome")
+        let reply = self.apply(EncodedCommand::directory(command));
+        codec::decode("outcome", &reply).expect("an outcome")
     }
 
     #[track_caller]
-    pub(super) fn changed(&mut self, command: impl Into<DirectoryCommand>) {
+    pub(super) fn expect_changed(&mut self, command: impl Into<DirectoryCommand>) {
         assert_eq!(self.outcome(command), ChangeReply::Done);
     }
 
     #[track_caller]
-    pub(super) fn unchanged(&mut self, command: impl Into<DirectoryCommand>) -> DirectoryRejection {
+    pub(super) fn expect_unchanged(&mut self, command: impl Into<DirectoryCommand>) -> DirectoryRejection {
         match self.outcome(command) {
             ChangeReply::Rejected(rejection) => rejection,
             outcome => panic!("not refused: {outcome:?}"),

@@ -1,9 +1,10 @@
-//! A replica that applies entries of either state machine and says everything that came of them. It looks at the state from
-//! outside, through the view that queries have.
+//! A replica that applies entries of either state machine and reports all their effects. It reads the state through the view that
+//! queries use.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
+use cluster_directory::DirectoryMachine;
 use mail_model::{GroupId, Level, LogIndex, ReplicaId};
 use replication::{AppliedAt, KeyRange, ShelfError, StateMachine, StateTxn, StateView};
 use shelf::{Batch, BatchOp, Column, MemDisk, ReplicaStore, Shelf};
@@ -11,10 +12,9 @@ use shelf::{Batch, BatchOp, Column, MemDisk, ReplicaStore, Shelf};
 use super::log::{Changes, Effects, Entry, Event, Machine, Row, Rows};
 use crate::codec;
 use crate::machine::MailMachine;
-use directory::DirectoryMachine;
 
-/// Changed rows up to which a step is kept with all of them.
-const ROWS_SHOWN: usize = 500;
+/// A step with up to this many changed rows is recorded in full.
+const RECORDED_ROWS_MAX: usize = 500;
 
 pub(super) struct Replica {
     machine: Box<dyn StateMachine>,
@@ -71,24 +71,24 @@ impl Replica {
             });
         }
         let changes = txn.finish();
-        // A memory shelf copies everything when it is written below a view.
+        // A memory shelf copies all its data if it is written to while a view is open.
         drop(view);
         self.store.write_state(last, &changes.batch)?;
-        let freed = freed(&changes.batch);
+        let freed = freed_blobs(&changes.batch);
         for (entry, effects) in entries.iter().zip(&mut effects) {
-            let own = changes.events.iter().filter(|event| event.index.0 == entry.index);
-            effects.events.extend(own.map(|event| Event {
+            let entry_items = changes.events.iter().filter(|event| event.index.0 == entry.index);
+            effects.events.extend(entry_items.map(|event| Event {
                 topic: event.topic,
                 event: event.event.to_vec(),
             }));
-            let own = freed.iter().filter(|(by, _)| *by == entry.index);
-            effects.freed.extend(own.map(|(_, blob)| blob));
+            let entry_items = freed.iter().filter(|(by, _)| *by == entry.index);
+            effects.freed.extend(entry_items.map(|(_, blob)| blob));
         }
-        Ok((effects, self.look()?))
+        Ok((effects, self.collect_changes()?))
     }
 
-    /// How the state differs from what it was when somebody looked last.
-    fn look(&mut self) -> Result<Changes, ShelfError> {
+    /// Returns the state changes since the last call.
+    fn collect_changes(&mut self) -> Result<Changes, ShelfError> {
         let view = self.store.state_view()?;
         let rows = self.changed_rows(&view)?;
         for Row { key, value } in rows.iter().cloned() {
@@ -99,45 +99,45 @@ impl Replica {
         }
         let live = self.machine.live_blobs(&view, LogIndex(0), usize::MAX)?;
         let live: BTreeSet<u64> = live.into_iter().map(|blob| blob.0).collect();
-        let before = std::mem::replace(&mut self.live, live);
+        let previous_live = std::mem::replace(&mut self.live, live);
         Ok(Changes {
-            rows: if rows.len() <= ROWS_SHOWN {
+            rows: if rows.len() <= RECORDED_ROWS_MAX {
                 Rows::Few(rows)
             } else {
                 Rows::Many {
                     count: rows.len() as u64,
-                    digest: *blake3::hash(&codec::seal(&rows)).as_bytes(),
+                    digest: *blake3::hash(&codec::encode(&rows)).as_bytes(),
                 }
             },
-            live: self.live.difference(&before).copied().collect(),
-            dead: before.difference(&self.live).copied().collect(),
+            live: self.live.difference(&previous_live).copied().collect(),
+            dead: previous_live.difference(&self.live).copied().collect(),
         })
     }
 
     fn changed_rows(&self, view: &StateView) -> Result<Vec<Row>, ShelfError> {
         let mut changed = Vec::new();
-        let mut before = self.rows.iter().peekable();
-        let gone = |key: &Vec<u8>| Row {
+        let mut previous_rows = self.rows.iter().peekable();
+        let removed_row = |key: &Vec<u8>| Row {
             key: key.clone(),
             value: None,
         };
         view.scan(&KeyRange::all(), &mut |key, value| {
-            while let Some((old, _)) = before.next_if(|(old, _)| old.as_slice() < key) {
-                changed.push(gone(old));
+            while let Some((old, _)) = previous_rows.next_if(|(old, _)| old.as_slice() < key) {
+                changed.push(removed_row(old));
             }
-            let old = before.next_if(|(old, _)| old.as_slice() == key);
+            let old = previous_rows.next_if(|(old, _)| old.as_slice() == key);
             if old.is_none_or(|(_, old)| old != value) {
                 let (key, value) = (key.to_vec(), Some(value.to_vec()));
                 changed.push(Row { key, value });
             }
             ControlFlow::Continue(())
         })?;
-        changed.extend(before.map(|(old, _)| gone(old)));
+        changed.extend(previous_rows.map(|(old, _)| removed_row(old)));
         Ok(changed)
     }
 
     /// Blobs that a snapshot would carry now.
-    pub(super) fn live(&self) -> &BTreeSet<u64> {
+    pub(super) fn live_blob_set(&self) -> &BTreeSet<u64> {
         &self.live
     }
 
@@ -155,22 +155,22 @@ fn digest(rows: &BTreeMap<Vec<u8>, Vec<u8>>) -> [u8; 32] {
     hasher.finalize().into()
 }
 
-/// `replication/src/raft/digest.rs` has the same state and the same digest.
+/// A test in `replication/src/raft/digest.rs` uses the same state and expects the same digest.
 #[test]
-fn digests_are_those_by_which_replicas_are_compared() {
+fn digest_matches_the_replica_comparison_digest() {
     let rows = [("b", ""), ("a", "one")].map(|(key, value)| (key.into(), value.into()));
     let digest = digest(&rows.into());
     assert_eq!(digest[..8], 0x8844_245B_3888_B1FF_u64.to_be_bytes());
 }
 
-/// Which entry gave up which blob. The shelf writes that into the column of the log, both indexes at the end of the key.
-fn freed(batch: &Batch) -> Vec<(u64, u64)> {
-    let in_log = batch.ops().iter().filter_map(|op| match op {
+/// Which entry freed which blob. The shelf records that in the log column, with both indexes at the end of the key.
+fn freed_blobs(batch: &Batch) -> Vec<(u64, u64)> {
+    let log_keys = batch.ops().iter().filter_map(|op| match op {
         BatchOp::Put { column, key, .. } if *column == Column::Log => Some(key),
         _ => None,
     });
     let number = |bytes: &[u8]| u64::from_be_bytes(bytes.try_into().expect("8 bytes"));
-    let indexes = in_log.map(|key| key.last_chunk::<16>().expect("two indexes"));
+    let indexes = log_keys.map(|key| key.last_chunk::<16>().expect("two indexes"));
     indexes
         .map(|indexes| (number(&indexes[..8]), number(&indexes[8..])))
         .collect()

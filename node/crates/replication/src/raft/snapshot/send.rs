@@ -1,4 +1,4 @@
-//! The sender of a snapshot: rows, then the blobs that the receiver lacks, then the install.
+//! The snapshot sender. It sends the rows, then the blobs that the receiver lacks, then the install request.
 
 use std::collections::VecDeque;
 use std::ops::ControlFlow;
@@ -14,32 +14,32 @@ use openraft::network::RPCOption;
 use openraft::raft::SnapshotResponse;
 use shelf::{KeyRange, Shelf, ShelfError, StateView, piece};
 
-use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_STEPS_AT_ONCE, SNAPSHOT_STEP_MS};
+use crate::limits::{COPY_BYTES_MAX, COPY_ROWS_MAX, COPY_STEP_CONCURRENCY, SNAPSHOT_STEP_TIMEOUT_MS};
 use crate::raft::io_error;
 use crate::raft::level::level_of;
 use crate::raft::machine::{GroupSnapshot, Machine, RaftSnapshot};
 use crate::raft::network::Peer;
-use crate::raft::pace::in_turn;
-use crate::raft::pieces::whole;
-use crate::record::{LogIdRow, StoredMembershipRow, VoteRow, seal_parts};
+use crate::raft::pace::run_throttled;
+use crate::raft::pieces::intact_record;
+use crate::record::{LogIdRow, StoredMembershipRow, VoteRow, encode_record_parts};
 use crate::rpc::{self, ReplyRow, RequestRow};
 use crate::transport::Class;
 use crate::types::{GroupTypes, LogId, Vote};
 
-const ODD_REPLY: &str = "the reply does not fit the request";
+const UNEXPECTED_REPLY: &str = "the reply does not match the request";
 
 /// Counts the snapshots that a replica is sending.
 #[derive(Default)]
 pub(crate) struct Transfers(Arc<()>);
 
 impl Transfers {
-    /// Whether there is one.
-    pub(crate) fn any(&self) -> bool {
+    /// Whether any transfer is running.
+    pub(crate) fn is_sending(&self) -> bool {
         Arc::strong_count(&self.0) > 1
     }
 }
 
-/// Sends a whole snapshot and has it installed.
+/// Sends a whole snapshot and asks the receiver to install it.
 pub(crate) async fn send<C: GroupTypes>(
     peer: &Peer<C>,
     vote: Vote,
@@ -47,21 +47,21 @@ pub(crate) async fn send<C: GroupTypes>(
     option: RPCOption,
 ) -> Result<SnapshotResponse<C>, StreamingError<C>> {
     let GroupSnapshot::View(view, machine) = snapshot.snapshot else {
-        return Err(storage_error("a gathered snapshot is not for sending"));
+        return Err(storage_error("cannot send a staged snapshot"));
     };
     let Some(last) = snapshot.meta.last_log_id else {
-        return Err(storage_error("an empty snapshot is not for sending"));
+        return Err(storage_error("cannot send an empty snapshot"));
     };
     let transfer = Transfer {
         peer,
         machine,
         last,
-        // openraft's time is for one small call; each of our steps is one.
-        step: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_MS))),
+        // openraft's timeout is meant for one small call, so it applies to each step.
+        step_option: RPCOption::new(option.hard_ttl().max(Duration::from_millis(SNAPSHOT_STEP_TIMEOUT_MS))),
     };
     let mut from = transfer.send_rows(&view, Vec::new()).await?;
-    // Only now, so that the attempts to reach a replica that is away keep no log.
-    let _counted = transfer.machine.transfers().0.clone();
+    // Count the transfer only after the first reply, so that attempts to reach an unavailable replica do not pin the log.
+    let _transfer_guard = transfer.machine.transfers().0.clone();
     while let Some(start) = from {
         from = transfer.send_rows(&view, start).await?;
     }
@@ -73,28 +73,34 @@ pub(crate) async fn send<C: GroupTypes>(
         last: LogIdRow::from(&last),
         membership: StoredMembershipRow::from(&snapshot.meta.last_membership),
     };
-    let called = peer.call(Class::Log, rpc::write_request(&row, &[]), &transfer.step);
-    let (ReplyRow::Vote { vote: held, .. }, _) = called.await.map_err(streaming)? else {
-        return Err(storage_error(ODD_REPLY));
+    let install_call = peer.call(Class::Log, rpc::write_request(&row, &[]), &transfer.step_option);
+    let (
+        ReplyRow::Vote {
+            vote: receiver_vote, ..
+        },
+        _,
+    ) = install_call.await.map_err(to_streaming_error)?
+    else {
+        return Err(storage_error(UNEXPECTED_REPLY));
     };
-    let held = Vote::from(held);
-    if held.leader_id == vote.leader_id {
-        peer.note_installed(&vote, last);
+    let receiver_vote = Vote::from(receiver_vote);
+    if receiver_vote.leader_id == vote.leader_id {
+        peer.record_installed(&vote, last);
     }
-    Ok(SnapshotResponse::new(held))
+    Ok(SnapshotResponse::new(receiver_vote))
 }
 
-/// One snapshot on its way to one replica.
+/// One snapshot transfer to one replica.
 struct Transfer<'p, C: GroupTypes> {
     peer: &'p Peer<C>,
-    /// Of the replica that sends.
+    /// The sending replica's state machine.
     machine: Machine,
     /// The last entry that the snapshot reflects.
     last: LogId,
-    step: RPCOption,
+    step_option: RPCOption,
 }
 
-/// Blobs with their records, as many as one step carries.
+/// Blobs with their records, as many as fit in one step.
 type Records = Vec<(LogIndex, Bytes)>;
 
 impl<C: GroupTypes> Transfer<'_, C> {
@@ -102,12 +108,12 @@ impl<C: GroupTypes> Transfer<'_, C> {
         self.machine.store().shelf()
     }
 
-    /// Sends the page of rows that begins at `start`. Returns where the next one begins.
+    /// Sends the page of rows that begins at `start`. Returns the start of the next page.
     async fn send_rows(&self, view: &StateView, start: Vec<u8>) -> Result<Option<Vec<u8>>, StreamingError<C>> {
-        let (view, continues) = (view.clone(), !start.is_empty());
-        let read = in_turn::<C, _>(self.shelf(), move || {
-            // So that no row reaches a node whose program cannot read it.
-            let mark = (!continues).then(|| level_of(&view));
+        let (view, is_continuation) = (view.clone(), !start.is_empty());
+        let read = run_throttled::<C, _>(self.shelf(), move || {
+            // Send the level first, so that no row reaches a node whose release cannot read it.
+            let mark = (!is_continuation).then(|| level_of(&view));
             let page = read_page(&view, start)?;
             let bytes = page.bytes.len();
             Ok(((mark.transpose(), page), bytes))
@@ -117,7 +123,7 @@ impl<C: GroupTypes> Transfer<'_, C> {
             to: self.peer.target(),
             last: LogIdRow::from(&self.last),
             lengths: page.lengths,
-            continues,
+            is_continuation,
             mark: mark.map_err(storage_error)?.filter(|mark| !mark.level.is_first()),
         };
         self.call(&row, &[&page.bytes]).await?;
@@ -127,16 +133,16 @@ impl<C: GroupTypes> Transfer<'_, C> {
     /// Sends the blobs that the receiver lacks. Their order does not matter.
     async fn send_blobs(&self) -> Result<(), StreamingError<C>> {
         let start = (VecDeque::new(), Some(LogIndex(0)));
-        let steps = stream::try_unfold(start, |(mut lacking, mut from)| async move {
-            while lacking.is_empty() {
+        let steps = stream::try_unfold(start, |(mut missing, mut from)| async move {
+            while missing.is_empty() {
                 let Some(start) = from else { return Ok(None) };
-                (lacking, from) = self.ask_lacking(start).await?;
+                (missing, from) = self.request_missing(start).await?;
             }
-            let records = self.read_blobs(&mut lacking).await?;
-            Ok(Some((records, (lacking, from))))
+            let records = self.read_blobs(&mut missing).await?;
+            Ok(Some((records, (missing, from))))
         });
         let send = |records| self.send_records(records);
-        steps.try_for_each_concurrent(COPY_STEPS_AT_ONCE, send).await
+        steps.try_for_each_concurrent(COPY_STEP_CONCURRENCY, send).await
     }
 
     async fn send_records(&self, records: Records) -> Result<(), StreamingError<C>> {
@@ -150,30 +156,35 @@ impl<C: GroupTypes> Transfer<'_, C> {
         self.call(&row, &parts).await.map(drop)
     }
 
-    /// A page of the blobs that have to travel, and where the next page begins.
-    async fn ask_lacking(&self, from: LogIndex) -> Result<(VecDeque<LogIndex>, Option<LogIndex>), StreamingError<C>> {
-        let row = RequestRow::SnapshotLacks {
+    /// Asks for one page of missing blobs. Also returns the start of the next page.
+    async fn request_missing(
+        &self,
+        from: LogIndex,
+    ) -> Result<(VecDeque<LogIndex>, Option<LogIndex>), StreamingError<C>> {
+        let row = RequestRow::SnapshotMissingBlobs {
             to: self.peer.target(),
             last: LogIdRow::from(&self.last),
             from,
         };
-        let ReplyRow::Lacks { blobs, next, may_reuse } = self.call(&row, &[]).await? else {
-            return Err(storage_error(ODD_REPLY));
+        let ReplyRow::MissingBlobs { blobs, next, may_reuse } = self.call(&row, &[]).await? else {
+            return Err(storage_error(UNEXPECTED_REPLY));
         };
         let blobs = match may_reuse && !blobs.is_empty() {
-            true => self.have_reused(blobs).await?,
+            true => self.request_reuse(blobs).await?,
             false => blobs,
         };
         Ok((blobs.into(), next))
     }
 
-    /// Has the receiver take over what retired replicas have left there of these blobs. Returns those that have to travel.
-    async fn have_reused(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
-        let (mut values, mut left) = (BytesMut::new(), VecDeque::from(blobs.clone()));
-        while !left.is_empty() {
-            for (_, record) in self.read_blobs(&mut left).await? {
-                // Nothing has the value of one that is lost.
-                values.extend_from_slice(&piece::summary(&record).map_or([0; 32], |found| found.value));
+    /// Asks the receiver to reuse the copies of these blobs that retired replicas left on its shelf. Returns the blobs that must
+    /// still be sent.
+    async fn request_reuse(&self, blobs: Vec<LogIndex>) -> Result<Vec<LogIndex>, StreamingError<C>> {
+        let (mut checksums, mut pending) = (BytesMut::new(), VecDeque::from(blobs.clone()));
+        while !pending.is_empty() {
+            for (_, record) in self.read_blobs(&mut pending).await? {
+                // A lost piece gets a zero checksum, which matches nothing.
+                checksums
+                    .extend_from_slice(&piece::summary(&record).map_or([0; 32], |piece_summary| piece_summary.value));
             }
         }
         let row = RequestRow::SnapshotReuse {
@@ -181,19 +192,19 @@ impl<C: GroupTypes> Transfer<'_, C> {
             last: LogIdRow::from(&self.last),
             blobs,
         };
-        match self.call(&row, &[&values]).await? {
-            ReplyRow::Lacks { blobs, .. } => Ok(blobs),
-            _ => Err(storage_error(ODD_REPLY)),
+        match self.call(&row, &[&checksums]).await? {
+            ReplyRow::MissingBlobs { blobs, .. } => Ok(blobs),
+            _ => Err(storage_error(UNEXPECTED_REPLY)),
         }
     }
 
-    /// Takes the first of `blobs` out, as many as one step carries and at least one, and reads them.
+    /// Removes and reads a prefix of `blobs`: as many as fit in one step, and at least one.
     async fn read_blobs(&self, blobs: &mut VecDeque<LogIndex>) -> Result<Records, StreamingError<C>> {
-        let (store, wanted) = (self.machine.store().clone(), blobs.clone());
-        let read = in_turn::<C, _>(self.shelf(), move || {
+        let (store, indexes) = (self.machine.store().clone(), blobs.clone());
+        let read = run_throttled::<C, _>(self.shelf(), move || {
             let (mut read, mut bytes) = (Vec::new(), 0);
-            for index in wanted {
-                let record = whole(store.shelf().label(), store.blob(index))?;
+            for index in indexes {
+                let record = intact_record(store.shelf().label(), store.blob(index))?;
                 bytes += record.as_ref().map_or(0, Bytes::len);
                 read.push(record);
                 if bytes >= COPY_BYTES_MAX {
@@ -214,30 +225,33 @@ impl<C: GroupTypes> Transfer<'_, C> {
         Ok(records)
     }
 
-    /// The record of a blob that is damaged or missing here, from another replica.
+    /// Fetches from another replica the record of a blob that is damaged or missing locally.
     async fn fetch(&self, index: LogIndex) -> Result<Bytes, StreamingError<C>> {
         let machine = self.machine.clone();
         let is_live = self.shelf().run_io(move || machine.refers_to(index));
-        // A purge that was under way when the transfer began may have removed it. The next snapshot does not need it.
+        // A purge that was running when the transfer began may have removed the blob. The next snapshot will not need it.
         if !is_live.await.map_err(shelf_error)? {
             return Err(storage_error(format!("blob {index} was deleted meanwhile")));
         }
-        self.peer.log().fetch_and_mend(index).await.map_err(storage_error)
+        self.peer.log().fetch_and_repair(index).await.map_err(storage_error)
     }
 
-    /// Has the receiver take a step, as one of few that are sent from this shelf at a time.
+    /// Sends one step to the receiver. A permit limits the concurrent steps from this shelf.
     async fn call(&self, row: &RequestRow, parts: &[&[u8]]) -> Result<ReplyRow, StreamingError<C>> {
         let _permit = self.shelf().bulk().permit().await;
-        let called = self.peer.call(Class::Bulk, seal_parts(row, parts), &self.step).await;
-        called.map(|(reply, _)| reply).map_err(streaming)
+        let call_result = self
+            .peer
+            .call(Class::Bulk, encode_record_parts(row, parts), &self.step_option)
+            .await;
+        call_result.map(|(reply, _)| reply).map_err(to_streaming_error)
     }
 }
 
-/// A page of rows: lengths of keys and values, and the bytes of all of them.
+/// A page of rows: the lengths of the keys and values, and their concatenated bytes.
 struct Page {
     lengths: Vec<(u32, u32)>,
     bytes: BytesMut,
-    /// Where the next page begins; `None` after the last.
+    /// Where the next page begins; `None` after the last page.
     next: Option<Vec<u8>>,
 }
 
@@ -260,7 +274,7 @@ fn read_page(view: &StateView, from: Vec<u8>) -> Result<Page, ShelfError> {
     Ok(page)
 }
 
-fn streaming<C: GroupTypes>(error: RPCError<C>) -> StreamingError<C> {
+fn to_streaming_error<C: GroupTypes>(error: RPCError<C>) -> StreamingError<C> {
     match error {
         RPCError::Timeout(error) => StreamingError::Timeout(error),
         RPCError::Unreachable(error) => StreamingError::Unreachable(error),
@@ -277,7 +291,7 @@ fn shelf_error<C: GroupTypes>(error: ShelfError) -> StreamingError<C> {
     ))
 }
 
-/// The transfer cannot go on; it is begun anew later.
+/// An error that aborts the transfer. The transfer is restarted later.
 fn storage_error<C: GroupTypes>(text: impl ToString) -> StreamingError<C> {
     StreamingError::Network(openraft::errors::NetworkError::from_string(text))
 }

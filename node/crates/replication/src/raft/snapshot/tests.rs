@@ -1,4 +1,4 @@
-//! Whole transfers between two disks in memory, and what the tests of single steps share with them.
+//! Complete transfers between two in-memory disks, and helpers shared with the single-step tests.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
@@ -18,15 +18,15 @@ use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::{Class, ReplicaTransport, Transport, TransportError};
 use crate::types::{LogId, ReplicaPlace, StoredMembership, TokioTypes, Vote};
 
-/// The entries that have a body. They fill two steps.
+/// The entries that have a body. The bodies fill two transfer steps.
 const BODIES: &[u64] = &[1, 2, 3, 4, 5, 6, 7];
 const REPLICA: ReplicaId = ReplicaId(1);
 
-/// Its state refers to the blobs of these entries.
-struct Needs(&'static [u64]);
+/// A state machine that references the blobs of these entries.
+struct BlobReferences(&'static [u64]);
 
-impl StateMachine for Needs {
-    fn grows(&self, _: &[u8]) -> bool {
+impl StateMachine for BlobReferences {
+    fn increases_disk_usage(&self, _: &[u8]) -> bool {
         true
     }
 
@@ -45,15 +45,15 @@ impl StateMachine for Needs {
 }
 
 pub(super) fn record(text: &str) -> Bytes {
-    let piece = piece::encode(text.as_bytes(), piece::PiecePlace::Whole);
+    let piece = piece::encode(text.as_bytes(), piece::PiecePosition::Whole);
     piece.unwrap().record
 }
 
-pub(super) fn machine(store: ReplicaStore, needs: &'static [u64]) -> Machine {
-    Machine::open(store, Arc::new(Needs(needs)), Arc::default()).unwrap()
+pub(super) fn machine(store: ReplicaStore, live_indexes: &'static [u64]) -> Machine {
+    Machine::open(store, Arc::new(BlobReferences(live_indexes)), Arc::default()).unwrap()
 }
 
-pub(super) fn upto(index: u64) -> LogId {
+pub(super) fn log_id_at(index: u64) -> LogId {
     LogId::new(Vote::new_committed(2, ReplicaId(2)).leader_id, index)
 }
 
@@ -63,7 +63,7 @@ fn body(index: u64) -> Bytes {
         .update(&index.to_be_bytes())
         .finalize_xof()
         .fill(&mut noise);
-    piece::encode(&noise, piece::PiecePlace::Whole).unwrap().record
+    piece::encode(&noise, piece::PiecePosition::Whole).unwrap().record
 }
 
 /// The store of a new disk's only replica.
@@ -92,7 +92,7 @@ fn sender(bodies: &[u64]) -> (MemDisk, ReplicaStore) {
     (disk, store)
 }
 
-/// Runs before each step, and gets its number.
+/// A hook that runs before each step, and gets the step's number.
 type BeforeStep = dyn Fn(&Receiver, usize) + Send + Sync;
 
 /// The network, the receiver at its other end, and a third replica that has every body.
@@ -104,12 +104,12 @@ struct Receiver {
 }
 
 impl Receiver {
-    fn new(before: impl Fn(&Self, usize) + Send + Sync + 'static) -> Arc<Self> {
+    fn new(before_step: impl Fn(&Self, usize) + Send + Sync + 'static) -> Arc<Self> {
         let disk = MemDisk::new("receiver");
         Arc::new(Self {
             machine: Mutex::new(machine(store_on(&disk), BODIES)),
             disk,
-            before: Box::new(before),
+            before: Box::new(before_step),
             steps: AtomicUsize::new(0),
         })
     }
@@ -128,17 +128,19 @@ impl Receiver {
         self.store().state_view().unwrap().get(b"row").unwrap().is_some()
     }
 
-    fn answer(&self, row: RequestRow, rest: Bytes) -> Result<ReplyRow, super::SnapshotError> {
+    fn answer(&self, row: RequestRow, frame_data: Bytes) -> Result<ReplyRow, super::SnapshotError> {
         (self.before)(self, self.steps.fetch_add(1, Ordering::Relaxed));
         let machine = self.machine.lock().unwrap();
         let RequestRow::SnapshotInstall { vote, last, .. } = row else {
-            return Ok(machine.take_step(row, rest)?.0);
+            return Ok(machine.handle_snapshot_step(row, frame_data)?.0);
         };
-        let GroupSnapshot::Staged(gathered) = machine.gathered(last.into(), StoredMembership::default())?.snapshot
+        let GroupSnapshot::Staged(staged_snapshot) = machine
+            .staged_snapshot(last.into(), StoredMembership::default())?
+            .snapshot
         else {
             unreachable!("it was gathered")
         };
-        gathered.install(LogIndex(7), Box::new(|done| done.unwrap()));
+        staged_snapshot.install(LogIndex(7), Box::new(|done| done.unwrap()));
         machine.store().shelf().pump();
         Ok(ReplyRow::Vote {
             vote,
@@ -147,8 +149,8 @@ impl Receiver {
         })
     }
 
-    /// Has `from` send its snapshot here. Returns whether it was installed.
-    async fn takes(self: &Arc<Self>, from: &Machine) -> bool {
+    /// Makes `from` send its snapshot to this receiver. Returns whether it was installed.
+    async fn receive_from(self: &Arc<Self>, from: &Machine) -> bool {
         let log = LogStore::new(from.store().clone(), self.clone(), Arc::default());
         let place = ReplicaPlace {
             node: NodeId([2; 16]),
@@ -158,7 +160,7 @@ impl Receiver {
         let peer = peers.new_client(REPLICA, &place).await;
         let snapshot = RaftSnapshot {
             meta: GroupSnapshotMeta {
-                last_log_id: Some(upto(7)),
+                last_log_id: Some(log_id_at(7)),
                 last_membership: StoredMembership::default(),
             },
             snapshot: GroupSnapshot::View(from.store().state_view().unwrap(), from.clone()),
@@ -189,8 +191,8 @@ impl BlobSource for Receiver {
 }
 
 #[tokio::test]
-async fn a_power_cut_at_any_step_of_a_transfer_or_after_it_costs_no_body() {
-    // Rows, the question, two steps with blobs, and the install.
+async fn power_cut_during_or_after_a_transfer_loses_no_blob() {
+    // Rows, the request for missing blobs, two steps with blobs, and the install.
     const STEPS: usize = 5;
     let from = machine(sender(BODIES).1, BODIES);
     for (cut_at, crash) in (1..=STEPS).flat_map(|at| [(at, Crash::LoseUnsynced), (at, Crash::KeepAll)]) {
@@ -199,42 +201,48 @@ async fn a_power_cut_at_any_step_of_a_transfer_or_after_it_costs_no_body() {
                 to.cut_power(crash);
             }
         });
-        assert_eq!(to.takes(&from).await, cut_at == STEPS);
+        assert_eq!(to.receive_from(&from).await, cut_at == STEPS);
         if cut_at < STEPS {
-            assert!(!to.is_installed() && to.takes(&from).await);
+            assert!(!to.is_installed() && to.receive_from(&from).await);
         }
         to.cut_power(crash);
         assert!(to.is_installed());
         for index in BODIES {
-            let found = to.store().blob(LogIndex(*index)).unwrap();
-            assert!(found == Some(body(*index)), "body {index}, step {cut_at}, {crash:?}");
+            let stored_blob = to.store().blob(LogIndex(*index)).unwrap();
+            assert!(
+                stored_blob == Some(body(*index)),
+                "body {index}, step {cut_at}, {crash:?}"
+            );
         }
     }
 }
 
 #[tokio::test]
-async fn while_bodies_travel_the_sender_keeps_its_log_and_no_view() {
+async fn sender_pins_its_log_but_holds_no_view_while_sending_blobs() {
     let (disk, store) = sender(BODIES);
-    let (from, seen) = (machine(store, BODIES), Arc::new(Mutex::new(Vec::new())));
-    let (sending, notes) = (from.clone(), seen.clone());
+    let (from, observations) = (machine(store, BODIES), Arc::new(Mutex::new(Vec::new())));
+    let (sending, shared_observations) = (from.clone(), observations.clone());
     let to = Receiver::new(move |_, _| {
-        notes
+        shared_observations
             .lock()
             .unwrap()
-            .push((disk.snapshots(), sending.transfers().any()))
+            .push((disk.snapshot_count(), sending.transfers().is_sending()))
     });
-    assert!(to.takes(&from).await && !from.transfers().any());
-    let seen = seen.lock().unwrap();
-    assert_eq!(seen[..], [(1, false), (0, true), (0, true), (0, true), (0, true)]);
+    assert!(to.receive_from(&from).await && !from.transfers().is_sending());
+    let observations = observations.lock().unwrap();
+    assert_eq!(
+        observations[..],
+        [(1, false), (0, true), (0, true), (0, true), (0, true)]
+    );
 }
 
 #[tokio::test]
 async fn a_missing_body_comes_from_a_third_replica_unless_it_was_deleted_meanwhile() {
-    for (needs, is_installed) in [(BODIES, true), (&BODIES[1..], false)] {
+    for (live_indexes, is_installed) in [(BODIES, true), (&BODIES[1..], false)] {
         let (disk, store) = sender(&BODIES[1..]);
         let to = Receiver::new(|_, _| {});
-        assert_eq!(to.takes(&machine(store, needs)).await, is_installed);
+        assert_eq!(to.receive_from(&machine(store, live_indexes)).await, is_installed);
         assert_eq!(to.is_installed(), is_installed);
-        assert_eq!(disk.keys(Column::Blob).len(), needs.len());
+        assert_eq!(disk.keys(Column::Blob).len(), live_indexes.len());
     }
 }

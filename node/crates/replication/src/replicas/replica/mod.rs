@@ -2,24 +2,24 @@
 //!
 //! | state | written by | read by |
 //! |---|---|---|
-//! | openraft's core and the [`Machine`] | entries, votes, commands | everybody, by openraft's metrics |
-//! | when a leader was heard, and what it said to be committed (`following.rs`) | requests of the leader, replies to this node | readers that wait; the election timer |
+//! | openraft's core and the [`Machine`] | entries, votes, commands | all callers, through openraft's metrics |
+//! | the last contact with the leader, and its commit index (`following.rs`) | requests of the leader, replies to this node | readers that wait; the election timer |
 //! | how far the log has grown, and when bodies were removed (`log.rs`) | appends, purges | `retention.rs` |
-//! | whether the group rests (`rest.rs`) | beats, roll calls, writes | the next beat or write |
-//! | the entry at which the members are compared | the leader's comparison | the next one |
+//! | whether the group is quiescent (`quiescence.rs`) | heartbeat ticks, roll calls, writes | the next tick or write |
+//! | the entry at which the members are compared | the leader's comparison | the next comparison |
 //!
 //! Invariants
 //! - A restarted leader has to win an election (`enable_leader_restore` is off): entries may have been committed on two
 //!   followers before its own disk had them.
-//! - A proposal that openraft refused before appending it is the only one that is reported as not taken.
-//! - Stopping waits for a disk that hangs only until its shelf has failed (DESIGN D11).
+//! - A proposal is reported as not accepted only if openraft refused it before appending it.
+//! - Stopping waits for a hung disk only until its shelf is marked as failed (DESIGN D11).
 
-mod answers;
 mod following;
+mod handlers;
 mod leading;
 mod log;
+mod quiescence;
 mod reads;
-mod rest;
 
 use std::collections::BTreeMap;
 use std::sync::atomic::AtomicU64;
@@ -33,14 +33,14 @@ use openraft::raft::{Precondition, Raft};
 use openraft::{ChangeMembers, Config, RaftMetrics, ServerState, SnapshotPolicy};
 use shelf::ShelfError;
 
-use self::log::Freed;
-use self::rest::Rest;
-use super::{StartError, Starting};
+use self::log::FreeCheck;
+use self::quiescence::Quiescence;
+use super::{ReplicaSpec, StartError};
 use crate::limits::{
     ADMIT_QUEUED_BYTES_MAX, ELECTION_TIMEOUT_MS_MAX, ELECTION_TIMEOUT_MS_MIN, HEARTBEAT_MS, REPLICATE_ENTRIES_MAX,
-    SNAPSHOT_STEP_MS,
+    SNAPSHOT_STEP_TIMEOUT_MS,
 };
-use crate::raft::commit_news::Heard;
+use crate::raft::commit_index::CommitTracker;
 use crate::raft::feed::FeedHub;
 use crate::raft::log_store::{BlobSource, LogStore};
 use crate::raft::machine::Machine;
@@ -51,7 +51,7 @@ use crate::types::{
     GroupTypes, InstantOf, LogCommand, LogId, ReplicaPlace, RequestOutcome, StoredMembership, votes_of,
 };
 
-pub(super) use self::leading::Beat;
+pub(super) use self::leading::LeaderTick;
 
 fn config(group: GroupId) -> Config {
     Config {
@@ -60,10 +60,10 @@ fn config(group: GroupId) -> Config {
         election_timeout_min: ELECTION_TIMEOUT_MS_MIN,
         election_timeout_max: ELECTION_TIMEOUT_MS_MAX,
         max_payload_entries: REPLICATE_ENTRIES_MAX,
-        install_snapshot_timeout: SNAPSHOT_STEP_MS,
-        // State is durable with the log, so a snapshot is a view: it is made when the log is to be purged.
+        install_snapshot_timeout: SNAPSHOT_STEP_TIMEOUT_MS,
+        // The state is as durable as the log, so a snapshot is just a view, built before a purge.
         snapshot_policy: SnapshotPolicy::Never,
-        // Nor does making one purge anything: `retention` says how far.
+        // Building a snapshot purges nothing. `retention` decides that.
         max_in_snapshot_log_to_keep: u64::MAX,
         enable_pre_vote: Some(true),
         enable_leader_restore: Some(false),
@@ -72,103 +72,105 @@ fn config(group: GroupId) -> Config {
     }
 }
 
-/// What is known of a replica at one moment.
+/// The status of a replica at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplicaStatus {
     /// The replica.
     pub replica: ReplicaId,
-    /// Its group.
+    /// The replica's group.
     pub group: GroupId,
-    /// Whether it leads its group.
+    /// Whether the replica leads its group.
     pub leads: bool,
-    /// Whether it has a vote.
+    /// Whether the replica is a voter.
     pub votes: bool,
-    /// Who leads, as far as it knows.
+    /// The leader, as far as the replica knows.
     pub leader: Option<ReplicaId>,
-    /// Its Raft term.
+    /// The replica's Raft term.
     pub term: u64,
-    /// Its last log entry.
+    /// The index of the replica's last log entry.
     pub last_index: u64,
-    /// The last entry that it knows to be committed.
+    /// The last entry that the replica knows to be committed.
     pub committed_index: u64,
-    /// The last entry that it has applied.
+    /// The last entry that the replica has applied.
     pub applied_index: u64,
-    /// Where every replica of the group is, and whether it votes.
+    /// The location of every replica of the group, and whether it votes.
     pub members: Vec<(ReplicaId, ReplicaPlace, Votes)>,
     /// On the leader: how far each replica's log is known to match.
     pub matched: Vec<(ReplicaId, u64)>,
-    /// Why it has stopped, if it has.
+    /// The error with which the replica stopped, if any.
     pub stopped: Option<String>,
 }
 
-/// A proposal's fate, as far as the leader knows it.
-pub(crate) enum Proposed {
-    /// With the entry, which is committed.
+/// The result of a proposal, as far as the leader knows it.
+pub(crate) enum ProposalResult {
+    /// Applied, with the id of the committed entry.
     Applied(RequestOutcome, LogId),
-    /// Never appended.
+    /// Not appended, because this replica does not lead. Holds the leader's location, if known.
     NotLeader(Option<ReplicaPlace>),
-    /// Never appended.
+    /// Not appended, because the leader is overloaded.
     Busy(String),
-    /// Appended perhaps.
+    /// Possibly appended; the outcome is unknown.
     Unsettled(String),
 }
 
-/// Members of a group, each with its place and where it votes.
-pub(crate) type Roster = Vec<(ReplicaId, ReplicaPlace, Votes)>;
+/// The members of a group, each with its location and the configurations in which it votes.
+pub(crate) type MemberList = Vec<(ReplicaId, ReplicaPlace, Votes)>;
 
-/// What a replica needs of its node.
-pub(super) struct Surroundings {
-    /// Where missing and damaged blobs come from.
+/// The services that a replica needs from its node.
+pub(super) struct ReplicaContext {
+    /// The source of missing and damaged blobs.
     pub(super) blobs: Arc<dyn BlobSource>,
     pub(super) transport: Arc<dyn ReplicaTransport>,
-    /// Where it is noted what other replicas promise.
-    pub(super) seen: Arc<SeenTable>,
+    /// Records other replicas' acknowledgements.
+    pub(super) seen_table: Arc<SeenTable>,
 }
 
-/// See the module.
+/// A running replica: an openraft instance and its state machine.
 pub(crate) struct Replica<C: GroupTypes> {
     raft: Raft<C, Machine>,
     machine: Machine,
     place: ReplicaPlace,
-    grown: Arc<AtomicU64>,
-    freed: Mutex<Freed<C>>,
-    /// The entry at which the members of its group are being compared, and which members these are.
-    comparing: Mutex<Option<(LogIndex, Roster)>>,
-    /// When a leader was heard last, and accepted.
-    heard: Mutex<Option<InstantOf<C>>>,
-    committed: Mutex<Heard>,
-    rest: Mutex<Rest>,
+    appended_bytes: Arc<AtomicU64>,
+    last_free_check: Mutex<FreeCheck<C>>,
+    /// The entry at which the group's members are being compared, and the members in that comparison.
+    running_comparison: Mutex<Option<(LogIndex, MemberList)>>,
+    /// When a leader's message was last accepted.
+    last_leader_contact: Mutex<Option<InstantOf<C>>>,
+    commit_tracker: Mutex<CommitTracker>,
+    quiescence: Mutex<Quiescence>,
 }
 
 impl<C: GroupTypes> Replica<C> {
-    pub(super) async fn start(one: Starting, around: Surroundings) -> Result<Self, StartError> {
-        let Starting { store, place, app } = one;
+    pub(super) async fn start(spec: ReplicaSpec, context: ReplicaContext) -> Result<Self, StartError> {
+        let ReplicaSpec { store, place, app } = spec;
         let (group, id) = (store.group(), store.id());
-        let refused = |cause: String| StartError::Raft {
+        let raft_error = |cause: String| StartError::Raft {
             replica: id,
             group,
             cause,
         };
-        let (for_machine, feeds) = (store.clone(), Arc::new(FeedHub::default()));
-        let opening = store.shelf().run_io(move || Machine::open(for_machine, app, feeds));
-        let machine = opening.await?;
-        let grown = Arc::new(AtomicU64::new(0));
-        let log = LogStore::new(store, around.blobs, grown.clone());
-        let config = config(group).validate().map_err(|error| refused(error.to_string()))?;
-        let peers = PeerFactory::<C>::new(around.transport, around.seen, log.clone());
+        let (machine_store, feeds) = (store.clone(), Arc::new(FeedHub::default()));
+        let open_future = store.shelf().run_io(move || Machine::open(machine_store, app, feeds));
+        let machine = open_future.await?;
+        let log_bytes = Arc::new(AtomicU64::new(0));
+        let log = LogStore::new(store, context.blobs, log_bytes.clone());
+        let config = config(group)
+            .validate()
+            .map_err(|error| raft_error(error.to_string()))?;
+        let peers = PeerFactory::<C>::new(context.transport, context.seen_table, log.clone());
         let raft = Raft::build(id, Arc::new(config), peers, log, machine.clone()).await;
-        let raft = raft.map_err(|error| refused(error.to_string()))?;
+        let raft = raft.map_err(|error| raft_error(error.to_string()))?;
         raft.run();
         Ok(Self {
             raft,
             machine,
             place,
-            grown,
-            freed: Mutex::default(),
-            comparing: Mutex::default(),
-            heard: Mutex::default(),
-            committed: Mutex::default(),
-            rest: Mutex::default(),
+            appended_bytes: log_bytes,
+            last_free_check: Mutex::default(),
+            running_comparison: Mutex::default(),
+            last_leader_contact: Mutex::default(),
+            commit_tracker: Mutex::default(),
+            quiescence: Mutex::default(),
         })
     }
 
@@ -188,16 +190,16 @@ impl<C: GroupTypes> Replica<C> {
         &self.machine
     }
 
-    /// How far its group is with comparing its members, if this replica leads that.
-    pub(crate) fn comparing(&self) -> MutexGuard<'_, Option<(LogIndex, Roster)>> {
-        self.comparing.lock().unwrap_or_else(PoisonError::into_inner)
+    /// The running comparison of the group's members, if this replica has started one as leader.
+    pub(crate) fn running_comparison(&self) -> MutexGuard<'_, Option<(LogIndex, MemberList)>> {
+        self.running_comparison.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub(crate) fn feeds(&self) -> &FeedHub {
         self.machine.feeds()
     }
 
-    /// Gives a group its first members. Again, it changes nothing.
+    /// Sets a group's initial members. Idempotent.
     pub(crate) async fn initialize(&self, voters: Vec<(ReplicaId, ReplicaPlace)>) -> Result<(), String> {
         if self.raft.is_initialized().await.map_err(|error| error.to_string())? {
             return Ok(());
@@ -215,42 +217,42 @@ impl<C: GroupTypes> Replica<C> {
         self.raft.metrics().borrow_watched().membership_config.clone()
     }
 
-    /// Changes the members, if they are still those that the entry at `based_on` set. A replica that loses its vote
-    /// stays as a learner with `retain`.
+    /// Changes the members, if they are still those set by the entry `base_log_id`. If `retain` is set, a replica that loses its
+    /// vote stays as a learner.
     pub(crate) async fn change_members(
         &self,
         change: ChangeMembers<ReplicaId, ReplicaPlace>,
         retain: bool,
-        based_on: Option<LogId>,
+        base_log_id: Option<LogId>,
     ) -> Result<(), String> {
-        let unchanged = Precondition::LastMembershipLogId {
-            last_membership_log_id: based_on,
+        let precondition = Precondition::LastMembershipLogId {
+            last_membership_log_id: base_log_id,
         };
         self.wake().await;
-        let changed = self.raft.change_membership_if(change, retain, [unchanged]).await;
-        changed.map(drop).map_err(|error| error.to_string())
+        let change_result = self.raft.change_membership_if(change, retain, [precondition]).await;
+        change_result.map(drop).map_err(|error| error.to_string())
     }
 
-    /// Proposes an entry at which every replica takes a digest of its state, and returns where it stands.
+    /// Proposes an entry at which every replica computes a digest of its state, and returns its index.
     pub(crate) async fn append_check(&self, command: LogCommand) -> Result<LogIndex, String> {
         self.wake().await;
-        let written = self.raft.client_write(command).await;
-        written
-            .map(|written| LogIndex(written.log_id.index))
+        let write_result = self.raft.client_write(command).await;
+        write_result
+            .map(|write_result| LogIndex(write_result.log_id.index))
             .map_err(|error| error.to_string())
     }
 
     fn metrics(&self) -> RaftMetrics<C> {
-        // Cloned at once: a borrowed one would hold up openraft's core.
+        // Clone immediately, because a borrow would block openraft's core.
         self.raft.metrics().borrow_watched().clone()
     }
 
-    /// Members with their places and whether they vote; empty before the group is initialised.
-    pub(crate) fn members(&self) -> Roster {
+    /// Members with their locations and whether they vote; empty before the group is initialised.
+    pub(crate) fn members(&self) -> MemberList {
         members_of(&self.membership())
     }
 
-    /// Whether it has ended without having been told to.
+    /// Whether the replica has stopped unexpectedly.
     pub(crate) fn has_stopped(&self) -> bool {
         self.raft.metrics().borrow_watched().running_state.is_err()
     }
@@ -270,7 +272,7 @@ impl<C: GroupTypes> Replica<C> {
             leader: metrics.current_leader,
             term: metrics.current_term,
             last_index: metrics.last_log_index.unwrap_or(0),
-            // The first ends with what has arrived here, the second begins with the leader's first word.
+            // `local_committed` is capped at the local log, and `cluster_committed` is unknown until the leader's first message.
             committed_index: index_of(&metrics.local_committed.max(metrics.cluster_committed)),
             applied_index: index_of(&metrics.last_applied),
             members: members_of(&metrics.membership_config),
@@ -279,43 +281,43 @@ impl<C: GroupTypes> Replica<C> {
         }
     }
 
-    /// Proposes a command here, if this replica leads.
-    pub(crate) async fn propose(&self, command: LogCommand) -> Proposed {
+    /// Proposes a command, if this replica leads.
+    pub(crate) async fn propose(&self, command: LogCommand) -> ProposalResult {
         let queued = self.machine.store().shelf().queued_bytes();
         if queued > ADMIT_QUEUED_BYTES_MAX {
-            return Proposed::Busy(format!("{queued} bytes wait for the disk of the leader"));
+            return ProposalResult::Busy(format!("{queued} bytes are queued for the leader's disk"));
         }
         self.wake().await;
         match self.raft.client_write(command).await {
-            Ok(response) => Proposed::Applied(response.data, response.log_id),
+            Ok(response) => ProposalResult::Applied(response.data, response.log_id),
             Err(RaftError::APIError(ClientWriteError::ForwardToLeader(forward))) => {
-                Proposed::NotLeader(forward.leader_node)
+                ProposalResult::NotLeader(forward.leader_node)
             }
-            Err(error) => Proposed::Unsettled(error.to_string()),
+            Err(error) => ProposalResult::Unsettled(error.to_string()),
         }
     }
 
-    /// The record of a blob, unless its entry is not applied yet: another leader's may stand there until then, with another blob.
-    /// Blocks on the disk.
+    /// Reads a blob record, or returns `None` if its entry is not applied yet. Until then the entry may be another leader's, with
+    /// a different blob. Blocks on the disk.
     pub(crate) fn blob(&self, index: LogIndex) -> Result<Option<Bytes>, ShelfError> {
-        self.machine.store().shelf().bulk().note_user();
+        self.machine.store().shelf().bulk().record_user_activity();
         match self.has_applied(index) {
             true => self.machine.store().blob(index),
             false => Ok(None),
         }
     }
 
-    /// Puts another replica's record of a blob in the place of what was read here. It happens by itself; a shelf that cannot
-    /// write it fails, and says so. A blob that is purged at this very moment may stay behind, for nobody to read.
-    pub(crate) fn mend_blob(&self, index: LogIndex, record: Bytes) {
+    /// Replaces the local blob with another replica's record, in the background. If the write fails, the shelf fails and reports
+    /// the error. A blob that is purged concurrently may be left behind, unreferenced.
+    pub(crate) fn repair_blob(&self, index: LogIndex, record: Bytes) {
         let store = self.machine.store().clone();
         let shelf = store.shelf().clone();
         drop(shelf.run_io(move || store.restore_blob(index, record)));
     }
 
-    /// Ends the instance. Its last calls into the shelf may still be running.
+    /// Shuts down the openraft instance. Its last calls into the shelf may still be running.
     pub(crate) async fn stop(&self) {
-        // The join handle of a core that panicked says so; it is stopped all the same.
+        // This fails if the core panicked, in which case it is stopped anyway.
         let _ = self.raft.shutdown().await;
     }
 }
@@ -324,7 +326,7 @@ fn index_of(id: &Option<LogId>) -> u64 {
     id.as_ref().map_or(0, |id| id.index)
 }
 
-pub(crate) fn members_of(stored: &StoredMembership) -> Roster {
+pub(crate) fn members_of(stored: &StoredMembership) -> MemberList {
     let membership = stored.membership();
     let members = membership.nodes();
     members

@@ -1,4 +1,4 @@
-//! Nodes for tests of the transport: certificates, a handler that does as it is told, and peers that break the rules.
+//! Nodes for transport tests: certificates, a scripted handler, and peers that violate the protocol.
 
 use std::collections::HashSet;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -12,7 +12,7 @@ use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::{Connection, Endpoint};
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, date_time_ymd};
 use replication::quic::limits::{HANDSHAKES_MAX, VOTE};
-use replication::quic::{PeerTable, QuicConfig, QuicTransport, Waits, server_name};
+use replication::quic::{PeerTable, QuicConfig, QuicTimeouts, QuicTransport, server_name};
 use replication::{BoxFuture, Class, Handler, Transport, TransportError};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -20,20 +20,20 @@ use rustls::{RootCertStore, version::TLS13};
 use tokio::sync::{Semaphore, watch};
 use tokio::task::JoinHandle;
 
-/// The deadline of calls that must not end by it.
-pub(crate) const LONG: Duration = Duration::from_secs(40);
+/// The timeout for calls that must not time out.
+pub(crate) const LONG_TIMEOUT: Duration = Duration::from_secs(40);
 
-/// Of nodes that wait for nobody in vain. A machine that stands still for seconds ends no connection then.
-pub(crate) const PATIENT: Waits = Waits {
+/// Long timeouts for nodes whose peers always answer. A machine that stalls for seconds then loses no connection.
+pub(crate) const LONG_TIMEOUTS: QuicTimeouts = QuicTimeouts {
     dial: Duration::from_secs(30),
     handshake: Duration::from_secs(30),
     idle: Duration::from_secs(30),
 };
 
-/// Of nodes that call where nobody answers.
-pub(crate) const SHORT_DIAL: Waits = Waits {
+/// Timeouts for nodes that dial an address that does not answer.
+pub(crate) const SHORT_DIAL: QuicTimeouts = QuicTimeouts {
     dial: Duration::from_secs(5),
-    ..PATIENT
+    ..LONG_TIMEOUTS
 };
 
 const ANY_PORT: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
@@ -42,11 +42,11 @@ pub(crate) fn node_id(number: u8) -> NodeId {
     NodeId([number; 16])
 }
 
-/// Waits for a state that must come.
-pub(crate) async fn eventually(what: &str, holds: impl Fn() -> bool) {
+/// Waits until `condition` returns true.
+pub(crate) async fn eventually(description: &str, condition: impl Fn() -> bool) {
     let start = Instant::now();
-    while !holds() {
-        assert!(start.elapsed() < LONG, "it never came that {what}");
+    while !condition() {
+        assert!(start.elapsed() < LONG_TIMEOUT, "it never came that {description}");
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
 }
@@ -107,7 +107,7 @@ impl Authority {
         Arc::new(roots)
     }
 
-    /// TLS of a node that lets in whom this CA has signed.
+    /// A server TLS configuration that accepts clients signed by this CA.
     fn server(&self, credentials: &Credentials) -> rustls::ServerConfig {
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(self.roots(), provider.clone())
@@ -121,7 +121,7 @@ impl Authority {
             .expect("a key that fits")
     }
 
-    /// TLS of a node that calls whom this CA has signed.
+    /// A client TLS configuration that trusts servers signed by this CA.
     fn client(&self, credentials: &Credentials) -> rustls::ClientConfig {
         let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
         rustls::ClientConfig::builder_with_provider(provider)
@@ -133,41 +133,41 @@ impl Authority {
     }
 }
 
-/// Does what the first byte of the request says.
-struct Scripted {
-    seen: Seen,
+/// A handler whose behavior is selected by the first byte of the request.
+struct ScriptedHandler {
+    seen: HandledNumbers,
     arrived: watch::Sender<usize>,
     running: Arc<AtomicUsize>,
     releases: Semaphore,
 }
 
 /// Numbers of requests that a handler has seen.
-pub(crate) type Seen = Arc<Mutex<HashSet<u32>>>;
+pub(crate) type HandledNumbers = Arc<Mutex<HashSet<u32>>>;
 
-struct Running(Arc<AtomicUsize>);
+struct RunningGuard(Arc<AtomicUsize>);
 
-impl Drop for Running {
+impl Drop for RunningGuard {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::SeqCst);
     }
 }
 
-impl Handler for Scripted {
+impl Handler for ScriptedHandler {
     fn handle(&self, from: NodeId, request: Bytes) -> BoxFuture<'_, Bytes> {
         self.running.fetch_add(1, Ordering::SeqCst);
-        let running = Running(self.running.clone());
+        let running = RunningGuard(self.running.clone());
         Box::pin(async move {
             let _running = running;
             self.arrived.send_modify(|count| *count += 1);
             match request.first() {
-                // Who am I?
+                // Reply with the caller's id.
                 Some(b'w') => Bytes::copy_from_slice(&from.0),
                 // Stop until released.
                 Some(b's') => {
                     self.releases.acquire().await.expect("never closed").forget();
                     request
                 }
-                // Take down the number that follows.
+                // Record the number that follows.
                 Some(b'n') => {
                     let number: [u8; 4] = request[1..5].try_into().expect("a number");
                     self.seen.lock().expect("no panic").insert(u32::from_be_bytes(number));
@@ -189,32 +189,37 @@ pub(crate) struct Node {
     number: u8,
     pub(crate) transport: Arc<QuicTransport>,
     pub(crate) peers: PeerTable,
-    handler: Arc<Scripted>,
+    handler: Arc<ScriptedHandler>,
 }
 
 impl Node {
     pub(crate) fn start(ca: &Authority, number: u8) -> Self {
-        Self::waiting(ca, number, PATIENT)
+        Self::with_timeouts(ca, number, LONG_TIMEOUTS)
     }
 
-    pub(crate) fn waiting(ca: &Authority, number: u8, waits: Waits) -> Self {
-        Self::at(ANY_PORT, number, &ca.credentials(&[number]), (ca, ca), waits).expect("a free port")
+    pub(crate) fn with_timeouts(ca: &Authority, number: u8, timeouts: QuicTimeouts) -> Self {
+        Self::bind_at(ANY_PORT, number, &ca.credentials(&[number]), (ca, ca), timeouts).expect("a free port")
     }
 
-    /// A node that calls whom `calls` has signed and lets in whom `lets_in` has signed.
-    pub(crate) fn with(number: u8, credentials: Credentials, calls: &Authority, lets_in: &Authority) -> Self {
-        Self::at(ANY_PORT, number, &credentials, (calls, lets_in), PATIENT).expect("a free port")
+    /// A node that trusts servers signed by `server_ca` and accepts clients signed by `client_ca`.
+    pub(crate) fn with_credentials(
+        number: u8,
+        credentials: Credentials,
+        server_ca: &Authority,
+        client_ca: &Authority,
+    ) -> Self {
+        Self::bind_at(ANY_PORT, number, &credentials, (server_ca, client_ca), LONG_TIMEOUTS).expect("a free port")
     }
 
-    fn at(
+    fn bind_at(
         bind: SocketAddr,
         number: u8,
         credentials: &Credentials,
         (calls, lets_in): (&Authority, &Authority),
-        waits: Waits,
+        waits: QuicTimeouts,
     ) -> Option<Self> {
-        let handler = Arc::new(Scripted {
-            seen: Seen::default(),
+        let handler = Arc::new(ScriptedHandler {
+            seen: HandledNumbers::default(),
             arrived: watch::channel(0).0,
             running: Arc::default(),
             releases: Semaphore::new(0),
@@ -227,7 +232,7 @@ impl Node {
             server: lets_in.server(credentials),
             client: calls.client(credentials),
             reset_key: [number; 32],
-            waits,
+            timeouts: waits,
         };
         let transport = QuicTransport::bind(config, handler.clone()).ok()?;
         Some(Self {
@@ -239,38 +244,38 @@ impl Node {
     }
 
     /// Tells this node where `other` is.
-    pub(crate) fn knows(&self, other: &Self) {
+    pub(crate) fn add_peer(&self, other: &Self) {
         let address = other.transport.local_addr();
         self.peers.set(node_id(other.number), vec![address]);
     }
 
     pub(crate) async fn call(&self, to: u8, class: Class, request: Bytes) -> Result<Bytes, TransportError> {
-        self.transport.call(node_id(to), class, request, LONG).await
+        self.transport.call(node_id(to), class, request, LONG_TIMEOUT).await
     }
 
     pub(crate) fn spawn(&self, to: u8, class: Class, request: Bytes) -> JoinHandle<Result<Bytes, TransportError>> {
         let transport = self.transport.clone();
-        tokio::spawn(async move { transport.call(node_id(to), class, request, LONG).await })
+        tokio::spawn(async move { transport.call(node_id(to), class, request, LONG_TIMEOUT).await })
     }
 
-    /// Requests that the handler has seen.
-    pub(crate) fn arrived(&self) -> usize {
+    /// The number of requests that have reached the handler.
+    pub(crate) fn request_count(&self) -> usize {
         *self.handler.arrived.borrow()
     }
 
     pub(crate) async fn wait_for_requests(&self, count: usize) {
         let mut arrived = self.handler.arrived.subscribe();
-        let arrival = tokio::time::timeout(LONG, arrived.wait_for(|arrived| *arrived >= count));
+        let arrival = tokio::time::timeout(LONG_TIMEOUT, arrived.wait_for(|arrived| *arrived >= count));
         assert!(arrival.await.is_ok(), "{count} requests never arrived");
     }
 
     /// Numbers of the requests that the handler has seen.
-    pub(crate) fn seen(&self) -> Seen {
+    pub(crate) fn handled_numbers(&self) -> HandledNumbers {
         self.handler.seen.clone()
     }
 
     /// Requests that the handler is working on.
-    pub(crate) fn running(&self) -> usize {
+    pub(crate) fn running_count(&self) -> usize {
         self.handler.running.load(Ordering::SeqCst)
     }
 
@@ -279,13 +284,13 @@ impl Node {
     }
 }
 
-/// A node with a runtime of its own, so that it can be killed: its packets stop, and no farewell is said.
-pub(crate) struct Apart {
+/// A node with its own runtime, so that it can be killed: its packets stop without a graceful close.
+pub(crate) struct KillableNode {
     pub(crate) node: Node,
     runtime: tokio::runtime::Runtime,
 }
 
-impl Apart {
+impl KillableNode {
     /// Tests that start a node again on its port give it an address of their own (127.0.0.x), so that no other test
     /// takes the port meanwhile.
     pub(crate) fn start(ca: &Authority, number: u8, bind: SocketAddr) -> Self {
@@ -294,17 +299,18 @@ impl Apart {
             .enable_all()
             .build()
             .expect("a runtime");
-        let inside = runtime.enter();
-        let node = Node::at(bind, number, &ca.credentials(&[number]), (ca, ca), PATIENT).expect("a free port");
-        drop(inside);
+        let runtime_guard = runtime.enter();
+        let node =
+            Node::bind_at(bind, number, &ca.credentials(&[number]), (ca, ca), LONG_TIMEOUTS).expect("a free port");
+        drop(runtime_guard);
         Self { node, runtime }
     }
 
-    /// Ends when the port is free again.
+    /// Returns once the port is free again.
     pub(crate) async fn kill(self) {
         let Self { node, runtime } = self;
-        // Tasks first: a transport that is dropped while its tasks live says farewell.
-        tokio::task::spawn_blocking(move || runtime.shutdown_timeout(LONG))
+        // Stop the tasks first. A transport that is dropped while they run closes gracefully.
+        tokio::task::spawn_blocking(move || runtime.shutdown_timeout(LONG_TIMEOUT))
             .await
             .expect("no panic");
         drop(node);
@@ -317,7 +323,7 @@ fn raw_config(ca: &Authority, number: u8, protocol: &[u8]) -> quinn::ClientConfi
     quinn::ClientConfig::new(Arc::new(QuicClientConfig::try_from(tls).expect("TLS 1.3")))
 }
 
-/// A connection that is certified as `number` and bound to none of the transport's rules. Greeted.
+/// A raw connection with the certificate of node `number` that ignores the transport's rules. It has read the greeting.
 pub(crate) async fn try_raw_client(
     ca: &Authority,
     number: u8,
@@ -356,22 +362,22 @@ pub(crate) fn raw_server(ca: &Authority, number: u8, protocol: &[u8], reply: Vec
     (endpoint, address)
 }
 
-/// Begins handshakes with `to` from an address of no node, and finishes none, until `to` has no room for more.
+/// Starts handshakes with `to` from a non-node address and never finishes them, until `to` accepts no more.
 pub(crate) async fn stall_handshakes(ca: &Authority, to: &Node) {
     const RETRY_PACKET: u8 = 0b1011_0000;
     let relay = tokio::net::UdpSocket::bind("127.0.0.77:0").await.expect("a port");
     let endpoint = Endpoint::client(ANY_PORT).expect("a port");
-    let (caller, called) = (endpoint.local_addr().expect("bound"), to.transport.local_addr());
+    let (caller, callee) = (endpoint.local_addr().expect("bound"), to.transport.local_addr());
     let (config, name) = (raw_config(ca, 9, b"holdfast-vote/2"), server_name(node_id(to.number)));
     let connect = |_| endpoint.connect_with(config.clone(), relay.local_addr().expect("bound"), &name);
     let _attempts: Vec<_> = (0..2 * HANDSHAKES_MAX).map(connect).collect();
     let mut packet = vec![0; 2_000];
-    // The caller proves its address, and hears nothing else.
+    // The caller validates its address and receives nothing else.
     let forward = async {
         loop {
             let (len, from) = relay.recv_from(&mut packet).await.expect("a packet");
             if from == caller || packet[0] & RETRY_PACKET == RETRY_PACKET {
-                let target = if from == caller { called } else { caller };
+                let target = if from == caller { callee } else { caller };
                 relay.send_to(&packet[..len], target).await.expect("it is sent");
             }
         }

@@ -1,7 +1,7 @@
-//! The script of level 4 in which nodes and shelves come and go.
+//! The script of level 4 in which nodes and shelves are added and removed.
 
-use directory::testing::{founding, newcomer};
-use directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
+use cluster_directory::testing::{add_node_command, bootstrap_command};
+use cluster_directory::{AddNode, AddShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
 
 use crate::tests::golden::Script;
 use crate::tests::golden::log::Machine::Directory;
@@ -10,10 +10,10 @@ use crate::tests::golden::recorder::Recorder;
 pub(super) const SCRIPTS: &[Script] = &[("level-4/directory-machines", Directory, machines)];
 
 fn machines(log: &mut Recorder) {
-    let id = |n| newcomer(n).node;
+    let id = |n| add_node_command(n).node;
     let address = |n| SetAddress {
         node: id(n),
-        address: newcomer(n).address,
+        address: add_node_command(n).address,
     };
     let drain = |n| DrainNode {
         node: id(n),
@@ -26,40 +26,40 @@ fn machines(log: &mut Recorder) {
         is_refused: give_up,
     };
     let remove_shelf = |n| RemoveShelf {
-        shelf: newcomer(n).shelves[0].id,
+        shelf: add_node_command(n).shelves[0].id,
         give_up: false,
     };
     let shelf = |n| AddShelf {
         node: id(1),
-        shelf: newcomer(n).shelves.remove(0),
+        shelf: add_node_command(n).shelves.remove(0),
     };
-    log.changed(founding());
-    log.about("a founding node describes itself, and gets a second shelf");
-    log.changed(address(1));
-    log.changed(shelf(1));
+    log.expect_changed(bootstrap_command());
+    log.describe("a founding node describes itself, and gets a second shelf");
+    log.expect_changed(address(1));
+    log.expect_changed(shelf(1));
     let mut second = shelf(9);
-    log.unchanged(second.clone());
+    log.expect_unchanged(second.clone());
     second.shelf.name = "shelf2".to_owned();
-    log.changed(second.clone());
-    log.changed(drain(1));
-    log.about("only an empty shelf goes, never the last one, and for ever");
-    log.unchanged(remove_shelf(1));
-    log.changed(remove_shelf(9));
-    log.unchanged(remove_shelf(1));
-    log.unchanged(second);
-    log.about("a node is added and refused");
-    log.changed(newcomer(4));
-    log.changed(newcomer(4));
-    log.changed(remove(4, true));
-    log.unchanged(newcomer(4));
-    log.unchanged(address(4));
-    log.unchanged(drain(4));
-    log.about("a replacement gives up replicas, and a second loss would take the majority");
-    log.unchanged(remove(3, false));
-    log.changed(AddNode {
+    log.expect_changed(second.clone());
+    log.expect_changed(drain(1));
+    log.describe("only an empty shelf goes, never the last one, and for ever");
+    log.expect_unchanged(remove_shelf(1));
+    log.expect_changed(remove_shelf(9));
+    log.expect_unchanged(remove_shelf(1));
+    log.expect_unchanged(second);
+    log.describe("a node is added and refused");
+    log.expect_changed(add_node_command(4));
+    log.expect_changed(add_node_command(4));
+    log.expect_changed(remove(4, true));
+    log.expect_unchanged(add_node_command(4));
+    log.expect_unchanged(address(4));
+    log.expect_unchanged(drain(4));
+    log.describe("a replacement gives up replicas, and a second loss would take the majority");
+    log.expect_unchanged(remove(3, false));
+    log.expect_changed(AddNode {
         name: "n3".to_owned(),
         replaces: Some(id(3)),
-        ..newcomer(5)
+        ..add_node_command(5)
     });
-    log.unchanged(remove(2, true));
+    log.expect_unchanged(remove(2, true));
 }

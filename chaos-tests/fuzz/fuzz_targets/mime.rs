@@ -1,0 +1,53 @@
+//! Fuzzes message parsing. Checks that the structure does not depend on chunk boundaries, ranges lie inside the message, sections
+//! are consistent, output follows IMAP's grammar, and memory is bounded. libFuzzer's own timeout bounds the time.
+#![no_main]
+
+use libfuzzer_sys::fuzz_target;
+use mail_message::{MessageRewriter, FieldReader, SearchScope, SentDate, StructureRow, TextSearch, decode_text, fold, unfold};
+
+// The invariants for any message, shared with the crate's own tests.
+#[path = "../../../node/crates/mail-message/tests/suite/support/mod.rs"]
+#[expect(dead_code, reason = "those tests need more of it")]
+mod support;
+
+fuzz_target!(|message: &[u8]| {
+    let structure = support::check(message);
+    // Decoded as a stored record, the input is either rejected or valid.
+    if let Ok(row) = StructureRow::decode(message) {
+        assert_eq!(row.structure.check(), Ok(()));
+        assert_eq!(
+            StructureRow::decode(&row.encode()).expect("what was written can be read"),
+            row
+        );
+    }
+    let _ = (StructureRow::downgraded(message), mail_message::downgraded(message));
+    let _ = StructureRow::append_envelope(message, &mut Vec::new());
+    let keys = [(SearchScope::Text, "ab"), (SearchScope::Body, "x")];
+    let search = |cut: usize| {
+        let mut search = TextSearch::new(&structure, 0, &keys);
+        message.chunks(cut).for_each(|chunk| {
+            search.push(chunk);
+        });
+        search.finish()
+    };
+    assert_eq!(search(3), search(usize::MAX));
+    let fields = |cut: usize| {
+        let mut reader = FieldReader::new(&["from", "subject", "content-type"], 10_000);
+        message.chunks(cut).for_each(|chunk| {
+            reader.push(chunk);
+        });
+        reader.finish()
+    };
+    assert_eq!(fields(3), fields(usize::MAX));
+    for new in [MessageRewriter::for_short_lines, MessageRewriter::for_seven_bits] {
+        let rewrite = |cut: usize| {
+            let (mut completion, mut out) = (new(), Vec::new());
+            message.chunks(cut).for_each(|chunk| completion.push(chunk, &mut out));
+            completion.finish(&mut out).expect("only a submission is refused");
+            out
+        };
+        assert_eq!(rewrite(3), rewrite(usize::MAX));
+    }
+    let _ = mail_message::authors(&[b"From:", message].concat());
+    let _ = (fold(&decode_text(message)), unfold(message), SentDate::parse(message));
+});

@@ -1,0 +1,238 @@
+//! Tests against a mock S3 server on loopback.
+
+use std::collections::{BTreeMap, VecDeque};
+use std::convert::Infallible;
+use std::sync::Mutex;
+
+use aws_lc_rs::digest::{SHA256, digest};
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use http_body_util::{BodyExt, Full};
+use hyper::body::Incoming;
+use hyper::http::request::Parts;
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper::{Request, Response};
+use hyper_util::rt::TokioIo;
+use object_store::signer::Url;
+use tokio::net::TcpListener;
+
+use super::*;
+use crate::{Archive, KeyId, Label};
+
+const LIST_PAGE_SIZE: usize = 7;
+
+#[derive(Default)]
+struct Bucket {
+    files: BTreeMap<String, Bytes>,
+    /// The HTTP status and S3 error code of each of the next responses.
+    refusals: VecDeque<(u16, &'static str)>,
+    /// Whether the server rejects a write without a checksum, as with a default retention of Object Lock.
+    has_lock: bool,
+    /// Number of writes rejected for having a checksum. `None` if the server accepts checksums.
+    refused_checksums: Option<u32>,
+    conditions: ConditionalWriteSupport,
+}
+
+/// How the server handles `If-None-Match`.
+#[derive(Clone, Copy, Default, PartialEq)]
+enum ConditionalWriteSupport {
+    #[default]
+    Obeys,
+    Refuses,
+    Ignores,
+}
+
+fn error_response(status: u16, code: &str) -> Response<Full<Bytes>> {
+    let body = format!("<Error><Code>{code}</Code></Error>");
+    Response::builder().status(status).body(body.into()).unwrap()
+}
+
+impl Bucket {
+    fn respond(&mut self, head: &Parts, body: Bytes) -> Response<Full<Bytes>> {
+        let header = |name: &str| head.headers.get(name).map(|value| value.to_str().unwrap());
+        assert!(header("authorization").unwrap().contains("Credential=ann/"));
+        if let Some((status, code)) = self.refusals.pop_front() {
+            return error_response(status, code);
+        }
+        let Some(key) = head.uri.path().strip_prefix("/bucket/") else {
+            return Response::new(self.page(head).into());
+        };
+        let checksum = STANDARD.encode(digest(&SHA256, &body));
+        if self.has_lock && head.method == "PUT" && header("x-amz-checksum-sha256") != Some(&checksum) {
+            return error_response(400, "InvalidRequest");
+        }
+        if let Some((refused, _)) = self.refused_checksums.as_mut().zip(header("x-amz-checksum-sha256")) {
+            *refused += 1;
+            return error_response(400, "InvalidArgument");
+        }
+        let condition = header("if-none-match").filter(|_| self.conditions != ConditionalWriteSupport::Ignores);
+        if condition.is_some() && self.conditions == ConditionalWriteSupport::Refuses {
+            return error_response(501, "NotImplemented");
+        }
+        match (head.method.as_str(), self.files.get(key), header("range")) {
+            ("PUT", Some(_), _) if condition == Some("*") => return error_response(412, "PreconditionFailed"),
+            ("PUT", ..) => self.files.insert(key.to_owned(), body),
+            ("DELETE", ..) => self.files.remove(key),
+            (_, None, _) => return error_response(404, "NoSuchKey"),
+            (_, Some(file), None) => {
+                let full_response = Response::builder().header("content-length", file.len());
+                return full_response.body(file.clone().into()).unwrap();
+            }
+            (_, Some(file), Some(range)) => {
+                let (first, last) = range["bytes=".len()..].split_once('-').unwrap();
+                let (first, last) = (first.parse().unwrap(), (file.len() - 1).min(last.parse().unwrap()));
+                let range = format!("bytes {first}-{last}/{}", file.len());
+                let part = Response::builder().status(206).header("content-range", range);
+                return part.body(file.slice(first..=last).into()).unwrap();
+            }
+        };
+        Response::builder().header("etag", "1").body(Full::default()).unwrap()
+    }
+
+    fn page(&self, head: &Parts) -> String {
+        let url = Url::parse(&format!("http://localhost{}", head.uri)).unwrap();
+        let query: BTreeMap<_, _> = url.query_pairs().into_owned().collect();
+        let prefix = query.get("prefix").map_or("", String::as_str);
+        let entry = |(key, file): (&String, &Bytes)| {
+            Some(match key.strip_prefix(prefix)?.split_once('/') {
+                Some((folder, _)) => format!("<CommonPrefixes><Prefix>{prefix}{folder}/</Prefix></CommonPrefixes>"),
+                None => format!(
+                    "<Contents><Key>{key}</Key><Size>{}</Size><LastModified>2026-01-01T00:00:00Z</LastModified></Contents>",
+                    file.len()
+                ),
+            })
+        };
+        let mut entries: Vec<_> = self.files.iter().filter_map(entry).collect();
+        entries.dedup();
+        let start = query
+            .get("continuation-token")
+            .map_or(0, |token| token.parse().unwrap());
+        let end = entries.len().min(start + LIST_PAGE_SIZE);
+        let next = (end < entries.len()).then(|| format!("<NextContinuationToken>{end}</NextContinuationToken>"));
+        let (entries, next) = (entries[start..end].concat(), next.unwrap_or_default());
+        format!("<ListBucketResult>{entries}{next}</ListBucketResult>")
+    }
+}
+
+async fn server() -> (Credential, Arc<Mutex<Bucket>>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let credential = Credential {
+        s3_key_id: Some("ann".to_owned()),
+        s3_secret: Some("secret".to_owned()),
+        s3_endpoint: Some(format!("http://{}", listener.local_addr().unwrap())),
+        ..Credential::default()
+    };
+    let bucket = Arc::new(Mutex::new(Bucket::default()));
+    let served = bucket.clone();
+    let service = service_fn(move |request: Request<Incoming>| {
+        let (bucket, (head, body)) = (served.clone(), request.into_parts());
+        async move {
+            let body = body.collect().await.unwrap().to_bytes();
+            Ok::<_, Infallible>(bucket.lock().unwrap().respond(&head, body))
+        }
+    });
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            tokio::spawn(http1::Builder::new().serve_connection(TokioIo::new(stream), service.clone()));
+        }
+    });
+    (credential, bucket)
+}
+
+fn connect_to(address: &str, credential: &Credential) -> Result<Arc<dyn Destination>, DestinationError> {
+    connect(&address.parse().unwrap(), credential)
+}
+
+#[tokio::test]
+async fn bucket_conforms_with_and_without_a_prefix() {
+    let (credential, bucket) = server().await;
+    assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
+    let others = ["site/mail/", "site/mailx"].map(|key| (key.to_owned(), Bytes::new()));
+    bucket.lock().unwrap().files.extend(others);
+    assert_conforms(&*connect_to("s3://bucket/site/mail", &credential).unwrap()).await;
+}
+
+#[tokio::test]
+async fn bucket_with_object_lock_accepts_every_write() {
+    let (credential, bucket) = server().await;
+    bucket.lock().unwrap().has_lock = true;
+    assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
+}
+
+#[tokio::test]
+async fn checksums_are_omitted_if_the_server_rejects_them() {
+    let (credential, bucket) = server().await;
+    bucket.lock().unwrap().refused_checksums = Some(0);
+    assert_conforms(&*connect_to("s3://bucket", &credential).unwrap()).await;
+    assert_eq!(bucket.lock().unwrap().refused_checksums, Some(1));
+}
+
+#[tokio::test]
+async fn missing_support_for_conditional_writes_is_detected() {
+    let replaces_files = async |conditions| {
+        let (credential, bucket) = server().await;
+        bucket.lock().unwrap().conditions = conditions;
+        let label = Label {
+            cluster: mail_model::ClusterId([1; 16]),
+            key: KeyId(1),
+            sealed_key: Vec::new(),
+            sealed_authority_key: String::new(),
+        };
+        Archive::create(connect_to("s3://bucket", &credential)?, label)
+            .await?
+            .replaces_files()
+            .await
+    };
+    assert_eq!(replaces_files(ConditionalWriteSupport::Obeys).await, Ok(false));
+    assert_eq!(replaces_files(ConditionalWriteSupport::Ignores).await, Ok(true));
+    let error = replaces_files(ConditionalWriteSupport::Refuses)
+        .await
+        .unwrap_err()
+        .to_string();
+    assert!(
+        error.contains("NotImplemented; backups need a server with conditional writes"),
+        "{error}"
+    );
+}
+
+#[tokio::test]
+async fn error_responses_are_classified_and_temporary_ones_retried() {
+    let (credential, bucket) = server().await;
+    let destination = connect_to("s3://bucket", &credential).unwrap();
+    let refuse = |status, code| bucket.lock().unwrap().refusals.push_back((status, code));
+    refuse(409, "ConditionalRequestConflict");
+    refuse(503, "SlowDown");
+    write_label(&*destination).await;
+    assert_eq!(bucket.lock().unwrap().files.len(), 1);
+    for (status, code, expected_kind) in [
+        (404, "NoSuchBucket", DestinationErrorKind::Other),
+        (403, "AccessDenied", DestinationErrorKind::Denied),
+        (507, "StorageFull", DestinationErrorKind::Full),
+    ] {
+        (0..3).for_each(|_| refuse(status, code));
+        let (read, listed) = (destination.read("a", None).await, destination.list("a").await);
+        for outcome in [read.map(drop), listed.map(drop), destination.delete("a").await] {
+            let error = outcome.unwrap_err();
+            assert!(error.kind == expected_kind && error.text.ends_with(code), "{error:?}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn invalid_credential_is_rejected_before_any_request() {
+    let (valid, _) = server().await;
+    let corruptions: [fn(&mut Credential); 6] = [
+        |invalid| (invalid.s3_key_id, invalid.s3_secret) = (None, None),
+        |invalid| invalid.s3_key_id = Some("a\nb".to_owned()),
+        |invalid| invalid.s3_region = Some("a/b".to_owned()),
+        |invalid| invalid.s3_endpoint.as_mut().unwrap().push_str("/bucket"),
+        |invalid| invalid.s3_endpoint.as_mut().unwrap().push_str("999"),
+        |invalid| invalid.s3_authority = Some("text".to_owned()),
+    ];
+    for (number, corrupt) in corruptions.into_iter().enumerate() {
+        let mut invalid = valid.clone();
+        corrupt(&mut invalid);
+        assert!(connect_to("s3://bucket", &invalid).is_err(), "{number}");
+    }
+}

@@ -1,0 +1,213 @@
+//! Reads the state of a group at a given time: a base snapshot, and the log entries after it.
+//!
+//! Invariants
+//! - A lost message body does not prevent reading other mail.
+//! - A piece counts as damaged only if all its copies are damaged.
+//! - A piece that disappears while its base snapshot is being read never counts as lost: `prune` moves pieces, and disks get
+//!   unmounted.
+
+use std::collections::HashSet;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{EntryId, GroupId, Level, LevelMark, LogIndex};
+use tokio::sync::Mutex;
+
+use crate::base::{Base, Row};
+use crate::catalog::Catalog;
+use crate::error::{ArchiveError, Fault, FaultKind, run_blocking, split_fault};
+use crate::frame::FileHeader;
+use crate::history::{History, Route};
+use crate::key::BackupKey;
+use crate::label::Archive;
+use crate::limits::{CATALOG_RELOADS_MAX, ROWS_PIECES_BATCH_MAX};
+use crate::names::{FileName, PackName, PieceName, SegmentName};
+use crate::pairs;
+use crate::segment::{self, Entry};
+
+/// Reads and decrypts the base snapshots and segments of an archive. Cheap to clone.
+#[derive(Clone)]
+pub struct Reader {
+    archive: Archive,
+    key: BackupKey,
+}
+
+impl Reader {
+    /// A reader for an archive that is sealed to this key.
+    ///
+    /// # Errors
+    /// [`ArchiveError::OtherKey`].
+    pub fn new(archive: Archive, key: BackupKey) -> Result<Self, ArchiveError> {
+        archive.expect_key(&key.sealing_key()?)?;
+        Ok(Self { archive, key })
+    }
+
+    /// The archive being read.
+    #[must_use]
+    pub fn archive(&self) -> &Archive {
+        &self.archive
+    }
+
+    /// Returns the route to a group's state at `moment_ms`, in milliseconds since 1970, and a reader for the base snapshot where
+    /// the route begins. If a base snapshot is incomplete, falls back to the previous one. If the fallback route would end
+    /// earlier, accepts a base snapshot that lacks only message bodies.
+    ///
+    /// # Errors
+    /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`], a fault if no base snapshot has all its rows, or an error from
+    /// the destination.
+    pub async fn route(&self, group: GroupId, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
+        self.route_in(self.archive.history(group).await?, group, moment_ms)
+            .await
+    }
+
+    /// Like `route`, for the state after one entry. Ignores later files. If the archive lacks the entry, the route ends earlier.
+    ///
+    /// # Errors
+    /// As [`Reader::route`].
+    pub async fn route_to(&self, group: GroupId, entry: EntryId) -> Result<(Route, BaseReader), ArchiveError> {
+        let mut history = self.archive.history(group).await?;
+        history.end_at(entry);
+        let (mut route, base) = self.route_in(history, group, u64::MAX).await?;
+        for step in &mut route.steps {
+            step.last_index = step.last_index.min(entry.index);
+        }
+        Ok((route, base))
+    }
+
+    async fn route_in(
+        &self,
+        mut history: History,
+        group: GroupId,
+        moment_ms: u64,
+    ) -> Result<(Route, BaseReader), ArchiveError> {
+        let catalog = Catalog::load(&self.archive, group).await?;
+        let (sealing_key, oldest_ms) = (
+            self.key.sealing_key()?,
+            history.bases().first().map(|base| base.time_ms),
+        );
+        let mut best: Result<(Route, Base), _> = Err(ArchiveError::TooEarly { group, oldest_ms });
+        while let Some(route) = history.route_at(moment_ms) {
+            if best
+                .as_ref()
+                .is_ok_and(|(best_route, _)| route.end() < best_route.end())
+            {
+                break;
+            }
+            history.exclude_base(route.base);
+            let base = Base::read(&self.archive, &catalog, (group, route.base), Some(&sealing_key)).await;
+            match split_fault(base.and_then(|base| base.expect_rows(&catalog).map(|()| base)))? {
+                Ok(base) if base.expect_complete(&catalog).is_ok() => {
+                    best = Ok((route, base));
+                    break;
+                }
+                Ok(base) => best = best.or(Ok((route, base))),
+                Err(fault) => {
+                    tracing::warn!(%fault, "skipping a damaged or incomplete base snapshot");
+                    best = best.or(Err(fault.into()));
+                }
+            }
+        }
+        let (route, base) = best?;
+        if base.head.level.level > Level::MAX_SUPPORTED {
+            return Err(ArchiveError::NewerLevel(base.head.level));
+        }
+        let reader = BaseReader {
+            group,
+            key: self.key.clone(),
+            rows: PieceName::parse_all(&base.head.rows),
+            missing_pieces: base.pieces().filter(|name| !catalog.has(*name)).collect(),
+            catalog: Mutex::new(Arc::new(catalog)),
+            base,
+        };
+        Ok((route, reader))
+    }
+
+    /// The entries of a segment.
+    ///
+    /// # Errors
+    /// A fault in the segment's file, or an error from the destination.
+    pub async fn segment(&self, group: GroupId, name: SegmentName) -> Result<Vec<Entry>, ArchiveError> {
+        let (header, body) = FileHeader::read_whole(self.archive.destination(), &name.file(group)).await?;
+        let key = self.key.clone();
+        run_blocking(move || segment::open(&header, &body, &key)).await
+    }
+}
+
+/// Reads the rows and blobs of one base snapshot.
+pub struct BaseReader {
+    group: GroupId,
+    key: BackupKey,
+    catalog: Mutex<Arc<Catalog>>,
+    base: Base,
+    rows: Vec<PieceName>,
+    /// The body pieces that were in no pack when the base snapshot was opened.
+    missing_pieces: HashSet<PieceName>,
+}
+
+impl BaseReader {
+    /// The level of the base snapshot's state.
+    #[must_use]
+    pub fn level(&self) -> &LevelMark {
+        &self.base.head.level
+    }
+
+    /// The number of body pieces of the base snapshot that are in no pack.
+    #[must_use]
+    pub fn missing_piece_count(&self) -> usize {
+        self.missing_pieces.len()
+    }
+
+    /// The number of pages of rows in the base snapshot.
+    #[must_use]
+    pub fn page_count(&self) -> usize {
+        self.rows.len().div_ceil(ROWS_PIECES_BATCH_MAX)
+    }
+
+    /// Reads the rows of a page, counted from 0: a few mebibytes, in key order.
+    ///
+    /// # Errors
+    /// A fault in a pack, [`ArchiveError::Gone`], or an error from the destination.
+    pub async fn rows(&self, page: usize) -> Result<Vec<Row>, ArchiveError> {
+        let names = self.rows.chunks(ROWS_PIECES_BATCH_MAX).nth(page).unwrap_or_default();
+        let (pieces, group) = (self.read(names).await?, self.group);
+        run_blocking(move || {
+            let rows: Option<Vec<_>> = pieces.iter().map(|piece| pairs::unpack(piece)).collect();
+            let rows = rows.ok_or_else(|| FaultKind::Damaged.into_error(&PackName::folder(group)))?;
+            Ok(rows.into_iter().flatten().collect())
+        })
+        .await
+    }
+
+    /// Reads the records of blobs, in the order of `indexes`. Gives `None` for a blob that the state does not refer to, that no
+    /// replica had intact, or that is [missing](Self::missing_piece_count). Large batches save requests.
+    ///
+    /// # Errors
+    /// A fault in a pack, [`ArchiveError::Gone`], or an error from the destination.
+    pub async fn blobs(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, ArchiveError> {
+        let is_present = |name: &PieceName| *name != PieceName::NONE && !self.missing_pieces.contains(name);
+        let name_of = |index: &LogIndex| self.base.blob(*index).filter(is_present);
+        let names: Vec<_> = indexes.iter().map(name_of).collect();
+        let present: Vec<_> = names.iter().flatten().copied().collect();
+        let mut records = self.read(&present).await?.into_iter();
+        Ok(names.iter().map(|name| name.and_then(|_| records.next())).collect())
+    }
+
+    async fn read(&self, names: &[PieceName]) -> Result<Vec<Bytes>, ArchiveError> {
+        for _ in 0..CATALOG_RELOADS_MAX {
+            let catalog = self.catalog.lock().await.clone();
+            match catalog.read(names, Some(&self.key)).await {
+                Err(ArchiveError::Fault(Fault {
+                    kind: FaultKind::Missing,
+                    ..
+                })) => {}
+                outcome => return outcome,
+            }
+            // Only the first of several concurrent reads reloads the catalog.
+            let mut cached = self.catalog.lock().await;
+            if Arc::ptr_eq(&cached, &catalog) {
+                *cached = Arc::new(catalog.reload().await?);
+            }
+        }
+        Err(ArchiveError::Gone)
+    }
+}

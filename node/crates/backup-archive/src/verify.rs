@@ -1,0 +1,113 @@
+//! Decides which stored pieces a new base snapshot may rely on, and rereads a subset of their packs.
+//!
+//! Nodes cannot decrypt, so verifying a pack means reading all of it and comparing its checksums.
+//!
+//! Invariants
+//! - A base snapshot relies only on pieces that `prune` keeps: those of the latest base snapshot, and those in packs that are no
+//!   older than that snapshot.
+//! - A pack that the latest base snapshot does not list is verified before a new snapshot relies on it.
+//! - Every other pack is verified at least once in any [`VERIFY_RUNS`] consecutive base snapshots, whichever nodes write them.
+//! - A base snapshot relies on no piece of a pack that fails verification.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+use std::sync::Arc;
+
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::GroupId;
+
+use crate::base::Base;
+use crate::catalog::Catalog;
+use crate::error::{ArchiveError, map_read_error, run_blocking, split_fault};
+use crate::frame::FileHeader;
+use crate::label::Archive;
+use crate::limits::{PACK_VERIFY_CONCURRENCY, VERIFY_RUNS};
+use crate::names::{FileName, PackName, PieceName};
+
+/// The existing data that a new base snapshot of one group may reuse.
+pub(crate) struct ReusableData {
+    pub(crate) catalog: Catalog,
+    /// The latest base snapshot, if it can be read.
+    pub(crate) latest: Option<Arc<Base>>,
+    /// The log timestamp of the latest base snapshot, readable or not.
+    pub(crate) latest_ms: u64,
+}
+
+/// Selects which packs of the latest base snapshot are verified.
+#[derive(Clone, Copy)]
+pub(crate) struct VerifySelection {
+    /// A counter that increases with each base snapshot of the group.
+    pub(crate) run_number: u64,
+    /// If the packs total at most this many bytes, all are verified.
+    pub(crate) verify_all_bytes_max: u64,
+}
+
+impl ReusableData {
+    /// Returns the pieces that a new base snapshot need not write, each with its pack. Calls `progress` after reading each pack.
+    pub(crate) async fn verify(
+        self: &Arc<Self>,
+        (archive, group): (&Archive, GroupId),
+        selection: VerifySelection,
+        progress: &(dyn Fn() + Sync),
+    ) -> Result<HashMap<PieceName, PackName>, ArchiveError> {
+        let (mut verified, mut damaged) = (HashSet::new(), HashSet::new());
+        loop {
+            let (reusable, excluded_packs) = (self.clone(), damaged.clone());
+            let (pieces, mut pending_packs) = run_blocking(move || {
+                let pieces = reusable.pieces(&excluded_packs);
+                let pending_packs = reusable.packs_to_verify(&pieces, selection);
+                Ok((pieces, pending_packs))
+            })
+            .await?;
+            pending_packs.retain(|pack| verified.insert(*pack));
+            let damaged_before = damaged.len();
+            let read =
+                |pack: PackName| async move { is_intact(archive, pack.file(group)).await.map(|intact| (pack, intact)) };
+            let mut packs = stream::iter(pending_packs)
+                .map(read)
+                .buffered(PACK_VERIFY_CONCURRENCY)
+                .boxed();
+            while let Some((pack, is_intact_pack)) = packs.try_next().await? {
+                damaged.extend((!is_intact_pack).then_some(pack));
+                progress();
+            }
+            // Other copies replace the pieces of a damaged pack, and the packs with those copies may need verification too.
+            if damaged.len() == damaged_before {
+                return Ok(pieces);
+            }
+        }
+    }
+
+    /// The pieces that `prune` keeps, each with the latest pack that has it and is not `damaged`.
+    fn pieces(&self, damaged: &HashSet<PackName>) -> HashMap<PieceName, PackName> {
+        let pack_of = |name| self.catalog.packs_of(name).find(|pack| !damaged.contains(pack));
+        let base_pieces = self.latest.iter().flat_map(|base| base.pieces());
+        let base_pieces = base_pieces.filter_map(|name| Some((name, pack_of(name)?)));
+        let recent = self.catalog.packs().iter();
+        let recent = recent.filter(|pack| pack.name.time_ms >= self.latest_ms && !damaged.contains(&pack.name));
+        let recent = recent.flat_map(|pack| pack.pieces.iter().map(|(name, _)| (*name, pack.name)));
+        base_pieces.chain(recent).collect()
+    }
+
+    /// The packs of these pieces that are to be verified now.
+    fn packs_to_verify(&self, pieces: &HashMap<PieceName, PackName>, selection: VerifySelection) -> Vec<PackName> {
+        let used: BTreeSet<_> = pieces.values().copied().collect();
+        let packs = self.catalog.packs().iter().filter(|pack| used.contains(&pack.name));
+        let is_small = packs.map(|pack| pack.bytes).sum::<u64>() <= selection.verify_all_bytes_max;
+        let base_packs: HashSet<_> = self.latest.iter().flat_map(|base| &base.head.packs).collect();
+        let is_selected = |pack: &PackName| pack.random % VERIFY_RUNS == selection.run_number % VERIFY_RUNS;
+        let is_due = |pack: &PackName| is_small || is_selected(pack) || !base_packs.contains(&pack.leaf());
+        used.into_iter().filter(is_due).collect()
+    }
+}
+
+async fn is_intact(archive: &Archive, file: String) -> Result<bool, ArchiveError> {
+    let checked = match archive.destination().read(&file, None).await {
+        Ok(bytes) => run_blocking(move || FileHeader::parse_whole(&file, &bytes).map(drop)).await,
+        Err(error) => Err(map_read_error(&file, error)),
+    };
+    let checked = split_fault(checked)?;
+    if let Err(fault) = &checked {
+        tracing::warn!(%fault, "a pack of the backup failed verification, will write its pieces again");
+    }
+    Ok(checked.is_ok())
+}

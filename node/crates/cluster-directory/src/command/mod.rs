@@ -1,0 +1,655 @@
+//! The commands of the directory, one per file, and the enum that wraps them.
+//!
+//! Invariants
+//! - A command checks everything before it writes anything, so a rejection leaves the rows unchanged.
+//! - Command and field numbers are never reused. A new command requires its own level (DESIGN D21).
+//! - A reply reports only the outcome, never data that the caller can read itself.
+
+mod activate_account;
+mod add_account;
+mod add_address;
+mod add_alias;
+mod add_domain;
+mod add_domain_alias;
+mod advance_replica;
+mod announcements;
+mod append_events;
+mod backup;
+mod bootstrap;
+mod change_seats;
+mod disable_account;
+mod dkim;
+mod drain_shelf;
+mod enable_account;
+mod erasure;
+mod group_at_level;
+mod lists;
+mod machines;
+mod orders;
+mod outbound;
+mod passwords;
+mod raise_level;
+mod rebootstrap;
+mod record_foreign_from;
+mod recover_from_replica;
+mod remove_account;
+mod remove_address;
+mod remove_alias;
+mod remove_domain;
+mod remove_domain_alias;
+mod replace_replica;
+mod report_version;
+mod restore_account;
+mod retire_replicas;
+mod set_catch_all;
+mod set_credentials;
+mod set_policy;
+mod set_quota;
+mod set_seats;
+mod set_secret;
+mod set_send_as;
+mod steer_rebalance;
+
+use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
+use minicbor::{Decode, Encode};
+use replication::{AppliedAt, StateTxn};
+
+pub use activate_account::ActivateAccount;
+pub use add_account::AddAccount;
+pub use add_address::AddAddress;
+pub use add_alias::AddAlias;
+pub use add_domain::AddDomain;
+pub use add_domain_alias::AddDomainAlias;
+pub use advance_replica::AdvanceReplica;
+pub use announcements::{AddAnnouncement, WithdrawAnnouncement};
+pub use append_events::AppendEvents;
+pub use backup::{
+    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
+};
+pub use bootstrap::{BootstrapCluster, InitialPolicy, NewNode, NewReplica, NewShelf};
+pub use change_seats::ChangeSeats;
+pub use disable_account::DisableAccount;
+pub use dkim::{AdvanceDkim, DkimStep, RotateDkim};
+pub use drain_shelf::DrainShelf;
+pub use enable_account::EnableAccount;
+pub use erasure::{BeginErasure, EndErasure};
+pub use group_at_level::GroupAtLevel;
+pub use lists::{CountListHits, RemoveListRule, SetListRule};
+pub use machines::{
+    AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress, SetFloatingHolder, SetNodeKey,
+    SetPublicEndpoints,
+};
+pub use orders::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates};
+pub use outbound::{SetAllowance, SetForwarding};
+pub use passwords::{AddAppPassword, ChangePassword, RecordAppPasswordUse, RemoveAppPasswords, RenewCredentials};
+pub use raise_level::RaiseLevel;
+pub use rebootstrap::RebootstrapCluster;
+pub use record_foreign_from::RecordForeignFrom;
+pub use recover_from_replica::RecoverFromReplica;
+pub use remove_account::RemoveAccount;
+pub use remove_address::RemoveAddress;
+pub use remove_alias::RemoveAlias;
+pub use remove_domain::RemoveDomain;
+pub use remove_domain_alias::RemoveDomainAlias;
+pub use replace_replica::ReplaceReplica;
+pub use report_version::ReportVersion;
+pub use restore_account::RestoreAccount;
+pub use retire_replicas::RetireReplicas;
+pub use set_catch_all::SetCatchAll;
+pub use set_credentials::SetCredentials;
+pub use set_policy::{PolicyChange, SetPolicy};
+pub use set_quota::SetQuota;
+pub use set_seats::SetSeats;
+pub use set_secret::SetSecret;
+pub use set_send_as::SetSendAs;
+pub use steer_rebalance::SteerRebalance;
+
+use super::limits::{
+    CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, RELEASE_NAME_BYTES_MAX, SCHEME_BYTES_MAX,
+};
+use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount, SecretName};
+use super::rejection::{CommandError, Rejection};
+use super::rows::{self, Rows};
+
+/// A change to the directory, as stored in the log of the system group.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+#[allow(missing_docs, reason = "each variant is its command's own type, documented there")]
+pub enum DirectoryCommand {
+    #[n(0)]
+    BootstrapCluster(#[n(0)] BootstrapCluster),
+    #[n(1)]
+    AddDomain(#[n(0)] AddDomain),
+    #[n(2)]
+    RemoveDomain(#[n(0)] RemoveDomain),
+    #[n(3)]
+    AddDomainAlias(#[n(0)] AddDomainAlias),
+    #[n(4)]
+    RemoveDomainAlias(#[n(0)] RemoveDomainAlias),
+    #[n(5)]
+    AddAccount(#[n(0)] AddAccount),
+    #[n(6)]
+    ActivateAccount(#[n(0)] ActivateAccount),
+    #[n(7)]
+    DisableAccount(#[n(0)] DisableAccount),
+    #[n(8)]
+    EnableAccount(#[n(0)] EnableAccount),
+    #[n(9)]
+    RemoveAccount(#[n(0)] RemoveAccount),
+    #[n(10)]
+    SetCredentials(#[n(0)] SetCredentials),
+    #[n(11)]
+    SetQuota(#[n(0)] SetQuota),
+    #[n(12)]
+    AddAddress(#[n(0)] AddAddress),
+    #[n(13)]
+    RemoveAddress(#[n(0)] RemoveAddress),
+    #[n(14)]
+    AddAlias(#[n(0)] AddAlias),
+    #[n(15)]
+    RemoveAlias(#[n(0)] RemoveAlias),
+    #[n(16)]
+    SetCatchAll(#[n(0)] SetCatchAll),
+    #[n(17)]
+    SetPolicy(#[n(0)] SetPolicy),
+    #[n(18)]
+    RetireReplicas(#[n(0)] RetireReplicas),
+    #[n(19)]
+    ReplaceReplica(#[n(0)] ReplaceReplica),
+    #[n(20)]
+    AdvanceReplica(#[n(0)] AdvanceReplica),
+    #[n(21)]
+    AppendEvents(#[n(0)] AppendEvents),
+    #[n(22)]
+    RecoverFromReplica(#[n(0)] RecoverFromReplica),
+    #[n(110)]
+    RebootstrapCluster(#[n(0)] RebootstrapCluster),
+    #[n(23)]
+    DrainShelf(#[n(0)] DrainShelf),
+    #[n(24)]
+    RestoreAccount(#[n(0)] RestoreAccount),
+    #[n(25)]
+    BeginErasure(#[n(0)] BeginErasure),
+    #[n(26)]
+    EndErasure(#[n(0)] EndErasure),
+    // 27 stays unused: the golden logs use it as an unknown command.
+    #[n(28)]
+    ReportVersion(#[n(0)] ReportVersion),
+    #[n(29)]
+    RaiseLevel(#[n(0)] RaiseLevel),
+    #[n(30)]
+    GroupAtLevel(#[n(0)] GroupAtLevel),
+    #[n(31)]
+    SetSendAs(#[n(0)] SetSendAs),
+    #[n(32)]
+    RecordForeignFrom(#[n(0)] RecordForeignFrom),
+    #[n(41)]
+    AdvanceOrder(#[n(0)] AdvanceOrder),
+    #[n(42)]
+    ConfirmChallenges(#[n(0)] ConfirmChallenges),
+    #[n(43)]
+    RenewCertificates(#[n(0)] RenewCertificates),
+    #[n(65)]
+    AdvanceDkim(#[n(0)] AdvanceDkim),
+    #[n(66)]
+    RotateDkim(#[n(0)] RotateDkim),
+    #[n(100)]
+    SetBackupDestination(#[n(0)] SetBackupDestination),
+    #[n(101)]
+    StopBackup(#[n(0)] StopBackup),
+    #[n(102)]
+    ScheduleBackup(#[n(0)] ScheduleBackup),
+    #[n(103)]
+    BeginBackupRun(#[n(0)] BeginBackupRun),
+    #[n(104)]
+    ResumeBackupLog(#[n(0)] ResumeBackupLog),
+    #[n(105)]
+    ReportBackup(#[n(0)] ReportBackup),
+    #[n(45)]
+    SetSeats(#[n(0)] SetSeats),
+    #[n(46)]
+    ChangeSeats(#[n(0)] ChangeSeats),
+    #[n(50)]
+    AddAnnouncement(#[n(0)] AddAnnouncement),
+    #[n(51)]
+    WithdrawAnnouncement(#[n(0)] WithdrawAnnouncement),
+    #[n(55)]
+    SteerRebalance(#[n(0)] SteerRebalance),
+    #[n(56)]
+    SetPublicEndpoints(#[n(0)] SetPublicEndpoints),
+    #[n(57)]
+    SetFloatingHolder(#[n(0)] SetFloatingHolder),
+    #[n(60)]
+    SetForwarding(#[n(0)] SetForwarding),
+    #[n(61)]
+    SetAllowance(#[n(0)] SetAllowance),
+    #[n(80)]
+    ChangePassword(#[n(0)] ChangePassword),
+    #[n(81)]
+    RenewCredentials(#[n(0)] RenewCredentials),
+    #[n(82)]
+    AddAppPassword(#[n(0)] AddAppPassword),
+    #[n(83)]
+    RemoveAppPasswords(#[n(0)] RemoveAppPasswords),
+    #[n(84)]
+    RecordAppPasswordUse(#[n(0)] RecordAppPasswordUse),
+    #[n(33)]
+    AddNode(#[n(0)] AddNode),
+    #[n(34)]
+    SetAddress(#[n(0)] SetAddress),
+    #[n(35)]
+    RemoveNode(#[n(0)] RemoveNode),
+    #[n(36)]
+    DrainNode(#[n(0)] DrainNode),
+    #[n(37)]
+    AddShelf(#[n(0)] AddShelf),
+    #[n(38)]
+    RemoveShelf(#[n(0)] RemoveShelf),
+    #[n(39)]
+    SetNodeKey(#[n(0)] SetNodeKey),
+    #[n(40)]
+    SetSecret(#[n(0)] SetSecret),
+    #[n(70)]
+    SetListRule(#[n(0)] SetListRule),
+    #[n(71)]
+    RemoveListRule(#[n(0)] RemoveListRule),
+    #[n(72)]
+    CountListHits(#[n(0)] CountListHits),
+}
+
+/// The result of a command.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum ChangeReply {
+    /// The requested state now holds; it may have held before.
+    #[n(0)]
+    Done,
+    /// An account in state `Creating`. The caller creates the account's mailboxes in `group`, then sends [`ActivateAccount`].
+    #[n(1)]
+    AccountAdded {
+        /// The account id.
+        #[n(0)]
+        account: AccountId,
+        /// The account's group.
+        #[n(1)]
+        group: GroupId,
+        /// Whether the account already existed from an interrupted attempt.
+        #[n(2)]
+        resumed: bool,
+    },
+    /// The command was rejected, and nothing has changed.
+    #[n(2)]
+    Rejected(#[n(0)] Rejection),
+    /// A successor replica is planned on the requested shelf.
+    #[n(3)]
+    ReplicaPlanned {
+        /// The id of the new replica.
+        #[n(0)]
+        replica: ReplicaId,
+    },
+    /// The announcement is on the service page.
+    #[n(10)]
+    AnnouncementAdded {
+        /// The announcement's number.
+        #[n(0)]
+        number: u64,
+    },
+    /// The node's version report was recorded, and this is the cluster's level. A node whose release does not support that level
+    /// must exit.
+    #[n(4)]
+    AtLevel(#[n(0)] LevelMark),
+}
+
+impl ChangeReply {
+    /// Decodes a reply of the state machine.
+    ///
+    /// # Errors
+    /// A description of the decoding error.
+    pub fn from_reply(reply: &[u8]) -> Result<Self, String> {
+        super::record::decode(reply)
+    }
+}
+
+impl DirectoryCommand {
+    /// Encodes the command as a log payload.
+    #[must_use]
+    pub fn to_payload(&self) -> Vec<u8> {
+        super::record::encode(self)
+    }
+
+    /// The lowest level at which the system group accepts the command.
+    #[must_use]
+    pub fn level(&self) -> Level {
+        match self {
+            Self::AddNode(_)
+            | Self::SetAddress(_)
+            | Self::RemoveNode(_)
+            | Self::DrainNode(_)
+            | Self::AddShelf(_)
+            | Self::RemoveShelf(_)
+            | Self::SetSeats(_)
+            | Self::ChangeSeats(_)
+            | Self::SteerRebalance(_) => Level::GROWTH,
+            Self::AdvanceOrder(_) | Self::ConfirmChallenges(_) | Self::RenewCertificates(_) => Level::SERVICE_ADDRESSES,
+            Self::ChangePassword(_)
+            | Self::RenewCredentials(_)
+            | Self::AddAppPassword(_)
+            | Self::RemoveAppPasswords(_)
+            | Self::RecordAppPasswordUse(_) => Level::APP_PASSWORDS,
+            Self::AdvanceDkim(_) | Self::RotateDkim(_) => Level::OUTBOUND_MAIL,
+            Self::SetBackupDestination(_)
+            | Self::StopBackup(_)
+            | Self::ScheduleBackup(_)
+            | Self::BeginBackupRun(_)
+            | Self::ResumeBackupLog(_)
+            | Self::ReportBackup(_) => Level::BACKUP,
+            Self::SetSecret(command) if command.name == SecretName::CertificateKeys => Level::SERVICE_ADDRESSES,
+            Self::SetSecret(command) if command.name == SecretName::SrsKeys => Level::OUTBOUND_MAIL,
+            Self::AddAlias(AddAlias { targets, .. }) | Self::SetForwarding(SetForwarding { targets, .. })
+                if targets.iter().any(crate::record::Target::is_cased) =>
+            {
+                Level::FORWARDING
+            }
+            Self::SetPolicy(command) if command.needs_forwarding() => Level::FORWARDING,
+            Self::AddAlias(command) if command.has_remote_target() => Level::OUTBOUND_MAIL,
+            Self::SetForwarding(_) | Self::SetAllowance(_) => Level::OUTBOUND_MAIL,
+            Self::RebootstrapCluster(_) => Level::BACKUP,
+            Self::SetNodeKey(_) | Self::SetSecret(_) => Level::NODE_KEYS,
+            Self::DrainShelf(command) if command.accept_risk => Level::RISKY_DRAINS,
+            Self::SetPublicEndpoints(_) | Self::SetFloatingHolder(_) => Level::SERVICE_ADDRESSES,
+            Self::SetPolicy(command) if command.needs_undelete() => Level::UNDELETE,
+            Self::SetPolicy(command) if command.needs_account_rules() => Level::ACCOUNT_RULES,
+            Self::AddAnnouncement(_) | Self::WithdrawAnnouncement(_) => Level::SERVICE_ADDRESSES,
+            Self::SetSendAs(_) | Self::RecordForeignFrom(_) => Level::ACCOUNT_RULES,
+            Self::SetListRule(_) | Self::RemoveListRule(_) | Self::CountListHits(_) => Level::SCREENING,
+            _ => Level::FIRST,
+        }
+    }
+
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        if self.level() == Level::FORWARDING && applied.level < Level::FORWARDING {
+            let reason = format!("it needs level {}", Level::FORWARDING);
+            return Err(Rejection::Unreadable { reason }.into());
+        }
+        match self {
+            Self::BootstrapCluster(command) => command.apply(txn, applied),
+            Self::AddDomain(command) => command.apply(txn),
+            Self::RemoveDomain(command) => command.apply(txn),
+            Self::AddDomainAlias(command) => command.apply(txn),
+            Self::RemoveDomainAlias(command) => command.apply(txn),
+            Self::AddAccount(command) => command.apply(txn, applied),
+            Self::ActivateAccount(command) => command.apply(txn),
+            Self::DisableAccount(command) => command.apply(txn),
+            Self::EnableAccount(command) => command.apply(txn),
+            Self::RemoveAccount(command) => command.apply(txn, applied),
+            Self::SetCredentials(command) => command.apply(txn, applied),
+            Self::ChangePassword(command) => command.apply(txn, applied),
+            Self::RenewCredentials(command) => command.apply(txn, applied),
+            Self::AddAppPassword(command) => command.apply(txn, applied),
+            Self::RemoveAppPasswords(command) => command.apply(txn, applied),
+            Self::RecordAppPasswordUse(command) => command.apply(txn, applied),
+            Self::SetQuota(command) => command.apply(txn),
+            Self::AddAddress(command) => command.apply(txn),
+            Self::RemoveAddress(command) => command.apply(txn),
+            Self::AddAlias(command) => command.apply(txn, applied),
+            Self::SetForwarding(command) => command.apply(txn, applied),
+            Self::SetAllowance(command) => command.apply(txn, applied),
+            Self::RemoveAlias(command) => command.apply(txn),
+            Self::SetCatchAll(command) => command.apply(txn),
+            Self::SetPolicy(command) => command.apply(txn, applied),
+            Self::RetireReplicas(command) => command.apply(txn, applied),
+            Self::ReplaceReplica(command) => command.apply(txn),
+            Self::AdvanceReplica(command) => command.apply(txn),
+            Self::SetSeats(command) => command.apply(txn, applied),
+            Self::ChangeSeats(command) => command.apply(txn, applied),
+            Self::AppendEvents(command) => command.apply(txn),
+            Self::DrainShelf(command) => command.apply(txn, applied),
+            Self::SteerRebalance(command) => command.apply(txn, applied),
+            Self::AddNode(command) => command.apply(txn, applied),
+            Self::SetAddress(command) => command.apply(txn, applied),
+            Self::RemoveNode(command) => command.apply(txn, applied),
+            Self::DrainNode(command) => command.apply(txn, applied),
+            Self::SetPublicEndpoints(command) => command.apply(txn, applied),
+            Self::SetFloatingHolder(command) => command.apply(txn, applied),
+            Self::AddShelf(command) => command.apply(txn, applied),
+            Self::RemoveShelf(command) => command.apply(txn, applied),
+            Self::SetNodeKey(command) => command.apply(txn, applied),
+            Self::SetSecret(command) => command.apply(txn, applied),
+            Self::AdvanceOrder(command) => command.apply(txn, applied),
+            Self::ConfirmChallenges(command) => command.apply(txn, applied),
+            Self::RenewCertificates(command) => command.apply(txn, applied),
+            Self::AdvanceDkim(command) => command.apply(txn, applied),
+            Self::RotateDkim(command) => command.apply(txn, applied),
+            Self::SetBackupDestination(command) => command.apply(txn, applied),
+            Self::StopBackup(command) => command.apply(txn, applied),
+            Self::ScheduleBackup(command) => command.apply(txn, applied),
+            Self::BeginBackupRun(command) => command.apply(txn, applied),
+            Self::ResumeBackupLog(command) => command.apply(txn, applied),
+            Self::ReportBackup(command) => command.apply(txn, applied),
+            Self::RecoverFromReplica(command) => command.apply(txn, applied),
+            Self::RebootstrapCluster(command) => command.apply(txn, applied),
+            Self::RestoreAccount(command) => command.apply(txn, applied),
+            Self::BeginErasure(command) => command.apply(txn, applied),
+            Self::EndErasure(command) => command.apply(txn),
+            Self::ReportVersion(command) => command.apply(txn),
+            Self::RaiseLevel(command) => command.apply(txn),
+            Self::GroupAtLevel(command) => command.apply(txn),
+            Self::AddAnnouncement(command) => command.apply(txn, applied),
+            Self::WithdrawAnnouncement(command) => command.apply(txn, applied),
+            Self::SetSendAs(command) => command.apply(txn, applied),
+            Self::RecordForeignFrom(command) => command.apply(txn, applied),
+            Self::SetListRule(command) => command.apply(txn, applied),
+            Self::RemoveListRule(command) => command.apply(txn, applied),
+            Self::CountListHits(command) => command.apply(txn, applied),
+        }
+    }
+}
+
+macro_rules! into_command {
+    ($($name:ident),+) => {
+        $(impl From<$name> for DirectoryCommand {
+            fn from(command: $name) -> Self {
+                Self::$name(command)
+            }
+        })+
+    };
+}
+
+into_command!(
+    BootstrapCluster,
+    AddDomain,
+    RemoveDomain,
+    AddDomainAlias,
+    RemoveDomainAlias,
+    AddAccount,
+    ActivateAccount,
+    DisableAccount,
+    EnableAccount,
+    RemoveAccount,
+    SetCredentials,
+    ChangePassword,
+    RenewCredentials,
+    AddAppPassword,
+    RemoveAppPasswords,
+    RecordAppPasswordUse,
+    SetQuota,
+    AddAddress,
+    RemoveAddress,
+    AddAlias,
+    RemoveAlias,
+    SetForwarding,
+    SetAllowance,
+    SetCatchAll,
+    SetPolicy,
+    RetireReplicas,
+    ReplaceReplica,
+    AdvanceReplica,
+    SetSeats,
+    ChangeSeats,
+    AppendEvents,
+    DrainShelf,
+    SteerRebalance,
+    AddNode,
+    SetAddress,
+    SetPublicEndpoints,
+    SetFloatingHolder,
+    RemoveNode,
+    DrainNode,
+    AddShelf,
+    RemoveShelf,
+    SetNodeKey,
+    SetSecret,
+    AdvanceOrder,
+    ConfirmChallenges,
+    RenewCertificates,
+    AdvanceDkim,
+    RotateDkim,
+    SetBackupDestination,
+    StopBackup,
+    ScheduleBackup,
+    BeginBackupRun,
+    ResumeBackupLog,
+    ReportBackup,
+    RecoverFromReplica,
+    RebootstrapCluster,
+    RestoreAccount,
+    BeginErasure,
+    EndErasure,
+    ReportVersion,
+    RaiseLevel,
+    GroupAtLevel,
+    AddAnnouncement,
+    WithdrawAnnouncement,
+    SetSendAs,
+    RecordForeignFrom,
+    SetListRule,
+    RemoveListRule,
+    CountListHits
+);
+
+/// Returns the cluster record, or rejects the command if the cluster is not bootstrapped yet.
+fn require_cluster(rows: &dyn Rows) -> Result<Cluster, CommandError> {
+    rows::cluster(rows)?.ok_or_else(|| Rejection::NotBootstrapped.into())
+}
+
+/// Rejects a command of [`Level::ACCOUNT_RULES`] below that level, where older releases cannot decode it.
+fn ensure_account_rules_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::ACCOUNT_RULES {
+        let reason = format!("it needs level {}", Level::ACCOUNT_RULES);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// Rejects a command of [`Level::GROWTH`] below that level.
+fn ensure_growth_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::GROWTH {
+        let reason = format!("it needs level {}", Level::GROWTH);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// Rejects a command of [`Level::NODE_KEYS`] below that level.
+fn ensure_node_keys_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::NODE_KEYS {
+        let reason = format!("it needs level {}", Level::NODE_KEYS);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// Rejects a command of [`Level::SERVICE_ADDRESSES`] below that level.
+fn ensure_one_name_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::SERVICE_ADDRESSES {
+        let reason = format!("it needs level {}", Level::SERVICE_ADDRESSES);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// Rejects a command of [`Level::OUTBOUND_MAIL`] below that level.
+fn ensure_mail_out_level(applied: &AppliedAt) -> Result<(), CommandError> {
+    if applied.level < Level::OUTBOUND_MAIL {
+        let reason = format!("it needs level {}", Level::OUTBOUND_MAIL);
+        return Err(Rejection::Unreadable { reason }.into());
+    }
+    Ok(())
+}
+
+/// Checks only the length: whether a time zone exists depends on the machine.
+fn ensure_policy_text(text: &str) -> Result<(), CommandError> {
+    if text.len() > POLICY_TEXT_BYTES_MAX {
+        return Err(Rejection::too_many("octets of a time zone or a network", POLICY_TEXT_BYTES_MAX).into());
+    }
+    Ok(())
+}
+
+/// Returns the account, or rejects the command if it does not exist.
+fn existing_account(rows: &dyn Rows, account: AccountId) -> Result<Account, CommandError> {
+    match rows::account(rows, account)? {
+        Some(record) => Ok(record),
+        None if rows::removed(rows, account)?.is_some() || rows::is_erased(rows, account)? => {
+            Err(Rejection::AccountRemoved { account }.into())
+        }
+        None => Err(Rejection::NoSuchAccount { account }.into()),
+    }
+}
+
+/// Returns the removed account, or rejects the command if it cannot be restored.
+fn restorable_account(rows: &dyn Rows, account: AccountId) -> Result<RemovedAccount, CommandError> {
+    match rows::removed(rows, account)? {
+        Some(removed) if !removed.is_erased => Ok(removed),
+        Some(_) => Err(Rejection::MailErased { account }.into()),
+        None if rows::is_erased(rows, account)? => Err(Rejection::MailErased { account }.into()),
+        None => {
+            existing_account(rows, account)?;
+            Err(Rejection::NotRemoved { account }.into())
+        }
+    }
+}
+
+/// Rejects a domain that is unknown or is a domain alias.
+fn ensure_own_domain(rows: &dyn Rows, domain: &Domain) -> Result<(), CommandError> {
+    let domain = domain.clone();
+    match rows::domain(rows, &domain)?.map(|record| record.kind) {
+        Some(DomainKind::Own { .. }) => Ok(()),
+        Some(DomainKind::AliasOf(of)) => Err(Rejection::DomainIsAlias { domain, of }.into()),
+        None => Err(Rejection::NoSuchDomain { domain }.into()),
+    }
+}
+
+/// Rejects an address that an account or alias already uses.
+fn ensure_address_unused(rows: &dyn Rows, address: &Address) -> Result<(), CommandError> {
+    let by = match rows::owner(rows, address)? {
+        Some(account) => format!("account {account}"),
+        None if rows::alias(rows, address)?.is_some() => "an alias".to_owned(),
+        None => return Ok(()),
+    };
+    let address = address.clone();
+    Err(Rejection::AddressTaken { address, by }.into())
+}
+
+/// Rejects a release name that is too long.
+fn ensure_release_name(release: &str) -> Result<(), CommandError> {
+    if release.len() > RELEASE_NAME_BYTES_MAX {
+        return Err(Rejection::too_many("octets of the name of a release", RELEASE_NAME_BYTES_MAX).into());
+    }
+    Ok(())
+}
+
+fn ensure_credentials(credentials: &[Credential]) -> Result<(), CommandError> {
+    if credentials.len() > CREDENTIALS_MAX {
+        return Err(Rejection::too_many("credentials of an account", CREDENTIALS_MAX).into());
+    }
+    let is_within_limits = |credential: &Credential| {
+        (1..=SCHEME_BYTES_MAX).contains(&credential.scheme.len())
+            && (1..=CREDENTIAL_BYTES_MAX).contains(&credential.value.len())
+    };
+    if credentials.iter().all(is_within_limits) {
+        return Ok(());
+    }
+    Err(Rejection::BadCredential {
+        scheme_max: SCHEME_BYTES_MAX as u64,
+        value_max: CREDENTIAL_BYTES_MAX as u64,
+    }
+    .into())
+}

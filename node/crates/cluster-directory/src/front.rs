@@ -1,0 +1,814 @@
+//! The client handle through which a node that serves clients queries and changes the directory, wherever the directory's
+//! replicas are.
+//!
+//! Invariants
+//! - A local read is enough for a positive answer. A negative answer is permanent only if a read at a ReadIndex token confirms
+//!   it. If ReadIndex fails, the error is temporary (DESIGN D16).
+//! - Every call ends within the timeouts in [`super::limits`].
+
+mod backup;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark};
+use replication::{Command, GroupClient, ProposeError, Token};
+
+use super::command::{
+    AddAccount, AddAnnouncement, ChangeReply, DirectoryCommand, GroupAtLevel, RaiseLevel, ReportVersion,
+};
+use super::limits::{CHANGE_TIMEOUT, LOCAL_READ_TIMEOUT, PAGE_ROWS_MAX, READ_INDEX_TIMEOUT};
+use super::query::{
+    AccountSummary, AliasSummary, CertificateRecords, DomainSummary, JournalEntry, Keyring, ListRules, ListSelector,
+    LoginRecord, LoginReply, Page, RemovedSummary, Reply, Request, Resolution, Route, Topology,
+};
+use super::record::{
+    self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, SecretName, SendAsState,
+};
+use super::rejection::Rejection;
+
+/// The directory cannot be read with the required consistency. Always temporary.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the directory cannot answer now: {reason}")]
+pub struct Unavailable {
+    /// The cause, for the log.
+    pub reason: String,
+}
+
+impl Unavailable {
+    fn new(reason: impl std::fmt::Display) -> Self {
+        let reason = reason.to_string();
+        Self { reason }
+    }
+}
+
+/// Why an address could not be resolved.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ResolveError {
+    /// Permanent (5.1.1).
+    #[error("there is no such user")]
+    NoSuchUser,
+    /// Permanent (5.7.1, or a case for relaying).
+    #[error("the domain is not one of this cluster")]
+    NoSuchDomain,
+    /// Permanent (5.2.1): an administrator disabled the account, so the sender should get a bounce now rather than in five days.
+    #[error("the account is disabled")]
+    Disabled,
+    /// Temporary (4.2.1): the account is being created.
+    #[error("the account is not ready yet")]
+    NotReady,
+    /// Temporary (4.3.5), so that no mail is lost until an administrator shortens the aliases.
+    #[error("the address leads to too many others")]
+    TooManyTargets,
+    /// Temporary (4.3.5): no account exists yet that could be the postmaster.
+    #[error("no account takes mail for postmaster yet")]
+    NoPostmaster,
+    /// Temporary (4.3.0): the directory cannot confirm a negative answer.
+    #[error(transparent)]
+    Unavailable(#[from] Unavailable),
+}
+
+impl ResolveError {
+    /// Whether a retry is pointless. True only for answers that ReadIndex confirmed.
+    #[must_use]
+    pub fn is_permanent(&self) -> bool {
+        matches!(self, Self::NoSuchUser | Self::NoSuchDomain | Self::Disabled)
+    }
+}
+
+/// Why a change did not happen, or may not have happened.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ChangeError {
+    /// The directory rejected the change; nothing changed.
+    #[error(transparent)]
+    Rejected(#[from] Rejection),
+    /// The proposal had no effect, or its outcome is unknown ([`ProposeError::Uncertain`]).
+    #[error(transparent)]
+    Proposal(#[from] ProposeError),
+    /// The change took effect, but the reply comes from a newer release.
+    #[error("the directory applied the change, but this release cannot read its reply: {0}")]
+    Unreadable(String),
+}
+
+/// The id and group that [`Directory::add_account`] has assigned to an account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NewAccount {
+    /// The account id.
+    pub account: AccountId,
+    /// The mail group in which to create the account's mailboxes.
+    pub group: GroupId,
+    /// Whether an earlier attempt had already assigned the id and group.
+    pub resumed: bool,
+}
+
+/// The consistency of a read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Read {
+    /// Reads the nearest replica: always available, but may be slightly stale.
+    Local,
+    /// Sees every change acknowledged before the read. Needs a quorum of the system group.
+    Fresh,
+}
+
+/// A handle to the directory. Cheap to clone.
+#[derive(Clone)]
+pub struct Directory {
+    client: Arc<dyn GroupClient>,
+}
+
+impl Directory {
+    /// A handle over `client`.
+    #[must_use]
+    pub fn new(client: Arc<dyn GroupClient>) -> Self {
+        Self { client }
+    }
+
+    pub(super) fn client(&self) -> &Arc<dyn GroupClient> {
+        &self.client
+    }
+
+    /// Proposes a change and waits until it is committed and applied.
+    ///
+    /// # Errors
+    /// When the change was rejected, or could not be committed in time.
+    pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<ChangeReply, ChangeError> {
+        let command = command.into();
+        let payload = Bytes::from(record::encode(&command));
+        let command = Command {
+            payload,
+            blob: None,
+            level: command.level(),
+        };
+        let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_TIMEOUT).await?;
+        match record::decode(&applied.reply) {
+            Ok(ChangeReply::Rejected(rejection)) => Err(rejection.into()),
+            Ok(outcome) => Ok(outcome),
+            Err(reason) => Err(ChangeError::Unreadable(reason)),
+        }
+    }
+
+    /// Assigns an account its id and group, or returns those from an interrupted attempt.
+    ///
+    /// # Errors
+    /// When the change was rejected, or could not be committed in time.
+    pub async fn add_account(&self, command: AddAccount) -> Result<NewAccount, ChangeError> {
+        match self.change(command).await? {
+            ChangeReply::AccountAdded {
+                account,
+                group,
+                resumed,
+            } => Ok(NewAccount {
+                account,
+                group,
+                resumed,
+            }),
+            other => Err(ChangeError::Unreadable(format!(
+                "unexpected reply to adding an account: {other:?}"
+            ))),
+        }
+    }
+
+    /// Reports which release a node runs. Returns the cluster's level; a node whose release does not support that level must
+    /// exit.
+    ///
+    /// # Errors
+    /// When the change was rejected, or could not be committed in time.
+    pub async fn report_version(&self, command: ReportVersion) -> Result<LevelMark, ChangeError> {
+        match self.change(command).await? {
+            ChangeReply::AtLevel(mark) => Ok(mark),
+            other => Err(ChangeError::Unreadable(format!(
+                "unexpected reply to a version report: {other:?}"
+            ))),
+        }
+    }
+
+    /// Raises the cluster to its next level.
+    ///
+    /// # Errors
+    /// When the change could not be committed in time, or was rejected because a node or group is not ready. A repeated call is
+    /// rejected, too: [`Rejection::NotTheNextLevel`] then shows that the cluster is at that level.
+    pub async fn raise_level(&self, to: LevelMark) -> Result<(), ChangeError> {
+        self.change(RaiseLevel { target: to }).await.map(drop)
+    }
+
+    /// Records that a group has adopted a level.
+    ///
+    /// # Errors
+    /// When the change was rejected, or could not be committed in time.
+    pub async fn record_group_level(&self, group: GroupId, level: Level) -> Result<(), ChangeError> {
+        self.change(GroupAtLevel { group, level }).await.map(drop)
+    }
+
+    /// Resolves `address` to at least one recipient. A route with remote recipients always comes from a fresh read.
+    ///
+    /// # Errors
+    /// When the address has no recipient, permanently or temporarily.
+    pub async fn resolve(&self, address: &Address) -> Result<Route, ResolveError> {
+        self.route(&Request::Resolve(address.clone())).await
+    }
+
+    /// Resolves `postmaster` without a domain (RFC 5321 4.5.1).
+    ///
+    /// # Errors
+    /// When `postmaster` temporarily has no recipient.
+    pub async fn resolve_postmaster(&self) -> Result<Route, ResolveError> {
+        self.route(&Request::ResolvePostmaster).await
+    }
+
+    async fn route(&self, request: &Request) -> Result<Route, ResolveError> {
+        let is_positive = |reply: &Reply| matches!(reply, Reply::Resolution(Resolution::Found(_)));
+        match self.query_confirming_negative(request, is_positive).await? {
+            Reply::Resolution(resolution) => match resolution {
+                Resolution::Found(accounts) => Ok(accounts.into()),
+                Resolution::WithRemote(route) => Ok(route),
+                Resolution::NoSuchUser => Err(ResolveError::NoSuchUser),
+                Resolution::NoSuchDomain => Err(ResolveError::NoSuchDomain),
+                Resolution::Disabled => Err(ResolveError::Disabled),
+                Resolution::NotReady => Err(ResolveError::NotReady),
+                Resolution::TooManyTargets => Err(ResolveError::TooManyTargets),
+                Resolution::NoPostmaster => Err(ResolveError::NoPostmaster),
+            },
+            other => Err(unexpected_reply(&other).into()),
+        }
+    }
+
+    /// The account that logs in by `name`: a full address, or a bare name in the default domain.
+    ///
+    /// With [`Read::Local`], only a matching password is conclusive. After a mismatch the caller must repeat the read with
+    /// [`Read::Fresh`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn login_record(&self, name: &str, read: Read) -> Result<Option<LoginRecord>, Unavailable> {
+        match self.query(&Request::Login(name.to_owned()), read).await? {
+            Reply::Login(LoginReply::Known(record)) => Ok(Some(record)),
+            Reply::Login(LoginReply::Unknown) => Ok(None),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// Whether `account` may send as `address`. A negative answer is confirmed by ReadIndex.
+    ///
+    /// # Errors
+    /// When the directory cannot confirm a negative answer.
+    pub async fn may_send_as(&self, account: AccountId, address: &Address) -> Result<bool, Unavailable> {
+        let address = address.clone();
+        let request = Request::MaySendAs { account, address };
+        match self
+            .query_confirming_negative(&request, |reply| *reply == Reply::MaySendAs(true))
+            .await?
+        {
+            Reply::MaySendAs(is_allowed) => Ok(is_allowed),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The addresses that `account` may send as, without `+detail`; its primary address comes first.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn identities(&self, account: AccountId, read: Read) -> Result<Vec<Address>, Unavailable> {
+        match self.query(&Request::Identities(account), read).await? {
+            Reply::Identities(addresses) => Ok(addresses),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The send-as rights of an account, and its foreign From records. Needs [`Level::ACCOUNT_RULES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn send_as_state(&self, account: AccountId, read: Read) -> Result<SendAsState, Unavailable> {
+        match self.query(&Request::SendAsState(account), read).await? {
+            Reply::SendAsState(state) => Ok(state),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A page of the accounts that have send-as rights or foreign From records, by id, after `after`. Needs
+    /// [`Level::ACCOUNT_RULES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn send_as_states(
+        &self,
+        after: Option<AccountId>,
+        read: Read,
+    ) -> Result<Page<(AccountId, SendAsState)>, Unavailable> {
+        let limit = page_row_limit();
+        match self.query(&Request::SendAsStates { after, limit }, read).await? {
+            Reply::SendAsStates(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The forwarding and the sending rate limit of an account. Needs [`Level::OUTBOUND_MAIL`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn outbound_settings(&self, account: AccountId, read: Read) -> Result<OutboundSettings, Unavailable> {
+        match self.query(&Request::OutboundSettings(account), read).await? {
+            Reply::OutboundSettings(settings) => Ok(settings),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A page of the accounts with a forwarding or their own rate limit, by id, after `after`. Needs [`Level::OUTBOUND_MAIL`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn outbound_settings_page(
+        &self,
+        after: Option<AccountId>,
+        read: Read,
+    ) -> Result<Page<(AccountId, OutboundSettings)>, Unavailable> {
+        match self.query(&Request::OutboundSettingsPage(after), read).await? {
+            Reply::OutboundSettingsPage(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The level of the cluster.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn level(&self, read: Read) -> Result<Level, Unavailable> {
+        let topology = self.topology(read).await?;
+        Ok(topology.map_or(Level::FIRST, |topology| topology.cluster.level))
+    }
+
+    /// An account by its id; `None` also for a removed one.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn account(&self, id: AccountId, read: Read) -> Result<Option<Account>, Unavailable> {
+        match self.query(&Request::Account(id), read).await? {
+            Reply::Account(account) => Ok(account),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The account that owns `address`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn account_of(&self, address: &Address, read: Read) -> Result<Option<AccountId>, Unavailable> {
+        match self.query(&Request::AccountOf(address.clone()), read).await? {
+            Reply::AccountOf(account) => Ok(account),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A page of accounts by id, after `after`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn accounts(&self, after: Option<AccountId>, read: Read) -> Result<Page<AccountSummary>, Unavailable> {
+        let limit = page_row_limit();
+        match self.query(&Request::Accounts { after, limit }, read).await? {
+            Reply::Accounts(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A page of domains and domain aliases by name, after `after`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn domains(&self, after: Option<Domain>, read: Read) -> Result<Page<DomainSummary>, Unavailable> {
+        let limit = page_row_limit();
+        match self.query(&Request::Domains { after, limit }, read).await? {
+            Reply::Domains(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The names of all domains and domain aliases, read page by page.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn domain_names(&self, read: Read) -> Result<Vec<Domain>, Unavailable> {
+        let mut names: Vec<Domain> = Vec::new();
+        loop {
+            let page = self.domains(names.last().cloned(), read).await?;
+            names.extend(page.rows.into_iter().map(|row| row.domain));
+            if !page.has_more {
+                return Ok(names);
+            }
+        }
+    }
+
+    /// A page of aliases by domain and local part, after `after`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn aliases(&self, after: Option<Address>, read: Read) -> Result<Page<AliasSummary>, Unavailable> {
+        let limit = page_row_limit();
+        match self.query(&Request::Aliases { after, limit }, read).await? {
+            Reply::Aliases(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A page of removed accounts whose mail is not all erased, by id, after `after`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn removed_accounts(
+        &self,
+        after: Option<AccountId>,
+        read: Read,
+    ) -> Result<Page<RemovedSummary>, Unavailable> {
+        let limit = page_row_limit();
+        match self.query(&Request::Removed { after, limit }, read).await? {
+            Reply::Removed(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// Nodes, shelves, groups and replicas; `None` before bootstrap.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn topology(&self, read: Read) -> Result<Option<Topology>, Unavailable> {
+        match self.query(&Request::Topology, read).await? {
+            Reply::Topology(topology) => Ok(topology),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The key of the cluster's CA, sealed under the recovery key; `None` before bootstrap.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn sealed_authority_key(&self, read: Read) -> Result<Option<String>, Unavailable> {
+        match self.query(&Request::AuthorityKey, read).await? {
+            Reply::AuthorityKey(sealed) => Ok(sealed),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// A secret and the keys of all nodes. Needs [`Level::NODE_KEYS`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn keyring(&self, name: SecretName, read: Read) -> Result<Keyring, Unavailable> {
+        match self.query(&Request::Keyring(name), read).await? {
+            Reply::Keyring(keyring) => Ok(keyring),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The ACME account, and the order in progress. Needs [`Level::SERVICE_ADDRESSES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn orders(&self, read: Read) -> Result<Orders, Unavailable> {
+        match self.query(&Request::Orders, read).await? {
+            Reply::Orders(orders) => Ok(orders),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The ordered certificates of all names, read page by page. Needs [`Level::SERVICE_ADDRESSES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn certificate_records(&self, read: Read) -> Result<CertificateRecords, Unavailable> {
+        let mut result = CertificateRecords {
+            changes: u64::MAX,
+            ..CertificateRecords::default()
+        };
+        loop {
+            let after = result.records.keys().next_back().cloned();
+            let part = match self.query(&Request::CertificateRecords(after), read).await? {
+                Reply::CertificateRecords(part) => part,
+                other => return Err(unexpected_reply(&other)),
+            };
+            result.changes = result.changes.min(part.changes);
+            result.records.extend(part.page.rows);
+            if !part.page.has_more {
+                return Ok(result);
+            }
+        }
+    }
+
+    /// The keys that sign outgoing mail. Needs [`Level::OUTBOUND_MAIL`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn dkim_keys(&self, read: Read) -> Result<DkimKeys, Unavailable> {
+        match self.query(&Request::DkimKeys, read).await? {
+            Reply::DkimKeys(keys) => Ok(keys),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// How each domain is signed, read page by page. Needs [`Level::OUTBOUND_MAIL`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn dkim_domains(&self, read: Read) -> Result<BTreeMap<Domain, DkimDomain>, Unavailable> {
+        let mut domains = BTreeMap::new();
+        loop {
+            let after = domains.keys().next_back().cloned();
+            let page = match self.query(&Request::DkimDomains(after), read).await? {
+                Reply::DkimDomains(page) => page,
+                other => return Err(unexpected_reply(&other)),
+            };
+            domains.extend(page.rows);
+            if !page.has_more {
+                return Ok(domains);
+            }
+        }
+    }
+
+    /// The change counter of the allow and deny lists: how often a rule was set or removed. Needs [`Level::SCREENING`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn list_changes(&self, read: Read) -> Result<u64, Unavailable> {
+        match self.query(&Request::ListChanges, read).await? {
+            Reply::ListChanges(changes) => Ok(changes),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The rules of these lists, read page by page. Needs [`Level::SCREENING`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn list_rules(&self, selector: ListSelector, read: Read) -> Result<ListRules, Unavailable> {
+        let mut result = ListRules {
+            changes: u64::MAX,
+            rules: Vec::new(),
+        };
+        loop {
+            let after = result.rules.last().map(|(name, _)| name.clone());
+            let (changes, page) = match self.query(&Request::ListRules(selector, after), read).await? {
+                Reply::ListRules(part) => part,
+                other => return Err(unexpected_reply(&other)),
+            };
+            result.changes = result.changes.min(changes);
+            result.rules.extend(page.rows);
+            if !page.has_more {
+                return Ok(result);
+            }
+        }
+    }
+
+    /// A page of the journal: the events after `after`, or the newest events if it is `None`.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn events(&self, after: Option<u64>, limit: u32, read: Read) -> Result<Page<JournalEntry>, Unavailable> {
+        match self.query(&Request::Events { after, limit }, read).await? {
+            Reply::Events(page) => Ok(page),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// Puts a text on the service page, and returns its number. Needs [`Level::SERVICE_ADDRESSES`].
+    ///
+    /// # Errors
+    /// When the change was rejected, or could not be committed in time.
+    pub async fn add_announcement(&self, text: String) -> Result<u64, ChangeError> {
+        match self.change(AddAnnouncement { text }).await? {
+            ChangeReply::AnnouncementAdded { number } => Ok(number),
+            other => Err(ChangeError::Unreadable(format!(
+                "unexpected reply to adding an announcement: {other:?}"
+            ))),
+        }
+    }
+
+    /// The announcements on the service page, oldest first. Needs [`Level::SERVICE_ADDRESSES`].
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn announcements(&self, read: Read) -> Result<Vec<Announcement>, Unavailable> {
+        match self.query(&Request::Announcements, read).await? {
+            Reply::Announcements(announcements) => Ok(announcements),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// The cluster-wide policy.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn policy(&self, read: Read) -> Result<Policy, Unavailable> {
+        match self.query(&Request::Policy, read).await? {
+            Reply::Policy(policy) => Ok(policy),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
+    /// Returns a positive answer from a local read, or else the answer of a fresh read.
+    async fn query_confirming_negative(
+        &self,
+        request: &Request,
+        is_positive: impl Fn(&Reply) -> bool,
+    ) -> Result<Reply, Unavailable> {
+        if let Ok(reply) = self.query(request, Read::Local).await
+            && is_positive(&reply)
+        {
+            return Ok(reply);
+        }
+        self.query(request, Read::Fresh).await
+    }
+
+    async fn query(&self, request: &Request, read: Read) -> Result<Reply, Unavailable> {
+        let token = match read {
+            Read::Local => Token(0),
+            Read::Fresh => {
+                let index = self.client.read_index(GroupId::SYSTEM, READ_INDEX_TIMEOUT);
+                index.await.map_err(Unavailable::new)?
+            }
+        };
+        let request = Bytes::from(record::encode(request));
+        let answer = self.client.query(GroupId::SYSTEM, token, request, LOCAL_READ_TIMEOUT);
+        let answer = answer.await.map_err(Unavailable::new)?;
+        record::decode(&answer.reply).map_err(Unavailable::new)
+    }
+}
+
+fn page_row_limit() -> u32 {
+    u32::try_from(PAGE_ROWS_MAX).unwrap_or(u32::MAX)
+}
+
+/// The error for an unexpected reply from a replica of another release. The error is temporary, since an upgrade may resolve it.
+fn unexpected_reply(reply: &Reply) -> Unavailable {
+    match reply {
+        Reply::Unreadable(reason) => Unavailable::new(format_args!("the replica cannot decode the query: {reason}")),
+        _ => Unavailable::new("the replica's reply does not match the query"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use replication::testing::Fault;
+
+    use super::super::command::{ActivateAccount, AddAlias, DisableAccount, RemoveAccount};
+    use super::super::record::Target;
+    use super::super::testing::{Replica, SystemGroup, address, mark, version_report};
+    use super::*;
+
+    fn with_ann() -> (SystemGroup, Directory, AccountId) {
+        let mut replica = Replica::with_domain("a.org");
+        let ann = replica.add_active_account("ann@a.org");
+        let client = replica.into_group();
+        let directory = Directory::new(client.clone());
+        (client, directory, ann)
+    }
+
+    #[tokio::test]
+    async fn positive_local_answer_is_served_without_a_leader() {
+        let (client, directory, ann) = with_ann();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
+        let route = directory.resolve(&address("ann@a.org")).await.unwrap();
+        assert_eq!(route.accounts[0].account, ann);
+        assert!(directory.may_send_as(ann, &address("ann@a.org")).await.unwrap());
+        let record = directory.login_record("ann", Read::Local).await.unwrap().unwrap();
+        assert_eq!(record.account, ann);
+        assert_eq!(directory.resolve_postmaster().await.unwrap().accounts[0].account, ann);
+    }
+
+    #[tokio::test]
+    async fn negative_answer_is_temporary_without_a_leader() {
+        let (client, directory, ann) = with_ann();
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
+        for name in ["bob@a.org", "ann@elsewhere.org"] {
+            let error = directory.resolve(&address(name)).await.unwrap_err();
+            assert!(
+                matches!(error, ResolveError::Unavailable(_)) && !error.is_permanent(),
+                "{name}"
+            );
+        }
+        assert!(directory.may_send_as(ann, &address("bob@a.org")).await.is_err());
+        assert!(directory.login_record("bob", Read::Fresh).await.is_err());
+        client.clear_faults();
+        let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
+        assert_eq!(error, ResolveError::NoSuchUser);
+        let error = directory.resolve(&address("ann@elsewhere.org")).await.unwrap_err();
+        assert_eq!(error, ResolveError::NoSuchDomain);
+        assert!(error.is_permanent());
+        assert!(!directory.may_send_as(ann, &address("bob@a.org")).await.unwrap());
+    }
+
+    #[tokio::test]
+    async fn stale_local_miss_is_resolved_by_read_index() {
+        let (client, directory, ann) = with_ann();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
+        let command = AddAlias {
+            address: address("info@a.org"),
+            targets: vec![Target::Account(ann)],
+        };
+        assert_eq!(directory.change(command).await, Ok(ChangeReply::Done));
+        let route = directory.resolve(&address("info@a.org")).await.unwrap();
+        assert_eq!(route.accounts[0].account, ann);
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
+        assert!(
+            !directory
+                .resolve(&address("info@a.org"))
+                .await
+                .unwrap_err()
+                .is_permanent()
+        );
+    }
+
+    #[tokio::test]
+    async fn disabled_account_is_a_permanent_failure_once_confirmed() {
+        let (client, directory, account) = with_ann();
+        directory.change(DisableAccount { account }).await.unwrap();
+        let error = directory.resolve(&address("ann@a.org")).await.unwrap_err();
+        assert_eq!(error, ResolveError::Disabled);
+        assert!(error.is_permanent());
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
+        assert!(
+            !directory
+                .resolve(&address("ann@a.org"))
+                .await
+                .unwrap_err()
+                .is_permanent()
+        );
+    }
+
+    #[tokio::test]
+    async fn account_is_not_ready_between_add_and_activate() {
+        let (_, directory, _) = with_ann();
+        let command = AddAccount {
+            address: address("bob@a.org"),
+            credentials: Vec::new(),
+            quota_bytes: None,
+        };
+        let new = directory.add_account(command.clone()).await.unwrap();
+        assert!(!new.resumed);
+        let error = directory.resolve(&address("bob@a.org")).await.unwrap_err();
+        assert!(error == ResolveError::NotReady && !error.is_permanent());
+        let retried = directory.add_account(command).await.unwrap();
+        assert_eq!((retried.account, retried.resumed), (new.account, true));
+        let account = new.account;
+        directory.change(ActivateAccount { account }).await.unwrap();
+        assert_eq!(
+            directory.resolve(&address("bob@a.org")).await.unwrap().accounts[0].group,
+            new.group
+        );
+        assert_eq!(
+            directory.account_of(&address("bob@a.org"), Read::Fresh).await,
+            Ok(Some(account))
+        );
+    }
+
+    #[tokio::test]
+    async fn rejected_change_has_a_reason_and_lost_quorum_is_uncertain() {
+        let (client, directory, _) = with_ann();
+        let account = AccountId(77);
+        let rejection = directory.change(RemoveAccount { account }).await.unwrap_err();
+        assert_eq!(rejection, ChangeError::Rejected(Rejection::NoSuchAccount { account }));
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
+        let uncertain_error = directory.change(RemoveAccount { account }).await.unwrap_err();
+        assert!(matches!(
+            uncertain_error,
+            ChangeError::Proposal(ProposeError::Uncertain { .. })
+        ));
+    }
+
+    #[tokio::test]
+    async fn level_upgrade_proceeds_group_by_group() {
+        let (_, directory, _) = with_ann();
+        for node in 1..=3 {
+            let level_mark = directory.report_version(version_report(node, 1)).await.unwrap();
+            assert_eq!(level_mark, LevelMark::default());
+        }
+        directory.raise_level(mark(1)).await.unwrap();
+        let repeat_error = directory.raise_level(mark(1)).await.unwrap_err();
+        let level = Level(1);
+        assert_eq!(
+            repeat_error,
+            ChangeError::Rejected(Rejection::NotTheNextLevel { level })
+        );
+        assert_eq!(directory.report_version(version_report(3, 1)).await, Ok(mark(1)));
+        directory.record_group_level(GroupId(1), level).await.unwrap();
+        let topology = directory.topology(Read::Fresh).await.unwrap().unwrap();
+        assert_eq!(topology.groups_below_level(), [0, 2].map(GroupId));
+    }
+
+    #[tokio::test]
+    async fn listings_and_records_support_local_and_fresh_reads() {
+        let (client, directory, ann) = with_ann();
+        for read in [Read::Local, Read::Fresh] {
+            assert_eq!(directory.accounts(None, read).await.unwrap().rows[0].account, ann);
+            assert_eq!(directory.domains(None, read).await.unwrap().rows.len(), 1);
+            assert!(directory.aliases(None, read).await.unwrap().rows.is_empty());
+            assert!(directory.removed_accounts(None, read).await.unwrap().rows.is_empty());
+            assert_eq!(directory.topology(read).await.unwrap().unwrap().nodes.len(), 3);
+            assert!(directory.policy(read).await.unwrap().default_domain.is_some());
+            assert_eq!(directory.identities(ann, read).await.unwrap(), [address("ann@a.org")]);
+            let account = directory.account(ann, read).await.unwrap().unwrap();
+            assert_eq!(account.primary(), Some(&address("ann@a.org")));
+        }
+        client.set(GroupId::SYSTEM, Fault::NoLeader);
+        assert!(directory.accounts(None, Read::Fresh).await.is_err());
+    }
+}

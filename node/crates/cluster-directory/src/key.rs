@@ -1,0 +1,282 @@
+//! The registry of the directory's keys. Each first byte is assigned once and never reused; `docs/developer/directory.md` has the
+//! table.
+//!
+//! Invariants
+//! - No key starts with `0xFF`: such keys belong to replication.
+//! - Integers are big-endian, so that keys sort in numeric order.
+//! - An address is encoded as `domain 00 local`. Neither part can contain a zero byte, so one key is never a prefix of another
+//!   and all addresses of a domain are contiguous.
+
+use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
+
+use super::record::{RuleName, SecretName, Target};
+
+pub(super) const CLUSTER: &[u8] = &[0x01];
+pub(super) const POLICY: &[u8] = &[0x02];
+pub(super) const NODES: &[u8] = &[0x03];
+pub(super) const SHELVES: &[u8] = &[0x04];
+pub(super) const GROUPS: &[u8] = &[0x05];
+pub(super) const REPLICAS: &[u8] = &[0x06];
+pub(super) const DOMAINS: &[u8] = &[0x10];
+pub(super) const ACCOUNTS: &[u8] = &[0x11];
+pub(super) const ADDRESSES: &[u8] = &[0x12];
+pub(super) const ALIASES: &[u8] = &[0x13];
+/// The reverse index from a target to its referrers, which prevents the removal of a referenced target.
+pub(super) const REFERENCES: &[u8] = &[0x14];
+pub(super) const REMOVED: &[u8] = &[0x15];
+/// The domain aliases of a domain.
+pub(super) const DOMAIN_ALIASES: &[u8] = &[0x16];
+pub(super) const ERASED: &[u8] = &[0x17];
+pub(super) const SEND_AS_STATES: &[u8] = &[0x18];
+
+/// The key of the cluster's CA, sealed.
+pub(super) const AUTHORITY: &[u8] = &[0x20];
+/// The journal.
+pub(super) const EVENTS: &[u8] = &[0x21];
+pub(super) const REMOVED_NODES: &[u8] = &[0x22];
+pub(super) const REMOVED_SHELVES: &[u8] = &[0x23];
+/// The counter of changes to nodes and shelves.
+pub(super) const MACHINE_CHANGES: &[u8] = &[0x24];
+pub(super) const SECRETS: &[u8] = &[0x25];
+
+/// The goal for seats and groups, and the groups that are forming.
+pub(super) const SEATS: &[u8] = &[0x28];
+/// Ranges of replica ids whose rows were deleted.
+pub(super) const DELETED_REPLICAS: &[u8] = &[0x29];
+/// The current or most recent rebalance.
+pub(super) const REBALANCE: &[u8] = &[0x30];
+/// The ACME account, and the order in progress.
+pub(super) const ORDERS: &[u8] = &[0x31];
+/// The certificate of each host name.
+pub(super) const CERTIFICATES: &[u8] = &[0x32];
+/// The keys that sign outgoing mail.
+pub(super) const DKIM_KEYS: &[u8] = &[0x48];
+/// The DKIM keys that sign for each domain.
+pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
+/// The settings of the backup.
+pub(super) const BACKUP: &[u8] = &[0x60];
+/// How far each group is archived.
+pub(super) const GROUP_BACKUPS: &[u8] = &[0x61];
+/// The latest range of log entries that are all backup reports.
+pub(super) const BACKUP_REPORTS: &[u8] = &[0x62];
+/// The holder of the floating addresses, and its term.
+pub(super) const FLOATING_TERM: &[u8] = &[0x40];
+/// Forwarding and sending rate limit of an account.
+pub(super) const OUTBOUND_SETTINGS: &[u8] = &[0x44];
+/// How many rules the allow and deny lists have, and how often they have changed.
+pub(super) const LISTS_HEAD: &[u8] = &[0x4C];
+/// The rules of the allow and deny lists.
+pub(super) const LIST_RULES: &[u8] = &[0x4D];
+
+/// The announcements on the service page.
+pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
+
+const SEPARATOR: &[u8] = &[0];
+const TARGET_ADDRESS: &[u8] = &[1];
+const TARGET_ACCOUNT: &[u8] = &[2];
+const TARGET_REMOTE: &[u8] = &[3];
+
+pub(super) fn node(id: NodeId) -> Vec<u8> {
+    [NODES, &id.0].concat()
+}
+
+pub(super) fn shelf(id: ShelfId) -> Vec<u8> {
+    [SHELVES, &id.0].concat()
+}
+
+pub(super) fn removed_node(id: NodeId) -> Vec<u8> {
+    [REMOVED_NODES, &id.0].concat()
+}
+
+pub(super) fn removed_shelf(id: ShelfId) -> Vec<u8> {
+    [REMOVED_SHELVES, &id.0].concat()
+}
+
+pub(super) fn secret(name: SecretName) -> Vec<u8> {
+    [SECRETS, &[name as u8]].concat()
+}
+
+pub(super) fn group(id: GroupId) -> Vec<u8> {
+    [GROUPS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn group_backup(id: GroupId) -> Vec<u8> {
+    [GROUP_BACKUPS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn replica(id: ReplicaId) -> Vec<u8> {
+    [REPLICAS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn deleted_replicas(first: u64) -> Vec<u8> {
+    [DELETED_REPLICAS, &first.to_be_bytes()].concat()
+}
+
+pub(super) fn event(number: u64) -> Vec<u8> {
+    [EVENTS, &number.to_be_bytes()].concat()
+}
+
+pub(super) fn domain(name: &Domain) -> Vec<u8> {
+    [DOMAINS, name.as_str().as_bytes()].concat()
+}
+
+pub(super) fn certificate(name: &Domain) -> Vec<u8> {
+    [CERTIFICATES, name.as_str().as_bytes()].concat()
+}
+
+pub(super) fn dkim_domain(name: &Domain) -> Vec<u8> {
+    [DKIM_DOMAINS, name.as_str().as_bytes()].concat()
+}
+
+pub(super) fn account(id: AccountId) -> Vec<u8> {
+    [ACCOUNTS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn removed(id: AccountId) -> Vec<u8> {
+    [REMOVED, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn erased(id: AccountId) -> Vec<u8> {
+    [ERASED, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn send_as_state(id: AccountId) -> Vec<u8> {
+    [SEND_AS_STATES, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn outbound_settings(id: AccountId) -> Vec<u8> {
+    [OUTBOUND_SETTINGS, &id.0.to_be_bytes()].concat()
+}
+
+/// The key prefix of the rules of one list. Id 0, which no account has, means the site.
+pub(super) fn list(owner: Option<AccountId>) -> Vec<u8> {
+    [LIST_RULES, &owner.map_or(0, |account| account.0).to_be_bytes()].concat()
+}
+
+pub(super) fn list_rule(name: &RuleName) -> Vec<u8> {
+    [&list(name.owner), name.pattern.as_bytes()].concat()
+}
+
+/// Decodes the rule name from a key of [`LIST_RULES`].
+pub(super) fn rule_of(key: &[u8]) -> Option<RuleName> {
+    let (owner, pattern) = key.strip_prefix(LIST_RULES)?.split_first_chunk()?;
+    Some(RuleName {
+        owner: Some(AccountId(u64::from_be_bytes(*owner))).filter(|account| account.0 != 0),
+        pattern: String::from_utf8(pattern.to_vec()).ok()?,
+    })
+}
+
+fn address_key(table: &[u8], address: &Address) -> Vec<u8> {
+    let domain = address.domain().as_str().as_bytes();
+    [table, domain, SEPARATOR, address.local().as_bytes()].concat()
+}
+
+pub(super) fn address(address: &Address) -> Vec<u8> {
+    address_key(ADDRESSES, address)
+}
+
+pub(super) fn alias(address: &Address) -> Vec<u8> {
+    address_key(ALIASES, address)
+}
+
+/// The key prefix of the rows of `table` (addresses or aliases) in `domain`.
+pub(super) fn domain_prefix(table: &[u8], domain: &Domain) -> Vec<u8> {
+    [table, domain.as_str().as_bytes(), SEPARATOR].concat()
+}
+
+/// The key prefix of all references to `target`.
+pub(super) fn reference_prefix(target: &Target) -> Vec<u8> {
+    match target {
+        Target::Address(address) => [&address_key(&[REFERENCES, TARGET_ADDRESS].concat(), address), SEPARATOR].concat(),
+        Target::Account(id) => [REFERENCES, TARGET_ACCOUNT, &id.0.to_be_bytes()].concat(),
+        Target::Remote(address) | Target::RemoteCased(address, _) => {
+            [&address_key(&[REFERENCES, TARGET_REMOTE].concat(), address), SEPARATOR].concat()
+        }
+    }
+}
+
+/// The key that records a reference from `referrer`, of the kind `kind`, to `target`.
+pub(super) fn reference(target: &Target, kind: u8, referrer: &str) -> Vec<u8> {
+    [reference_prefix(target).as_slice(), &[kind], referrer.as_bytes()].concat()
+}
+
+pub(super) fn domain_alias(target: &Domain, alias: &Domain) -> Vec<u8> {
+    [&domain_prefix(DOMAIN_ALIASES, target), alias.as_str().as_bytes()].concat()
+}
+
+/// The number at the end of a key of accounts, groups or replicas; `None` when the key has another shape.
+pub(super) fn last_u64(key: &[u8]) -> Option<u64> {
+    key.last_chunk::<8>().map(|bytes| u64::from_be_bytes(*bytes))
+}
+
+pub(super) fn last_u32(key: &[u8]) -> Option<u32> {
+    key.last_chunk::<4>().map(|bytes| u32::from_be_bytes(*bytes))
+}
+
+pub(super) fn last_id(key: &[u8]) -> Option<[u8; 16]> {
+    key.last_chunk::<16>().copied()
+}
+
+/// Decodes the domain from a key of [`DOMAINS`].
+pub(super) fn domain_of(key: &[u8]) -> Option<Domain> {
+    name_in(DOMAINS, key)
+}
+
+/// The name that follows `table` in a key.
+pub(super) fn name_in(table: &[u8], key: &[u8]) -> Option<Domain> {
+    Domain::new(std::str::from_utf8(key.strip_prefix(table)?).ok()?).ok()
+}
+
+/// Decodes the address from a key of `table`.
+pub(super) fn address_of(table: &[u8], key: &[u8]) -> Option<Address> {
+    let text = std::str::from_utf8(key.strip_prefix(table)?).ok()?;
+    let (domain, local) = text.split_once('\0')?;
+    Address::of(local, Domain::new(domain).ok()?).ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn ann() -> Address {
+        Address::new("ann@example.org").unwrap()
+    }
+
+    #[test]
+    fn keys_of_version_1_never_change() {
+        assert_eq!(account(AccountId(0x0102)), [0x11, 0, 0, 0, 0, 0, 0, 1, 2]);
+        assert_eq!(removed(AccountId(1)), [0x15, 0, 0, 0, 0, 0, 0, 0, 1]);
+        assert_eq!(erased(AccountId(1)), [0x17, 0, 0, 0, 0, 0, 0, 0, 1]);
+        assert_eq!(group(GroupId(7)), [5, 0, 0, 0, 7]);
+        assert_eq!(replica(ReplicaId(7)), [6, 0, 0, 0, 0, 0, 0, 0, 7]);
+        assert_eq!(event(7), [0x21, 0, 0, 0, 0, 0, 0, 0, 7]);
+        assert_eq!(domain(ann().domain()), b"\x10example.org");
+        assert_eq!(address(&ann()), b"\x12example.org\0ann");
+        assert_eq!(alias(&ann()), b"\x13example.org\0ann");
+        let by_address = reference(&Target::Address(ann()), 1, "x@y.z");
+        assert_eq!(by_address, b"\x14\x01example.org\0ann\0\x01x@y.z");
+        let by_account = reference(&Target::Account(AccountId(3)), 2, "y.z");
+        assert_eq!(by_account, b"\x14\x02\0\0\0\0\0\0\0\x03\x02y.z");
+        let alias_of = domain_alias(ann().domain(), &Domain::new("b.c").unwrap());
+        assert_eq!(alias_of, b"\x16example.org\0b.c");
+    }
+
+    #[test]
+    fn keys_round_trip() {
+        assert_eq!(address_of(ALIASES, &alias(&ann())), Some(ann()));
+        assert_eq!(domain_of(&domain(ann().domain())).as_ref(), Some(ann().domain()));
+        assert_eq!(last_u64(&account(AccountId(9))), Some(9));
+        assert_eq!(last_u32(&group(GroupId(9))), Some(9));
+        assert_eq!(last_id(&node(NodeId([3; 16]))), Some([3; 16]));
+    }
+
+    #[test]
+    fn address_keys_do_not_collide_in_prefix_scans() {
+        let longer = Address::new("annabel@example.org").unwrap();
+        assert!(
+            !reference_prefix(&Target::Address(longer.clone())).starts_with(&reference_prefix(&Target::Address(ann())))
+        );
+        let other_domain = Address::new("ann@example.org.uk").unwrap();
+        assert!(!address(&other_domain).starts_with(&domain_prefix(ADDRESSES, ann().domain())));
+    }
+}

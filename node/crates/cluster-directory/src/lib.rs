@@ -1,0 +1,82 @@
+//! The directory: a cluster's domains, addresses, accounts and policies, its login and send-as rights, and its nodes, shelves,
+//! groups and replicas. It is the state of group 0, the system group (DESIGN D16, M12).
+//!
+//! [`DirectoryMachine`] is the state machine. Nodes that serve clients query and change it through [`Directory`], and
+//! [`DirectoryCommand`] lists the possible changes. `docs/developer/directory.md` has the table of keys and the rules.
+//!
+//! Invariants
+//! - Account, group and replica ids come from counters that only grow. No id is reused, even after a removal.
+//! - References never dangle: the target of an alias, a forwarding, a catch-all or the postmaster rule always exists.
+//! - An address belongs to one account or is one alias. The row of an address and the record of its account agree.
+//! - One command is one transaction, and one query reads one view: a reader sees the old directory or the new one.
+//! - A local read is enough for a positive answer. A permanent negative answer requires ReadIndex.
+//!
+//! Must not know: how a password is checked, how a protocol words a refusal, what a mailbox is.
+
+mod access;
+mod command;
+mod front;
+#[cfg(feature = "fuzzing")]
+pub mod fuzzing;
+mod key;
+pub mod limits;
+mod machine;
+mod query;
+mod record;
+mod references;
+mod rejection;
+mod rows;
+
+#[cfg(test)]
+mod histories;
+#[cfg(any(test, feature = "testing"))]
+pub mod testing;
+
+pub use access::{AccessFeed, AccessUpdate};
+pub use command::{
+    ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, AddDomainAlias, AdvanceReplica, AppendEvents,
+    BeginErasure, BootstrapCluster, ChangeReply, DirectoryCommand, DisableAccount, DrainShelf, EnableAccount,
+    EndErasure, GroupAtLevel, InitialPolicy, NewNode, NewReplica, NewShelf, PolicyChange, RaiseLevel,
+    RecordForeignFrom, RecoverFromReplica, RemoveAccount, RemoveAddress, RemoveAlias, RemoveDomain, RemoveDomainAlias,
+    ReplaceReplica, ReportVersion, RestoreAccount, RetireReplicas, SetCatchAll, SetCredentials, SetPolicy, SetQuota,
+    SetSendAs, SteerRebalance,
+};
+pub use command::{AddAnnouncement, WithdrawAnnouncement};
+pub use command::{AddAppPassword, ChangePassword, RecordAppPasswordUse, RemoveAppPasswords, RenewCredentials};
+pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
+pub use command::{AdvanceDkim, DkimStep, RotateDkim};
+pub use command::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates};
+pub use command::{
+    BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
+};
+pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
+pub use command::{CountListHits, RemoveListRule, SetListRule};
+pub use command::{RebootstrapCluster, SetFloatingHolder, SetPublicEndpoints};
+pub use command::{SetAllowance, SetForwarding};
+pub use front::{ChangeError, Directory, NewAccount, Read, ResolveError, Unavailable};
+pub use machine::DirectoryMachine;
+pub use query::BackupState;
+pub use query::CertificateRecords;
+pub use query::{
+    AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
+    Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
+};
+pub use query::{Forward, Forwarder, Route};
+pub use query::{ListRules, ListSelector};
+pub use record::{
+    Account, AccountState, Announcement, AppPassword, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node,
+    Policy, RemovedAccount, Replica, SendAs, SendAsState, Shelf, Subject, Target,
+};
+pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
+pub use record::{Allowance, OutboundSettings};
+pub use record::{
+    Backup, BackupBase, BackupDestination, BackupError, BackupGap, BackupSchedule, GroupBackup, ReportEntries,
+    RunningBase,
+};
+pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
+pub use record::{
+    Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfAttributes,
+};
+pub use record::{FloatingTerm, PublicEndpoints};
+pub use record::{ListRule, RuleEffect, RuleName, RuleTerms};
+pub use rejection::Rejection;

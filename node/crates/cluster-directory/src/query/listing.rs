@@ -1,0 +1,286 @@
+//! Pages of accounts, domains, aliases and removed accounts, in the order of their keys.
+
+use mail_model::{AccountId, Address, Domain, GroupId};
+use minicbor::{Decode, Encode};
+use replication::{KeyRange, ShelfError};
+
+use crate::key;
+use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
+use crate::record::{
+    self, Account, AccountState, Alias, DomainKind, DomainRecord, OutboundSettings, RemovedAccount, SendAsState, Target,
+};
+use crate::rows::{self, Rows};
+
+/// One page of a listing.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Page<T> {
+    /// The rows, in ascending order.
+    #[n(0)]
+    pub rows: Vec<T>,
+    /// Whether more rows follow the last one.
+    #[n(1)]
+    pub has_more: bool,
+}
+
+/// One line of a list of accounts. Carries no credentials.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AccountSummary {
+    /// The account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The mail group that holds the account.
+    #[n(1)]
+    pub group: GroupId,
+    /// The account's lifecycle state.
+    #[n(2)]
+    pub state: AccountState,
+    /// The account's addresses; the first is the primary one.
+    #[n(3)]
+    pub addresses: Vec<Address>,
+    /// The account's quota in bytes, 0 for unlimited; `None` uses the quota of the policy.
+    #[n(4)]
+    pub quota_bytes: Option<u64>,
+    /// Creation time, in milliseconds since 1970.
+    #[n(5)]
+    pub created_ms: u64,
+}
+
+/// One line of a list of domains.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DomainSummary {
+    /// The domain name.
+    #[n(0)]
+    pub domain: Domain,
+    /// Whether the domain is real or an alias.
+    #[n(1)]
+    pub kind: DomainKind,
+}
+
+/// One line of a list of aliases.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AliasSummary {
+    /// The alias address.
+    #[n(0)]
+    pub address: Address,
+    /// The targets of the alias.
+    #[n(1)]
+    pub targets: Vec<Target>,
+}
+
+/// One line of a list of removed accounts.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RemovedSummary {
+    /// The former account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The account's tombstone.
+    #[n(1)]
+    pub record: RemovedAccount,
+}
+
+pub(super) fn accounts(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+    limit: u32,
+) -> Result<Page<AccountSummary>, ShelfError> {
+    page(
+        rows,
+        key::ACCOUNTS,
+        after.map(key::account),
+        limit,
+        |row, account: Account| {
+            Some(AccountSummary {
+                account: AccountId(key::last_u64(row)?),
+                group: account.group,
+                state: account.state,
+                addresses: account.addresses,
+                quota_bytes: account.quota_bytes,
+                created_ms: account.created_ms,
+            })
+        },
+    )
+}
+
+pub(super) fn domains(rows: &dyn Rows, after: Option<&Domain>, limit: u32) -> Result<Page<DomainSummary>, ShelfError> {
+    page(
+        rows,
+        key::DOMAINS,
+        after.map(key::domain),
+        limit,
+        |row, record: DomainRecord| {
+            let domain = key::domain_of(row)?;
+            Some(DomainSummary {
+                domain,
+                kind: record.kind,
+            })
+        },
+    )
+}
+
+pub(super) fn aliases(rows: &dyn Rows, after: Option<&Address>, limit: u32) -> Result<Page<AliasSummary>, ShelfError> {
+    page(rows, key::ALIASES, after.map(key::alias), limit, |row, alias: Alias| {
+        let address = key::address_of(key::ALIASES, row)?;
+        Some(AliasSummary {
+            address,
+            targets: alias.targets,
+        })
+    })
+}
+
+pub(super) fn removed(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+    limit: u32,
+) -> Result<Page<RemovedSummary>, ShelfError> {
+    page(
+        rows,
+        key::REMOVED,
+        after.map(key::removed),
+        limit,
+        |row, record: RemovedAccount| {
+            let account = AccountId(key::last_u64(row)?);
+            Some(RemovedSummary { account, record })
+        },
+    )
+}
+
+pub(super) fn send_as_states(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+    limit: u32,
+) -> Result<Page<(AccountId, SendAsState)>, ShelfError> {
+    page(
+        rows,
+        key::SEND_AS_STATES,
+        after.map(key::send_as_state),
+        limit,
+        |row, state| Some((AccountId(key::last_u64(row)?), state)),
+    )
+}
+
+pub(super) fn outbound_settings(
+    rows: &dyn Rows,
+    after: Option<AccountId>,
+) -> Result<Page<(AccountId, OutboundSettings)>, ShelfError> {
+    page(
+        rows,
+        key::OUTBOUND_SETTINGS,
+        after.map(key::outbound_settings),
+        u32::MAX,
+        |row, settings| Some((AccountId(key::last_u64(row)?), settings)),
+    )
+}
+
+/// The rows of `table` that follow the key `after`. Returns at least one row if any remains.
+pub(super) fn page<T, S>(
+    rows: &dyn Rows,
+    table: &[u8],
+    after: Option<Vec<u8>>,
+    limit: u32,
+    summarize: impl Fn(&[u8], T) -> Option<S>,
+) -> Result<Page<S>, ShelfError>
+where
+    T: for<'b> Decode<'b, ()>,
+{
+    use std::ops::ControlFlow::{Break, Continue};
+    let limit = usize::try_from(limit).unwrap_or(PAGE_ROWS_MAX).clamp(1, PAGE_ROWS_MAX);
+    let mut range = KeyRange::prefix(table);
+    if let Some(mut after) = after {
+        after.push(0);
+        range.from = after;
+    }
+    let (mut summaries, mut bytes, mut more) = (Vec::new(), 0, false);
+    let mut decode_error = None;
+    rows.scan_rows(&range, &mut |row, value| {
+        if summaries.len() == limit || bytes >= PAGE_BYTES_MAX {
+            more = true;
+            return Break(());
+        }
+        bytes += row.len() + value.len();
+        let decoded = rows::decode(row, value).and_then(|record| {
+            summarize(row, record).ok_or_else(|| record::damaged_row_error(row, "key of another shape"))
+        });
+        match decoded {
+            Ok(line) => {
+                summaries.push(line);
+                Continue(())
+            }
+            Err(error) => {
+                decode_error = Some(error);
+                Break(())
+            }
+        }
+    })?;
+    match decode_error {
+        Some(error) => Err(error),
+        None => Ok(Page {
+            rows: summaries,
+            has_more: more,
+        }),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::{Reply, Request};
+    use crate::command::RemoveAccount;
+    use crate::testing::{Replica, address_targets};
+
+    #[test]
+    fn pages_have_no_gaps_or_overlaps() {
+        let mut replica = Replica::with_domain("a.org");
+        let ids: Vec<_> = (0..7).map(|n| replica.add_account(&format!("u{n}@a.org"))).collect();
+        let (mut listed_ids, mut after) = (Vec::new(), None);
+        loop {
+            let Reply::Accounts(page) = replica.query(&Request::Accounts { after, limit: 3 }) else {
+                panic!("other")
+            };
+            listed_ids.extend(page.rows.iter().map(|row| row.account));
+            after = listed_ids.last().copied();
+            if !page.has_more {
+                break;
+            }
+        }
+        assert_eq!(listed_ids, ids);
+    }
+
+    #[test]
+    fn alias_pages_are_also_limited_by_bytes() {
+        let mut replica = Replica::with_domain("a.org");
+        let addresses: Vec<_> = (0..900).map(|n| format!("u{n:0>60}@a.org")).collect();
+        for name in &addresses {
+            replica.add_account(name);
+        }
+        let addresses: Vec<_> = addresses.iter().map(String::as_str).collect();
+        for n in 0..5 {
+            replica.add_alias(&format!("all{n}@a.org"), &addresses);
+        }
+        let after = None;
+        let Reply::Aliases(page) = replica.query(&Request::Aliases { after, limit: 100 }) else {
+            panic!("other")
+        };
+        assert!(
+            page.has_more && (1..5).contains(&page.rows.len()),
+            "{} rows",
+            page.rows.len()
+        );
+        assert_eq!(page.rows[0].targets, address_targets(&addresses));
+    }
+
+    #[test]
+    fn removed_accounts_are_listed_separately() {
+        let mut replica = Replica::with_domain("a.org");
+        let account = replica.add_account("ann@a.org");
+        let group = replica.account(account).group;
+        replica.apply_ok(RemoveAccount { account });
+        let (after, limit) = (None, 0);
+        let Reply::Removed(page) = replica.query(&Request::Removed { after, limit }) else {
+            panic!("other")
+        };
+        assert_eq!((page.rows[0].account, page.rows[0].record.group), (account, group));
+        let Reply::Accounts(page) = replica.query(&Request::Accounts { after, limit }) else {
+            panic!("other")
+        };
+        assert!(page.rows.is_empty() && !page.has_more);
+    }
+}

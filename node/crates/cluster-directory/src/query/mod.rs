@@ -1,0 +1,260 @@
+//! Queries to the directory, and their replies. Each query reads one view, so a reply never mixes two states.
+
+mod backup;
+mod certificates;
+mod dkim;
+mod events;
+mod forwarders;
+mod identities;
+mod keys;
+mod listing;
+mod lists;
+mod login;
+mod resolve;
+mod topology;
+
+use mail_model::{AccountId, Address, Domain, Level};
+use minicbor::{Decode, Encode};
+use replication::{ShelfError, StateView};
+
+pub use backup::BackupState;
+#[cfg(test)]
+pub(crate) use backup::backup;
+pub use certificates::CertificateRecords;
+pub use events::JournalEntry;
+pub use forwarders::Forwarder;
+pub use keys::Keyring;
+pub use listing::{AccountSummary, AliasSummary, DomainSummary, Page, RemovedSummary};
+pub use lists::{ListRules, ListSelector};
+pub use login::LoginRecord;
+pub(super) use login::LoginReply;
+pub use resolve::{Forward, Recipient, Route};
+pub(super) use resolve::{Reachability, Resolution, check_reachability};
+pub(crate) use topology::topology;
+pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
+
+use super::record::{
+    self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, RuleName, SecretName,
+    SendAsState,
+};
+use super::rows;
+
+/// A query, as sent to the replica that answers it.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub(super) enum Request {
+    /// Resolves an address to its recipients.
+    #[n(0)]
+    Resolve(#[n(0)] Address),
+    /// Resolves `postmaster` without a domain (RFC 5321 4.5.1).
+    #[n(1)]
+    ResolvePostmaster,
+    /// Looks up a login name.
+    #[n(2)]
+    Login(#[n(0)] String),
+    /// Lists the addresses that this account may send as.
+    #[n(3)]
+    Identities(#[n(0)] AccountId),
+    /// Checks whether this account may send as this address.
+    #[n(4)]
+    MaySendAs {
+        #[n(0)]
+        account: AccountId,
+        #[n(1)]
+        address: Address,
+    },
+    #[n(5)]
+    Account(#[n(0)] AccountId),
+    /// Looks up the account that owns this address.
+    #[n(6)]
+    AccountOf(#[n(0)] Address),
+    #[n(7)]
+    Accounts {
+        #[n(0)]
+        after: Option<AccountId>,
+        #[n(1)]
+        limit: u32,
+    },
+    #[n(8)]
+    Domains {
+        #[n(0)]
+        after: Option<Domain>,
+        #[n(1)]
+        limit: u32,
+    },
+    #[n(9)]
+    Aliases {
+        #[n(0)]
+        after: Option<Address>,
+        #[n(1)]
+        limit: u32,
+    },
+    #[n(10)]
+    Removed {
+        #[n(0)]
+        after: Option<AccountId>,
+        #[n(1)]
+        limit: u32,
+    },
+    #[n(11)]
+    Topology,
+    #[n(12)]
+    Policy,
+    /// The key of the cluster's CA, sealed.
+    #[n(22)]
+    AuthorityKey,
+    /// The journal after an event number; the newest events if it is `None`.
+    #[n(23)]
+    Events {
+        #[n(0)]
+        after: Option<u64>,
+        #[n(1)]
+        limit: u32,
+    },
+    /// From level 3 on.
+    #[n(24)]
+    SendAsState(#[n(0)] AccountId),
+    /// From level 3 on.
+    #[n(25)]
+    SendAsStates {
+        #[n(0)]
+        after: Option<AccountId>,
+        #[n(1)]
+        limit: u32,
+    },
+    /// From level 7 on.
+    #[n(44)]
+    OutboundSettings(#[n(0)] AccountId),
+    /// Lists the outbound settings of the accounts after this account id. From level 7 on.
+    #[n(45)]
+    OutboundSettingsPage(#[n(0)] Option<AccountId>),
+    /// From level 6 on.
+    #[n(40)]
+    Announcements,
+    /// From level 5 on.
+    #[n(26)]
+    Keyring(#[n(0)] SecretName),
+    /// From level 10 on.
+    #[n(100)]
+    Backup,
+    /// From level 7 on.
+    #[n(48)]
+    DkimKeys,
+    /// Lists the DKIM state of the domains after this domain. From level 7 on.
+    #[n(49)]
+    DkimDomains(#[n(0)] Option<Domain>),
+    /// From level 6 on.
+    #[n(31)]
+    Orders,
+    /// Lists the certificate records of the names after this name. From level 6 on.
+    #[n(32)]
+    CertificateRecords(#[n(0)] Option<Domain>),
+    /// From level 8 on.
+    #[n(70)]
+    ListChanges,
+    /// Lists the rules after this rule. From level 8 on.
+    #[n(71)]
+    ListRules(#[n(0)] ListSelector, #[n(1)] Option<RuleName>),
+}
+
+/// A reply, with one variant per kind of query.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub(super) enum Reply {
+    #[n(0)]
+    Unreadable(#[n(0)] String),
+    #[n(1)]
+    Resolution(#[n(0)] Resolution),
+    #[n(2)]
+    Login(#[n(0)] LoginReply),
+    #[n(3)]
+    Identities(#[n(0)] Vec<Address>),
+    #[n(4)]
+    MaySendAs(#[n(0)] bool),
+    #[n(5)]
+    Account(#[n(0)] Option<Account>),
+    #[n(6)]
+    AccountOf(#[n(0)] Option<AccountId>),
+    #[n(7)]
+    Accounts(#[n(0)] Page<AccountSummary>),
+    #[n(8)]
+    Domains(#[n(0)] Page<DomainSummary>),
+    #[n(9)]
+    Aliases(#[n(0)] Page<AliasSummary>),
+    #[n(10)]
+    Removed(#[n(0)] Page<RemovedSummary>),
+    #[n(11)]
+    Topology(#[n(0)] Option<Topology>),
+    #[n(12)]
+    Policy(#[n(0)] Policy),
+    #[n(22)]
+    AuthorityKey(#[n(0)] Option<String>),
+    #[n(23)]
+    Events(#[n(0)] Page<JournalEntry>),
+    #[n(44)]
+    OutboundSettings(#[n(0)] OutboundSettings),
+    #[n(45)]
+    OutboundSettingsPage(#[n(0)] Page<(AccountId, OutboundSettings)>),
+    #[n(40)]
+    Announcements(#[n(0)] Vec<Announcement>),
+    #[n(24)]
+    SendAsState(#[n(0)] SendAsState),
+    #[n(25)]
+    SendAsStates(#[n(0)] Page<(AccountId, SendAsState)>),
+    #[n(26)]
+    Keyring(#[n(0)] Keyring),
+    #[n(100)]
+    Backup(#[n(0)] Option<BackupState>),
+    #[n(48)]
+    DkimKeys(#[n(0)] DkimKeys),
+    #[n(49)]
+    DkimDomains(#[n(0)] Page<(Domain, DkimDomain)>),
+    #[n(31)]
+    Orders(#[n(0)] Orders),
+    #[n(32)]
+    CertificateRecords(#[n(0)] certificates::CertificatesPage),
+    #[n(70)]
+    ListChanges(#[n(0)] u64),
+    #[n(71)]
+    ListRules(#[n(0)] lists::RulesPage),
+}
+
+/// Answers an encoded request with an encoded reply.
+pub(super) fn answer(view: &StateView, level: Level, request: &[u8]) -> Result<Vec<u8>, ShelfError> {
+    let reply = match record::decode::<Request>(request) {
+        Ok(request) => reply(view, level, &request)?,
+        Err(reason) => Reply::Unreadable(reason),
+    };
+    Ok(record::encode(&reply))
+}
+
+fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, ShelfError> {
+    Ok(match request {
+        Request::Resolve(address) => Reply::Resolution(resolve::resolve(view, address)?.for_level(level)),
+        Request::ResolvePostmaster => Reply::Resolution(resolve::postmaster(view, level)?.for_level(level)),
+        Request::Login(name) => Reply::Login(login::login(view, name)?),
+        Request::Identities(account) => Reply::Identities(identities::identities(view, *account)?),
+        Request::MaySendAs { account, address } => Reply::MaySendAs(identities::may_send_as(view, *account, address)?),
+        Request::Account(id) => Reply::Account(rows::account(view, *id)?),
+        Request::AccountOf(address) => Reply::AccountOf(login::owner_of(view, address)?),
+        Request::Accounts { after, limit } => Reply::Accounts(listing::accounts(view, *after, *limit)?),
+        Request::Domains { after, limit } => Reply::Domains(listing::domains(view, after.as_ref(), *limit)?),
+        Request::Aliases { after, limit } => Reply::Aliases(listing::aliases(view, after.as_ref(), *limit)?),
+        Request::Removed { after, limit } => Reply::Removed(listing::removed(view, *after, *limit)?),
+        Request::SendAsState(id) => Reply::SendAsState(rows::send_as_state(view, *id)?),
+        Request::SendAsStates { after, limit } => Reply::SendAsStates(listing::send_as_states(view, *after, *limit)?),
+        Request::OutboundSettings(id) => Reply::OutboundSettings(rows::outbound_settings(view, *id)?),
+        Request::OutboundSettingsPage(after) => Reply::OutboundSettingsPage(listing::outbound_settings(view, *after)?),
+        Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
+        Request::Backup => Reply::Backup(backup::backup(view)?),
+        Request::DkimKeys => Reply::DkimKeys(dkim::keys(view)?),
+        Request::DkimDomains(after) => Reply::DkimDomains(dkim::domains(view, after.as_ref())?),
+        Request::Orders => Reply::Orders(certificates::orders(view)?),
+        Request::CertificateRecords(after) => Reply::CertificateRecords(certificates::names(view, after.as_ref())?),
+        Request::ListChanges => Reply::ListChanges(rows::lists_head(view)?.changes),
+        Request::ListRules(selector, after) => Reply::ListRules(lists::rules(view, *selector, after.as_ref())?),
+        Request::Topology => Reply::Topology(topology(view)?),
+        Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
+        Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),
+        Request::Policy => Reply::Policy(rows::policy(view)?),
+        Request::Events { after, limit } => Reply::Events(events::events(view, *after, *limit)?),
+    })
+}

@@ -1,0 +1,214 @@
+//! The record of an account, and the tombstone of a removed one.
+
+use std::fmt;
+
+use mail_model::{AccountId, Address, GroupId};
+use minicbor::{Decode, Encode};
+
+/// The lifecycle state of an account: Creating -> Active <-> Disabled. An account can be removed in any state, and then has a
+/// separate record.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode)]
+#[cbor(index_only)]
+pub enum AccountState {
+    /// The account has an id, a group and an address; its mailboxes are being created. Mail for the account is deferred.
+    #[n(0)]
+    Creating,
+    /// In use.
+    #[n(1)]
+    Active,
+    /// The account's mail is retained, but logins and new mail are rejected.
+    #[n(2)]
+    Disabled,
+}
+
+impl fmt::Display for AccountState {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Creating => "creating",
+            Self::Active => "active",
+            Self::Disabled => "disabled",
+        })
+    }
+}
+
+/// One login credential of an account. Higher layers interpret the scheme.
+#[derive(Clone, PartialEq, Eq, Encode, Decode)]
+pub struct Credential {
+    /// Name of the scheme, in capitals.
+    #[n(0)]
+    pub scheme: String,
+    /// The scheme's stored data; never a cleartext password.
+    #[n(1)]
+    pub value: String,
+}
+
+impl fmt::Debug for Credential {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "Credential({}, ..)", self.scheme)
+    }
+}
+
+/// A password for one mail client or device. From level 9 on.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AppPassword {
+    /// The log index of the command that created the app password. The index is unique.
+    #[n(0)]
+    pub id: u64,
+    /// The name that the owner gave the app password; unique within the account.
+    #[n(1)]
+    pub name: String,
+    /// The stored credentials.
+    #[n(2)]
+    pub credentials: Vec<Credential>,
+    /// The log timestamp of the creation, in milliseconds since 1970.
+    #[n(3)]
+    pub created_ms: u64,
+    /// The log timestamp of the last login that a node has recorded, in milliseconds since 1970.
+    #[n(4)]
+    pub last_used_ms: Option<u64>,
+}
+
+/// An account that exists.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct Account {
+    /// The mail group that holds the account's mailboxes.
+    #[n(0)]
+    pub group: GroupId,
+    /// The lifecycle state.
+    #[n(1)]
+    pub state: AccountState,
+    /// The account's addresses, at least one; the first is the primary one.
+    #[n(2)]
+    pub addresses: Vec<Address>,
+    /// The account's quota in bytes, 0 for unlimited; `None` uses the quota of the policy.
+    #[n(3)]
+    pub quota_bytes: Option<u64>,
+    /// The login credentials; if empty, nobody can log in.
+    #[n(4)]
+    pub credentials: Vec<Credential>,
+    /// The log index of the command that set the credentials. It increases with each change.
+    #[n(5)]
+    pub credential_version: u64,
+    /// The log timestamp of the account's creation, in milliseconds since 1970.
+    #[n(6)]
+    pub created_ms: u64,
+    /// The app passwords, oldest first. Setting a new password removes them.
+    #[cbor(n(7), skip_if = "Vec::is_empty")]
+    pub app_passwords: Vec<AppPassword>,
+}
+
+impl Account {
+    /// The account's primary address.
+    #[must_use]
+    pub fn primary(&self) -> Option<&Address> {
+        self.addresses.first()
+    }
+
+    /// The account's quota in bytes, given the policy's `default_bytes`; `None` means unlimited.
+    #[must_use]
+    pub fn effective_quota(&self, default_bytes: Option<u64>) -> Option<u64> {
+        self.quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0)
+    }
+}
+
+/// The row that maps an address to its account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub(crate) struct AddressOwner {
+    /// The account that owns the address.
+    #[n(0)]
+    pub(crate) account: AccountId,
+}
+
+/// The tombstone of a removed account whose mail has not been erased yet. The tombstone has enough data to restore the account.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct RemovedAccount {
+    /// The mail group that holds the account's mailboxes.
+    #[n(0)]
+    pub group: GroupId,
+    /// The former primary address, which may have been reassigned.
+    #[n(1)]
+    pub address: Option<Address>,
+    /// Start of the retention period for the account's mail, in milliseconds since 1970: the log timestamp of the removal.
+    #[n(2)]
+    pub removed_ms: u64,
+    /// The account's other former addresses.
+    #[cbor(n(3), skip_if = "Vec::is_empty")]
+    pub other_addresses: Vec<Address>,
+    /// The account's quota, as [`Account::quota_bytes`].
+    #[n(4)]
+    pub quota_bytes: Option<u64>,
+    /// Creation time, in milliseconds since 1970; unknown if an older release removed the account.
+    #[n(5)]
+    pub created_ms: Option<u64>,
+    /// Whether the mail is being erased, so that the account can no longer be restored.
+    #[cbor(n(6), skip_if = "std::ops::Not::not")]
+    pub is_erased: bool,
+}
+
+impl RemovedAccount {
+    /// The account's former addresses, the primary one first.
+    pub fn addresses(&self) -> impl Iterator<Item = &Address> {
+        self.address.iter().chain(&self.other_addresses)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::golden;
+    use super::*;
+
+    fn ann() -> Address {
+        Address::new("ann@b.c").unwrap()
+    }
+
+    #[test]
+    fn accounts_of_version_1_stay_readable() {
+        let account = Account {
+            group: GroupId(3),
+            state: AccountState::Disabled,
+            addresses: vec![ann()],
+            quota_bytes: Some(5),
+            credentials: vec![Credential {
+                scheme: "S".to_owned(),
+                value: "v".to_owned(),
+            }],
+            credential_version: 9,
+            created_ms: 7,
+            app_passwords: Vec::new(),
+        };
+        golden::check(&account, "01870302818263616e6e63622e63058182615361760907");
+        let removed = RemovedAccount {
+            group: GroupId(3),
+            address: Some(ann()),
+            removed_ms: 7,
+            other_addresses: Vec::new(),
+            quota_bytes: None,
+            created_ms: None,
+            is_erased: false,
+        };
+        golden::check(&removed, "0183038263616e6e63622e6307");
+        let complete = RemovedAccount {
+            other_addresses: vec![ann()],
+            quota_bytes: Some(5),
+            created_ms: Some(6),
+            is_erased: true,
+            ..removed
+        };
+        golden::check(&complete, "0187038263616e6e63622e6307818263616e6e63622e630506f5");
+    }
+
+    #[test]
+    fn owners_of_version_1_stay_readable() {
+        let account = AccountId(24);
+        golden::check(&AddressOwner { account }, "01811818");
+    }
+
+    #[test]
+    fn credential_debug_output_is_redacted() {
+        let credential = Credential {
+            scheme: "S".to_owned(),
+            value: "hidden".to_owned(),
+        };
+        assert_eq!(format!("{credential:?}"), "Credential(S, ..)");
+    }
+}

@@ -1,0 +1,126 @@
+//! The records of the directory, one file per kind, and how they are stored: a version byte, then CBOR with numbered
+//! fields (DESIGN D21).
+//!
+//! Invariants: field numbers are never reused; old versions stay readable; a record that fails to decode is treated as damaged,
+//! never as missing.
+
+mod account;
+mod alias;
+mod announcement;
+mod backup;
+mod certificates;
+mod dkim;
+mod domain;
+mod event;
+mod keys;
+mod list_rule;
+mod machine;
+mod outbound;
+mod policy;
+mod public;
+mod sending;
+mod topology;
+
+use minicbor::{Decode, Encode};
+use replication::{ShelfError, ShelfLabel};
+
+pub(super) use account::AddressOwner;
+pub use account::{Account, AccountState, AppPassword, Credential, RemovedAccount};
+pub(super) use alias::Alias;
+pub use alias::Target;
+pub use announcement::Announcement;
+pub(super) use announcement::Announcements;
+pub use backup::{
+    Backup, BackupBase, BackupDestination, BackupError, BackupGap, BackupSchedule, GroupBackup, ReportEntries,
+    RunningBase,
+};
+pub use certificates::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
+pub use dkim::{DkimDomain, DkimKey, DkimKeys, DkimPair};
+pub use domain::DomainKind;
+pub(super) use domain::DomainRecord;
+pub use event::{Event, Subject};
+pub use keys::{Envelope, NodeKey, SealedSecret, SecretName};
+pub(super) use list_rule::ListsHead;
+pub use list_rule::{ListRule, RuleEffect, RuleName, RuleTerms};
+pub use machine::{NodeAddress, RemovedNode, RemovedShelf, ShelfAttributes};
+pub use outbound::{Allowance, OutboundSettings};
+pub use policy::Policy;
+pub use public::{FloatingTerm, PublicEndpoints};
+pub use sending::{ForeignFrom, SendAs, SendAsState};
+pub(super) use topology::AuthorityKey;
+pub use topology::{Cluster, Group, Node, Replica, Shelf};
+
+/// The record version that this release writes, and the only version that it reads.
+const VERSION: u8 = 1;
+
+/// Encodes a value for storage or transmission.
+pub(super) fn encode<T: Encode<()>>(value: &T) -> Vec<u8> {
+    let mut bytes = vec![VERSION];
+    // Writing to a vector cannot fail, and the values here have no failing encoders.
+    if minicbor::encode(value, &mut bytes).is_err() {
+        bytes.truncate(1);
+    }
+    bytes
+}
+
+/// Decodes the output of [`encode`].
+///
+/// # Errors
+/// A description of the decoding error.
+pub(super) fn decode<T: for<'b> Decode<'b, ()>>(bytes: &[u8]) -> Result<T, String> {
+    match bytes.split_first() {
+        Some((&VERSION, body)) => minicbor::decode(body).map_err(|error| error.to_string()),
+        Some((version, _)) => Err(format!("version {version}, this program knows {VERSION}")),
+        None => Err("no bytes".to_owned()),
+    }
+}
+
+/// The error for a stored row that fails to decode. The replica stops, since its state would otherwise diverge from the other
+/// replicas.
+///
+/// The state machine does not know which shelf it runs on. The caller knows the shelf, and reports it.
+pub(super) fn damaged_row_error(key: &[u8], reason: impl std::fmt::Display) -> ShelfError {
+    let label = ShelfLabel::new("of the directory", 0);
+    let detail = format!("row {}: {reason}", key.escape_ascii());
+    ShelfError::damage(&label, "read directory row", detail)
+}
+
+#[cfg(test)]
+pub(super) mod golden {
+    //! Golden tests that keep the stored encoding stable.
+
+    use super::{decode, encode};
+
+    /// Checks that `value` still encodes as `bytes` (hexadecimal), and decodes back.
+    pub(crate) fn check<T>(value: &T, bytes: &str)
+    where
+        T: minicbor::Encode<()> + for<'b> minicbor::Decode<'b, ()> + PartialEq + std::fmt::Debug,
+    {
+        let stored = encode(value);
+        let text: String = stored.iter().map(|byte| format!("{byte:02x}")).collect();
+        assert_eq!(text, bytes, "{value:?}");
+        assert_eq!(decode::<T>(&stored).as_ref(), Ok(value));
+    }
+
+    #[test]
+    fn unknown_version_and_truncated_bytes_are_errors() {
+        assert!(decode::<u64>(&[]).is_err());
+        assert!(decode::<u64>(&[2, 7]).unwrap_err().contains("version 2"));
+        assert!(decode::<u64>(&[1]).is_err());
+        assert_eq!(decode::<u64>(&[1, 7]), Ok(7));
+    }
+
+    #[test]
+    fn field_added_by_a_newer_release_is_skipped() {
+        let newer = [1, 0x83, 0x18, 0x40, 0x05, 0x07];
+        #[derive(Debug, PartialEq, minicbor::Encode, minicbor::Decode)]
+        struct Older {
+            #[n(0)]
+            bytes: u64,
+            #[n(1)]
+            quota: Option<u64>,
+        }
+        let decoded: Older = decode(&newer).unwrap();
+        assert_eq!((decoded.bytes, decoded.quota), (64, Some(5)));
+    }
+}

@@ -1,0 +1,30 @@
+//! Formats sizes and durations for humans.
+
+/// Formats a size in binary units.
+#[must_use]
+pub fn bytes(bytes: u64) -> String {
+    const UNITS: [&str; 5] = ["B", "KiB", "MiB", "GiB", "TiB"];
+    let mut scaled = bytes;
+    let mut remainder = 0;
+    let mut unit = 0;
+    while scaled >= 1_024 && unit + 1 < UNITS.len() {
+        remainder = scaled % 1_024;
+        scaled /= 1_024;
+        unit += 1;
+    }
+    match unit {
+        0 => format!("{scaled} B"),
+        _ => format!("{scaled}.{} {}", remainder * 10 / 1_024, UNITS[unit]),
+    }
+}
+
+/// Formats a duration in its largest useful unit.
+#[must_use]
+pub fn duration(seconds: u64) -> String {
+    match seconds {
+        0..60 => format!("{seconds} s"),
+        60..3_600 => format!("{} min", seconds / 60),
+        3_600..172_800 => format!("{} h", seconds / 3_600),
+        _ => format!("{} d", seconds / 86_400),
+    }
+}

@@ -1,0 +1,480 @@
+//! The state of a cluster, assembled from the reports of its nodes. No I/O.
+//!
+//! Invariants
+//! - Nothing is guessed: a node that does not answer counts as down, with all its replicas. A group that no node reports has no
+//!   leader.
+//! - A group has a leader only while it accepts changes: a leader without a majority does not count.
+//! - The replicas of an isolated node count as down. A node is isolated if it answers, but most other nodes cannot reach it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use cluster_config::admin::{
+    CertificateRow, FilterRow, HeldRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, UndeliverableMail,
+    WorkerRow, WorkerState, group_list,
+};
+use mail_model::{Votes, is_majority};
+use placement::crowded_nodes;
+use serde::Serialize;
+
+use crate::resizing::Resizing;
+use crate::survival::{Survival, Voter};
+
+/// Whether a node answers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum NodeState {
+    /// The node answers.
+    Up,
+    /// The node answers, but most of the other answering nodes cannot reach it.
+    Isolated,
+    /// The node does not answer.
+    Down,
+}
+
+/// The state of a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum ReplicaState {
+    /// The replica leads its group.
+    Leader,
+    /// The replica is a voting follower.
+    Follower,
+    /// The replica is a non-voting follower.
+    Learner,
+    /// The replica is not running, or its state is unknown.
+    Down,
+}
+
+/// The state of all nodes and groups, with the cluster's fault tolerance and warnings.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ClusterStatus {
+    /// Every node of the cluster file, in its order.
+    pub nodes: Vec<NodeStatus>,
+    /// Every group, the system group first.
+    pub groups: Vec<GroupStatus>,
+    /// The text after "survives now:": the failures that would not interrupt service.
+    pub survives_now: String,
+    /// `survives_now` as structured data, plus the failures that would not lose mail.
+    pub survival: Survival,
+    /// Replica placements that make the cluster less fault-tolerant than its nodes allow. Empty if there are none.
+    pub weakened: Vec<Weakness>,
+    /// What is left to do after `holdfast group resize`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub resizing: Option<Resizing>,
+    /// Names for which ordering a certificate fails. They do not block a restart, which may be the remedy.
+    pub certificates: Vec<CertificateRow>,
+    /// Problems with sender addresses and DKIM keys. They do not block a restart.
+    pub sending: BTreeSet<String>,
+    /// The state of the filter hosts as seen from each node. Their problems do not block a restart.
+    pub filters: Vec<FilterRow>,
+    /// Other problems with the screening of mail. They do not block a restart.
+    pub screening: BTreeSet<String>,
+    /// Mail held by rate limits. It does not block a restart.
+    pub held: Vec<HeldRow>,
+    /// Retained undeliverable forwarded mail. It is not a warning, because any remote sender can cause it.
+    pub undeliverable: UndeliverableMail,
+    /// Problems with the backup. They do not block a restart.
+    pub backup: BTreeSet<String>,
+}
+
+/// A node with several voters of a group, while another node has none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Weakness {
+    /// The name of the node.
+    pub node: String,
+    /// The groups of which the node has several voters.
+    pub groups: BTreeSet<u32>,
+    /// A human-readable description.
+    pub reason: String,
+}
+
+/// One node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct NodeStatus {
+    /// The name of the node.
+    pub name: String,
+    /// Whether the node answers.
+    pub state: NodeState,
+    /// What is wrong with the node.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
+    /// The release that the node runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// The highest level that the node's release supports; absent for a release that predates levels.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub knows: Option<u32>,
+    /// Its process id.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pid: Option<u32>,
+    /// Its uptime, in seconds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub uptime_s: Option<u64>,
+    /// The shelves that it reports.
+    pub shelves: Vec<ShelfRow>,
+    /// The number of replicas that run on the node.
+    pub replicas: usize,
+    /// The number of groups that the node leads.
+    pub leads: usize,
+    /// Its background workers.
+    pub workers: Vec<WorkerRow>,
+}
+
+/// One group.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct GroupStatus {
+    /// Its number.
+    pub group: u32,
+    /// Where its leader is, as `node/shelf`.
+    pub leader: Option<String>,
+    /// Whether a membership change is in progress. Until it ends, the group needs a majority of both the old and the new voters.
+    pub is_changing: bool,
+    /// Its replicas, by their ids.
+    pub replicas: Vec<ReplicaStatus>,
+}
+
+/// One replica.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct ReplicaStatus {
+    /// Its id.
+    pub replica: u64,
+    /// Name of its node.
+    pub node: String,
+    /// The name of the replica's shelf on that node.
+    pub shelf: String,
+    /// Its state.
+    pub state: ReplicaState,
+    /// Committed log entries that it has not applied, as far as that is known.
+    pub lag: Option<u64>,
+    #[serde(skip)]
+    votes: Votes,
+    #[serde(skip)]
+    is_given_up: bool,
+}
+
+impl ClusterStatus {
+    /// Builds the status from the answers of all nodes, in the order of the cluster file. `mail_groups` is the number in that
+    /// file.
+    #[must_use]
+    pub fn from_reports(answers: Vec<(String, Result<NodeReport, String>)>, mail_groups: u32) -> Self {
+        let reports = || answers.iter().filter_map(|(_, answer)| answer.as_ref().ok());
+        // The cluster file may have changed since bootstrap.
+        let last_group = reports().find_map(|report| report.last_group).unwrap_or(mail_groups);
+        let mut numbers: BTreeSet<u32> = (0..=last_group).collect();
+        numbers.extend(reports().flat_map(|report| &report.replicas).map(|row| row.group));
+        let seats = reports()
+            .filter_map(|report| report.seats.as_ref())
+            .max_by_key(|seats| seats.as_of);
+        numbers.extend(seats.iter().flat_map(|seats| &seats.groups));
+        let isolated = isolated_nodes(&reports().collect::<Vec<_>>());
+        let allowed = reports().filter_map(|report| report.allowed.as_ref());
+        let allowed = allowed.max_by_key(|allowed| allowed.level);
+        let required_release = allowed.and_then(|allowed| allowed.program.clone());
+        let status_of = |number| group_status(number, reports(), &isolated);
+        let groups: Vec<GroupStatus> = numbers.into_iter().map(status_of).collect();
+        let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
+        let resizing = seats.and_then(|seats| Resizing::of(seats.goal, &groups));
+        let weakened = weaknesses(&groups, reports(), answers.len());
+        let mut certificates = Vec::from_iter(reports().flat_map(|report| report.certificates.clone()));
+        certificates.sort_by(|one, other| one.name.cmp(&other.name));
+        certificates.dedup_by(|one, other| one.name == other.name);
+        let sending = reports().flat_map(|report| report.sending.clone()).collect();
+        let filters = reports().flat_map(|report| report.filters.clone()).collect();
+        let screening = reports().flat_map(|report| report.screening.clone()).collect();
+        let backup = reports().flat_map(|report| report.backup.clone()).collect();
+        let undeliverable = reports().map(|report| report.undeliverable).sum();
+        let held = reports().flat_map(|report| report.held.clone());
+        let (restored, mut held): (Vec<_>, Vec<_>) = held.partition(|row| row.is_restored);
+        held.extend(restored.into_iter().reduce(|sum, row| HeldRow {
+            deliveries: sum.deliveries + row.deliveries,
+            ..sum
+        }));
+        let nodes = answers
+            .into_iter()
+            .map(|(name, answer)| {
+                let unreachable_from = isolated.get(&name).map(Vec::as_slice).unwrap_or_default();
+                // An older release can no longer start on that node, and reports the failure only on the node's own machine.
+                let answer = answer.map_err(|reason| match &required_release {
+                    Some(program) => format!("{reason}; if its holdfast is older than {program}, it cannot start"),
+                    None => reason,
+                });
+                let replicas = groups.iter().flat_map(|group| &group.replicas);
+                let leads = replicas
+                    .filter(|replica| replica.state == ReplicaState::Leader && replica.node == name)
+                    .count();
+                NodeStatus::from_report(name, answer, unreachable_from, leads)
+            })
+            .collect();
+        Self {
+            nodes,
+            groups,
+            survives_now: survival.service.to_string(),
+            survival,
+            weakened,
+            resizing,
+            certificates,
+            sending,
+            filters,
+            screening,
+            held,
+            undeliverable,
+            backup,
+        }
+    }
+
+    /// Whether every group accepts changes.
+    #[must_use]
+    pub fn all_groups_have_leader(&self) -> bool {
+        self.groups.iter().all(|group| group.leader.is_some())
+    }
+
+    /// Whether nothing is down, and every group has a leader and all its replicas, spread as widely as the nodes allow.
+    #[must_use]
+    pub fn is_healthy(&self) -> bool {
+        let replicas = self.groups.iter().flat_map(|group| &group.replicas);
+        self.all_groups_have_leader()
+            && self.weakened.is_empty()
+            && self.resizing.is_none()
+            && self.nodes.iter().all(NodeStatus::is_healthy)
+            && replicas.clone().all(|replica| replica.state != ReplicaState::Down)
+            && !self.groups.iter().any(GroupStatus::is_under_replicated)
+    }
+
+    /// Whether the cluster is healthy, and certificates, sending, screening and the backup need no attention.
+    #[must_use]
+    pub fn is_healthy_without_warnings(&self) -> bool {
+        let is_screening_healthy = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
+        self.is_healthy()
+            && is_screening_healthy
+            && self.certificates.is_empty()
+            && self.sending.is_empty()
+            && self.held.is_empty()
+            && self.backup.is_empty()
+    }
+
+    /// Whether a node can stop now without interrupting service: the cluster is healthy, and every group keeps its majority. If
+    /// no group has a second replica, being healthy is enough.
+    #[must_use]
+    pub fn can_stop_node(&self, node: &str) -> bool {
+        let voters = |group: &GroupStatus| group.replicas.iter().filter(|replica| replica.votes.is_voter()).count();
+        let is_single = self.groups.iter().all(|group| voters(group) <= 1);
+        let is_needed = self.survival.service.nodes_not.iter().any(|needed| needed == node);
+        self.is_healthy() && (is_single || !is_needed)
+    }
+}
+
+impl NodeStatus {
+    fn from_report(
+        name: String,
+        answer: Result<NodeReport, String>,
+        unreachable_from: &[String],
+        leads: usize,
+    ) -> Self {
+        match answer {
+            Ok(report) => Self {
+                name,
+                state: if unreachable_from.is_empty() {
+                    NodeState::Up
+                } else {
+                    NodeState::Isolated
+                },
+                reason: if unreachable_from.is_empty() {
+                    let problems = [
+                        report.clock,
+                        report.inventory,
+                        report.key,
+                        describe_failing_workers(&report.workers),
+                    ];
+                    problems
+                        .into_iter()
+                        .flatten()
+                        .reduce(|all, next| format!("{all}; {next}"))
+                } else {
+                    Some(isolation_reason(unreachable_from))
+                },
+                version: Some(report.version),
+                knows: report.knows,
+                pid: Some(report.pid),
+                uptime_s: Some(report.uptime_s),
+                replicas: report.replicas.len(),
+                leads,
+                shelves: report.shelves,
+                workers: report.workers,
+            },
+            Err(reason) => Self {
+                name,
+                state: NodeState::Down,
+                reason: Some(reason),
+                version: None,
+                knows: None,
+                pid: None,
+                uptime_s: None,
+                shelves: Vec::new(),
+                replicas: 0,
+                leads: 0,
+                workers: Vec::new(),
+            },
+        }
+    }
+
+    fn is_healthy(&self) -> bool {
+        self.state == NodeState::Up
+            && self.reason.is_none()
+            && self
+                .shelves
+                .iter()
+                .all(|shelf| shelf.state == ShelfState::Healthy && shelf.reason.is_none())
+    }
+}
+
+impl GroupStatus {
+    /// Whether the group runs on one or two voters until its other replicas have caught up, as after `group recover`. The system
+    /// group is exempt: if there are more nodes than voters, each extra node has a permanent learner.
+    fn is_under_replicated(&self) -> bool {
+        let voters = self.replicas.iter().filter(|replica| replica.votes.is_voter()).count();
+        self.group != 0 && voters <= 2 && voters < self.replicas.len()
+    }
+
+    /// Returns the numbers of old and new voters.
+    pub(crate) fn voter_counts(&self) -> [usize; 2] {
+        self.voters().map(|(_, voters)| voters.len())
+    }
+
+    /// Its old and its new voters, which are usually the same.
+    fn voters(&self) -> [(u32, Vec<Voter>); 2] {
+        let voter = |replica: &ReplicaStatus| Voter {
+            node: replica.node.clone(),
+            shelf: replica.shelf.clone(),
+            is_live: replica.state != ReplicaState::Down,
+            is_abandoned: replica.is_given_up,
+        };
+        [|votes: Votes| votes.old, |votes: Votes| votes.new].map(|has_vote| {
+            let voters = self.replicas.iter().filter(|replica| has_vote(replica.votes));
+            (self.group, voters.map(voter).collect())
+        })
+    }
+}
+
+/// Finds nodes with too many voters, both now and after the moves in progress.
+fn weaknesses<'a>(
+    groups: &[GroupStatus],
+    reports: impl Iterator<Item = &'a NodeReport>,
+    nodes: usize,
+) -> Vec<Weakness> {
+    let currently_crowded = groups.iter().flat_map(GroupStatus::voters).flat_map(|(group, voters)| {
+        let crowded = crowded_nodes(voters.into_iter().map(|voter| voter.node), nodes);
+        crowded.into_iter().map(move |node| (group, node))
+    });
+    let mut by_node: BTreeMap<String, BTreeSet<u32>> = BTreeMap::new();
+    for (group, node) in currently_crowded.chain(reports.flat_map(|report| report.crowding.clone())) {
+        by_node.entry(node).or_default().insert(group);
+    }
+    let weakness = |(node, groups): (String, BTreeSet<u32>)| Weakness {
+        reason: format!(
+            "{node} has, or is about to receive, several replicas of {}, and another node has none",
+            group_list(groups.iter().copied())
+        ),
+        node,
+        groups,
+    };
+    by_node.into_iter().map(weakness).collect()
+}
+
+/// Returns the nodes that most other answering nodes cannot reach, each with the nodes that cannot reach it.
+fn isolated_nodes(reports: &[&NodeReport]) -> BTreeMap<String, Vec<String>> {
+    let isolation_entry = |node: &NodeReport| {
+        let reporters = reports
+            .iter()
+            .filter(|other| other.dead_nodes.contains(&node.node) && other.node != node.node);
+        let reporters: Vec<String> = reporters.map(|other| other.node.clone()).collect();
+        let others = reports.len() - 1;
+        (reporters.len() * 2 > others).then(|| (node.node.clone(), reporters))
+    };
+    reports.iter().filter_map(|node| isolation_entry(node)).collect()
+}
+
+/// Describes the workers that have panicked recently, if any.
+fn describe_failing_workers(workers: &[WorkerRow]) -> Option<String> {
+    let failing = workers.iter().filter(|worker| worker.state == WorkerState::Failing);
+    let descriptions = failing.map(|worker| {
+        let panic_message = worker.last_panic.as_deref().unwrap_or_default();
+        format!("worker {} is failing: {panic_message}", worker.name)
+    });
+    descriptions.reduce(|all, next| format!("{all}; {next}"))
+}
+
+fn isolation_reason(unreachable_from: &[String]) -> String {
+    let verb = if unreachable_from.len() == 1 { "does" } else { "do" };
+    format!(
+        "{} {verb} not hear it: is its QUIC port (UDP) open in the firewall?",
+        unreachable_from.join(", ")
+    )
+}
+
+/// The status of a group, from the view of its most up-to-date replica.
+fn group_status<'a>(
+    number: u32,
+    reports: impl Iterator<Item = &'a NodeReport>,
+    isolated: &BTreeMap<String, Vec<String>>,
+) -> GroupStatus {
+    let rows = reports.flat_map(|report| {
+        let is_reachable = !isolated.contains_key(&report.node);
+        let of_group = report.replicas.iter().filter(|row| row.group == number);
+        of_group.map(move |row| (is_reachable && row.stopped.is_none(), row))
+    });
+    let rows: Vec<(bool, &ReplicaRow)> = rows.collect();
+    let live = rows.iter().filter(|(is_live, _)| *is_live);
+    let live: BTreeMap<u64, &ReplicaRow> = live.map(|(_, row)| (row.replica, *row)).collect();
+    let most_current = rows
+        .iter()
+        .max_by_key(|(is_live, row)| (*is_live, row.term, row.applied_index));
+    let mut members = most_current.map(|(_, row)| row.members.clone()).unwrap_or_default();
+    members.sort();
+    let votes = |member: &MemberRow| Votes {
+        old: member.voted,
+        new: member.votes,
+    };
+    let has_majority = is_majority(
+        members
+            .iter()
+            .map(|member| (votes(member), live.contains_key(&member.replica))),
+    );
+    let leader = live
+        .values()
+        .filter(|row| row.leads && has_majority)
+        .max_by_key(|row| row.term)
+        .map(|row| row.replica);
+    let committed = live.values().map(|row| row.committed_index).max();
+    let replica = |member: &MemberRow| {
+        let row = live.get(&member.replica);
+        let state = match row {
+            None => ReplicaState::Down,
+            Some(_) if leader == Some(member.replica) => ReplicaState::Leader,
+            Some(_) if votes(member).is_voter() => ReplicaState::Follower,
+            Some(_) => ReplicaState::Learner,
+        };
+        let lag = row
+            .zip(committed)
+            .map(|(row, committed)| committed.saturating_sub(row.applied_index));
+        ReplicaStatus {
+            replica: member.replica,
+            node: member.node.clone(),
+            shelf: member.shelf.clone(),
+            state,
+            lag,
+            votes: votes(member),
+            is_given_up: member.given_up,
+        }
+    };
+    let replicas: Vec<ReplicaStatus> = members.iter().map(replica).collect();
+    let leader_replica = replicas.iter().find(|replica| Some(replica.replica) == leader);
+    GroupStatus {
+        group: number,
+        leader: leader_replica.map(|replica| format!("{}/{}", replica.node, replica.shelf)),
+        is_changing: members.iter().any(|member| member.voted != member.votes),
+        replicas,
+    }
+}
+
+#[cfg(test)]
+mod tests;

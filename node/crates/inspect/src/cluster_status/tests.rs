@@ -1,0 +1,372 @@
+//! Tests of the cluster status, with fabricated node reports.
+
+use cluster_config::admin::{LevelRow, SeatGoalRow, SeatsReport};
+
+use super::*;
+
+/// Builds the report of a node with one replica of a three-member group. `leads` says whether that replica leads in `term`.
+fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) -> NodeReport {
+    let member = |replica: u64, node: &str| MemberRow {
+        replica,
+        node: node.to_owned(),
+        shelf: "a".to_owned(),
+        votes: true,
+        voted: true,
+        given_up: false,
+    };
+    NodeReport {
+        cluster: "c".to_owned(),
+        node: node.to_owned(),
+        version: "1".to_owned(),
+        pid: 1,
+        uptime_s: 1,
+        shelves: vec![ShelfRow {
+            name: "a".to_owned(),
+            state: ShelfState::Healthy,
+            reason: None,
+            free_bytes: Some(1),
+            total_bytes: Some(2),
+            scrubbed_ms: None,
+        }],
+        replicas: vec![ReplicaRow {
+            replica,
+            group: 0,
+            leads,
+            term,
+            committed_index: applied_index,
+            applied_index,
+            members: vec![member(1, "n1"), member(2, "n2"), member(3, "n3")],
+            stopped: None,
+        }],
+        dead_nodes: Vec::new(),
+        last_group: None,
+        seats: None,
+        clock: None,
+        key: None,
+        inventory: None,
+        workers: Vec::new(),
+        crowding: Vec::new(),
+        certificates: Vec::new(),
+        sending: Vec::new(),
+        filters: Vec::new(),
+        screening: Vec::new(),
+        backup: Vec::new(),
+        held: Vec::new(),
+        undeliverable: Default::default(),
+        knows: None,
+        allowed: None,
+    }
+}
+
+fn status(third: Result<NodeReport, String>) -> ClusterStatus {
+    let answers = vec![
+        ("n1".to_owned(), Ok(report("n1", 1, true, 4, 9))),
+        ("n2".to_owned(), Ok(report("n2", 2, false, 4, 7))),
+        ("n3".to_owned(), third),
+    ];
+    ClusterStatus::from_reports(answers, 0)
+}
+
+#[test]
+fn latest_resize_goal_and_missing_added_group_are_reported() {
+    let status_with_goal = |latest, groups: &[u32]| {
+        let answers = [("n1", 1, 1), ("n2", 3, latest), ("n3", 2, 1)].into_iter().zip(1..);
+        let answers = answers.map(|((node, as_of, voters), replica)| {
+            let goal = SeatGoalRow {
+                directory: Some(voters),
+                ..SeatGoalRow::default()
+            };
+            let seats = Some(SeatsReport {
+                goal,
+                groups: groups.to_vec(),
+                as_of,
+            });
+            (
+                node.to_owned(),
+                Ok(NodeReport {
+                    seats,
+                    ..report(node, replica, replica == 1, 4, 9)
+                }),
+            )
+        });
+        ClusterStatus::from_reports(answers.collect(), 0)
+    };
+    assert!(status_with_goal(3, &[0]).is_healthy() && !status_with_goal(5, &[0]).is_healthy());
+    assert_eq!(
+        status_with_goal(5, &[0]).resizing.unwrap().pending,
+        ["the voters of the directory go from 3 to 5"]
+    );
+    assert_eq!(status_with_goal(3, &[0, 7]).survival.service.without_majority, [7]);
+}
+
+#[test]
+fn cluster_with_all_nodes_up_is_healthy_and_reports_lag() {
+    let status = status(Ok(report("n3", 3, false, 4, 9)));
+    assert!(status.is_healthy() && status.all_groups_have_leader());
+    assert_eq!(status.groups[0].leader.as_deref(), Some("n1/a"));
+    let lags: Vec<_> = status.groups[0].replicas.iter().map(|replica| replica.lag).collect();
+    assert_eq!(lags, [Some(0), Some(2), Some(0)]);
+    assert_eq!(status.survives_now, "the loss of any one node with all its shelves");
+}
+
+#[test]
+fn replicas_of_an_unresponsive_node_are_down() {
+    let status = status(Err("refused".to_owned()));
+    assert!(status.all_groups_have_leader() && !status.is_healthy());
+    assert_eq!(status.groups[0].replicas[2].state, ReplicaState::Down);
+    assert_eq!(status.survives_now, "no loss of a node or shelf");
+}
+
+#[test]
+fn membership_change_needs_majorities_of_old_and_new_voters() {
+    let changing = |node: &str, replica, leads, votes: [(bool, bool); 3]| {
+        let mut report = report(node, replica, leads, 4, 9);
+        let members = report.replicas[0].members.iter_mut();
+        members
+            .zip(votes)
+            .for_each(|(member, votes)| (member.voted, member.votes) = votes);
+        report
+    };
+    let status_with_votes = |votes: [(bool, bool); 3], third_is_up: bool| {
+        let third = changing("n3", 3, false, votes);
+        let answers = vec![
+            ("n1".to_owned(), Ok(changing("n1", 1, true, votes))),
+            ("n2".to_owned(), Ok(changing("n2", 2, false, votes))),
+            (
+                "n3".to_owned(),
+                third_is_up.then_some(third).ok_or("refused".to_owned()),
+            ),
+        ];
+        ClusterStatus::from_reports(answers, 0)
+    };
+    let stays = (true, true);
+    let joins = status_with_votes([stays, stays, (false, true)], true);
+    assert!(joins.groups[0].is_changing && joins.all_groups_have_leader());
+    assert_eq!(
+        joins.survives_now,
+        "the loss of one node of n3 (not n1, n2), or of one shelf of n3/a (not n1/a, n2/a)"
+    );
+    // Two of the new voters are running, but only one of the old voters.
+    let stuck = status_with_votes([stays, (false, true), stays], false);
+    assert!(!stuck.all_groups_have_leader());
+    assert_eq!(stuck.survives_now, "nothing; without a majority already: group 0");
+    // A learner that is down does not reduce fault tolerance.
+    let learns = status_with_votes([stays, stays, (false, false)], false);
+    assert!(!learns.groups[0].is_changing && learns.all_groups_have_leader());
+    assert_eq!(learns.survives_now, "no loss of a node or shelf");
+    // A learner of the directory is permanent. Any other group lacks a replica until its learner has caught up, although nothing
+    // is down.
+    let mut learns = status_with_votes([stays, stays, (false, false)], true);
+    assert!(learns.is_healthy());
+    learns.groups[0].group = 1;
+    assert!(!learns.is_healthy());
+}
+
+#[test]
+fn replicas_of_an_isolated_node_are_down() {
+    let report_with_dead_peers = |node: &str, replica, dead: &[&str]| NodeReport {
+        dead_nodes: dead.iter().map(|node| (*node).to_owned()).collect(),
+        ..report(node, replica, false, 4, 9)
+    };
+    let leader = NodeReport {
+        dead_nodes: vec!["n3".to_owned()],
+        ..report("n1", 1, true, 4, 9)
+    };
+    let status_from = |reports: Vec<NodeReport>| {
+        let answers = reports.into_iter().map(|report| (report.node.clone(), Ok(report)));
+        ClusterStatus::from_reports(answers.collect(), 0)
+    };
+    let one = status_from(vec![
+        leader.clone(),
+        report_with_dead_peers("n2", 2, &["n3"]),
+        report_with_dead_peers("n3", 3, &["n1", "n2"]),
+    ]);
+    assert!(one.all_groups_have_leader() && !one.is_healthy());
+    assert_eq!(one.nodes[2].state, NodeState::Isolated);
+    assert!(
+        one.nodes[2]
+            .reason
+            .as_ref()
+            .unwrap()
+            .starts_with("n1, n2 do not hear it")
+    );
+    assert_eq!(one.groups[0].replicas[2].state, ReplicaState::Down);
+    assert_eq!(one.survives_now, "no loss of a node or shelf");
+    // One broken link between two of three nodes isolates no node.
+    let path = status_from(vec![
+        leader,
+        report_with_dead_peers("n2", 2, &[]),
+        report_with_dead_peers("n3", 3, &["n1"]),
+    ]);
+    assert!(path.nodes.iter().all(|node| node.state == NodeState::Up));
+    // With all links broken, every group is reported with its replicas, and without a leader.
+    let nobody = status_from(vec![
+        report_with_dead_peers("n1", 1, &["n2", "n3"]),
+        report_with_dead_peers("n2", 2, &["n1", "n3"]),
+        report_with_dead_peers("n3", 3, &["n1", "n2"]),
+    ]);
+    assert!(!nobody.all_groups_have_leader());
+    assert_eq!(nobody.groups[0].replicas.len(), 3);
+    assert_eq!(nobody.survives_now, "nothing; without a majority already: group 0");
+}
+
+#[test]
+fn failing_worker_is_reported_as_unhealthy() {
+    let status_with_worker_state = |state| {
+        let mut third = report("n3", 3, false, 4, 9);
+        third.workers.push(WorkerRow {
+            name: "queue".to_owned(),
+            state,
+            panics: 1,
+            last_panic: Some("no row".to_owned()),
+        });
+        status(Ok(third))
+    };
+    assert!(status_with_worker_state(WorkerState::Running).is_healthy());
+    let failing = status_with_worker_state(WorkerState::Failing);
+    assert!(!failing.is_healthy());
+    assert_eq!(
+        failing.nodes[2].reason.as_deref(),
+        Some("worker queue is failing: no row")
+    );
+}
+
+#[test]
+fn leader_without_a_majority_is_not_reported_as_leader() {
+    let alone = ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))], 0);
+    assert_eq!((alone.all_groups_have_leader(), alone.nodes[0].leads), (false, 0));
+}
+
+#[test]
+fn move_that_will_weaken_a_group_is_unhealthy() {
+    let mut third = report("n3", 3, false, 4, 9);
+    third.crowding.push((0, "n2".to_owned()));
+    let status = status(Ok(third));
+    assert!(!status.is_healthy() && status.weakened[0].node == "n2");
+}
+
+#[test]
+fn wrong_clock_is_reported_as_unhealthy() {
+    let wrong = NodeReport {
+        clock: Some("its clock is 9 s ahead".to_owned()),
+        ..report("n3", 3, false, 4, 9)
+    };
+    let status = status(Ok(wrong));
+    assert!(status.all_groups_have_leader() && !status.is_healthy());
+    assert_eq!(status.nodes[2].reason.as_deref(), Some("its clock is 9 s ahead"));
+}
+
+#[test]
+fn down_node_is_reported_with_the_required_release() {
+    let level_row = |level, program: Option<&str>| LevelRow {
+        level,
+        program: program.map(str::to_owned),
+    };
+    let status_with_levels = |levels: [LevelRow; 2]| {
+        let [first, second] = levels.map(|allowed| NodeReport {
+            allowed: Some(allowed),
+            ..report("n1", 1, true, 4, 9)
+        });
+        let second = NodeReport {
+            node: "n2".to_owned(),
+            ..second
+        };
+        let answers = [Ok(first), Ok(second), Err("no answer".to_owned())];
+        let names = ["n1", "n2", "n3"].map(str::to_owned).into_iter();
+        ClusterStatus::from_reports(names.zip(answers).collect(), 0).nodes[2]
+            .reason
+            .clone()
+    };
+    assert_eq!(
+        status_with_levels([level_row(0, None), level_row(0, None)]).as_deref(),
+        Some("no answer")
+    );
+    // One node does not know the new level yet.
+    let mixed_level_result = status_with_levels([level_row(2, Some("0.3.0")), level_row(1, Some("0.2.0"))]);
+    assert_eq!(
+        mixed_level_result.as_deref(),
+        Some("no answer; if its holdfast is older than 0.3.0, it cannot start")
+    );
+}
+
+#[test]
+fn node_can_stop_if_cluster_is_healthy_and_groups_keep_quorum() {
+    let stoppable_nodes = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_stop_node(node));
+    assert_eq!(stoppable_nodes(&status(Ok(report("n3", 3, false, 4, 9)))), [true; 3]);
+    assert_eq!(stoppable_nodes(&status(Err("refused".to_owned()))), [false; 3]);
+    // Two of three replicas are on one node.
+    let crowded = |node: &str, replica, leads| {
+        let mut report = report(node, replica, leads, 4, 9);
+        let members = report.replicas[0].members.iter_mut();
+        members
+            .zip(["n1", "n2", "n1"])
+            .for_each(|(member, node)| member.node = node.to_owned());
+        report
+    };
+    let mut first = crowded("n1", 1, true);
+    let third = crowded("n1", 3, false).replicas.remove(0);
+    first.replicas.push(third);
+    let answers = vec![
+        ("n1".to_owned(), Ok(first)),
+        ("n2".to_owned(), Ok(crowded("n2", 2, false))),
+    ];
+    // A third node could hold one of those two replicas.
+    let mut idle = report("n3", 3, false, 4, 9);
+    idle.replicas.clear();
+    let of_three = ClusterStatus::from_reports([answers.clone(), vec![("n3".to_owned(), Ok(idle))]].concat(), 0);
+    assert!(of_three.all_groups_have_leader() && !of_three.is_healthy());
+    assert_eq!(
+        of_three.weakened[0].reason,
+        "n1 has, or is about to receive, several replicas of group 0, and another node has none"
+    );
+    let crowded = ClusterStatus::from_reports(answers, 0);
+    assert!(crowded.is_healthy());
+    assert_eq!(["n1", "n2"].map(|node| crowded.can_stop_node(node)), [false, true]);
+}
+
+#[test]
+fn single_node_can_stop_while_healthy() {
+    let alone = |stopped: Option<&str>| {
+        let mut report = report("n1", 1, true, 4, 9);
+        report.replicas[0].members.truncate(1);
+        report.replicas[0].stopped = stopped.map(str::to_owned);
+        ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(report))], 0)
+    };
+    assert!(alone(None).can_stop_node("n1"));
+    assert!(!alone(Some("its disk is gone")).can_stop_node("n1"));
+}
+
+#[test]
+fn leader_with_the_higher_term_is_reported() {
+    let status = status(Ok(report("n3", 3, true, 5, 9)));
+    assert_eq!(status.groups[0].leader.as_deref(), Some("n3/a"));
+}
+
+#[test]
+fn unreported_group_has_no_leader() {
+    let answers = vec![("n1".to_owned(), Ok(report("n1", 1, true, 4, 9)))];
+    let status = ClusterStatus::from_reports(answers, 1);
+    assert_eq!((status.groups[1].group, &status.groups[1].leader), (1, &None));
+    assert!(!status.all_groups_have_leader());
+}
+
+#[test]
+fn group_count_comes_from_bootstrap_not_the_cluster_file() {
+    let bootstrapped_report = NodeReport {
+        last_group: Some(0),
+        ..report("n1", 1, true, 4, 9)
+    };
+    let status = ClusterStatus::from_reports(vec![("n1".to_owned(), Ok(bootstrapped_report))], 32);
+    assert_eq!(status.groups.len(), 1);
+}
+
+#[test]
+fn undeliverable_mail_is_counted_and_is_no_warning() {
+    let undeliverable = UndeliverableMail { messages: 2, bytes: 9 };
+    let status = status(Ok(NodeReport {
+        undeliverable,
+        ..report("n3", 3, false, 4, 9)
+    }));
+    assert_eq!(status.undeliverable, undeliverable);
+    assert!(status.is_healthy_without_warnings());
+}

@@ -1,0 +1,13 @@
+//! Inspects a running cluster from outside. The tool and the service page both use it, so they agree.
+//!
+//! [`selftest`] connects as mail clients do. [`call`] queries a node, and [`cluster_status`] combines the answers.
+//!
+//! Must not know: RocksDB, Raft, terminals, HTML.
+
+pub mod amounts;
+pub mod call;
+pub mod cluster_status;
+pub mod limits;
+pub mod resizing;
+pub mod selftest;
+pub mod survival;

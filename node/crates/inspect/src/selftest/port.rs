@@ -1,0 +1,272 @@
+//! The ports that the self-test probes, and what the cluster file says to expect there. No I/O.
+
+use std::net::IpAddr;
+
+use cluster_config::{ClusterConfig, Listener, ListenerBinding, MailRole, NodeConfig};
+use mail_model::Domain;
+use serde::Serialize;
+
+use crate::limits::PROBE_POLICIES_MAX;
+
+/// A user-facing service: a row of the table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Service {
+    /// IMAP.
+    Imap,
+    /// POP3.
+    Pop3,
+    /// SMTP from users.
+    Submission,
+    /// SMTP from other servers.
+    Smtp,
+    /// The service page.
+    Web,
+    /// The MTA-STS policy, and the certificate of the MX host that it names.
+    #[serde(rename = "mta-sts")]
+    MtaSts,
+}
+
+impl Service {
+    /// All, in the order of the table.
+    pub const ALL: [Self; 6] = [
+        Self::Imap,
+        Self::Pop3,
+        Self::Submission,
+        Self::Smtp,
+        Self::Web,
+        Self::MtaSts,
+    ];
+
+    /// The display name.
+    #[must_use]
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Imap => "Reading (IMAP)",
+            Self::Pop3 => "Fetching (POP3)",
+            Self::Submission => "Sending (SMTP)",
+            Self::Smtp => "Mail from other sites",
+            Self::Web => "Service page",
+            Self::MtaSts => "TLS policy (MTA-STS)",
+        }
+    }
+
+    /// Its plaintext listener, and its implicit TLS listener.
+    #[must_use]
+    pub fn listeners(self) -> (Listener, Option<Listener>) {
+        match self {
+            Self::Imap => (Listener::Imap, Some(Listener::Imaps)),
+            Self::Pop3 => (Listener::Pop3, Some(Listener::Pop3s)),
+            Self::Submission => (Listener::Submission, Some(Listener::Submissions)),
+            Self::Smtp => (Listener::Smtp, None),
+            Self::Web => (Listener::Http, Some(Listener::Https)),
+            Self::MtaSts => (Listener::Smtp, Some(Listener::Https)),
+        }
+    }
+}
+
+/// How a connection is encrypted: a column of the table.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Mode {
+    /// Unencrypted.
+    Plaintext,
+    /// Upgraded by STARTTLS.
+    StartTls,
+    /// Implicit TLS.
+    Tls,
+}
+
+impl Mode {
+    /// All, in the order of the table.
+    pub const ALL: [Self; 3] = [Self::Plaintext, Self::StartTls, Self::Tls];
+
+    /// The display name.
+    #[must_use]
+    pub fn title(self) -> &'static str {
+        match self {
+            Self::Plaintext => "Plaintext",
+            Self::StartTls => "STARTTLS",
+            Self::Tls => "TLS",
+        }
+    }
+}
+
+/// One port of one node.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Port {
+    pub(super) node: String,
+    pub(super) service: Service,
+    /// The modes that one connection to it tests.
+    pub(super) modes: &'static [Mode],
+    /// The name that the certificate has to cover.
+    pub(super) name: Domain,
+    pub(super) host: String,
+    pub(super) number: u16,
+    /// Whether it should be open.
+    pub(super) is_enabled: bool,
+}
+
+impl Port {
+    pub(super) fn all_for_node(config: &ClusterConfig, node: &NodeConfig) -> Vec<Self> {
+        let node = &with_assumed_listeners(config, node);
+        let mut ports = Vec::new();
+        for service in Service::ALL {
+            let (plaintext_listener, secure) = service.listeners();
+            let modes: &[Mode] = match service {
+                Service::MtaSts => {
+                    ports.extend(Self::for_mta_sts(config, node));
+                    continue;
+                }
+                // Without the page, these ports may belong to a web server.
+                Service::Web if !node.listeners.contains_key(&Listener::Https) => continue,
+                Service::Web => &[Mode::Plaintext],
+                _ => &[Mode::Plaintext, Mode::StartTls],
+            };
+            ports.extend(Self::for_listener(config, node, service, plaintext_listener, modes));
+            ports.extend(secure.and_then(|secure| Self::for_listener(config, node, service, secure, &[Mode::Tls])));
+        }
+        ports
+    }
+
+    /// The ports that a sender needs to follow the policy: the MX host under its own name, and the policy host of each domain.
+    fn for_mta_sts(config: &ClusterConfig, node: &NodeConfig) -> Vec<Self> {
+        let port = |listener, modes, name| {
+            let port =
+                Self::for_listener(config, node, Service::MtaSts, listener, modes).filter(|port| port.is_enabled)?;
+            Some(Self { name, ..port })
+        };
+        let service = &config.service;
+        let exchanger = service
+            .verified_mx_host()
+            .and_then(|name| port(Listener::Smtp, &[Mode::StartTls], name));
+        let hosts = service
+            .mta_sts
+            .iter()
+            .flat_map(|policy| policy.hosts().take(PROBE_POLICIES_MAX));
+        let policies = hosts.filter_map(|name| port(Listener::Https, &[Mode::Tls], name));
+        exchanger.into_iter().chain(policies).collect()
+    }
+
+    /// Returns `None` if the listener is disabled and another service may be using its port.
+    fn for_listener(
+        config: &ClusterConfig,
+        node: &NodeConfig,
+        service: Service,
+        listener: Listener,
+        modes: &'static [Mode],
+    ) -> Option<Self> {
+        let binding = node.listeners.get(&listener);
+        let number = binding.map_or(node.base_port.saturating_add(listener.standard_port()), |binding| {
+            binding.port
+        });
+        if binding.is_none() && (listener.is_web() || node.listeners.values().any(|other| other.port == number)) {
+            return None;
+        }
+        let host = binding.and_then(|binding| client_address(&node.host, binding));
+        let name =
+            MailRole::for_listener(listener).map_or(&config.service.names[0], |role| config.service.name_for(role));
+        Some(Self {
+            node: node.name.to_string(),
+            service,
+            modes,
+            name: name.clone(),
+            is_enabled: host.is_some(),
+            host: host.unwrap_or_else(|| node.host.clone()),
+            number,
+        })
+    }
+}
+
+/// A node that is only in the inventory has no known client listeners. Assumes that it has the same listeners as the first node
+/// of the cluster file.
+fn with_assumed_listeners(config: &ClusterConfig, node: &NodeConfig) -> NodeConfig {
+    let mut node = node.clone();
+    if node.state_dir.as_os_str().is_empty() {
+        let first = &config.nodes[0];
+        for (listener, binding) in &first.listeners {
+            let port = binding
+                .port
+                .saturating_sub(first.base_port)
+                .saturating_add(node.base_port);
+            let is_local = client_address(&first.host, binding).is_none();
+            let bind = if is_local { binding.bind.clone() } else { Vec::new() };
+            node.listeners.insert(*listener, ListenerBinding { bind, port });
+        }
+    }
+    node
+}
+
+/// The address at which clients reach a listener of `host`; `None` if it serves only its own machine.
+fn client_address(host: &str, binding: &ListenerBinding) -> Option<String> {
+    let host_ip: Option<IpAddr> = host.parse().ok();
+    if binding.bind.is_empty()
+        || binding
+            .bind
+            .iter()
+            .any(|bound| bound.is_unspecified() || Some(*bound) == host_ip)
+    {
+        return Some(host.to_owned());
+    }
+    let is_loopback_host = host == "localhost" || host_ip.is_some_and(|host_ip| host_ip.is_loopback());
+    let bound = binding
+        .bind
+        .iter()
+        .find(|bound| is_loopback_host || !bound.is_loopback());
+    bound.map(IpAddr::to_string)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::{Path, PathBuf};
+
+    use super::*;
+
+    const FILE: &str = r#"
+        cluster = { name = "c" }
+        service = { names = ["mail.a.org"], imap_names = ["imap.a.org"] }
+        [[node]]
+        name = "n1"
+        host = "n1.a.org"
+        state_dir = "s"
+        shelf = [{ name = "a", path = "a" }]
+        [node.listeners]
+        imaps = { bind = ["127.0.0.1", "192.0.2.1"] }
+        pop3 = { enabled = false }
+        pop3s = { bind = ["127.0.0.1"] }
+        smtp = { enabled = false }
+        submission = { port = 25 }
+    "#;
+
+    fn probed_ports(config: &ClusterConfig, node: &NodeConfig) -> Vec<String> {
+        let line = |port: Port| format!("{} at {}:{} {}", port.name, port.host, port.number, port.is_enabled);
+        Port::all_for_node(config, node).into_iter().map(line).collect()
+    }
+
+    #[test]
+    fn ports_are_probed_at_client_address_and_disabled_ones_expected_closed() {
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap();
+        let expected = [
+            "imap.a.org at n1.a.org:143 true",
+            "imap.a.org at 192.0.2.1:993 true",
+            "mail.a.org at n1.a.org:110 false",
+            "mail.a.org at n1.a.org:995 false",
+            "mail.a.org at n1.a.org:25 true",
+            "mail.a.org at n1.a.org:465 true",
+        ];
+        assert_eq!(probed_ports(&config, &config.nodes[0]), expected);
+        let added = NodeConfig {
+            host: "n2.a.org".to_owned(),
+            state_dir: PathBuf::new(),
+            base_port: 1_000,
+            listeners: [].into(),
+            ..config.nodes[0].clone()
+        };
+        let expected = [
+            "imap.a.org at n2.a.org:1993 true",
+            "mail.a.org at n2.a.org:1110 false",
+            "mail.a.org at n2.a.org:1995 false",
+        ];
+        assert_eq!(probed_ports(&config, &added)[1..4], expected);
+    }
+}

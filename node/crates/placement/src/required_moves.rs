@@ -1,0 +1,379 @@
+//! Decides which replicas get a successor, and where: the table "What moves" in `docs/developer/shelves.md`. A pure function from
+//! cluster state to moves (DESIGN D15).
+//!
+//! Invariants
+//! - At most one replica per group is in transit, and at most [`INCOMING_PER_SHELF_MAX`] to one shelf.
+//! - An intact voter never moves to a less safe shelf, unless an administrator has accepted that.
+//! - Every chain of moves terminates: a move leaves a shelf that accepts no replicas, or makes a group safer.
+//!
+//! Must not know: clocks, disks, the directory.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{ReplicaId, ShelfId};
+
+use crate::assignment::{Assignment, Groups, Stage};
+use crate::limits::INCOMING_PER_SHELF_MAX;
+use crate::sites::{SharedDomains, ShelfSite, place_one};
+use crate::succession::{is_changing, seats};
+
+/// How placement may use a shelf.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ShelfUse {
+    /// The shelf accepts replicas.
+    Open,
+    /// The shelf was nearly full recently. It accepts a replica only if the replica must move and is safest on this shelf.
+    WasFilling,
+    /// The shelf is new or had problems recently. It accepts only successors of lost replicas.
+    OnProbation,
+    /// The shelf keeps its replicas and accepts no new replicas.
+    Closed,
+    /// The shelf is filling up. Its replicas should move away one at a time.
+    Filling,
+    /// The shelf has been unavailable for a long time.
+    Away,
+    /// An administrator is draining the shelf.
+    Drained,
+    /// Like `Drained`, even if its groups become less safe.
+    DrainedAtAnyRisk,
+}
+
+impl ShelfUse {
+    pub(crate) fn is_drained(self) -> bool {
+        matches!(self, Self::Drained | Self::DrainedAtAnyRisk)
+    }
+}
+
+/// Why a replica gets a successor, the most urgent first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum MoveReason {
+    /// The replica is lost.
+    Lost,
+    /// The replica shares a failure domain with another voter of its group, and a safer shelf can take it.
+    Crowded,
+    /// An administrator is draining the replica's shelf.
+    Drained,
+    /// The replica's shelf has been unavailable for a long time.
+    Away,
+    /// The replica's shelf is filling up.
+    Filling,
+    /// The move balances the load across shelves.
+    Spread,
+}
+
+/// A successor for a replica.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Move {
+    /// The replica that is replaced.
+    pub from: Assignment,
+    /// The shelf of its successor.
+    pub to: ShelfId,
+    /// The reason.
+    pub reason: MoveReason,
+}
+
+/// The view of the cluster used for placement decisions.
+pub(crate) struct PlacementView<'a> {
+    /// Every shelf, with its failure domains.
+    pub(crate) sites: &'a [ShelfSite],
+    pub(crate) groups: &'a Groups,
+    /// The use of each shelf. Missing shelves count as closed.
+    pub(crate) uses: &'a BTreeMap<ShelfId, ShelfUse>,
+    /// The shelves grouped by kind. Shelves of one kind have the same node and labels, so they are equally safe.
+    sites_by_kind: Vec<Vec<&'a ShelfSite>>,
+    /// Each shelf with the index of its kind.
+    by_shelf: BTreeMap<ShelfId, (&'a ShelfSite, usize)>,
+}
+
+/// The result of planning.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Plan {
+    pub(crate) moves: Vec<Move>,
+    /// Lost or drained replicas that no shelf can take.
+    pub(crate) unplaceable: Vec<Assignment>,
+}
+
+/// The failure domains that a replica shares with the rest of its group. Lower is safer, and voters are compared first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Risk {
+    /// The domains shared with other voters, if the replica is a voter. They determine which failures the group survives.
+    pub(crate) voters: SharedDomains,
+    /// The domains shared with all other replicas, including learners.
+    all_replicas: SharedDomains,
+}
+
+/// The shelves of the other replicas of a group, as one replica sees them. The flag says that both replicas vote.
+pub(crate) struct Neighbours<'a>(Vec<(&'a ShelfSite, bool)>);
+
+impl Neighbours<'_> {
+    /// The risk of the replica if it were on `site`.
+    pub(crate) fn risk(&self, site: &ShelfSite) -> Risk {
+        let voters = self.0.iter().filter(|(_, both_vote)| *both_vote);
+        Risk {
+            voters: SharedDomains::of(site, voters.map(|(other, _)| *other)),
+            all_replicas: SharedDomains::of(site, self.0.iter().map(|(other, _)| *other)),
+        }
+    }
+
+    fn contains_shelf(&self, shelf: ShelfId) -> bool {
+        self.0.iter().any(|(site, _)| site.shelf == shelf)
+    }
+}
+
+/// Replica counts per shelf: total and incoming.
+pub(crate) struct Loads(BTreeMap<ShelfId, (u64, usize)>);
+
+impl Loads {
+    pub(crate) fn from_groups(groups: &Groups) -> Self {
+        let mut loads = Self(BTreeMap::new());
+        for row in groups.values().flatten().filter(|row| !row.retired) {
+            let (total_count, incoming_count) = loads.0.entry(row.place.shelf).or_default();
+            *total_count += 1;
+            *incoming_count += usize::from(row.stage != Stage::Member);
+        }
+        loads
+    }
+
+    fn total(&self, shelf: ShelfId) -> u64 {
+        self.0.get(&shelf).map_or(0, |(total_count, _)| *total_count)
+    }
+
+    fn incoming(&self, shelf: ShelfId) -> usize {
+        self.0.get(&shelf).map_or(0, |(_, incoming_count)| *incoming_count)
+    }
+
+    fn add(&mut self, shelf: ShelfId) {
+        let (total_count, incoming_count) = self.0.entry(shelf).or_default();
+        (*total_count, *incoming_count) = (*total_count + 1, *incoming_count + 1);
+    }
+}
+
+impl<'a> PlacementView<'a> {
+    pub(crate) fn new(sites: &'a [ShelfSite], groups: &'a Groups, uses: &'a BTreeMap<ShelfId, ShelfUse>) -> Self {
+        let mut kinds: BTreeMap<_, Vec<&ShelfSite>> = BTreeMap::new();
+        for site in sites {
+            kinds.entry((site.node, &site.labels)).or_default().push(site);
+        }
+        let kinds: Vec<_> = kinds.into_values().collect();
+        let mut by_shelf = BTreeMap::new();
+        for (kind, sites) in kinds.iter().enumerate() {
+            by_shelf.extend(sites.iter().map(|site| (site.shelf, (*site, kind))));
+        }
+        Self {
+            sites,
+            groups,
+            uses,
+            sites_by_kind: kinds,
+            by_shelf,
+        }
+    }
+
+    pub(crate) fn site(&self, shelf: ShelfId) -> Option<&'a ShelfSite> {
+        self.site_and_kind(shelf).map(|(site, _)| site)
+    }
+
+    pub(crate) fn site_and_kind(&self, shelf: ShelfId) -> Option<(&'a ShelfSite, usize)> {
+        self.by_shelf.get(&shelf).copied()
+    }
+
+    /// Returns the required moves. A replica in `just_lost` is skipped while its own shelf is not yet ready for the successor.
+    pub(crate) fn required_moves(&self, just_lost: &BTreeSet<ReplicaId>) -> Plan {
+        self.required_moves_up_to(just_lost, INCOMING_PER_SHELF_MAX)
+    }
+
+    /// Like `required_moves`, with at most `incoming_max` incoming replicas per shelf.
+    pub(crate) fn required_moves_up_to(&self, just_lost: &BTreeSet<ReplicaId>, incoming_max: usize) -> Plan {
+        let (mut plan, mut loads) = (Plan::default(), Loads::from_groups(self.groups));
+        let mut has_filling_move = self.groups.values().any(|rows| self.is_leaving_a_filling_shelf(rows));
+        let stable_groups = self.groups.iter().filter(|(group, rows)| !is_changing(rows, **group));
+        let ready_groups = stable_groups.filter(|(_, rows)| !self.is_waiting_for_original_shelf(rows, just_lost));
+        let seats = ready_groups.flat_map(|(group, rows)| seats(rows, *group));
+        let mut candidates: Vec<_> = seats
+            .filter_map(|seat| Some((self.move_reason(&seat)?, seat)))
+            .collect();
+        candidates.sort_by_key(|(move_reason, _)| *move_reason);
+        let mut decided_groups = BTreeSet::new();
+        for (move_reason, from) in candidates {
+            if decided_groups.contains(&from.group) {
+                continue;
+            }
+            let to = self.choose_target(&from, move_reason, &loads);
+            let Some(to) = to.filter(|to| self.may_move(&from, *to, move_reason)) else {
+                plan.unplaceable
+                    .extend(matches!(move_reason, MoveReason::Lost | MoveReason::Drained).then_some(from));
+                // While a group lacks a replica, none of its other replicas moves.
+                decided_groups.extend((move_reason == MoveReason::Lost).then_some(from.group));
+                continue;
+            };
+            decided_groups.insert(from.group);
+            if loads.incoming(to) >= incoming_max || move_reason == MoveReason::Filling && has_filling_move {
+                continue;
+            }
+            has_filling_move |= move_reason == MoveReason::Filling;
+            loads.add(to);
+            plan.moves.push(Move {
+                from,
+                to,
+                reason: move_reason,
+            });
+        }
+        plan
+    }
+
+    /// Whether replanning would choose another shelf for a successor whose shelf is full. Assumes that this successor's data is
+    /// removed.
+    pub(crate) fn would_go_elsewhere(&self, successor: &Assignment) -> bool {
+        let rows = self.groups.get(&successor.group).into_iter().flatten();
+        let other_rows: Vec<Assignment> = rows.filter(|row| row.replica != successor.replica).copied().collect();
+        let predecessor = other_rows
+            .iter()
+            .find(|row| Some(row.replica) == successor.succeeds)
+            .copied();
+        let Some(predecessor) = predecessor else { return false };
+        let (mut groups, mut uses) = (self.groups.clone(), self.uses.clone());
+        groups.insert(successor.group, other_rows);
+        uses.insert(successor.place.shelf, ShelfUse::WasFilling);
+        let replanned = PlacementView::new(self.sites, &groups, &uses);
+        let loads = Loads::from_groups(&groups);
+        let reason = replanned.move_reason(&predecessor);
+        let to = reason.and_then(|reason| replanned.choose_target(&predecessor, reason, &loads));
+        to != Some(successor.place.shelf)
+    }
+
+    /// Whether a group has just lost a replica whose shelf is not yet ready for the successor.
+    fn is_waiting_for_original_shelf(&self, rows: &[Assignment], just_lost: &BTreeSet<ReplicaId>) -> bool {
+        let is_ready = |row: &Assignment| {
+            matches!(
+                self.use_of(row.place.shelf),
+                ShelfUse::Open | ShelfUse::WasFilling | ShelfUse::OnProbation
+            )
+        };
+        let mut lost = rows.iter().filter(|row| just_lost.contains(&row.replica));
+        lost.any(|row| !is_ready(row))
+    }
+
+    pub(crate) fn use_of(&self, shelf: ShelfId) -> ShelfUse {
+        self.uses.get(&shelf).copied().unwrap_or(ShelfUse::Closed)
+    }
+
+    fn move_reason(&self, seat: &Assignment) -> Option<MoveReason> {
+        match self.use_of(seat.place.shelf) {
+            _ if seat.retired => Some(MoveReason::Lost),
+            _ if self.is_crowded(seat) => Some(MoveReason::Crowded),
+            ShelfUse::Drained | ShelfUse::DrainedAtAnyRisk => Some(MoveReason::Drained),
+            ShelfUse::Away => Some(MoveReason::Away),
+            ShelfUse::Filling => Some(MoveReason::Filling),
+            ShelfUse::Open | ShelfUse::WasFilling | ShelfUse::OnProbation | ShelfUse::Closed => None,
+        }
+    }
+
+    /// Whether one of a group's replicas is moving off a shelf that is filling up.
+    fn is_leaving_a_filling_shelf(&self, rows: &[Assignment]) -> bool {
+        let incoming = rows.iter().filter(|row| !row.retired && row.stage != Stage::Member);
+        let predecessors: Vec<_> = incoming.filter_map(|row| row.succeeds).collect();
+        let mut filling = rows
+            .iter()
+            .filter(|row| !row.retired && self.use_of(row.place.shelf) == ShelfUse::Filling);
+        filling.any(|row| predecessors.contains(&row.replica))
+    }
+
+    /// The neighbours of `assignment`, in a group that has these `rows`.
+    pub(crate) fn neighbours(&self, rows: &[Assignment], assignment: &Assignment) -> Neighbours<'a> {
+        let others = rows
+            .iter()
+            .filter(|row| !row.retired && row.replica != assignment.replica);
+        let neighbour_sites =
+            others.filter_map(|row| Some((self.site(row.place.shelf)?, row.votes && assignment.votes)));
+        Neighbours(neighbour_sites.collect())
+    }
+
+    fn neighbours_of(&self, assignment: &Assignment) -> Neighbours<'a> {
+        self.neighbours(
+            self.groups.get(&assignment.group).map_or(&[], Vec::as_slice),
+            assignment,
+        )
+    }
+
+    fn can_accept(&self, shelf: ShelfId, from: &Assignment, reason: MoveReason) -> bool {
+        match self.use_of(shelf) {
+            // The shelf may have been full, and the replicas that left it would move back.
+            ShelfUse::WasFilling if reason == MoveReason::Filling => false,
+            ShelfUse::Open | ShelfUse::WasFilling => from.retired || shelf != from.place.shelf,
+            // Placing two replicas on one node for lack of another shelf would be riskier.
+            ShelfUse::OnProbation => from.retired,
+            ShelfUse::Closed | ShelfUse::Filling | ShelfUse::Away | ShelfUse::Drained | ShelfUse::DrainedAtAnyRisk => {
+                false
+            }
+        }
+    }
+
+    /// The best shelf for a successor. For a lost replica, this may be the original shelf.
+    pub(crate) fn choose_target(&self, from: &Assignment, reason: MoveReason, loads: &Loads) -> Option<ShelfId> {
+        let previous_shelf = from.retired.then_some(from.place.shelf);
+        let neighbours = self.neighbours_of(from);
+        let neighbour_shelves: Vec<ShelfId> = neighbours.0.iter().map(|(site, _)| site.shelf).collect();
+        let is_free =
+            |site: &&ShelfSite| self.can_accept(site.shelf, from, reason) && !neighbours.contains_shelf(site.shelf);
+        let free_sites = self.sites.iter().filter(is_free);
+        let risks: BTreeMap<ShelfId, Risk> = free_sites.map(|site| (site.shelf, neighbours.risk(site))).collect();
+        let lowest_risk = risks.values().min()?;
+        let best_shelf = |allow_recently_full: bool| {
+            place_one(
+                self.sites,
+                |shelf| loads.total(shelf),
+                &neighbour_shelves,
+                previous_shelf,
+                |site| {
+                    risks.get(&site.shelf) == Some(lowest_risk)
+                        && (allow_recently_full || self.use_of(site.shelf) != ShelfUse::WasFilling)
+                },
+            )
+        };
+        // A shelf that was filling has few replicas, but it would fill up again.
+        best_shelf(false).or_else(|| best_shelf(true))
+    }
+
+    fn may_move(&self, from: &Assignment, to: ShelfId, reason: MoveReason) -> bool {
+        match reason {
+            MoveReason::Lost | MoveReason::Crowded => true,
+            MoveReason::Drained => {
+                !self.reduces_fault_tolerance(from, to) || self.use_of(from.place.shelf) == ShelfUse::DrainedAtAnyRisk
+            }
+            MoveReason::Away | MoveReason::Filling | MoveReason::Spread => {
+                self.risk(from, to) <= self.risk(from, from.place.shelf)
+            }
+        }
+    }
+
+    /// Whether this move reduces the group's fault tolerance.
+    pub(crate) fn reduces_fault_tolerance(&self, from: &Assignment, to: ShelfId) -> bool {
+        self.risk(from, to).voters > self.risk(from, from.place.shelf).voters
+    }
+
+    /// See [`MoveReason::Crowded`].
+    fn is_crowded(&self, seat: &Assignment) -> bool {
+        let Some(current_site) = self.site(seat.place.shelf) else {
+            return false;
+        };
+        let neighbours = self.neighbours_of(seat);
+        let current_sharing = neighbours.risk(current_site).voters;
+        let safer_kinds = self
+            .sites_by_kind
+            .iter()
+            .filter(|kind| neighbours.risk(kind[0]).voters < current_sharing);
+        let is_free = |to: &&ShelfSite| {
+            self.can_accept(to.shelf, seat, MoveReason::Crowded) && !neighbours.contains_shelf(to.shelf)
+        };
+        current_sharing > SharedDomains::default() && safer_kinds.flatten().any(is_free)
+    }
+
+    /// The risk of a replica if it were on `shelf`.
+    fn risk(&self, assignment: &Assignment, shelf: ShelfId) -> Risk {
+        self.site(shelf)
+            .map(|shelf_site| self.neighbours_of(assignment).risk(shelf_site))
+            .unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,295 @@
+//! Failure domains of shelves, and the choice of shelves for a group's replicas (DESIGN D2, D15).
+//!
+//! Invariants
+//! - Placement is a pure function: the same shelves in the same order give the same result.
+//! - A group's replicas are on distinct shelves, and on distinct nodes if there are enough. With fewer nodes, no node has more
+//!   replicas of the group than necessary.
+//! - With lower priority, a greedy search from each starting shelf minimises shared racks, enclosures and links. With the lowest
+//!   priority, shelves and nodes are loaded evenly.
+//! - Replica ids count up from the given counter and are never reused.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use minicbor::{Decode, Encode};
+use serde::{Deserialize, Serialize};
+
+use crate::assignment::{GroupPlan, ReplicaPlace};
+use crate::limits::{REPLICATION_MAX, SYSTEM_VOTERS_MAX};
+
+/// Failure domains. Shelves with an equal label fail together, on whichever node they are.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, Encode, Decode)]
+#[serde(deny_unknown_fields)]
+pub struct Labels {
+    /// The rack: its power and its switch.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[n(0)]
+    pub rack: Option<String>,
+    /// The enclosure that holds the disks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[n(1)]
+    pub enclosure: Option<String>,
+    /// The cable or fabric to the enclosure.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[n(2)]
+    pub link: Option<String>,
+}
+
+impl Labels {
+    /// Whether no label is set.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
+/// A shelf as placement sees it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ShelfSite {
+    /// The node.
+    pub node: NodeId,
+    /// The shelf, unique in the cluster.
+    pub shelf: ShelfId,
+    /// The shelf's failure domains.
+    pub labels: Labels,
+    /// Shelves get replicas in proportion to their weights.
+    pub weight: u32,
+}
+
+impl ShelfSite {
+    /// The location of a replica on this shelf.
+    #[must_use]
+    pub fn place(&self) -> ReplicaPlace {
+        let (node, shelf) = (self.node, self.shelf);
+        ReplicaPlace { node, shelf }
+    }
+}
+
+/// The default number of voters of a mail group: three if there are enough shelves, else one. Two voters tolerate no more
+/// failures than one.
+#[must_use]
+pub fn replication_default(shelves: usize) -> usize {
+    if shelves >= REPLICATION_MAX { REPLICATION_MAX } else { 1 }
+}
+
+/// The number of voters of the system group: odd, on up to five nodes, and at least the default of a mail group.
+fn system_voters(nodes: usize, shelves: usize) -> usize {
+    let node_limit = nodes.min(SYSTEM_VOTERS_MAX);
+    let odd_count = if node_limit % 2 == 1 {
+        node_limit
+    } else {
+        node_limit.saturating_sub(1)
+    };
+    odd_count.max(replication_default(shelves))
+}
+
+/// Places the system group and `groups` mail groups of `replication` voters each. A group's first replica bootstraps it, and
+/// first replicas are spread evenly too. Replica ids are allocated from `next_replica`.
+///
+/// With fewer shelves than `replication`, each shelf gets one replica of each group.
+#[must_use]
+pub fn place(sites: &[ShelfSite], groups: u32, replication: usize, next_replica: &mut ReplicaId) -> Vec<GroupPlan> {
+    let mut table = LoadTable::new(sites);
+    let voters = system_voters(table.nodes.len(), sites.len());
+    let mut plans = vec![table.place_group(GroupId::SYSTEM, voters, true, next_replica)];
+    for number in 1..=groups {
+        plans.push(table.place_group(GroupId(number), replication, false, next_replica));
+    }
+    plans
+}
+
+/// The price of the `nth` replica on a shelf or node: (n - 1/2) / weight, in fixed point. Giving each replica to the cheapest
+/// shelf or node is the Sainte-Laguë method, which favours neither large nor small weights.
+pub(crate) fn price(nth: u64, weight: u64) -> u64 {
+    ((2 * nth).saturating_sub(1) << 36) / weight.max(1)
+}
+
+/// Chooses the shelf for one more replica of a group whose other replicas are on `neighbours`. It applies the rules of `place` to
+/// the shelves that pass `can_accept`, and returns `None` if there are none. `replica_count` gives a shelf's replica count. The
+/// shelf `previous_shelf` takes priority over load, because it may still hold the replica's bodies.
+pub(crate) fn place_one(
+    sites: &[ShelfSite],
+    replica_count: impl Fn(ShelfId) -> u64,
+    neighbours: &[ShelfId],
+    previous_shelf: Option<ShelfId>,
+    can_accept: impl Fn(&ShelfSite) -> bool,
+) -> Option<ShelfId> {
+    let mut table = LoadTable::new(sites);
+    table.load = sites.iter().map(|site| replica_count(site.shelf)).collect();
+    for index in 0..sites.len() {
+        table.node_load(index).replicas += table.load[index];
+    }
+    let (neighbour_indexes, candidates): (Vec<usize>, Vec<usize>) =
+        (0..sites.len()).partition(|index| neighbours.contains(&sites[*index].shelf));
+    let candidates = candidates.into_iter().filter(|index| can_accept(&sites[*index]));
+    let is_elsewhere = |index: usize| Some(sites[index].shelf) != previous_shelf;
+    let best = candidates.min_by_key(|index| {
+        (
+            table.shared_domains(*index, &neighbour_indexes),
+            is_elsewhere(*index),
+            table.load_key(*index),
+        )
+    })?;
+    Some(sites[best].shelf)
+}
+
+/// The shelves and their load so far.
+struct LoadTable<'a> {
+    sites: &'a [ShelfSite],
+    /// Replicas on each shelf.
+    load: Vec<u64>,
+    /// Groups bootstrapped by each shelf.
+    bootstrap_counts: Vec<u64>,
+    nodes: BTreeMap<NodeId, NodeLoad>,
+}
+
+#[derive(Default)]
+struct NodeLoad {
+    weight: u64,
+    replicas: u64,
+    bootstrap_count: u64,
+}
+
+/// How many failure domains a group's replicas share. Lower is better, and earlier fields take priority.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct SharedDomains {
+    nodes: usize,
+    racks: usize,
+    enclosures: usize,
+    links: usize,
+}
+
+impl<'a> LoadTable<'a> {
+    fn new(shelf_sites: &'a [ShelfSite]) -> Self {
+        let mut nodes: BTreeMap<NodeId, NodeLoad> = BTreeMap::new();
+        for site in shelf_sites {
+            nodes.entry(site.node).or_default().weight += u64::from(site.weight);
+        }
+        Self {
+            sites: shelf_sites,
+            load: vec![0; shelf_sites.len()],
+            bootstrap_counts: vec![0; shelf_sites.len()],
+            nodes,
+        }
+    }
+
+    fn place_group(
+        &mut self,
+        id: GroupId,
+        voters: usize,
+        on_every_node: bool,
+        next_replica: &mut ReplicaId,
+    ) -> GroupPlan {
+        let mut chosen = self.choose_voter_shelves(voters.min(self.sites.len()));
+        chosen.sort_by_key(|index| {
+            (
+                self.nodes[&self.sites[*index].node].bootstrap_count,
+                self.bootstrap_counts[*index],
+                *index,
+            )
+        });
+        if let Some(first) = chosen.first() {
+            self.bootstrap_counts[*first] += 1;
+            self.node_load(*first).bootstrap_count += 1;
+        }
+        let learners = if on_every_node {
+            self.choose_learner_shelves(&chosen)
+        } else {
+            Vec::new()
+        };
+        let mut assign = |index: usize| {
+            self.load[index] += 1;
+            self.node_load(index).replicas += 1;
+            let replica = *next_replica;
+            next_replica.0 += 1;
+            (replica, self.sites[index].place())
+        };
+        GroupPlan {
+            group: id,
+            voters: chosen.into_iter().map(&mut assign).collect(),
+            learners: learners.into_iter().map(&mut assign).collect(),
+            level: Level::FIRST,
+        }
+    }
+
+    /// Shelves for the voters of one group.
+    fn choose_voter_shelves(&self, voters: usize) -> Vec<usize> {
+        let mut best: Option<(SharedDomains, Vec<usize>)> = None;
+        let mut start_indexes: Vec<usize> = (0..self.sites.len()).collect();
+        start_indexes.sort_by_key(|index| self.load_key(*index));
+        for first in start_indexes {
+            let mut chosen = vec![first];
+            let mut shared = SharedDomains::default();
+            while chosen.len() < voters {
+                let candidates = (0..self.sites.len()).filter(|index| !chosen.contains(index));
+                let Some(next) =
+                    candidates.min_by_key(|index| (self.shared_domains(*index, &chosen), self.load_key(*index)))
+                else {
+                    break;
+                };
+                shared = shared.plus(self.shared_domains(next, &chosen));
+                chosen.push(next);
+            }
+            if shared == SharedDomains::default() {
+                return chosen;
+            }
+            if best.as_ref().is_none_or(|(best_shared, _)| shared < *best_shared) {
+                best = Some((shared, chosen));
+            }
+        }
+        best.map_or_else(Vec::new, |(_, chosen)| chosen)
+    }
+
+    /// The least loaded shelf of each node that has none of `chosen`.
+    fn choose_learner_shelves(&self, chosen: &[usize]) -> Vec<usize> {
+        let covered_nodes: BTreeSet<NodeId> = chosen.iter().map(|index| self.sites[*index].node).collect();
+        let other_nodes = self.nodes.keys().filter(|node| !covered_nodes.contains(node));
+        let least_loaded_on = |node: &NodeId| {
+            (0..self.sites.len())
+                .filter(|index| self.sites[*index].node == *node)
+                .min_by_key(|index| self.load[*index])
+        };
+        other_nodes.filter_map(least_loaded_on).collect()
+    }
+
+    /// Sort key for load: the shelf's weighted load, then its node's, then its index.
+    fn load_key(&self, index: usize) -> (u64, u64, usize) {
+        let node = &self.nodes[&self.sites[index].node];
+        let shelf_price = price(self.load[index] + 1, self.sites[index].weight.into());
+        (shelf_price, price(node.replicas + 1, node.weight), index)
+    }
+
+    fn shared_domains(&self, index: usize, chosen: &[usize]) -> SharedDomains {
+        SharedDomains::of(&self.sites[index], chosen.iter().map(|other| &self.sites[*other]))
+    }
+
+    fn node_load(&mut self, index: usize) -> &mut NodeLoad {
+        self.nodes.entry(self.sites[index].node).or_default()
+    }
+}
+
+impl SharedDomains {
+    pub(crate) fn of<'s>(site: &ShelfSite, others: impl Iterator<Item = &'s ShelfSite>) -> Self {
+        let same_label =
+            |label: &Option<String>, other: &Option<String>| usize::from(label.is_some() && label == other);
+        let shared_with = |other: &ShelfSite| Self {
+            nodes: usize::from(site.node == other.node),
+            racks: same_label(&site.labels.rack, &other.labels.rack),
+            enclosures: same_label(&site.labels.enclosure, &other.labels.enclosure),
+            links: same_label(&site.labels.link, &other.labels.link),
+        };
+        others.map(shared_with).fold(Self::default(), Self::plus)
+    }
+
+    fn plus(self, other: Self) -> Self {
+        Self {
+            nodes: self.nodes + other.nodes,
+            racks: self.racks + other.racks,
+            enclosures: self.enclosures + other.enclosures,
+            links: self.links + other.links,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

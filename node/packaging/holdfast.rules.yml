@@ -1,0 +1,263 @@
+# What a Holdfast cluster should wake somebody for, and what can wait until the morning. docs/admin/monitoring.md says
+# how it is used and what to do about each. `severity` is `page` or `ticket`.
+groups:
+  - name: holdfast
+    rules:
+      - alert: HoldfastGroupNotLed
+        expr: max(holdfast_groups) - sum(holdfast_replicas_leading) > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $value }} groups have no leader; the mail of their accounts waits"
+          description: "`holdfast status` shows which, and why."
+      - alert: HoldfastNodeDown
+        expr: up{job="holdfast"} == 0
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} does not answer"
+          description: "The others serve, as long as it is the only one. `journalctl -u holdfast-node@NAME` on its machine."
+      # Of more nodes than are down: for those there is the alert above.
+      - alert: HoldfastNodeSilent
+        expr: holdfast_nodes_silent > scalar(count(up{job="holdfast"} == 0) or vector(0))
+        for: 2m
+        labels: { severity: page }
+        annotations:
+          summary: "{{ $labels.instance }} does not hear {{ $value }} other nodes"
+          description: "They are up, and the network between them is not: UDP port 900, in both directions."
+      - alert: HoldfastShelfOut
+        expr: holdfast_shelf_in_use == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} is not in use"
+          description: "`holdfast shelf explain` tells the reason, and what to do. Nothing is lost while the other replicas are well."
+      - alert: HoldfastShelfDamaged
+        expr: holdfast_shelf_state{state="damaged"} == 1
+        labels: { severity: page }
+        annotations:
+          summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} is damaged"
+          description: "`holdfast shelf explain` has the evidence. Its groups have one replica less than they should."
+      - alert: HoldfastShelfFilling
+        expr: holdfast_shelf_free_bytes / holdfast_shelf_bytes < 0.15
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
+      - alert: HoldfastShelfFull
+        expr: holdfast_shelf_free_bytes / holdfast_shelf_bytes < 0.05
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} is full"
+      - alert: HoldfastShelfSlow
+        expr: shelf_sync_seconds{quantile="0.99"} > 0.5
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync"
+          description: "A disk that is slow for long is often one that is about to fail."
+      - alert: HoldfastShelfNotScrubbed
+        expr: time() - (holdfast_shelf_scrubbed_seconds > 0) > 21 * 86400
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} was last read as a whole {{ $value | humanizeDuration }} ago"
+          description: "Each shelf reads all that it has every week. `holdfast shelf scrub` has it done now."
+      - alert: HoldfastReplicasBehind
+        expr: holdfast_replicas_behind_entries > 10000
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} log entries to catch up with"
+      - alert: HoldfastClockWrong
+        expr: holdfast_clock_in_order == 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is off or has jumped"
+          description: "Such a node does not lead. Look at chrony; `holdfast status` says by how much."
+      - alert: HoldfastQueueWaits
+        expr: sum(holdfast_queue_deliveries) > 0
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} deliveries have waited for an hour"
+          description: "`holdfast queue` shows for whom, and whether a mailbox is full or its group out of reach."
+      - alert: HoldfastMailHeld
+        expr: increase(holdfast_events_total{kind="mail-held"}[1h]) > 0
+        labels: { severity: page }
+        annotations:
+          summary: Somebody has used up the allowance for mail to other sites
+          description: "A password may be stolen. `holdfast events` says whose, and what to do."
+      - alert: HoldfastMailStillHeld
+        expr: sum(holdfast_outbound_held) > 0
+        for: 12h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} messages for other sites wait for an administrator"
+      - alert: HoldfastOutboundOld
+        expr: max(holdfast_outbound_oldest_seconds) > 86400
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A message for another site has waited for {{ $value | humanizeDuration }}"
+          description: "`holdfast queue summary` shows why."
+      - alert: HoldfastOutboundDeep
+        expr: sum(holdfast_outbound_queued) - sum(holdfast_outbound_held) > 1000
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} messages wait for other sites"
+          description: "`holdfast queue summary` shows why."
+      - alert: HoldfastOutboundRefused
+        expr: |
+          sum(increase(holdfast_outbound_attempts_total{result="failed"}[1h]))
+            > 20 + 0.1 * sum(increase(holdfast_outbound_attempts_total[1h]))
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: Other sites refuse more than one recipient in ten
+          description: "The site may be on a block list. `holdfast trace` has the replies."
+      - alert: HoldfastMailDeferred
+        expr: |
+          sum(rate(holdfast_recipients_total{outcome="deferred"}[10m]))
+            > 0.05 * sum(rate(holdfast_recipients_total[10m]))
+        for: 15m
+        labels: { severity: page }
+        annotations:
+          summary: More than one recipient in twenty is put off
+          description: "Senders try again, so that nothing is lost yet. `holdfast trace` has the replies."
+      - alert: HoldfastCertificateEnds
+        # An ordered certificate may live for a day only. The next alert watches over its renewal.
+        expr: holdfast_certificate_end_seconds - time() < 14 * 86400 unless holdfast_certificate_ordered == 1
+        for: 1h
+        labels: { severity: ticket }
+        annotations:
+          summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
+          description: "A renewed certificate for mail clients counts after a reload of the node, any other after a restart."
+      - alert: HoldfastCertificateFailed
+        expr: max(holdfast_certificates_failing) > 0
+        for: 2h
+        labels: { severity: ticket }
+        annotations:
+          summary: The cluster fails to order certificates
+          description: "The old ones stay in use until they end. `holdfast status` has the names and the reasons."
+      - alert: HoldfastConnectionsRefused
+        expr: sum by (instance, listener) (increase(holdfast_connections_refused_total[10m])) > 0
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} has no room for clients at {{ $labels.listener }}"
+      - alert: HoldfastLimitReached
+        expr: sum by (instance, limit) (increase(holdfast_limit_reached_total{limit!="refused-recipients"}[10m])) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing clients at its limit {{ $labels.limit }}"
+      - alert: HoldfastBalancerRefused
+        expr: sum by (instance, listener) (increase(holdfast_proxy_headers_refused_total[10m])) > 0
+        for: 10m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A balancer sends no PROXY header of version 2 to {{ $labels.instance }} at {{ $labels.listener }}"
+      - alert: HoldfastLoginsDenied
+        expr: sum(rate(holdfast_logins_total{outcome="denied"}[15m])) > 1
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value | humanize }} wrong passwords a second: somebody is guessing"
+      - alert: HoldfastPasswordGuessing
+        expr: increase(holdfast_events_total{kind="password-guessing"}[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Somebody guesses the password of an account: `holdfast events` names it"
+      # A filter takes up to a minute to start again.
+      - alert: HoldfastFilterAbsent
+        expr: holdfast_filter_absent > 0
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: "A filter gives {{ $labels.instance }} no verdicts: mail is deferred or unchecked"
+      - alert: HoldfastFilterHostFailing
+        expr: holdfast_filter_hosts_failing > 0
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} hosts of filters fail {{ $labels.instance }}: `holdfast status` names them"
+      - alert: HoldfastListFailing
+        expr: holdfast_lists_failing > 0
+        for: 30m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A subscribed list is missing, empty or stale at {{ $labels.instance }}: `holdfast status` names it"
+      - alert: HoldfastBackupFailing
+        expr: max(holdfast_backup_groups_failing) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A node cannot write the backup of {{ $value }} groups: `holdfast backup status` says why"
+      - alert: HoldfastBackupBehind
+        expr: max(holdfast_backup_log_behind_seconds - holdfast_backup_log_every_seconds) > 300
+        for: 5m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The backup lacks the changes of the last {{ $value | humanizeDuration }}"
+      - alert: HoldfastBackupOld
+        expr: max(holdfast_backup_age_seconds - holdfast_backup_every_seconds) > 86400
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A run of the backup is {{ $value | humanizeDuration }} overdue"
+      - alert: HoldfastBackupGap
+        expr: max(holdfast_backup_gaps_open) > 0 or sum(increase(holdfast_events_total{kind="backup-gap"}[1h])) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "The backup has a gap: `holdfast backup status` says from when to when"
+      - alert: HoldfastBackupIncomplete
+        expr: max(holdfast_backup_missing_pieces) > 0 or max(holdfast_backup_bases_unreadable) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "The backup lacks message bodies, or a base cannot be read: `holdfast backup status` names the groups"
+      - alert: HoldfastGroupsCrowded
+        expr: max(holdfast_groups_crowded) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $value }} groups have several replicas on one node: `holdfast status` names it"
+      - alert: HoldfastWorkerFailed
+        expr: increase(holdfast_events_total{kind="worker-failed"}[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Background work of a node has panicked: `holdfast events` has the message"
+      - alert: HoldfastKeyFailed
+        expr: increase(holdfast_events_total{kind=~"key-failed|secrets-lost"}[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} cannot renew its key, or lacks the secrets of the cluster: `holdfast events` says why"
+      # The events that docs/admin/events.md marks with "now", where no other alert has them.
+      - alert: HoldfastEventUrgent
+        expr: sum by (kind) (increase(holdfast_events_total{kind=~"shelf-unmended|copies-differ|losses"}[1h])) > 0
+        labels: { severity: page }
+        annotations:
+          summary: "Event {{ $labels.kind }}: the cluster needs a human"
+          description: "`holdfast events` has it, docs/admin/events.md what to do."
+      # Nothing is lost, and memory or a disk may be bad.
+      - alert: HoldfastEventOdd
+        expr: sum by (kind) (increase(holdfast_events_total{kind=~"shelf-damaged|shelf-mended|copy-differs"}[1h])) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "Event {{ $labels.kind }}: something was damaged, and is good again or about to be"
+          description: "`holdfast events` has it, docs/admin/events.md what to do."
+      - alert: HoldfastDeliveryLogLost
+        expr: increase(holdfast_delivery_log_lost_total[1h]) > 0
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} could not write {{ $value | humanize }} lines of its delivery log"
+          description: "The mail itself is safe. Look at the file system of the state directory."
+      - alert: HoldfastRestarts
+        expr: resets(holdfast_uptime_seconds[1h]) > 2
+        labels: { severity: ticket }
+        annotations:
+          summary: "{{ $labels.instance }} was started {{ $value }} times within an hour"

@@ -1,0 +1,232 @@
+//! Erases the mail of removed accounts after the retention period, in the groups that this node leads.
+//! `docs/developer/directory.md` describes the states.
+//!
+//! Invariants
+//! - Nothing is erased before the directory has committed that the account cannot be restored. The local copy of the directory
+//!   only selects candidates: the copy may be stale, and the account may be in use again.
+//! - Every step may be repeated, by this node or by the next leader.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use cluster_directory::{BeginErasure, ChangeError, Directory, EndErasure, Read, RemovedSummary, Unavailable};
+use mail_model::GroupId;
+use mailstore::limits::{SWEEP_INTERVAL, SWEEPS_PER_YIELD};
+use mailstore::{Mailstore, StoreError};
+use node_base::clock::now_ms;
+use node_base::worker::Worker;
+
+/// Why an erasure is deferred to the next round.
+#[derive(Debug, thiserror::Error)]
+enum EraseError {
+    /// The directory refuses, or cannot be reached.
+    #[error(transparent)]
+    Directory(#[from] ChangeError),
+    /// A group cannot be reached.
+    #[error(transparent)]
+    Group(#[from] StoreError),
+}
+
+/// The worker that erases the mail of removed accounts.
+pub struct Eraser {
+    store: Mailstore,
+    directory: Directory,
+    retention_ms: u64,
+}
+
+#[async_trait]
+impl Worker for Eraser {
+    const NAME: &'static str = "eraser";
+
+    /// Runs forever. Cancel safe: every step may be repeated.
+    async fn work(&self) {
+        let mut ticker = tokio::time::interval(SWEEP_INTERVAL);
+        ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+        loop {
+            ticker.tick().await;
+            if let Err(error) = self.run_round(now_ms()).await {
+                tracing::debug!(%error, "failed to list removed accounts, will retry");
+            }
+        }
+    }
+}
+
+impl Eraser {
+    /// Works on whichever groups this node currently leads. The mail of a removed account is retained for `retention`.
+    pub fn new(store: Mailstore, directory: Directory, retention: Duration) -> Self {
+        let retention_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
+        Self {
+            store,
+            directory,
+            retention_ms,
+        }
+    }
+
+    /// Runs one round over the removed accounts of all groups that this node leads.
+    async fn run_round(&self, now_ms: u64) -> Result<(), Unavailable> {
+        let led_groups = self.store.led_groups().into_iter();
+        let mut steps: BTreeMap<GroupId, usize> = led_groups.map(|group| (group, SWEEPS_PER_YIELD)).collect();
+        let mut after = None;
+        while !steps.is_empty() {
+            let page = self.directory.removed_accounts(after, Read::Local).await?;
+            for removed in &page.rows {
+                let group = removed.record.group;
+                let Some(steps_left) = steps.get_mut(&group).filter(|_| self.is_due(removed, now_ms)) else {
+                    continue;
+                };
+                match self.erase(removed, steps_left).await {
+                    // The account was restored in the meantime, or must be retained longer according to the directory's log
+                    // timestamps.
+                    Ok(()) | Err(EraseError::Directory(ChangeError::Rejected(_))) => {}
+                    Err(error) => {
+                        tracing::debug!(account = %removed.account, %group, %error, "failed to erase a removed account, will retry");
+                        *steps_left = 0;
+                    }
+                }
+                if *steps_left == 0 {
+                    steps.remove(&group);
+                }
+            }
+            after = page.rows.last().map(|removed| removed.account);
+            if !page.has_more {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Uses the local clock, only to avoid needless requests: the directory decides by the timestamps in its log.
+    fn is_due(&self, removed: &RemovedSummary, now_ms: u64) -> bool {
+        let record = &removed.record;
+        record.is_erased || record.removed_ms.saturating_add(self.retention_ms) <= now_ms
+    }
+
+    /// Continues to erase one account, for as many steps as its group has left in this round.
+    async fn erase(&self, removed: &RemovedSummary, steps_left: &mut usize) -> Result<(), EraseError> {
+        let (account, group) = (removed.account, removed.record.group);
+        let retention_ms = self.retention_ms;
+        self.directory.change(BeginErasure { account, retention_ms }).await?;
+        while *steps_left > 0 {
+            *steps_left -= 1;
+            if self.store.erase_batch(account, group).await? {
+                self.store.erase_undeliverable(account).await?;
+                self.directory.change(EndErasure { account }).await?;
+                tracing::info!(%account, %group, "the mail of a removed account is erased");
+                break;
+            }
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_directory::testing::{Replica as DirectoryReplica, SystemGroup, credential};
+    use cluster_directory::{RemoveAccount, RestoreAccount};
+    use mail_model::{FlagSet, Uid};
+    use mailstore::Account;
+    use mailstore::front::{Freshness, NewMessage};
+    use mailstore::testing::{Cluster, DATE, Fault, ONE, TWO, message, name, uid};
+
+    use super::*;
+
+    /// Retention of a removed account's mail in these tests. Each directory entry advances log time by one second.
+    const RETENTION: Duration = Duration::from_secs(3);
+
+    /// A group with an account that the directory knows, and the worker.
+    async fn with_eraser() -> (Cluster, Account, SystemGroup, Directory, Eraser) {
+        let mut directory_replica = DirectoryReplica::with_domain("a.org");
+        let id = directory_replica.add_active_account("ann@a.org");
+        let group = directory_replica.account(id).group;
+        let cluster = Cluster::new(&[ONE, TWO]);
+        let ann = cluster.mailstore().account(id, group);
+        ann.ensure(None).await.unwrap();
+        let client = directory_replica.into_group();
+        let directory = Directory::new(client.clone());
+        let eraser = Eraser::new(cluster.mailstore().clone(), directory.clone(), RETENTION);
+        (cluster, ann, client, directory, eraser)
+    }
+
+    async fn exists(account: &Account) -> bool {
+        account.quota(Freshness::Latest).await.is_ok()
+    }
+
+    #[tokio::test]
+    async fn mail_is_erased_after_retention_despite_failing_steps() {
+        let (cluster, ann, _, directory, eraser) = with_eraser().await;
+        let inbox = ann.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+        let new = NewMessage {
+            body: cluster.body(&[ann.group()], &message(1)).await,
+            flags: FlagSet::default(),
+            date: DATE,
+            pop3: None,
+        };
+        ann.append(inbox, new).await.unwrap();
+        for doublings in 0..9 {
+            let all: Vec<Uid> = (1..=1 << doublings).map(uid).collect();
+            ann.copy(inbox, &all, inbox).await.unwrap();
+        }
+        eraser.run_round(u64::MAX).await.unwrap();
+        assert!(exists(&ann).await, "it is not removed");
+        let account = ann.id();
+        directory.change(RemoveAccount { account }).await.unwrap();
+        eraser.run_round(0).await.unwrap();
+        // A local clock that is far ahead has no effect.
+        eraser.run_round(u64::MAX).await.unwrap();
+        eraser.run_round(u64::MAX).await.unwrap();
+        assert!(exists(&ann).await, "its time is not over");
+        let faults = [Fault::NotDone, Fault::LostAnswer, Fault::Twice];
+        cluster.groups.queue_faults(ann.group(), faults.map(Some));
+        let mut rounds = 0;
+        while !directory
+            .removed_accounts(None, Read::Local)
+            .await
+            .unwrap()
+            .rows
+            .is_empty()
+        {
+            eraser.run_round(u64::MAX).await.unwrap();
+            rounds += 1;
+            assert!(rounds < 9, "it comes to an end");
+        }
+        assert!(rounds > 2 && !exists(&ann).await);
+        cluster.assert_erased(ann.group(), &[account]);
+    }
+
+    #[tokio::test]
+    async fn stale_directory_copy_does_not_erase_a_restored_account() {
+        let (_cluster, ann, client, directory, eraser) = with_eraser().await;
+        let account = ann.id();
+        directory.change(RemoveAccount { account }).await.unwrap();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
+        let credentials = vec![credential("new")];
+        let restore = RestoreAccount { account, credentials };
+        directory.change(restore).await.unwrap();
+        for _ in 0..5 {
+            eraser.run_round(u64::MAX).await.unwrap();
+        }
+        assert!(exists(&ann).await);
+    }
+
+    #[tokio::test]
+    async fn abandoned_directory_copy_erases_nothing() {
+        let (_cluster, ann, client, directory, eraser) = with_eraser().await;
+        let account = ann.id();
+        directory.change(RemoveAccount { account }).await.unwrap();
+        directory
+            .change(BeginErasure {
+                account,
+                retention_ms: 0,
+            })
+            .await
+            .unwrap();
+        client.inner().freeze_local_replica(GroupId::SYSTEM);
+        let mut replacement = DirectoryReplica::with_domain("a.org");
+        assert_eq!(replacement.add_active_account("ann@a.org"), account);
+        let groups = client.inner();
+        let _left_behind = groups.replica(GroupId::SYSTEM, |old| std::mem::replace(old, replacement.memory));
+        eraser.run_round(u64::MAX).await.unwrap();
+        assert!(exists(&ann).await);
+    }
+}

@@ -1,0 +1,22 @@
+//! Limits for retaining and purging deleted mail.
+
+use std::time::Duration;
+
+/// Interval between rounds that purge deleted mail to free space. Logs are purged and garbage is collected in between.
+pub const SPACE_PURGE_INTERVAL: Duration = Duration::from_secs(30);
+/// Space that all groups of a shelf free in one round, in thousandths of the shelf. The garbage collector ignores smaller amounts
+/// of garbage.
+pub const SPACE_PURGE_PERMILLE: u64 = 5;
+/// Upper bound on the space freed in one round: the garbage collector reclaims no more in that time, because it also copies the
+/// live bodies.
+pub const SPACE_PURGE_BYTES_MAX: u64 = 128 << 20;
+/// Interval at which a node reads from the policy whether deleted mail is retained.
+pub const UNDELETE_POLICY_POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+const _: () =
+    assert!(SPACE_PURGE_BYTES_MAX <= SPACE_PURGE_INTERVAL.as_secs() * membership::limits::GARBAGE_BYTES_PER_SECOND / 4);
+
+mail_model::limits_table!("node":
+    SPACE_PURGE_INTERVAL as "DROPPED_EVERY", SPACE_PURGE_PERMILLE as "DROPPED_PERMILLE",
+    SPACE_PURGE_BYTES_MAX as "DROPPED_BYTES_MAX", UNDELETE_POLICY_POLL_INTERVAL as "UNDELETE_POLICY_EVERY",
+);

@@ -1,0 +1,128 @@
+//! Creates, changes and removes accounts. Any address of an account identifies it.
+
+use cluster_config::admin::{
+    AccountCreated, AccountRow, AddAccount, AddAddress, Done, ListAccounts, Page, RemoveAccount, RemoveAddress,
+    SetAccountEnabled, SetPassword, SetQuota,
+};
+use cluster_directory::{
+    Account, AccountSummary, AddAddress as AddToAccount, DisableAccount, EnableAccount, Read,
+    RemoveAccount as RemoveFromDirectory, RemoveAddress as RemoveFromAccount, SetCredentials,
+    SetQuota as SetQuotaInDirectory,
+};
+use mail_model::{AccountId, Secret};
+
+use super::CallContext;
+use super::failure::{ApiError, address, new_address};
+
+pub(super) async fn list(node: CallContext, call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
+    let page = node.directory.accounts(call.after.map(AccountId), Read::Fresh).await?;
+    Ok(Page {
+        rows: page.rows.iter().map(row).collect(),
+        more: page.has_more,
+    })
+}
+
+pub(super) fn row(summary: &AccountSummary) -> AccountRow {
+    AccountRow {
+        account: summary.account.0,
+        group: summary.group.0,
+        state: summary.state.to_string(),
+        addresses: summary.addresses.iter().map(ToString::to_string).collect(),
+        quota_bytes: summary.quota_bytes,
+        created_ms: summary.created_ms,
+    }
+}
+
+pub(super) async fn add(node: CallContext, call: AddAccount) -> Result<AccountCreated, ApiError> {
+    let address = new_address(&call.address)?;
+    let password = Secret::new(call.password.0);
+    let (directory, store, auth) = (&node.directory, &node.store, &node.auth);
+    let (account, group) = accounts::create(directory, store, auth, address, &password, call.quota_bytes).await?;
+    // A concurrent policy change skips accounts that are still being created.
+    if let Err(error) = set_store_quota(&node, account).await {
+        tracing::warn!(%account, %error, "failed to apply the current quota policy to a new account");
+    }
+    tracing::info!(%account, %group, "account created");
+    Ok(AccountCreated {
+        account: account.0,
+        group: group.0,
+    })
+}
+
+pub(super) async fn set_enabled(node: CallContext, call: SetAccountEnabled) -> Result<Done, ApiError> {
+    let (account, _) = find(&node, &call.address).await?;
+    let directory = &node.directory;
+    match call.enabled {
+        true => directory.change(EnableAccount { account }).await?,
+        false => directory.change(DisableAccount { account }).await?,
+    };
+    tracing::info!(%account, enabled = call.enabled, "account changed");
+    Ok(Done {})
+}
+
+pub(super) async fn remove(node: CallContext, call: RemoveAccount) -> Result<Done, ApiError> {
+    let (account, _) = find(&node, &call.address).await?;
+    node.directory.change(RemoveFromDirectory { account }).await?;
+    tracing::info!(%account, "account removed");
+    Ok(Done {})
+}
+
+pub(super) async fn set_password(node: CallContext, call: SetPassword) -> Result<Done, ApiError> {
+    let (account, _) = find(&node, &call.address).await?;
+    let credentials = node.auth.make_credentials(&Secret::new(call.password.0)).await?;
+    let command = SetCredentials { account, credentials };
+    node.directory.change(command).await?;
+    tracing::info!(%account, "password set");
+    Ok(Done {})
+}
+
+pub(super) async fn set_quota(node: CallContext, call: SetQuota) -> Result<Done, ApiError> {
+    let (account, _) = find(&node, &call.address).await?;
+    let quota_bytes = call.quota_bytes;
+    let command = SetQuotaInDirectory { account, quota_bytes };
+    node.directory.change(command).await?;
+    set_store_quota(&node, account).await?;
+    tracing::info!(%account, ?quota_bytes, "quota set");
+    Ok(Done {})
+}
+
+pub(super) async fn add_address(node: CallContext, call: AddAddress) -> Result<Done, ApiError> {
+    let (account, _) = find(&node, &call.account).await?;
+    let address = new_address(&call.address)?;
+    node.directory.change(AddToAccount { account, address }).await?;
+    tracing::info!(%account, address = call.address, "address added");
+    Ok(Done {})
+}
+
+pub(super) async fn remove_address(node: CallContext, call: RemoveAddress) -> Result<Done, ApiError> {
+    let (account, _) = find(&node, &call.address).await?;
+    let address = address(&call.address)?;
+    let command = RemoveFromAccount { account, address };
+    node.directory.change(command).await?;
+    tracing::info!(%account, address = call.address, "address removed");
+    Ok(Done {})
+}
+
+/// Copies the account's effective quota from the directory to its group.
+pub(super) async fn set_store_quota(node: &CallContext, account: AccountId) -> Result<(), ApiError> {
+    let directory = &node.directory;
+    let policy = directory.policy(Read::Fresh).await?;
+    let record = directory.account(account, Read::Fresh).await?;
+    let record = record.ok_or_else(|| ApiError::refused("the account was removed meanwhile"))?;
+    let quota = record.effective_quota(policy.default_quota_bytes);
+    let handle = node.store.account(account, record.group);
+    Ok(handle.set_quota(quota).await?)
+}
+
+/// Finds the account that has this address.
+pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
+    let directory = &node.directory;
+    let address = address(text)?;
+    let not_found = || ApiError::refused(format_args!("no account has the address {address}"));
+    let id = directory
+        .account_of(&address, Read::Fresh)
+        .await?
+        .ok_or_else(not_found)?;
+    let account = directory.account(id, Read::Fresh).await?.ok_or_else(not_found)?;
+    Ok((id, account))
+}

@@ -1,0 +1,139 @@
+//! Aliases and catch-all addresses.
+
+use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
+use cluster_directory::{
+    AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, ResolveError, SetCatchAll as SetInDirectory,
+    Target,
+};
+use delivery::is_site;
+use mail_model::{Level, Mailbox};
+
+use super::CallContext;
+use super::failure::{ApiError, address, domain, new_address};
+use super::level::ensure_level;
+
+pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<AliasRow>, ApiError> {
+    let after = call.after.as_deref().map(address).transpose()?;
+    let page = node.directory.aliases(after, Read::Fresh).await?;
+    let mut rows = Vec::with_capacity(page.rows.len());
+    for summary in page.rows {
+        let mut targets = Vec::with_capacity(summary.targets.len());
+        for target in &summary.targets {
+            targets.push(format_target(&node, target).await?);
+        }
+        rows.push(AliasRow {
+            address: summary.address.to_string(),
+            targets,
+        });
+    }
+    Ok(Page {
+        rows,
+        more: page.has_more,
+    })
+}
+
+/// Formats a target as an administrator would write it.
+pub(super) async fn format_target(node: &CallContext, target: &Target) -> Result<String, ApiError> {
+    let Target::Account(id) = target else {
+        return Ok(target.to_string());
+    };
+    let account = node.directory.account(*id, Read::Local).await?;
+    let primary = account.as_ref().and_then(|account| account.primary());
+    Ok(primary.map_or_else(|| target.to_string(), ToString::to_string))
+}
+
+/// Parses a target. The primary address of an account refers to the account itself, even if the account is renamed later. Any
+/// other address refers to its owner at the time of delivery.
+pub(super) async fn parse_target(node: &CallContext, text: &str) -> Result<Target, ApiError> {
+    let address = address(text)?;
+    let directory = &node.directory;
+    let Some(id) = directory.account_of(&address, Read::Fresh).await? else {
+        return Ok(Target::Address(address));
+    };
+    let account = directory.account(id, Read::Fresh).await?;
+    let is_primary = account.is_some_and(|account| account.primary() == Some(&address));
+    Ok(if is_primary {
+        Target::Account(id)
+    } else {
+        Target::Address(address)
+    })
+}
+
+async fn parse_targets(node: &CallContext, texts: &[String]) -> Result<Vec<Target>, ApiError> {
+    let mut targets = Vec::with_capacity(texts.len());
+    for text in texts {
+        targets.push(parse_target(node, text).await?);
+    }
+    Ok(targets)
+}
+
+/// Parses the targets of an alias or a forwarding. Targets in other domains are remote.
+pub(super) async fn parse_members(node: &CallContext, texts: &[String]) -> Result<Vec<Target>, ApiError> {
+    let mut targets = Vec::with_capacity(texts.len());
+    for text in texts {
+        let target_address = address(text)?;
+        targets.push(match node.directory.resolve(&target_address).await {
+            Err(ResolveError::NoSuchDomain) => remote_target(node, text).await?,
+            Err(ResolveError::Unavailable(error)) => return Err(error.into()),
+            _ => parse_target(node, text).await?,
+        });
+    }
+    Ok(targets)
+}
+
+async fn remote_target(node: &CallContext, text: &str) -> Result<Target, ApiError> {
+    if node.local.config.outbound.is_none() {
+        return Err(ApiError::refused(format_args!(
+            "{text} does not exist in this cluster, and mail leaves for other sites only if the cluster file has [outbound]"
+        )));
+    }
+    ensure_level(node, Level::OUTBOUND_MAIL).await?;
+    let address = new_address(text)?;
+    if !is_site(address.domain()) {
+        return Err(ApiError::refused(format_args!(
+            "{text} needs a full domain name after its @"
+        )));
+    }
+    let keeps_case = node.directory.level(Read::Fresh).await? >= Level::FORWARDING;
+    Ok(match Mailbox::parse(text) {
+        Some(as_written) if keeps_case && as_written.local() != address.local() => {
+            Target::RemoteCased(address, as_written.local().into())
+        }
+        _ => Target::Remote(address),
+    })
+}
+
+pub(super) async fn add(node: CallContext, call: AddAlias) -> Result<Done, ApiError> {
+    let command = AddToDirectory {
+        address: new_address(&call.address)?,
+        targets: parse_members(&node, &call.targets).await?,
+    };
+    node.directory.change(command).await?;
+    tracing::info!(targets = call.targets.len(), "alias added");
+    Ok(Done {})
+}
+
+pub(super) async fn remove(node: CallContext, call: RemoveAlias) -> Result<Done, ApiError> {
+    let command = RemoveFromDirectory {
+        address: address(&call.address)?,
+        targets: parse_targets(&node, &call.targets).await?,
+    };
+    node.directory.change(command).await?;
+    tracing::info!(targets = call.targets.len(), "alias removed");
+    Ok(Done {})
+}
+
+pub(super) async fn set_catch_all(node: CallContext, call: SetCatchAll) -> Result<Done, ApiError> {
+    let target = match &call.target {
+        Some(text) => Some(parse_target(&node, text).await?),
+        None => None,
+    };
+    let domain = domain(&call.domain)?;
+    node.directory.change(SetInDirectory { domain, target }).await?;
+    tracing::info!(
+        domain = call.domain,
+        is_set = call.target.is_some(),
+        "catch-all changed"
+    );
+    Ok(Done {})
+}

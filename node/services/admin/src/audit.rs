@@ -1,0 +1,91 @@
+//! Audit log: records each change that an administrator requests in the journal, with the name from the certificate.
+//!
+//! Invariant: a call is omitted from the log only if it certainly changed nothing. A call is recorded even if the caller
+//! disconnects.
+
+use cluster_config::admin::{Call, FailureKind};
+use node_base::events::{EventKind, Journal};
+use serde_json::Value;
+
+/// A change in progress. It is recorded on drop.
+pub(super) struct Audit {
+    journal: Journal,
+    administrator: String,
+    call: String,
+    /// `None` after a success.
+    failure: Option<FailureKind>,
+}
+
+impl Audit {
+    /// Returns `None` for a read-only call.
+    pub(super) fn begin<C: Call>(journal: &Journal, administrator: &str, call: &C) -> Option<Self> {
+        C::IS_CHANGE.then(|| Self {
+            journal: journal.clone(),
+            administrator: administrator.to_owned(),
+            call: describe_call(call),
+            failure: Some(FailureKind::Uncertain),
+        })
+    }
+
+    pub(super) fn end(mut self, failure: Option<FailureKind>) {
+        self.failure = failure;
+    }
+}
+
+impl Drop for Audit {
+    fn drop(&mut self) {
+        let line = match self.failure {
+            None => self.call.clone(),
+            Some(FailureKind::Uncertain) => format!("outcome unknown: {}", self.call),
+            Some(FailureKind::Refused | FailureKind::Unavailable) => return,
+        };
+        let text = format!("administrator {} made changes", self.administrator);
+        self.journal.record_in_series(EventKind::AdminChange, text, line);
+    }
+}
+
+/// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.
+fn describe_call<C: Call>(call: &C) -> String {
+    let mut parts = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
+    if let Ok(Value::Object(fields)) = serde_json::to_value(call) {
+        let public_fields = fields
+            .iter()
+            .filter(|(name, _)| !name.contains("password") && !name.contains("secret"));
+        parts.extend(public_fields.map(|(name, value)| format!("{name}={value}")));
+    }
+    parts.join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_config::admin::{GetNode, Password, SetPassword};
+    use mail_model::NodeId;
+    use node_base::limits::EVENTS_SERIES_WINDOW;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn changes_are_audited_without_passwords_even_after_disconnect() {
+        let dir = tempfile::tempdir().unwrap();
+        let journal = Journal::open(dir.path(), NodeId([1; 16]));
+        let call = SetPassword {
+            address: "bob@a.org\n".to_owned(),
+            password: Password("sesame".to_owned()),
+        };
+        let begin = |name| Audit::begin(&journal, name, &call).unwrap();
+        assert!(Audit::begin(&journal, "ann", &GetNode {}).is_none());
+        begin("ann").end(Some(FailureKind::Refused));
+        (0..21).for_each(|_| begin("ann").end(None));
+        drop(begin("eve"));
+        tokio::time::sleep(2 * EVENTS_SERIES_WINDOW).await;
+        let line = r#"account password address="bob@a.org\n""#.to_owned();
+        let event = |name, lines| (format!("administrator {name} made changes"), lines);
+        let expected = [
+            event("ann", vec![line.clone(); 20]),
+            event("ann", vec![line.clone()]),
+            event("eve", vec![format!("outcome unknown: {line}")]),
+        ];
+        let recorded = journal.pending().into_iter().map(|event| (event.text, event.evidence));
+        assert_eq!(recorded.collect::<Vec<_>>(), expected);
+    }
+}

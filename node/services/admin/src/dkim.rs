@@ -1,0 +1,31 @@
+//! The keys that sign outgoing mail.
+
+use cluster_config::admin::{DkimReport, GetDkim, RotateDkim};
+use cluster_directory::Read;
+use mail_model::Level;
+
+use super::CallContext;
+use super::failure::ApiError;
+use super::level::ensure_level;
+
+pub(super) async fn get(node: CallContext, _: GetDkim) -> Result<DkimReport, ApiError> {
+    let directory = &node.directory;
+    if directory.level(Read::Fresh).await? < Level::OUTBOUND_MAIL {
+        return Ok(DkimReport::default());
+    }
+    let keys = directory.dkim_keys(Read::Fresh).await?;
+    let records = directory.dkim_domains(Read::Fresh).await?;
+    Ok(dkim::report(
+        node.local.config.signatures(),
+        &keys,
+        &records,
+        &directory.domain_names(Read::Fresh).await?,
+    ))
+}
+
+pub(super) async fn rotate(node: CallContext, call: RotateDkim) -> Result<(), ApiError> {
+    ensure_level(&node, Level::OUTBOUND_MAIL).await?;
+    let command = cluster_directory::RotateDkim { revokes: call.revoke };
+    node.directory.change(command).await?;
+    Ok(())
+}

@@ -1,0 +1,160 @@
+//! Drains a shelf or a node: its replicas move to other shelves, and it keeps serving them until they have moved.
+//!
+//! The check here is only an early warning for the administrator. The planner itself never weakens a group without consent, even
+//! with two concurrent drains or a failure during a drain.
+
+use std::collections::BTreeSet;
+
+use cluster_config::admin::{DrainNode, DrainReply, DrainShelf, group_list};
+use cluster_directory::{DrainShelf as DrainInDirectory, Topology};
+use mail_model::{GroupId, Level, ShelfId};
+use membership::context::NodeContext;
+use placement::{Drain, DrainForecast, FreeSpaceClass, PlannerInput, ShelfCondition, by_group, voter_count};
+
+use super::failure::ApiError;
+use super::{CallContext, inventory};
+
+pub(super) async fn drain(node: CallContext, call: DrainShelf) -> Result<DrainReply, ApiError> {
+    let name = format!("{}/{}", call.node, call.shelf);
+    let directory = &node.directory;
+    let topology = inventory::fresh_topology(&node).await?;
+    let mut shelves = topology.shelves.iter().map(|info| info.id);
+    let shelf = shelves.find(|id| node.local.names.qualified_shelf(*id) == name);
+    let shelf = shelf.ok_or_else(|| ApiError::refused(format_args!("there is no shelf {name}")))?;
+    let DrainShelf {
+        drained, accept_risk, ..
+    } = call;
+    if accept_risk && topology.cluster.level < Level::RISKY_DRAINS {
+        return Err(ApiError::refused(format_args!(
+            "--accept-risk needs level {}: holdfast upgrade status says how to get there",
+            Level::RISKY_DRAINS
+        )));
+    }
+    if drained {
+        ensure_drainable(&node.local, &topology, &name, &[shelf], accept_risk)?;
+    }
+    directory
+        .change(DrainInDirectory {
+            shelf,
+            drained,
+            accept_risk,
+        })
+        .await?;
+    let rows = topology.replicas.iter().map(|info| &info.record);
+    let copies = rows.filter(|row| row.shelf == shelf && !row.retired).count();
+    Ok(DrainReply { copies })
+}
+
+pub(super) async fn drain_node(node: CallContext, call: DrainNode) -> Result<DrainReply, ApiError> {
+    let topology = inventory::changeable_topology(&node).await?;
+    let entry = inventory::entry(&node, &call.node)?;
+    let shelves: Vec<ShelfId> = entry.shelves.iter().map(|shelf| shelf.id).collect();
+    let (drained, accept_risk) = (call.drained, call.accept_risk);
+    if drained {
+        ensure_drainable(&node.local, &topology, &call.node, &shelves, accept_risk)?;
+    }
+    node.directory
+        .change(cluster_directory::DrainNode {
+            node: entry.id,
+            drained,
+            accept_risk,
+        })
+        .await?;
+    let rows = topology.replicas.iter().map(|info| &info.record);
+    let copies = rows
+        .filter(|row| shelves.contains(&row.shelf) && !row.retired && row.may_vote())
+        .count();
+    Ok(DrainReply { copies })
+}
+
+/// Refuses a drain that the planner would not carry out.
+fn ensure_drainable(
+    local: &NodeContext,
+    topology: &Topology,
+    name: &str,
+    shelves: &[ShelfId],
+    accept_risk: bool,
+) -> Result<(), ApiError> {
+    let sites = local.machines.current().shelf_sites();
+    let mut planner_input = PlannerInput {
+        sites: &sites,
+        groups: &by_group(&topology.assignments()),
+        shelves: local.replicator.health().conditions(&sites, |shelf| {
+            shelves
+                .contains(&shelf)
+                .then_some(Drain::Safely)
+                .or(topology.drain(shelf))
+        }),
+    };
+    let pruned_groups = planner_input.without_surplus_learners();
+    if topology.cluster.level >= Level::GROWTH {
+        planner_input.groups = &pruned_groups;
+    }
+    let DrainForecast {
+        unplaceable_groups: mut stuck,
+        less_safe_groups: mut weakened,
+    } = DrainForecast::default();
+    for forecast in shelves.iter().map(|shelf| planner_input.forecast_drain(*shelf)) {
+        stuck.extend(forecast.unplaceable_groups);
+        weakened.extend(forecast.less_safe_groups);
+    }
+    let others = sites
+        .iter()
+        .map(|site| site.shelf)
+        .filter(|other| !shelves.contains(other));
+    let unavailable_shelves = others.filter_map(|other| {
+        let reason = unavailable_reason(planner_input.shelves.get(&other)?)?;
+        Some(format!(" {} {reason}.", local.names.qualified_shelf(other)))
+    });
+    let unavailable_shelves: String = unavailable_shelves.collect();
+    let list = |groups: &[GroupId]| group_list(BTreeSet::from_iter(groups.iter().map(|group| group.0)));
+    if !stuck.is_empty() {
+        let voters = |group: &GroupId| planner_input.groups.get(group).map(|rows| voter_count(rows, *group));
+        return Err(ApiError::refused(format_args!(
+            "{name} cannot be drained: no other shelf can take a replica of {}.{unavailable_shelves} Add a node or shelf first{}",
+            list(&stuck),
+            drain_alternative(&Vec::from_iter(stuck.iter().filter_map(voters)))
+        )));
+    }
+    if !weakened.is_empty() && !accept_risk {
+        return Err(ApiError::refused(format_args!(
+            "draining {name} would lower what the cluster survives: two replicas of {} would share a node or a label, and one \
+             failure would take both.{unavailable_shelves} Nothing was changed. To drain it anyway, add --accept-risk",
+            list(&weakened)
+        )));
+    }
+    Ok(())
+}
+
+/// Suggests an alternative when groups with these voter counts have no shelf to move to.
+fn drain_alternative(voters: &[usize]) -> &'static str {
+    if voters.contains(&1) {
+        ": it has the only replica"
+    } else if voters.iter().any(|count| *count > 3) {
+        ", or do with three replicas: holdfast group resize --replicas 3 --directory 3"
+    } else {
+        ", or replace it as if it were lost: the other replicas serve meanwhile"
+    }
+}
+
+/// Returns why a shelf accepts no replicas.
+pub(super) fn unavailable_reason(shelf: &ShelfCondition) -> Option<&'static str> {
+    match shelf.free_space {
+        _ if shelf.drain.is_some() => Some("is drained"),
+        _ if shelf.is_unavailable => Some("is down"),
+        FreeSpaceClass::Enough => None,
+        _ => Some("is too full"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn drain_advice_never_suggests_abandoning_the_only_replica() {
+        assert!(drain_alternative(&[3, 3]).contains("as if it were lost"));
+        assert!(!drain_alternative(&[3, 1]).contains("as if it were lost"));
+        assert!(drain_alternative(&[5]).contains("--directory 3"));
+    }
+}

@@ -1,0 +1,44 @@
+//! Lists the cluster's journal, which every node has, and the events that this node has not submitted to the journal yet.
+
+use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents, Page};
+use cluster_directory::{Event, Read, Subject};
+use node_base::names::Names;
+
+use super::CallContext;
+use super::failure::ApiError;
+
+pub(super) async fn list(node: CallContext, call: ListEvents) -> Result<Page<EventRow>, ApiError> {
+    let page = node.directory.events(call.after, call.limit, Read::Local).await?;
+    let names = &node.local.names;
+    let rows = page.rows.into_iter();
+    let rows = rows.map(|entry| row(names, Some(entry.number), entry.event));
+    Ok(Page {
+        rows: rows.collect(),
+        more: page.has_more,
+    })
+}
+
+pub(super) async fn list_pending(node: CallContext, _: ListPendingEvents) -> Result<Vec<EventRow>, ApiError> {
+    node.local.journal.end_series();
+    let events = node.local.journal.pending().into_iter();
+    Ok(events.map(|event| row(&node.local.names, None, event)).collect())
+}
+
+fn row(names: &Names, number: Option<u64>, event: Event) -> EventRow {
+    let (about, subject) = match event.subject {
+        Subject::Node(node) => ("node", names.node(node)),
+        Subject::Shelf(shelf) => ("shelf", names.qualified_shelf(shelf)),
+        Subject::Group(group) => ("group", group.to_string()),
+        Subject::Replica(replica) => ("replica", replica.to_string()),
+    };
+    EventRow {
+        number,
+        time_ms: event.time_ms,
+        node: names.node(event.node),
+        kind: event.kind,
+        about: about.to_owned(),
+        subject,
+        text: event.text,
+        evidence: event.evidence,
+    }
+}

@@ -1,0 +1,145 @@
+//! Maps errors from lower layers to the failure that the administrator sees.
+
+use std::fmt;
+
+use accounts::CreateError;
+use auth::CredentialError;
+use axum::Json;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use cluster_config::admin::{Failure, FailureKind};
+use cluster_directory::{ChangeError, Unavailable};
+use mail_model::{Address, Domain};
+use mailstore::StoreError;
+use mailstore::front::ErrorClass;
+use membership::upkeep::RetireError;
+use replication::ProposeError;
+use serde::de::DeserializeOwned;
+
+/// A call that failed.
+#[derive(Debug)]
+pub(super) struct ApiError(Failure);
+
+impl ApiError {
+    pub(super) fn kind(&self) -> FailureKind {
+        self.0.kind
+    }
+
+    fn new(kind: FailureKind, error: impl fmt::Display) -> Self {
+        let error = error.to_string();
+        Self(Failure { kind, error })
+    }
+
+    /// The request is invalid or not allowed.
+    pub(super) fn refused(error: impl fmt::Display) -> Self {
+        Self::new(FailureKind::Refused, error)
+    }
+
+    /// The request was partly applied, or may have been.
+    pub(super) fn uncertain(error: impl fmt::Display) -> Self {
+        Self::new(FailureKind::Uncertain, error)
+    }
+
+    /// The request failed temporarily.
+    pub(super) fn unavailable(error: impl fmt::Display) -> Self {
+        Self::new(FailureKind::Unavailable, error)
+    }
+}
+
+impl fmt::Display for ApiError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0.error)
+    }
+}
+
+impl IntoResponse for ApiError {
+    fn into_response(self) -> Response {
+        let status = match self.0.kind {
+            FailureKind::Refused => StatusCode::CONFLICT,
+            FailureKind::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
+            FailureKind::Uncertain => StatusCode::GATEWAY_TIMEOUT,
+        };
+        (status, Json(self.0)).into_response()
+    }
+}
+
+impl From<Unavailable> for ApiError {
+    fn from(error: Unavailable) -> Self {
+        Self::unavailable(error)
+    }
+}
+
+impl From<ChangeError> for ApiError {
+    fn from(error: ChangeError) -> Self {
+        let kind = match &error {
+            ChangeError::Rejected(_) | ChangeError::Proposal(ProposeError::TooLarge { .. }) => FailureKind::Refused,
+            ChangeError::Proposal(ProposeError::NotDone { .. } | ProposeError::NoSpace { .. }) => {
+                FailureKind::Unavailable
+            }
+            ChangeError::Proposal(ProposeError::Uncertain { .. }) | ChangeError::Unreadable(_) => {
+                FailureKind::Uncertain
+            }
+        };
+        Self::new(kind, error)
+    }
+}
+
+impl From<RetireError> for ApiError {
+    fn from(error: RetireError) -> Self {
+        match error {
+            RetireError::Read(error) => error.into(),
+            RetireError::Change(error) => error.into(),
+        }
+    }
+}
+
+impl From<StoreError> for ApiError {
+    fn from(error: StoreError) -> Self {
+        let kind = match error.class() {
+            ErrorClass::User => FailureKind::Refused,
+            ErrorClass::Temporary | ErrorClass::Server => FailureKind::Unavailable,
+            ErrorClass::Uncertain => FailureKind::Uncertain,
+        };
+        Self::new(kind, error)
+    }
+}
+
+impl From<CredentialError> for ApiError {
+    fn from(error: CredentialError) -> Self {
+        match error {
+            CredentialError::Invalid(_) => Self::refused(error),
+            _ => Self::unavailable(error),
+        }
+    }
+}
+
+impl From<CreateError> for ApiError {
+    fn from(error: CreateError) -> Self {
+        match error {
+            CreateError::Password(error) => error.into(),
+            CreateError::Directory(error) => error.into(),
+            // The call is safe to retry, so its outcome is not uncertain.
+            CreateError::Unavailable(_) | CreateError::Mailboxes { .. } => Self::unavailable(error),
+        }
+    }
+}
+
+/// Parses a call.
+pub(super) fn from_json<C: DeserializeOwned>(body: &[u8]) -> Result<C, ApiError> {
+    serde_json::from_slice(body).map_err(|error| ApiError::refused(format_args!("failed to parse the call: {error}")))
+}
+
+/// Parses an address from an administrator.
+pub(super) fn address(text: &str) -> Result<Address, ApiError> {
+    Address::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")))
+}
+
+/// Parses a new address for an account or alias.
+pub(super) fn new_address(text: &str) -> Result<Address, ApiError> {
+    cluster_config::new_address(text).map_err(ApiError::refused)
+}
+
+/// Parses a domain from an administrator.
+pub(super) fn domain(text: &str) -> Result<Domain, ApiError> {
+    Domain::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")))
+}

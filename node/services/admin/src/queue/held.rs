@@ -1,0 +1,152 @@
+//! Reports mail that is held by a sending limit: with an event, and in `holdfast status` while it waits. The status also shows
+//! mail that is held because the cluster was restored.
+//!
+//! Each node watches the groups that it leads. The node reads the queue itself, so mail is reported even after a crash that
+//! follows the `250` reply. A new leader emits the event again.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use async_trait::async_trait;
+use cluster_config::admin::{HeldRow, QueueReason};
+use cluster_directory::Subject;
+use delivery::DeliveryContext;
+use mail_model::GroupId;
+use mailstore::StoreError;
+use node_base::events::{EventKind, Journal};
+use node_base::worker::Worker;
+use tokio::time::{Instant, sleep};
+
+use super::scan::Scan;
+use crate::limits::{HELD_MAIL_CHECK_INTERVAL, HELD_MAIL_RESCAN_INTERVAL};
+
+/// The held mail last found in the groups that this node leads. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct HeldMail(Arc<Mutex<Vec<HeldRow>>>);
+
+impl HeldMail {
+    /// Returns a copy of the rows that the monitor last published.
+    pub fn rows(&self) -> Vec<HeldRow> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+/// The worker that counts held mail and reports it.
+pub struct HeldMailMonitor {
+    /// Gives access to the queues that are scanned.
+    pub context: Arc<DeliveryContext>,
+    /// Receives an event when a sender's mail starts to be held.
+    pub journal: Journal,
+    /// Where the monitor publishes its counts.
+    pub held: HeldMail,
+}
+
+/// The result of one scan of a queue.
+struct HeldCounts {
+    scanned_at: Instant,
+    /// The number of held rows in the queue's summary.
+    held: u64,
+    /// The number of held deliveries per sending limit.
+    deliveries: BTreeMap<String, u64>,
+    /// The number of deliveries held because the cluster was restored.
+    restored: u64,
+}
+
+impl HeldCounts {
+    fn rows(&self) -> impl Iterator<Item = HeldRow> {
+        let row = |charged_to, deliveries, is_restored| HeldRow {
+            charged_to,
+            deliveries,
+            is_restored,
+        };
+        let restored = (self.restored > 0).then(|| row(String::new(), self.restored, true));
+        let allowances = self.deliveries.clone().into_iter();
+        allowances
+            .map(move |(name, count)| row(name, count, false))
+            .chain(restored)
+    }
+}
+
+#[async_trait]
+impl Worker for HeldMailMonitor {
+    const NAME: &'static str = "held-mail";
+
+    async fn work(&self) {
+        let mut counts = BTreeMap::new();
+        loop {
+            let mut groups = self.context.store.outbound_groups();
+            groups.retain(|group| self.context.store.outbound(*group).is_led_locally());
+            counts.retain(|group, _| groups.contains(group));
+            for group in groups {
+                if let Err(error) = self.scan_group(group, &mut counts).await {
+                    tracing::debug!(%group, %error, "failed to count held mail, will retry");
+                }
+            }
+            let rows = counts.values().flat_map(HeldCounts::rows).collect();
+            *self.held.0.lock().unwrap_or_else(PoisonError::into_inner) = rows;
+            sleep(HELD_MAIL_CHECK_INTERVAL).await;
+        }
+    }
+}
+
+impl HeldMailMonitor {
+    async fn scan_group(&self, group: GroupId, counts: &mut BTreeMap<GroupId, HeldCounts>) -> Result<(), StoreError> {
+        let held = self.context.store.outbound(group).summary().await?.held;
+        let previous = counts.get(&group);
+        if held == 0 {
+            counts.remove(&group);
+            return Ok(());
+        }
+        // During a flood the count only grows, so skip the scan. A release of held mail still shows immediately.
+        if previous
+            .is_some_and(|previous| previous.held <= held && previous.scanned_at.elapsed() < HELD_MAIL_RESCAN_INTERVAL)
+        {
+            return Ok(());
+        }
+        let (deliveries, restored) = count_held(&self.context, group).await?;
+        let is_new = |name: &&String| previous.is_none_or(|previous| !previous.deliveries.contains_key(*name));
+        for name in deliveries.keys().filter(is_new) {
+            let text = format!("{name} has used up its allowance, and its further mail to other sites is held");
+            self.journal
+                .record_with_evidence(EventKind::MailHeld, Subject::Group(group), text, advice(name));
+        }
+        let at = Instant::now();
+        counts.insert(
+            group,
+            HeldCounts {
+                scanned_at: at,
+                held,
+                deliveries,
+                restored,
+            },
+        );
+        Ok(())
+    }
+}
+
+/// Counts the held deliveries of a group: per sending limit, and those held because the cluster was restored.
+async fn count_held(context: &DeliveryContext, group: GroupId) -> Result<(BTreeMap<String, u64>, u64), StoreError> {
+    let (mut scan, mut deliveries, mut restored) = (Scan::new(context, group), BTreeMap::new(), 0);
+    while let Some(rows) = scan.next().await? {
+        restored += rows.iter().filter(|row| row.reason() == QueueReason::Restored).count() as u64;
+        let held = rows.into_iter().filter(|row| row.reason() == QueueReason::Allowance);
+        for name in held.filter_map(|row| row.charged_to) {
+            *deliveries.entry(name).or_default() += 1;
+        }
+    }
+    Ok((deliveries, restored))
+}
+
+fn advice(name: &str) -> Vec<String> {
+    let is_account = name.contains('@') && !name.starts_with("via:");
+    let password_advice = format!("if the password is stolen: holdfast account passwd {name}");
+    let steps = [
+        Some(format!("see what waits: holdfast queue list --from {name}")),
+        is_account.then_some(password_advice),
+        Some(format!(
+            "if it is spam: holdfast queue remove --from {name} --reason allowance"
+        )),
+        Some(format!("if it is wanted: holdfast queue release --from {name}")),
+    ];
+    steps.into_iter().flatten().collect()
+}

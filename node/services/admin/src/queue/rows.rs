@@ -1,0 +1,117 @@
+//! Lists outbound mail for administrators: one row per pending recipient.
+
+use std::collections::BTreeMap;
+
+use cluster_config::admin::{QueueReason, QueueRow};
+use cluster_directory::{Directory, Read};
+use delivery::undeliverable::Retention;
+use mail_model::{AccountId, GroupId, Mailbox, original_address};
+use mailstore::query::{OutboundEntry, UndeliverableEntry};
+use mailstore::record::{DsnTarget, Hold, Originator, OutboundRecipient, RemoteOutcome, UndeliverableRecipient};
+
+/// Builds the rows, and caches the addresses of their accounts.
+pub(super) struct RowBuilder<'d> {
+    directory: &'d Directory,
+    group: GroupId,
+    names: BTreeMap<AccountId, String>,
+}
+
+impl<'d> RowBuilder<'d> {
+    pub(super) fn new(directory: &'d Directory, group: GroupId) -> Self {
+        let names = BTreeMap::new();
+        Self {
+            directory,
+            group,
+            names,
+        }
+    }
+
+    pub(super) async fn build_rows(&mut self, entry: &OutboundEntry) -> Vec<QueueRow> {
+        let OutboundEntry { id: name, message, row } = entry;
+        let charged_to = self.charged_to(&message.envelope.originator).await;
+        let to_row = |to: &OutboundRecipient| QueueRow {
+            id: name.delivery.to_string(),
+            sender: original_sender(&message.envelope.dsn_target),
+            recipient: to.mailbox.to_string(),
+            message_id: message.message_id.clone(),
+            group: self.group.0,
+            target: 0,
+            queued_ms: name.queued_ms,
+            attempts: row.attempts,
+            next_ms: if row.hold.is_some() { 0 } else { row.next_attempt_ms },
+            is_full: false,
+            reason: Some(match (row.hold, &to.last_outcome) {
+                (Some(Hold::Administrator), _) => QueueReason::Held,
+                (Some(Hold::HourlyAllowance | Hold::DailyAllowance), _) => QueueReason::Allowance,
+                (Some(Hold::Restored), _) => QueueReason::Restored,
+                (None, Some(_)) => QueueReason::Deferred,
+                (None, None) => QueueReason::New,
+            }),
+            charged_to: charged_to.clone(),
+            last: to.last_outcome.as_ref().map(describe_last_attempt),
+            original_recipient: forwarded_from(to.dsn.original.as_deref(), &to.mailbox),
+            expires_ms: None,
+        };
+        row.listed_recipients().map(to_row).collect()
+    }
+
+    /// Returns one row per recipient of the message, in order.
+    pub(super) async fn build_undeliverable_rows(&mut self, entry: &UndeliverableEntry) -> Vec<QueueRow> {
+        let UndeliverableEntry { id: name, message } = entry;
+        let charged_to = self.charged_to(&message.envelope.originator).await;
+        let policy = self.directory.policy(Read::Local).await.ok();
+        let to_row = |to: &UndeliverableRecipient| QueueRow {
+            id: name.delivery.to_string(),
+            sender: original_sender(&message.envelope.dsn_target),
+            recipient: to.mailbox.to_string(),
+            message_id: message.message_id.clone(),
+            group: self.group.0,
+            queued_ms: message.queued_as.queued_ms,
+            attempts: message.attempts,
+            reason: Some(QueueReason::Undeliverable),
+            charged_to: charged_to.clone(),
+            last: to.last_outcome.as_ref().map(describe_last_attempt),
+            original_recipient: forwarded_from(to.original.as_deref(), &to.mailbox),
+            expires_ms: policy
+                .as_ref()
+                .map(|policy| name.queued_ms + Retention::from_policy(policy).duration_ms()),
+            ..QueueRow::default()
+        };
+        message.recipients.iter().map(to_row).collect()
+    }
+
+    async fn charged_to(&mut self, originator: &Originator) -> Option<String> {
+        let id = match originator {
+            Originator::Account(id) => *id,
+            Originator::Host(address) => return Some(address.to_string()),
+            Originator::Forwarding(name) => return Some(format!("via:{name}")),
+            Originator::Cluster => return None,
+        };
+        if !self.names.contains_key(&id) {
+            let account = self.directory.account(id, Read::Local).await.ok().flatten();
+            let address = account.and_then(|account| Some(account.primary()?.quoted()));
+            self.names
+                .insert(id, address.unwrap_or_else(|| format!("account:{id}")));
+        }
+        self.names.get(&id).cloned()
+    }
+}
+
+/// Forwarded mail is listed under its original sender, not the rewritten sender.
+fn original_sender(dsn_target: &DsnTarget) -> String {
+    match dsn_target {
+        DsnTarget::Trusted(sender) | DsnTarget::Unverified(sender) => sender.to_string(),
+        DsnTarget::Nobody => String::new(),
+    }
+}
+
+fn forwarded_from(original: Option<&str>, recipient: &Mailbox) -> Option<String> {
+    original_address(original?).filter(|original| !original.eq_ignore_ascii_case(&recipient.to_string()))
+}
+
+fn describe_last_attempt(last: &RemoteOutcome) -> String {
+    match (&last.remote, last.is_reply) {
+        (Some(remote), true) => format!("{remote} said: {}", last.text),
+        _ => format!("{} {}", last.status, last.text),
+    }
+}

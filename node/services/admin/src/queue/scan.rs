@@ -1,0 +1,157 @@
+//! Reads both queues of a group, and its undeliverable mail, page by page. A scan reads the nearest replica and needs no quorum.
+
+use cluster_config::admin::{QueueFilter, QueueRow};
+use delivery::{DeliveryContext, queue_row};
+use mail_model::GroupId;
+use mailstore::front::QueuedDelivery;
+use mailstore::record::OutboundRowId;
+use mailstore::{DeliveryId, Mailstore, StoreError};
+
+use super::rows::RowBuilder;
+use crate::limits::QUEUE_ROWS_MAX;
+
+/// The prefix of a cursor into the undeliverable mail.
+const UNDELIVERABLE: &str = "undeliverable";
+
+/// A paged scan of a group's queued mail.
+pub(super) struct Scan<'s> {
+    store: &'s Mailstore,
+    group: GroupId,
+    row_builder: RowBuilder<'s>,
+    position: Cursor,
+    /// The number of local deliveries that an earlier scan has read.
+    already_read: usize,
+    reads_undeliverable: bool,
+}
+
+enum Cursor {
+    /// The number of local deliveries read so far, and the last delivery read.
+    Local(usize, Option<Box<QueuedDelivery>>),
+    Outbound(Option<OutboundRowId>),
+    Undeliverable(Option<OutboundRowId>),
+}
+
+impl<'s> Scan<'s> {
+    pub(super) fn new(context: &'s DeliveryContext, group: GroupId) -> Self {
+        Self {
+            store: &context.store,
+            group,
+            row_builder: RowBuilder::new(&context.directory, group),
+            position: Cursor::Local(0, None),
+            already_read: 0,
+            reads_undeliverable: false,
+        }
+    }
+
+    /// Includes undeliverable mail if `filter` asks for it.
+    pub(super) fn for_filter(mut self, filter: &QueueFilter) -> Self {
+        self.reads_undeliverable = filter.includes_undeliverable();
+        self
+    }
+
+    /// Returns the next rows, possibly empty, or `None` at the end.
+    pub(super) async fn next(&mut self) -> Result<Option<Vec<QueueRow>>, StoreError> {
+        if let Cursor::Local(read_count, last) = &mut self.position {
+            let mut page = self.store.queued(self.group, u64::MAX, last.as_deref()).await?;
+            if !page.is_empty() {
+                let new = page.iter().skip(self.already_read.saturating_sub(*read_count));
+                let rows = new.map(|delivery| queue_row(self.group, delivery)).collect();
+                (*read_count, *last) = (*read_count + page.len(), page.pop().map(Box::new));
+                return Ok(Some(rows));
+            }
+            self.position = Cursor::Outbound(None);
+        }
+        let (queue, mut rows) = (self.store.outbound(self.group), Vec::new());
+        if let (Cursor::Outbound(after), true) =
+            (&mut self.position, self.store.outbound_groups().contains(&self.group))
+        {
+            let page = queue.page(*after).await?;
+            if let Some(last) = page.last() {
+                *after = Some(last.id);
+                for entry in &page {
+                    rows.extend(self.row_builder.build_rows(entry).await);
+                }
+                return Ok(Some(rows));
+            }
+            self.position = Cursor::Undeliverable(None);
+        }
+        let (Cursor::Undeliverable(after), true) = (&mut self.position, self.reads_undeliverable) else {
+            return Ok(None);
+        };
+        let page = queue.undeliverable(*after).await?;
+        let Some(last) = page.last() else { return Ok(None) };
+        *after = Some(last.id);
+        for entry in &page {
+            rows.extend(self.row_builder.build_undeliverable_rows(entry).await);
+        }
+        Ok(Some(rows))
+    }
+
+    /// Returns the cursor after a page, for [`Self::resume_from`].
+    pub(super) fn cursor(&self) -> String {
+        let encode = |name: &OutboundRowId| format!("{} {} {}", name.queued_ms, name.delivery, name.number);
+        match &self.position {
+            Cursor::Local(read, _) => read.to_string(),
+            Cursor::Outbound(None) => usize::MAX.to_string(),
+            Cursor::Outbound(Some(name)) => encode(name),
+            Cursor::Undeliverable(None) => UNDELIVERABLE.to_owned(),
+            Cursor::Undeliverable(Some(name)) => format!("{UNDELIVERABLE} {}", encode(name)),
+        }
+    }
+
+    /// Resumes at a cursor. Returns `None` if `cursor` is invalid.
+    pub(super) fn resume_from(&mut self, cursor: &str) -> Option<()> {
+        let name = |queued_ms: &str, delivery, number: &str| {
+            Some(OutboundRowId {
+                queued_ms: queued_ms.parse().ok()?,
+                delivery: DeliveryId(u128::from_str_radix(delivery, 16).ok()?.to_be_bytes()),
+                number: number.parse().ok()?,
+            })
+        };
+        match cursor.split(' ').collect::<Vec<_>>()[..] {
+            [UNDELIVERABLE] => self.position = Cursor::Undeliverable(None),
+            [UNDELIVERABLE, ms, delivery, number] => {
+                self.position = Cursor::Undeliverable(Some(name(ms, delivery, number)?))
+            }
+            [read] => self.already_read = read.parse().ok()?,
+            [ms, delivery, number] => self.position = Cursor::Outbound(Some(name(ms, delivery, number)?)),
+            _ => return None,
+        }
+        Some(())
+    }
+}
+
+/// The queue depth of a group.
+pub struct Depth {
+    /// Local deliveries. Counting stops above [`QUEUE_ROWS_MAX`].
+    pub local_deliveries: usize,
+    /// Outbound messages, counted once per domain.
+    pub outbound: u64,
+    /// Outbound messages that are held.
+    pub held: u64,
+    /// When the oldest queued message was queued, in milliseconds since 1970.
+    pub oldest_ms: Option<u64>,
+}
+
+/// Counts queued mail without scanning the outbound queue, which may be large.
+pub async fn depth(store: &Mailstore, group: GroupId) -> Result<Depth, StoreError> {
+    let mut local_queue: Vec<QueuedDelivery> = Vec::new();
+    while local_queue.len() <= QUEUE_ROWS_MAX {
+        let page = store.queued(group, u64::MAX, local_queue.last()).await?;
+        if page.is_empty() {
+            break;
+        }
+        local_queue.extend(page);
+    }
+    let outbound = match store.outbound_groups().contains(&group) {
+        true => store.outbound(group).summary().await?,
+        false => Default::default(),
+    };
+    let times = local_queue.iter().map(|delivery| delivery.row().queued_ms);
+    Ok(Depth {
+        local_deliveries: local_queue.len(),
+        outbound: outbound.rows,
+        held: outbound.held,
+        oldest_ms: times.chain(outbound.oldest_ms).min(),
+    })
+}

@@ -1,0 +1,73 @@
+//! Removed accounts: lists those that still have mail, restores them, or erases them early.
+
+use cluster_config::admin::{AccountCreated, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
+use cluster_directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
+use mail_model::{AccountId, Secret};
+use mailstore::Rejection;
+use mailstore::front::Freshness;
+
+use super::CallContext;
+use super::accounts::set_store_quota;
+use super::failure::ApiError;
+
+pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<RemovedRow>, ApiError> {
+    let after = call.after.map(AccountId);
+    let page = node.directory.removed_accounts(after, Read::Fresh).await?;
+    let retention = node.local.config.limits.removed_mail_retention();
+    let retention_ms = u64::try_from(retention.as_millis()).unwrap_or(u64::MAX);
+    let row = |removed: &RemovedSummary| {
+        let record = &removed.record;
+        let kept_until_ms = record.removed_ms.saturating_add(retention_ms);
+        RemovedRow {
+            account: removed.account.0,
+            addresses: record.addresses().map(ToString::to_string).collect(),
+            removed_ms: record.removed_ms,
+            kept_until_ms: Some(kept_until_ms).filter(|_| !record.is_erased),
+        }
+    };
+    Ok(Page {
+        rows: page.rows.iter().map(row).collect(),
+        more: page.has_more,
+    })
+}
+
+pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<AccountCreated, ApiError> {
+    let account = AccountId(call.account);
+    let group = find(&node, account).await?.record.group;
+    // An account whose creation never finished has no mailboxes to restore.
+    let lookup = node.store.account(account, group).quota(Freshness::Latest).await;
+    if let Err(error) = lookup {
+        return Err(match error.rejection() {
+            Some(Rejection::NoSuchAccount) => ApiError::refused(format_args!("account {account} has no mail any more")),
+            _ => error.into(),
+        });
+    }
+    let credentials = node.auth.make_credentials(&Secret::new(call.password.0)).await?;
+    let command = RestoreInDirectory { account, credentials };
+    node.directory.change(command).await?;
+    // The policy may have changed since the account was removed.
+    set_store_quota(&node, account).await?;
+    tracing::info!(%account, "account restored");
+    Ok(AccountCreated {
+        account: account.0,
+        group: group.0,
+    })
+}
+
+pub(super) async fn erase(node: CallContext, call: EraseAccount) -> Result<Done, ApiError> {
+    let account = AccountId(call.account);
+    let command = BeginErasure {
+        account,
+        retention_ms: 0,
+    };
+    node.directory.change(command).await?;
+    tracing::info!(%account, "scheduled the erasure of a removed account");
+    Ok(Done {})
+}
+
+async fn find(node: &CallContext, account: AccountId) -> Result<RemovedSummary, ApiError> {
+    let previous_id = account.0.checked_sub(1).map(AccountId);
+    let page = node.directory.removed_accounts(previous_id, Read::Fresh).await?;
+    let found = page.rows.into_iter().find(|removed| removed.account == account);
+    found.ok_or_else(|| ApiError::refused(format_args!("account {account} is not removed, or is erased")))
+}

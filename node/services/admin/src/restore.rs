@@ -1,0 +1,113 @@
+//! Restores mail from an archive (DESIGN D31). Requests are validated as far as possible before a job starts.
+
+use std::collections::BTreeMap;
+
+use backup::{Job, LiveArchive};
+use backup_archive::destination::{Address, Credential, connect};
+use backup_archive::{Archive, ArchiveError, Reader};
+use cluster_config::admin::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
+use cluster_config::limits::RESTORED_DAYS_MAX;
+use mail_model::{Level, MailboxName};
+use mailstore::front::RestoreFilter;
+
+use super::failure::{ApiError, address};
+use super::level::ensure_level;
+use super::{CallContext, accounts};
+
+pub(super) async fn label(node: CallContext, call: GetLabel) -> Result<LabelRow, ApiError> {
+    let label = open(&node, &call).await?.label().clone();
+    Ok(LabelRow {
+        cluster: label.cluster.0,
+        key: label.key.0,
+        sealed_key: label.sealed_key,
+        sealed_authority_key: label.sealed_authority_key,
+    })
+}
+
+pub(super) async fn start(node: CallContext, call: StartRestore) -> Result<u64, ApiError> {
+    let order = call.order;
+    if !(1..=RESTORED_DAYS_MAX).contains(&order.keep_days) {
+        let text = format_args!("restored folders stay for 1 to {RESTORED_DAYS_MAX} days");
+        return Err(ApiError::refused(text));
+    }
+    if let Some(to) = &order.to {
+        if order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
+            return Err(ApiError::refused("--to takes the mail of one account"));
+        }
+        accounts::find(&node, to).await?;
+    }
+    let name =
+        |text: &String| MailboxName::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")));
+    let addresses = |texts: &Vec<String>| texts.iter().map(|text| address(text)).collect::<Result<_, _>>();
+    let key = call.key_password.0.parse().map_err(ApiError::refused)?;
+    let (snapshot, destination) = (super::backup::current_state(&node).await?, Some(&call.archive.place));
+    let is_own_archive = snapshot
+        .state
+        .backup
+        .destination
+        .as_ref()
+        .map(|configured| &configured.address)
+        == destination;
+    let job = Job {
+        stalled: if is_own_archive {
+            snapshot.stalled_groups()
+        } else {
+            BTreeMap::new()
+        },
+        live: is_own_archive.then(|| LiveArchive {
+            state: snapshot.state.clone(),
+            replicator: node.local.replicator.clone(),
+        }),
+        accounts: order.accounts.as_ref().map(addresses).transpose()?,
+        to: order.to.as_deref().map(address).transpose()?,
+        filter: RestoreFilter {
+            folders: order.folders.iter().map(name).collect::<Result<_, _>>()?,
+            from: order.from.clone(),
+            subject: order.subject.clone(),
+            is_for_other_account: false,
+        },
+        reader: Reader::new(open(&node, &call.archive).await?, key).map_err(ApiError::refused)?,
+        directory: node.directory.clone(),
+        store: node.store.clone(),
+        spec: order,
+    };
+    let started = node.restores.start(job);
+    started.ok_or_else(|| ApiError::unavailable("too many restores are queued on this node"))
+}
+
+pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<RestoreReport, ApiError> {
+    let report = node.restores.report(call);
+    report.ok_or_else(|| ApiError::refused("the node has ended the restore, or was restarted"))
+}
+
+/// Opens the archive. Another node may be able to reach a backup destination that this node cannot.
+async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
+    ensure_level(node, Level::BACKUP).await?;
+    let destination: Address = call.place.parse().map_err(ApiError::refused)?;
+    let credential = match (&call.place_password, &destination) {
+        (Some(text), _) => {
+            serde_json::from_str(&text.0).map_err(|_| ApiError::refused("the credential cannot be read"))?
+        }
+        (None, Address::Dir(_)) => Credential::default(),
+        (None, _) => {
+            let configured = backup::configured_destination(&node.local, &node.directory).await;
+            let configured = configured
+                .map_err(ApiError::unavailable)?
+                .filter(|(configured_address, _)| *configured_address == destination);
+            let not_configured = || {
+                ApiError::refused(format_args!(
+                    "the cluster does not write to {destination}: give the options of the place"
+                ))
+            };
+            configured.ok_or_else(not_configured)?.1
+        }
+    };
+    let opened = Archive::open(connect(&destination, &credential).map_err(ApiError::refused)?).await;
+    opened.map_err(|error| {
+        let text = format!("node {} failed to open {destination}: {error}", node.local.name);
+        match error {
+            ArchiveError::Place(_) | ArchiveError::NoArchive => ApiError::unavailable(text),
+            _ => ApiError::refused(text),
+        }
+    })
+}

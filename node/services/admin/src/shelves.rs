@@ -1,0 +1,121 @@
+//! Reports the state of this node's shelves, and checks, scrubs or replaces them.
+
+use std::sync::Arc;
+use std::time::Instant;
+
+use cluster_config::admin::{
+    Done, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfReport,
+    TrustShelf,
+};
+use cluster_directory::DrainShelf;
+use membership::shelves::{ShelfHandle, explain};
+use membership::upkeep::retire_shelf;
+
+use super::CallContext;
+use super::failure::ApiError;
+
+pub(super) async fn get(node: CallContext, call: GetShelf) -> Result<ShelfReport, ApiError> {
+    let shelf = find(&node, &call.shelf)?;
+    let snapshot = shelf.snapshot();
+    let mut explanation = explain(&snapshot, Instant::now());
+    let replicas = node.local.replicas_on(shelf.id);
+    if shelf.is_drained() {
+        explanation.next_step = match replicas.len() {
+            0 => "It is drained, and empty: its disk may be taken out. The node has it open still: use umount -l, or stop the \
+                  node first."
+                .to_owned(),
+            copies => format!("It is drained: the replicas of {copies} groups that it still has move as soon as other shelves can take them."),
+        };
+    }
+    Ok(ShelfReport {
+        node: node.local.name.clone(),
+        row: node.local.shelf_row(&shelf),
+        since_ms: snapshot.since_ms,
+        means: explanation.meaning,
+        next: explanation.next_step,
+        advice: explanation.advice,
+        evidence: shelf.evidence(),
+        replicas,
+    })
+}
+
+pub(super) async fn examine(node: CallContext, call: RecheckShelf) -> Result<Done, ApiError> {
+    find_unused(&node, &call.shelf, "there is nothing to open")?
+        .examine_now()
+        .await;
+    Ok(Done {})
+}
+
+pub(super) async fn replace(node: CallContext, call: ReplaceShelf) -> Result<Done, ApiError> {
+    let remedy =
+        "to replace its disk, take the old one away by umount -l, and wait until holdfast shelf list shows link-down";
+    let shelf = find_unused(&node, &call.shelf, remedy)?;
+    let directory = &node.directory;
+    let prepared = shelf.prepare_replacement(call.accept_risk).await;
+    let replacement = prepared.map_err(|error| ApiError::refused(format_args!("{error:#}")))?;
+    if replacement.is_some() {
+        // Retiring the shelf is the first change, and the last step that may refuse.
+        retire_shelf(directory, shelf.id).await?;
+    }
+    let remaining_steps = async {
+        // The shelf may have been drained so that its disk could be removed.
+        let (shelf, drained, accept_risk) = (shelf.id, false, false);
+        directory
+            .change(DrainShelf {
+                shelf,
+                drained,
+                accept_risk,
+            })
+            .await?;
+        match replacement {
+            Some(replacement) => replacement.reserve().await,
+            None => Ok(()),
+        }
+    };
+    remaining_steps.await.map_err(|error| {
+        ApiError::uncertain(format_args!(
+            "the replicas of the old shelf are abandoned, but the new one is not created yet: {error:#}"
+        ))
+    })?;
+    shelf.examine_now().await;
+    Ok(Done {})
+}
+
+pub(super) async fn scrub(node: CallContext, call: ScrubShelf) -> Result<Done, ApiError> {
+    let result = find(&node, &call.shelf)?.scrub_now().await;
+    let result = result.ok_or_else(|| not_in_use(&call.shelf))?;
+    result.map(|()| Done {}).map_err(ApiError::unavailable)
+}
+
+pub(super) async fn trust(node: CallContext, call: TrustShelf) -> Result<Done, ApiError> {
+    let shelf = find(&node, &call.shelf)?;
+    shelf.trust().await;
+    let done = shelf.is_in_use().then_some(Done {});
+    done.ok_or_else(|| not_in_use(&call.shelf))
+}
+
+fn not_in_use(name: &str) -> ApiError {
+    ApiError::refused(format_args!(
+        "shelf {name} is not in use: holdfast shelf explain says why"
+    ))
+}
+
+pub(super) async fn probe(node: CallContext, call: ProbeShelf) -> Result<ShelfProbeReport, ApiError> {
+    let findings = find(&node, &call.shelf)?.probe().await.findings.into_iter();
+    let steps = findings.map(|finding| ProbeRow {
+        step: finding.step,
+        trouble: finding.error.map(|(_, text)| text),
+    });
+    Ok(ShelfProbeReport { steps: steps.collect() })
+}
+
+fn find_unused(node: &CallContext, name: &str, remedy: &str) -> Result<Arc<ShelfHandle>, ApiError> {
+    let shelf = find(node, name)?;
+    let unused = (!shelf.is_in_use()).then_some(shelf);
+    unused.ok_or_else(|| ApiError::refused(format_args!("shelf {name} is in use: {remedy}")))
+}
+
+fn find(node: &CallContext, name: &str) -> Result<Arc<ShelfHandle>, ApiError> {
+    let found = node.local.shelves.iter().find(|shelf| shelf.name == name);
+    found.ok_or_else(|| ApiError::refused(format_args!("node {} has no shelf {name}", node.local.name)))
+}

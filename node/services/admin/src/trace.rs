@@ -1,0 +1,183 @@
+//! Searches the delivery log of this node.
+//!
+//! Invariant: a search needs no quorum. If the lookup of a name times out, the result shows the id instead.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use cluster_config::admin::{Trace, TraceReply, TraceRow};
+use cluster_directory::Read;
+use delivery::log::limits::NAME_LOOKUP_TIMEOUT;
+use delivery::log::{DeliveryRecord, LoggedOutcome, Query};
+use futures::future::join_all;
+use mail_model::{AccountId, MailboxId};
+use mailstore::front::Freshness;
+use tokio::time::timeout;
+
+use super::CallContext;
+use super::failure::ApiError;
+
+pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, ApiError> {
+    if call.text.trim().is_empty() {
+        return Err(ApiError::refused("name an id, a Message-ID or an address"));
+    }
+    let query = Query::new(&call.text, call.limit);
+    let account = match query.address() {
+        Some(address) => with_lookup_timeout(node.directory.account_of(&address, Read::Local)).await,
+        None => Some(None),
+    };
+    let search_result = node
+        .delivery
+        .delivery_log
+        .search(query.or_account(account.flatten()))
+        .await;
+    let search_result =
+        search_result.map_err(|error| ApiError::unavailable(format_args!("read the delivery log: {error}")))?;
+    let names = names(&node, &search_result.records).await;
+    Ok(TraceReply {
+        records: search_result
+            .records
+            .into_iter()
+            .map(|record| row(record, &names))
+            .collect(),
+        // If the directory did not answer, mail delivered through aliases is missing.
+        is_whole: search_result.is_complete && account.is_some(),
+    })
+}
+
+/// The ids of an account and a mailbox. A queued message has no mailbox.
+type MailboxKey = (u64, Option<u64>);
+/// The address of the account and the name of the mailbox, if they are known.
+type Names = BTreeMap<MailboxKey, (Option<String>, Option<String>)>;
+
+async fn names(node: &CallContext, records: &[DeliveryRecord]) -> Names {
+    let mailbox_keys = records.iter().filter_map(|record| match record.outcome {
+        LoggedOutcome::Accepted { account, mailbox, .. } => Some((account, mailbox)),
+        _ => None,
+    });
+    let lookups = mailbox_keys
+        .collect::<BTreeSet<MailboxKey>>()
+        .into_iter()
+        .map(|key| async move {
+            let id = AccountId(key.0);
+            let account = with_lookup_timeout(node.directory.account(id, Read::Local)).await??;
+            let handle = node.store.account(id, account.group);
+            let mailbox = match key.1 {
+                Some(mailbox) => with_lookup_timeout(handle.mailbox(MailboxId(mailbox), Freshness::Seen)).await,
+                None => None,
+            };
+            let address = account.primary().map(ToString::to_string);
+            Some((key, (address, mailbox.map(|mailbox| mailbox.info.name))))
+        });
+    join_all(lookups).await.into_iter().flatten().collect()
+}
+
+async fn with_lookup_timeout<T, E>(lookup: impl Future<Output = Result<T, E>>) -> Option<T> {
+    timeout(NAME_LOOKUP_TIMEOUT, lookup).await.ok()?.ok()
+}
+
+fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
+    let (outcome, detail) = describe_outcome(&record.outcome, &Names::new());
+    let (_, by_name) = describe_outcome(&record.outcome, names);
+    TraceRow {
+        time_ms: record.time_ms,
+        id: record.id,
+        node: record.node,
+        protocol: record.protocol,
+        peer: record.peer,
+        sender: record.sender,
+        recipient: record.recipient,
+        message_id: record.message_id,
+        bytes: record.bytes,
+        outcome: outcome.to_owned(),
+        detail,
+        detail_by_name: Some(by_name),
+        screened: record.screened,
+    }
+}
+
+fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> (&'static str, String) {
+    match outcome {
+        LoggedOutcome::Accepted {
+            account,
+            mailbox,
+            uid,
+            queued,
+            first,
+            ..
+        } => {
+            let (address, name) = names.get(&(*account, *mailbox)).cloned().unwrap_or_default();
+            let mut detail = address.unwrap_or_else(|| format!("account {account}"));
+            if let (Some(mailbox), Some(uid)) = (mailbox, uid) {
+                let name = name.unwrap_or_else(|| format!("mailbox {mailbox}"));
+                detail.push_str(&format!(" {name} uid {uid}"));
+            }
+            if *queued {
+                detail.push_str(", queued");
+            }
+            if let Some(first) = first {
+                detail.push_str(&format!(", the same as {first}"));
+            }
+            ("accepted", detail)
+        }
+        LoggedOutcome::Queued { to, held, first } => {
+            let held = if *held { ", held: the allowance is used up" } else { "" };
+            let first = first.as_ref().map(|first| format!(", the same as {first}"));
+            (
+                "accepted",
+                format!("queued for <{to}>{held}{}", first.unwrap_or_default()),
+            )
+        }
+        LoggedOutcome::Attempted {
+            result,
+            attempt,
+            text,
+            remote,
+            ..
+        } => {
+            let remote_suffix = remote.as_ref().map(|remote| format!(" at {remote}"));
+            (
+                result.name(),
+                format!("attempt {attempt}{}: {text}", remote_suffix.unwrap_or_default()),
+            )
+        }
+        LoggedOutcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),
+        LoggedOutcome::Deferred { code, enhanced, text } => ("deferred", reply(*code, enhanced.as_deref(), text)),
+    }
+}
+
+fn reply(code: u16, enhanced: Option<&str>, text: &str) -> String {
+    match enhanced {
+        Some(enhanced) => format!("{code} {enhanced} {text}"),
+        None => format!("{code} {text}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn trace_row_shows_the_mailbox_or_the_smtp_reply() {
+        let accepted = LoggedOutcome::Accepted {
+            account: 7,
+            mailbox: Some(3),
+            uid: Some(12),
+            email: None,
+            queued: false,
+            first: Some("abc".to_owned()),
+        };
+        assert_eq!(
+            describe_outcome(&accepted, &Names::new()),
+            ("accepted", "account 7 mailbox 3 uid 12, the same as abc".to_owned())
+        );
+        let refused = LoggedOutcome::Refused {
+            code: 550,
+            enhanced: Some("5.1.1".to_owned()),
+            text: "no such user".to_owned(),
+        };
+        assert_eq!(
+            describe_outcome(&refused, &Names::new()),
+            ("refused", "550 5.1.1 no such user".to_owned())
+        );
+    }
+}

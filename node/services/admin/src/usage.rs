@@ -1,0 +1,62 @@
+//! Storage usage of accounts. Administrators see counts and mailbox names, but no messages.
+
+use std::collections::BTreeSet;
+
+use cluster_config::admin::{AccountRow, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
+use mail_model::AccountId;
+use mailstore::front::{Freshness, Usage};
+
+use super::failure::ApiError;
+use super::queue::mail_group;
+use super::{CallContext, accounts};
+
+pub(super) async fn find(node: CallContext, call: FindAccount) -> Result<AccountRow, ApiError> {
+    let (id, account) = accounts::find(&node, &call.address).await?;
+    Ok(AccountRow {
+        account: id.0,
+        group: account.group.0,
+        state: account.state.to_string(),
+        addresses: account.addresses.iter().map(ToString::to_string).collect(),
+        quota_bytes: account.quota_bytes,
+        created_ms: account.created_ms,
+    })
+}
+
+pub(super) async fn get(node: CallContext, call: GetUsage) -> Result<Vec<(u64, UsageRow)>, ApiError> {
+    let accounts = call.accounts.into_iter().map(AccountId).collect();
+    let usage = node.store.usage(mail_group(call.group)?, accounts).await?;
+    let rows = usage.into_iter().map(|(account, Usage { quota, deleted })| {
+        let row = UsageRow {
+            used_bytes: quota.used_bytes,
+            messages: quota.messages,
+            limit_bytes: quota.quota_bytes,
+            deleted_bytes: deleted.map(|amount| amount.bytes),
+            deleted_messages: deleted.map(|amount| amount.messages),
+        };
+        (account.0, row)
+    });
+    Ok(rows.collect())
+}
+
+pub(super) async fn mailboxes(node: CallContext, call: ListMailboxes) -> Result<Vec<MailboxRow>, ApiError> {
+    let (id, account) = accounts::find(&node, &call.address).await?;
+    let account = node.store.account(id, account.group);
+    let list = account.list(Freshness::Latest).await?;
+    let subscribed = BTreeSet::from_iter(&list.subscriptions);
+    let uses = |info| list.uses_of(info).map(|special| special.attribute().to_owned());
+    let rows = list.mailboxes.iter().map(|info| MailboxRow {
+        mailbox: info.id.0,
+        is_subscribed: subscribed.contains(&info.name),
+        name: info.name.clone(),
+        special_use: uses(info).next(),
+        special_uses: uses(info).collect(),
+        messages: info.messages,
+        unseen: info.unseen,
+        deleted: info.deleted,
+        bytes: info.bytes,
+        expires_ms: list
+            .restored_top(&info.name)
+            .and_then(|top| Some(top.restored?.expires_ms)),
+    });
+    Ok(rows.collect())
+}

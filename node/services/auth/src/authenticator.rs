@@ -1,0 +1,734 @@
+//! Log-in against the directory: by name and password, by SCRAM, or by a token.
+//!
+//! An attempt reads the local replica, waits for a permit and for the throttle's delay, and checks the proof. If the check fails,
+//! the attempt does a fresh read, and repeats the check if the record has changed. Every denial takes the same steps, so timing
+//! does not reveal whether a name exists. Tokens cannot be guessed, so the throttle does not count them.
+
+use std::collections::BTreeMap;
+use std::hash::{BuildHasher, RandomState};
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Instant;
+
+use cluster_config::OauthConfig;
+use cluster_directory::{Account, AccountState, Credential, Directory, LoginRecord, Read, Unavailable};
+use mail_model::{AccountId, Address, GroupId, Secret};
+use net::client_network::ClientNetwork;
+use node_base::clock::now_ms;
+
+use super::attempt_queue::{AttemptPermit, AttemptQueues};
+use super::error::LoginError;
+use super::issuer::Issuer;
+use super::known_clients::{Day, KnownClients};
+use super::limits::{ATTEMPT_PERMIT_TIMEOUT, INITIAL_DELAY};
+use super::password::{self, InvalidPassword};
+use super::pool::{Busy, HashPool};
+use super::post_login::PostLoginWrites;
+use super::proof::{Proof, VerifiedProof};
+use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
+use super::scram_offer::ScramOffer;
+use super::success_cache::SuccessCache;
+use super::throttle::{Attempt, LoginTarget, Throttle, TrustLevel};
+use super::{app_password, credential};
+
+/// An authenticated owner of an account.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LoggedIn {
+    /// The id of the account.
+    pub account: AccountId,
+    /// The mail group that holds the account.
+    pub group: GroupId,
+    /// The account's primary address, whichever name the client used.
+    pub address: Address,
+    /// The version of the credentials that were verified.
+    pub credential_version: u64,
+    /// The id of the app password, if the client used one.
+    pub(crate) app_password: Option<u64>,
+}
+
+/// Whether `account` still has the password of this version, and also the app password if one is given.
+pub(super) fn has_credential(account: &Account, credential_version: u64, app_password: Option<u64>) -> bool {
+    // A version newer than the record's version was verified against a later read of the directory.
+    credential_version >= account.credential_version
+        && app_password.is_none_or(|id| account.app_passwords.iter().any(|app| app.id == id))
+}
+
+impl LoginError {
+    /// Whether the same attempt would fail again: `AUTHENTICATIONFAILED` rather than `UNAVAILABLE`.
+    #[must_use]
+    pub fn is_permanent(&self) -> bool {
+        matches!(
+            self,
+            Self::Denied | Self::Disabled | Self::BadToken(_) | Self::BadBinding
+        )
+    }
+}
+
+/// The metric labels for the outcomes of a log-in.
+pub const LOGIN_OUTCOMES: [&str; 3] = ["accepted", "denied", "unavailable"];
+
+/// Counts a log-in in the metrics.
+pub fn count_login<T>(outcome: Result<T, LoginError>) -> Result<T, LoginError> {
+    let [accepted, denied, unavailable] = LOGIN_OUTCOMES;
+    let label = match &outcome {
+        Ok(_) => accepted,
+        Err(error) if error.is_permanent() || *error == LoginError::Stopped => denied,
+        Err(_) => unavailable,
+    };
+    metrics::counter!("holdfast_logins_total", "outcome" => label).increment(1);
+    outcome
+}
+
+impl From<Busy> for LoginError {
+    fn from(_: Busy) -> Self {
+        Self::Busy
+    }
+}
+
+/// Why credentials could not be created for a password.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum CredentialError {
+    /// The password is not acceptable.
+    #[error(transparent)]
+    Invalid(#[from] InvalidPassword),
+    /// Too many passwords are being checked.
+    #[error("the server is busy checking passwords")]
+    Busy,
+    /// The system's random source failed.
+    #[error("the system's random source failed")]
+    NoRandomness,
+}
+
+/// Checks log-ins of one node. One per process, shared by all listeners.
+pub struct Authenticator {
+    directory: Directory,
+    pool: Arc<HashPool>,
+    pub(super) post_login_writes: PostLoginWrites,
+    pub(super) scram: ScramOffer,
+    issuer: Option<Issuer>,
+    account_queues: AttemptQueues<(ClientNetwork, LoginTarget)>,
+    site_queues: AttemptQueues<ClientNetwork>,
+    hasher: RandomState,
+    state: Arc<Mutex<LoginState>>,
+}
+
+/// State from earlier attempts. Locked for look-ups only, never across an await.
+struct LoginState {
+    successes: SuccessCache,
+    throttle: Throttle,
+    known_clients: KnownClients,
+    attacked_accounts: BTreeMap<Address, IpAddr>,
+}
+
+impl Authenticator {
+    /// Creates an authenticator over `directory`, with empty caches.
+    ///
+    /// # Errors
+    /// When the system's random source fails.
+    pub fn new(directory: Directory) -> Result<Self, CredentialError> {
+        let state = LoginState {
+            successes: SuccessCache::new().ok_or(CredentialError::NoRandomness)?,
+            throttle: Throttle::default(),
+            known_clients: KnownClients::default(),
+            attacked_accounts: BTreeMap::new(),
+        };
+        let pool = Arc::new(HashPool::for_this_machine());
+        Ok(Self {
+            post_login_writes: PostLoginWrites::new(directory.clone(), pool.clone()),
+            scram: ScramOffer::default(),
+            issuer: None,
+            directory,
+            pool,
+            account_queues: AttemptQueues::new(),
+            site_queues: AttemptQueues::new(),
+            hasher: RandomState::new(),
+            state: Arc::new(Mutex::new(state)),
+        })
+    }
+
+    /// Sets the issuer whose tokens are accepted. `None` disables tokens.
+    pub fn set_issuer(&mut self, issuer: Option<OauthConfig>) {
+        self.issuer = issuer.map(Issuer::new);
+    }
+
+    /// The issuer of OAuth tokens, if one is configured.
+    pub fn issuer(&self) -> Option<&Issuer> {
+        self.issuer.as_ref()
+    }
+
+    /// Whether every active account can log in by SCRAM.
+    pub fn offers_scram(&self) -> bool {
+        self.scram.is_enabled()
+    }
+
+    fn state(&self) -> MutexGuard<'_, LoginState> {
+        lock(&self.state)
+    }
+
+    /// Creates the credentials of a new password, for every scheme and with fresh salts.
+    ///
+    /// # Errors
+    /// When the password is not acceptable, or cannot be hashed now.
+    pub async fn make_credentials(&self, password: &Secret) -> Result<Vec<Credential>, CredentialError> {
+        let password = password::prepare(password);
+        password::check(&password)?;
+        // Only logged-in users and administrators set passwords.
+        let hashing = self
+            .pool
+            .run(TrustLevel::Known, move || credential::from_password(&password));
+        hashing
+            .await
+            .map_err(|Busy| CredentialError::Busy)?
+            .ok_or(CredentialError::NoRandomness)
+    }
+
+    /// Generates an app password and its credentials for an account.
+    pub async fn make_app_password(&self, account: &Account) -> Result<(Secret, Vec<Credential>), CredentialError> {
+        let account_credentials = account.credentials.clone();
+        let generation = self
+            .pool
+            .run(TrustLevel::Known, move || app_password::generate(&account_credentials));
+        generation.await.map_err(|Busy| CredentialError::Busy)
+    }
+
+    /// Logs in with the password or an app password of the account `name`: a full address, or a bare name in the default domain.
+    /// `peer` is the client's address. Cancel safe.
+    ///
+    /// # Errors
+    /// When the name or the password is wrong, the account is not active, or the check is temporarily impossible.
+    pub async fn log_in(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
+        Ok(count_login(self.attempt(name, &Proof::any_password(password), peer).await)?.0)
+    }
+
+    /// Like [`Self::log_in`], but rejects app passwords.
+    pub async fn log_in_owner(&self, name: &str, password: &Secret, peer: IpAddr) -> Result<LoggedIn, LoginError> {
+        Ok(count_login(self.attempt(name, &Proof::account_password(password), peer).await)?.0)
+    }
+
+    /// The salt to send to a SCRAM client. Unknown names get a fake salt.
+    pub async fn salt(&self, name: &str) -> Result<Salt, Unavailable> {
+        let name = name.trim();
+        let record = self.directory.login_record(name, Read::Local).await?;
+        // An account has the same salt under its bare name and its address, regardless of case. A fake salt must behave the same.
+        let domain = self.directory.policy(Read::Local).await?.default_domain;
+        let address = Address::new(name).ok().or_else(|| Address::of(name, domain?).ok());
+        let normalized_name = address.map_or_else(|| name.to_owned(), |address| address.to_string());
+        let fake_salt = self.scram.fake_salt(&normalized_name.to_lowercase());
+        Ok(record
+            .and_then(|record| Salt::from_credentials(&record.credentials))
+            .unwrap_or(fake_salt))
+    }
+
+    /// [`Self::log_in`] by SCRAM. Returns the server's signature, too.
+    pub async fn log_in_by_scram(
+        &self,
+        name: &str,
+        proof: ScramProof,
+        peer: IpAddr,
+    ) -> Result<(LoggedIn, ServerSignature), LoginError> {
+        let (user, verified) = count_login(self.attempt(name, &Proof::Scram(proof), peer).await)?;
+        Ok((user, verified.signature))
+    }
+
+    /// Logs in the account that a bearer token names. `claimed_name` is the name that the client sent with the token, and may be
+    /// empty. Cancel safe.
+    pub async fn log_in_by_token(
+        &self,
+        claimed_name: &str,
+        token: &Secret,
+        peer: IpAddr,
+    ) -> Result<LoggedIn, LoginError> {
+        let attempt = async {
+            let name = self
+                .issuer()
+                .ok_or(LoginError::NoIssuerKeys)?
+                .validate_token(token)
+                .await?;
+            let record = match self.token_account(&name, claimed_name.trim(), Read::Local).await {
+                Ok(record) => record,
+                Err(_) => self.token_account(&name, claimed_name.trim(), Read::Fresh).await?,
+            };
+            self.state().known_clients.record(record.account, peer, today());
+            Ok(logged_in(&record, None))
+        };
+        count_login(attempt.await)
+    }
+
+    async fn token_account(&self, name: &str, claimed_name: &str, read: Read) -> Result<LoginRecord, LoginError> {
+        let record = self.directory.login_record(name, read).await?;
+        let record = record.ok_or_else(|| LoginError::BadToken(format!("no account is called {name}")))?;
+        if !claimed_name.is_empty() && claimed_name != name {
+            let other = self.directory.login_record(claimed_name, read).await?;
+            if other.is_none_or(|other| other.account != record.account) {
+                return Err(LoginError::BadToken(format!("it is for {name}")));
+            }
+        }
+        ensure_active(record.state)?;
+        Ok(record)
+    }
+
+    /// Returns the account of `user` if the same proof is still valid. With [`Read::Local`], only a denial causes a fresh read.
+    pub async fn confirm(&self, user: &LoggedIn, read: Read) -> Result<Account, LoginError> {
+        match self.account_of(user, read).await {
+            Err(_) if read == Read::Local => self.account_of(user, Read::Fresh).await,
+            outcome => outcome,
+        }
+    }
+
+    async fn account_of(&self, user: &LoggedIn, read: Read) -> Result<Account, LoginError> {
+        let account = self.directory.account(user.account, read).await?;
+        let account = account.filter(|account| has_credential(account, user.credential_version, user.app_password));
+        let account = account.ok_or(LoginError::Denied)?;
+        ensure_active(account.state).map(|()| account)
+    }
+
+    async fn attempt(&self, name: &str, proof: &Proof, peer: IpAddr) -> Result<(LoggedIn, VerifiedProof), LoginError> {
+        // Phone keyboards append a space when they autocomplete a name.
+        let name = name.trim();
+        let local_record = self.directory.login_record(name, Read::Local).await?;
+        let attempt = self.new_attempt(name, proof, peer, local_record.as_ref());
+        let is_repeat = self.state().throttle.is_repetition(&attempt, now());
+        let permits = tokio::time::timeout(ATTEMPT_PERMIT_TIMEOUT, self.acquire_permits(&attempt, is_repeat));
+        // Held until the attempt ends, so that the next attempt in the queue sees this attempt's outcome.
+        let _permits = permits.await.map_err(|_| LoginError::Busy)?;
+        if self.state().throttle.is_blocked(&attempt, now()) {
+            return Err(LoginError::Stopped);
+        }
+        let trust = self.state().throttle.trust_level(&attempt, now());
+        let verified = match is_repeat {
+            true => None,
+            false => self.verify_proof(local_record.as_ref(), proof, trust).await?,
+        };
+        let outcome = self.decide(name, proof, local_record.as_ref(), verified, trust).await;
+        if matches!(outcome, Err(LoginError::Denied))
+            && self.state().throttle.record_failure(&attempt, now())
+            && let Some(record) = local_record
+        {
+            tracing::warn!(account = %record.address, client = %peer, "somebody guesses the password of an account");
+            self.state().attacked_accounts.insert(record.address, peer);
+        }
+        let (record, verified) = outcome?;
+        self.state().known_clients.record(record.account, peer, today());
+        self.spawn_post_login_writes(&record, proof, verified);
+        Ok((logged_in(&record, verified.app_password), verified))
+    }
+
+    fn spawn_post_login_writes(&self, record: &LoginRecord, proof: &Proof, verified: VerifiedProof) {
+        let mut apps = record.app_passwords.iter();
+        if let Some(app) = apps.find(|app| Some(app.id) == verified.app_password) {
+            if app.last_used_ms.is_none_or(|used_ms| day_of(used_ms) < today()) {
+                self.post_login_writes.record_app_password_use(record.account, app.id);
+            }
+        } else if let Some(password) = proof.password()
+            && self.scram.is_at_level()
+            && lacks_keys(&record.credentials)
+        {
+            self.post_login_writes.store_scram_keys(record, password.clone());
+        }
+    }
+
+    fn new_attempt(&self, name: &str, proof: &Proof, peer: IpAddr, record: Option<&LoginRecord>) -> Attempt {
+        let name = self.hasher.hash_one(name.to_ascii_lowercase());
+        let target = version(record).map_or(LoginTarget::Unknown(name), |(account, version)| {
+            LoginTarget::Account(account, version)
+        });
+        Attempt {
+            networks: ClientNetwork::all_containing(peer),
+            target,
+            guess: self.hasher.hash_one((target, name, proof)),
+            is_known: record.is_some_and(|record| self.state().known_clients.contains(record.account, peer, today())),
+        }
+    }
+
+    /// Waits until the password may be checked. A delay affects only attempts from the same network on the same account.
+    async fn acquire_permits(
+        &self,
+        attempt: &Attempt,
+        is_repetition: bool,
+    ) -> (
+        AttemptPermit<'_, (ClientNetwork, LoginTarget)>,
+        Option<AttemptPermit<'_, ClientNetwork>>,
+    ) {
+        let [client, site, _] = attempt.networks;
+        let account_permit = self.account_queues.acquire((client, attempt.target)).await;
+        let delay = match is_repetition {
+            true => INITIAL_DELAY,
+            false => self.state().throttle.delay(attempt, now()),
+        };
+        if !delay.is_zero() {
+            tokio::time::sleep(delay).await;
+        }
+        match attempt.is_known || is_repetition {
+            true => (account_permit, None),
+            false => (account_permit, Some(self.site_queues.acquire(site).await)),
+        }
+    }
+
+    /// Restores the clients that [`Self::serialize_known_clients`] returned in an earlier process.
+    pub(super) fn restore_known_clients(&self, known_clients: &str) {
+        self.state().known_clients = KnownClients::from_text(known_clients);
+    }
+
+    /// Serializes the addresses that accounts have logged in from, if they changed since the last call. Slow with many accounts.
+    pub(super) fn serialize_known_clients(&self) -> Option<String> {
+        let changed = {
+            let clients = &mut self.state().known_clients;
+            std::mem::take(&mut clients.is_changed).then(|| clients.clone())
+        };
+        changed.map(|clients| clients.to_text(today()))
+    }
+
+    /// The accounts on which password guessing began since the last call, each with one client address.
+    pub(super) fn take_attacked_accounts(&self) -> BTreeMap<Address, IpAddr> {
+        std::mem::take(&mut self.state().attacked_accounts)
+    }
+
+    async fn decide(
+        &self,
+        name: &str,
+        proof: &Proof,
+        local_record: Option<&LoginRecord>,
+        verified: Option<VerifiedProof>,
+        trust: TrustLevel,
+    ) -> Result<(LoginRecord, VerifiedProof), LoginError> {
+        if let Some((record, verified)) = local_record
+            .filter(|record| record.state == AccountState::Active)
+            .zip(verified)
+        {
+            return Ok((record.clone(), verified));
+        }
+        // The local replica denies the log-in, but it may be stale. Only a denial that ReadIndex confirms is permanent.
+        let fresh = self.directory.login_record(name, Read::Fresh).await?;
+        if let Proof::Scram(proof) = proof
+            && let Some(salt) = fresh
+                .as_ref()
+                .and_then(|record| Salt::from_credentials(&record.credentials))
+            && salt != proof.salt
+        {
+            let reason = "the SCRAM client was sent the salt of an earlier password".to_owned();
+            return Err(Unavailable { reason }.into());
+        }
+        let verified = match has_same_secrets(local_record, fresh.as_ref()) {
+            true => verified,
+            false => self.verify_proof(fresh.as_ref(), proof, trust).await?,
+        };
+        let (record, verified) = fresh.zip(verified).ok_or(LoginError::Denied)?;
+        ensure_active(record.state)?;
+        Ok((record, verified))
+    }
+
+    async fn verify_proof(
+        &self,
+        record: Option<&LoginRecord>,
+        proof: &Proof,
+        trust: TrustLevel,
+    ) -> Result<Option<VerifiedProof>, Busy> {
+        let verified = record.and_then(|record| proof.check_quickly(record));
+        match proof.password() {
+            Some(password) if verified.is_none() => Ok(self
+                .is_main_password(record, password, trust)
+                .await?
+                .then(VerifiedProof::default)),
+            _ => Ok(verified),
+        }
+    }
+
+    /// Whether `password` is the account's main password. Costs a hash even without a record. Identical concurrent attempts, such
+    /// as a phone's connections after a restart, cost only one hash.
+    async fn is_main_password(
+        &self,
+        record: Option<&LoginRecord>,
+        password: &Arc<Secret>,
+        trust: TrustLevel,
+    ) -> Result<bool, Busy> {
+        let entry = record.map(|record| {
+            let (account, version) = (record.account, record.credential_version);
+            self.state().successes.entry(account, version, password)
+        });
+        let (state, started) = (self.state.clone(), now());
+        let is_cached =
+            move |state: &Mutex<LoginState>| entry.is_some_and(|entry| lock(state).successes.contains(&entry, started));
+        if is_cached(&state) {
+            return Ok(true);
+        }
+        let credentials = record.map(|record| record.credentials.clone()).unwrap_or_default();
+        let password = password.clone();
+        let check = move || {
+            if is_cached(&state) {
+                return true;
+            }
+            let is_correct = credential::check(&credentials, &password);
+            if let Some(entry) = entry.filter(|_| is_correct) {
+                lock(&state).successes.insert(entry, started);
+            }
+            is_correct
+        };
+        self.pool.run(trust, check).await
+    }
+}
+
+fn lock(state: &Mutex<LoginState>) -> MutexGuard<'_, LoginState> {
+    // The state holds only caches and counters, so a panic cannot leave it inconsistent in a way that matters.
+    state.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+/// The current time on tokio's clock, which tests can pause.
+fn now() -> Instant {
+    tokio::time::Instant::now().into_std()
+}
+
+fn today() -> Day {
+    day_of(now_ms())
+}
+
+fn day_of(time_ms: u64) -> Day {
+    time_ms / 86_400_000
+}
+
+/// The account and credential version that a password was checked against.
+fn version(record: Option<&LoginRecord>) -> Option<(AccountId, u64)> {
+    record.map(|record| (record.account, record.credential_version))
+}
+
+/// Whether every proof gives the same result against both records.
+fn has_same_secrets(one: Option<&LoginRecord>, other: Option<&LoginRecord>) -> bool {
+    let apps = |record: &LoginRecord| Vec::from_iter(record.app_passwords.iter().map(|app| app.id));
+    let are_same =
+        |(one, other): (&LoginRecord, &LoginRecord)| one.credentials == other.credentials && apps(one) == apps(other);
+    version(one) == version(other) && one.zip(other).is_none_or(are_same)
+}
+
+fn ensure_active(state: AccountState) -> Result<(), LoginError> {
+    match state {
+        AccountState::Active => Ok(()),
+        AccountState::Disabled => Err(LoginError::Disabled),
+        AccountState::Creating => Err(LoginError::NotReady),
+    }
+}
+
+fn logged_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
+    LoggedIn {
+        account: record.account,
+        group: record.group,
+        address: record.address.clone(),
+        credential_version: record.credential_version,
+        app_password,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use cluster_directory::testing::address;
+    use cluster_directory::{DisableAccount, EnableAccount, RemoveAccount, SetCredentials};
+    use replication::testing::Fault;
+
+    use super::super::limits::{
+        ACCOUNT_DELAY_MAX, ACCOUNT_FAILURES_FREE, ATTEMPT_CONCURRENCY, GUESSES_MAX, KNOWN_CLIENT_DELAY_MAX,
+        NETWORK_DELAY_MAX, NETWORK_FAILURES_FREE,
+    };
+    use super::super::testing::{Cluster, HOME_IP, OTHER_IP, another_guess, secret};
+    use super::*;
+
+    #[tokio::test]
+    async fn correct_password_logs_in_under_every_name() {
+        let cluster = Cluster::with_ann("pencil").await;
+        for name in ["ann", "ANN@a.org", "ann@a.org", "ann@a.org ", "\u{a0}ann"] {
+            let logged_in = cluster.log_in(name, "pencil").await.expect("let in");
+            assert_eq!(
+                (logged_in.account, logged_in.address),
+                (cluster.ann, address("ann@a.org")),
+                "{name}"
+            );
+        }
+        for (name, password) in [("ann", "Pencil"), ("bob", "pencil"), ("", "pencil"), ("ann", "")] {
+            let error = cluster.log_in(name, password).await.expect_err("kept out");
+            assert!(error == LoginError::Denied && error.is_permanent(), "{name} {password}");
+        }
+    }
+
+    #[tokio::test]
+    async fn without_leader_correct_password_works_and_wrong_one_fails_temporarily() {
+        let cluster = Cluster::with_ann("pencil").await;
+        cluster.client.set(GroupId::SYSTEM, Fault::NoLeader);
+        assert!(cluster.log_in("ann", "pencil").await.is_ok());
+        for (name, password) in [("ann", "wrong"), ("bob", "pencil")] {
+            let error = cluster.log_in(name, password).await.expect_err("kept out");
+            assert!(
+                matches!(error, LoginError::Unavailable(_)) && !error.is_permanent(),
+                "{name}"
+            );
+        }
+        cluster.client.clear_faults();
+        assert_eq!(cluster.log_in("ann", "wrong").await, Err(LoginError::Denied));
+    }
+
+    #[tokio::test]
+    async fn new_password_works_before_the_local_replica_has_it() {
+        let cluster = Cluster::with_ann("old").await;
+        assert!(cluster.log_in("ann", "old").await.is_ok());
+        cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
+        cluster.set_password("new").await;
+        assert!(cluster.log_in("ann", "new").await.is_ok());
+        cluster.client.inner().thaw_local_replica(GroupId::SYSTEM);
+        assert!(cluster.log_in("ann", "new").await.is_ok());
+        assert_eq!(
+            cluster.log_in("ann", "old").await,
+            Err(LoginError::Denied),
+            "not even from the cache"
+        );
+    }
+
+    #[tokio::test]
+    async fn disabled_state_is_revealed_only_with_the_correct_password() {
+        let cluster = Cluster::with_ann("pencil").await;
+        let account = cluster.ann;
+        assert!(cluster.log_in("ann", "pencil").await.is_ok());
+        cluster.change(DisableAccount { account }).await;
+        assert_eq!(cluster.log_in("ann", "pencil").await, Err(LoginError::Disabled));
+        assert_eq!(cluster.log_in("ann", "wrong").await, Err(LoginError::Denied));
+        cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
+        cluster.change(EnableAccount { account }).await;
+        assert!(
+            cluster.log_in("ann", "pencil").await.is_ok(),
+            "the local replica's no is asked about"
+        );
+        cluster.client.inner().thaw_local_replica(GroupId::SYSTEM);
+        cluster.change(RemoveAccount { account }).await;
+        assert_eq!(cluster.log_in("ann", "pencil").await, Err(LoginError::Denied));
+    }
+
+    #[tokio::test]
+    async fn account_without_password_denies_every_login() {
+        let cluster = Cluster::with_ann("pencil").await;
+        let (account, credentials) = (cluster.ann, Vec::new());
+        cluster.change(SetCredentials { account, credentials }).await;
+        assert_eq!(cluster.log_in("ann", "pencil").await, Err(LoginError::Denied));
+        assert_eq!(cluster.log_in("ann", "").await, Err(LoginError::Denied));
+    }
+
+    #[tokio::test]
+    async fn login_during_account_creation_fails_temporarily() {
+        let cluster = Cluster::with_ann("pencil").await;
+        cluster.add_inactive_account("bob@a.org", "pencil").await;
+        let error = cluster.log_in("bob", "pencil").await.expect_err("not yet");
+        assert!(error == LoginError::NotReady && !error.is_permanent());
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn failures_slow_down_and_do_not_lock_the_owner_out() {
+        let cluster = Cluster::with_ann("pencil").await;
+        assert!(cluster.log_in("ann", "pencil").await.is_ok());
+        let timed = async |password: &str, from| {
+            let start = tokio::time::Instant::now();
+            let outcome = cluster.authenticator.log_in("ann", &secret(password), from).await;
+            (outcome.is_ok(), start.elapsed())
+        };
+        for number in 0..=ACCOUNT_FAILURES_FREE {
+            assert!(!timed(&number.to_string(), OTHER_IP).await.0);
+        }
+        let (is_accepted, elapsed) = timed("pencil", OTHER_IP).await;
+        assert!(is_accepted && elapsed >= INITIAL_DELAY, "{elapsed:?}");
+        for number in 10..30 {
+            timed(&number.to_string(), OTHER_IP).await;
+        }
+        let (is_accepted, elapsed) = timed("pencil", HOME_IP).await;
+        assert!(is_accepted && elapsed <= ACCOUNT_DELAY_MAX, "{elapsed:?}");
+    }
+
+    /// Guesses passwords repeatedly until `deadline`, and counts the guesses that got a definite answer.
+    async fn guess(cluster: &Cluster, from: IpAddr, deadline: tokio::time::Instant) -> u64 {
+        let mut answered = 0;
+        while tokio::time::Instant::now() < deadline {
+            let outcome = cluster.authenticator.log_in("ann", &another_guess(), from).await;
+            answered += u64::from(outcome == Err(LoginError::Denied));
+        }
+        answered
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn parallel_guessing_is_throttled_and_blocks_no_other_client() {
+        const NETWORKS: u8 = 2;
+        const PARALLEL: usize = 64;
+        // Measured on the paused test clock.
+        const TICK: Duration = Duration::from_millis(10);
+        let cluster = Cluster::with_ann("pencil").await;
+        assert!(cluster.log_in("ann", "pencil").await.is_ok());
+        let seconds = 20;
+        let deadline = tokio::time::Instant::now() + Duration::from_secs(seconds);
+        let networks = (0..NETWORKS).map(|number| {
+            let from = IpAddr::from([203, 0, 113, number]);
+            futures::future::join_all((0..PARALLEL).map(|_| guess(&cluster, from, deadline)))
+        });
+        let owner = async {
+            while tokio::time::Instant::now() < deadline {
+                for (from, max_expected) in [(HOME_IP, KNOWN_CLIENT_DELAY_MAX), (OTHER_IP, ACCOUNT_DELAY_MAX)] {
+                    let start = tokio::time::Instant::now();
+                    let outcome = cluster.authenticator.log_in("ann", &secret("pencil"), from).await;
+                    assert!(
+                        outcome.is_ok() && start.elapsed() <= max_expected + TICK,
+                        "{:?}",
+                        start.elapsed()
+                    );
+                }
+                tokio::time::sleep(Duration::from_secs(1)).await;
+            }
+        };
+        let (answered, ()) = tokio::join!(futures::future::join_all(networks), owner);
+        let concurrency = ATTEMPT_CONCURRENCY as u64;
+        let steady_state_guesses = concurrency * (seconds / NETWORK_DELAY_MAX.as_secs() + 1);
+        for answered in answered {
+            let answered: u64 = answered.iter().sum();
+            let max_expected = u64::from(NETWORK_FAILURES_FREE) + 2 * concurrency + steady_state_guesses;
+            assert!(
+                answered <= max_expected,
+                "{answered} guesses in {seconds} s, where {max_expected} are allowed"
+            );
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn new_client_logs_in_from_the_same_address_as_an_attacker() {
+        let cluster = Cluster::with_ann("pencil").await;
+        let account = cluster.add_inactive_account("bob@a.org", "pen").await;
+        cluster.change(cluster_directory::ActivateAccount { account }).await;
+        let deadline = tokio::time::Instant::now() + Duration::from_secs(600);
+        let guessers = futures::future::join_all((0..64).map(|_| guess(&cluster, HOME_IP, deadline)));
+        let newcomer = async {
+            tokio::time::sleep(Duration::from_secs(60)).await;
+            cluster.log_in("bob", "pen").await
+        };
+        let (answered, newcomer) = tokio::join!(guessers, newcomer);
+        assert_eq!(newcomer.map(|user| user.account), Ok(account));
+        assert!(answered.iter().sum::<u64>() < u64::from(GUESSES_MAX) + ATTEMPT_CONCURRENCY as u64);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn repeated_old_password_causes_no_throttling_and_works_if_restored() {
+        let cluster = Cluster::with_ann("new").await;
+        for _ in 0..100 {
+            let phones = futures::future::join_all((0..10).map(|_| cluster.log_in("ann", "old")));
+            assert_eq!(phones.await, vec![Err(LoginError::Denied); 10]);
+        }
+        let start = tokio::time::Instant::now();
+        assert!(cluster.log_in("ann", "new").await.is_ok() && start.elapsed().is_zero());
+        assert!(cluster.authenticator.take_attacked_accounts().is_empty());
+        cluster.client.inner().freeze_local_replica(GroupId::SYSTEM);
+        cluster.set_password("old").await;
+        assert!(cluster.log_in("ann", "old").await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn invalid_passwords_get_no_credentials() {
+        let cluster = Cluster::with_ann("pencil").await;
+        let result = cluster.authenticator.make_credentials(&secret("")).await;
+        assert_eq!(result, Err(CredentialError::Invalid(InvalidPassword::Empty)));
+    }
+
+    #[tokio::test]
+    async fn password_is_normalized_before_the_check() {
+        let cluster = Cluster::with_ann("gr\u{fc}n").await;
+        assert!(cluster.log_in("ann", "gru\u{308}n").await.is_ok());
+    }
+}

@@ -1,0 +1,181 @@
+//! Bearer tokens of the issuer in `[oauth]`: signed JWTs (RFC 7519, RFC 8725).
+//!
+//! Invariants
+//! - Only public keys from the configured source are trusted. Nothing in a token makes the node contact another address.
+//! - Cached keys stay in use while their source fails. A token for another key then gets a temporary failure.
+//! - A token for an unknown key is invalid only if the keys were fetched after it arrived.
+//! - Two fetches begin at least [`ISSUER_KEYS_REFETCH_DELAY`] apart.
+
+mod keys;
+#[cfg(test)]
+mod tests;
+
+use std::sync::Arc;
+
+use cluster_config::{KeySource, OauthConfig};
+use jsonwebtoken::errors::ErrorKind;
+use jsonwebtoken::{AlgorithmFamily, Header, Validation};
+use mail_model::{SASL_TEXT_BYTES_MAX, Secret};
+use serde_json::{Value, json};
+use tokio::sync::{Semaphore, watch};
+use tokio::time::{Instant, timeout};
+
+use self::keys::Key;
+use super::error::LoginError;
+use super::limits::{ISSUER_KEYS_REFETCH_DELAY, ISSUER_KEYS_TIMEOUT, ISSUER_KEYS_TRIED_MAX, TOKEN_CLOCK_SLACK_S};
+
+/// Validates tokens, and caches the issuer's public keys.
+pub struct Issuer {
+    config: OauthConfig,
+    cache: watch::Sender<KeyCache>,
+    /// Allows one fetch at a time.
+    fetch_permit: Semaphore,
+}
+
+#[derive(Clone, Default)]
+struct KeyCache {
+    keys: Arc<Vec<Key>>,
+    /// When the last fetch began.
+    fetch_started: Option<Instant>,
+    /// Whether `keys` came from the last fetch.
+    is_current: bool,
+    /// Whether the current run of failures has been logged.
+    is_failure_logged: bool,
+}
+
+/// The error for an invalid token, with the reason for the log.
+fn invalid(reason: impl std::fmt::Display) -> LoginError {
+    LoginError::BadToken(reason.to_string())
+}
+
+/// Whether the token marks its `email` claim as verified, or `None` if the token has no such flag. `xms_edov` is Entra's flag.
+/// Some issuers write flags as strings.
+fn is_email_verified(claims: &Value) -> Option<bool> {
+    let flags = ["email_verified", "xms_edov"]
+        .into_iter()
+        .filter_map(|flag| match &claims[flag] {
+            Value::String(text) => match text.to_ascii_lowercase().as_str() {
+                "true" | "1" => Some(true),
+                "false" | "0" => Some(false),
+                _ => None,
+            },
+            value => value.as_bool(),
+        });
+    flags.reduce(|one, other| one && other)
+}
+
+/// Scopes are in `scope` (RFC 9068 section 2.2.3) or in `scp`, separated by spaces or as a list.
+fn has_scope(claims: &Value, required_scope: &str) -> bool {
+    ["scope", "scp"].into_iter().any(|claim| match &claims[claim] {
+        Value::String(text) => text.split(' ').any(|scope| scope == required_scope),
+        Value::Array(scopes) => scopes.iter().any(|scope| scope == required_scope),
+        _ => false,
+    })
+}
+
+impl Issuer {
+    pub(super) fn new(config: OauthConfig) -> Self {
+        Self {
+            config,
+            cache: watch::Sender::default(),
+            fetch_permit: Semaphore::new(1),
+        }
+    }
+
+    /// The error challenge for an invalid token (RFC 7628 section 3.2.2).
+    pub fn error_challenge(&self) -> Vec<u8> {
+        let mut error = json!({ "status": "invalid_token" });
+        if self.config.keys == KeySource::Discovery {
+            error["openid-configuration"] = self.config.discovery_url().into();
+        }
+        error.to_string().into_bytes()
+    }
+
+    /// Validates a token and returns its log-in name. Cancel safe.
+    pub(super) async fn validate_token(&self, token: &Secret) -> Result<String, LoginError> {
+        let token = token.expose();
+        let header = jsonwebtoken::decode_header(token).map_err(|_| invalid("not a signed JWT"))?;
+        if header.alg.family() == AlgorithmFamily::Hmac {
+            return Err(invalid("it is not signed with a public key"));
+        }
+        let (received_at, mut cache) = (Instant::now(), self.cache.borrow().clone());
+        if !cache.keys.iter().any(|key| key.matches(&header)) {
+            self.refresh().await;
+            cache = self.cache.borrow().clone();
+        }
+        let candidates = cache.keys.iter().filter(|key| key.matches(&header));
+        let mut refusal = match cache.is_current && cache.fetch_started >= Some(received_at) {
+            true => invalid("the issuer does not have its key"),
+            false => LoginError::NoIssuerKeys,
+        };
+        for key in candidates.take(ISSUER_KEYS_TRIED_MAX) {
+            match jsonwebtoken::decode::<Value>(token, &key.public, &self.validation(&header)) {
+                Ok(data) => return self.login_name(&data.claims),
+                Err(error) if matches!(error.kind(), ErrorKind::InvalidSignature) => refusal = invalid(error),
+                Err(error) => return Err(invalid(error)),
+            }
+        }
+        Err(refusal)
+    }
+
+    fn validation(&self, header: &Header) -> Validation {
+        let mut validation = Validation::new(header.alg);
+        validation.set_required_spec_claims(&["iss", "aud", "exp"]);
+        validation.set_issuer(&[&self.config.issuer]);
+        validation.set_audience(&[&self.config.audience]);
+        validation.validate_nbf = true;
+        validation.leeway = TOKEN_CLOCK_SLACK_S;
+        validation
+    }
+
+    fn login_name(&self, claims: &Value) -> Result<String, LoginError> {
+        let claim = &self.config.account_claim;
+        // RFC 8725 section 3.12. Keycloak marks its ID tokens this way.
+        if claims["typ"] == "ID" {
+            return Err(invalid("it is an ID token, not an access token"));
+        }
+        if let Some(scope) = self.config.scope.as_ref().filter(|scope| !has_scope(claims, scope)) {
+            return Err(invalid(format_args!("it lacks the scope {scope}")));
+        }
+        // Some issuers let people enter any address.
+        let is_verified_by_default = self.config.require_verified_email != Some(true);
+        if claim == "email" && !is_email_verified(claims).unwrap_or(is_verified_by_default) {
+            return Err(invalid("the issuer has not verified its address"));
+        }
+        let name = claims[claim].as_str().filter(|name| name.len() <= SASL_TEXT_BYTES_MAX);
+        let missing = || invalid(format_args!("it has no name in the claim {claim}"));
+        name.map(str::to_owned).ok_or_else(missing)
+    }
+
+    /// Whether the last fetch of the keys succeeded.
+    pub(super) fn has_current_keys(&self) -> bool {
+        self.cache.borrow().is_current
+    }
+
+    /// Fetches the keys. If a fetch began recently, waits for that fetch instead. Cancel safe.
+    pub(super) async fn refresh(&self) {
+        let _permit = self.fetch_permit.acquire().await;
+        let fetch_started = self.cache.borrow().fetch_started;
+        if fetch_started.is_some_and(|fetch_started| fetch_started.elapsed() < ISSUER_KEYS_REFETCH_DELAY) {
+            return;
+        }
+        self.cache
+            .send_modify(|cache| (cache.fetch_started, cache.is_current) = (Some(Instant::now()), false));
+        let fetched = timeout(ISSUER_KEYS_TIMEOUT, Box::pin(keys::fetch(&self.config))).await;
+        let fetched = fetched.unwrap_or_else(|_| Err(anyhow::anyhow!("the request to the issuer timed out")));
+        self.cache.send_modify(|cache| match fetched {
+            Ok(keys) => {
+                if std::mem::take(&mut cache.is_failure_logged) {
+                    tracing::info!("fetching the token issuer's keys works again");
+                }
+                (cache.keys, cache.is_current) = (Arc::new(keys), true);
+            }
+            Err(error) => {
+                if !std::mem::replace(&mut cache.is_failure_logged, true) {
+                    let (error, kept) = (format!("{error:#}"), cache.keys.len());
+                    tracing::warn!(error, kept, "failed to fetch the token issuer's keys");
+                }
+            }
+        });
+    }
+}

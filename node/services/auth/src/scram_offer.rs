@@ -1,0 +1,107 @@
+//! Whether SCRAM may be offered: only while every active account has keys for it (incident i20).
+//!
+//! From [`Level::APP_PASSWORDS`] on, every release creates such keys with each password. So a node reads all accounts once, and
+//! then tracks only those that lacked keys. A connection reads one flag.
+
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use cluster_directory::{AccountState, AccountSummary, Directory, Read, Unavailable};
+use mail_model::{AccountId, Level};
+
+use super::scram::{Salt, lacks_keys};
+
+/// Tracks whether this node may offer SCRAM.
+#[derive(Default)]
+pub(super) struct ScramOffer {
+    /// A secret shared by all nodes and unknown to clients. Set once the cluster has reached [`Level::APP_PASSWORDS`].
+    secret: OnceLock<String>,
+    is_enabled: AtomicBool,
+}
+
+impl ScramOffer {
+    pub(super) fn is_enabled(&self) -> bool {
+        self.is_enabled.load(Ordering::Relaxed)
+    }
+
+    /// Whether the cluster's level allows storing new keys for an existing password.
+    pub(super) fn is_at_level(&self) -> bool {
+        self.secret.get().is_some()
+    }
+
+    /// A fake salt for a name without keys. Like a real one, it is stable and the same on every node.
+    pub(super) fn fake_salt(&self, name: &str) -> Salt {
+        let secret = self.secret.get().map_or("", String::as_str);
+        Salt::derived(format!("{secret}\0{name}").as_bytes())
+    }
+
+    /// Updates the flag. `lacking` carries the accounts without keys between calls. Returns whether the cluster is bootstrapped.
+    pub(super) async fn refresh(
+        &self,
+        directory: &Directory,
+        lacking: &mut Option<Vec<AccountId>>,
+    ) -> Result<bool, Unavailable> {
+        if lacking.is_none() {
+            let topology = directory.topology(Read::Local).await?;
+            let Some(cluster) = topology.map(|topology| topology.cluster) else {
+                return Ok(false);
+            };
+            if cluster.level < Level::APP_PASSWORDS {
+                return Ok(true);
+            }
+            // The authority key is sealed with random bytes, and never changes.
+            let sealed = directory.sealed_authority_key(Read::Local).await?.unwrap_or_default();
+            self.secret.get_or_init(|| format!("{}{sealed}", cluster.id));
+            *lacking = Some(all_without_scram(directory).await?);
+        }
+        let is_blocked = any_active_lacks_keys(directory, lacking.get_or_insert_default()).await?;
+        self.is_enabled.store(!is_blocked, Ordering::Relaxed);
+        Ok(true)
+    }
+}
+
+/// Whether an account in `lacking` is active and still lacks keys. Removes visited accounts that now have keys or no longer
+/// exist.
+async fn any_active_lacks_keys(directory: &Directory, lacking: &mut Vec<AccountId>) -> Result<bool, Unavailable> {
+    for index in (0..lacking.len()).rev() {
+        let account = directory.account(lacking[index], Read::Local).await?;
+        match account.filter(|account| lacks_keys(&account.credentials)) {
+            Some(account) if account.state == AccountState::Active => return Ok(true),
+            Some(_) => {}
+            None => {
+                lacking.swap_remove(index);
+            }
+        }
+    }
+    Ok(false)
+}
+
+async fn all_without_scram(directory: &Directory) -> Result<Vec<AccountId>, Unavailable> {
+    let (mut accounts, mut after) = (Vec::new(), None);
+    loop {
+        let (found, next) = without_scram(directory, after, Read::Local).await?;
+        accounts.extend(found.iter().map(|summary| summary.account));
+        after = next;
+        if after.is_none() {
+            return Ok(accounts);
+        }
+    }
+}
+
+/// Returns the accounts without keys in the page after `after`, and the cursor for the next page.
+pub async fn without_scram(
+    directory: &Directory,
+    after: Option<AccountId>,
+    read: Read,
+) -> Result<(Vec<AccountSummary>, Option<AccountId>), Unavailable> {
+    let page = directory.accounts(after, read).await?;
+    let next = page.rows.last().filter(|_| page.has_more).map(|last| last.account);
+    let mut found = Vec::new();
+    for summary in page.rows {
+        let account = directory.account(summary.account, Read::Local).await?;
+        if account.is_some_and(|account| lacks_keys(&account.credentials)) {
+            found.push(summary);
+        }
+    }
+    Ok((found, next))
+}

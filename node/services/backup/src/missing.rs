@@ -1,0 +1,89 @@
+//! Reads the bodies of a past state, and finds those that the backup lacks and the messages that they belong to.
+//!
+//! Invariant: in a damaged file, only the damaged pieces are lost.
+
+use std::sync::Arc;
+
+use backup_archive::ArchiveError;
+use bytes::Bytes;
+use cluster_config::restored::BackupLoss;
+use cluster_directory::AccountSummary;
+use futures::{StreamExt, TryStreamExt, stream};
+use mail_model::{GroupId, LogIndex, MailboxId};
+use mailstore::{Mailstore, Rejection};
+use replication::piece;
+
+use super::limits::{MISSING_BODIES_LISTED_MAX, SEED_BLOB_BATCH_MAX, SEED_READ_CONCURRENCY};
+use super::{Past, PastError, PastGroup};
+use crate::one_line;
+
+/// The records of a batch of blobs.
+pub(super) struct Records {
+    /// `None` for a blob that is missing or damaged in the backup.
+    pub(super) records: Vec<(LogIndex, Option<Bytes>)>,
+    /// Whether a file of the archive has a fault.
+    has_fault: bool,
+}
+
+/// Reads and checks the records of blobs.
+pub(super) async fn intact_records(past: &PastGroup, indexes: &[LogIndex]) -> Result<Records, PastError> {
+    let read = async |indexes: &[LogIndex]| match past.records(indexes).await {
+        Err(PastError::Archive(ArchiveError::Fault(_))) => Ok(None),
+        other => other.map(Some),
+    };
+    let mut records = read(indexes).await?.unwrap_or_default();
+    let has_fault = records.len() < indexes.len();
+    for index in &indexes[records.len()..] {
+        records.push(read(&[*index]).await?.and_then(|mut batch| batch.pop().flatten()));
+    }
+    let intact = |record: Option<Bytes>| record.filter(|record| piece::verify(record).is_ok());
+    let records = indexes.iter().copied().zip(records.into_iter().map(intact)).collect();
+    Ok(Records { records, has_fault })
+}
+
+/// Reads every body that the state of a mail group refers to. The result does not cover the group's log.
+pub(super) async fn lost_bodies(
+    group: GroupId,
+    past: &Arc<PastGroup>,
+    accounts: &[AccountSummary],
+) -> anyhow::Result<BackupLoss> {
+    let blobs = past.state().snapshot().await?.blobs().await?;
+    let reads = stream::iter(blobs.chunks(SEED_BLOB_BATCH_MAX)).map(|batch| intact_records(past, batch));
+    let (mut reads, mut loss) = (reads.buffered(SEED_READ_CONCURRENCY), BackupLoss::default());
+    while let Some(read) = reads.try_next().await? {
+        loss.missing_pieces += read.records.iter().filter(|(_, record)| record.is_none()).count() as u64;
+        loss.has_lost_files |= read.has_fault;
+    }
+    if loss.missing_pieces > 0 {
+        loss.has_lost_files |= past.missing_piece_count() > 0;
+        let store = Mailstore::new(Arc::new(Past::new([past.clone()])));
+        for account in accounts.iter().filter(|account| account.group == group) {
+            Box::pin(list_unreadable(&store, account, &mut loss.unreadable)).await?;
+        }
+        loss.unreadable.truncate(MISSING_BODIES_LISTED_MAX);
+    }
+    Ok(loss)
+}
+
+/// Appends a line to `lines` for each unreadable message of an account, up to the limit.
+async fn list_unreadable(store: &Mailstore, summary: &AccountSummary, lines: &mut Vec<String>) -> anyhow::Result<()> {
+    let account = store.account(summary.account, summary.group);
+    let address = summary.addresses.first().map(ToString::to_string).unwrap_or_default();
+    let mut next = Some((MailboxId(0), 1));
+    while let Some(from) = next.filter(|_| lines.len() < MISSING_BODIES_LISTED_MAX) {
+        let found = match account.find_unreadable(from).await {
+            // The archive may hold a later state of the directory than of this group.
+            Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => break,
+            found => found?,
+        };
+        for (folder, message) in found.messages {
+            let headline = account.headline_if_known(message.hot.body).await;
+            let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
+            lines.push(format!(
+                "{address}: UID {uid} in {folder} cannot be read, from {from}: {subject}"
+            ));
+        }
+        next = found.next;
+    }
+    Ok(())
+}

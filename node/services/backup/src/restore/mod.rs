@@ -1,0 +1,182 @@
+//! Restores accounts into the running cluster, as jobs that the tool polls. [`job`] implements one job.
+//!
+//! Invariants
+//! - A node runs one job at a time. The others wait.
+//! - A job ends when nobody polls it, or when the node stops. Only its scratch shelves need cleanup.
+//! - The backup key exists only in the memory of its job.
+
+mod archive_end;
+mod gauge;
+mod job;
+mod space;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use cluster_config::admin::{GetRestore, RestoreReport, RestoredAccount};
+use membership::context::NodeContext;
+use membership::node_calls::NodeCalls;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, sleep_until};
+
+pub use self::archive_end::LiveArchive;
+use self::gauge::ClusterGauge;
+pub use self::job::Job;
+use self::space::SpaceGuard;
+use super::limits::{RESTORE_JOBS_MAX, RESTORE_POLL_TIMEOUT, RESTORED_FOLDERS_PER_REPLY};
+use super::scratch::ScratchDisks;
+
+/// The jobs of this node.
+pub struct Restores {
+    disks: ScratchDisks,
+    gauge: ClusterGauge,
+    run_permit: Semaphore,
+    jobs: Mutex<BTreeMap<u64, Arc<JobProgress>>>,
+}
+
+/// The progress that a job shares with the polling tool.
+struct JobProgress(Mutex<ProgressState>);
+
+struct ProgressState {
+    activity: String,
+    /// Finished accounts that the tool may not have received yet. `acknowledged` counts the earlier ones.
+    accounts: VecDeque<RestoredAccount>,
+    acknowledged: usize,
+    outcome: Option<Result<(), String>>,
+    last_polled: Instant,
+}
+
+impl Restores {
+    /// Starts without jobs. Only one job runs at a time.
+    pub fn new(local: Arc<NodeContext>, calls: NodeCalls, state_dir: PathBuf) -> Self {
+        Self {
+            disks: ScratchDisks::new(local.clone(), state_dir),
+            gauge: ClusterGauge { local, calls },
+            run_permit: Semaphore::new(1),
+            jobs: Mutex::default(),
+        }
+    }
+
+    fn jobs(&self) -> MutexGuard<'_, BTreeMap<u64, Arc<JobProgress>>> {
+        self.jobs.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Starts a job and returns its number, or `None` if too many jobs are unfinished.
+    pub fn start(self: &Arc<Self>, job: Job) -> Option<u64> {
+        let (number, progress) = (rand::random(), Arc::new(JobProgress::new()));
+        let mut jobs = self.jobs();
+        if jobs.values().filter(|other| other.lock().outcome.is_none()).count() >= RESTORE_JOBS_MAX {
+            return None;
+        }
+        jobs.insert(number, progress.clone());
+        let (restores, job_progress) = (self.clone(), progress.clone());
+        let task = tokio::spawn(async move {
+            let _permit = restores.run_permit.acquire().await;
+            let space = SpaceGuard::new(restores.gauge.clone());
+            Box::pin(job.run(&restores.disks, space, &job_progress)).await
+        });
+        let (restores, abort) = (self.clone(), task.abort_handle());
+        tokio::spawn(async move {
+            let record_outcome = async {
+                let outcome = task.await.unwrap_or_else(|error| Err(error.into()));
+                progress.lock().outcome = Some(outcome.map_err(|error| error.to_string()));
+            };
+            let abort_when_unpolled = async {
+                progress.wait_unpolled().await;
+                abort.abort();
+            };
+            tokio::join!(record_outcome, abort_when_unpolled);
+            restores.jobs().remove(&number);
+        });
+        Some(number)
+    }
+
+    /// Returns the progress of a job, or `None` if there is no such job.
+    pub fn report(&self, call: GetRestore) -> Option<RestoreReport> {
+        let progress = self.jobs().get(&call.job)?.clone();
+        Some(progress.report(call.known))
+    }
+}
+
+impl JobProgress {
+    fn new() -> Self {
+        Self(Mutex::new(ProgressState {
+            activity: "waiting for another restore".to_owned(),
+            accounts: VecDeque::new(),
+            acknowledged: 0,
+            outcome: None,
+            last_polled: Instant::now(),
+        }))
+    }
+
+    fn lock(&self) -> MutexGuard<'_, ProgressState> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn set_activity(&self, activity: String) {
+        self.lock().activity = activity;
+    }
+
+    fn push_finished_account(&self, account: RestoredAccount) {
+        self.lock().accounts.push_back(account);
+    }
+
+    fn report(&self, received_count: usize) -> RestoreReport {
+        let mut state = self.lock();
+        state.last_polled = Instant::now();
+        while state.acknowledged < received_count && state.accounts.pop_front().is_some() {
+            state.acknowledged += 1;
+        }
+        let mut folders = 0;
+        let fits = |account: &&RestoredAccount| {
+            let previous_folders = folders;
+            folders += 1 + account.folders.len();
+            previous_folders < RESTORED_FOLDERS_PER_REPLY
+        };
+        let accounts: Vec<_> = state.accounts.iter().take_while(fits).cloned().collect();
+        RestoreReport {
+            doing: state.activity.clone(),
+            is_over: state.outcome.is_some() && accounts.len() == state.accounts.len(),
+            accounts,
+            trouble: state.outcome.clone().and_then(Result::err),
+        }
+    }
+
+    /// Completes when nobody has polled for a while.
+    async fn wait_unpolled(&self) {
+        loop {
+            let deadline = self.lock().last_polled + RESTORE_POLL_TIMEOUT;
+            if Instant::now() >= deadline {
+                return;
+            }
+            sleep_until(deadline).await;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn lost_report_is_resent_and_each_poll_keeps_the_job_alive() {
+        let (progress, began) = (JobProgress::new(), Instant::now());
+        (0..=RESTORED_FOLDERS_PER_REPLY).for_each(|_| progress.push_finished_account(RestoredAccount::default()));
+        progress.lock().outcome = Some(Ok(()));
+        let poll_report = |known| {
+            let report = progress.report(known);
+            (report.accounts.len(), report.is_over)
+        };
+        assert_eq!(
+            [poll_report(0), poll_report(0)],
+            [(RESTORED_FOLDERS_PER_REPLY, false); 2]
+        );
+        let poll_later = async {
+            tokio::time::sleep(RESTORE_POLL_TIMEOUT / 2).await;
+            assert_eq!(poll_report(RESTORED_FOLDERS_PER_REPLY), (1, true));
+        };
+        tokio::join!(progress.wait_unpolled(), poll_later);
+        assert_eq!(began.elapsed(), RESTORE_POLL_TIMEOUT * 3 / 2);
+    }
+}

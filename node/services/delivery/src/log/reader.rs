@@ -1,0 +1,189 @@
+//! Searching the log from its end.
+//!
+//! Invariant: memory is bounded by one line, one block and the records that are returned; time by
+//! [`SEARCH_TIME_MAX`].
+
+use std::fs::File;
+use std::io::{self, Read, Seek, SeekFrom};
+use std::path::Path;
+use std::time::Instant;
+
+use mail_model::{AccountId, Address};
+
+use super::files::days_in;
+use super::limits::{LINE_BYTES_MAX, READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX};
+use super::record::{DeliveryRecord, LoggedOutcome};
+
+/// A search query.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Query {
+    text: String,
+    account: Option<AccountId>,
+    limit: usize,
+}
+
+/// The result of a search.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SearchResult {
+    /// Newest first.
+    pub records: Vec<DeliveryRecord>,
+    /// Whether the whole log was read. False if the search hit its record or time limit, or a file could not be read.
+    pub is_complete: bool,
+}
+
+impl Query {
+    /// Matches records whose id or Message-ID is `text`, or whose sender or recipient contains it, ignoring case and surrounding
+    /// angle brackets. Returns at most `limit` records, and never more than [`RECORDS_FOUND_MAX`].
+    #[must_use]
+    pub fn new(text: &str, limit: usize) -> Self {
+        let text = text.trim();
+        let unbracketed = text.strip_prefix('<').and_then(|text| text.strip_suffix('>'));
+        Self {
+            text: unbracketed.unwrap_or(text).to_owned(),
+            account: None,
+            limit: limit.min(RECORDS_FOUND_MAX),
+        }
+    }
+
+    /// Parses the query text as a complete address.
+    #[must_use]
+    pub fn address(&self) -> Option<Address> {
+        Address::new(&self.text).ok()
+    }
+
+    /// Also finds the mail for this account that came by another address, an alias or a catch-all.
+    #[must_use]
+    pub fn or_account(self, account: Option<AccountId>) -> Self {
+        Self { account, ..self }
+    }
+
+    fn matches(&self, record: &DeliveryRecord) -> bool {
+        record.id.eq_ignore_ascii_case(&self.text)
+            || record.message_id.as_ref() == Some(&self.text)
+            || contains(&record.recipient, &self.text)
+            || contains(&record.sender, &self.text)
+            || matches!(&record.outcome, LoggedOutcome::Queued { to, .. } if contains(to, &self.text))
+            || self.account.is_some_and(|account| record.is_for(account))
+    }
+}
+
+/// Whether `text` contains `part`, ignoring ASCII case.
+fn contains(text: &str, part: &str) -> bool {
+    let (text, part) = (text.as_bytes(), part.as_bytes());
+    part.is_empty() || text.windows(part.len()).any(|window| window.eq_ignore_ascii_case(part))
+}
+
+/// Searches the daily files in `dir`, starting with the newest line.
+pub(super) fn search(dir: &Path, query: &Query) -> io::Result<SearchResult> {
+    let deadline = Instant::now() + SEARCH_TIME_MAX;
+    let mut result = SearchResult {
+        records: Vec::new(),
+        is_complete: true,
+    };
+    for (_, path) in days_in(dir)?.into_iter().rev() {
+        let is_more_wanted =
+            match File::open(&path).and_then(|file| search_day(file, query, deadline, &mut result.records)) {
+                Ok(is_more_wanted) => is_more_wanted,
+                Err(error) => {
+                    tracing::warn!(path = %path.display(), %error, "failed to read a delivery log file");
+                    result.is_complete = false;
+                    true
+                }
+            };
+        if !is_more_wanted {
+            result.is_complete = false;
+            break;
+        }
+    }
+    Ok(result)
+}
+
+/// Adds the matching records of one day. Returns whether the search should continue with the previous day.
+fn search_day(file: File, query: &Query, deadline: Instant, records: &mut Vec<DeliveryRecord>) -> io::Result<bool> {
+    let mut lines = LinesFromEnd::new(file)?;
+    while let Some(line) = lines.next()? {
+        if records.len() >= query.limit || Instant::now() >= deadline {
+            return Ok(false);
+        }
+        // A line that does not parse was truncated by a crash.
+        let record = serde_json::from_slice(&line).ok();
+        records.extend(record.filter(|record| query.matches(record)));
+    }
+    Ok(true)
+}
+
+/// The lines of a file, the last one first. What is appended meanwhile is not seen.
+struct LinesFromEnd {
+    file: File,
+    /// Where `block` begins.
+    position: u64,
+    /// Bytes that have been read but not yet returned.
+    block: Vec<u8>,
+    /// The line at the end of `block` is too long, and its end is dropped.
+    is_skipping: bool,
+}
+
+impl LinesFromEnd {
+    fn new(mut file: File) -> io::Result<Self> {
+        let position = file.seek(SeekFrom::End(0))?;
+        Ok(Self {
+            file,
+            position,
+            block: Vec::new(),
+            is_skipping: false,
+        })
+    }
+
+    /// The line before the last one returned, without its line feed; `None` at the beginning.
+    fn next(&mut self) -> io::Result<Option<Vec<u8>>> {
+        loop {
+            let newline = self.block.iter().rposition(|byte| *byte == b'\n');
+            let line = match newline {
+                Some(at) => {
+                    let line = self.block.split_off(at + 1);
+                    self.block.truncate(at);
+                    line
+                }
+                None if self.position == 0 && self.block.is_empty() => return Ok(None),
+                None if self.position == 0 => std::mem::take(&mut self.block),
+                None => {
+                    if self.block.len() > LINE_BYTES_MAX {
+                        self.is_skipping = true;
+                        self.block.clear();
+                    }
+                    self.read_previous_block()?;
+                    continue;
+                }
+            };
+            if !std::mem::take(&mut self.is_skipping) && !line.is_empty() {
+                return Ok(Some(line));
+            }
+        }
+    }
+
+    /// Puts the bytes before `block` in front of it.
+    fn read_previous_block(&mut self) -> io::Result<()> {
+        let start = self.position.saturating_sub(READ_BYTES as u64);
+        let mut block = Vec::with_capacity(READ_BYTES + self.block.len());
+        self.file.seek(SeekFrom::Start(start))?;
+        (&mut self.file).take(self.position - start).read_to_end(&mut block)?;
+        if (block.len() as u64) < self.position - start {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        block.append(&mut self.block);
+        self.block = block;
+        self.position = start;
+        Ok(())
+    }
+}
+
+/// All lines of a file, the last one first.
+#[cfg(test)]
+pub(super) fn lines_from_end(path: &Path) -> io::Result<Vec<String>> {
+    let mut lines = LinesFromEnd::new(File::open(path)?)?;
+    let mut result = Vec::new();
+    while let Some(line) = lines.next()? {
+        result.push(String::from_utf8(line).map_err(io::Error::other)?);
+    }
+    Ok(result)
+}

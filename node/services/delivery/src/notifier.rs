@@ -1,0 +1,188 @@
+//! Delivers a DSN to its recipients, local or remote.
+//!
+//! Invariants
+//! - A DSN comes from `<>`, so that nothing replies to it.
+//! - To avoid backscatter, no DSN goes to a remote sender named by an unauthenticated client, unless SPF or DKIM confirms the
+//!   domain.
+//! - A DSN that is sent again with the same key, through the same group, arrives once (DESIGN D17).
+//!
+//! Must not know: the content of a DSN, and when one is due.
+
+use cluster_directory::{Directory, Forward, Read, Recipient, ResolveError, Unavailable};
+use dkim::{Dkim, NotReady};
+use mail_message::{delivered_to_field, return_path_field};
+use mail_model::{GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
+use mailstore::command::{RecipientSelection, RemoteRecipient};
+use mailstore::front::{GeneratedMessage, GeneratedOutgoing, GeneratedRecipient};
+use mailstore::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope};
+use mailstore::{Mailstore, StoreError};
+
+use super::RelayPolicy;
+use crate::DeliveryContext;
+
+/// Resolves the recipients of DSNs and delivers to them. Cheap to clone.
+#[derive(Clone)]
+pub struct Notifier {
+    /// Stores the DSNs.
+    pub store: Mailstore,
+    /// Resolves the addresses that DSNs go to.
+    pub directory: Directory,
+    /// Decides whether DSNs can go to other sites.
+    pub relay_policy: RelayPolicy,
+    /// The keys for signing DSNs.
+    pub dkim: Dkim,
+}
+
+/// The recipients of one DSN.
+pub struct DsnRecipients {
+    accounts: Vec<Recipient>,
+    remote: Vec<Mailbox>,
+}
+
+impl DsnRecipients {
+    /// Drops the remote recipients. Returns `None` if no recipient is left.
+    pub fn local_only(mut self) -> Option<Self> {
+        self.remote.clear();
+        (!self.accounts.is_empty()).then_some(self)
+    }
+}
+
+/// Why a DSN could not be sent yet.
+#[derive(Debug, thiserror::Error)]
+pub enum NotifyError {
+    /// The address to notify could not be resolved.
+    #[error(transparent)]
+    Unresolved(#[from] ResolveError),
+    /// The directory could not be read.
+    #[error(transparent)]
+    Directory(#[from] Unavailable),
+    /// A call to the mail store failed.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// The DKIM keys are not ready for signing.
+    #[error(transparent)]
+    Dkim(#[from] NotReady),
+    /// The DSN would have to go to another site, and outbound mail is not configured.
+    #[error("the recipients are at other sites, and the cluster file has no [outbound]")]
+    OutboundDisabled,
+}
+
+impl Notifier {
+    /// Clones the handles that it needs from `context`.
+    pub fn new(context: &DeliveryContext) -> Self {
+        Self {
+            store: context.store.clone(),
+            directory: context.directory.clone(),
+            relay_policy: context.relay_policy.clone(),
+            dkim: context.dkim.clone(),
+        }
+    }
+
+    /// Resolves the recipients of a DSN to a sender; `None` if the sender cannot or must not be notified.
+    pub async fn resolve_sender(&self, to: &DsnTarget) -> Result<Option<DsnRecipients>, NotifyError> {
+        let (DsnTarget::Trusted(sender) | DsnTarget::Unverified(sender)) = to else {
+            return Ok(None);
+        };
+        let Some(address) = sender.address() else {
+            return Ok(None);
+        };
+        match self.directory.resolve(&address).await {
+            Ok(route) => self.recipients_of(route).await.map(Some),
+            Err(ResolveError::NoSuchDomain)
+                if matches!(to, DsnTarget::Trusted(_)) && self.is_outbound_enabled().await? =>
+            {
+                let (accounts, remote) = (Vec::new(), vec![sender.clone()]);
+                Ok(Some(DsnRecipients { accounts, remote }))
+            }
+            Err(error) if error.is_permanent() => Ok(None),
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// Resolves the recipients of the postmaster's mail.
+    pub async fn resolve_postmaster(&self) -> Result<DsnRecipients, NotifyError> {
+        self.recipients_of(self.directory.resolve_postmaster().await?).await
+    }
+
+    /// Stores a DSN in the local mailboxes, ignoring their quota, and queues it in `group` for remote recipients.
+    pub async fn send(
+        &self,
+        recipients: &DsnRecipients,
+        dsn: &GeneratedMessage<'_>,
+        group: GroupId,
+    ) -> Result<(), NotifyError> {
+        self.send_bounce(recipients, dsn, group, None).await
+    }
+
+    /// Like [`Self::send`], for a bounce. `lost` are recipients in the outbound queue of `group` for whom no mailbox has the
+    /// message. The message is retained for them if the bounce reaches no local mailbox and then fails at another site.
+    pub async fn send_bounce(
+        &self,
+        dsn_recipients: &DsnRecipients,
+        bounce: &GeneratedMessage<'_>,
+        group: GroupId,
+        lost: Option<RecipientSelection>,
+    ) -> Result<(), NotifyError> {
+        self.store
+            .deliver_generated(bounce, dsn_recipients.accounts.iter().map(local_recipient))
+            .await?;
+        if dsn_recipients.remote.is_empty() {
+            return Ok(());
+        }
+        let envelope = OutboundEnvelope {
+            sender: ReversePath::Null,
+            dsn: MessageDsn::default(),
+            is_utf8: dsn_recipients
+                .remote
+                .iter()
+                .any(|outgoing_to| !outgoing_to.local().is_ascii()),
+            prefix: self.dkim.sign_whole(bounce.bytes).await?.into_bytes(),
+            originator: Originator::Cluster,
+            dsn_target: DsnTarget::Nobody,
+        };
+        let bounces = lost.filter(|_| dsn_recipients.accounts.is_empty());
+        let outgoing_to = |mailbox: &Mailbox| RemoteRecipient {
+            mailbox: mailbox.clone(),
+            dsn: RecipientDsn::default(),
+            node: self.relay_policy.node_for(mailbox.host()),
+            forwarded: bounces.as_ref().map(|_| Forwarded {
+                copy: LocalCopy::Missing,
+                account: None,
+            }),
+        };
+        let recipients = dsn_recipients.remote.iter().map(outgoing_to).collect();
+        let outgoing = GeneratedOutgoing {
+            envelope,
+            recipients,
+            bounce_for: bounces,
+        };
+        Ok(self.store.send_generated(group, bounce, outgoing).await?)
+    }
+
+    async fn recipients_of(&self, route: cluster_directory::Route) -> Result<DsnRecipients, NotifyError> {
+        let is_outbound_enabled = !route.remote.is_empty() && self.is_outbound_enabled().await?;
+        let forwards = route.remote.iter().filter(|_| is_outbound_enabled);
+        let remote = forwards.filter_map(Forward::mailbox);
+        if route.accounts.is_empty() && !is_outbound_enabled {
+            return Err(NotifyError::OutboundDisabled);
+        }
+        Ok(DsnRecipients {
+            remote: remote.collect(),
+            accounts: route.accounts,
+        })
+    }
+
+    async fn is_outbound_enabled(&self) -> Result<bool, Unavailable> {
+        self.relay_policy.is_enabled(&self.directory, Read::Local).await
+    }
+}
+
+fn local_recipient(to: &Recipient) -> GeneratedRecipient {
+    let mut prefix = return_path_field(&ReversePath::Null);
+    prefix.push_str(&delivered_to_field(&to.address));
+    GeneratedRecipient {
+        account: to.account,
+        group: to.group,
+        prefix: prefix.into_bytes(),
+    }
+}

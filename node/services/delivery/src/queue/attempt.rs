@@ -1,0 +1,194 @@
+//! Attempts at queued deliveries. Each delivery is completed, deferred, or given up.
+
+use std::collections::BTreeSet;
+
+use cluster_directory::Read;
+use mail_model::GroupId;
+use mailstore::front::{BatchError, Freshness, GroupQueue, QueueBatch, QueuedDelivery, StoredDelivery};
+use mailstore::limits::{QUEUE_LIFETIME_MS, QUEUE_RETRY_MS_MAX};
+use mailstore::record::QueuedRow;
+use mailstore::{Rejection, StoreError};
+
+use super::{QueueWorker, Settled, Undeliverable};
+
+/// Deliveries that leave the queue.
+pub(super) type SettledDeliveries<'q> = Vec<(&'q QueuedDelivery, Settled)>;
+/// Deliveries that stay queued, each with the current group of its account.
+type DeferredDeliveries<'q> = Vec<(&'q QueuedDelivery, GroupId)>;
+
+/// Why attempts are made.
+#[derive(Clone, Copy)]
+pub(super) enum AttemptTrigger {
+    /// The deliveries are due.
+    Due { now_ms: u64 },
+    /// An administrator asks for an extra attempt. It is never the last one.
+    Manual,
+}
+
+/// The delivery attempts for one page of a queue.
+pub(super) struct Attempts<'w, 'q> {
+    worker: &'w QueueWorker,
+    queue: &'w GroupQueue,
+    trigger: AttemptTrigger,
+    unreachable_groups: &'w mut BTreeSet<GroupId>,
+    settled: SettledDeliveries<'q>,
+    deferred: DeferredDeliveries<'q>,
+}
+
+impl<'w, 'q> Attempts<'w, 'q> {
+    /// Skips the groups in `unreachable`, and adds groups that turn out to be unreachable to that set.
+    pub(super) fn new(
+        worker: &'w QueueWorker,
+        queue: &'w GroupQueue,
+        trigger: AttemptTrigger,
+        unreachable: &'w mut BTreeSet<GroupId>,
+    ) -> Self {
+        Self {
+            worker,
+            queue,
+            trigger,
+            unreachable_groups: unreachable,
+            settled: Vec::new(),
+            deferred: Vec::new(),
+        }
+    }
+
+    pub(super) fn finish(self) -> (SettledDeliveries<'q>, DeferredDeliveries<'q>) {
+        (self.settled, self.deferred)
+    }
+
+    /// Tries one batch.
+    pub(super) async fn try_batch(&mut self, mut batch: QueueBatch<'q>) {
+        let target = batch.target();
+        let mut ready = Vec::with_capacity(batch.deliveries.len());
+        for delivery in std::mem::take(&mut batch.deliveries) {
+            // Avoid resending to a full mailbox. The last attempt always sends, because the account may already have the message.
+            let row = delivery.row();
+            let may_wait = batch.enforces_quota() && !is_last_attempt(row, self.trigger);
+            match may_wait && self.is_full(row).await {
+                true => self.deferred.push((delivery, target)),
+                false => ready.push(delivery),
+            }
+        }
+        batch.deliveries = ready;
+        if batch.deliveries.is_empty() {
+            return;
+        }
+        match self.deliver(&batch).await {
+            Ok(answers) => {
+                for (delivery, answer) in batch.deliveries.into_iter().zip(answers) {
+                    self.handle_answer(delivery, answer).await;
+                }
+            }
+            Err(error) => {
+                tracing::debug!(source = %self.queue.group(), %target, %error, "failed to deliver queued mail, deferred");
+                let reason = match batch.enforces_quota() {
+                    true => Undeliverable::Full,
+                    false => Undeliverable::Expired,
+                };
+                for delivery in batch.deliveries {
+                    self.defer_or_give_up(delivery, target, reason).await;
+                }
+            }
+        }
+    }
+
+    async fn deliver(&mut self, batch: &QueueBatch<'_>) -> Result<Vec<Result<StoredDelivery, StoreError>>, BatchError> {
+        let target = batch.target();
+        if self.unreachable_groups.contains(&target) {
+            let error = StoreError::Unavailable("the group was unreachable earlier in this round".to_owned());
+            return Err(BatchError::Target(error));
+        }
+        let delivered = self.queue.deliver(batch).await;
+        if let Err(BatchError::Target(error)) = &delivered
+            && is_temporary(error)
+        {
+            self.unreachable_groups.insert(target);
+        }
+        delivered
+    }
+
+    async fn handle_answer(&mut self, delivery: &'q QueuedDelivery, answer: Result<StoredDelivery, StoreError>) {
+        let error = match answer {
+            Ok(placed) => return self.complete(delivery, Settled::Placed(placed)).await,
+            Err(error) => error,
+        };
+        let row = delivery.row();
+        let (group, reason) = match error.rejection() {
+            // The group cannot tell whether the account was removed or moved, so ask the directory.
+            Some(Rejection::NoSuchAccount) => match self.worker.directory.account(row.account, Read::Fresh).await {
+                Ok(Some(account)) => (account.group, Undeliverable::Expired),
+                Ok(None) => return self.give_up(delivery, Undeliverable::NoSuchAccount).await,
+                Err(_) => (row.group, Undeliverable::Expired),
+            },
+            Some(Rejection::OverQuota) => (row.group, Undeliverable::Full),
+            _ => {
+                tracing::warn!(group = %row.group, %error, "the group refused a queued delivery, deferred");
+                (row.group, Undeliverable::Expired)
+            }
+        };
+        self.defer_or_give_up(delivery, group, reason).await;
+    }
+
+    /// Whether an account is known to be over quota.
+    async fn is_full(&mut self, row: &QueuedRow) -> bool {
+        if self.unreachable_groups.contains(&row.group) {
+            return false;
+        }
+        let account = self.worker.store.account(row.account, row.group);
+        let freshness = match self.trigger {
+            AttemptTrigger::Due { .. } => Freshness::Seen,
+            // The administrator may have raised the quota a moment ago.
+            AttemptTrigger::Manual => Freshness::Latest,
+        };
+        let quota = account.quota(freshness).await;
+        if let Err(StoreError::Unavailable(_)) = quota {
+            self.unreachable_groups.insert(row.group);
+        }
+        quota.is_ok_and(|quota| !quota.fits(1))
+    }
+
+    /// Handles a failed attempt: defers the delivery to the account's current group, or gives up after the last attempt.
+    async fn defer_or_give_up(&mut self, delivery: &'q QueuedDelivery, group: GroupId, reason: Undeliverable) {
+        if is_last_attempt(delivery.row(), self.trigger) {
+            self.give_up(delivery, reason).await;
+        } else {
+            self.deferred.push((delivery, group));
+        }
+    }
+
+    async fn give_up(&mut self, delivery: &'q QueuedDelivery, reason: Undeliverable) {
+        self.complete(delivery, Settled::Undeliverable(reason)).await;
+    }
+
+    /// Sends the DSN and marks the delivery as settled. The delivery stays queued until its DSN is sent. Retrying a delivery that
+    /// is already in its mailbox stores no duplicate.
+    async fn complete(&mut self, delivery: &'q QueuedDelivery, outcome: Settled) {
+        match Box::pin(self.worker.notify(self.queue, delivery, outcome)).await {
+            Ok(()) => self.settled.push((delivery, outcome)),
+            Err(reason) => {
+                let row = delivery.row();
+                tracing::warn!(recipient = row.recipient, %reason, "failed to queue the DSN, will retry");
+                self.deferred.push((delivery, row.group));
+            }
+        }
+    }
+}
+
+/// Whether an attempt made now is the last. The first attempt after the queue was left unprocessed for a long time is never the
+/// last, because all groups may have been down for just as long and may be about to return.
+fn is_last_attempt(row: &QueuedRow, trigger: AttemptTrigger) -> bool {
+    let AttemptTrigger::Due { now_ms } = trigger else {
+        return false;
+    };
+    let is_on_schedule = now_ms.saturating_sub(row.next_attempt_ms) <= QUEUE_RETRY_MS_MAX;
+    is_on_schedule && row.queued_ms.saturating_add(QUEUE_LIFETIME_MS) <= now_ms
+}
+
+/// Whether the error means that the group temporarily accepts nothing.
+fn is_temporary(error: &StoreError) -> bool {
+    matches!(
+        error,
+        StoreError::Unavailable(_) | StoreError::NoSpace(_) | StoreError::Uncertain(_)
+    )
+}

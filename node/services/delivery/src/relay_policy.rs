@@ -1,0 +1,151 @@
+//! Whether mail may leave for other sites, and who may send it there.
+//!
+//! Invariants
+//! - Mail leaves only with `[outbound]` in the cluster file, and from [`Level::OUTBOUND_MAIL`] on.
+//! - A client may name remote recipients only as a [`Relayer`]. Nothing in an address or a message can make a client a relayer.
+
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use cluster_config::{Networks, OutboundConfig};
+use cluster_directory::{Allowance, Directory, Read, Unavailable};
+use mail_model::{AccountId, Domain, GroupId, Host, Level, Mailbox, NodeId, ReversePath};
+use mailstore::record::StoredSender;
+use net::peer::Peer;
+use node_base::clock::now_ms;
+use tokio::sync::watch;
+use tokio::time::timeout;
+
+use super::limits::SRS_KEY_TIMEOUT;
+use super::srs::{SrsKeys, is_short_enough};
+
+/// A client that may relay to any address.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Relayer {
+    /// An authenticated user: the account and its group.
+    Account(AccountId, GroupId),
+    /// A host of `relay_from`.
+    Host(IpAddr),
+}
+
+/// The rules and SRS keys for sending to other sites. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct RelayPolicy(Arc<Shared>);
+
+#[derive(Default)]
+struct Shared {
+    config: Option<OutboundConfig>,
+    proxy_from: Networks,
+    node: Option<NodeId>,
+    /// Whether this node sends by MX.
+    is_sender: bool,
+    /// Caches that the directory has reached the level. A level never decreases.
+    has_level: AtomicBool,
+    srs: watch::Sender<Option<SrsKeys>>,
+}
+
+impl RelayPolicy {
+    /// `config` is the `[outbound]` section of the cluster file, if there is one.
+    pub fn new(config: Option<OutboundConfig>, proxy_from: Networks, node: NodeId, is_sender: bool) -> Self {
+        Self(Arc::new(Shared {
+            config,
+            proxy_from,
+            node: Some(node),
+            is_sender,
+            ..Shared::default()
+        }))
+    }
+
+    /// Whether outbound mail is enabled. A permanent refusal needs [`Read::Fresh`].
+    pub async fn is_enabled(&self, directory: &Directory, read: Read) -> Result<bool, Unavailable> {
+        let Shared { config, has_level, .. } = &*self.0;
+        if config.is_some()
+            && !has_level.load(Ordering::Relaxed)
+            && directory.level(read).await? >= Level::OUTBOUND_MAIL
+        {
+            has_level.store(true, Ordering::Relaxed);
+        }
+        Ok(has_level.load(Ordering::Relaxed))
+    }
+
+    /// Returns the client at `peer` if it may relay without authentication. A load balancer may never relay, because its own
+    /// address stands in for every client whose address it does not pass on.
+    pub fn relay_host(&self, peer: Peer) -> Option<Relayer> {
+        let (Peer::Ip(address), Some(config)) = (peer, &self.0.config) else {
+            return None;
+        };
+        let may_relay = config.relay_from.contains(address) && !self.0.proxy_from.contains(address);
+        may_relay.then(|| Relayer::Host(address.to_canonical()))
+    }
+
+    /// Selects the node that sends mail queued here for `host`: this node if it can, otherwise any sender (`None`).
+    pub(crate) fn node_for(&self, host: &Host) -> Option<NodeId> {
+        let has_smarthost = |config: &OutboundConfig| config.smarthosts_for(host).next().is_some();
+        let can_send = self.0.is_sender || self.0.config.as_ref().is_some_and(has_smarthost);
+        self.0.node.filter(|_| can_send)
+    }
+
+    /// The rate limit from the cluster file.
+    pub(super) fn rate_limit(&self) -> Allowance {
+        let config = self.0.config.as_ref();
+        Allowance {
+            per_hour: config.map_or(0, |config| config.recipients_per_hour),
+            per_day: config.map_or(0, |config| config.recipients_per_day),
+        }
+    }
+
+    /// Loads the SRS keys from the content of their cluster secret.
+    pub fn set_srs_keys(&self, secret: &[u8], made_ms: u64) {
+        self.0.srs.send_replace(SrsKeys::new(secret, made_ms));
+    }
+
+    /// Returns the SRS keys, or `None` if this node cannot open their secret. Waits briefly, because a new cluster takes a moment
+    /// to create the secret.
+    pub(super) async fn srs_keys(&self) -> Option<SrsKeys> {
+        let mut keys = self.0.srs.subscribe();
+        timeout(SRS_KEY_TIMEOUT, keys.wait_for(Option::is_some))
+            .await
+            .ok()?
+            .ok()?
+            .clone()
+    }
+
+    /// Returns the reverse path for mail from `sender` that `local_domain` forwards, and the sender that the queue must store for
+    /// it. Without `may_store`, the address may be too long for some servers. Returns `None` without an SRS key.
+    pub(super) async fn rewrite(
+        &self,
+        sender: &Mailbox,
+        local_domain: &Domain,
+        may_store: bool,
+    ) -> Option<(ReversePath, Option<StoredSender>)> {
+        let keys = self.srs_keys().await?;
+        let (address, stored) = match keys.rewrite(sender, local_domain, now_ms()) {
+            address if !may_store || address.as_ref().is_some_and(is_short_enough) => (address, None),
+            _ => keys.shorten(sender, local_domain, now_ms()).unzip(),
+        };
+        Some((address.map_or(ReversePath::Null, ReversePath::Mailbox), stored))
+    }
+}
+
+/// Whether `domain` can be the name of another site. `localhost` and `10.0.0.1` would lead into our own network.
+pub fn is_site(domain: &Domain) -> bool {
+    let tld = domain.as_str().rsplit_once('.').map(|(_, tld)| tld);
+    tld.is_some_and(|tld| tld != "localhost" && tld.starts_with(|letter: char| letter.is_ascii_alphabetic()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn forwarded_mail_waits_for_the_first_srs_key() {
+        let policy = RelayPolicy::default();
+        assert!(policy.srs_keys().await.is_none());
+        let (keys, ()) = tokio::join!(policy.srs_keys(), async {
+            tokio::time::sleep(SRS_KEY_TIMEOUT / 2).await;
+            policy.set_srs_keys(&[7; 32], 0);
+        });
+        assert!(keys.is_some());
+    }
+}

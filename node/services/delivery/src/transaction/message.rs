@@ -1,0 +1,234 @@
+//! An incoming message. Its bytes are streamed to the groups of its recipients.
+//!
+//! Invariant: the uploaded part of an aborted message is freed in the background, if its groups are reachable.
+
+use dkim::Signing;
+use mail_message::limits::DSN_HEADER_BYTES_MAX;
+use mail_message::{Author, Field, FieldReader, HeaderFilter};
+use mail_model::Address;
+use mailstore::StoreError;
+use mailstore::front::{BodyWriter, Footprint};
+use screening::{ContentWriter, ForgedResultsFilter};
+
+use super::submission::Submission;
+use crate::Refusal;
+use crate::limits::FIELDS_READ_BYTES;
+
+const MESSAGE_ID: &str = "Message-ID";
+const FIELDS: &[&str] = &[MESSAGE_ID, "Delivered-To"];
+/// Fields removed from every message, because only the final delivery writes Return-Path (RFC 5321 4.4).
+const STRIPPED_FIELDS: &[&str] = &["Return-Path"];
+/// Removed from the messages of the site's own clients.
+const STRIPPED_RELAY_FIELDS: &[&str] = &["Return-Path", "Bcc", "Resent-Bcc"];
+
+/// A message that is being received.
+pub struct Message {
+    /// The writer of the body, or the error that ended the upload.
+    pub(super) body: Result<BodyWriter, StoreError>,
+    /// Reads header fields. `None` once the header has ended.
+    fields: Option<FieldReader<'static>>,
+    message_id: Option<String>,
+    delivered_to: Vec<Address>,
+    /// The first bytes of the message, if a success DSN will quote its header.
+    pub(super) beginning: Option<Vec<u8>>,
+    /// The DKIM digest, if the message may be signed.
+    pub(super) signing: Option<Box<Signing>>,
+    /// The octets as received, if the message is screened.
+    pub(super) content: Option<Box<ContentWriter>>,
+    /// Removes forged results if the site writes Authentication-Results. `None` once the message is complete.
+    pub(super) forgery_filter: Option<Box<ForgedResultsFilter>>,
+    /// Removes unwanted header fields. `None` once the body has begun.
+    header_filter: Option<Box<HeaderFilter>>,
+    /// Completes a submitted message. `None` once the message is complete.
+    submission: Option<Box<Submission>>,
+}
+
+impl Message {
+    /// `is_from_relayer` is true if the client may relay to any destination.
+    pub(super) fn new(
+        writer: BodyWriter,
+        submission: Option<Box<Submission>>,
+        is_from_relayer: bool,
+        keeps_beginning: bool,
+    ) -> Self {
+        let removed = if is_from_relayer {
+            STRIPPED_RELAY_FIELDS
+        } else {
+            STRIPPED_FIELDS
+        };
+        Self {
+            body: Ok(writer),
+            fields: Some(FieldReader::new(FIELDS, FIELDS_READ_BYTES)),
+            message_id: None,
+            delivered_to: Vec::new(),
+            beginning: keeps_beginning.then(Vec::new),
+            signing: None,
+            content: None,
+            forgery_filter: None,
+            header_filter: Some(Box::new(HeaderFilter::removing(removed))),
+            submission,
+        }
+    }
+
+    /// Appends bytes. After an error it keeps accepting bytes, and discards them.
+    pub async fn push(&mut self, bytes: &[u8]) {
+        if let Some(content) = &mut self.content {
+            content.push(bytes).await;
+        }
+        let completed = self.submission.as_mut().map(|submission| submission.push(bytes));
+        self.store(completed.as_deref().unwrap_or(bytes)).await;
+    }
+
+    /// Whether this is a submitted message that still needs [`Self::end_submission`].
+    pub(super) fn is_submitted(&self) -> bool {
+        self.submission.is_some()
+    }
+
+    /// Stores the rest of a submitted message, and returns its authors.
+    pub(super) async fn end_submission(&mut self) -> Result<Vec<Author>, Refusal> {
+        let Some(submission) = self.submission.take() else {
+            return Ok(Vec::new());
+        };
+        let submitted = submission.finish()?;
+        self.store(&submitted.rest).await;
+        self.flush().await;
+        if let Ok(writer) = &mut self.body {
+            writer.set_sent_hash(submitted.sent_hash);
+        }
+        Ok(submitted.authors)
+    }
+
+    /// Stores the buffered part of the header once the message is complete. For a submitted message, [`Self::end_submission`]
+    /// does this.
+    pub(super) async fn flush(&mut self) {
+        if self.is_submitted() {
+            return;
+        }
+        if let Some(filter) = self.header_filter.take() {
+            let mut rest = Vec::new();
+            filter.finish(&mut |kept| rest.extend_from_slice(kept));
+            self.remove_forgeries(&rest).await;
+        }
+        if let Some(forgeries) = self.forgery_filter.take() {
+            self.write_body(&forgeries.finish()).await;
+        }
+    }
+
+    async fn store(&mut self, bytes: &[u8]) {
+        let mut filtered = Vec::new();
+        let bytes = match &mut self.header_filter {
+            Some(filter) => {
+                filtered.reserve(bytes.len());
+                let body = filter.push_message(bytes, &mut |header| filtered.extend_from_slice(header));
+                filtered.extend_from_slice(body);
+                self.header_filter.take_if(|_| !body.is_empty());
+                &filtered[..]
+            }
+            None => bytes,
+        };
+        self.remove_forgeries(bytes).await;
+    }
+
+    async fn remove_forgeries(&mut self, bytes: &[u8]) {
+        let filtered = self.forgery_filter.as_mut().map(|forgeries| forgeries.push(bytes));
+        self.write_body(filtered.as_deref().unwrap_or(bytes)).await;
+    }
+
+    async fn write_body(&mut self, bytes: &[u8]) {
+        if let Some(beginning) = &mut self.beginning {
+            beginning.extend(bytes.iter().take(DSN_HEADER_BYTES_MAX - beginning.len()));
+        }
+        if let Some(signing) = &mut self.signing {
+            signing.push(bytes);
+        }
+        if self.fields.as_mut().is_some_and(|fields| fields.push(bytes)) {
+            self.end_header();
+        }
+        let Ok(writer) = &mut self.body else {
+            return;
+        };
+        if let Err(error) = writer.push(bytes).await
+            && let Ok(writer) = std::mem::replace(&mut self.body, Err(error))
+        {
+            abort(writer);
+        }
+    }
+
+    fn end_header(&mut self) {
+        let Some(reader) = self.fields.take() else { return };
+        let is_id = |field: &Field| field.name.eq_ignore_ascii_case(MESSAGE_ID.as_bytes());
+        let (ids, delivered_to): (Vec<_>, Vec<_>) = reader.finish().into_iter().partition(is_id);
+        self.message_id = ids.first().and_then(|field| message_id(&field.text()));
+        let address = |field: &Field| Address::new(field.text().trim_matches(['<', '>'])).ok();
+        self.delivered_to = delivered_to.iter().filter_map(address).collect();
+    }
+
+    /// The Message-ID without its brackets, once the message is whole.
+    pub(super) fn message_id(&mut self) -> Option<String> {
+        self.end_header();
+        self.message_id.clone()
+    }
+
+    /// Returns the Delivered-To addresses, once the message is complete.
+    pub(super) fn delivered_to(&mut self) -> &[Address] {
+        self.end_header();
+        &self.delivered_to
+    }
+
+    /// Returns the current memory and disk usage.
+    pub fn footprint(&self) -> Footprint {
+        let mut footprint = self.body.as_ref().map(BodyWriter::footprint).unwrap_or_default();
+        footprint.memory_bytes += self.submission.as_deref().map_or(0, Submission::held_bytes);
+        footprint.memory_bytes += self.signing.as_deref().map_or(0, Signing::held_bytes);
+        let content = self
+            .content
+            .as_deref()
+            .map(ContentWriter::footprint)
+            .unwrap_or_default();
+        footprint.memory_bytes += content.memory_bytes;
+        footprint.disk_bytes += content.disk_bytes;
+        footprint
+    }
+
+    /// Aborts the message.
+    pub fn abort(self) {
+        if let Ok(writer) = self.body {
+            abort(writer);
+        }
+    }
+}
+
+/// Frees the uploaded data in a separate task, because unreachable groups can take long.
+fn abort(writer: BodyWriter) {
+    if writer.size() > 0 {
+        tokio::spawn(writer.abort());
+    }
+}
+
+/// Extracts the id from a Message-ID field. Without angle brackets, the id is the first word.
+fn message_id(value: &str) -> Option<String> {
+    let bracketed = value.split_once('<').and_then(|(_, rest)| rest.split_once('>'));
+    let id = match bracketed {
+        Some((id, _)) => id,
+        None => value.split_whitespace().next()?,
+    };
+    (!id.is_empty()).then(|| id.to_owned())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn message_id_is_taken_from_the_angle_brackets() {
+        for (value, expected) in [
+            ("<a@b>", Some("a@b")),
+            ("(comment) <a@b> more", Some("a@b")),
+            ("a@b more", Some("a@b")),
+            ("<>", None),
+            ("", None),
+        ] {
+            assert_eq!(message_id(value).as_deref(), expected, "{value}");
+        }
+    }
+}

@@ -1,0 +1,270 @@
+//! The part of a message that goes to other sites: which group queues it, with which sender, and against whose rate limit it
+//! counts (DESIGN D28).
+//!
+//! | remote recipients | reverse path | rate limit |
+//! |---|---|---|
+//! | the client has named some | the client's | the client's, charged once for each that it named |
+//! | all come from aliases and forwarding | a user's own; any other is [rewritten](crate::srs) | that of the forwarding address, or of its domain if there are several: charged once for the message |
+//!
+//! So incoming mail never uses up a user's own sending limit, and a flood to one address holds only that address's mail.
+
+use std::collections::BTreeSet;
+
+use cluster_directory::Read;
+use dkim::Signing;
+use mail_message::delivered_to_field;
+use mail_model::{Address, GroupId, InternalDate, Mailbox, ReversePath};
+use mailstore::Allowance;
+use mailstore::command::RemoteRecipient;
+use mailstore::front::Outgoing;
+use mailstore::limits::ENQUEUE_GROUPS_MAX;
+use mailstore::record::{DsnTarget, Forwarded, LocalCopy, Originator, OutboundEnvelope, StoredSender};
+use replication::PIECE_BYTES;
+use screening::JUNK_FIELD;
+use tokio::time::timeout;
+
+use super::AcceptedRecipient;
+use super::resolve::{Destination, RemoteReason};
+use super::screen::is_junk;
+use crate::limits::QUOTA_CHECK_TIMEOUT;
+use crate::quota::QuotaCheck;
+use crate::{Refusal, Relayer, Transaction};
+
+impl Transaction {
+    /// The remote addressees, once for each recipient that resolves to them.
+    pub(super) fn remote_addressees(&self) -> impl Iterator<Item = (&AcceptedRecipient, &Mailbox, &RemoteReason)> {
+        self.addressees()
+            .filter_map(|(recipient, destination)| match destination {
+                Destination::Account(_) => None,
+                Destination::Remote(mailbox, reason) => Some((recipient, mailbox, reason)),
+            })
+    }
+
+    /// The client, if it has named a remote recipient.
+    fn relayer(&self) -> Option<Relayer> {
+        let has_named = self
+            .remote_addressees()
+            .any(|(.., reason)| *reason == RemoteReason::Named);
+        self.origin.relayer.filter(|_| has_named)
+    }
+
+    /// Whether the site is responsible for the message. Mail that a `relay_from` host passes in only for local addresses may come
+    /// from an unauthenticated sender.
+    pub(super) fn is_from_trusted_client(&self) -> bool {
+        self.origin.submitter.is_some() || self.relayer().is_some()
+    }
+
+    /// Returns `None` if the message will not be signed. Mail from unauthenticated clients is never signed, because its From
+    /// field may be forged.
+    pub(super) fn begin_signing(&self) -> Option<Box<Signing>> {
+        let may_sign = self.outbound_group.is_some() && self.is_from_trusted_client();
+        may_sign.then(|| self.context.dkim.begin())?.map(Box::new)
+    }
+
+    /// The local addresses that forward the message.
+    fn forwarders(&self) -> BTreeSet<&Address> {
+        self.remote_addressees()
+            .filter_map(|(.., reason)| reason.local_address())
+            .collect()
+    }
+
+    /// Whom the outgoing part is charged to; `None` if nothing is outgoing.
+    fn originator(&self) -> Option<Originator> {
+        Some(match (self.relayer(), self.forwarders()) {
+            (Some(Relayer::Account(account, _)), _) => Originator::Account(account),
+            (Some(Relayer::Host(address)), _) => Originator::Host(address),
+            (None, forwarders) if forwarders.len() == 1 => Originator::Forwarding(forwarders.first()?.to_string()),
+            (None, several) => Originator::Forwarding(several.first()?.domain().to_string()),
+        })
+    }
+
+    /// Selects the group that queues the outgoing part, if there is one. One originator always gets the same group, because that
+    /// group tracks its rate limit.
+    ///
+    /// The store fails over to another group only for a message of one piece. A larger message is streamed to its groups as it
+    /// arrives, so a group with a quorum must be chosen now.
+    pub(super) async fn queueing_group(&self) -> Option<GroupId> {
+        let (originator, store) = (self.originator()?, &self.context.store);
+        let groups = store.outbound_groups();
+        let preferred_group = match self.relayer() {
+            Some(Relayer::Account(_, group)) => group,
+            _ => *groups.iter().max_by_key(|group| weight(&originator, **group))?,
+        };
+        if self.declared_bytes.is_some_and(|bytes| bytes < PIECE_BYTES as u64 / 2) {
+            return Some(preferred_group);
+        }
+        let mut others: Vec<_> = groups.into_iter().filter(|group| *group != preferred_group).collect();
+        others.sort_by_key(|group| !store.outbound(*group).is_led_locally());
+        for group in [preferred_group].into_iter().chain(others).take(1 + ENQUEUE_GROUPS_MAX) {
+            if let Ok(Ok(())) = timeout(QUOTA_CHECK_TIMEOUT, store.outbound(group).catch_up()).await {
+                return Some(group);
+            }
+        }
+        Some(preferred_group)
+    }
+
+    /// Builds what the store queues for other sites; `None` if nothing is outgoing. `quotas` has the quota results of the
+    /// accounts, in order.
+    pub(super) async fn outgoing(
+        &self,
+        date: InternalDate,
+        signatures: &str,
+        quotas: &[QuotaCheck],
+    ) -> Result<Option<Outgoing>, Refusal> {
+        let Some(originator) = self.originator() else {
+            return Ok(None);
+        };
+        let group = self.outbound_group.ok_or(Refusal::TryLater)?;
+        let supports_forwarding = self.context.store.outbound(group).supports_forwarding();
+        let (sender, stored_sender) = self.outgoing_sender(supports_forwarding).await?;
+        let envelope = OutboundEnvelope {
+            sender,
+            dsn: self.dsn.clone(),
+            is_utf8: self.origin.is_utf8(),
+            prefix: [signatures, self.junk_header(), &self.outgoing_prefix(date)]
+                .concat()
+                .into_bytes(),
+            originator,
+            dsn_target: self.dsn_target(),
+        };
+        Ok(Some(Outgoing {
+            group,
+            envelope,
+            recipients: self.outgoing_recipients(quotas, supports_forwarding),
+            allowance: Some(self.rate_limit().await?),
+            stored_sender,
+            has_alias_members: self.has_alias_members(),
+        }))
+    }
+
+    fn outgoing_recipients(&self, quotas: &[QuotaCheck], supports_forwarding: bool) -> Vec<RemoteRecipient> {
+        // A copy that waits for quota may never arrive.
+        let under_quota = self
+            .accounts()
+            .zip(quotas)
+            .filter(|(_, quota)| **quota == QuotaCheck::Fits);
+        let mut under_quota = BTreeSet::from_iter(under_quota.map(|((_, to), _)| to.account));
+        // Nobody reads a copy in Junk.
+        let in_junk = self.screened().filter(|(.., verdict)| verdict.is_some_and(is_junk));
+        for to in in_junk.filter_map(|(_, to, _)| to.account()) {
+            under_quota.remove(&to.account);
+        }
+        let has_copy = |to: &Destination| to.account().is_some_and(|to| under_quota.contains(&to.account));
+        let to = |(recipient, mailbox, reason): (&AcceptedRecipient, &Mailbox, &RemoteReason)| {
+            let (dsn, forwarded) = match reason {
+                RemoteReason::Named | RemoteReason::Returned(_) => (recipient.downstream_dsn(), None),
+                RemoteReason::Forwarded(_, through) => {
+                    let copy = match recipient.destinations.iter().any(has_copy) {
+                        true => LocalCopy::InMailbox,
+                        false => LocalCopy::Missing,
+                    };
+                    let account = through.first().map(|forwarder| forwarder.account);
+                    (recipient.forwarded_dsn(), Some(Forwarded { copy, account }))
+                }
+            };
+            RemoteRecipient {
+                mailbox: mailbox.clone(),
+                dsn,
+                node: self.context.relay_policy.node_for(mailbox.host()),
+                forwarded: forwarded.filter(|_| supports_forwarding),
+            }
+        };
+        let mut recipients = Vec::from_iter(self.remote_addressees().map(to));
+        // If an address is listed twice, the first entry wins, so entries without a local copy must come first.
+        recipients.sort_by_key(|to| {
+            to.forwarded
+                .is_some_and(|forwarded| forwarded.copy == LocalCopy::InMailbox)
+        });
+        recipients
+    }
+
+    pub(super) fn dsn_target(&self) -> DsnTarget {
+        match (&self.sender, self.origin.relayer.is_some() || self.is_sender_confirmed) {
+            (ReversePath::Null, _) => DsnTarget::Nobody,
+            (ReversePath::Mailbox(sender), true) => DsnTarget::Trusted(sender.clone()),
+            (ReversePath::Mailbox(sender), false) => DsnTarget::Unverified(sender.clone()),
+        }
+    }
+
+    /// Returns the outgoing reverse path. The reverse path of an unauthenticated client is rewritten even if it is in one of our
+    /// domains, because a forged sender would otherwise pass SPF.
+    async fn outgoing_sender(&self, may_store: bool) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
+        let is_own = self.is_from_trusted_client();
+        let (ReversePath::Mailbox(sender), Some(forwarder), false) =
+            (&self.sender, self.forwarders().pop_first(), is_own)
+        else {
+            return Ok((self.sender.clone(), None));
+        };
+        let rewritten = self.context.relay_policy.rewrite(sender, forwarder.domain(), may_store);
+        rewritten.await.ok_or(Refusal::TryLater)
+    }
+
+    /// The header field that marks the message as Junk for the next site, if it is Junk for every remote addressee.
+    fn junk_header(&self) -> &'static str {
+        let mut remote = self.screened().filter(|(_, to, _)| to.account().is_none());
+        match remote.all(|(.., verdict)| verdict.is_some_and(is_junk)) {
+            true => JUNK_FIELD,
+            false => "",
+        }
+    }
+
+    /// The trace headers for remote recipients. Delivered-To detects loops. All remote recipients share one prefix and must not
+    /// learn of each other, so the field is added only if one address forwards to all of them.
+    fn outgoing_prefix(&self, date: InternalDate) -> String {
+        let mut reasons = self.remote_addressees().map(|(.., reason)| reason);
+        let delivered_to = match reasons.next() {
+            Some(RemoteReason::Forwarded(forwarder, _))
+                if reasons.all(|reason| matches!(reason, RemoteReason::Forwarded(other, _) if other == forwarder)) =>
+            {
+                delivered_to_field(forwarder)
+            }
+            _ => String::new(),
+        };
+        let received = self.received(date);
+        match self.origin.submitter {
+            Some(_) => delivered_to + &received.field_without_client(),
+            None => delivered_to + &received.field(),
+        }
+    }
+
+    async fn rate_limit(&self) -> Result<Allowance, Refusal> {
+        let account_limit = match self.relayer() {
+            Some(Relayer::Account(account, _)) => {
+                let settings = self.context.directory.outbound_settings(account, Read::Local).await;
+                settings.map_err(|_| Refusal::TryLater)?.allowance
+            }
+            Some(Relayer::Host(_)) | None => None,
+        };
+        let cluster_directory::Allowance { per_hour, per_day } =
+            account_limit.unwrap_or(self.context.relay_policy.rate_limit());
+        let named_count = self
+            .remote_addressees()
+            .filter(|(.., reason)| **reason == RemoteReason::Named)
+            .count();
+        let cost = u32::try_from(named_count.max(1)).unwrap_or(u32::MAX);
+        Ok(Allowance {
+            cost,
+            per_hour,
+            per_day,
+        })
+    }
+
+    /// Whether every recipient has forwarded this message before, according to its Delivered-To fields. If only some have, the
+    /// message is accepted, because the other recipients must get it. The limit on Received fields then ends the loop.
+    pub(super) fn is_looping(&self, delivered_to: &[Address]) -> bool {
+        let has_forwarded = |destination: &Destination| matches!(destination, Destination::Remote(_, RemoteReason::Forwarded(forwarder, _)) if delivered_to.contains(forwarder));
+        self.recipients
+            .iter()
+            .all(|recipient| recipient.destinations.iter().any(has_forwarded))
+    }
+}
+
+/// The weight for rendezvous hashing, with which adding a group moves only few originators.
+fn weight(originator: &Originator, group: GroupId) -> [u8; 32] {
+    let name = match originator {
+        Originator::Host(address) => address.to_string(),
+        Originator::Forwarding(name) => name.clone(),
+        Originator::Account(_) | Originator::Cluster => String::new(),
+    };
+    blake3::hash(format!("{name} {group}").as_bytes()).into()
+}

@@ -1,0 +1,209 @@
+//! Resolves a recipient to local accounts and remote addresses.
+//!
+//! Invariants
+//! - A recipient counts as remote only after a fresh read of the directory (DESIGN D16).
+//! - Only the recipient's domain decides whether it is remote. A local part is never read as a route, unless [`srs`](crate::srs)
+//!   created it.
+//! - An unauthenticated client reaches only the remote addresses that an administrator has configured and, with a bounce, the
+//!   sender of forwarded mail.
+//! - A valid SRS address is accepted from any sender, since other sites verify it. Only a bounce is accepted after the data.
+
+use std::collections::BTreeSet;
+
+use cluster_directory::{Forward, Forwarder, Read, ResolveError, Route};
+use mail_model::{Address, ForwardPath, Host, Mailbox, ReversePath};
+use node_base::clock::now_ms;
+
+use crate::{Refusal, Transaction, is_site, srs};
+
+/// Where a recipient's mail goes. Every step matches on the variant, so the compiler shows what a new variant needs.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Destination {
+    /// An account of this cluster.
+    Account(cluster_directory::Recipient),
+    /// An address at another site.
+    Remote(Mailbox, RemoteReason),
+}
+
+/// Why a message goes to a remote address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum RemoteReason {
+    /// The client named the address as a recipient.
+    Named,
+    /// This local address forwards to the remote address, through these accounts.
+    Forwarded(Address, Vec<Forwarder>),
+    /// The message is a bounce of forwarded mail, and was sent to an SRS address. This local address represents all SRS addresses
+    /// of its domain.
+    Returned(Address),
+}
+
+impl RemoteReason {
+    /// The local address that forwards or returns the message.
+    pub(super) fn local_address(&self) -> Option<&Address> {
+        match self {
+            Self::Named => None,
+            Self::Forwarded(address, _) | Self::Returned(address) => Some(address),
+        }
+    }
+}
+
+impl Destination {
+    pub(super) fn account(&self) -> Option<&cluster_directory::Recipient> {
+        match self {
+            Self::Account(account) => Some(account),
+            Self::Remote(..) => None,
+        }
+    }
+
+    /// The local address that resolves to this destination.
+    pub(super) fn local_address(&self) -> Option<&Address> {
+        match self {
+            Self::Account(account) => Some(&account.address),
+            Self::Remote(_, reason) => reason.local_address(),
+        }
+    }
+
+    /// The accounts that forward the message to this destination.
+    pub(super) fn forwarders(&self) -> &[Forwarder] {
+        match self {
+            Self::Account(cluster_directory::Recipient {
+                forwarders: through, ..
+            })
+            | Self::Remote(_, RemoteReason::Forwarded(_, through)) => through,
+            Self::Remote(..) => &[],
+        }
+    }
+}
+
+/// Whether one recipient's destinations include both accounts and a remote address that none of these accounts forwards to.
+pub(super) fn has_remote_members(destinations: &[Destination]) -> bool {
+    let accounts = BTreeSet::from_iter(destinations.iter().filter_map(|to| Some(to.account()?.account)));
+    let is_member = |to: &Destination| {
+        to.account().is_none()
+            && !to
+                .forwarders()
+                .iter()
+                .any(|forwarder| accounts.contains(&forwarder.account))
+    };
+    !accounts.is_empty() && destinations.iter().any(is_member)
+}
+
+impl Transaction {
+    /// Returns all destinations of `path`. There is at least one.
+    pub(super) async fn resolve(&mut self, path: &ForwardPath) -> Result<Vec<Destination>, Refusal> {
+        // One reply covers all recipients, so a message that is going to be refused accepts no further recipients.
+        let is_first = self.recipients.is_empty();
+        self.is_verification_only &= !is_first;
+        if self.is_verification_only {
+            return Err(Refusal::TooManyRecipients);
+        }
+        let ForwardPath::Mailbox(mailbox) = path else {
+            return self
+                .destinations_of(self.context.directory.resolve_postmaster().await)
+                .await;
+        };
+        let is_bounce = self.sender == ReversePath::Null;
+        if is_bounce && let Some(destinations) = self.resolve_srs(mailbox).await? {
+            return Ok(destinations);
+        }
+        let found = self
+            .resolve_mailbox(mailbox, self.origin.relayer.map(|_| RemoteReason::Named))
+            .await;
+        if is_bounce || found != Err(Refusal::NoSuchRecipient) {
+            return found;
+        }
+        let destinations = self.resolve_srs(mailbox).await?.ok_or(Refusal::NoSuchRecipient)?;
+        self.is_verification_only = is_first;
+        is_first.then_some(destinations).ok_or(Refusal::TooManyRecipients)
+    }
+
+    /// Returns the destinations of `mailbox`. It may itself be remote only if `reason` is given.
+    async fn resolve_mailbox(
+        &self,
+        mailbox: &Mailbox,
+        reason: Option<RemoteReason>,
+    ) -> Result<Vec<Destination>, Refusal> {
+        let resolved = match mailbox.address() {
+            Some(address) => self.context.directory.resolve(&address).await,
+            // An address literal: the domain is none of ours.
+            None => Err(ResolveError::NoSuchDomain),
+        };
+        let (Err(ResolveError::NoSuchDomain), Some(reason)) = (&resolved, reason) else {
+            return self.destinations_of(resolved).await;
+        };
+        if !self.is_outbound_enabled().await? {
+            return Err(Refusal::OutboundDisabled);
+        }
+        match mailbox.host() {
+            Host::Domain(domain) if is_site(domain) => Ok(vec![Destination::Remote(mailbox.clone(), reason)]),
+            Host::Domain(_) | Host::Literal(_) => Err(Refusal::NoSuchSite),
+        }
+    }
+
+    async fn destinations_of(&self, route: Result<Route, ResolveError>) -> Result<Vec<Destination>, Refusal> {
+        let Route {
+            accounts,
+            remote: forwards,
+        } = route.map_err(|error| refusal(&error))?;
+        if !forwards.is_empty() && !self.is_outbound_enabled().await? {
+            tracing::warn!("a recipient is deferred: it leads to another site, and the cluster file has no [outbound]");
+            return Err(Refusal::TryLater);
+        }
+        let forwarded = |to: Forward| {
+            Some(Destination::Remote(
+                to.mailbox()?,
+                RemoteReason::Forwarded(to.local_address, to.forwarders),
+            ))
+        };
+        let forwarded = forwards.into_iter().filter_map(forwarded);
+        Ok(accounts
+            .into_iter()
+            .map(Destination::Account)
+            .chain(forwarded)
+            .collect())
+    }
+
+    /// Returns the destinations of the original sender of forwarded mail, if `recipient` is its SRS address.
+    async fn resolve_srs(&self, recipient: &Mailbox) -> Result<Option<Vec<Destination>>, Refusal> {
+        if !srs::is_rewritten(recipient.local()) || !self.is_outbound_enabled().await? {
+            return Ok(None);
+        }
+        let keys = self.context.relay_policy.srs_keys().await.ok_or(Refusal::TryLater)?;
+        let srs_address = recipient
+            .address()
+            .and_then(|address| Address::of("srs", address.domain().clone()).ok());
+        let mut sender = keys.reverse(recipient, now_ms());
+        if let Some(token) = sender.as_ref().and_then(srs::token_in) {
+            let stored = Box::pin(self.context.store.stored_sender(token)).await;
+            sender = stored.map_err(|_| Refusal::TryLater)?;
+        }
+        match sender.zip(srs_address) {
+            Some((sender, srs_address)) => self
+                .resolve_mailbox(&sender, Some(RemoteReason::Returned(srs_address)))
+                .await
+                .map(Some),
+            None => Ok(None),
+        }
+    }
+
+    async fn is_outbound_enabled(&self) -> Result<bool, Refusal> {
+        let is_enabled = self
+            .context
+            .relay_policy
+            .is_enabled(&self.context.directory, Read::Fresh);
+        is_enabled.await.map_err(|error| refusal(&error.into()))
+    }
+}
+
+fn refusal(error: &ResolveError) -> Refusal {
+    match error {
+        ResolveError::NoSuchUser => Refusal::NoSuchRecipient,
+        ResolveError::NoSuchDomain => Refusal::NotOurDomain,
+        ResolveError::Disabled => Refusal::RecipientDisabled,
+        ResolveError::NotReady => Refusal::TryLater,
+        ResolveError::TooManyTargets | ResolveError::NoPostmaster | ResolveError::Unavailable(_) => {
+            tracing::warn!(%error, "a recipient is deferred");
+            Refusal::TryLater
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Completes a message that the site is responsible for (RFC 6409 section 8): one from an authenticated user, or one that a
+//! `relay_from` host sends to other sites.
+//!
+//! Invariant: a duplicate is recognized by the bytes that the client sent (DESIGN M14), because our Date and Message-ID differ
+//! with each attempt.
+
+use mail_message::{Author, DefaultFields, HeaderTooLarge, MessageRewriter};
+use mail_model::ReversePath;
+
+use crate::{Refusal, Transaction};
+
+/// A submitted message that is being received.
+pub(super) struct Submission {
+    rewriter: MessageRewriter,
+    sent_hasher: blake3::Hasher,
+}
+
+/// The result of finishing a submitted message.
+pub(super) struct Submitted {
+    /// The last bytes to be stored.
+    pub(super) rest: Vec<u8>,
+    pub(super) sent_hash: [u8; 32],
+    pub(super) authors: Vec<Author>,
+}
+
+impl Submission {
+    pub(super) fn new(transaction: &Transaction, may_be_signed: bool) -> Self {
+        let Transaction {
+            context,
+            sender,
+            id_text,
+            ..
+        } = transaction;
+        let additions = DefaultFields {
+            date: context.zone.now(),
+            message_id: format!("<{id_text}@{}>", context.settings.host),
+            from: matches!(sender, ReversePath::Mailbox(_)).then(|| sender.to_string()),
+        };
+        Self {
+            rewriter: match may_be_signed {
+                true => MessageRewriter::for_signing(additions),
+                false => MessageRewriter::new(additions),
+            },
+            sent_hasher: blake3::Hasher::new(),
+        }
+    }
+
+    /// Takes the client's next bytes, and returns those that are ready to be stored.
+    pub(super) fn push(&mut self, bytes: &[u8]) -> Vec<u8> {
+        let mut ready = Vec::with_capacity(bytes.len());
+        self.sent_hasher.update(bytes);
+        self.rewriter.push(bytes, &mut ready);
+        ready
+    }
+
+    pub(super) fn held_bytes(&self) -> u64 {
+        self.rewriter.buffered_bytes() as u64
+    }
+
+    pub(super) fn finish(self) -> Result<Submitted, Refusal> {
+        let mut rest = Vec::new();
+        let authors = self
+            .rewriter
+            .finish(&mut rest)
+            .map_err(|HeaderTooLarge| Refusal::HeaderTooLarge)?;
+        Ok(Submitted {
+            rest,
+            sent_hash: self.sent_hasher.finalize().into(),
+            authors,
+        })
+    }
+}

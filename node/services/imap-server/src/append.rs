@@ -1,0 +1,158 @@
+//! APPEND (RFC 3501, section 6.3.11) of one message or several (MULTIAPPEND, RFC 3502; APPENDUID, RFC 4315). Messages stream into
+//! the mail store as they arrive.
+//!
+//! Invariants
+//! - A missing mailbox or a full quota is rejected before the client sends the message.
+//! - The command is atomic: all messages are in the mailbox when OK is sent, or none is.
+//! - A message has a deadline and a minimum rate. The messages after the first share one deadline.
+//! - A failure during a message is reported at its end, because the client cannot be interrupted. The remaining bytes are
+//!   discarded.
+
+use imap_wire::response::Code;
+use imap_wire::{Append, AppendMessage, Tag};
+use mail_model::MailboxName;
+use mailstore::Rejection;
+use mailstore::front::Freshness;
+use mailstore::record::Amount;
+use net::budget::Client;
+
+use super::error::{End, Failure};
+use super::incoming::{AppendState, CurrentMessage};
+use super::limits::APPEND_TIMEOUT;
+use super::outcome::CommandResult;
+use super::session::{InProgress, Session};
+
+impl Session {
+    /// Handles the announcement of the first message of an APPEND.
+    pub(super) async fn append_begin(&mut self, append: Append) -> Result<(), End> {
+        let Append {
+            tag,
+            mailbox,
+            spelling,
+            message,
+        } = append;
+        let mut outcome = self.prepare_append(mailbox.clone(), message).await;
+        if let Ok(append_state) = &mut outcome {
+            append_state.spelling = spelling.map(|spelling| (mailbox, spelling));
+        }
+        self.accept_or_reject_append(&tag, outcome)
+    }
+
+    /// Finishes the current message and starts the next announced one.
+    pub(super) async fn append_next(&mut self, tag: &Tag, message: AppendMessage) -> Result<(), End> {
+        let outcome = match std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
+            InProgress::Append(append_state) => {
+                append_state
+                    .next(message, |limit| self.limit_failure(limit, UPLOAD_BUDGET_EXHAUSTED))
+                    .await
+            }
+            other => {
+                self.in_progress = other;
+                Err(NO_APPEND_IN_PROGRESS)
+            }
+        };
+        self.accept_or_reject_append(tag, outcome)
+    }
+
+    /// Tells the client to send the message, or rejects the command.
+    fn accept_or_reject_append(&mut self, tag: &Tag, outcome: Result<Box<AppendState>, Failure>) -> Result<(), End> {
+        match outcome {
+            Ok(append_state) => {
+                self.in_progress = InProgress::Append(append_state);
+                self.machine.accept_append();
+                Ok(())
+            }
+            Err(failure) => {
+                self.machine.refuse_append();
+                self.complete(tag, Err(failure))
+            }
+        }
+    }
+
+    async fn prepare_append(
+        &mut self,
+        mailbox: MailboxName,
+        message: AppendMessage,
+    ) -> Result<Box<AppendState>, Failure> {
+        let account = self.account()?.clone();
+        let mailbox = account.mailbox(mailbox, Freshness::Latest).await;
+        let info = mailbox.map_err(Failure::from_target_error)?.info;
+        if info.no_select {
+            return Err(Failure::from_target_error(Rejection::NotSelectable.into()));
+        }
+        let quota = account.quota(Freshness::Seen).await?;
+        let announced = Amount {
+            messages: 1,
+            bytes: message.size,
+        };
+        let appending = account.begin_append(info.id);
+        appending.check_capacity(quota, info.messages, announced).await?;
+        let upload = self
+            .context
+            .mail
+            .budgets
+            .uploads
+            .begin(Client::Account(account.id()), APPEND_TIMEOUT);
+        let upload = upload.map_err(|limit| self.limit_failure(limit, UPLOAD_BUDGET_EXHAUSTED))?;
+        Ok(Box::new(AppendState {
+            zone: self.context.mail.zone.clone(),
+            mailbox: info.id,
+            spelling: None,
+            quota,
+            initial_message_count: info.messages,
+            announced,
+            current: CurrentMessage::new(&appending, message, &self.context.mail.zone),
+            pending_append: appending,
+            upload,
+        }))
+    }
+
+    /// Takes the next octets of the message. Waits while the mail store applies backpressure.
+    pub(super) async fn append_octets(&mut self, octets: &[u8]) {
+        let InProgress::Append(append_state) = &mut self.in_progress else {
+            return;
+        };
+        append_state.current.push(octets).await;
+        append_state.upload.record_received(octets.len());
+        if let Ok(writer) = &append_state.current.writer
+            && let Err(limit) = append_state.upload.charge(writer.footprint())
+        {
+            self.context
+                .session
+                .refusals
+                .report(limit, self.channel.connection.peer().ip());
+            Box::pin(
+                append_state
+                    .current
+                    .fail(Failure::no(Code::Unavailable, UPLOAD_BUDGET_EXHAUSTED)),
+            )
+            .await;
+            append_state.upload.release_message();
+        }
+    }
+
+    /// Finishes the last message and completes the command.
+    pub(super) async fn append_end(&mut self) -> CommandResult {
+        match std::mem::replace(&mut self.in_progress, InProgress::Nothing) {
+            InProgress::Append(mut append_state) => {
+                let (mailbox, spelling) = (append_state.mailbox, append_state.spelling.take());
+                let view = self.selected.as_mut().map(|selected| &mut selected.view);
+                let outcome = append_state.finish(view).await;
+                if let Some(selected) = &mut self.selected {
+                    selected.mark_changed(mailbox);
+                }
+                if let Some((name, spelling)) = spelling.filter(|_| outcome.is_ok()) {
+                    self.report_normalized_name(&name, Some(&spelling)).await;
+                }
+                outcome
+            }
+            other => {
+                self.in_progress = other;
+                Err(NO_APPEND_IN_PROGRESS)
+            }
+        }
+    }
+}
+
+const UPLOAD_BUDGET_EXHAUSTED: &str = "too many messages are arriving at once, try again later";
+const NO_APPEND_IN_PROGRESS: Failure = Failure::Bad("no message is being appended");

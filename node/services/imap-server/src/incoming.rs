@@ -1,0 +1,145 @@
+//! The messages of an APPEND while they stream into the mail store.
+
+use imap_wire::AppendMessage;
+use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
+use mailstore::StoreError;
+use mailstore::front::{BodyWriter, Footprint, MailboxView, NewMessage, PendingAppend};
+use mailstore::query::Quota;
+use mailstore::record::Amount;
+use net::budget::{ReachedLimit, Upload};
+use node_base::time_zone::ClusterZone;
+use tokio::time::Instant;
+
+use super::error::Failure;
+use super::limits::MULTIAPPEND_TIMEOUT;
+use super::outcome::{CommandResult, Done, DoneCode};
+
+/// The state of an APPEND in progress.
+pub(super) struct AppendState {
+    pub(super) mailbox: MailboxId,
+    /// The normalized name of the mailbox and the client's spelling of it, if they differ.
+    pub(super) spelling: Option<(MailboxName, Box<str>)>,
+    /// The time zone for messages that are appended without a date.
+    pub(super) zone: ClusterZone,
+    /// The messages that have arrived completely.
+    pub(super) pending_append: PendingAppend,
+    /// The account's quota before the first message.
+    pub(super) quota: Quota,
+    /// The mailbox's message count before the first message.
+    pub(super) initial_message_count: u32,
+    /// Count and size of all announced messages.
+    pub(super) announced: Amount,
+    pub(super) current: CurrentMessage,
+    /// The command's share of the budgets, and its deadline.
+    pub(super) upload: Upload,
+}
+
+/// The message that is being received.
+pub(super) struct CurrentMessage {
+    pub(super) flags: FlagSet,
+    pub(super) date: InternalDate,
+    /// The writer for its bytes, or the reason why they are discarded.
+    pub(super) writer: Result<BodyWriter, Failure>,
+}
+
+impl AppendState {
+    /// Returns the time at which the session ends unless more data arrives.
+    pub(super) fn deadline(&self) -> Instant {
+        self.upload.deadline()
+    }
+
+    /// Starts the next message. If it is rejected, aborts the whole command.
+    pub(super) async fn next(
+        mut self: Box<Self>,
+        message: AppendMessage,
+        refusal: impl FnOnce(ReachedLimit) -> Failure,
+    ) -> Result<Box<Self>, Failure> {
+        let started = self.start_next(message).await;
+        match started.and_then(|footprint| self.upload.next_message(footprint).map_err(refusal)) {
+            Ok(()) => Ok(self),
+            Err(error) => {
+                self.abort().await;
+                Err(error)
+            }
+        }
+    }
+
+    /// Finishes the current message and starts the next. Returns the resources that the previous message still holds.
+    pub(super) async fn start_next(&mut self, message: AppendMessage) -> Result<Footprint, Failure> {
+        self.announced.messages += 1;
+        self.announced.bytes = self.announced.bytes.saturating_add(message.size);
+        self.pending_append
+            .check_capacity(self.quota, self.initial_message_count, self.announced)
+            .await?;
+        let next = CurrentMessage::new(&self.pending_append, message, &self.zone);
+        let finished = std::mem::replace(&mut self.current, next).finish().await?;
+        let footprint = Footprint {
+            memory_bytes: finished.body.structure().bytes.len() as u64,
+            disk_bytes: finished.body.facts().size,
+        };
+        self.pending_append.push(finished).await?;
+        self.upload.shorten_deadline(MULTIAPPEND_TIMEOUT);
+        Ok(footprint)
+    }
+
+    pub(super) async fn finish(self, view: Option<&mut MailboxView>) -> CommandResult {
+        let last = match self.current.finish().await {
+            Ok(last) => last,
+            Err(error) => {
+                self.pending_append.abort().await;
+                return Err(error);
+            }
+        };
+        let appended = match view {
+            Some(view) => self.pending_append.finish_in(view, last).await,
+            None => self.pending_append.finish(last).await,
+        };
+        let appended = appended.map_err(Failure::from_target_error)?;
+        let numbers = appended.uids.first.get()..=appended.uids.last.get();
+        let uids = numbers.filter_map(Uid::new).collect();
+        Ok(Done::with_code(
+            DoneCode::AppendUid(appended.uid_validity, uids),
+            "appended",
+        ))
+    }
+
+    /// Discards all messages.
+    pub(super) async fn abort(self) {
+        if let Ok(writer) = self.current.writer {
+            writer.abort().await;
+        }
+        self.pending_append.abort().await;
+    }
+}
+
+impl CurrentMessage {
+    pub(super) fn new(appending: &PendingAppend, message: AppendMessage, zone: &ClusterZone) -> Self {
+        Self {
+            flags: message.flags.unwrap_or_default(),
+            date: message.date.unwrap_or_else(|| zone.now()),
+            writer: Ok(appending.writer().with_utf8(message.is_utf8)),
+        }
+    }
+
+    pub(super) async fn push(&mut self, octets: &[u8]) {
+        let Ok(writer) = &mut self.writer else { return };
+        if let Err(error) = writer.push(octets).await {
+            Box::pin(self.fail(error.into_upload_error().into())).await;
+        }
+    }
+
+    pub(super) async fn fail(&mut self, failure: Failure) {
+        if let Ok(writer) = std::mem::replace(&mut self.writer, Err(failure)) {
+            writer.abort().await;
+        }
+    }
+
+    pub(super) async fn finish(self) -> Result<NewMessage, Failure> {
+        Ok(NewMessage {
+            body: self.writer?.finish().await.map_err(StoreError::into_upload_error)?,
+            flags: self.flags,
+            date: self.date,
+            pop3: None,
+        })
+    }
+}

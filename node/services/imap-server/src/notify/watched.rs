@@ -1,0 +1,253 @@
+//! Reports events other than those of the selected mailbox's messages, as STATUS, LIST and METADATA (RFC 5465, section 5).
+//!
+//! A client's own changes to names, subscriptions and metadata are suppressed, unless their origin is uncertain.
+
+use imap_wire::Command;
+use imap_wire::command::{Events, Notify, StatusItem};
+use imap_wire::response::write_changed_entries;
+use mail_model::{MailboxId, MailboxName, ModSeq, SpecialUse};
+use mailstore::front::{AccountWatch, Change, Freshness};
+use mailstore::query::{MailboxInfo, MailboxList};
+
+use super::super::error::Failure;
+use super::super::list::write_listing;
+use super::super::selected::ChangeTracking;
+use super::super::session::Session;
+use crate::subscription::{AccountWatchState, OwnChange};
+
+impl OwnChange {
+    fn of(command: &Command) -> Option<Self> {
+        Some(match command {
+            Command::Create(..) | Command::Delete(_) | Command::Rename(_) => Self::Names,
+            Command::Subscribe(name) => Self::Subscription(name.clone(), true),
+            Command::Unsubscribe(name) => Self::Subscription(name.clone(), false),
+            Command::SetMetadata(command) => Self::Entries(command.mailbox.clone()),
+            _ => return None,
+        })
+    }
+
+    fn explains(&self, change: &Change, list: &MailboxList) -> bool {
+        match (self, change) {
+            (Self::Names, Change::Name(_) | Change::Renamed { .. } | Change::Messages { before: None, .. }) => true,
+            (Self::Subscription(own_name, is_subscribed), Change::Subscription(name)) => {
+                own_name == name && list.is_subscribed(name.as_str()) == *is_subscribed
+            }
+            (Self::Entries(own_name), Change::Entries { mailbox, .. }) => own_name == mailbox,
+            _ => false,
+        }
+    }
+}
+
+impl AccountWatchState {
+    pub(super) fn new(watch: AccountWatch) -> Self {
+        Self {
+            watch,
+            own_change: None,
+            deferred_status: None,
+        }
+    }
+
+    pub(super) fn has_pending(&self, selected: Option<MailboxId>) -> bool {
+        self.own_change.is_some() || self.has_deselected_deferred_mailbox(selected)
+    }
+
+    fn has_deselected_deferred_mailbox(&self, selected: Option<MailboxId>) -> bool {
+        self.deferred_status
+            .as_ref()
+            .is_some_and(|(id, _)| Some(*id) != selected)
+    }
+}
+
+impl Session {
+    pub(super) fn selected_id(&self) -> Option<MailboxId> {
+        self.selected.as_ref().map(|selected| selected.view.mailbox())
+    }
+
+    /// The change that a command is about to make, if the watch will see it.
+    pub(in super::super) fn expected_change(&mut self, command: &Command) -> Option<(OwnChange, ModSeq)> {
+        let watch = self.notify_state.as_mut()?.watch()?;
+        OwnChange::of(command).zip(watch.idle_modseq())
+    }
+
+    /// Records that the command has made the change that [`Self::expected_change`] returned.
+    pub(in super::super) fn record_own_change(&mut self, own_change: (OwnChange, ModSeq)) {
+        if let Some(watched) = self.notify_state.as_mut().and_then(|it| it.watched.as_mut()) {
+            watched.own_change = Some(own_change);
+        }
+    }
+
+    /// The answer to NOTIFY SET STATUS (section 3.1).
+    pub(super) async fn report_initial_status(
+        &mut self,
+        request: &Notify,
+        watch: &AccountWatch,
+    ) -> Result<(), Failure> {
+        let selected = self.selected_id();
+        let mailboxes = watch.list().mailboxes.iter();
+        for info in mailboxes.filter(|info| !info.no_select && Some(info.id) != selected) {
+            let Ok(name) = MailboxName::new(&info.name) else {
+                continue;
+            };
+            let events = events_of(request, watch.list(), &name);
+            if events.messages {
+                let mut items = vec![StatusItem::Messages, StatusItem::UidNext, StatusItem::UidValidity];
+                items.extend(events.flags.then_some(StatusItem::Unseen));
+                let has_modseq = (events.flags && self.offers_condstore()) || self.tracking != ChangeTracking::Off;
+                items.extend(has_modseq.then_some(StatusItem::HighestModSeq));
+                self.report_status(&name, info, &items).await?;
+                self.channel.flush_if_full().await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Reports the changes that the watch finds, if there is a watch.
+    pub(in super::super) async fn report_watched(&mut self, freshness: Freshness) -> Result<(), Failure> {
+        let Some(mut state) = self.notify_state.take() else {
+            return Ok(());
+        };
+        let reported = match &mut state.watched {
+            // Boxed to keep the future of other sessions small.
+            Some(watched) => Box::pin(self.report_changes(&state.request, watched, freshness)).await,
+            None => Ok(()),
+        };
+        self.notify_state = Some(state);
+        reported
+    }
+
+    async fn report_changes(
+        &mut self,
+        request: &Notify,
+        watched: &mut AccountWatchState,
+        freshness: Freshness,
+    ) -> Result<(), Failure> {
+        let own_change = watched.own_change.take();
+        // The event of the client's own command may not have arrived yet.
+        let freshness = if own_change.is_some() {
+            Freshness::Latest
+        } else {
+            freshness
+        };
+        let mut changes = watched.watch.poll_changes(freshness).await?;
+        if let Some((own_change, before)) = own_change {
+            let quota_after = self.account()?.quota(Freshness::Seen).await;
+            // If the modseq rose by more than one, another session may have changed the same thing.
+            if quota_after.is_ok_and(|quota_after| quota_after.modseq.0 == before.0 + 1) {
+                changes.retain(|change| !own_change.explains(change, watched.watch.list()));
+            }
+        }
+        let selected = self.selected_id();
+        if watched.has_deselected_deferred_mailbox(selected)
+            && let Some((mailbox, before)) = watched.deferred_status.take()
+        {
+            changes.retain(
+                |change| !matches!(change, Change::Messages { mailbox: other, before: Some(_) } if *other == mailbox),
+            );
+            changes.push(Change::Messages { mailbox, before });
+        }
+        for change in changes {
+            match change {
+                Change::Messages { mailbox, before } if Some(mailbox) == selected => {
+                    watched.deferred_status.get_or_insert((mailbox, before));
+                }
+                change => self.report_change(request, &watched.watch, change).await?,
+            }
+            self.channel.flush_if_full().await?;
+        }
+        Ok(())
+    }
+
+    async fn report_change(&mut self, request: &Notify, watch: &AccountWatch, change: Change) -> Result<(), Failure> {
+        let (list, encoding) = (watch.list(), self.machine.encoding());
+        let wants_name = |name: &MailboxName| events_of(request, list, name).names;
+        let mut write_name = |name: &MailboxName, old_name: Option<&str>| {
+            write_listing(
+                &mut self.channel.out,
+                &list.listing(name.as_str()),
+                name,
+                old_name,
+                encoding,
+            );
+        };
+        match change {
+            Change::Name(name) if wants_name(&name) => write_name(&name, None),
+            Change::Renamed {
+                from,
+                to,
+                follows_parent,
+            } if wants_name(&from) || wants_name(&to) => {
+                let mut parents = from.parent().into_iter().chain(to.parent());
+                if !(follows_parent && parents.any(|parent| wants_name(&parent))) {
+                    write_name(&to, Some(from.as_str()));
+                }
+            }
+            // An event group for subscribed names applies if the name is subscribed before or after the change.
+            Change::Subscription(name) if request.events_of(&name, is_inbox(list, &name), true).subscriptions => {
+                write_name(&name, None);
+            }
+            Change::Entries { mailbox, names } => {
+                let wants_entries = |name: &MailboxName| events_of(request, list, name).metadata;
+                if mailbox.as_ref().map_or(request.server_metadata, wants_entries) {
+                    write_changed_entries(&mut self.channel.out, mailbox.as_ref(), &names, encoding);
+                }
+            }
+            Change::Messages { mailbox, before } => {
+                let Some(info) = watch.mailbox(mailbox) else {
+                    return Ok(());
+                };
+                let Ok(name) = MailboxName::new(&info.name) else {
+                    return Ok(());
+                };
+                let items = changed_items(events_of(request, list, &name), self.tracking, before.as_ref(), info);
+                if !items.is_empty() {
+                    self.report_status(&name, info, &items).await?;
+                }
+            }
+            Change::Name(_) | Change::Renamed { .. } | Change::Subscription(_) => {}
+        }
+        Ok(())
+    }
+}
+
+fn events_of(request: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
+    let is_subscribed = list.is_subscribed(name.as_str());
+    if list.hidden_top(name.as_str()).is_some() && !is_subscribed && !request.lists_mailbox(name) {
+        return Events::default();
+    }
+    request.events_of(name, is_inbox(list, name), is_subscribed)
+}
+
+/// Whether mail is delivered to this mailbox (section 6.3).
+fn is_inbox(list: &MailboxList, name: &MailboxName) -> bool {
+    name.is_inbox() || list.listing(name.as_str()).uses.contains(&SpecialUse::Junk)
+}
+
+/// The STATUS items for a change (sections 5.1 to 5.3). Empty if the client has not subscribed to such changes.
+fn changed_items(
+    events: Events,
+    tracking: ChangeTracking,
+    before: Option<&MailboxInfo>,
+    current: &MailboxInfo,
+) -> Vec<StatusItem> {
+    let is_tracked = tracking != ChangeTracking::Off;
+    let (messages, uid_next, unseen) =
+        before.map_or((0, 1, 0), |before| (before.messages, before.uid_next, before.unseen));
+    let reports_counts = events.messages && (messages, uid_next) != (current.messages, current.uid_next);
+    let reports_unseen = events.flags && unseen != current.unseen;
+    // Report UIDVALIDITY for a new mailbox, because another mailbox may have had the same name.
+    let reports_validity = (events.flags && (is_tracked || before.is_none())) || (reports_counts && before.is_none());
+    let items = [
+        (StatusItem::Messages, reports_counts),
+        (StatusItem::UidNext, reports_counts),
+        (StatusItem::UidValidity, reports_validity),
+        (StatusItem::Unseen, reports_unseen),
+        (
+            StatusItem::HighestModSeq,
+            is_tracked && (reports_counts || events.flags),
+        ),
+    ];
+    items
+        .into_iter()
+        .filter_map(|(item, is_reported)| is_reported.then_some(item))
+        .collect()
+}

@@ -1,0 +1,22 @@
+//! RENAME (RFC 3501, section 6.3.5; DESIGN M5). Children are renamed too. Renaming INBOX moves its messages and leaves it in
+//! place.
+
+use imap_wire::command::Rename;
+
+use super::outcome::{CommandResult, Done};
+use super::session::Session;
+
+impl Session {
+    pub(super) async fn rename(&mut self, Rename { from, to }: Rename) -> CommandResult {
+        self.account()?.rename(from.name.clone(), to.name.clone()).await?;
+        if let Some(selected) = &mut self.selected {
+            // Renaming INBOX has emptied it.
+            selected.mark_changed(selected.view.mailbox());
+        }
+        if from.spelling.is_some() || to.spelling.is_some() {
+            let old_name = from.spelling.as_deref().unwrap_or(from.name.as_str());
+            self.report_normalized_name(&to.name, Some(old_name)).await;
+        }
+        Ok(Done::new("renamed"))
+    }
+}

@@ -1,0 +1,37 @@
+//! Sessions over streams in memory, against a node with real groups.
+
+mod account_rules;
+mod appends;
+mod binary;
+mod bodies;
+mod budgets;
+mod cached_fields;
+mod compress;
+mod concurrency;
+mod condstore;
+mod copies;
+mod entries;
+mod esearch;
+mod faults;
+pub(super) mod harness;
+mod learning;
+mod limits;
+mod list_extended;
+mod log_in;
+mod mailboxes;
+mod messages;
+mod metadata;
+mod notify;
+mod object_ids;
+mod preview;
+mod qresync;
+mod quota;
+mod restored;
+mod rev2;
+mod search;
+mod sort;
+mod structure;
+mod thread;
+mod tls;
+mod unreadable;
+mod utf8;

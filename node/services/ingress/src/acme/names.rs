@@ -1,0 +1,87 @@
+//! The names that the cluster wants certificates for: those of the service, those at which mail clients look for settings,
+//! and the hosts of the MTA-STS policy.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use cluster_config::ClusterConfig;
+use cluster_config::dns::AUTOCONFIG_HOSTS;
+use cluster_directory::limits::ORDER_NAMES_MAX;
+use cluster_directory::{Directory, Read, Unavailable};
+use futures::future::join_all;
+use mail_model::Domain;
+use tokio::net::lookup_host;
+use tokio::time::timeout;
+
+use super::limits::{CERTIFIED_DOMAINS_MAX, NAME_RESOLVE_TIMEOUT};
+use super::plan::Bundle;
+
+/// Groups the names into certificates. The service names share one certificate, because a client without SNI gets the certificate
+/// of the first name. Each domain has a separate certificate.
+pub(super) async fn bundles(
+    config: &ClusterConfig,
+    directory: &Directory,
+    read: Read,
+) -> Result<Vec<Bundle>, Unavailable> {
+    let service = config.service.certificate_names();
+    let required = service.chunks(ORDER_NAMES_MAX).map(|names| Bundle {
+        names: names.to_vec(),
+        is_optional: false,
+    });
+    let mut domains: Vec<Domain> = Vec::new();
+    loop {
+        let page = directory.domains(domains.last().cloned(), read).await?;
+        domains.extend(page.rows.into_iter().map(|row| row.domain));
+        if !page.has_more || domains.len() >= CERTIFIED_DOMAINS_MAX {
+            break;
+        }
+    }
+    let optional = domains.iter().take(CERTIFIED_DOMAINS_MAX).map(|domain| {
+        let names = AUTOCONFIG_HOSTS.map(|label| Domain::new(&format!("{label}.{domain}")));
+        Bundle {
+            names: names
+                .into_iter()
+                .flatten()
+                .filter(|name| !service.contains(name))
+                .collect(),
+            is_optional: true,
+        }
+    });
+    let policy_hosts = config.service.policy_hosts().into_iter().map(|host| Bundle {
+        names: vec![host],
+        is_optional: true,
+    });
+    Ok(required.chain(policy_hosts).chain(optional).collect())
+}
+
+/// Whether the cluster would order a certificate for this name.
+pub async fn is_wanted(name: &Domain, config: &ClusterConfig, directory: &Directory) -> Result<bool, Unavailable> {
+    let bundles = bundles(config, directory, Read::Fresh).await?;
+    Ok(bundles.iter().any(|bundle| bundle.names.contains(name)))
+}
+
+/// Whether the name resolves to the service or a node. No other name is ordered, because refusals count against the CA's rate
+/// limits.
+pub(super) async fn resolves_to_cluster(name: &Domain, config: &ClusterConfig) -> bool {
+    let resolved = addresses(name.as_str()).await;
+    if resolved.is_empty() {
+        return false;
+    }
+    let service = config.service.all_names();
+    let hosts = config.nodes.iter().map(|node| node.host.as_str());
+    let cluster_addresses = join_all(service.iter().map(Domain::as_str).chain(hosts).map(addresses)).await;
+    cluster_addresses
+        .iter()
+        .any(|cluster_addresses| !cluster_addresses.is_disjoint(&resolved))
+}
+
+/// Returns an empty set if the system resolver fails or times out.
+async fn addresses(host: &str) -> BTreeSet<IpAddr> {
+    let found = timeout(NAME_RESOLVE_TIMEOUT, lookup_host((host, 0))).await;
+    found
+        .into_iter()
+        .flatten()
+        .flatten()
+        .map(|address| address.ip())
+        .collect()
+}

@@ -1,0 +1,117 @@
+//! Password log-in, and the connections on which it is allowed.
+//!
+//! Invariant: a user cannot log in to act as another user.
+
+use std::net::IpAddr;
+
+use auth::{LoggedIn, LoginError, Pass, report_denial};
+use line_wire::{AuthPolicy, Tls};
+use mail_model::{Address, PlainCredentials};
+use net::budget::ReachedLimit;
+use net::connection::Connection;
+
+use crate::SessionContext;
+
+/// Whether a client may send a password now: the connection is secure, or the operator has allowed its network (DESIGN D22).
+pub fn accepts_passwords(connection: &Connection, context: &SessionContext) -> bool {
+    let allowed_networks = &context.settings.plaintext_passwords_from;
+    connection.is_secure() || allowed_networks.contains(connection.peer().ip())
+}
+
+/// The initial TLS state of a connection.
+pub fn tls_state(connection: &Connection) -> Tls {
+    match (connection.is_secure(), connection.can_start_tls()) {
+        (true, _) => Tls::Active,
+        (false, true) => Tls::Offered,
+        (false, false) => Tls::Absent,
+    }
+}
+
+/// Offers log-in only where it can succeed (incident i20): where passwords are accepted now, or will be after STARTTLS.
+pub fn auth_policy(connection: &Connection, context: &SessionContext) -> AuthPolicy {
+    if accepts_passwords(connection, context) {
+        AuthPolicy::Offered
+    } else if connection.can_start_tls() {
+        AuthPolicy::AfterTls
+    } else {
+        AuthPolicy::Hidden
+    }
+}
+
+/// The value of [`LoginClient::protocol`] on the IMAP ports.
+pub const IMAP: &str = "imap";
+
+/// A client that wants to log in.
+#[derive(Clone, Copy)]
+pub struct LoginClient<'a> {
+    /// The node's services that sessions share.
+    pub context: &'a SessionContext,
+    /// The protocol's name in the log and in the list of sessions.
+    pub protocol: &'static str,
+    /// The connection on which the login is attempted.
+    pub connection: &'a Connection,
+}
+
+/// A logged-in user. The session continues while the pass is valid.
+pub type Admitted = (LoggedIn, Pass);
+
+impl LoginClient<'_> {
+    /// The client's IP address, without the port.
+    pub fn peer(self) -> IpAddr {
+        self.connection.peer().ip()
+    }
+
+    /// Checks a name and a password.
+    pub async fn log_in(self, credentials: &PlainCredentials) -> Result<Admitted, LoginError> {
+        let PlainCredentials {
+            authzid,
+            authcid,
+            password,
+        } = credentials;
+        let user = self.context.auth.log_in(authcid, password, self.peer()).await;
+        self.admit(authcid, user.and_then(|user| check_authzid(authzid, authcid, user)))
+    }
+
+    /// The last step of every log-in. Issues a pass if the account may have another connection, and logs a refusal. `name` is the
+    /// name that the client sent.
+    pub fn admit(self, name: &str, user: Result<LoggedIn, LoginError>) -> Result<Admitted, LoginError> {
+        let (context, peer) = (self.context, self.peer());
+        let user = user.inspect_err(|error| report_denial(&context.refusals, self.protocol, peer, name, error))?;
+        if !self.connection.try_assign_account(user.account) {
+            context.refusals.report(ReachedLimit::AccountConnections, peer);
+            return Err(LoginError::TooManyConnections);
+        }
+        let pass = context.access.admit(&user, self.protocol, peer);
+        Ok((user, pass))
+    }
+}
+
+/// Returns `user`, who has proved the password of `authcid`. Fails if `authzid` names somebody else.
+pub(crate) fn check_authzid(authzid: &str, authcid: &str, user: LoggedIn) -> Result<LoggedIn, LoginError> {
+    match is_same_user(authzid, authcid, &user.address) {
+        true => Ok(user),
+        false => Err(LoginError::Denied),
+    }
+}
+
+/// Whether `authzid` (RFC 4616) names the user who logs in.
+fn is_same_user(authzid: &str, authcid: &str, address: &Address) -> bool {
+    let is_address = || Address::new(authzid).is_ok_and(|named| named == *address);
+    authzid.is_empty() || authzid.eq_ignore_ascii_case(authcid) || is_address()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn authzid_of_another_user_is_rejected() {
+        let address = Address::new("ann@a.org").unwrap();
+        for same_user in ["", "Ann", "ann@A.org"] {
+            assert!(is_same_user(same_user, "ann", &address), "{same_user}");
+        }
+        for other in ["bob", "bob@a.org", "ann@b.org"] {
+            assert!(!is_same_user(other, "ann", &address), "{other}");
+        }
+    }
+}

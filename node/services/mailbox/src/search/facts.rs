@@ -1,0 +1,188 @@
+//! Three-valued evaluation of a filter on the data read so far: true, false or unknown.
+
+use mail_message::{EnvelopeAddress, Structure, TextMatch, decode_text};
+use mail_model::CalendarDate;
+use mailstore::front::ViewEntry;
+use mailstore::record::{ColdRow, HotRow};
+use node_base::time_zone::ClusterZone;
+
+use super::criteria::Predicate;
+use crate::AddressField;
+
+/// The data read so far for one message.
+#[derive(Clone, Copy)]
+pub(super) struct MessageData<'a> {
+    entry: ViewEntry<'a>,
+    is_recent: bool,
+    hot: Option<&'a HotRow>,
+    /// The cold row, and the time zone in which the save date is compared.
+    cold: Option<(&'a ColdRow, &'a ClusterZone)>,
+    structure: Option<&'a Structure>,
+    strings: Option<&'a StringMatches>,
+}
+
+/// Which strings were found in a message.
+pub(super) struct StringMatches {
+    /// One result for each of the criteria's strings.
+    pub(super) texts: Vec<bool>,
+    /// One result for each of the criteria's header fields.
+    pub(super) fields: Vec<bool>,
+}
+
+impl<'a> MessageData<'a> {
+    pub(super) fn from_view(entry: ViewEntry<'a>, recent: bool) -> Self {
+        Self {
+            entry,
+            is_recent: recent,
+            hot: None,
+            cold: None,
+            structure: None,
+            strings: None,
+        }
+    }
+
+    pub(super) fn with_row(self, hot: &'a HotRow) -> Self {
+        let hot = Some(hot);
+        Self { hot, ..self }
+    }
+
+    pub(super) fn with_cold_row(self, cold: &'a ColdRow, zone: &'a ClusterZone) -> Self {
+        let cold = Some((cold, zone));
+        Self { cold, ..self }
+    }
+
+    pub(super) fn with_structure(self, structure: &'a Structure) -> Self {
+        let structure = Some(structure);
+        Self { structure, ..self }
+    }
+
+    pub(super) fn with_strings(self, strings: &'a StringMatches) -> Self {
+        let strings = Some(strings);
+        Self { strings, ..self }
+    }
+
+    /// Evaluates `predicate`. Returns `None` if the result is not known yet.
+    pub(super) fn evaluate(&self, predicate: &Predicate) -> Option<bool> {
+        match predicate {
+            Predicate::All => Some(true),
+            Predicate::Nothing => Some(false),
+            Predicate::And(tests) => self.evaluate_all(tests),
+            Predicate::Or(one, other) => match (self.evaluate(one), self.evaluate(other)) {
+                (Some(true), _) | (_, Some(true)) => Some(true),
+                (Some(false), Some(false)) => Some(false),
+                _ => None,
+            },
+            Predicate::Not(predicate) => self.evaluate(predicate).map(|holds| !holds),
+            Predicate::Flag(flag) => Some(self.entry.flags.contains(*flag)),
+            Predicate::Recent => Some(self.is_recent),
+            Predicate::Keyword(number) => Some(self.entry.keywords.contains(*number)),
+            Predicate::Uid(numbers) => Some(numbers.contains(self.entry.uid.get())),
+            Predicate::Received(days) => self
+                .hot
+                .map(|hot| days.contains(&CalendarDate::of(hot.date).epoch_days())),
+            Predicate::ReceivedBy(second) => self.hot.map(|hot| hot.date.utc_seconds <= *second),
+            Predicate::ModSeq(modseq) => self.hot.map(|hot| hot.modseq >= *modseq),
+            Predicate::Saved(days) => self
+                .cold
+                .map(|(cold, zone)| days.contains(&CalendarDate::of(zone.internal_date(cold.saved_ms)).epoch_days())),
+            Predicate::EmailId(id) => self.cold.map(|(cold, _)| cold.email.to_string() == *id),
+            Predicate::ThreadId(id) => self.cold.map(|(cold, _)| cold.thread.to_string() == *id),
+            Predicate::Larger(size) => self.hot.map(|hot| u64::from(hot.size) > *size),
+            Predicate::Smaller(size) => self.hot.map(|hot| u64::from(hot.size) < *size),
+            Predicate::Sent(days) => self.structure.map(|structure| {
+                let sent = structure.sent_date();
+                sent.is_some_and(|sent| days.contains(&sent.day()))
+            }),
+            Predicate::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
+            Predicate::Address(field, text, number) => in_addresses(self.structure?, *field, text)
+                .or_else(|| self.strings.map(|strings| is_match_at(&strings.fields, *number))),
+            Predicate::Field(number) => self.strings.map(|strings| is_match_at(&strings.fields, *number)),
+            Predicate::Text(number) => self.strings.map(|strings| is_match_at(&strings.texts, *number)),
+        }
+    }
+
+    fn evaluate_all(&self, tests: &[Predicate]) -> Option<bool> {
+        let mut result = Some(true);
+        for test in tests {
+            match self.evaluate(test) {
+                Some(true) => {}
+                Some(false) => return Some(false),
+                None => result = None,
+            }
+        }
+        result
+    }
+}
+
+fn is_match_at(found: &[bool], number: usize) -> bool {
+    found.get(number).copied().unwrap_or(false)
+}
+
+fn in_subject(structure: &Structure, text: &TextMatch) -> bool {
+    let subject = structure.envelope().and_then(|envelope| envelope.subject.as_ref());
+    // An empty string matches if the field is present.
+    subject.is_some_and(|subject| text.clone().push(&decode_text(subject)))
+}
+
+/// Whether an address in the field contains the text. `None` if none does and the envelope may omit addresses.
+fn in_addresses(structure: &Structure, field: AddressField, text: &TextMatch) -> Option<bool> {
+    let Some(envelope) = structure.envelope() else {
+        return Some(false);
+    };
+    let list = match field {
+        AddressField::From => &envelope.from,
+        AddressField::To => &envelope.to,
+        AddressField::Cc => &envelope.cc,
+        AddressField::Bcc => &envelope.bcc,
+    };
+    let is_found = list.iter().any(|address| text.clone().push(&display_address(address)));
+    (is_found || envelope.has_all_addresses()).then_some(is_found)
+}
+
+/// An address as people write it: `name <mailbox@host>`.
+fn display_address(address: &EnvelopeAddress) -> String {
+    let text = |part: &Option<mail_message::RawText>| part.as_deref().map(decode_text).unwrap_or_default();
+    let (name, mailbox) = (text(&address.name), text(&address.mailbox));
+    match &address.host {
+        Some(_) => format!("{name} <{mailbox}@{}>", text(&address.host)),
+        None => format!("{name} {mailbox}"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::{SystemFlags, Uid};
+    use mailstore::record::KeywordBits;
+
+    use super::*;
+
+    #[test]
+    fn result_is_unknown_only_if_known_terms_do_not_decide_it() {
+        let entry = ViewEntry {
+            uid: Uid::MIN,
+            flags: SystemFlags::SEEN,
+            keywords: &KeywordBits::NONE,
+        };
+        let data = MessageData::from_view(entry, false);
+        let (yes, no) = (
+            || Predicate::Flag(SystemFlags::SEEN),
+            || Predicate::Flag(SystemFlags::DELETED),
+        );
+        let unknown = || Predicate::Text(0);
+        let or = |one, other| Predicate::Or(Box::new(one), Box::new(other));
+        assert_eq!(data.evaluate(&Predicate::And(vec![unknown(), no()])), Some(false));
+        assert_eq!(data.evaluate(&Predicate::And(vec![unknown(), yes()])), None);
+        assert_eq!(data.evaluate(&or(unknown(), yes())), Some(true));
+        assert_eq!(data.evaluate(&or(unknown(), no())), None);
+        assert_eq!(data.evaluate(&Predicate::Not(Box::new(unknown()))), None);
+        let strings = StringMatches {
+            texts: vec![true],
+            fields: Vec::new(),
+        };
+        assert_eq!(
+            data.with_strings(&strings)
+                .evaluate(&Predicate::Not(Box::new(unknown()))),
+            Some(false)
+        );
+    }
+}

@@ -1,0 +1,61 @@
+//! The last pass, which reads a message once and looks for all strings at the same time.
+
+use mail_message::{Field, FieldReader, Structure, TextSearch};
+use mailstore::Account;
+use mailstore::query::Details;
+
+use super::criteria::Criteria;
+use super::facts::StringMatches;
+use crate::Error;
+use crate::limits::{SEARCH_BYTES_PER_YIELD, SEARCH_FIELD_BYTES_MAX};
+use crate::operation::Operation;
+
+/// Looks for the strings and fields of `criteria`. Reads no more of the message than it needs.
+pub(super) async fn scan(
+    criteria: &Criteria,
+    account: &Account,
+    details: &Details,
+    structure: &Structure,
+    operation: &mut Operation<'_>,
+) -> Result<StringMatches, Error> {
+    let prefix_len = details.cold.prefix.len() as u64;
+    let strings: Vec<_> = criteria
+        .strings
+        .iter()
+        .map(|(scope, text)| (*scope, text.as_str()))
+        .collect();
+    let names: Vec<_> = criteria.fields.iter().map(|(name, _)| name.as_str()).collect();
+    let range = if strings.is_empty() {
+        structure.header_range(0, prefix_len).unwrap_or_default()
+    } else {
+        0..u64::MAX
+    };
+    let mut texts = TextSearch::new(structure, prefix_len, &strings);
+    let mut fields = FieldReader::new(&names, SEARCH_FIELD_BYTES_MAX);
+    let (mut texts_done, mut fields_done) = (strings.is_empty(), names.is_empty());
+    let mut reader = account.read(details, range);
+    while !(texts_done && fields_done) {
+        let Some(octets) = reader.next().await? else { break };
+        for chunk in octets.chunks(SEARCH_BYTES_PER_YIELD) {
+            texts_done = texts_done || texts.push(chunk);
+            fields_done = fields_done || fields.push(chunk);
+            tokio::task::yield_now().await;
+        }
+        operation.check().await?;
+    }
+    Ok(StringMatches {
+        texts: texts.finish(),
+        fields: in_fields(criteria, &fields.finish()),
+    })
+}
+
+fn in_fields(criteria: &Criteria, fields: &[Field]) -> Vec<bool> {
+    let criteria_fields = criteria.fields.iter();
+    let found = criteria_fields.map(|(name, text)| {
+        let mut matching_fields = fields
+            .iter()
+            .filter(|field| field.name.eq_ignore_ascii_case(name.as_bytes()));
+        matching_fields.any(|field| text.clone().push(&field.text()))
+    });
+    found.collect()
+}

@@ -1,0 +1,196 @@
+//! The identity of this node and its view of the cluster, for the services that need them.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Instant;
+
+use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow};
+use cluster_config::{BootstrapPlan, ClusterConfig};
+use mail_model::{Level, NodeId, ShelfId, is_majority};
+use node_base::events::{AllowedLevel, Journal};
+use node_base::names::Names;
+use node_base::replicator::NodeReplicator;
+use placement::crowded_nodes_after_moves;
+use replication::{ClockStatus, Health, ReplicaStatus};
+use shelf::SharedPool;
+use tokio::sync::watch;
+
+use crate::keys::OwnKey;
+use crate::machines::Machines;
+use crate::shelves::{ShelfHandle, Shelves};
+use crate::upkeep::DirectoryView;
+
+/// Builds the status report of this node. The `node` crate provides the function, because only that crate knows all services.
+pub type ReportFn = Arc<dyn Fn() -> NodeReport + Send + Sync>;
+
+/// The local node as a member of the cluster.
+pub struct NodeContext {
+    /// The plan from which the cluster was bootstrapped.
+    pub plan: BootstrapPlan,
+    /// Identifies this node in the cluster.
+    pub id: NodeId,
+    /// The name of this node.
+    pub name: String,
+    /// The cluster file as it was at startup.
+    pub config: ClusterConfig,
+    /// When this run of the node began.
+    pub started: Instant,
+    /// Maps node and shelf ids to names.
+    pub names: Arc<Names>,
+    /// This node's view of the nodes, shelves and keys of the cluster.
+    pub machines: Arc<Machines>,
+    /// The shelves that this node manages.
+    pub shelves: Arc<Shelves>,
+    /// The resources that the shelves share.
+    pub pool: SharedPool,
+    /// The key that other nodes and administrators see.
+    pub key: Arc<OwnKey>,
+    /// Runs the local replicas and gives access to the groups.
+    pub replicator: NodeReplicator,
+    /// Records the events of this node.
+    pub journal: Journal,
+    /// The replica placement, as last read from the directory.
+    pub directory_view: watch::Sender<DirectoryView>,
+    /// The shelves of the cluster that were recently nearly full.
+    pub nearly_full_shelves: watch::Sender<BTreeSet<ShelfId>>,
+    /// The highest level that this release supports.
+    pub max_known_level: Level,
+    /// The level that the cluster may use.
+    pub allowed_level: AllowedLevel,
+    /// Turns true when the node begins to shut down.
+    pub stopping: watch::Receiver<bool>,
+}
+
+impl NodeContext {
+    /// The cluster file with the nodes that the cluster has now.
+    pub fn cluster(&self) -> ClusterConfig {
+        self.machines.current().complete_config(&self.config)
+    }
+
+    /// The status of each shelf of this node.
+    pub fn shelf_rows(&self) -> Vec<ShelfRow> {
+        self.shelves.iter().map(|shelf| self.shelf_row(&shelf)).collect()
+    }
+
+    /// The status of each replica of this node, without the idle ones.
+    pub fn replica_rows(&self) -> Vec<ReplicaRow> {
+        let (statuses, health) = (self.replicator.status(), self.replicator.health());
+        let view = self.directory_view.borrow().clone();
+        let active = statuses
+            .iter()
+            .filter(|status| !view.is_idle(status.group, status.replica));
+        active.map(|status| self.replica_row(status, &health)).collect()
+    }
+
+    /// See [`NodeReport::crowding`].
+    pub fn crowding(&self) -> Vec<(u32, String)> {
+        let groups = self.directory_view.borrow().groups.clone();
+        let crowded = groups.iter().flat_map(|(group, rows)| {
+            let nodes = crowded_nodes_after_moves(rows, self.machines.current().nodes.len()).into_iter();
+            nodes.map(|node| (group.0, self.names.node(node)))
+        });
+        crowded.collect()
+    }
+
+    /// Returns the status of one shelf of this node.
+    pub fn shelf_row(&self, shelf: &ShelfHandle) -> ShelfRow {
+        let groups = self.directory_view.borrow().groups.clone();
+        let mut rows = groups.values().flatten();
+        shelf.row(rows.all(|row| row.retired || row.place.shelf != shelf.id))
+    }
+
+    /// The replicas that run on a shelf of this node.
+    pub fn replicas_on(&self, shelf: ShelfId) -> Vec<ReplicaRow> {
+        let (statuses, health) = (self.replicator.status(), self.replicator.health());
+        let on_shelf = statuses.iter().filter(|status| {
+            let mut members = status.members.iter();
+            members.any(|(replica, place, _)| *replica == status.replica && place.shelf == shelf)
+        });
+        on_shelf.map(|status| self.replica_row(status, &health)).collect()
+    }
+
+    /// Describes the problem with this node's clock, if there is one.
+    pub fn clock_warning(&self) -> Option<String> {
+        clock_warning(self.replicator.clock())
+    }
+
+    fn replica_row(&self, status: &ReplicaStatus, health: &Health) -> ReplicaRow {
+        // A leader without a majority accepts no changes, although Raft still calls it the leader.
+        let reachability = status
+            .members
+            .iter()
+            .map(|(_, place, votes)| (*votes, !health.is_bad(*place)));
+        let groups = self.directory_view.borrow().groups.clone();
+        let rows = || groups.get(&status.group).into_iter().flatten();
+        let members = status.members.iter().map(|(replica, place, votes)| MemberRow {
+            replica: replica.0,
+            node: self.names.node(place.node),
+            shelf: self.names.shelf(place.shelf),
+            votes: votes.new,
+            voted: votes.old,
+            given_up: rows().any(|row| row.replica == *replica && row.retired),
+        });
+        ReplicaRow {
+            replica: status.replica.0,
+            group: status.group.0,
+            leads: status.leads && is_majority(reachability),
+            term: status.term,
+            committed_index: status.committed_index,
+            applied_index: status.applied_index,
+            members: members.collect(),
+            stopped: status.stopped.clone(),
+        }
+    }
+
+    /// Returns the reason why no client should be sent to this node, if there is one.
+    pub fn unhealthy_reason(&self) -> Option<&'static str> {
+        if *self.stopping.borrow() {
+            return Some("stopping");
+        }
+        let any_in_use = self.shelves.iter().any(|shelf| shelf.is_in_use());
+        (!any_in_use).then_some("no shelf is in use")
+    }
+}
+
+/// Describes the problem with a clock, if there is one.
+fn clock_warning(clock: ClockStatus) -> Option<String> {
+    let seconds = |ms: i64| {
+        let direction = if ms < 0 { "behind" } else { "ahead" };
+        format!("{} s {direction}", ms.unsigned_abs() / 1_000)
+    };
+    if let Some(jumped_ms) = clock.jumped_ms {
+        let offset = seconds(jumped_ms);
+        return Some(format!(
+            "its clock has jumped {offset}; the new time is not used for expiry until it is confirmed"
+        ));
+    }
+    let offset = seconds(clock.ahead_ms);
+    clock.is_skewed.then(|| {
+        format!("its clock is {offset} relative to the other nodes; it does not lead until the clock is corrected")
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn clock_warning_describes_skew_and_jumps() {
+        assert_eq!(clock_warning(ClockStatus::default()), None);
+        let skewed = ClockStatus {
+            ahead_ms: -7_400,
+            is_skewed: true,
+            jumped_ms: None,
+        };
+        let warning = clock_warning(skewed).unwrap();
+        assert!(
+            warning.starts_with("its clock is 7 s behind relative to the other nodes"),
+            "{warning}"
+        );
+        let jumped = ClockStatus {
+            jumped_ms: Some(7_200_000),
+            ..ClockStatus::default()
+        };
+        assert!(clock_warning(jumped).unwrap().contains("jumped 7200 s ahead"));
+    }
+}

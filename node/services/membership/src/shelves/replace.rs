@@ -1,0 +1,58 @@
+//! Replaces a lost shelf with a new one. All checks precede the first write, so a refusal has no side effects.
+
+use anyhow::{Context, bail};
+use nix::unistd::{AccessFlags, access};
+use shelf::{ShelfConfig, ShelfLabel};
+use tokio::sync::SemaphorePermit;
+use tokio::task::spawn_blocking;
+
+use super::{ShelfHandle, mount};
+
+/// A directory that has passed the checks for a new shelf. Nothing is written yet.
+pub struct Replacement<'a> {
+    shelf: &'a ShelfHandle,
+    _permit: SemaphorePermit<'a>,
+}
+
+impl ShelfHandle {
+    /// Waits for any other replacement to end, then checks the shelf's directory. Returns `None` if a new shelf is already being
+    /// created in that directory.
+    ///
+    /// # Errors
+    /// When the directory is not empty or not writable, or no disk seems to be mounted and that risk is not accepted.
+    pub async fn prepare_replacement(&self, accept_risk: bool) -> anyhow::Result<Option<Replacement<'_>>> {
+        let permit = self.replacement_permit.acquire().await?;
+        let config = self.config.clone();
+        let check_task = spawn_blocking(move || match shelf::is_reserved(&config.dir) {
+            true => Ok(false),
+            false => check(&config, &[], accept_risk).map(|()| true),
+        });
+        Ok(check_task.await??.then_some(Replacement {
+            shelf: self,
+            _permit: permit,
+        }))
+    }
+}
+
+impl Replacement<'_> {
+    /// Marks the directory for a new shelf. The supervisor creates the new shelf during its next examination.
+    pub async fn reserve(self) -> anyhow::Result<()> {
+        let (label, dir) = (ShelfLabel::new(&self.shelf.name, 0), self.shelf.config.dir.clone());
+        Ok(spawn_blocking(move || shelf::reserve(&label, &dir)).await??)
+    }
+}
+
+/// Checks whether a new shelf may be created in this directory. The new shelf should not share a file system with
+/// `other_shelves`.
+pub(super) fn check(config: &ShelfConfig, other_shelves: &[String], accept_risk: bool) -> anyhow::Result<()> {
+    let ShelfConfig { name, dir, .. } = config;
+    shelf::check_reservable(&ShelfLabel::new(name, 0), dir)?;
+    if let Some(warning) = mount::unmounted_warning(config, other_shelves).filter(|_| !accept_risk) {
+        bail!(
+            "shelf {name}: {warning}; is its disk mounted? Nothing was changed. To make it there anyway, add --accept-risk"
+        );
+    }
+    let writable_dir = dir.parent().filter(|_| !dir.exists()).unwrap_or(dir);
+    access(writable_dir, AccessFlags::W_OK)
+        .with_context(|| format!("the node cannot write to {}", writable_dir.display()))
+}

@@ -1,0 +1,206 @@
+//! Keeps every group complete (DESIGN D7, D15). The crate `placement` decides, the directory records the decisions, and this
+//! module carries them out. `docs/developer/shelves.md` lists the stages of a replica, and the state that a crash in each stage
+//! leaves behind.
+//!
+//! Invariants
+//! - Every step is idempotent, and is repeated until the directory says that it is done.
+//! - A replica runs only after it is durable on its shelf.
+//! - While the system group has no quorum, nothing changes. Groups continue with their current members.
+
+mod groups;
+mod levels;
+mod moves;
+mod retire;
+mod seats;
+mod shelves;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use cluster_directory::{Directory, Read, Subject, Topology};
+use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
+use node_base::events::{AllowedLevel, EventKind, Journal};
+use node_base::names::Names;
+use node_base::replicator::NodeReplicator;
+use node_base::worker::Worker;
+use placement::{Assignment, Groups, Planner, RetiredReplicaIds, SeatPlanner, Seats, by_group, group_plan};
+use replication::GroupClient;
+use tokio::sync::watch;
+use tokio::time::{sleep, timeout};
+
+use self::levels::Levels;
+pub use self::retire::{RetireError, retire_all_but, retire_shelf};
+use crate::limits::{PLACEMENT_INTERVAL, PLACEMENT_INTERVAL_MIN, WATCHED_NODES_INTERVAL};
+use crate::machines::Machines;
+use crate::shelves::Shelves;
+
+/// The worker that plans and carries out replica placement.
+pub struct Upkeep {
+    /// The node that this worker runs on.
+    pub node: NodeId,
+    /// The highest level that this binary supports.
+    pub supported_level: Level,
+    /// Maps node and shelf ids to names.
+    pub names: Arc<Names>,
+    /// This node's view of the nodes, shelves and keys of the cluster.
+    pub machines: Arc<Machines>,
+    /// Holds the replica placement.
+    pub directory: Directory,
+    /// Runs the local replicas and gives access to the groups.
+    pub replicator: NodeReplicator,
+    /// The shelves that this node manages.
+    pub shelves: Arc<Shelves>,
+    /// Records the events of this worker.
+    pub journal: Journal,
+    /// Publishes the state read from the directory.
+    pub view: watch::Sender<DirectoryView>,
+    /// Publishes which shelves were recently nearly full.
+    pub nearly_full: watch::Sender<BTreeSet<ShelfId>>,
+    /// Records the level that the cluster may use.
+    pub allowed_level: AllowedLevel,
+    /// How long a shelf or node may be unreachable before its replicas are recreated elsewhere.
+    pub replace_after: Duration,
+}
+
+/// The placement state, as last read from the directory.
+#[derive(Clone, Default)]
+pub struct DirectoryView {
+    /// Every replica.
+    rows: Arc<[Assignment]>,
+    /// The same rows, indexed by group. There may be hundreds of groups, and each is checked every second.
+    pub groups: Arc<Groups>,
+    levels: Arc<Levels>,
+    /// The seat goal of the cluster, and the groups that accept no accounts yet.
+    pub seats: Arc<Seats>,
+    retired_ids: Arc<RetiredReplicaIds>,
+    /// The index up to which this node had applied the directory's log when the view was read.
+    pub applied_index: u64,
+}
+
+impl DirectoryView {
+    /// Returns all groups except those that are still forming.
+    pub fn open_groups(&self) -> impl Iterator<Item = GroupId> {
+        self.groups
+            .keys()
+            .copied()
+            .filter(|group| !self.seats.forming.contains(group))
+    }
+
+    /// Whether a replica is unused: its group is still forming, or its seat has been removed.
+    pub fn is_idle(&self, group: GroupId, replica: ReplicaId) -> bool {
+        self.seats.forming.contains(&group) || self.retired_ids.contains(replica)
+    }
+}
+
+#[async_trait]
+impl Worker for Upkeep {
+    const NAME: &'static str = "upkeep";
+
+    /// Runs until the task is aborted.
+    async fn work(&self) {
+        let (view_tx, view_rx) = (self.view.clone(), self.view.subscribe());
+        let shelves = self.maintain_shelves(view_rx.clone());
+        // Run concurrently: a hung disk blocks only its own shelf, and a slow comparison blocks nothing else.
+        tokio::join!(
+            self.watch_directory(view_tx),
+            shelves,
+            self.maintain_groups(view_rx.clone())
+        );
+    }
+}
+
+impl Upkeep {
+    /// Reads the directory whenever it changes, and wakes shelves and groups at least every second. Plans successors while this
+    /// node leads the system group.
+    async fn watch_directory(&self, view_tx: watch::Sender<DirectoryView>) {
+        let started = Instant::now();
+        let mut planner = Planner::new(self.replace_after, started.elapsed());
+        let mut seat_planner = SeatPlanner::default();
+        let (mut topology, mut read_token) = (None, None);
+        let (mut last_inventory, mut nodes_updated_at) = (self.machines.current(), started);
+        loop {
+            // Debounce: changes often come in bursts.
+            sleep(PLACEMENT_INTERVAL_MIN).await;
+            let changed = self.replicator.wait_applied_beyond(GroupId::SYSTEM, read_token);
+            let _ = timeout(PLACEMENT_INTERVAL, changed).await;
+            // This also stops retired replicas of the directory. Otherwise this node would act on a stale directory.
+            self.replicator.stop_retired().await;
+            // The topology is large, so it is read only after a change.
+            let applied = self.replicator.applied(GroupId::SYSTEM);
+            let needs_reload = applied.is_none()
+                || applied != read_token
+                || !topology.as_ref().is_some_and(|cached| self.is_newest(cached));
+            if needs_reload {
+                (topology, read_token) = (self.read_directory(&view_tx).await, applied);
+            } else {
+                // Wake the shelf and group tasks, so that they retry the steps that failed.
+                view_tx.send_modify(|_| {});
+            }
+            let inventory = self.machines.current();
+            if needs_reload
+                || !Arc::ptr_eq(&inventory, &last_inventory)
+                || nodes_updated_at.elapsed() >= WATCHED_NODES_INTERVAL
+            {
+                self.replicator
+                    .set_nodes(inventory.nodes.iter().map(|node| node.id).collect());
+                (last_inventory, nodes_updated_at) = (inventory, Instant::now());
+            }
+            if let Some(topology) = &topology {
+                self.report_version(topology).await;
+                self.plan(&mut planner, &mut seat_planner, topology, started.elapsed())
+                    .await;
+            }
+            if !self.replicator.leads(GroupId::SYSTEM) {
+                planner.reset_timers(started.elapsed());
+            }
+        }
+    }
+
+    /// Whether `topology` comes from the newest known directory. A superseded directory lacks all later decisions.
+    fn is_newest(&self, topology: &Topology) -> bool {
+        let recovered_ms = topology.cluster.recovered_ms.unwrap_or(0);
+        self.replicator.is_newest_directory(recovered_ms)
+    }
+
+    /// Reads the topology from the directory, and publishes it within this node.
+    async fn read_directory(&self, view_tx: &watch::Sender<DirectoryView>) -> Option<Topology> {
+        let as_of = self.replicator.applied(GroupId::SYSTEM).map_or(0, |token| token.0);
+        let topology = match self.directory.topology(Read::Local).await {
+            Ok(topology) => topology.filter(|topology| self.is_newest(topology))?,
+            Err(error) => {
+                tracing::debug!(%error, "failed to read the directory, placement is postponed");
+                return None;
+            }
+        };
+        self.machines.merge_topology(&topology);
+        // Every node sees the new level, but only the leader records the event.
+        let event = self.allowed_level.update(&topology.cluster.level_mark());
+        if let Some(event) = event.filter(|_| self.replicator.leads(GroupId::SYSTEM)) {
+            let subject = Subject::Group(GroupId::SYSTEM);
+            self.journal.record(EventKind::LevelRaised, subject, event);
+        }
+        let rows = topology.assignments();
+        let groups = by_group(&rows);
+        let levels = Levels::from_topology(&topology);
+        let plans = groups
+            .iter()
+            // No request may reach a group that can still be discarded.
+            .filter(|(group, _)| !topology.seats.forming.contains(group))
+            .map(|(group, rows)| group_plan(rows, *group, levels.group_level(*group)));
+        self.replicator.set_placement(plans.collect(), topology.given_up());
+        for shelf in self.shelves.iter() {
+            shelf.set_drained(topology.is_drained(shelf.id));
+        }
+        view_tx.send_replace(DirectoryView {
+            rows: rows.into(),
+            groups: groups.into(),
+            levels: levels.into(),
+            seats: topology.seats.clone().into(),
+            retired_ids: topology.deleted_replicas.clone().into(),
+            applied_index: as_of,
+        });
+        Some(topology)
+    }
+}

@@ -1,0 +1,125 @@
+//! Runs the planner, and records its decisions in the directory and the journal.
+
+use std::time::Duration;
+
+use cluster_directory::{ReplaceReplica, SteerRebalance, Subject, Topology};
+use mail_model::{GroupId, Level};
+use node_base::clock::now_ms;
+use node_base::events::EventKind;
+use placement::{Decisions, Move, MoveReason, Planner, PlannerInput, RebalanceCommand, SeatPlanner};
+use replication::GroupClient;
+
+use super::Upkeep;
+use super::retire::retire;
+
+impl Upkeep {
+    /// Updates the planner on every node. Only the node that leads the system group asks the planner for decisions.
+    pub(super) async fn plan(
+        &self,
+        planner: &mut Planner,
+        seats: &mut SeatPlanner,
+        topology: &Topology,
+        now: Duration,
+    ) {
+        let (groups, health) = (self.view.borrow().groups.clone(), self.replicator.health());
+        let sites = self.machines.current().shelf_sites();
+        let input = PlannerInput {
+            sites: &sites,
+            groups: &groups,
+            shelves: health.conditions(&sites, |shelf| topology.drain(shelf)),
+        };
+        let rebalance = topology.rebalance.unwrap_or_default();
+        planner.set_rebalance(rebalance, now);
+        self.nearly_full
+            .send_replace(planner.record_free_space(&input.shelves, now));
+        if !self.replicator.leads(GroupId::SYSTEM) {
+            return;
+        }
+        seats.set_long_unavailable(planner.long_unavailable_shelves(now));
+        let groups_with_seat_changes = self.plan_seats(seats, &input, topology, now).await;
+        let mut decisions = planner.plan(&input, now, now_ms());
+        decisions
+            .moves
+            .retain(|planned_move| !groups_with_seat_changes.contains(&planned_move.from.group));
+        // Below `Level::GROWTH` the same moves are made, but they are not counted.
+        if let Some(steer) = decisions
+            .rebalance_command
+            .filter(|_| topology.cluster.level >= Level::GROWTH)
+        {
+            self.record_rebalance_state(steer, rebalance.moved).await;
+        }
+        self.apply_decisions(decisions).await;
+    }
+
+    async fn record_rebalance_state(&self, steer: RebalanceCommand, moved_count: u64) {
+        if let Err(error) = self.directory.change(SteerRebalance { command: steer }).await {
+            return tracing::warn!(?steer, %error, "failed to record the state of the rebalance, will retry");
+        }
+        if matches!(steer, RebalanceCommand::Finish { .. }) && moved_count > 0 {
+            let text = format!("the rebalance is finished; replicas moved: {moved_count}");
+            self.journal
+                .record(EventKind::Rebalanced, Subject::Group(GroupId::SYSTEM), text);
+        }
+    }
+
+    async fn apply_decisions(&self, decisions: Decisions) {
+        for (row, reason) in decisions.abandoned {
+            let (group, replica) = (row.group, row.replica);
+            match retire(&self.directory, replica).await {
+                Ok(()) => tracing::info!(%group, %replica, reason, "retired a successor"),
+                Err(error) => tracing::warn!(%group, %replica, reason, %error, "failed to retire a successor"),
+            }
+        }
+        for row in decisions.unplaceable {
+            let place = self.names.qualified_shelf(row.place.shelf);
+            tracing::warn!(group = %row.group, place, "no shelf can take the place of a replica that is lost or drained");
+        }
+        if decisions.too_many_losses {
+            let text = "many shelves were lost within ten minutes: no lost replica is replaced for now, an administrator must investigate";
+            self.journal.record(EventKind::Losses, Subject::Node(self.node), text);
+        }
+        for planned_move in decisions.moves {
+            self.record_move(planned_move).await;
+        }
+    }
+
+    async fn record_move(
+        &self,
+        Move {
+            from,
+            to,
+            reason: move_reason,
+        }: Move,
+    ) {
+        let (group, replica, shelf) = (from.group, from.replica, to);
+        if let Err(error) = self.directory.change(ReplaceReplica { replica, shelf }).await {
+            return tracing::warn!(%replica, %error, "failed to record a successor in the directory");
+        }
+        let (source, destination) = (
+            self.names.qualified_shelf(from.place.shelf),
+            self.names.qualified_shelf(to),
+        );
+        let text = match move_reason {
+            MoveReason::Lost => {
+                format!("group {group} has lost its replica on {source}, and gets a new one on {destination}")
+            }
+            MoveReason::Away => {
+                format!(
+                    "the replica of group {group} on {source} has been unavailable for a long time: the group gets a new replica on {destination}"
+                )
+            }
+            MoveReason::Crowded => {
+                format!("group {group} is less safe than it can be: its replica moves from {source} to {destination}")
+            }
+            MoveReason::Drained => format!("{source} is drained: the replica of group {group} moves to {destination}"),
+            MoveReason::Filling => format!("{source} fills up: the replica of group {group} moves to {destination}"),
+            MoveReason::Spread => {
+                format!(
+                    "the replica of group {group} moves from {source} to {destination}, so that replicas are spread better"
+                )
+            }
+        };
+        self.journal
+            .record(EventKind::ReplicaPlanned, Subject::Group(group), text);
+    }
+}

@@ -1,0 +1,124 @@
+//! HTTP/1.1: a server that handles one request per connection, for the admin API and the metrics, and a client for the URLs in
+//! the cluster file.
+
+use std::fmt::Write;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::{Context, ensure};
+use axum::Router;
+use bytes::Bytes;
+use http_body_util::{BodyExt, Empty, Full, Limited};
+use hyper::body::Body;
+use hyper::header::{ACCEPT, CONTENT_TYPE, USER_AGENT};
+use hyper::server::conn::http1;
+use hyper::{HeaderMap, Request, StatusCode};
+use hyper_rustls::{HttpsConnector, HttpsConnectorBuilder};
+use hyper_util::client::legacy::Client;
+use hyper_util::client::legacy::connect::HttpConnector;
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::service::TowerToHyperService;
+use rustls::ClientConfig;
+use rustls::crypto::aws_lc_rs::default_provider;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+use crate::limits::{ADMIN_HEADER_TIMEOUT, ADMIN_REQUEST_TIMEOUT};
+
+/// The User-Agent of our requests. Web firewalls refuse requests without one.
+pub const HTTP_USER_AGENT: &str = concat!("holdfast/", env!("CARGO_PKG_VERSION"));
+
+/// Serves the one request of a connection. Timeouts apply, whatever the client does.
+pub async fn serve<S>(stream: S, router: Router)
+where
+    S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+{
+    let connection = http1::Builder::new()
+        .timer(TokioTimer::new())
+        .header_read_timeout(ADMIN_HEADER_TIMEOUT)
+        .keep_alive(false)
+        .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router));
+    match timeout(ADMIN_REQUEST_TIMEOUT, connection).await {
+        Ok(Ok(())) => {}
+        Ok(Err(error)) => tracing::debug!(%error, "an HTTP connection failed"),
+        Err(_) => tracing::debug!("an HTTP connection timed out"),
+    }
+}
+
+/// Sends requests with bodies of the type `B`, by HTTPS only.
+pub type HttpsClient<B> = Client<HttpsConnector<HttpConnector>, B>;
+
+/// Builds a client that trusts only the certificates in the file `root`, or the system's root certificates if `root` is `None`.
+/// Blocks.
+pub fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> anyhow::Result<HttpsClient<B>> {
+    let (builder, provider) = (HttpsConnectorBuilder::new(), Arc::new(default_provider()));
+    let builder = match root {
+        Some(root) => builder.with_tls_config(
+            ClientConfig::builder_with_provider(provider)
+                .with_safe_default_protocol_versions()?
+                .with_root_certificates(cluster_config::tls::roots(root)?)
+                .with_no_client_auth(),
+        ),
+        None => builder
+            .with_provider_and_native_roots(provider)
+            .context("read the CA certificates of this machine (package ca-certificates)")?,
+    };
+    Ok(Client::builder(TokioExecutor::new()).build(builder.https_only().enable_http1().build()))
+}
+
+/// Fetches the headers and body at `url` with [`https_client`]. Follows no redirect. The caller must apply a timeout.
+pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> anyhow::Result<(HeaderMap, Bytes)> {
+    let client = spawn_blocking(move || https_client(root.as_deref())).await??;
+    let request = Request::get(url).header(USER_AGENT, HTTP_USER_AGENT);
+    let response = client.request(request.body(Empty::<Bytes>::new())?).await;
+    let (head, body) = response.context("send the request")?.into_parts();
+    ensure!(
+        head.status == StatusCode::OK,
+        "the server responded with {}",
+        head.status
+    );
+    let body = Limited::new(body, bytes_max).collect().await;
+    let body = body
+        .map_err(anyhow::Error::from_boxed)
+        .context("read the response body")?;
+    Ok((head.headers, body.to_bytes()))
+}
+
+/// Posts a form to `url` with [`https_client`], and returns the status and the JSON body. The caller must apply a timeout.
+pub async fn post_form(
+    url: &str,
+    root: Option<PathBuf>,
+    form: &[(&str, &str)],
+    bytes_max: usize,
+) -> anyhow::Result<(StatusCode, Bytes)> {
+    let client = spawn_blocking(move || https_client(root.as_deref())).await??;
+    let pairs = Vec::from_iter(
+        form.iter()
+            .map(|(name, value)| format!("{name}={}", percent_encode(value))),
+    );
+    let request = Request::post(url)
+        .header(USER_AGENT, HTTP_USER_AGENT)
+        .header(ACCEPT, "application/json")
+        .header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+    let response = client
+        .request(request.body(Full::new(Bytes::from(pairs.join("&"))))?)
+        .await;
+    let (head, body) = response.context("send the request")?.into_parts();
+    let body = Limited::new(body, bytes_max).collect().await;
+    let body = body
+        .map_err(anyhow::Error::from_boxed)
+        .context("read the response body")?;
+    Ok((head.status, body.to_bytes()))
+}
+
+fn percent_encode(text: &str) -> String {
+    let mut encoded = String::with_capacity(text.len());
+    for byte in text.bytes() {
+        match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+            true => encoded.push(char::from(byte)),
+            false => write!(encoded, "%{byte:02X}").expect("writing to a string succeeds"),
+        }
+    }
+    encoded
+}

@@ -1,0 +1,23 @@
+//! The part of the cluster file that sessions and deliveries use.
+
+use cluster_config::Networks;
+use mail_model::Domain;
+
+/// The operator's settings that apply to sessions.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// Name of this node, for traces and Received fields.
+    pub node: String,
+    /// The name in greetings.
+    pub host: Domain,
+    /// The size of the largest message accepted, in bytes, excluding the headers that delivery adds.
+    pub message_bytes_max: u64,
+    /// Clients that may send a password without TLS.
+    pub plaintext_passwords_from: Networks,
+    /// Clients that may speak LMTP over TCP.
+    pub lmtp_from: Networks,
+    /// Load balancers. Their connections start with a PROXY header that names the client.
+    pub proxy_from: Networks,
+    /// Relays and webmail servers: the limits for one network do not apply to them.
+    pub trusted_from: Networks,
+}

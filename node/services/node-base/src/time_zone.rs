@@ -1,0 +1,149 @@
+//! The time zone of the cluster, in which this node dates new mail.
+//!
+//! Invariant: a message gets its UTC offset once, when it arrives, and the offset is stored with the timestamp. Hence FETCH and
+//! SEARCH need no zone data, all nodes report the same calendar day, and no INTERNALDATE ever changes (RFC 3501 2.3.1.1).
+
+pub mod limits;
+
+use async_trait::async_trait;
+use cluster_directory::{Directory, Read, Subject};
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ZonedDateTime};
+use mail_model::{InternalDate, NodeId};
+use tokio::sync::watch;
+use tokio::task::spawn_blocking;
+use tokio::time::sleep;
+
+use crate::events::{EventKind, Journal};
+use crate::time_zone::limits::{TIME_ZONE_POLL_INTERVAL, TIME_ZONE_STARTUP_POLL_INTERVAL};
+use crate::worker::Worker;
+
+/// A cheap handle to the cluster's time zone. The zone is UTC until the node has read the policy.
+#[derive(Clone)]
+pub struct ClusterZone(watch::Sender<TimeZone>);
+
+impl Default for ClusterZone {
+    fn default() -> Self {
+        Self(watch::Sender::new(TimeZone::UTC))
+    }
+}
+
+impl ClusterZone {
+    /// Returns the date for a message that arrives now.
+    pub fn now(&self) -> InternalDate {
+        self.date_at(Timestamp::now())
+    }
+
+    /// Converts a time in milliseconds since 1970 to a date and time in this zone.
+    pub fn zoned_datetime(&self, time_ms: u64) -> ZonedDateTime {
+        timestamp_from_ms(time_ms).to_zoned_datetime(self.0.borrow().clone())
+    }
+
+    /// Like [`Self::zoned_datetime`], but returns an IMAP date.
+    pub fn internal_date(&self, time_ms: u64) -> InternalDate {
+        self.date_at(timestamp_from_ms(time_ms))
+    }
+
+    fn date_at(&self, instant: Timestamp) -> InternalDate {
+        let offset = self.0.borrow().to_offset(instant);
+        InternalDate {
+            utc_seconds: instant.as_second(),
+            offset_minutes: i16::try_from(offset.seconds() / 60).unwrap_or_default(),
+        }
+    }
+}
+
+fn timestamp_from_ms(time_ms: u64) -> Timestamp {
+    let instant = i64::try_from(time_ms)
+        .ok()
+        .and_then(|ms| Timestamp::from_millisecond(ms).ok());
+    instant.unwrap_or_default()
+}
+
+/// Finds a zone in the zone data of this machine.
+pub async fn look_up(name: &str) -> Option<TimeZone> {
+    let name = name.to_owned();
+    let zone = spawn_blocking(move || TimeZone::get(&name)).await.ok()?.ok()?;
+    (!zone.is_unknown()).then_some(zone)
+}
+
+/// The worker that keeps the time zone in step with the policy and with updates of the machine's zone data.
+pub struct ZoneFollower {
+    /// The shared time zone that this worker keeps current.
+    pub zone: ClusterZone,
+    /// The source of the policy that names the zone.
+    pub directory: Directory,
+    /// Receives an event if this machine lacks the zone.
+    pub journal: Journal,
+    /// The local node, which is the subject of that event.
+    pub node: NodeId,
+}
+
+#[async_trait]
+impl Worker for ZoneFollower {
+    const NAME: &'static str = "time-zone";
+
+    async fn work(&self) {
+        while !matches!(self.directory.topology(Read::Local).await, Ok(Some(_))) {
+            sleep(TIME_ZONE_STARTUP_POLL_INTERVAL).await;
+        }
+        let mut reported_missing = None;
+        loop {
+            if let Ok(policy) = self.directory.policy(Read::Local).await {
+                self.update_zone(policy.time_zone, &mut reported_missing).await;
+            }
+            sleep(TIME_ZONE_POLL_INTERVAL).await;
+        }
+    }
+}
+
+impl ZoneFollower {
+    /// Switches to the zone called `name`. `reported` is the missing zone that was last reported to the journal.
+    async fn update_zone(&self, name: Option<String>, reported: &mut Option<String>) {
+        let zone = match &name {
+            Some(name) => look_up(name).await,
+            None => None,
+        };
+        let missing = name.filter(|_| zone.is_none());
+        if let Some(name) = missing.as_ref().filter(|_| missing != *reported) {
+            let text = format!("this machine lacks the time zone {name}, and dates new mail in UTC: install tzdata");
+            self.journal
+                .record(EventKind::TimeZoneMissing, Subject::Node(self.node), text);
+        }
+        *reported = missing;
+        self.zone.0.send_replace(zone.unwrap_or(TimeZone::UTC));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_directory::testing::empty_group;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn offset_follows_the_instant_and_missing_zone_is_reported_once() {
+        let (dir, node) = (tempfile::tempdir().unwrap(), NodeId([1; 16]));
+        let follower = ZoneFollower {
+            zone: ClusterZone::default(),
+            directory: Directory::new(empty_group()),
+            journal: Journal::open(dir.path(), node),
+            node,
+        };
+        let mut reported = None;
+        for (name, offsets, events) in [
+            (Some("America/New_York"), [-300, -240], 0),
+            (None, [0, 0], 0),
+            (Some("Asia/Kathmandu"), [345, 345], 0),
+            (Some("Mars/Olympus"), [0, 0], 1),
+            (Some("Mars/Olympus"), [0, 0], 1),
+        ] {
+            follower.update_zone(name.map(str::to_owned), &mut reported).await;
+            let dates = ["2024-03-10T06:59:59Z", "2024-03-10T07:00:00Z"]
+                .map(|instant| follower.zone.date_at(instant.parse().unwrap()));
+            assert_eq!(dates.map(|date| date.offset_minutes), offsets, "{name:?}");
+            assert_eq!(dates[1].utc_seconds, 1_710_054_000);
+            assert_eq!(follower.journal.pending().len(), events);
+        }
+    }
+}

@@ -1,0 +1,108 @@
+//! The dependencies of the outbound queue worker: the SMTP client, the other nodes, and the wall clock.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use cluster_directory::{Directory, Read, Topology};
+use mail_model::{GroupId, Host, NodeId};
+use membership::context::NodeContext;
+use replication::{GroupClient, Token};
+use tokio::sync::Mutex;
+
+use super::Fitness;
+use super::limits::FIRST_SENDER_CHECK_TIMEOUT;
+use super::message::{Attempt, ClaimedMessage, NotTried};
+use super::sender_view::SenderView;
+use super::smtp_client::SmtpClient;
+
+/// The environment of the outbound queue worker. Tests replace it.
+pub(super) trait OutboundEnv: Send + Sync + 'static {
+    /// See [`SmtpClient::send`].
+    fn send(&self, message: ClaimedMessage) -> impl Future<Output = Result<Vec<Attempt>, NotTried>> + Send;
+
+    /// Whether this node can send to `host`.
+    fn can_reach(&self, host: &Host) -> bool;
+
+    /// Returns this node's view of which nodes can send, or `None` until this node knows whether it can send.
+    fn sender_view(&self) -> impl Future<Output = Option<SenderView>> + Send;
+
+    /// Milliseconds since 1970. This clock only decides when to query a group; the timestamps of the group's log decide what is
+    /// due.
+    fn now_ms(&self) -> u64;
+}
+
+/// The environment of a real node.
+pub(super) struct NodeOutboundEnv {
+    node: Arc<NodeContext>,
+    fitness: Fitness,
+    directory: Directory,
+    client: SmtpClient,
+    /// The undrained nodes, cached with the directory position at which they were read, because the topology is large.
+    undrained: Mutex<(Option<Token>, BTreeSet<NodeId>)>,
+}
+
+impl NodeOutboundEnv {
+    pub(super) fn new(node: Arc<NodeContext>, fitness: Fitness, directory: Directory, client: SmtpClient) -> Self {
+        Self {
+            node,
+            fitness,
+            directory,
+            client,
+            undrained: Mutex::default(),
+        }
+    }
+
+    fn has_fit_address(&self) -> bool {
+        !self.fitness.addresses().is_empty()
+    }
+
+    /// Whether this node is a sender that has just started and awaits its first address check. Such a node must not hand its mail
+    /// to other nodes, because retries would then come from a different address.
+    fn awaits_first_check(&self) -> bool {
+        let NodeContext {
+            config,
+            name: node,
+            started,
+            ..
+        } = &*self.node;
+        let is_sender = config
+            .node(node)
+            .is_some_and(|node_config| node_config.sender.is_some());
+        is_sender && !self.has_fit_address() && started.elapsed() < FIRST_SENDER_CHECK_TIMEOUT
+    }
+}
+
+impl OutboundEnv for NodeOutboundEnv {
+    async fn send(&self, message: ClaimedMessage) -> Result<Vec<Attempt>, NotTried> {
+        self.client.send(message).await
+    }
+
+    fn can_reach(&self, host: &Host) -> bool {
+        !self.client.is_routed_by_mx(host) || self.has_fit_address()
+    }
+
+    async fn sender_view(&self) -> Option<SenderView> {
+        let replicator = &self.node.replicator;
+        let (as_of, undrained) = &mut *self.undrained.lock().await;
+        let applied = replicator.local_applied_index(GroupId::SYSTEM);
+        if applied.is_none() || applied != *as_of {
+            let topology = self.directory.topology(Read::Local).await.ok()??;
+            (*as_of, *undrained) = (applied, undrained_nodes(&topology));
+        }
+        let relays_all = !self.client.has_mx_routes();
+        (relays_all || !self.awaits_first_check()).then(|| SenderView {
+            node: self.node.id,
+            healthy_nodes: &*undrained - &replicator.health().dead,
+            can_reach_all_hosts: relays_all || self.has_fit_address(),
+        })
+    }
+
+    fn now_ms(&self) -> u64 {
+        node_base::clock::now_ms()
+    }
+}
+
+fn undrained_nodes(topology: &Topology) -> BTreeSet<NodeId> {
+    let shelves = topology.shelves.iter().filter(|shelf| !shelf.record.drained);
+    shelves.map(|shelf| shelf.record.node).collect()
+}

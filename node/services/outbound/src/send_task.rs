@@ -1,0 +1,173 @@
+//! Processes one claimed queue row: sends its pending DSNs, attempts delivery, and builds the settlement for the group.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use delivery::log::{AttemptResult, DeliveryRecord, LoggedOutcome};
+use mail_model::{DOMAIN_BYTES_MAX, Host, NodeId, ReversePath, StatusCode};
+use mailstore::command::{RecipientResult, Settlement, Verdict};
+use mailstore::front::OutboundQueue;
+use mailstore::limits::REMOTE_REPLY_BYTES_MAX;
+use mailstore::query::OutboundEntry;
+use mailstore::record::{ClaimPurpose, Originator, OutboundRecipient, RemoteOutcome, SubQueue};
+
+use super::claims::ClaimGuard;
+use super::content::{QueuedContent, stored_body};
+use super::context::OutboundContext;
+use super::env::OutboundEnv;
+use super::message::{Attempt, ClaimedMessage, NotTried, Protection};
+
+/// The protocol name of outbound attempts in the delivery log.
+const PROTOCOL: &str = "outbound";
+
+/// The task that processes one claimed row.
+pub(super) struct SendTask<P> {
+    pub(super) context: Arc<OutboundContext<P>>,
+    pub(super) queue: OutboundQueue,
+    pub(super) node: NodeId,
+    /// The sub-queue from which the row was claimed.
+    pub(super) sub_queue: SubQueue,
+    pub(super) entry: OutboundEntry,
+}
+
+impl<P: OutboundEnv> SendTask<P> {
+    pub(super) async fn run(self, claim_guard: &ClaimGuard) -> Settlement {
+        let row = &self.entry.row;
+        let has_pending_dsn = row.recipients.iter().any(|recipient| recipient.pending_dsn.is_some());
+        // Boxed, so that the thousands of tasks that wait for a connection stay small.
+        let sent_dsns = if has_pending_dsn {
+            Box::pin(self.send_dsns()).await
+        } else {
+            Vec::new()
+        };
+        let host = row
+            .pending_recipients()
+            .next()
+            .map(|(_, recipient)| recipient.mailbox.host());
+        let is_reachable = host.is_none_or(|host| self.context.env.can_reach(host));
+        let attempts = match host.filter(|_| self.purpose() != ClaimPurpose::DsnsOnly) {
+            Some(host) if is_reachable => self.context.env.send(self.claimed_message(host, claim_guard)).await,
+            // No sender node has claimed the row. Recording an attempt makes that visible in the queue and triggers DSNs.
+            Some(_) if self.sub_queue == SubQueue::AnySender => {
+                Ok(row.pending_recipients().map(|_| no_sender_attempt()).collect())
+            }
+            Some(_) | None => Ok(Vec::new()),
+        };
+        let retry_delay = attempts
+            .as_ref()
+            .err()
+            .map(|NotTried { retry_after }| retry_after.as_millis());
+        let results =
+            row.pending_recipients()
+                .zip(attempts.unwrap_or_default())
+                .map(|((index, recipient), attempt)| {
+                    self.record_attempt(recipient, &attempt);
+                    to_recipient_result(index, attempt)
+                });
+        Settlement {
+            id: claim_guard.id.0,
+            claim: claim_guard.id.1,
+            node: is_reachable.then_some(self.node),
+            completed_dsns: sent_dsns,
+            results: results.collect(),
+            retry_delay_ms: retry_delay.unwrap_or(0).try_into().unwrap_or(u32::MAX),
+        }
+    }
+
+    fn purpose(&self) -> ClaimPurpose {
+        self.entry
+            .row
+            .claim
+            .map_or(ClaimPurpose::DsnsOnly, |claim| claim.purpose)
+    }
+
+    fn claimed_message(&self, host: &Host, claim_guard: &ClaimGuard) -> ClaimedMessage {
+        let OutboundEntry { message, row, .. } = &self.entry;
+        let envelope = &message.envelope;
+        ClaimedMessage {
+            host: host.clone(),
+            sender: envelope.sender.clone(),
+            dsn: envelope.dsn.clone(),
+            recipients: row
+                .pending_recipients()
+                .map(|(_, recipient)| (recipient.mailbox.clone(), recipient.dsn.clone()))
+                .collect(),
+            is_utf8: envelope.is_utf8,
+            bytes: message.bytes,
+            content: Arc::new(QueuedContent {
+                prefix: Bytes::copy_from_slice(&envelope.prefix),
+                body: stored_body(self.queue.clone(), message.body),
+                is_forwarded: matches!(envelope.originator, Originator::Forwarding(_)),
+                is_utf8: envelope.is_utf8,
+                dkim: self.context.notifier.dkim.clone(),
+            }),
+            claim_expiry: claim_guard.subscribe_expiry(),
+        }
+    }
+
+    /// Counts an attempt in the metrics, and writes its line to the delivery log.
+    fn record_attempt(&self, recipient: &OutboundRecipient, attempt: &Attempt) {
+        let OutboundEntry { id: name, message, row } = &self.entry;
+        let result = match attempt.verdict {
+            Verdict::Sent { .. } => AttemptResult::Sent,
+            Verdict::Deferred if self.purpose() == ClaimPurpose::LastAttempt => AttemptResult::Expired,
+            Verdict::Deferred => AttemptResult::Deferred,
+            Verdict::Failed => AttemptResult::Failed,
+        };
+        metrics::counter!("holdfast_outbound_attempts_total", "result" => result.name()).increment(1);
+        let remote = attempt.remote.as_ref();
+        self.context.delivery_log.record(DeliveryRecord {
+            time_ms: self.context.env.now_ms(),
+            id: name.delivery.to_string(),
+            node: self.context.settings.node.clone(),
+            protocol: PROTOCOL.to_owned(),
+            peer: remote.map_or_else(|| "local".to_owned(), |remote| remote.address.to_string()),
+            tls: remote.is_some_and(|remote| remote.protection != Protection::Clear),
+            helo: None,
+            sender: match &message.envelope.sender {
+                ReversePath::Null => String::new(),
+                ReversePath::Mailbox(sender) => sender.to_string(),
+            },
+            recipient: recipient.mailbox.to_string(),
+            accounts: Vec::new(),
+            message_id: message.message_id.clone(),
+            bytes: message.bytes,
+            screened: None,
+            outcome: LoggedOutcome::Attempted {
+                result,
+                attempt: row.attempts.saturating_add(1),
+                enhanced: attempt.status.to_string(),
+                text: attempt.text.clone(),
+                remote: remote.map(ToString::to_string),
+            },
+        });
+    }
+}
+
+fn no_sender_attempt() -> Attempt {
+    Attempt {
+        verdict: Verdict::Deferred,
+        status: StatusCode(4, 3, 5),
+        text: "no node can send to this domain: none has a sender address that passes its check".to_owned(),
+        is_reply: false,
+        remote: None,
+    }
+}
+
+/// Converts an attempt to the form that the queue stores.
+fn to_recipient_result(recipient: u16, attempt: Attempt) -> RecipientResult {
+    let truncate_to = |mut text: String, bytes_max| {
+        text.truncate(text.floor_char_boundary(bytes_max));
+        text
+    };
+    RecipientResult {
+        recipient,
+        verdict: attempt.verdict,
+        outcome: RemoteOutcome {
+            status: attempt.status,
+            text: truncate_to(attempt.text, REMOTE_REPLY_BYTES_MAX),
+            is_reply: attempt.is_reply,
+            remote: attempt.remote.map(|remote| truncate_to(remote.name, DOMAIN_BYTES_MAX)),
+        },
+    }
+}

@@ -1,0 +1,152 @@
+//! One filter and its hosts: host selection, failover, and the health of each host.
+//!
+//! Invariants
+//! - A request ends within the filter's timeout, whatever its hosts do.
+//! - A failing host is tried last, but it is still tried: no message passes unchecked merely because the request for an earlier
+//!   message failed.
+
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use anyhow::anyhow;
+use cluster_config::{FilterConfig, FilterHost, FilterKind};
+use futures::StreamExt;
+use futures::future::join_all;
+use futures::stream::FuturesUnordered;
+use mail_model::Address;
+use tokio::sync::Semaphore;
+use tokio::time::{Instant, timeout, timeout_at};
+
+use super::{FilterResponse, clamd, rspamd, spamd};
+use crate::limits::FILTER_CONCURRENCY;
+use crate::{Content, Envelope};
+
+/// A configured filter with the state of its hosts.
+pub(super) struct Filter {
+    pub(super) config: FilterConfig,
+    pub(super) hosts: Vec<Host>,
+    permits: Semaphore,
+}
+
+/// One host of a filter.
+pub(super) struct Host {
+    pub(super) address: FilterHost,
+    last_error: Mutex<Option<String>>,
+}
+
+impl Host {
+    /// Returns the error of the last request to this host, if that request failed.
+    pub(super) fn last_error(&self) -> Option<String> {
+        self.last_error.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(super) fn record_result<T>(&self, answer: &anyhow::Result<T>) {
+        let last_error = answer.as_ref().err().map(|error| format!("{error:#}"));
+        *self.last_error.lock().unwrap_or_else(PoisonError::into_inner) = last_error;
+    }
+}
+
+impl Filter {
+    pub(super) fn new(config: FilterConfig) -> Self {
+        let host = |address: &FilterHost| Host {
+            address: address.clone(),
+            last_error: Mutex::default(),
+        };
+        Self {
+            hosts: config.hosts.iter().map(host).collect(),
+            permits: Semaphore::new(FILTER_CONCURRENCY),
+            config,
+        }
+    }
+
+    pub(super) fn applies_to(&self, address: &Address) -> bool {
+        self.config.domains.is_empty() || self.config.domains.contains(address.domain())
+    }
+
+    /// Returns the first verdict from any host. The next host is tried when a host fails or has used its share of the timeout;
+    /// the slow host may still respond.
+    pub(super) async fn query(&self, envelope: &Envelope, content: &Content) -> Option<FilterResponse> {
+        let deadline = Instant::now() + self.config.timeout;
+        let _permit = timeout_at(deadline, self.permits.acquire()).await.ok()?;
+        let (healthy, failing): (Vec<_>, Vec<_>) = self.hosts.iter().partition(|host| host.last_error().is_none());
+        let ordered_hosts = [healthy, failing].concat();
+        let time_per_host = self.config.timeout / u32::try_from(ordered_hosts.len()).unwrap_or(u32::MAX);
+        let scan = |index: usize| {
+            let host = ordered_hosts[index];
+            async move { (index, self.scan(&host.address, envelope, content).await) }
+        };
+        let (mut scans, mut unanswered, mut untried) = (FuturesUnordered::new(), Vec::new(), 0..ordered_hosts.len());
+        let mut verdict = None;
+        while verdict.is_none() && Instant::now() < deadline {
+            if let Some(index) = untried.next() {
+                scans.push(scan(index));
+                unanswered.push(index);
+            }
+            match timeout_at(deadline.min(Instant::now() + time_per_host), scans.next()).await {
+                Ok(Some((index, answer))) => {
+                    ordered_hosts[index].record_result(&answer);
+                    // Do not count as timed out a host that was queried later than the host with the verdict, because it has had
+                    // less time.
+                    unanswered.retain(|other| *other < index || *other > index && answer.is_err());
+                    verdict = answer.ok();
+                }
+                Ok(None) => break,
+                Err(_) => {}
+            }
+        }
+        for index in unanswered {
+            ordered_hosts[index].record_result::<()>(&Err(anyhow!(TIMEOUT_TEXT)));
+        }
+        verdict
+    }
+
+    pub(super) async fn scan(
+        &self,
+        host: &FilterHost,
+        envelope: &Envelope,
+        content: &Content,
+    ) -> anyhow::Result<FilterResponse> {
+        match self.config.kind {
+            FilterKind::Rspamd => rspamd::scan(host, envelope, content).await,
+            FilterKind::Spamd => spamd::scan(host, envelope, content, self.config.refuse_score).await,
+            FilterKind::Clamd => clamd::scan(host, envelope, content).await,
+        }
+    }
+
+    pub(super) async fn ping(&self, host: &FilterHost) -> anyhow::Result<()> {
+        match self.config.kind {
+            FilterKind::Rspamd => rspamd::ping(host).await,
+            FilterKind::Spamd => spamd::ping(host).await,
+            FilterKind::Clamd => clamd::ping(host).await,
+        }
+    }
+
+    /// Trains each host in `learn_hosts`, and returns the errors.
+    pub(super) async fn learn(&self, content: &Content, is_spam: bool, address: &Address) -> Vec<String> {
+        let config = &self.config;
+        let requests = config.learn_hosts.iter().map(|host| async move {
+            let request = async {
+                match config.kind {
+                    FilterKind::Rspamd => {
+                        rspamd::learn(host, config.password_file.clone(), content, is_spam, address).await
+                    }
+                    FilterKind::Spamd => spamd::learn(host, content, is_spam).await,
+                    FilterKind::Clamd => Ok(()),
+                }
+            };
+            let error = with_timeout(config.timeout, request).await.err()?;
+            Some(format!("{} at {host}: {error:#}", config.name))
+        });
+        join_all(requests).await.into_iter().flatten().collect()
+    }
+}
+
+const TIMEOUT_TEXT: &str = "no answer in time";
+
+/// Returns the response of a host, or an error if it takes longer than `limit`.
+pub(super) async fn with_timeout<T>(
+    limit: Duration,
+    answer: impl Future<Output = anyhow::Result<T>>,
+) -> anyhow::Result<T> {
+    timeout(limit, answer).await.map_err(|_| anyhow!(TIMEOUT_TEXT))?
+}

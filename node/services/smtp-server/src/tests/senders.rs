@@ -1,0 +1,86 @@
+//! Tests of how sender checks affect outgoing mail: Junk is not forwarded, and DSNs go only to verified senders.
+
+use mailstore::record::DsnTarget;
+use node_testing::{TestNode, node_with_sender_checks};
+
+use super::other_sites::{all_queued, prefix, queued, recipients, send, unauthenticated_client, with_forwards};
+use super::*;
+
+const FORGED_FROM: &str = "From: a@bank.example";
+
+async fn node() -> TestNode {
+    let zone = "7.2.0.192.in-addr.arpa PTR out.far.example\nout.far.example A 192.0.2.7\n\
+                laptop.example A 192.0.2.7\nfar.example TXT v=spf1 ip4:192.0.2.7 -all\n\
+                _dmarc.bank.example TXT v=DMARC1; p=quarantine";
+    with_forwards(node_with_sender_checks(zone, 2).await).await
+}
+
+#[tokio::test]
+async fn junk_is_forwarded_only_if_it_cannot_be_stored_or_refused() {
+    let node = node().await;
+    let mut client = unauthenticated_client(&node).await;
+    let mut reply = async |to| send(&mut client, "<a@far.example>", to, FORGED_FROM).await;
+    assert!(reply(&["<user1@demo.test>"]).await.starts_with("250 2.0.0 delivered "));
+    assert!(reply(&["<team@demo.test>"]).await.starts_with("550 5.7."));
+    assert!(all_queued(&node).await.is_empty());
+
+    let rows = queued(&node, &reply(&["<user1@demo.test>", "<team@demo.test>"]).await).await;
+    assert_eq!(recipients(&rows), ["two@far.example"]);
+    assert!(prefix(&rows).contains("X-Spam-Flag: YES\r\n"));
+    assert!(matches!(rows[0].message.envelope.dsn_target, DsnTarget::Unverified(_)));
+}
+
+#[tokio::test]
+async fn unauthenticated_sender_gets_dsns_only_if_its_domain_is_confirmed() {
+    let node = node().await;
+    let mut client = unauthenticated_client(&node).await;
+    for (sender, is_confirmed) in [("<a@far.example>", true), ("<a@other.example>", false)] {
+        let reply = send(&mut client, sender, &["<user1@demo.test>"], "From: a@far.example").await;
+        let rows = queued(&node, &reply).await;
+        assert_eq!(
+            matches!(rows[0].message.envelope.dsn_target, DsnTarget::Trusted(_)),
+            is_confirmed
+        );
+        assert!(!prefix(&rows).contains("X-Spam-Flag"));
+    }
+}
+
+#[tokio::test]
+async fn forged_authentication_results_are_removed_even_from_submissions() {
+    let node = node().await;
+    let header = format!(
+        "Authentication-Results: {}; dkim=pass",
+        node.services.delivery.settings.host
+    );
+    for mut client in [
+        unauthenticated_client(&node).await,
+        super::other_sites::authenticated_client(&node).await,
+    ] {
+        let reply = send(&mut client, "<user1@demo.test>", &["<user2@demo.test>"], &header).await;
+        assert!(reply.starts_with("250 "), "{reply}");
+    }
+    let messages = inbox(&node.services, "user2@demo.test").await;
+    assert!(
+        messages.iter().all(|message| !message.contains("dkim=pass")),
+        "{messages:?}"
+    );
+    assert!(messages[0].contains("dkim=none") && messages[1].ends_with("\r\n\r\ntext\r\n"));
+}
+
+#[tokio::test]
+async fn the_received_field_has_the_confirmed_name_of_the_client() {
+    let node = node().await;
+    let mut client = unauthenticated_client(&node).await;
+    send(
+        &mut client,
+        "<a@far.example>",
+        &["<user2@demo.test>"],
+        "From: a@far.example",
+    )
+    .await;
+    let messages = inbox(&node.services, "user2@demo.test").await;
+    assert!(
+        messages[0].contains("Received: from laptop.example (out.far.example [192.0.2.7])"),
+        "{messages:?}"
+    );
+}

@@ -1,0 +1,173 @@
+//! Tests of the account page against an in-memory node.
+
+use axum::body::{Body, to_bytes};
+use axum::http::Request;
+use cluster_directory::DisableAccount;
+use hyper::service::Service;
+use hyper_util::service::TowerToHyperService;
+use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with_scram};
+
+use super::*;
+
+const CLIENT: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 1));
+const STRONG_PASSWORD: &str = "kettle-on-a-blue-moor";
+
+/// Posts a form of `user1` as a browser would from `site`, and returns the status and text of the response. Weak passwords are
+/// refused.
+async fn post_from(site: &str, services: &TestServices, password: &str, fields: &str) -> (u16, String) {
+    let request = Request::post("/account")
+        .header("content-type", "application/x-www-form-urlencoded")
+        .header("sec-fetch-site", site)
+        .extension(ClientAddress(CLIENT))
+        .body(Body::from(format!("address=user1&password={password}&{fields}")));
+    let context = crate::WebContext {
+        store: services.store.clone(),
+        directory: services.directory.clone(),
+        auth: services.auth.clone(),
+        refusals: services.refusals.clone(),
+        zone: services.delivery.zone.clone(),
+        screening: services.screening.clone(),
+        settings: services.delivery.settings.clone(),
+    };
+    let routes: Router = routes(Arc::new(context), true);
+    let response = TowerToHyperService::new(routes).call(request.unwrap()).await.unwrap();
+    let status = response.status().as_u16();
+    let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
+    (status, String::from_utf8(body.to_vec()).unwrap())
+}
+
+async fn post(services: &TestServices, password: &str, fields: &str) -> (u16, String) {
+    post_from("same-origin", services, password, fields).await
+}
+
+#[track_caller]
+fn assert_response((status, text): &(u16, String), expected: u16, part: &str) {
+    assert!(*status == expected && text.contains(part), "{status}: {text}");
+}
+
+fn between<'t>(text: &'t str, before: &str, after: char) -> &'t str {
+    text.rsplit_once(before).unwrap().1.split_once(after).unwrap().0
+}
+
+async fn can_log_in(services: &TestServices, password: &str) -> bool {
+    let password = Secret::new(password.to_owned());
+    services.auth.log_in("user1", &password, CLIENT).await.is_ok()
+}
+
+fn change_to(new: &str, again: &str) -> String {
+    format!("action=change-password&new={new}&again={again}")
+}
+
+#[tokio::test]
+async fn app_password_is_shown_once_cannot_sign_in_and_can_be_revoked() {
+    let node = node_with_scram(1).await;
+    let (services, other) = (&node.services, OtherNode::sharing_groups_with(&node));
+    let created = post(services, PASSWORD, "action=make&name=%3Cb%3E%22phone").await;
+    assert_response(&created, 200, "&#60;b&#62;&#34;phone");
+    assert!(!created.1.contains("<b>"));
+    let (secret, id) = (
+        between(&created.1, "\"secret\">", '<'),
+        between(&created.1, "<option value=\"", '"'),
+    );
+    assert_response(&post(services, secret, "").await, 403, "App passwords do not work");
+    assert!(can_log_in(services, secret).await, "though it was wrong on the page");
+    let listed = post(&other.services, PASSWORD, "").await;
+    assert!(listed.1.contains("phone") && !listed.1.contains(secret));
+    for (name, expected_error) in [
+        ("+%3Cb%3E%22phone", "of this name already"),
+        ("+", "a name in one line"),
+        ("a%0Ab", "a name in one line"),
+        (&"x".repeat(101), "too long"),
+    ] {
+        assert_response(
+            &post(services, PASSWORD, &format!("action=make&name={name}")).await,
+            422,
+            expected_error,
+        );
+    }
+    let revoke_form = format!("action=take-back&id={id}");
+    assert_response(
+        &post(&other.services, PASSWORD, &revoke_form).await,
+        200,
+        "You have none",
+    );
+    assert!(!can_log_in(services, secret).await);
+    assert_response(&post(services, PASSWORD, &revoke_form).await, 422, "gone already");
+}
+
+#[tokio::test]
+async fn new_password_must_be_strong_and_revokes_app_passwords() {
+    let node = node_with_scram(1).await;
+    let services = &node.services;
+    let created = post(services, PASSWORD, "action=make&name=phone").await;
+    for (fields, expected_error) in [
+        (change_to(STRONG_PASSWORD, "other"), "differ"),
+        (change_to("", ""), "must not be empty"),
+        (change_to("qwertyuiop", "qwertyuiop"), "easy to guess"),
+    ] {
+        assert_response(&post(services, PASSWORD, &fields).await, 422, expected_error);
+    }
+    let change = change_to(STRONG_PASSWORD, STRONG_PASSWORD);
+    assert_response(&post(services, "wrong", &change).await, 403, "password is wrong");
+    for site in ["cross-site", "same-site"] {
+        assert_response(&post_from(site, services, PASSWORD, &change).await, 403, "another site");
+    }
+    assert_response(&post(services, PASSWORD, "action=other").await, 422, "cannot be read");
+    assert!(can_log_in(services, PASSWORD).await);
+    let changed = post(services, PASSWORD, &change).await;
+    assert_response(&changed, 200, "Your app passwords no longer work");
+    assert!(!changed.1.contains(STRONG_PASSWORD));
+    assert!(can_log_in(services, STRONG_PASSWORD).await && !can_log_in(services, PASSWORD).await);
+    assert!(!can_log_in(services, between(&created.1, "\"secret\">", '<')).await);
+}
+
+#[tokio::test]
+async fn enabled_owner_can_change_password_below_app_password_level() {
+    let node = node_with_lists(1).await;
+    let services = &node.services;
+    assert!(!post(services, PASSWORD, "").await.1.contains("app password"));
+    assert_response(
+        &post(services, PASSWORD, "action=make&name=a").await,
+        422,
+        "holdfast upgrade finish",
+    );
+    assert_response(
+        &post(services, PASSWORD, &change_to(STRONG_PASSWORD, STRONG_PASSWORD)).await,
+        200,
+        "is changed",
+    );
+    let record = services.directory.login_record("user1", Read::Fresh).await.unwrap();
+    let account = record.unwrap().account;
+    services.directory.change(DisableAccount { account }).await.unwrap();
+    assert_response(
+        &post(services, STRONG_PASSWORD, "").await,
+        403,
+        "This account is disabled",
+    );
+    assert_response(&post(services, PASSWORD, "").await, 403, "password is wrong");
+}
+
+#[test]
+fn without_sec_fetch_site_the_origin_has_to_be_this_host() {
+    for (origin, is_foreign) in [
+        (None, false),
+        (Some("https://mail.a.org:8443"), false),
+        (Some("https://mail.a.org"), true),
+        (Some("http://mail.a.org:8443"), true),
+        (Some("https://b.org:8443"), true),
+        (Some("null"), true),
+    ] {
+        let mut headers = HeaderMap::new();
+        if let Some(origin) = origin {
+            headers.insert("origin", origin.parse().unwrap());
+        }
+        let http2_uri = Uri::from_static("https://mail.a.org:8443/account");
+        assert_eq!(is_from_another_site(&headers, &http2_uri), is_foreign, "{origin:?}");
+        headers.insert("host", "mail.a.org:8443".parse().unwrap());
+        assert_eq!(
+            is_from_another_site(&headers, &Uri::from_static("/account")),
+            is_foreign,
+            "{origin:?}"
+        );
+    }
+}

@@ -1,0 +1,248 @@
+//! Summarizes the cluster's journal for end users. Does no I/O.
+//!
+//! Invariants
+//! - Event texts are never shown, because they may name accounts, addresses and paths.
+//! - All events of one incident form one item, however many nodes report the incident and however often the state flaps.
+//! - A node counts as down if it reports its own shutdown, if most other nodes report it, or if it restarts. One reporter is not
+//!   enough, because a partitioned node wrongly reports all other nodes as down.
+
+use std::collections::BTreeSet;
+
+use cluster_directory::{Event, Subject};
+use mail_model::NodeId;
+use node_base::events::EventKind;
+
+use super::limits::{HISTORY_ITEMS_MAX, INCIDENT_MERGE_WINDOW};
+
+/// One history item.
+pub(super) struct HistoryItem {
+    /// When the incident began, in milliseconds since 1970.
+    pub(super) time_ms: u64,
+    pub(super) text: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Topic {
+    NodeDown(NodeId),
+    Disk(NodeId, Subject),
+    Started(NodeId),
+    Recovered,
+    Upgraded,
+}
+
+struct Incident {
+    topic: Topic,
+    began_ms: u64,
+    ended_ms: Option<u64>,
+    /// Whether the shutdown was requested.
+    is_planned: bool,
+    /// The nodes that report the incident, while they are too few to confirm it.
+    unconfirmed_reporters: Option<BTreeSet<NodeId>>,
+}
+
+#[derive(Default)]
+struct Incidents(Vec<Incident>);
+
+/// Summarizes `events` for the users of a cluster with `node_count` nodes, oldest first.
+pub(super) fn summarize(
+    mut events: Vec<Event>,
+    node_count: usize,
+    name_of: impl Fn(NodeId) -> String,
+) -> Vec<HistoryItem> {
+    events.sort_by_key(|event| event.time_ms);
+    let mut incidents = Incidents::default();
+    events.iter().for_each(|event| incidents.record(event, node_count));
+    incidents.0.retain(|incident| incident.unconfirmed_reporters.is_none());
+    let newest = &incidents.0[incidents.0.len().saturating_sub(HISTORY_ITEMS_MAX)..];
+    let name_of = |node| name_of(node).trim_start_matches("former:").to_owned();
+    let to_item = |incident: &Incident| HistoryItem {
+        time_ms: incident.began_ms,
+        text: incident.text(name_of),
+    };
+    newest.iter().map(to_item).collect()
+}
+
+impl Incidents {
+    fn record(&mut self, event: &Event, node_count: usize) {
+        use EventKind::{
+            GroupRecovered, LevelRaised, NodeBack, NodeSilent, NodeStarted, NodeStops, ShelfBack, ShelfDamaged,
+            ShelfFailed, ShelfHealthy, ShelfLinkDown, ShelfStalled,
+        };
+        let Some(kind) = EventKind::ALL.iter().find(|kind| kind.as_str() == event.kind) else {
+            return;
+        };
+        let (now_ms, disk) = (event.time_ms, Topic::Disk(event.node, event.subject));
+        match (kind, event.subject) {
+            (NodeStops, Subject::Node(node)) => {
+                self.0.retain(|incident| {
+                    incident.topic != Topic::NodeDown(node) || incident.unconfirmed_reporters.is_none()
+                });
+                let outage = self.begin(Topic::NodeDown(node), now_ms, None);
+                outage.is_planned |= outage.began_ms == now_ms;
+            }
+            (NodeSilent, Subject::Node(node)) => {
+                let outage = self.begin(Topic::NodeDown(node), now_ms, Some(BTreeSet::new()));
+                outage.unconfirmed_reporters.take_if(|reporters| {
+                    reporters.insert(event.node);
+                    2 * reporters.len() >= node_count
+                });
+            }
+            (NodeBack, Subject::Node(node)) => self.end(Topic::NodeDown(node), now_ms),
+            (NodeStarted, Subject::Node(node)) => self.record_start(node, now_ms),
+            (ShelfFailed | ShelfStalled | ShelfLinkDown | ShelfDamaged, _) => drop(self.begin(disk, now_ms, None)),
+            (ShelfBack | ShelfHealthy, _) => self.end(disk, now_ms),
+            (GroupRecovered, _) => self.begin(Topic::Recovered, now_ms, None).ended_ms = Some(now_ms),
+            (LevelRaised, _) => self.begin(Topic::Upgraded, now_ms, None).ended_ms = Some(now_ms),
+            _ => {}
+        }
+    }
+
+    /// Returns the index of the topic's incident that is ongoing or has just ended.
+    fn current(&self, topic: Topic, now_ms: u64) -> Option<usize> {
+        let is_recent = |ended_ms| u128::from(now_ms - ended_ms) < INCIDENT_MERGE_WINDOW.as_millis();
+        let last = self.0.iter().rposition(|incident| incident.topic == topic);
+        last.filter(|index| self.0[*index].ended_ms.is_none_or(is_recent))
+    }
+
+    fn begin(&mut self, topic: Topic, now_ms: u64, unconfirmed_reporters: Option<BTreeSet<NodeId>>) -> &mut Incident {
+        let index = self.current(topic, now_ms).unwrap_or_else(|| {
+            self.0.push(Incident {
+                topic,
+                began_ms: now_ms,
+                ended_ms: None,
+                is_planned: false,
+                unconfirmed_reporters,
+            });
+            self.0.len() - 1
+        });
+        self.0[index].ended_ms = None;
+        &mut self.0[index]
+    }
+
+    fn end(&mut self, topic: Topic, now_ms: u64) {
+        if let Some(index) = self.current(topic, now_ms) {
+            self.0[index].ended_ms.get_or_insert(now_ms);
+        }
+    }
+
+    fn record_start(&mut self, node: NodeId, now_ms: u64) {
+        // A restarted node never retracts what its previous process reported about other nodes.
+        let is_sole_reporter = |reporters: &BTreeSet<NodeId>| reporters.iter().eq([&node]);
+        self.0
+            .retain(|old| !old.unconfirmed_reporters.as_ref().is_some_and(is_sole_reporter));
+        let topic = match self.current(Topic::NodeDown(node), now_ms) {
+            Some(_) => Topic::NodeDown(node),
+            None => Topic::Started(node),
+        };
+        let incident = self.begin(topic, now_ms, None);
+        (incident.ended_ms, incident.unconfirmed_reporters) = (Some(now_ms), None);
+    }
+}
+
+impl Incident {
+    fn text(&self, name_of: impl Fn(NodeId) -> String) -> String {
+        let description = match self.topic {
+            Topic::NodeDown(node) if self.is_planned => {
+                format!("Server {} was shut down in an orderly way.", name_of(node))
+            }
+            Topic::NodeDown(node) => format!("Server {} stopped answering.", name_of(node)),
+            Topic::Disk(node, _) => format!("A disk of server {} went out of service.", name_of(node)),
+            Topic::Started(node) => return format!("Server {} started.", name_of(node)),
+            Topic::Upgraded => return "An upgrade of the mail software was completed.".to_owned(),
+            Topic::Recovered => {
+                return "After a failure, some data was restored from its last copy. Mail that arrived or changed shortly \
+                        before may be missing."
+                    .to_owned();
+            }
+        };
+        match self.ended_ms {
+            Some(ended_ms) => format!(
+                "{description} It was back {}.",
+                describe_duration(ended_ms - self.began_ms)
+            ),
+            None => description,
+        }
+    }
+}
+
+fn describe_duration(ms: u64) -> String {
+    match ms.div_ceil(60_000) {
+        0..=1 => "within a minute".to_owned(),
+        minutes @ 2..120 => format!("after {minutes} minutes"),
+        minutes @ 120..2_880 => format!("after {} hours", minutes / 60),
+        minutes => format!("after {} days", minutes / 1_440),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::ShelfId;
+
+    use super::*;
+
+    /// Summarizes events of three nodes. Each event is given as its time in seconds, the reporting node, its kind, and the node
+    /// or shelf that it is about.
+    fn history_texts(events: &[(u64, u8, &str, u8)]) -> Vec<String> {
+        let event = |&(time_s, node, kind, about): &(u64, u8, &str, u8)| Event {
+            time_ms: time_s * 1_000,
+            node: NodeId([node; 16]),
+            kind: kind.to_owned(),
+            subject: match kind.starts_with("shelf") {
+                true => Subject::Shelf(ShelfId([about; 16])),
+                false => Subject::Node(NodeId([about; 16])),
+            },
+            text: "ann@a.org".to_owned(),
+            evidence: Vec::new(),
+        };
+        let items = summarize(events.iter().map(event).collect(), 3, |node| format!("n{}", node.0[0]));
+        items.into_iter().map(|one| one.text).collect()
+    }
+
+    #[test]
+    fn i33_history_is_generated_with_one_item_per_incident() {
+        let events = [
+            (0, 2, "node-stops", 2),
+            (2, 1, "node-silent", 2),
+            (2, 3, "node-silent", 2),
+            (170, 1, "node-back", 2),
+            (175, 2, "node-started", 2),
+            (200, 1, "password-guessing", 1),
+            (300, 1, "shelf-failed", 7),
+            (301, 1, "shelf-link-down", 7),
+            (320, 1, "shelf-back", 7),
+            (330, 1, "shelf-failed", 7),
+            (400, 1, "shelf-damaged", 8),
+            (11_100, 1, "shelf-back", 7),
+        ];
+        let expected = [
+            "Server n2 was shut down in an orderly way. It was back after 3 minutes.",
+            "A disk of server n1 went out of service. It was back after 3 hours.",
+            "A disk of server n1 went out of service.",
+        ];
+        assert_eq!(history_texts(&events), expected);
+    }
+
+    #[test]
+    fn partitioned_node_reports_about_others_are_ignored() {
+        let partitioned_pairs = [(1, 3), (2, 3), (3, 1), (3, 2)];
+        let events = [(0, "node-silent"), (30, "node-back")]
+            .map(|(at, kind)| partitioned_pairs.map(|(by, of)| (at, by, kind, of)));
+        assert_eq!(
+            history_texts(&events.concat()),
+            ["Server n3 stopped answering. It was back within a minute."]
+        );
+    }
+
+    #[test]
+    fn restart_confirms_an_outage_reported_by_one_node() {
+        let events = [
+            (0, 1, "node-silent", 2),
+            (0, 1, "node-silent", 3),
+            (600, 2, "node-started", 2),
+        ];
+        assert_eq!(
+            history_texts(&events),
+            ["Server n2 stopped answering. It was back after 10 minutes."]
+        );
+    }
+}

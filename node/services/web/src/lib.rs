@@ -1,0 +1,200 @@
+//! The HTTP server of a node (DESIGN D34), for browsers and mail clients.
+//!
+//! `server` implements HTTP. `service_page` is the service page, `admin` its part for administrators, and `account` the page for
+//! account owners. `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
+//! `node/services/web/templates`.
+//!
+//! Invariants
+//! - The HTTP port serves no pages and no settings. It redirects to HTTPS, even while HTTPS is down (incident i27).
+//! - Without an account's password, no response reveals whether the account exists.
+//!
+//! Must not know: how ports are bound, what a mailbox holds.
+
+mod account;
+mod admin;
+mod authority;
+mod context;
+mod history;
+mod latest;
+pub mod limits;
+mod mta_sts;
+mod redirect;
+mod reports;
+mod server;
+mod service_page;
+mod settings;
+
+use std::sync::Arc;
+
+use askama::Template;
+use axum::Router;
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::middleware::map_response;
+use axum::response::{Html, IntoResponse, Response};
+use axum::routing::get;
+use cluster_config::tls::{Credentials, SignInTokenVerifier};
+use cluster_config::{Listener, NodeConfig};
+use ingress::acme::{self, Acme};
+use inspect::selftest::Selftest;
+use mail_model::Domain;
+use membership::context::{NodeContext, ReportFn};
+use membership::node_calls::NodeCalls;
+use net::certificate::ServiceCertificate;
+use rustls::ServerConfig;
+
+use self::authority::Authority;
+pub use self::context::WebContext;
+use self::latest::MeasurementCache;
+use self::redirect::Origin;
+use self::reports::Reports;
+pub use self::server::WebServer;
+use self::settings::Server;
+
+/// HSTS: browsers use only HTTPS for this name, for half a year.
+const HSTS_VALUE: HeaderValue = HeaderValue::from_static("max-age=15552000");
+
+/// State shared by all pages.
+struct Site {
+    context: Arc<WebContext>,
+    node: Arc<NodeContext>,
+    certificate: Arc<ServiceCertificate>,
+    servers: Vec<Server>,
+    authority: Authority,
+    selftest: Selftest,
+    measurement_cache: MeasurementCache<service_page::Measurements>,
+    token_verifier: SignInTokenVerifier,
+    reports: Reports,
+}
+
+/// Builds the routes of both ports. `tls` is the configuration used for mail clients. Blocks.
+///
+/// # Errors
+/// When the certificate of the CA cannot be read.
+pub fn server(
+    context: &Arc<WebContext>,
+    (node_context, report): (&Arc<NodeContext>, ReportFn),
+    (acme, certificate): (&Acme, Arc<ServiceCertificate>),
+    (node, credentials): (&NodeConfig, &Credentials),
+    tls: ServerConfig,
+) -> anyhow::Result<WebServer> {
+    let service = &node_context.config.service;
+    let port = node.listeners.get(&Listener::Https).map(|listener| listener.port);
+    let http_routes = redirect::routes(port.map(|port| Origin::new(service.all_names(), port)));
+    let http_routes = http_routes.merge(acme::routes(acme));
+    let https_routes = match port {
+        Some(port) => Site::new(context, (node_context, report), certificate, node, credentials)?.routes(port),
+        None => Router::new(),
+    };
+    Ok(WebServer::new(
+        http_routes,
+        https_routes,
+        tls,
+        service.trusted_from.clone(),
+    ))
+}
+
+impl Site {
+    fn new(
+        context: &Arc<WebContext>,
+        (node_context, report): (&Arc<NodeContext>, ReportFn),
+        certificate: Arc<ServiceCertificate>,
+        node: &NodeConfig,
+        credentials: &Credentials,
+    ) -> anyhow::Result<Self> {
+        Ok(Self {
+            context: context.clone(),
+            node: node_context.clone(),
+            certificate,
+            servers: settings::servers(&node_context.config.service, node),
+            authority: Authority::load(&node.authority())?,
+            selftest: Selftest::new(&node.authority())?,
+            measurement_cache: MeasurementCache::default(),
+            token_verifier: SignInTokenVerifier::new(credentials)?,
+            reports: Reports {
+                node: node_context.clone(),
+                local_report: report,
+                calls: NodeCalls::new(credentials, node_context)?,
+            },
+        })
+    }
+
+    fn routes(self, port: u16) -> Router {
+        let style = (
+            [(header::CONTENT_TYPE, "text/css")],
+            include_str!("../templates/style.css"),
+        );
+        let routes = Router::new()
+            .route("/", get(service_page::page))
+            .route("/style.css", get(style))
+            .route("/ca.crt", get(authority::download))
+            .merge(admin::routes())
+            .merge(account::routes(
+                self.context.clone(),
+                self.node.config.refuse_weak_passwords,
+            ))
+            .merge(settings::routes())
+            .merge(mta_sts::routes(self.node.config.service.mta_sts.as_ref()))
+            .fallback(async || ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))
+            .with_state(Arc::new(self));
+        // Send HSTS only on the standard port: a browser applies the header to all ports of a name, and a demo must not do that
+        // to localhost.
+        if port != Listener::Https.standard_port() {
+            return routes;
+        }
+        routes.layer(map_response(async |mut response: Response| {
+            let headers = response.headers_mut();
+            headers.insert(header::STRICT_TRANSPORT_SECURITY, HSTS_VALUE);
+            response
+        }))
+    }
+
+    /// Returns the name by which users know the service.
+    fn name(&self) -> &Domain {
+        &self.context.settings.host
+    }
+
+    /// Formats a time in the cluster's time zone.
+    fn time(&self, time_ms: u64) -> Time {
+        let time = self.context.zone.zoned_datetime(time_ms);
+        Time {
+            exact: time.strftime("%Y-%m-%dT%H:%M:%S%:z").to_string(),
+            minute: time.strftime("%-d %B %Y, %H:%M %Z").to_string(),
+            second: time.strftime("%H:%M:%S %Z").to_string(),
+        }
+    }
+}
+
+/// A time, formatted in three ways for the templates.
+struct Time {
+    /// The machine-readable timestamp, with date, time and UTC offset.
+    exact: String,
+    /// The date and the time to the minute, as in `1 May 2025, 14:30 UTC`.
+    minute: String,
+    /// The time of day to the second, as in `14:30:05 UTC`.
+    second: String,
+}
+
+/// An error page.
+#[derive(Debug, Template)]
+#[template(path = "refusal.html")]
+struct ErrorPage {
+    status: StatusCode,
+    text: String,
+}
+
+impl ErrorPage {
+    fn new(status: StatusCode, text: impl Into<String>) -> Self {
+        let text = text.into();
+        Self { status, text }
+    }
+}
+
+impl IntoResponse for ErrorPage {
+    fn into_response(self) -> Response {
+        (self.status, Html(render(&self))).into_response()
+    }
+}
+
+fn render(template: &impl Template) -> String {
+    template.render().expect("texts and numbers can be written to a string")
+}

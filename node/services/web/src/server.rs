@@ -1,0 +1,218 @@
+//! Serves HTTP/1.1 and HTTP/2 on one connection.
+//!
+//! Invariants
+//! - Every response forbids caching (incident i16), scripts, frames, and content from other sites.
+//! - Every connection has a deadline, whatever the client does.
+
+use std::convert::Infallible;
+use std::net::IpAddr;
+use std::pin::pin;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use axum::Router;
+use axum::extract::DefaultBodyLimit;
+use axum::http::{HeaderName, HeaderValue, Request, StatusCode, header};
+use axum::response::{IntoResponse, Response};
+use cluster_config::Networks;
+use hyper::body::Incoming;
+use hyper::service::{Service, service_fn};
+use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
+use hyper_util::server::conn::auto::Builder;
+use hyper_util::service::TowerToHyperService;
+use net::budget::{Client, RateLimiter};
+use net::limits::HANDSHAKE_TIMEOUT;
+use rustls::ServerConfig;
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::time::timeout;
+use tokio_rustls::TlsAcceptor;
+
+use super::limits::{
+    WEB_BODY_BYTES_MAX, WEB_CONNECTION_TTL, WEB_HEADER_BYTES_MAX, WEB_HEADER_TIMEOUT, WEB_REQUEST_BURST_MAX,
+    WEB_REQUEST_REFILL_PERIOD, WEB_RESPONSE_TIMEOUT, WEB_STREAMS_MAX, WEB_WINDOW_BYTES,
+};
+
+const HTTP_2: &[u8] = b"h2";
+
+const COMMON_RESPONSE_HEADERS: [(HeaderName, &str); 4] = [
+    (header::CACHE_CONTROL, "no-store"),
+    (
+        header::CONTENT_SECURITY_POLICY,
+        "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
+    ),
+    // With `no-referrer` a browser would send our own forms with `Origin: null`.
+    (header::REFERRER_POLICY, "same-origin"),
+    (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+];
+
+/// The address of the client, as an extension of its requests.
+#[derive(Clone, Copy)]
+pub(super) struct ClientAddress(pub(super) IpAddr);
+
+/// The HTTP and HTTPS server. Cheap to clone.
+#[derive(Clone)]
+pub struct WebServer {
+    http_routes: Router,
+    https_routes: Router,
+    tls: TlsAcceptor,
+    trusted: Arc<Networks>,
+    request_limiter: Arc<Mutex<RateLimiter>>,
+}
+
+impl WebServer {
+    /// Serves `http_routes` over HTTP and `https_routes` over HTTPS. Requests from `trusted` are not rate limited.
+    pub(super) fn new(http_routes: Router, https_routes: Router, mut tls: ServerConfig, trusted: Networks) -> Self {
+        tls.alpn_protocols = vec![HTTP_2.to_vec(), b"http/1.1".to_vec()];
+        let [http_routes, https_routes] =
+            [http_routes, https_routes].map(|routes| routes.layer(DefaultBodyLimit::max(WEB_BODY_BYTES_MAX)));
+        let requests = RateLimiter::new(WEB_REQUEST_BURST_MAX, WEB_REQUEST_REFILL_PERIOD);
+        Self {
+            http_routes,
+            https_routes,
+            tls: Arc::new(tls).into(),
+            trusted: Arc::new(trusted),
+            request_limiter: Arc::new(Mutex::new(requests)),
+        }
+    }
+
+    /// Serves a connection from `client` until it closes.
+    pub async fn serve<S>(&self, stream: S, client: IpAddr, is_secure: bool)
+    where
+        S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    {
+        if !is_secure {
+            return self
+                .serve_http(builder().http1_only(), stream, &self.http_routes, client)
+                .await;
+        }
+        let stream = match timeout(HANDSHAKE_TIMEOUT, Box::pin(self.tls.accept(stream))).await {
+            Ok(Ok(stream)) => stream,
+            Ok(Err(error)) => return tracing::debug!(%error, "a browser's TLS handshake failed"),
+            Err(_) => return tracing::debug!("a browser's TLS handshake timed out"),
+        };
+        let builder = match stream.get_ref().1.alpn_protocol() {
+            Some(HTTP_2) => builder().http2_only(),
+            _ => builder().http1_only(),
+        };
+        Box::pin(self.serve_http(builder, stream, &self.https_routes, client)).await;
+    }
+
+    async fn serve_http<S>(&self, builder: Builder<TokioExecutor>, stream: S, routes: &Router, address: IpAddr)
+    where
+        S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
+    {
+        let client = Client::from_address(address, &self.trusted);
+        let service = service_fn(|mut request: Request<Incoming>| {
+            request.extensions_mut().insert(ClientAddress(address.to_canonical()));
+            handle_request(routes.clone(), request, self.admit_request(client))
+        });
+        let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
+        if timeout(WEB_CONNECTION_TTL, connection.as_mut()).await.is_err() {
+            connection.as_mut().graceful_shutdown();
+            // Errors on an unauthenticated connection are not worth logging.
+            let _ = timeout(WEB_RESPONSE_TIMEOUT, connection).await;
+        }
+    }
+
+    /// Applies the request rate limit. Returns whether the request is admitted.
+    fn admit_request(&self, client: Client) -> bool {
+        let mut limiter = self.request_limiter.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_admitted = limiter.wait_time(client).is_zero();
+        if is_admitted {
+            limiter.charge(client, 1);
+        }
+        is_admitted
+    }
+}
+
+fn builder() -> Builder<TokioExecutor> {
+    let mut builder = Builder::new(TokioExecutor::new());
+    builder
+        .http1()
+        .timer(TokioTimer::new())
+        .header_read_timeout(WEB_HEADER_TIMEOUT)
+        .max_buf_size(WEB_HEADER_BYTES_MAX as usize);
+    builder
+        .http2()
+        .max_concurrent_streams(WEB_STREAMS_MAX)
+        .max_header_list_size(WEB_HEADER_BYTES_MAX)
+        .initial_stream_window_size(WEB_WINDOW_BYTES)
+        .initial_connection_window_size(WEB_WINDOW_BYTES);
+    builder
+}
+
+async fn handle_request(routes: Router, request: Request<Incoming>, is_admitted: bool) -> Result<Response, Infallible> {
+    let mut response = if is_admitted {
+        let timeout_response = (StatusCode::REQUEST_TIMEOUT, "This took too long. Try again.\n");
+        let result = timeout(WEB_RESPONSE_TIMEOUT, TowerToHyperService::new(routes).call(request)).await;
+        result.unwrap_or_else(|_| Ok(timeout_response.into_response()))?
+    } else {
+        let text = "Your network has sent too many requests. Try again in a few seconds.\n";
+        (StatusCode::TOO_MANY_REQUESTS, text).into_response()
+    };
+    let headers = COMMON_RESPONSE_HEADERS.map(|(name, value)| (name, HeaderValue::from_static(value)));
+    response.headers_mut().extend(headers);
+    Ok(response)
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::routing::post;
+    use rustls::server::ResolvesServerCertUsingSni;
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::time::Instant;
+
+    use super::*;
+
+    fn server() -> WebServer {
+        let routes = Router::new().route("/", post(async |body: String| body));
+        let tls = ServerConfig::builder().with_no_client_auth();
+        let tls = tls.with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()));
+        WebServer::new(routes, Router::new(), tls, Networks::default())
+    }
+
+    /// Returns what a client reads if it sends `request` and then waits.
+    async fn response_to(server: &WebServer, request: &str) -> String {
+        let (mut client_side, server_side) = tokio::io::duplex(1 << 20);
+        client_side.write_all(request.as_bytes()).await.unwrap();
+        server.serve(server_side, [192, 0, 2, 1].into(), false).await;
+        let mut text = String::new();
+        client_side.read_to_string(&mut text).await.unwrap();
+        text
+    }
+
+    fn post_request(content_length: usize, body_bytes: usize) -> String {
+        format!(
+            "POST / HTTP/1.1\r\ncontent-length: {content_length}\r\n\r\n{}",
+            "x".repeat(body_bytes)
+        )
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn i16_every_response_forbids_caching() {
+        let large = WEB_BODY_BYTES_MAX + 1;
+        for (request, status) in [
+            (post_request(1, 1), "200"),
+            ("GET /other HTTP/1.1\r\n\r\n".to_owned(), "404"),
+            (post_request(2, 1), "408"),
+            (post_request(large, large), "413"),
+        ] {
+            let response = response_to(&server(), &request).await;
+            assert_eq!(&response[9..12], status);
+            assert!(response.contains("cache-control: no-store\r\n") && response.contains("default-src 'none'"));
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn unauthenticated_client_is_limited_in_time_bytes_and_requests() {
+        let (server, start) = (server(), Instant::now());
+        response_to(&server, "GET / HT").await;
+        assert_eq!(start.elapsed(), WEB_HEADER_TIMEOUT);
+        let long = format!(
+            "GET / HTTP/1.1\r\nx: {}\r\n\r\n",
+            "x".repeat(4 * WEB_HEADER_BYTES_MAX as usize)
+        );
+        assert_eq!(&response_to(&server, &long).await[9..12], "431");
+        let response = response_to(&server, &post_request(0, 0).repeat(WEB_REQUEST_BURST_MAX as usize + 5)).await;
+        assert_eq!(response.matches("HTTP/1.1 429").count(), 5);
+    }
+}

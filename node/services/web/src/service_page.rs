@@ -1,0 +1,226 @@
+//! The service page: service status, mail client setup, and recent history.
+//!
+//! Invariant: the page needs no quorum. Unreadable parts are marked as missing, and all other parts are shown.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use askama::Template;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::Html;
+use cluster_config::ClusterConfig;
+use cluster_config::admin::FilterRow;
+use cluster_directory::{Announcement, Event, Read, Unavailable};
+use futures::{StreamExt, stream};
+use inspect::selftest::{self, Mode, Report, Verdict};
+use mail_model::{Domain, GroupId, Level};
+use node_base::clock::now_ms;
+use replication::GroupClient;
+use tokio::time::Instant;
+
+use super::authority::Authority;
+use super::history::{self, HistoryItem};
+use super::limits::{ANNOUNCEMENT_PIN_PERIOD, GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT, HISTORY_EVENTS_MAX};
+use super::settings::Server;
+use super::{ErrorPage, Site, Time, render};
+
+/// Measurements that are too expensive to repeat for each visitor.
+pub(super) struct Measurements {
+    time_ms: u64,
+    report: Report,
+    mailboxes: Mailboxes,
+    /// The state of the filters as the other nodes see it.
+    filters: Vec<FilterRow>,
+    history: Result<Vec<HistoryItem>, Unavailable>,
+}
+
+/// Whether this node can open all, some or none of the mailboxes.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mailboxes {
+    All,
+    Some,
+    None,
+}
+
+/// One item under "What happened".
+struct Item<'a> {
+    time: Time,
+    text: &'a str,
+    is_announcement: bool,
+}
+
+#[derive(Template)]
+#[template(path = "front.html")]
+struct Page<'a> {
+    name: &'a Domain,
+    node: &'a str,
+    measured: &'a Measurements,
+    measured_at: Time,
+    absent_filters: BTreeSet<&'static str>,
+    on_top: Option<Item<'a>>,
+    servers: &'a [Server],
+    authority: Option<&'a Authority>,
+    items: Vec<Item<'a>>,
+    is_history_whole: bool,
+}
+
+pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, ErrorPage> {
+    let (measured, announcements) =
+        tokio::join!(site.measurement_cache.get(measure(site.clone())), announcements(&site));
+    let failed = || ErrorPage::new(StatusCode::INTERNAL_SERVER_ERROR, "The services could not be measured.");
+    let measured = measured.ok_or_else(failed)?;
+    let item = |(time_ms, text, is_announcement)| Item {
+        time: site.time(time_ms),
+        text,
+        is_announcement,
+    };
+    let announced = announcements
+        .iter()
+        .flatten()
+        .map(|entry| (entry.time_ms, entry.text.as_str(), true));
+    let history_items = measured
+        .history
+        .iter()
+        .flatten()
+        .map(|entry| (entry.time_ms, entry.text.as_str(), false));
+    let mut items = Vec::from_iter(announced.clone().chain(history_items).rev());
+    items.sort_by_key(|(time_ms, ..)| Reverse(*time_ms));
+    let is_new = |time_ms| u128::from(now_ms().saturating_sub(time_ms)) < ANNOUNCEMENT_PIN_PERIOD.as_millis();
+    Ok(Html(render(&Page {
+        name: site.name(),
+        node: &site.node.name,
+        measured: &measured,
+        measured_at: site.time(measured.time_ms),
+        absent_filters: filter_warnings(
+            &[
+                site.context.screening.filters().rows(&site.node.name),
+                measured.filters.clone(),
+            ]
+            .concat(),
+        ),
+        on_top: announced
+            .clone()
+            .next_back()
+            .filter(|(time_ms, ..)| is_new(*time_ms))
+            .map(item),
+        servers: &site.servers,
+        authority: site.needed_authority(),
+        items: items.into_iter().map(item).collect(),
+        is_history_whole: announcements.is_ok() && measured.history.is_ok(),
+    })))
+}
+
+async fn announcements(site: &Site) -> Result<Vec<Announcement>, Unavailable> {
+    if !site.node.machines.has_reached(Level::SERVICE_ADDRESSES) {
+        return Ok(Vec::new());
+    }
+    site.context.directory.announcements(Read::Local).await
+}
+
+async fn measure(site: Arc<Site>) -> Measurements {
+    let (time_ms, cluster) = (now_ms(), site.node.cluster());
+    let (report, mailboxes, filters, events) = tokio::join!(
+        site.selftest.run(&cluster),
+        mailboxes(&site),
+        filters(&site, &cluster),
+        events(&site)
+    );
+    let name_of = |node| site.node.names.node(node);
+    Measurements {
+        time_ms,
+        report,
+        mailboxes,
+        filters,
+        history: events.map(|events| history::summarize(events, cluster.nodes.len(), name_of)),
+    }
+}
+
+/// Asks each mail group for its latest log position, as a session does when it opens a mailbox.
+async fn mailboxes(site: &Site) -> Mailboxes {
+    let groups = site.mail_groups();
+    let (group_count, deadline) = (groups.len(), Instant::now() + GROUP_QUERY_TIMEOUT);
+    let read_index = |group| {
+        site.node
+            .replicator
+            .read_index(group, deadline.saturating_duration_since(Instant::now()))
+    };
+    let answers = stream::iter(groups)
+        .map(read_index)
+        .buffer_unordered(GROUP_QUERY_CONCURRENCY);
+    match answers.collect::<Vec<_>>().await.iter().flatten().count() {
+        0 => Mailboxes::None,
+        available if available == group_count => Mailboxes::All,
+        _ => Mailboxes::Some,
+    }
+}
+
+/// Returns the state of the filters as the other nodes see it.
+async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
+    if cluster.inbound.iter().all(|inbound| inbound.filters.is_empty()) {
+        return Vec::new();
+    }
+    let mut rows = site.reports.status(cluster).await.filters;
+    rows.retain(|row| row.node != site.node.name);
+    rows
+}
+
+/// Describes for users the effect of filters that some node cannot reach. Names no host and no cause.
+fn filter_warnings(rows: &[FilterRow]) -> BTreeSet<&'static str> {
+    let sentence = |row: &FilterRow| match (row.defers, row.is_scanner) {
+        (true, _) => "A mail filter does not work. Mail from other sites may arrive late.",
+        (false, true) => "The virus scanner does not work. Take care with attachments.",
+        (false, false) => "The spam filter does not work. You may get more spam.",
+    };
+    rows.iter()
+        .filter(|row| row.all_hosts_down(rows))
+        .map(sentence)
+        .collect()
+}
+
+/// Returns the newest events, including those not yet in the journal.
+async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
+    let directory = &site.context.directory;
+    let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
+    let mut after = newest.map_or(0, |entry| entry.number.saturating_sub(HISTORY_EVENTS_MAX.into()));
+    let mut events = site.node.journal.pending();
+    loop {
+        let page = directory.events(Some(after), HISTORY_EVENTS_MAX, Read::Local).await?;
+        after = page.rows.last().map_or(after, |entry| entry.number);
+        events.extend(page.rows.into_iter().map(|entry| entry.event));
+        if !page.has_more {
+            return Ok(events);
+        }
+    }
+}
+
+impl Site {
+    /// Returns the groups that hold accounts.
+    pub(super) fn mail_groups(&self) -> Vec<GroupId> {
+        let view = self.node.directory_view.borrow();
+        view.open_groups().filter(|group| *group != GroupId::SYSTEM).collect()
+    }
+}
+
+impl Page<'_> {
+    /// Returns the CSS class and text of the headline.
+    fn headline(&self) -> (&'static str, &'static str) {
+        match (self.measured.mailboxes, self.measured.report.verdict) {
+            (Mailboxes::None, _) => ("bad", "Mailboxes cannot be opened at the moment"),
+            (Mailboxes::Some, _) => ("bad", "Some mailboxes cannot be opened at the moment"),
+            (Mailboxes::All, Verdict::Down) => ("bad", "A service does not work at the moment"),
+            (Mailboxes::All, Verdict::Ok) if self.absent_filters.is_empty() => ("good", "Everything works"),
+            (Mailboxes::All, Verdict::Ok | Verdict::Impaired) => ("warning", "Mail works, with some faults"),
+        }
+    }
+}
+
+/// Returns the CSS class for a table cell that shows this state.
+fn tone(state: &selftest::State) -> &'static str {
+    match state {
+        selftest::State::Ok => "good",
+        state if state.is_fault() => "bad",
+        _ => "plain",
+    }
+}

@@ -1,0 +1,83 @@
+//! A configuration profile for iPhone, iPad and Mac, signed with the service's key. The device asks for the password itself.
+
+use std::sync::Arc;
+
+use askama::Template;
+use axum::extract::{Query, State};
+use axum::http::{StatusCode, header};
+use axum::response::IntoResponse;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use serde::Deserialize;
+
+use super::{Server, address, cms, ensure_served};
+use crate::{ErrorPage, Site, render};
+
+#[derive(Deserialize)]
+pub(super) struct ProfileQuery {
+    #[serde(default)]
+    emailaddress: String,
+}
+
+#[derive(Template)]
+#[template(path = "profile.xml")]
+struct Profile<'a> {
+    name: &'a str,
+    address: String,
+    incoming: &'a Server,
+    outgoing: &'a Server,
+    /// The CA certificate in Base64, if the device needs it.
+    authority: Option<String>,
+}
+
+impl Profile<'_> {
+    /// Returns the UUID of one part of the profile. The UUID is stable across nodes and time, so that a profile replaces its
+    /// older version.
+    fn uuid(&self, part: &str) -> String {
+        let hex = blake3::hash(format!("{} {part} {}", self.name, self.address).as_bytes()).to_hex();
+        // In version 8, the other digits are application-defined (RFC 9562).
+        format!(
+            "{}-{}-8{}-8{}-{}",
+            &hex[..8],
+            &hex[8..12],
+            &hex[12..15],
+            &hex[15..18],
+            &hex[18..30]
+        )
+        .to_uppercase()
+    }
+}
+
+pub(super) async fn handle(
+    State(site): State<Arc<Site>>,
+    Query(query): Query<ProfileQuery>,
+) -> Result<impl IntoResponse, ErrorPage> {
+    let address = address(&query.emailaddress)?;
+    ensure_served(&site, address.domain()).await?;
+    let [incoming, outgoing] =
+        [false, true].map(|is_outgoing| site.servers.iter().find(|server| server.is_outgoing() == is_outgoing));
+    let missing_servers = "A profile needs servers for reading and for sending, and this service does not have both.";
+    let (incoming, outgoing) = incoming
+        .zip(outgoing)
+        .ok_or_else(|| ErrorPage::new(StatusCode::NOT_FOUND, missing_servers))?;
+    let profile = render(&Profile {
+        name: site.name().as_str(),
+        address: address.to_string(),
+        incoming,
+        outgoing,
+        authority: site
+            .needed_authority()
+            .map(|authority_certificate| STANDARD.encode(&authority_certificate.certificate)),
+    });
+    let signer = site.certificate.for_name(Some(site.name().as_str()));
+    let signed = cms::sign(profile.as_bytes(), &signer.certified_key);
+    let headers = [
+        (header::CONTENT_TYPE, "application/x-apple-aspen-config"),
+        (
+            header::CONTENT_DISPOSITION,
+            "attachment; filename=\"mail.mobileconfig\"",
+        ),
+    ];
+    // Devices also accept an unsigned profile, and mark it as such.
+    Ok((headers, signed.unwrap_or(profile.into_bytes())))
+}

@@ -1,0 +1,149 @@
+//! Automatic configuration of mail clients, so that users enter only their address and password.
+//!
+//! Invariants
+//! - The response depends only on the domain of the address. Nothing here looks up an account.
+//! - Every listed server is encrypted, with implicit TLS where that is enabled (RFC 8314).
+
+mod apple;
+mod autoconfig;
+mod autodiscover;
+mod cms;
+
+use std::sync::Arc;
+
+use axum::Router;
+use axum::http::StatusCode;
+use axum::routing::get;
+use cluster_config::{MailRole, NodeConfig, ServiceConfig};
+use cluster_directory::Read;
+use inspect::selftest::Service;
+use mail_model::{Address, Domain};
+
+use super::{ErrorPage, Site};
+
+const XML: [(axum::http::HeaderName, &str); 1] = [(axum::http::header::CONTENT_TYPE, "text/xml; charset=utf-8")];
+
+pub(super) fn routes() -> Router<Arc<Site>> {
+    let discover = get(autodiscover::handle).post(autodiscover::handle);
+    Router::new()
+        .route("/mail/config-v1.1.xml", get(autoconfig::handle))
+        .route("/.well-known/autoconfig/mail/config-v1.1.xml", get(autoconfig::handle))
+        .route("/autodiscover/autodiscover.xml", discover.clone())
+        .route("/Autodiscover/Autodiscover.xml", discover.clone())
+        .route("/AutoDiscover/AutoDiscover.xml", discover)
+        .route("/mail.mobileconfig", get(apple::handle))
+}
+
+/// One endpoint of one service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Server {
+    pub(super) service: Service,
+    pub(super) host: Domain,
+    pub(super) port: u16,
+    /// Implicit TLS if true, otherwise STARTTLS.
+    pub(super) is_tls: bool,
+}
+
+/// Returns one server each for IMAP, POP3 and submission, in this order. Only one is listed per protocol, because Evolution would
+/// use the last of several and Thunderbird the first.
+pub(super) fn servers(config: &ServiceConfig, node: &NodeConfig) -> Vec<Server> {
+    let server = |service: Service| {
+        let (clear, secure) = service.listeners();
+        let secure = secure.filter(|secure| node.listeners.contains_key(secure));
+        let listener = secure.unwrap_or(clear);
+        Some(Server {
+            service,
+            host: config.name_for(MailRole::for_listener(listener)?).clone(),
+            port: node.listeners.get(&listener)?.port,
+            is_tls: secure.is_some(),
+        })
+    };
+    [Service::Imap, Service::Pop3, Service::Submission]
+        .into_iter()
+        .filter_map(server)
+        .collect()
+}
+
+impl Server {
+    fn is_outgoing(&self) -> bool {
+        self.service == Service::Submission
+    }
+
+    /// Returns the protocol name for the configuration formats, whose names differ only in letter case.
+    fn protocol(&self) -> &'static str {
+        match self.service {
+            Service::Imap => "imap",
+            Service::Pop3 => "pop3",
+            _ => "smtp",
+        }
+    }
+}
+
+/// Parses an address that a user entered.
+fn address(text: &str) -> Result<Address, ErrorPage> {
+    // XML cannot represent these two characters.
+    let is_xml_safe = !text.contains(['\u{fffe}', '\u{ffff}']);
+    let address = Address::new(text.trim()).ok().filter(|_| is_xml_safe);
+    let error_text = "This is no mail address. Type it in full, as in name@example.org.";
+    address.ok_or_else(|| ErrorPage::new(StatusCode::BAD_REQUEST, error_text))
+}
+
+/// Rejects a domain that the cluster does not serve.
+async fn ensure_served(site: &Site, domain: &Domain) -> Result<(), ErrorPage> {
+    let unavailable = |_| {
+        ErrorPage::new(
+            StatusCode::SERVICE_UNAVAILABLE,
+            "The settings cannot be read now. Try again later.",
+        )
+    };
+    let mut after = None;
+    loop {
+        let mut page = site
+            .context
+            .directory
+            .domains(after, Read::Local)
+            .await
+            .map_err(unavailable)?;
+        if page.rows.iter().any(|row| row.domain == *domain) {
+            return Ok(());
+        }
+        after = page
+            .rows
+            .pop()
+            .map(|row| row.domain)
+            .filter(|last| page.has_more && last < domain);
+        if after.is_none() {
+            let text = format!("This service has no mailboxes for {domain}. Check the address for typing errors.");
+            return Err(ErrorPage::new(StatusCode::NOT_FOUND, text));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::path::Path;
+
+    use cluster_config::ClusterConfig;
+
+    use super::*;
+
+    #[test]
+    fn i21_clients_get_role_host_names_and_only_enabled_ports() {
+        let file = r#"
+            cluster = { name = "c" }
+            service = { names = ["mail.a.org"], smtp_names = ["smtp.a.org"] }
+            [[node]]
+            name = "n1"
+            host = "n1.a.org"
+            state_dir = "s"
+            shelf = [{ name = "a", path = "a" }]
+            listeners = { pop3.enabled = false, pop3s.enabled = false, submissions.enabled = false, imaps.port = 1993 }
+        "#;
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
+        let servers = servers(&config.service, &config.nodes[0]);
+        let endpoints = servers
+            .iter()
+            .map(|server| (server.host.as_str(), server.port, server.is_tls));
+        assert!(endpoints.eq([("mail.a.org", 1_993, true), ("smtp.a.org", 587, false)]));
+    }
+}

@@ -1,0 +1,102 @@
+//! Collects the status of all services, for administrators, the web pages and the metrics.
+
+use std::sync::Arc;
+use std::time::SystemTime;
+
+use admin::HeldMail;
+use backup::BackupStatus;
+use cluster_config::admin::{NodeReport, NodeSettings, SeatsReport, UndeliverableMail};
+use dkim::Dkim;
+use ingress::acme::{self, Acme};
+use membership::context::{NodeContext, ReportFn};
+use net::certificate::ServiceCertificate;
+use node_base::clock::now_ms;
+use node_base::worker::Supervisor;
+use outbound::Fitness;
+use screening::Screening;
+use tokio::sync::watch;
+
+use crate::every_limit;
+
+/// A handle to the state of each service that has a status.
+pub(crate) struct NodeStatus {
+    pub(crate) node: Arc<NodeContext>,
+    /// The certificate that mail clients see.
+    pub(crate) certificate: Arc<ServiceCertificate>,
+    /// The expiry of the certificate that other nodes and administrators see.
+    pub(crate) node_certificate_expiry: SystemTime,
+    pub(crate) acme: Acme,
+    pub(crate) dkim: Dkim,
+    pub(crate) screening: Screening,
+    /// Which addresses of this node may send directly to MX hosts.
+    pub(crate) fitness: Fitness,
+    /// The mail that rate limits are holding back.
+    pub(crate) held_mail: HeldMail,
+    /// The undeliverable mail of the groups that this node leads.
+    pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
+    pub(crate) backup: BackupStatus,
+    pub(crate) workers: Supervisor,
+}
+
+impl NodeStatus {
+    /// Returns [`Self::report`] as a function, for the services.
+    pub(crate) fn report_fn(self: &Arc<Self>) -> ReportFn {
+        let status = self.clone();
+        Arc::new(move || status.report())
+    }
+
+    /// Returns the status of the node and of all its services.
+    pub(crate) fn report(&self) -> NodeReport {
+        let node_context = &self.node;
+        let health = node_context.replicator.health();
+        let view = node_context.directory_view.borrow().clone();
+        NodeReport {
+            cluster: node_context.plan.cluster.to_string(),
+            node: node_context.name.clone(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            pid: std::process::id(),
+            uptime_s: node_context.started.elapsed().as_secs(),
+            shelves: node_context.shelf_rows(),
+            replicas: node_context.replica_rows(),
+            dead_nodes: health.dead.iter().map(|node| node_context.names.node(*node)).collect(),
+            last_group: node_context.plan.last_contiguous_group(),
+            clock: node_context.clock_warning(),
+            key: node_context.key.warning(),
+            inventory: node_context.machines.problem.borrow().clone(),
+            workers: self.workers.rows(),
+            seats: (!view.seats.is_empty()).then(|| SeatsReport {
+                goal: view.seats.goal.into(),
+                groups: view.open_groups().map(|group| group.0).collect(),
+                as_of: view.applied_index,
+            }),
+            crowding: node_context.crowding(),
+            certificates: acme::problem_rows(node_context, &self.acme),
+            sending: [
+                self.fitness.problems(&node_context.name),
+                Vec::from_iter(self.dkim.problem()),
+            ]
+            .concat(),
+            filters: self.screening.filters().rows(&node_context.name),
+            screening: self.screening.problems(
+                &node_context.name,
+                node_context.allowed_level.last_seen().map(|mark| mark.level),
+            ),
+            held: self.held_mail.rows(),
+            undeliverable: *self.undeliverable.borrow(),
+            backup: self.backup.borrow().problems(&node_context.names, now_ms()),
+            knows: Some(node_context.max_known_level.0),
+            allowed: node_context.allowed_level.last_seen().map(Into::into),
+        }
+    }
+
+    /// Returns the settings and limits that the node runs with.
+    pub(crate) fn settings(&self) -> NodeSettings {
+        let node_context = &self.node;
+        NodeSettings {
+            node: node_context.name.clone(),
+            version: env!("CARGO_PKG_VERSION").to_owned(),
+            settings: node_context.config.settings.clone(),
+            limits: every_limit().into_iter().map(Into::into).collect(),
+        }
+    }
+}
