@@ -20,6 +20,7 @@ mod queue;
 mod quickstart;
 mod released;
 mod restore;
+mod restore_point;
 mod senders;
 mod sending;
 mod service_page;

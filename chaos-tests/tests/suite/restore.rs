@@ -10,6 +10,8 @@ use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 use serde_json::{Value, json};
 
+use crate::restore_point::restore_point;
+
 const USER: &str = "user1@demo.test";
 const SHAPE: Shape = Shape {
     nodes: 1,
@@ -66,7 +68,7 @@ fn purged_folder_is_restored_beside_or_in_place_without_duplicates() {
     run_tool(&["backup", "run", "--to", destination]);
     run_tool(&["backup", "schedule", "--log-every", "1"]);
     imap.append("Board", "\\Flagged red", LOG_ONLY_MESSAGE, true).unwrap();
-    let at = jiff::Timestamp::now().to_string();
+    let at = restore_point();
     let is_archived = || {
         Some(restored(&["--dry-run"]))
             .filter(|told| told["messages"] == 2)
@@ -148,7 +150,7 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
             .unwrap();
     }
     assert_eq!(cluster.tool_json(&["backup", "run"])["is_complete"], true);
-    let idle_time = jiff::Timestamp::now().to_string();
+    let idle_time = restore_point();
     assert_says(
         &["--account", USER, "--folder", "Late", "--at", &idle_time],
         &["there was no folder"],
@@ -157,7 +159,7 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
     imap.untagged("CREATE Late").unwrap();
     let added = cluster.tool_with_stdin("a password", &["account", "add", "new@demo.test", "--password-stdin"]);
     assert!(added.status.success(), "{added:?}");
-    let now = jiff::Timestamp::now().to_string();
+    let now = restore_point();
     for extra_args in [
         &["--account", USER, "--folder", "Late", "--at", &now][..],
         &["--account", USER, "--folder", "Late"],

@@ -14,6 +14,7 @@ use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 
 use super::support::{BackgroundClient, RawImap};
+use crate::restore_point::restore_point;
 
 const THREE_NODES: Shape = Shape {
     nodes: 3,
@@ -271,7 +272,7 @@ fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
     rig.cluster.wait_for_leaders();
     let (cluster, destination) = (&rig.cluster, rig.cluster.dir().with_file_name("archive"));
     let destination = destination.to_str().expect("UTF-8");
-    let users = [("user1@demo.test", 12 << 20), ("user2@demo.test", 1)];
+    let users = [("user1@demo.test", 20 << 20), ("user2@demo.test", 1)];
     let mut sessions = users.map(|(user, bytes)| {
         let mut imap = Imap::log_in(cluster.port(1, 143), user, "demo").expect("logs in");
         let message = format!("Subject: x\r\n\r\n{}\r\n", "x".repeat(bytes));
@@ -283,7 +284,7 @@ fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
         cluster.tool_json(&["backup", "run", "--to", destination])["is_complete"],
         true
     );
-    let at = jiff::Timestamp::now().to_string();
+    let at = restore_point();
     for ((user, _), imap) in users.iter().zip(&mut sessions) {
         imap.untagged("DELETE Old").expect("it goes");
         assert!(cluster.tool(&["mailbox", "forget", user, "--all"]).status.success());
@@ -302,19 +303,20 @@ fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
     let dry_run = ["--account", users[0].0, "--dry-run"];
     let (status, text) = restore(&dry_run);
     assert!(
-        status == Some(0) && text.contains("needs up to 24.0 MiB on each shelf"),
+        status == Some(0) && text.contains("needs up to 40.0 MiB on each shelf"),
         "{text}"
     );
 
-    // 2% of 512 MiB are left below the threshold.
-    rig.fill(2, 88);
+    // 6% of 512 MiB are left below the threshold. From 85% on, the node would flush its write-ahead log at some point to reclaim
+    // the deleted bodies, and the mail would fit again.
+    rig.fill(2, 84);
     let refused = || {
         Some(restore(&dry_run))
             .filter(|(status, _)| *status == Some(1))
             .ok_or("it still fits")
     };
     let (_, text) = retry_while_temporary(|_| true, refused).expect("the node measures its shelf");
-    assert!(text.contains("24.0 MiB on shelf n2/shelf1"), "{text}");
+    assert!(text.contains("40.0 MiB on shelf n2/shelf1"), "{text}");
     assert_eq!(restore(&dry_run[..2]).0, Some(1));
     let (status, text) = restore(&["--all-accounts", "--in-place"]);
     assert!(

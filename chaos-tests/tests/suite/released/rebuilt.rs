@@ -17,6 +17,7 @@ use super::{
     PASSWORD, assert_mail_intact, assert_still_queued, assert_success, assert_tool_output, raise_level,
     reinstate_accounts,
 };
+use crate::restore_point::restore_point;
 
 fn path_str(path: &Path) -> &str {
     path.to_str().expect("UTF-8")
@@ -110,7 +111,7 @@ fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
     wait_for("there are DKIM keys", || dkim_keys(&cluster)[0].is_object());
     let keys = dkim_keys(&cluster);
     let destination = back_up(&cluster);
-    let restore_point = jiff::Timestamp::now().to_string();
+    let at = restore_point();
     let lost_uid = append(&cluster);
     relay.defer(false);
     assert_success(&cluster.tool(&["queue", "retry", "1@demo.test"]));
@@ -118,7 +119,7 @@ fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
 
     let former = cluster.destroy_all_nodes(2, 2);
     relay_to(&cluster, relay.port);
-    let restore = ["backup", "restore", &destination, "--cluster", "--at", &restore_point];
+    let restore = ["backup", "restore", &destination, "--cluster", "--at", &at];
     assert_success(&cluster.tool_with_stdin(&recorded.recovery_key, &restore));
     let refusal = cluster.run_failing_node(1, &cluster.file());
     assert!(refusal.contains("--init-shelves"), "{refusal}");
