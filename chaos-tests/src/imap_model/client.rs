@@ -124,7 +124,7 @@ impl<'a, S: Servers> Run<'a, S> {
     pub(super) async fn audit(&self) {
         let (mut client, deadline) = (self.client(CLIENTS + 1), self.servers.now() + RETRY_TIMEOUT);
         while client.log_in().await && client.read_all().await.is_none() && self.check_deadline(deadline) {
-            client.disconnect("begins anew");
+            client.disconnect("starts over");
             self.servers.sleep(RETRY_DELAY).await;
         }
     }

@@ -179,7 +179,7 @@ impl Exchange {
         let endpoint = self.endpoint(Route::Append);
         let batch = self.outgoing_on_route(Route::Append);
         let (by_curl, by_python): (Vec<_>, Vec<_>) =
-            batch.partition(|errand| rotation(errand.id).is_multiple_of(4) && self.can_send(&Curl, errand));
+            batch.partition(|message| rotation(message.id).is_multiple_of(4) && self.can_send(&Curl, message));
         let answers = Curl::append(endpoint, &by_curl)
             .into_iter()
             .map(|answer| ("curl", answer));

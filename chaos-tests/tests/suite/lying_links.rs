@@ -274,7 +274,7 @@ impl Rig {
         let mut output_lines = BufReader::new(writer.stdout.take().expect("a pipe")).lines();
         assert!(
             output_lines.any(|line| line.is_ok_and(|line| line == START_MARKER)),
-            "it does not begin"
+            "the writer did not start"
         );
         let (mut written, mut acknowledged) = (0, 0);
         while should_continue(written) {

@@ -34,7 +34,7 @@ fn keys_renew_with_a_node_down_and_old_or_stolen_keys_are_rejected() {
 
     renew_while_a_node_is_down(&mut cluster);
     MailClient::wait_for_resumption(&cluster, 1, 2);
-    assert!(client.resumes(&cluster, 2), "the secret is only sealed anew");
+    assert!(client.resumes(&cluster, 2), "the secret is only sealed again");
     former_key_is_rejected(&mut cluster);
     a_new_certificate_replaces_the_key(&mut cluster);
 

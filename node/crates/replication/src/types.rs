@@ -131,7 +131,7 @@ impl fmt::Display for RequestOutcome {
             Self::Reply { index, reply } => write!(f, "reply of {} bytes at {index}", reply.len()),
             Self::Cancelled => f.write_str("cancelled"),
             Self::Stale => f.write_str("stale"),
-            Self::NoSession(_) => f.write_str("no lane"),
+            Self::NoSession(_) => f.write_str("no session"),
         }
     }
 }

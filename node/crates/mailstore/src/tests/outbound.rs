@@ -299,7 +299,7 @@ async fn an_administrator_holds_releases_retries_and_removes() {
     assert_eq!(
         site.states().await,
         [(Progress::Waiting, false)],
-        "its time begins anew"
+        "its time starts again"
     );
     assert_eq!(site.claim(N1, SubQueue::For(N1)).await, []);
     site.change(OutboundChange::Retry).await;

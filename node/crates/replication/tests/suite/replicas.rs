@@ -30,7 +30,7 @@ async fn damaged_piece_is_repaired_on_the_affected_replica() {
     repaired.expect("two others have it");
     assert_eq!(rig.damaged_pieces(2), []);
     let repaired = rig.homes.iter().map(|home| home.shelf.repaired_recently());
-    assert!(repaired.eq([0, 0, 1]), "the others had nothing to mend");
+    assert!(repaired.eq([0, 0, 1]), "the others had nothing to repair");
 
     // If all copies are damaged, the repair must not report success.
     (0..3).for_each(|replica| rig.damage(replica, index));
@@ -98,7 +98,7 @@ async fn comparison_stays_at_one_entry_while_a_digest_is_slow() {
     drop(release_sender);
     let second = compare().await;
     assert!(second.is_finished() && second.is_equal() && second.digests.len() == 3);
-    assert_eq!(first.index, second.index, "nobody has to begin anew");
+    assert_eq!(first.index, second.index, "nobody has to start over");
     assert!(compare().await.index > second.index);
     rig.replicator().stop().await;
 }

@@ -119,7 +119,7 @@ impl FaultHistory {
         let reinitialization = self
             .reinitialized
             .iter()
-            .map(|reinitialization| format!("began anew: {}", reinitialization.reason));
+            .map(|reinitialization| format!("reinitialized: {}", reinitialization.reason));
         let skip_count = |count: usize| count.saturating_sub(EVIDENCE_LINES_MAX);
         let misreads = self
             .incidents

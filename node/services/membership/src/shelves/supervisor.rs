@@ -35,7 +35,7 @@ use crate::limits::{
 };
 
 /// Separates, in a status text, the description of the damage from the reason why the shelf is not reinitialized.
-const REINIT_BLOCKED_SEPARATOR: &str = "; it does not begin anew yet: ";
+const REINIT_BLOCKED_SEPARATOR: &str = "; it is not reinitialized yet: ";
 
 /// The published status of a shelf.
 #[derive(Clone)]

@@ -173,7 +173,7 @@ async fn defaults_admit_many_logged_in_users_behind_one_address() {
         count_open(|number| logged_in(&admission, peer_at("192.0.2.1"), number / 3)),
         3_000
     );
-    // A webmail client logs in anew for every request.
+    // A webmail client logs in again for every request.
     assert!((0..3_000).all(|number| logged_in(&admission, peer_at("192.0.2.2"), number % 5).is_some()));
     assert_eq!(count_open(|_| admission.admit(peer_at("192.0.2.3"))), 256);
 }

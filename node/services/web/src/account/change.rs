@@ -102,7 +102,7 @@ impl Owner {
             _ => " Your app passwords no longer work: make new ones.",
         };
         let text = format!(
-            "Your password is changed.{advice} Your mail programs will ask for a password again.{app_password_note}"
+            "Your password is changed.{advice} Your mail clients will ask for a password again.{app_password_note}"
         );
         Ok(Notice::new(StatusCode::OK, text))
     }

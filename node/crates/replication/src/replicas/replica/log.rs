@@ -72,7 +72,7 @@ impl<C: GroupTypes> Replica<C> {
             // One purge removes a limited number of bodies.
             Some((index, marker)) if index >= upto => {
                 // The next check finds any bodies that remain.
-                let _ = durably(&store, |has_reclaimed| store.purge(index, marker, has_reclaimed)).await;
+                let _ = durably(&store, |done| store.purge(index, marker, done)).await;
             }
             _ => self.purge(upto.0).await,
         }
