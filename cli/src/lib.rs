@@ -12,3 +12,5 @@ pub mod levels;
 pub mod limits;
 mod output;
 mod progress;
+mod prompt;
+mod shell;

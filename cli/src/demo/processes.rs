@@ -7,7 +7,7 @@
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
 use std::os::unix::process::CommandExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 
 use anyhow::{Context, bail};
@@ -24,6 +24,7 @@ use crate::limits::{DEMO_LOG_LINES, DEMO_POLL_INTERVAL, DEMO_STOP_TIMEOUT};
 const LOG_FILE: &str = "log";
 /// The file name of the node binary, which is installed next to this binary.
 pub(crate) const NODE_PROGRAM: &str = "holdfast-node";
+use crate::shell;
 
 /// The paths of the two programs.
 #[derive(Clone)]
@@ -51,20 +52,10 @@ impl Programs {
     pub(crate) fn start_command(&self, config: &ClusterConfig, node: &str) -> String {
         format!(
             "{} --config {} --node {node}",
-            shell_quote(&self.node),
-            shell_quote(&config.file)
+            shell::quote(&self.node),
+            shell::quote(&config.file)
         )
     }
-}
-
-/// Quotes a path for a shell.
-pub(crate) fn shell_quote(path: &Path) -> String {
-    let text = path.display().to_string();
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"/._-+,:@%".contains(&byte);
-    if !text.is_empty() && text.bytes().all(is_plain) {
-        return text;
-    }
-    format!("'{}'", text.replace('\'', r"'\''"))
 }
 
 /// All nodes of a demo.
@@ -213,16 +204,4 @@ fn log_tail(node: &NodeConfig) -> String {
     let mut lines: Vec<&str> = text.lines().rev().take(DEMO_LOG_LINES).collect();
     lines.reverse();
     format!("{}\n(more in {})", lines.join("\n"), path.display())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_are_quoted_where_a_shell_would_split_them() {
-        assert_eq!(shell_quote(Path::new("/srv/demo-1/n1")), "/srv/demo-1/n1");
-        assert_eq!(shell_quote(Path::new("/srv/my demo")), "'/srv/my demo'");
-        assert_eq!(shell_quote(Path::new("/srv/ann's")), r"'/srv/ann'\''s'");
-    }
 }

@@ -11,7 +11,7 @@ use hickory_resolver::proto::rr::rdata::{PTR, TXT};
 use hickory_resolver::proto::rr::{Name, RData};
 
 use super::accounts::address;
-use super::processes::shell_quote;
+use crate::shell;
 
 /// The host name of 127.0.0.1.
 const HOST: &str = "out.friend.test";
@@ -110,14 +110,14 @@ pub(crate) fn write(config: &ClusterConfig, tool: &Path, dir: &Path) -> anyhow::
             "    curl -sS --interface {} smtp://{host}:{port}/{HOST} --mail-from {} --mail-rcpt {user} -T {}",
             sample.client,
             sample.sender,
-            shell_quote(&file)
+            shell::quote(&file)
         ));
     }
     lines.push("  what each check has found:".to_owned());
     lines.push(format!(
         "    {} --dir {} trace {user}",
-        shell_quote(tool),
-        shell_quote(dir)
+        shell::quote(tool),
+        shell::quote(dir)
     ));
     Ok(lines)
 }

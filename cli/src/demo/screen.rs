@@ -10,11 +10,12 @@ use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use tokio::time::sleep;
 
 use super::accounts::{PASSWORD, address};
-use super::processes::{Nodes, Programs, shell_quote};
+use super::processes::{Nodes, Programs};
 use crate::admin_client::AdminClient;
 use crate::command::status;
 use crate::limits::DEMO_STATUS_INTERVAL;
 use crate::output::{self, Cell, Rows, Tone};
+use crate::shell;
 
 /// Prints the ports and the login credentials.
 pub(crate) fn print_ports_and_accounts(config: &ClusterConfig, accounts: u32) -> std::io::Result<()> {
@@ -79,8 +80,8 @@ pub(crate) fn ready_line(status: &ClusterStatus, accounts: u32, dir: &Path) -> S
 pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir: &Path) -> Vec<String> {
     let mut lines = vec![format!(
         "{} --dir {} status",
-        shell_quote(&programs.tool),
-        shell_quote(dir)
+        shell::quote(&programs.tool),
+        shell::quote(dir)
     )];
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
@@ -97,7 +98,7 @@ pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir:
         last.host,
         port(last, Listener::Imap)
     ));
-    let pid = shell_quote(&first.state_dir.join(PID_FILE));
+    let pid = shell::quote(first.state_dir.join(PID_FILE));
     lines.push(format!("to see a node fail: kill -9 $(cat {pid})"));
     lines.push(format!(
         "mail client: user {user}, password {PASSWORD}, server {}",
@@ -114,7 +115,7 @@ pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir:
     ));
     lines.push(format!(
         "  certificate to trust: {}",
-        shell_quote(&config.admin_authority())
+        shell::quote(config.admin_authority())
     ));
     lines.extend(config.page_origin().map(|origin| format!("service page: {origin}/")));
     lines.extend(policy_line(config));
@@ -127,7 +128,7 @@ fn policy_line(config: &ClusterConfig) -> Option<String> {
     let (host, node) = (config.service.mta_sts.as_ref()?.hosts().next()?, config.nodes.first()?);
     Some(format!(
         "MTA-STS policy: curl --cacert {} --connect-to ::{}:{} https://{host}{}",
-        shell_quote(&config.admin_authority()),
+        shell::quote(config.admin_authority()),
         node.host,
         node.listeners.get(&Listener::Https)?.port,
         cluster_config::mta_sts::PATH

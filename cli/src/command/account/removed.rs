@@ -1,15 +1,13 @@
 //! Removed accounts that still have mail: `holdfast account list --removed`, `restore` and `erase`.
 
-use std::io::{IsTerminal, stderr, stdin};
-
 use anyhow::{bail, ensure};
 use cluster_config::admin::{AccountCreated, EraseAccount, ListRemoved, RemovedRow, RestoreAccount};
-use cluster_config::text;
 
 use super::{CreatedAccount, PasswordSource};
 use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global, backup};
 use crate::output::{self, Cell, Rows, Tone};
+use crate::prompt;
 
 /// The hint for an account that is unknown or ambiguous.
 const LIST_REMOVED_HINT: &str = "holdfast account list --removed lists them";
@@ -80,8 +78,10 @@ pub(super) fn restore(
 
 pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_confirmed: bool) -> anyhow::Result<()> {
     let removed = find_removed(global.block_on(fetch_all(client))??, account)?;
-    if !is_confirmed && stdin().is_terminal() && stderr().is_terminal() {
-        confirm(&removed)?;
+    if !is_confirmed {
+        let (name, time) = (display_name(&removed), output::time(removed.removed_ms));
+        let question = format!("Erase all mail of {name}, removed {time} UTC? This cannot be undone.");
+        ensure!(prompt::is_confirmed(&question)?, "nothing was erased");
     }
     let call = EraseAccount {
         account: removed.account,
@@ -94,14 +94,6 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_con
         holdfast account list --removed shows it until that is finished"
     );
     global.report_done(&text, &Changed { what, done: "erased" })
-}
-
-fn confirm(removed: &RemovedRow) -> anyhow::Result<()> {
-    let (name, time) = (display_name(removed), output::time(removed.removed_ms));
-    anstream::eprint!("Erase all mail of {name}, removed {time} UTC? This cannot be undone. [y/N] ");
-    let answer = text::read_line(stdin().lock())?.to_lowercase();
-    ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was erased");
-    Ok(())
 }
 
 fn display_name(removed: &RemovedRow) -> &str {

@@ -4,10 +4,10 @@ use anyhow::Context;
 use clap::Args;
 use cluster_config::admin::{BackupReport, GetBackup, ScheduleBackup, StopBackup};
 
-use super::set_up::confirm;
 use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global, note};
 use crate::output;
+use crate::prompt::confirm;
 
 pub(super) const NO_BACKUP: &str = "the cluster writes no backup; holdfast backup run --to PLACE sets one up";
 

@@ -4,7 +4,6 @@
 //! - The backup key is durable on this machine before an archive is encrypted with it. No node sees the key.
 //! - The cluster keeps its former location until every node that answers has found the same archive at the new location.
 
-use std::io::{IsTerminal, stderr, stdin};
 use std::path::Path;
 
 use anyhow::{Context, bail, ensure};
@@ -21,7 +20,7 @@ use super::access::{ArchiveKey, default_key_file, save_key};
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::{Global, note};
 use crate::limits::REPLY_TIMEOUT;
-use crate::output;
+use crate::prompt::confirm;
 
 /// Sets the backup destination, and returns the start time of the new run. `current_destination` is the cluster's current
 /// location.
@@ -85,16 +84,6 @@ pub(super) fn set_up(
         ));
     }
     Ok(run_ms)
-}
-
-/// Asks for confirmation, but only on a terminal.
-pub(super) fn confirm(question: &str) -> anyhow::Result<()> {
-    if stdin().is_terminal() && stderr().is_terminal() {
-        anstream::eprint!("{} [y/N] ", output::escaped(question));
-        let answer = text::read_line(stdin().lock())?.to_lowercase();
-        ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was changed");
-    }
-    Ok(())
 }
 
 type ArchivesByNode<'c> = Vec<(&'c NodeConfig, Option<ArchiveRow>)>;

@@ -1,7 +1,6 @@
 //! `holdfast mailbox deleted`, `undelete` and `forget`: the retained deleted mail of an account.
 
 use std::collections::BTreeSet;
-use std::io::{IsTerminal, stderr, stdin};
 use std::process::ExitCode;
 
 use anyhow::{bail, ensure};
@@ -12,7 +11,6 @@ use cluster_config::admin::{
     ListDeleted, RemainingCopiesRow, Undelete as UndeleteCall,
 };
 use cluster_config::limits::DELETED_ROWS_MAX;
-use cluster_config::text;
 use serde_json::json;
 
 use crate::admin_client::AdminClient;
@@ -20,6 +18,7 @@ use crate::command::{Global, backup, block_on, moment, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{DELETED_ROWS_DEFAULT, LISTED_FOLDERS_MAX};
 use crate::output::{self, Cell, Rows};
+use crate::prompt;
 
 #[derive(Args)]
 struct FilterArgs {
@@ -292,11 +291,10 @@ pub(super) fn forget(global: &Global, client: &AdminClient, arguments: &Forget) 
         address: address.clone(),
         filter: arguments.which.filter()?,
     };
-    if !arguments.yes && stdin().is_terminal() && stderr().is_terminal() {
+    if !arguments.yes {
         let scope = if arguments.all { "all" } else { "this" };
-        anstream::eprint!("Drop {scope} deleted mail of {address}? This cannot be undone. [y/N] ");
-        let answer = text::read_line(stdin().lock())?.to_lowercase();
-        ensure!(matches!(answer.trim(), "y" | "yes"), "nothing was dropped");
+        let question = format!("Drop {scope} deleted mail of {address}? This cannot be undone.");
+        ensure!(prompt::is_confirmed(&question)?, "nothing was dropped");
     }
     let outcome = call_until_done(global, client, &call)?;
     if let Some(folders) = describe_existing_copies(&outcome.left_out.still_there) {
