@@ -45,6 +45,7 @@ help:
 	@echo "make outages      measure how long writes stall when a leader fails: HARM=link-cut TIMES=20; or kill, hang"
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
 	@echo "make strict-receiver  break each DNS record for sending, and test with a receiver as strict as large providers; needs root"
+	@echo "make quickstart-test  run holdfast quickstart with the real package, sshd and Rspamd; needs root"
 	@echo "make install      build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
 	@echo "make tarball      the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
 	@echo "make deb          the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
@@ -193,6 +194,11 @@ imap-model: build-all
 outages: HARM ?= link-cut
 outages: build-all
 	$(CARGO_TARGET_DIR)/debug/chaos outages --harm $(HARM) --times $(TIMES)
+
+.PHONY: quickstart-test
+quickstart-test: build-all
+	@.ci/packages filters
+	$(CARGO_TARGET_DIR)/debug/chaos quickstart
 
 strict-receiver: deps-test build-all
 	$(CARGO_TARGET_DIR)/debug/chaos strict-receiver

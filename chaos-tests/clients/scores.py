@@ -1,4 +1,4 @@
-"""scores.py PROGRAMS: sends the same messages through a node and through Postfix to one Rspamd with the settings of the quickstart,
+"""scores.py PROGRAMS: sends the same messages through a node and through Postfix to one Rspamd with the settings of the manual setup,
 and prints both scores. Ends with 1 if any differ by more than 0.5. PROGRAMS is the directory with holdfast and holdfast-node.
 
 It needs root, and `.ci/packages filters` and `routes`. Everything runs in namespaces of its own, without a link."""
@@ -90,7 +90,7 @@ def score(port, client, message):
 
 
 def compare(programs):
-    page = (pathlib.Path(__file__).resolve().parents[2] / "docs/admin/quickstart.md").read_text()
+    page = (pathlib.Path(__file__).resolve().parents[2] / "docs/admin/manual-setup.md").read_text()
     settings = next(block for block in re.findall(r"```sh.*\n([^`]*)```", page) if "/etc/rspamd" in block)
     with tempfile.TemporaryDirectory() as place:
         os.chmod(place, 0o755)

@@ -119,6 +119,16 @@ pub const NODE_RECORD_TTL_S: u32 = 300;
 
 /// A certificate with less time left than this causes a warning.
 pub const CERTIFICATE_EXPIRY_WARNING_PERIOD: Duration = Duration::from_secs(30 * 86_400);
+/// `quickstart` gives up on a machine that does not respond over SSH for this long.
+pub const SSH_TIMEOUT: Duration = Duration::from_secs(30);
+/// Largest clock difference between machines that `quickstart` accepts.
+pub const CLOCK_OFFSET_MAX: Duration = Duration::from_secs(5);
+/// Timeout for a new cluster to become healthy and accept its first account.
+pub const NEW_CLUSTER_TIMEOUT: Duration = Duration::from_secs(120);
+/// Timeout for each SMTP reply to the test message of `quickstart`, and for its delivery.
+pub const TEST_MESSAGE_TIMEOUT: Duration = Duration::from_secs(60);
+/// Lines of a failed script's error output that `quickstart` shows.
+pub const SCRIPT_ERROR_LINES: usize = 15;
 
 const _: () = assert!(PROGRESS_REDRAW_INTERVAL.as_millis() < PROGRESS_DELAY.as_millis());
 const _: () = assert!(WRAPPED_COLUMN_WIDTH_MIN < TERMINAL_WIDTH_DEFAULT);
@@ -150,5 +160,6 @@ mail_model::limits_table!("cli":
     LEADER_TRANSFER_POLL_INTERVAL as "HAND_OVER_LOOK_EVERY", POLL_INTERVAL as "LOOK_EVERY",
     RENEWAL_TIMEOUT as "RENEWAL_WITHIN", CERTIFICATE_EXPIRY_WARNING_PERIOD as "CERTIFICATE_ENDS_SOON",
     DNS_QUERY_TIMEOUT as "DNS_ANSWER_WITHIN", DNS_RETRIES, DNS_DOMAIN_CONCURRENCY as "DNS_DOMAINS_AT_ONCE",
-    RECORD_TTL_S, NODE_RECORD_TTL_S,
+    RECORD_TTL_S, NODE_RECORD_TTL_S, SSH_TIMEOUT, CLOCK_OFFSET_MAX, NEW_CLUSTER_TIMEOUT, TEST_MESSAGE_TIMEOUT,
+    SCRIPT_ERROR_LINES,
 );

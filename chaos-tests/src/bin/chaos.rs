@@ -107,13 +107,15 @@ enum Command {
     Filters,
     /// Break each DNS record for sending in turn, against a receiver with the requirements of large providers
     StrictReceiver,
+    /// Run holdfast quickstart with the Debian package, sshd and Rspamd. Needs root and `.ci/packages filters`
+    Quickstart,
     /// Upgrade a real cluster from an older release to the binaries next to this executable, roll back, and upgrade again, under
     /// delivery load
     #[command(after_help = "Example: chaos upgrade --older \"$(.ci/older HEAD~10)\"")]
     Upgrade {
         /// Directory with holdfast and holdfast-node of the older release [default: the binaries next to this executable, acting
         /// as if they supported one level less]
-        #[arg(long, value_name = "DIR_ENV", value_parser = parse_release_dir)]
+        #[arg(long, value_name = "DIR", value_parser = parse_release_dir)]
         older: Option<PathBuf>,
     },
 }
@@ -167,6 +169,12 @@ fn main() -> ExitCode {
                 "{}",
                 machines::run_steps("signatures.sh", &machines::THREE_MACHINES, "strict_receiver")
             );
+            ExitCode::SUCCESS
+        }
+        Command::Quickstart => {
+            let specs = machines::THREE_MACHINES.map(|machine| machines::MachineSpec { disks: 2, ..machine });
+            let steps = "three_machines_are_set_up_with_the_real_package_sshd_and_rspamd";
+            print!("{}", machines::run_steps("quickstart.sh", &specs, steps));
             ExitCode::SUCCESS
         }
         Command::Upgrade { older } => upgrade(older),

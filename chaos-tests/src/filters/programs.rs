@@ -17,10 +17,10 @@ use tempfile::TempDir;
 use crate::machines::blocks;
 use crate::process::client::retry_while_temporary;
 
-/// The directory to which the quickstart writes its rspamd settings.
+/// The directory to which the manual setup writes its rspamd settings.
 const RSPAMD_DIR: &str = "/etc/rspamd";
 
-/// Sets up the filters' rules and data directories. Runs in their directory, after the quickstart's settings are applied.
+/// Sets up the filters' rules and data directories. Runs in their directory, after the manual setup's settings are applied.
 const SETUP_SCRIPT: &str = r#"
 mkdir rspamd/override.d spamd clamd
 # Compiling all rules and public suffixes would take most of the trial's time.
@@ -72,11 +72,11 @@ pub(super) fn set_up() -> TempDir {
     let dir = TempDir::with_prefix("holdfast-filters-").expect("a directory");
     // spamd drops root privileges.
     fs::set_permissions(&dir, fs::Permissions::from_mode(0o755)).expect("this process owns the directory");
-    let quickstart = blocks(include_str!("../../../docs/admin/quickstart.md"))
-        .expect("the quickstart's code blocks are well-formed");
-    let settings = quickstart.iter().find(|block| block.text.contains(RSPAMD_DIR));
+    let page = blocks(include_str!("../../../docs/admin/manual-setup.md"))
+        .expect("the manual setup's code blocks are well-formed");
+    let settings = page.iter().find(|block| block.text.contains(RSPAMD_DIR));
     let settings = settings
-        .expect("the quickstart configures rspamd")
+        .expect("the manual setup configures rspamd")
         .text
         .replace(RSPAMD_DIR, "rspamd");
     let status = shell(dir.path(), &(settings + SETUP_SCRIPT))

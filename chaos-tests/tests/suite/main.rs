@@ -12,6 +12,7 @@ mod large_message;
 mod local_copies;
 mod lying_links;
 mod machines;
+mod manual_setup;
 mod monitoring;
 mod names;
 mod openings;

@@ -3,7 +3,7 @@
 mod address;
 mod app_password;
 mod outbound;
-mod password;
+pub(super) mod password;
 pub(super) mod removed;
 mod send_as;
 mod usage;

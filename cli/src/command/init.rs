@@ -15,6 +15,9 @@ use crate::bootstrap;
 use crate::bootstrap::{NodeLocations, PlannedCluster};
 use crate::output;
 
+/// The default quota of a new cluster.
+pub(super) const DEFAULT_QUOTA: &str = "10G";
+
 /// Create a cluster: its CA, certificates, recovery key and plan
 #[derive(clap::Args)]
 #[command(
@@ -28,7 +31,7 @@ pub(super) struct Init {
     #[arg(long, value_name = "DIR")]
     bundles: Option<PathBuf>,
     /// The quota of accounts that have none of their own; none for no limit
-    #[arg(long, value_name = "SIZE", default_value = "10G")]
+    #[arg(long, value_name = "SIZE", default_value = DEFAULT_QUOTA)]
     default_quota: Size,
 }
 
@@ -124,15 +127,19 @@ fn show_key(global: &Global, summary: &BootstrapSummary) -> anyhow::Result<()> {
     if global.json {
         return output::json(summary);
     }
-    let Some(key) = &summary.recovery_key else {
-        return Ok(());
-    };
-    output::line(&format!("Recovery key, shown this once:\n\n    {key}\n"))?;
+    if let Some(key) = &summary.recovery_key {
+        print_recovery_key("Recovery key, shown this once", key)?;
+    }
+    Ok(())
+}
+
+/// Prints the recovery key, and what to do with it.
+pub(super) fn print_recovery_key(heading: &str, key: &str) -> std::io::Result<()> {
+    output::line(&format!("{heading}:\n\n    {key}\n"))?;
     output::line(
         "Write it down and keep it away from these machines. Without it no certificate can be issued, and no lost machine \
          brought back.\n",
-    )?;
-    Ok(())
+    )
 }
 
 fn print_next_steps(config: &ClusterConfig, summary: &BootstrapSummary) -> std::io::Result<()> {

@@ -27,6 +27,7 @@ mod partial_results;
 mod plan;
 mod policy;
 mod queue;
+mod quickstart;
 mod read_list;
 mod rebalance;
 mod selftest;
@@ -92,6 +93,7 @@ struct Global {
 const HELP: &str = "\
 Examples:
   holdfast demo
+  holdfast quickstart ann@example.org n1.example.org n2.example.org n3.example.org
   holdfast --config /etc/holdfast/cluster.toml status
   holdfast account list --json
 
@@ -109,6 +111,7 @@ const SYSTEM_FILE: &str = "/etc/holdfast/cluster.toml";
 #[derive(Subcommand)]
 enum Command {
     Demo(demo::Demo),
+    Quickstart(Box<quickstart::Quickstart>),
     Init(init::Init),
     #[command(subcommand)]
     Config(config::Config),
@@ -304,6 +307,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
     let global = &cli.global;
     match &cli.command {
         Command::Demo(demo) => demo::run(global, demo),
+        Command::Quickstart(quickstart) => quickstart::run(global, quickstart),
         Command::Init(init) => init::run(global, init).map(|()| ExitCode::SUCCESS),
         Command::Config(config) => config::run(global, config),
         Command::Status(status) => status::run(global, status),

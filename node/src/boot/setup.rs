@@ -169,7 +169,7 @@ fn advice(kind: Option<io::ErrorKind>, node: &NodeConfig, user: &str) -> String 
     match kind {
         Some(io::ErrorKind::NotFound) => format!(
             "; copy into {dir} the files that the bootstrap created for {name}, which is in bundles/{name} on the machine where the \
-             cluster was bootstrapped (step 6 of the quickstart); if it is lost, holdfast node restore {name} recreates it; \
+             cluster was bootstrapped (step 6 of the manual setup); if it is lost, holdfast node restore {name} recreates it; \
              a new node gets it from holdfast node add {name}"
         ),
         Some(io::ErrorKind::PermissionDenied) => {

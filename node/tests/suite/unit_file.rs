@@ -156,7 +156,7 @@ fn systemd_accepts_the_unit_and_rates_it_sandboxed() {
     assert!(number <= EXPOSURE_MAX, "{report}");
 }
 
-/// `Type=notify` requires this. `chaos-tests/tests/suite/quickstart.rs` tests the notification of a node that serves.
+/// `Type=notify` requires this. `chaos-tests/tests/suite/manual_setup.rs` tests the notification of a node that serves.
 #[test]
 fn failed_start_does_not_notify_ready() {
     assert_eq!(single_value("Type"), "notify");

@@ -19,7 +19,7 @@ pub(crate) struct PasswordSource {
 
 impl PasswordSource {
     /// Reads the password for the account with this address.
-    pub(super) fn read(&self, config: &ClusterConfig, address: &str) -> anyhow::Result<Password> {
+    pub(in crate::command) fn read(&self, config: &ClusterConfig, address: &str) -> anyhow::Result<Password> {
         let password = if self.password_stdin {
             let line = text::read_line(stdin().lock().take(PASSWORD_BYTES_MAX));
             let line = line.context("read the password from standard input")?;

@@ -1,0 +1,155 @@
+# Scenarios of `holdfast quickstart`. They run on the outside host, which is also the smarthost.
+
+PASSWORD='all along the watchtower'
+THREE_MACHINES="n1.example.org n2.example.org n3.example.org --format /dev/sdb --format /dev/sdc --firewall \
+    --smarthost 192.0.2.1:25 --test-recipient zoe@example.net"
+cd "$SHARED"
+
+# Runs a command line as root on a machine.
+on() { nsenter -t "$(cat "$SHARED/$1.pid")" -m -n -u -- bash -euo pipefail -c "cd; ${*:2}"; }
+# Fails unless a file has this text.
+expect() { grep -qF -- "$2" "$1" || { echo "missing in $1: $2"; cat "$1"; return 1; } >&2; }
+
+install_on_n1() {
+    on n1 'make -s -C /source install BUILT=/built'
+    # No package server is reachable, so all packages count as missing, and apt-get only records its arguments.
+    for pid in "$SHARED"/n*.pid; do
+        on "$(basename "$pid" .pid)" 'printf "#!/bin/sh\necho \$* >>/run/apt-get.log\n" >/usr/local/sbin/apt-get
+            printf "#!/bin/sh\nexit 1\n" >/usr/local/sbin/dpkg-query
+            chmod +x /usr/local/sbin/apt-get /usr/local/sbin/dpkg-query; ln -s dpkg-query /usr/local/sbin/dpkg'
+    done
+}
+
+# Defines a unit that runs a command. The stand-in for systemd cannot run the units of the filter packages.
+define_unit() { printf '%s\n' Type=oneshot "ExecStart=$3" | on "$1" "cat >/etc/systemd/system/$2.service"; }
+
+# Starts an Unbound that resolves no names.
+start_resolver() {
+    printf '%s\n' server: 'chroot: ""' 'pidfile: ""' 'local-zone: "." static' | on "$1" 'cat >/etc/unbound/alone.conf'
+    on "$1" 'unbound -c /etc/unbound/alone.conf' </dev/null
+    define_unit "$1" unbound /bin/true
+}
+
+start_fake_filter() {
+    start_resolver "$1"
+    on "$1" 'setsid -w python3 -B /source/chaos-tests/clients/rspamd.py' </dev/null >/dev/null 2>&1
+    define_unit "$1" redis-server /bin/true
+    define_unit "$1" rspamd /bin/true
+}
+
+start_smarthost() { setsid -w python3 -B "$SOURCE/chaos-tests/clients/smarthost.py" 192.0.2.1 relayed </dev/null >/dev/null; }
+
+quickstart() { on n1 "exec holdfast quickstart ann@example.org --no-acme --password-stdin --yes $*" <<<"$PASSWORD"; }
+
+# Runs quickstart, and fails unless it exits with the status in the first argument. The output goes to `log`.
+quickstart_exits_with() {
+    local status=0
+    quickstart "${@:2}" >log 2>&1 || status=$?
+    [ $status = "$1" ] || { echo "exit status $status instead of $1"; cat log; return 1; } >&2
+}
+
+# Prints the newest message of the first account, as a mail client gets it from a node.
+read_inbox() {
+    on n1 cat /etc/holdfast/admin/ca.pem >ca.pem
+    curl -sS --cacert ca.pem --connect-to "mail.example.org::$1.example.org:" --user "ann@example.org:$PASSWORD" \
+        'imaps://mail.example.org/INBOX;MAILINDEX=*'
+}
+
+three_machines_are_set_up_despite_a_kill_in_each_step() {
+    local options=$THREE_MACHINES
+    install_on_n1
+    for node in n1 n2 n3; do start_fake_filter $node; done
+    start_smarthost
+
+    # One used disk stops everything, and is left alone.
+    on n3 'mkfs.ext4 -q -L home /dev/sdc'
+    quickstart_exits_with 1 "$options"
+    expect log 'n3.example.org: /dev/sdc is not blank (it contains ext4)'
+    on n1 '! blkid --probe /dev/sdb && [ ! -e /etc/holdfast ]'
+    on n3 '[ "$(e2label /dev/sdc)" = home ] && wipefs -q --all /dev/sdc'
+
+    for step in $(seq 11); do
+        : >log
+        quickstart "$options" >log 2>&1 &
+        until grep -q "^\[$step/11\]" log; do
+            kill -0 $! || expect log "[$step/11]"
+            sleep 0.01
+        done
+        # The last steps may end by themselves first.
+        kill -9 "$(pgrep -f '^holdfast quickstart')" 2>/dev/null || true
+        wait $! || true
+        cat log >>all-logs
+    done
+    rm -f relayed
+    quickstart_exits_with 0 "$options"
+    cat log >>all-logs
+    expect log 'v=DKIM1'
+    expect relayed 'Subject: Holdfast test message'
+    read_inbox n3 >message
+    expect message 'Subject: Holdfast test message'
+
+    # The last recovery key that was shown is the valid one.
+    grep -A 2 '^Recovery key' all-logs | grep '^ ' | tail -n 1 |
+        on n1 'holdfast ca issue --service --from /var/lib/holdfast --out ~/try'
+    on n1 'holdfast config check && [ "$(ls /etc/holdfast | xargs)" = "admin cluster.toml" ]'
+    on n1 'holdfast alias list' | grep '^postmaster@example.org.*ann@example.org'
+    for node in n1 n2 n3; do
+        on $node 'mountpoint /srv/holdfast/shelf1; mountpoint /srv/holdfast/shelf2; [ "$(wc -l </etc/fstab)" = 2 ]
+            grep "install rspamd redis-server unbound" /run/apt-get.log; grep 127.0.0.1 /etc/rspamd/local.d/redis.conf
+            nft list ruleset | grep "policy drop"'
+    done
+    on n1 'cat /etc/holdfast/cluster.toml' >cluster.toml
+    on n3 'cat /etc/holdfast/cluster.toml' | cmp - cluster.toml
+
+    # Mail from outside passes the firewall and the filter.
+    swaks --silent 2 --server n2.example.org --tls --from you@example.net --to postmaster@example.org
+    read_inbox n2 >message
+    expect message 'X-Holdfast-Filter: rspamd'
+}
+
+one_machine_is_set_up_with_a_backup() {
+    local options="n1.example.org --no-filter --backup /srv/holdfast/backup"
+    install_on_n1
+    # A step that fails leaves the cluster usable, and the same command completes it.
+    quickstart_exits_with 3 "$options"
+    expect log 'repeat the same command'
+    on n1 'install -d -o holdfast -g holdfast /srv/holdfast/backup; cp /var/lib/holdfast/pid /run/first-pid'
+    quickstart_exits_with 0 "$options"
+    on n1 'holdfast backup status; cmp /var/lib/holdfast/pid /run/first-pid; [ ! -s /etc/fstab ] && [ -z "$(nft list ruleset)" ]'
+    read_inbox n1 >message
+    expect message 'Subject: Holdfast test message'
+    quickstart_exits_with 1 "$options --name post.example.org"
+    expect log 'these options would produce a different /etc/holdfast/cluster.toml'
+}
+
+# `make quickstart-test`. The packages of the filter are installed already, because the machines reach no package server.
+three_machines_are_set_up_with_the_real_package_sshd_and_rspamd() {
+    on n1 'DPKG_DEB_COMPRESSOR_TYPE=none make -s -C /source deb BUILT=/built DEB=/tmp/holdfast.deb && dpkg -i /tmp/holdfast.deb'
+    on n1 'rm -rf /usr/local/sbin/ssh ~root/.ssh; mkdir -m 700 ~root/.ssh; ssh-keygen -q -t ed25519 -N "" -f ~root/.ssh/id_ed25519'
+    for node in n1 n2 n3; do
+        start_resolver $node
+        define_unit $node redis-server '/usr/bin/redis-server --daemonize yes --bind 127.0.0.1 --dir /tmp'
+        define_unit $node rspamd '/usr/bin/rspamd -u _rspamd -g _rspamd'
+        on n1 'cat ~root/.ssh/id_ed25519.pub' | on $node 'mkdir -p /run/sshd; cat >/etc/ssh/test_keys; ssh-keygen -A
+            /usr/sbin/sshd -f /dev/null -o AuthorizedKeysFile=/etc/ssh/test_keys -o UsePAM=yes -o StrictModes=no'
+    done
+    start_smarthost
+
+    quickstart_exits_with 1 "$THREE_MACHINES"
+    expect log 'this must work without a prompt: ssh root@n2.example.org true'
+    on n1 'ssh-keyscan n2.example.org n3.example.org >~root/.ssh/known_hosts 2>/dev/null'
+    local start=$SECONDS
+    quickstart_exits_with 0 "$THREE_MACHINES"
+    cat log
+    echo "quickstart took $((SECONDS - start)) s"
+    expect relayed 'Subject: Holdfast test message'
+
+    # Rspamd takes a while to load its rules. Then it refuses the standard test pattern for spam.
+    local gtube='XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X'
+    until on n1 'holdfast status' >log; do
+        ((SECONDS < start + 200)) || { cat log && return 1; }
+        sleep 1
+    done
+    swaks --server n3.example.org --from you@example.net --to ann@example.org --body "$gtube" >log || true
+    expect log '<** 55'
+}

@@ -1,0 +1,61 @@
+//! Waits for the new cluster, and creates the domain, the first account and the postmaster alias if they are missing.
+
+use anyhow::ensure;
+use cluster_config::admin::{AddAccount, AddAlias, AddDomain, GetDkim, Password};
+use mail_model::Address;
+use tokio::time::{Instant, sleep};
+
+use crate::admin_client::AdminClient;
+use crate::command::{account, alias, domain, status};
+use crate::limits::{NEW_CLUSTER_TIMEOUT, POLL_INTERVAL};
+
+/// Retries until the cluster is ready, or for [`NEW_CLUSTER_TIMEOUT`].
+pub(super) async fn create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
+    let deadline = Instant::now() + NEW_CLUSTER_TIMEOUT;
+    loop {
+        let result = try_create(client, address, password).await;
+        if result.is_ok() || Instant::now() >= deadline {
+            return result;
+        }
+        sleep(POLL_INTERVAL).await;
+    }
+}
+
+async fn try_create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
+    ensure!(
+        status::fetch_status(client).await.is_healthy(),
+        "the cluster is not healthy: see holdfast status, and check that the firewalls allow UDP 900 and TCP 90 between the nodes"
+    );
+    let domain = address.domain().to_string();
+    let (address, postmaster) = (address.to_string(), format!("postmaster@{domain}"));
+    if domain::fetch_all(client).await?.iter().all(|row| row.domain != domain) {
+        client.call_any(&AddDomain { domain, alias_of: None }).await?;
+    }
+    let accounts = account::fetch_all(client).await?.into_iter();
+    let complete_accounts = accounts.filter(|row| row.state != "creating");
+    let mut taken = Vec::from_iter(complete_accounts.flat_map(|row| row.addresses));
+    if !taken.contains(&address) {
+        let call = AddAccount {
+            address: address.clone(),
+            password: password.clone(),
+            quota_bytes: None,
+        };
+        client.call_any(&call).await?;
+        taken.push(address.clone());
+    }
+    taken.extend(alias::fetch_all(client).await?.into_iter().map(|row| row.address));
+    if !taken.contains(&postmaster) {
+        let call = AddAlias {
+            address: postmaster,
+            targets: vec![address],
+        };
+        client.call_any(&call).await?;
+    }
+    // The DNS records, which come next, include the keys.
+    let dkim = client.call_any(&GetDkim {}).await?;
+    ensure!(
+        !dkim.keys.is_empty(),
+        "the cluster has not generated its DKIM keys: see holdfast dkim show"
+    );
+    Ok(())
+}

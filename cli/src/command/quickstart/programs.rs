@@ -1,0 +1,92 @@
+//! Finds Holdfast's installed files on this machine, and copies them to the same paths on another.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+use anyhow::{Context, ensure};
+
+use super::machine::Machine;
+
+/// The files that a node needs, relative to the prefix of `make install`.
+const REQUIRED_FILES: [&str; 5] = [
+    "bin/holdfast",
+    "bin/holdfast-node",
+    "lib/systemd/system/holdfast-node@.service",
+    "lib/sysusers.d/holdfast.conf",
+    "lib/tmpfiles.d/holdfast.conf",
+];
+/// Directories whose entries are copied, too, if they have `holdfast` in their name.
+const SHARED_DIRS: [&str; 8] = [
+    "share",
+    "share/doc",
+    "share/man/man1",
+    "share/man/man8",
+    "share/bash-completion/completions",
+    "share/zsh/site-functions",
+    "share/zsh/vendor-completions",
+    "share/fish/vendor_completions.d",
+];
+
+/// An installation of Holdfast.
+pub(super) struct Programs {
+    prefix: PathBuf,
+}
+
+impl Programs {
+    /// The installation that the running program belongs to.
+    pub(super) fn find() -> anyhow::Result<Self> {
+        let program = std::env::current_exe().context("find the running program")?;
+        let prefix = program.ancestors().nth(2).unwrap_or(Path::new("/")).to_owned();
+        for file in REQUIRED_FILES.map(|file| prefix.join(file)) {
+            ensure!(
+                file.is_file(),
+                "{} is missing: quickstart needs Holdfast as the Debian package or make install installs it",
+                file.display()
+            );
+        }
+        Ok(Self { prefix })
+    }
+
+    /// The path of `holdfast-node`, on every machine.
+    pub(super) fn node_program(&self) -> String {
+        self.prefix.join("bin/holdfast-node").display().to_string()
+    }
+
+    /// Copies the files to a remote machine. On any machine, creates the user and the directories.
+    pub(super) fn install(&self, machine: &Machine) -> anyhow::Result<()> {
+        if matches!(machine, Machine::Remote(_)) {
+            self.copy_to(machine)?;
+        }
+        machine.run(include_str!("scripts/register.sh"), &[&self.node_program()])?;
+        Ok(())
+    }
+
+    fn copy_to(&self, machine: &Machine) -> anyhow::Result<()> {
+        let mut tar = Command::new("tar");
+        tar.args(["-cf", "-", "--"])
+            .args(self.files())
+            .current_dir(&self.prefix);
+        let mut tar = tar.stdout(Stdio::piped()).spawn().context("run tar")?;
+        let archive = tar.stdout.take().expect("stdout is piped");
+        let prefix = self.prefix.display().to_string();
+        let script = r#"umask 022; mkdir -p "$1"; tar -C "$1" -xf -; sync -f "$1""#;
+        let unpacked = machine.run_with_input(script, &[&prefix], archive.into());
+        let status = tar.wait()?;
+        unpacked?;
+        ensure!(status.success(), "failed to read the files in {prefix}");
+        Ok(())
+    }
+
+    fn files(&self) -> Vec<PathBuf> {
+        let mut files = Vec::from(REQUIRED_FILES.map(PathBuf::from));
+        for dir in SHARED_DIRS.map(Path::new) {
+            // Minimal systems have no manual pages.
+            let entries = fs::read_dir(self.prefix.join(dir)).into_iter().flatten().flatten();
+            let names = entries.map(|entry| entry.file_name());
+            let own_names = names.filter(|name| name.to_string_lossy().contains("holdfast"));
+            files.extend(own_names.map(|name| dir.join(name)));
+        }
+        files
+    }
+}
