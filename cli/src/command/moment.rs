@@ -1,11 +1,11 @@
-//! Parses a time in the past from the command line. Dates are in UTC, like all times that the tool shows.
+//! Parses a time in the past from the command line. Without a zone it is in UTC, like all times that the tool shows.
 
 use jiff::civil::DateTime;
 use jiff::tz::TimeZone;
 use jiff::{Span, Timestamp};
 
 const FORMAT_HINT: &str = "write how long ago it was, such as 90m, 12h or 7d; or today, yesterday, 2026-03-01 or \
-    '2026-03-01 14:30', all in UTC; or with an offset, as in '2026-03-01 14:30+01:00'";
+    '2026-03-01 14:30', all in UTC; or with a zone, as in 'today Europe/Berlin' or '2026-03-01 14:30+01:00'";
 
 /// Returns milliseconds since the Unix epoch.
 pub(super) fn parse(text: &str) -> Result<u64, &'static str> {
@@ -24,13 +24,37 @@ pub(super) fn format_exact(ms: u64) -> String {
 
 /// Rejects a value of `--at` that is in the future.
 pub(super) fn ensure_past(at_ms: u64) -> anyhow::Result<()> {
-    let is_past = i128::from(at_ms) <= i128::from(Timestamp::now().as_millisecond());
-    anyhow::ensure!(is_past, "--at ({} UTC) lies in the future", crate::output::time(at_ms));
+    anyhow::ensure!(is_past(at_ms), describe_future("--at", at_ms));
     Ok(())
 }
 
+/// Warns about a value of `--since` that is in the future. The usual cause is a local time east of Greenwich.
+pub(super) fn warn_if_future(since_ms: u64) {
+    if !is_past(since_ms) {
+        super::note(&format!("warning: {}", describe_future("--since", since_ms)));
+    }
+}
+
+fn is_past(ms: u64) -> bool {
+    i128::from(ms) <= i128::from(Timestamp::now().as_millisecond())
+}
+
+fn describe_future(option: &str, ms: u64) -> String {
+    format!(
+        "{option} ({} UTC) lies in the future; for a local time, add its zone, as in '2026-03-01 14:30 Europe/Berlin'",
+        crate::output::time(ms)
+    )
+}
+
+/// Splits off a last word that names a time zone.
+fn split_zone(text: &str) -> Option<(&str, TimeZone)> {
+    let (time, name) = text.rsplit_once(' ')?;
+    Some((time.trim_end(), TimeZone::get(name).ok()?))
+}
+
 fn parse_relative_to(text: &str, now: Timestamp) -> Option<Timestamp> {
-    let now = now.to_zoned_datetime(TimeZone::UTC);
+    let (text, zone) = split_zone(text).unwrap_or((text, TimeZone::UTC));
+    let now = now.to_zoned_datetime(zone.clone());
     let lower = text.to_lowercase();
     let moment = match lower.as_str() {
         "today" => now.start_of_day(),
@@ -40,9 +64,7 @@ fn parse_relative_to(text: &str, now: Timestamp) -> Option<Timestamp> {
             (_, Ok(span)) => now.checked_sub(span.abs()),
             // A time zone without an offset would be silently ignored.
             _ if text.contains('[') => return None,
-            _ => text
-                .parse::<DateTime>()
-                .and_then(|civil| civil.to_zoned_datetime(TimeZone::UTC)),
+            _ => text.parse::<DateTime>().and_then(|civil| civil.to_zoned_datetime(zone)),
         },
     };
     Some(moment.ok()?.timestamp())
@@ -65,6 +87,10 @@ mod tests {
             ("2026-03-01 14:30", "2026-03-01T14:30:00Z"),
             ("2026-03-01 14:30:05", "2026-03-01T14:30:05Z"),
             ("2026-03-01 14:30+01:00", "2026-03-01T13:30:00Z"),
+            ("2026-03-01 14:30 Europe/Berlin", "2026-03-01T13:30:00Z"),
+            ("2025-07-01 14:30 europe/berlin", "2025-07-01T12:30:00Z"),
+            ("2026-03-01 14:30 UTC", "2026-03-01T14:30:00Z"),
+            ("yesterday Asia/Tokyo", "2026-02-28T15:00:00Z"),
         ] {
             assert_eq!(parse_relative_to(text, now), expected.parse().ok(), "{text}");
         }
@@ -74,6 +100,7 @@ mod tests {
             "1.3.2026",
             "2026-02-30",
             "1969-01-01",
+            "2026-03-01 14:30 Europe/Berln",
             "2026-03-01T14:30[Asia/Tokyo]",
         ] {
             assert_eq!(parse(text), Err(FORMAT_HINT), "{text}");

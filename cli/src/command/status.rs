@@ -164,12 +164,17 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
     output::gap()?;
     print_filter_table(&status.filters)?;
     let certificates = status.certificates.iter().map(certificate_line);
-    let problems = status
-        .sending
-        .iter()
-        .chain(&status.screening)
-        .chain(&status.backup)
-        .map(|problem| output::escaped(problem).to_string());
+    // Without its topic, a line that begins with "node" would look like a node's record in a pipe.
+    let topics = [
+        ("sending", &status.sending),
+        ("screening", &status.screening),
+        ("backup", &status.backup),
+    ];
+    let problems = topics.into_iter().flat_map(|(topic, problems)| {
+        problems
+            .iter()
+            .map(move |problem| format!("{topic}: {}", output::escaped(problem)))
+    });
     let probations = super::shelf::probations(status).into_iter();
     let mut lines = survival_lines(status)
         .into_iter()

@@ -74,3 +74,19 @@ fn change_to_all_deleted_mail_requires_the_all_option() {
     let (status, _, stderr) = run(&site, "mailbox deleted a@b.c --since 1h --before 2h");
     assert!(status == 1 && stderr.contains("has to be earlier"), "{stderr}");
 }
+
+#[test]
+fn wrong_letter_case_and_future_times_get_a_hint() {
+    let report = json!({
+        "undelete_days": 30, "messages": 2, "bytes": 9, "drafts": 0, "still_there": [], "latest": [],
+        "folders": [{"folder": "Projects/2026", "is_whole": true, "messages": 2, "bytes": 9, "first_ms": 0, "last_ms": 0}],
+    });
+    let site = site_with_replies(vec![change_reply(&[], false), report, change_reply(&[], false)]);
+    let (status, _, stderr) = run(&site, "mailbox undelete a@b.c --folder projects");
+    assert!(status == 1 && stderr.contains("did you mean Projects?"), "{stderr}");
+    let (_, _, stderr) = run(&site, "mailbox undelete a@b.c --since 2999-01-01");
+    assert!(
+        stderr.contains("--since (2999-01-01 00:00:00 UTC) lies in the future"),
+        "{stderr}"
+    );
+}

@@ -93,3 +93,17 @@ fn probation_notes_name_the_command_that_ends_it() {
     let restart_output = site.run(&["node", "restart", "n1"]).said;
     assert_eq!(restart_output.matches(advice).count(), 1, "{restart_output}");
 }
+
+#[test]
+fn problem_does_not_look_like_a_record() {
+    let mut site = Site::new();
+    site.close(1);
+    let mut report: Value = serde_json::from_str(&report(true)).unwrap();
+    report["backup"] = json!(["node n1 cannot write the backup"]);
+    site.node(0, Some((200, &report.to_string())));
+    let stdout = String::from_utf8(site.output(&["status"]).stdout).unwrap();
+    assert!(
+        stdout.contains("\nbackup: node n1 cannot write the backup\n"),
+        "{stdout}"
+    );
+}

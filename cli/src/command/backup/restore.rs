@@ -57,7 +57,8 @@ pub(in crate::command) struct Restore {
     /// All accounts that existed at that time
     #[arg(long, conflicts_with_all = ["to", "folder"])]
     all_accounts: bool,
-    /// The point in time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30:05' [default: the latest archived state]
+    /// The point in time: 2h, 7d, yesterday, or '2026-03-01 14:30:05'; in UTC, unless a zone such as Europe/Berlin follows
+    /// [default: the latest archived state]
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     at: Option<u64>,
     /// If the time falls in a gap of the archive or after its end, use the last state before that time. With --cluster, also

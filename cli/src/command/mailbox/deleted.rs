@@ -27,7 +27,7 @@ struct FilterArgs {
     /// Only mail of this folder and its subfolders; Projects also matches Trash/Projects, which is restored as Projects
     #[arg(long, value_name = "NAME", value_parser = non_empty_text)]
     folder: Option<String>,
-    /// Only mail deleted since this time: 2h, 7d, yesterday, or a time in UTC such as '2026-03-01 14:30'
+    /// Only mail deleted since this time: 2h, 7d, yesterday, or '2026-03-01 14:30'; in UTC, unless a zone such as Europe/Berlin follows
     #[arg(long, value_name = "TIME", value_parser = moment::parse)]
     since: Option<u64>,
     /// Only mail deleted before this time
@@ -145,6 +145,9 @@ impl FilterArgs {
                 "--since ({from} UTC) has to be earlier than --before ({to} UTC)"
             );
         }
+        if let Some(since) = self.since {
+            moment::warn_if_future(since);
+        }
         Ok(DeletedFilter {
             folder: self.folder.clone(),
             since_ms: self.since,
@@ -194,7 +197,39 @@ pub(super) fn list(global: &Global, client: &AdminClient, arguments: &Deleted) -
         ));
     }
     note_excluded_mail(&report.left_out);
+    if report.messages == 0 {
+        suggest_folder(global, client, &call.address, &call.filter);
+    }
     Ok(())
+}
+
+/// Names the folders with deleted mail that differ from `--folder` only in letter case.
+fn suggest_folder(global: &Global, client: &AdminClient, address: &str, filter: &DeletedFilter) {
+    let Some(wanted) = &filter.folder else { return };
+    let call = ListDeleted {
+        address: address.to_owned(),
+        filter: DeletedFilter {
+            folder: None,
+            to: None,
+            ..filter.clone()
+        },
+        limit: 0,
+    };
+    // Without an answer there is no suggestion.
+    let Ok(Ok(report)) = global.block_on(client.call_any(&call)) else {
+        return;
+    };
+    let depth = wanted.split('/').count();
+    let parents = report
+        .folders
+        .iter()
+        .map(|row| Vec::from_iter(row.folder.split('/').take(depth)).join("/"));
+    let similar =
+        BTreeSet::from_iter(parents.filter(|name| name != wanted && name.to_lowercase() == wanted.to_lowercase()));
+    if !similar.is_empty() {
+        let names = format_truncated_list(similar.into_iter());
+        note(&format!("folder names are case-sensitive: did you mean {names}?"));
+    }
 }
 
 fn empty_result_message(filter: &DeletedFilter, report: &DeletedReport) -> String {
@@ -276,6 +311,9 @@ pub(super) fn undelete(global: &Global, client: &AdminClient, arguments: &Undele
     };
     let outcome = call_until_done(global, client, &call)?;
     note_excluded_mail(&outcome.left_out);
+    if outcome.folders.is_empty() {
+        suggest_folder(global, client, address, &call.filter);
+    }
     let text = format!(
         "{address} has {} ({}) back in {}",
         counted(outcome.messages, "message"),
