@@ -48,11 +48,17 @@ quickstart_exits_with() {
     [ $status = "$1" ] || { echo "exit status $status instead of $1"; cat log; return 1; } >&2
 }
 
-# Prints the newest message of the first account, as a mail client gets it from a node.
-read_inbox() {
+# Runs curl against the service's name at a node, as the first account.
+curl_at() {
     on n1 cat /etc/holdfast/admin/ca.pem >ca.pem
-    curl -sS --cacert ca.pem --connect-to "mail.example.org::$1.example.org:" --user "ann@example.org:$PASSWORD" \
-        'imaps://mail.example.org/INBOX;MAILINDEX=*'
+    curl -sS --noproxy '*' --cacert ca.pem --connect-to "mail.example.org::$1.example.org:" --user "ann@example.org:$PASSWORD" "${@:2}"
+}
+
+# Prints the messages of the first account, as a mail client gets them from a node.
+read_inbox() {
+    local count
+    count=$(curl_at "$1" imaps://mail.example.org -X 'STATUS INBOX (MESSAGES)' | tr -cd 0-9)
+    curl_at "$1" "imaps://mail.example.org/INBOX;MAILINDEX=[1-$count]"
 }
 
 three_machines_are_set_up_despite_a_kill_in_each_step() {

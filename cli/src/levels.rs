@@ -296,6 +296,9 @@ mod tests {
             shelves: Vec::new(),
             replicas: 0,
             leads: 0,
+            needs_restart: false,
+            alerts_since_ms: None,
+            has_failing_routes: false,
         }
     }
 
@@ -335,6 +338,8 @@ mod tests {
     fn cluster(running: [Option<(&str, u32)>; 3]) -> ClusterStatus {
         let names = ["n1", "n2", "n3"].into_iter();
         ClusterStatus {
+            problems: Vec::new(),
+            backup_summary: None,
             resizing: None,
             weakened: Vec::new(),
             certificates: Vec::new(),

@@ -10,6 +10,7 @@ mod dns;
 pub mod exit;
 pub mod levels;
 pub mod limits;
+mod machine;
 mod output;
 mod progress;
 mod prompt;

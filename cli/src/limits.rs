@@ -119,7 +119,7 @@ pub const NODE_RECORD_TTL_S: u32 = 300;
 
 /// A certificate with less time left than this causes a warning.
 pub const CERTIFICATE_EXPIRY_WARNING_PERIOD: Duration = Duration::from_secs(30 * 86_400);
-/// `quickstart` gives up on a machine that does not respond over SSH for this long.
+/// A command gives up on a machine that does not respond over SSH for this long.
 pub const SSH_TIMEOUT: Duration = Duration::from_secs(30);
 /// Largest clock difference between machines that `quickstart` accepts.
 pub const CLOCK_OFFSET_MAX: Duration = Duration::from_secs(5);
@@ -127,7 +127,7 @@ pub const CLOCK_OFFSET_MAX: Duration = Duration::from_secs(5);
 pub const NEW_CLUSTER_TIMEOUT: Duration = Duration::from_secs(120);
 /// Timeout for each SMTP reply to the test message of `quickstart`, and for its delivery.
 pub const TEST_MESSAGE_TIMEOUT: Duration = Duration::from_secs(60);
-/// Lines of a failed script's error output that `quickstart` shows.
+/// Lines of a failed script's error output that are shown.
 pub const SCRIPT_ERROR_LINES: usize = 15;
 
 const _: () = assert!(PROGRESS_REDRAW_INTERVAL.as_millis() < PROGRESS_DELAY.as_millis());

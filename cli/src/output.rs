@@ -11,7 +11,7 @@ use std::io::{self, IsTerminal, Write};
 use anstream::{AutoStream, ColorChoice};
 use anstyle::{AnsiColor, Style};
 use comfy_table::{Attribute, Color, ColumnConstraint, ContentArrangement, Table, presets};
-pub(crate) use inspect::amounts::{bytes, duration};
+pub(crate) use inspect::amounts::{bytes, duration, time};
 use serde::Serialize;
 
 use crate::limits::{TERMINAL_WIDTH_DEFAULT, WRAPPED_COLUMN_WIDTH_MIN};
@@ -269,18 +269,6 @@ pub(crate) fn line(text: &str) -> io::Result<()> {
     let mut out = io::stdout().lock();
     writeln!(out, "{text}")?;
     out.flush()
-}
-
-/// Formats milliseconds since the Unix epoch as a UTC time.
-#[must_use]
-pub(crate) fn time(ms: u64) -> String {
-    let time = i64::try_from(ms)
-        .ok()
-        .and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
-    time.map_or_else(
-        || format!("{ms} ms"),
-        |time| time.strftime("%Y-%m-%d %H:%M:%S").to_string(),
-    )
 }
 
 #[cfg(test)]

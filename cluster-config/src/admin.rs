@@ -13,8 +13,6 @@ use std::fmt;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::settings::Setting;
-
 /// An admin call. The request body is the implementing type as JSON.
 pub trait Call: Serialize + DeserializeOwned + Send + Sync + 'static {
     /// The URL path.
@@ -46,6 +44,7 @@ mod announcements;
 mod backup;
 mod certificates;
 mod check;
+mod config;
 mod deleted;
 mod dkim;
 mod dns;
@@ -66,6 +65,7 @@ mod send_as;
 mod sessions;
 mod shelves;
 mod sizes;
+mod trace;
 mod upgrade;
 mod workers;
 
@@ -73,13 +73,16 @@ pub use addresses::{AddAddress, RemoveAddress};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use backup::{
     ArchiveRow, BackupAccess, BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupReport,
-    BackupRunningRow, BackupScheduleRow, CreateArchive, GetBackup, ProbeArchive, RunBackup, ScheduleBackup,
-    SetBackupDestination, StopBackup,
+    BackupRunningRow, BackupScheduleRow, BackupSummary, CreateArchive, GetBackup, ProbeArchive, RunBackup,
+    ScheduleBackup, SetBackupDestination, StopBackup,
 };
 pub use certificates::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 pub use check::{
     CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupRecoveryReport,
     MailCheckRow, RecoverGroup,
+};
+pub use config::{
+    CheckConfig, ConfigCheck, ConfigState, GetConfig, LimitRow, NodeSettings, StartupCheck, StartupFindings,
 };
 pub use deleted::{
     DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
@@ -91,7 +94,7 @@ pub use filters::FilterRow;
 pub use formatting::group_list;
 pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
-pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
+pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, RouteFailure, SetAllowance, SetForwarding};
 pub use passwords::{AppPasswordRow, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScramPage};
 pub use plan::{ControlRebalance, GetPlan, MoveRow, PlanReport, ShareRow, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetSubaddressing};
@@ -113,6 +116,7 @@ pub use shelves::{
     ShelfReport, TrustShelf,
 };
 pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse, UsageRow};
+pub use trace::{Trace, TraceFilter, TraceReply, TraceRow};
 pub use upgrade::{
     GetUpgrade, GroupLevelRow, LevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport,
 };
@@ -170,7 +174,7 @@ pub struct GetNode {}
 call!(GetNode, "node", NodeReport);
 
 /// The reply to [`GetNode`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeReport {
     /// Id of the cluster.
     pub cluster: String,
@@ -236,51 +240,18 @@ pub struct NodeReport {
     /// Backup problems, one sentence each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub backup: Vec<String>,
-}
-
-/// Gets a node's effective configuration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetConfig {}
-call!(GetConfig, "config", NodeSettings);
-
-/// The reply to [`GetConfig`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NodeSettings {
-    /// Name of the node.
-    pub node: String,
-    /// The release that the node runs.
-    pub version: String,
-    /// The cluster file as the node read it at startup, merged with the defaults.
-    pub settings: Vec<Setting>,
-    /// All built-in limits.
-    pub limits: Vec<LimitRow>,
-}
-
-/// One built-in limit.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LimitRow {
-    /// The component that enforces the limit.
-    pub part: String,
-    /// The limit's name in that component.
-    pub name: String,
-    /// The limit's value.
-    pub value: u64,
-    /// The unit of the value: `bytes`, `KiB`, `ms`, `days` or `count`.
-    pub unit: String,
-    /// A description of what the limit restricts and protects.
-    pub protects: String,
-}
-
-impl From<mail_model::Limit> for LimitRow {
-    fn from(limit: mail_model::Limit) -> Self {
-        Self {
-            part: limit.part.to_owned(),
-            name: limit.name,
-            value: limit.value,
-            unit: limit.unit.to_owned(),
-            protects: limit.protects,
-        }
-    }
+    /// The state of the backup; absent from an older node.
+    #[serde(default)]
+    pub backup_summary: Option<BackupSummary>,
+    /// The routes by which this node fails to send mail to other sites.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failing_routes: Vec<RouteFailure>,
+    /// The state of the node's cluster file; absent from an older node.
+    #[serde(default)]
+    pub config: Option<ConfigState>,
+    /// When the node started, in milliseconds since 1970; absent unless it can send alert mail.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub alerts_since_ms: Option<u64>,
 }
 
 /// Gets the data needed to issue certificates for the cluster.
@@ -330,6 +301,12 @@ pub struct ShelfRow {
     /// Time of the last complete scrub, in milliseconds since 1970, if known.
     #[serde(default)]
     pub scrubbed_ms: Option<u64>,
+    /// How much of the file system's usable space is used, if known.
+    #[serde(default)]
+    pub used_percent: Option<u8>,
+    /// Whether the shelf has passed its first free space watermark.
+    #[serde(default)]
+    pub is_filling_up: bool,
 }
 
 /// The state of a shelf.
@@ -603,59 +580,6 @@ pub struct SetCatchAll {
 }
 call!(change SetCatchAll, "alias/catch-all", Done);
 
-/// Searches the delivery log of the called node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Trace {
-    /// The id of a transaction, a Message-ID, or a part of sender or recipient.
-    pub text: String,
-    /// The maximum number of records.
-    pub limit: usize,
-}
-call!(Trace, "trace", TraceReply);
-
-/// The reply to [`Trace`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TraceReply {
-    /// The matching records, newest first.
-    pub records: Vec<TraceRow>,
-    /// Whether the whole log was read.
-    pub is_whole: bool,
-}
-
-/// The outcome for one recipient of one message.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TraceRow {
-    /// Time of the outcome, in milliseconds since 1970.
-    pub time_ms: u64,
-    /// The id of the transaction.
-    pub id: String,
-    /// The node that the client was connected to.
-    pub node: String,
-    /// The protocol of receipt, such as `ESMTPS`.
-    pub protocol: String,
-    /// The client's address.
-    pub peer: String,
-    /// The reverse path without brackets; empty for `<>`.
-    pub sender: String,
-    /// The forward path without brackets.
-    pub recipient: String,
-    /// The Message-ID without brackets.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub message_id: Option<String>,
-    /// Bytes of the message as received.
-    pub bytes: u64,
-    /// `accepted`, `refused` or `deferred`.
-    pub outcome: String,
-    /// Where the message is stored, or the reply to the client.
-    pub detail: String,
-    /// `detail` with names in place of the account and mailbox ids; absent from an older node.
-    #[serde(default)]
-    pub detail_by_name: Option<String>,
-    /// The verdict of screening, and what each step has found; absent if the message was not screened.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub screened: Option<String>,
-}
-
 /// Lists a page of the cluster's journal.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListEvents {
@@ -771,6 +695,8 @@ mod tests {
             GetUpgrade::PATH,
             RaiseLevel::PATH,
             RestartNode::PATH,
+            GetConfig::PATH,
+            CheckConfig::PATH,
             ListCertificates::PATH,
             RenewCertificates::PATH,
         ];

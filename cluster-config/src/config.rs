@@ -15,6 +15,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use mail_model::{ClusterId, Domain, NodeId};
 use placement::Labels;
 
+use crate::alerts::AlertsConfig;
 use crate::certificate::{certificate_file_expiry, check_service_certificate};
 use crate::error::{ConfigError, Problem};
 use crate::inbound::InboundConfig;
@@ -25,6 +26,7 @@ use crate::network::Networks;
 use crate::oauth::OauthConfig;
 use crate::outbound::{OutboundConfig, SenderConfig};
 use crate::settings::Setting;
+use crate::site::SiteConfig;
 use crate::tls::CertificateFiles;
 use crate::{text, validate};
 
@@ -72,6 +74,10 @@ pub struct ClusterConfig {
     pub outbound: Option<OutboundConfig>,
     /// The screening of mail from unauthenticated clients, if configured.
     pub inbound: Option<InboundConfig>,
+    /// Who gets mail about problems; `None` if nobody does.
+    pub alerts: Option<AlertsConfig>,
+    /// The name, contact and logo for the web pages.
+    pub site: SiteConfig,
     /// The configurable limits.
     pub limits: Limits,
     /// The nodes, at least one, in the order of the file.
@@ -245,6 +251,14 @@ impl ClusterConfig {
     /// # Errors
     /// When the file cannot be read or is invalid. The error lists all problems.
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
+        Self::load_with_text(file).map(|(config, _)| config)
+    }
+
+    /// Like [`Self::load`], but also returns the text of the file, decoded to UTF-8.
+    ///
+    /// # Errors
+    /// As [`Self::load`].
+    pub fn load_with_text(file: &Path) -> Result<(Self, String), ConfigError> {
         let absolute = std::path::absolute(file);
         let display_path = absolute.as_deref().unwrap_or(file);
         let read_error = |error: &io::Error| ConfigError::Read {
@@ -253,7 +267,7 @@ impl ClusterConfig {
         };
         let file = absolute.as_ref().map_err(read_error)?;
         let text = text::read_file(file).map_err(|error| read_error(&error))?;
-        Self::parse(file, &text)
+        Ok((Self::parse(file, &text)?, text))
     }
 
     /// Validates the text of a cluster file. `file` must be absolute; relative paths are resolved against its directory.
@@ -349,7 +363,7 @@ impl ClusterConfig {
         })
     }
 
-    /// Checks that the files named by smarthosts, filters, subscriptions and `[oauth]` are usable on this machine.
+    /// Checks that the files named by smarthosts, filters, subscriptions, `[oauth]` and `[site]` are usable on this machine.
     ///
     /// # Errors
     /// All problems found with those files.
@@ -357,6 +371,7 @@ impl ClusterConfig {
         let mut problems = Vec::from_iter(self.outbound.iter().flat_map(OutboundConfig::file_problems));
         problems.extend(self.inbound.iter().flat_map(InboundConfig::file_problems));
         problems.extend(self.oauth.iter().flat_map(OauthConfig::file_problems));
+        problems.extend(self.site.file_problem());
         let file = self.file.clone();
         match problems.is_empty() {
             true => Ok(()),

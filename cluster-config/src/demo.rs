@@ -25,6 +25,11 @@ const SCREENING_MARKERS: [&str; 2] = [
     "\n# From here: holdfast demo --screen\n",
     "# Up to here: holdfast demo --screen\n",
 ];
+/// Markers around the table for alert mail.
+const ALERTS_MARKERS: [&str; 2] = [
+    "\n# From here: holdfast demo --alerts\n",
+    "# Up to here: holdfast demo --alerts\n",
+];
 /// The zone of the block list that a demo queries when it checks senders.
 pub const BLOCK_LIST_ZONE: &str = "blocklist.test";
 
@@ -150,6 +155,18 @@ pub fn with_screening(text: &str, resolver: Option<SocketAddr>) -> String {
             "{without_screening}{start_marker}[inbound]\nresolvers = [\"{resolver}\"]\n\
              block_list = [{{ name = \"demo\", zone = \"{BLOCK_LIST_ZONE}\", action = \"refuse\" }}]\n{end_marker}"
         ),
+    }
+}
+
+/// Adds alert mail to the first account to the text of a demo's cluster file, or removes it.
+#[must_use]
+pub fn with_alerts(text: &str, is_enabled: bool) -> String {
+    let ([start_marker, end_marker], without_alerts) = (ALERTS_MARKERS, strip_marked_section(text, ALERTS_MARKERS));
+    match is_enabled {
+        false => without_alerts,
+        true => {
+            format!("{without_alerts}{start_marker}[alerts]\nto = [\"user1@demo.test\"]\ndelay_s = 5\n{end_marker}")
+        }
     }
 }
 

@@ -24,6 +24,9 @@ pub(crate) struct ClusterFile {
     pub(crate) oauth: Option<OauthTable>,
     pub(crate) outbound: Option<OutboundTable>,
     pub(crate) inbound: Option<InboundTable>,
+    pub(crate) alerts: Option<AlertsTable>,
+    #[serde(default)]
+    pub(crate) site: SiteTable,
     #[serde(default)]
     pub(crate) limits: LimitsTable,
     #[serde(default, rename = "node")]
@@ -195,6 +198,22 @@ pub(crate) struct FilterTable {
     pub(crate) domains: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) learn_hosts: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) password_file: Option<Spanned<PathBuf>>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct AlertsTable {
+    pub(crate) to: Spanned<Vec<Spanned<String>>>,
+    pub(crate) from: Option<Spanned<String>>,
+    pub(crate) delay_s: Option<Spanned<u32>>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct SiteTable {
+    pub(crate) name: Option<Spanned<String>>,
+    pub(crate) contact: Option<Spanned<String>>,
+    pub(crate) logo: Option<Spanned<PathBuf>>,
 }
 
 #[derive(Default, Deserialize)]

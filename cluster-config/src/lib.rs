@@ -7,8 +7,10 @@
 //! Must not know: sockets, tasks, shelves' contents, Raft. Reads files, writes none.
 
 pub mod admin;
+mod alerts;
 mod bootstrap_plan;
 mod certificate;
+pub mod compare;
 mod config;
 pub mod demo;
 pub mod dns;
@@ -33,10 +35,12 @@ mod pem;
 pub mod restored;
 pub mod sending;
 mod settings;
+mod site;
 pub mod text;
 pub mod tls;
 mod validate;
 
+pub use alerts::AlertsConfig;
 pub use bootstrap_plan::{
     BootstrapGroup, BootstrapPlan, NodePlan, PLAN_FILE, PlanError, PolicyPlan, ReplicaPlan, Role, ShelfPlan,
 };
@@ -63,3 +67,4 @@ pub use outbound::{
 pub use page::page;
 pub use password_strength::password_weakness;
 pub use settings::Setting;
+pub use site::{Logo, SiteConfig};

@@ -109,6 +109,15 @@ pub const ZONE_TTL_S: u32 = 30;
 /// KiB of certificates.
 pub const KEY_RENEWALS_MAX: u32 = 150;
 
+/// Maximum recipients of alert mail.
+pub const ALERT_RECIPIENTS_MAX: usize = 32;
+/// Default for how long a problem must last before it is mailed, in seconds. A restart of a node takes less.
+pub const ALERT_DELAY_S_DEFAULT: u32 = 30;
+/// Maximum of that delay, in seconds.
+pub const ALERT_DELAY_S_MAX: u32 = 3_600;
+/// Maximum size of the site's logo.
+pub const LOGO_BYTES_MAX: usize = 4 << 20;
+
 /// Maximum size of an admin API request.
 pub const CALL_BYTES_MAX: usize = 1 << 20;
 /// Maximum size of a message for `holdfast filter test`. The node holds the whole message in memory.
@@ -188,5 +197,6 @@ mail_model::limits_table!("cluster-config":
     PUBLIC_ADDRESSES_MAX, ZONE_BYTES_MAX, ZONE_TTL_S, MTA_STS_AGE_S_DEFAULT, MTA_STS_AGE_S_MAX, MTA_STS_MX_MAX,
     RECIPIENTS_PER_HOUR_DEFAULT, RECIPIENTS_PER_DAY_DEFAULT, RECIPIENT_LIMIT_MAX as "RECIPIENTS_HIGH",
     INBOUND_TABLES_MAX, FILTER_TIMEOUT_S_DEFAULT, FILTER_TIMEOUT_S_MAX, RSPAMD_BYTES_DEFAULT, SPAMD_BYTES_DEFAULT,
-    CLAMD_BYTES_DEFAULT, LIST_AGE_HOURS_DEFAULT, LIST_AGE_HOURS_MAX,
+    CLAMD_BYTES_DEFAULT, LIST_AGE_HOURS_DEFAULT, LIST_AGE_HOURS_MAX, ALERT_RECIPIENTS_MAX, ALERT_DELAY_S_DEFAULT,
+    ALERT_DELAY_S_MAX, LOGO_BYTES_MAX,
 );

@@ -15,6 +15,12 @@ pub struct UnusableAddress {
     cause: String,
 }
 
+impl UnusableAddress {
+    pub(crate) fn cause(&self) -> &str {
+        &self.cause
+    }
+}
+
 /// Parses a new address for an account or alias.
 ///
 /// # Errors

@@ -2,8 +2,8 @@
 //!
 //! Invariants
 //! - There is a setting for every key that a cluster file may have, for every node and shelf in the file. The keys of
-//!   `[mta_sts]`, `[oauth]`, `[outbound]` and `[inbound]` have a setting only if the file contains that table. Keys that release
-//!   0.11.0 lacks have a setting only if the file sets them, so that nodes of both releases show the same settings.
+//!   `[mta_sts]`, `[oauth]`, `[outbound]`, `[inbound]` and `[alerts]` have a setting only if the file contains that table. Keys
+//!   that release 0.11.0 lacks have a setting only if the file sets them, so that nodes of both releases show the same settings.
 //! - Keys are spelled as in error messages (`node n1: listeners: imap: port`).
 
 use std::fmt::Display;
@@ -43,6 +43,8 @@ pub(crate) fn settings(config: &ClusterConfig, file: &ClusterFile, text: &str) -
     oauth(&mut rows, config, file);
     outbound(&mut rows, config, file);
     inbound(&mut rows, config, file);
+    alerts(&mut rows, config, file);
+    site(&mut rows, config, file);
     limits(&mut rows, config, file);
     for (node, table) in config.nodes.iter().zip(&file.nodes) {
         self::node(&mut rows, node, table);
@@ -434,6 +436,35 @@ fn filter(rows: &mut Rows<'_>, filter: &FilterConfig, table: &FilterTable) {
     rows.add(key("password_file"), file, span(&table.password_file), NONE);
 }
 
+fn alerts(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+    let (Some(alerts), Some(table)) = (&config.alerts, &file.alerts) else {
+        return;
+    };
+    rows.add("alerts: to", join_with_commas(&alerts.to), Some(table.to.span()), NONE);
+    let default_source = "default: postmaster of the default domain";
+    rows.add(
+        "alerts: from",
+        or_empty(alerts.from.as_ref()),
+        span(&table.from),
+        default_source,
+    );
+    rows.add("alerts: delay_s", alerts.delay.as_secs(), span(&table.delay_s), DEFAULT);
+}
+
+fn site(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+    let (site, table) = (&config.site, &file.site);
+    let logo = site.logo.as_ref().map(|path| path.display().to_string());
+    for (key, value, line) in [
+        ("site: name", &site.name, span(&table.name)),
+        ("site: contact", &site.contact, span(&table.contact)),
+        ("site: logo", &logo, span(&table.logo)),
+    ] {
+        if let Some(value) = value {
+            rows.add(key, value, line, NONE);
+        }
+    }
+}
+
 fn limits(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let (limits, table) = (&config.limits, &file.limits);
     let entries = [
@@ -663,7 +694,8 @@ mod tests {
                        [acme]\ndirectory = 'https://ca.example.org/'\neab_key_id = 'k'\neab_key_file = 'f'\n\
                        [[inbound.block_list]]\nname = 'b'\nzone = 'bl.example.net'\n\
                        [[inbound.subscription]]\nname = 's'\nkind = 'deny'\nfile = 'f'\n\
-                       [[inbound.filter]]\nkind = 'rspamd'\nhosts = ['::1']\n";
+                       [[inbound.filter]]\nkind = 'rspamd'\nhosts = ['::1']\n\
+                       [alerts]\nto = ['a@example.org']\n[site]\nname = 'n'\ncontact = 'c'\nlogo = 'l'\n";
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &format!("{FILE}{sending}")).unwrap();
         let page = include_str!("../../docs/admin/cluster-file.md");
         let (_, tables) = page.split_once("## `[cluster]`").unwrap();

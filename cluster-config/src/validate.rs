@@ -5,6 +5,7 @@
 //! - No configuration is returned if any problem was reported.
 
 mod acme;
+mod alerts;
 mod inbound;
 mod machine;
 mod mta_sts;
@@ -38,6 +39,7 @@ use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::{InvalidNetwork, Networks};
 use crate::settings::{line_of, settings};
+use crate::site::SiteConfig;
 use crate::tls::{CertificateFiles, RESERVED_SUFFIX};
 
 /// Checks `text`, the contents of `file`, whose path is absolute.
@@ -176,6 +178,8 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         inbound,
         limits,
         nodes: tables,
+        alerts,
+        site,
     } = file;
     let name = report.name("cluster: name", &cluster.name);
     let id = report.id("cluster: id", cluster.id.as_ref());
@@ -209,6 +213,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
     let inbound = inbound
         .as_ref()
         .map(|table| inbound::check(report, table, outbound.as_ref()));
+    let alerts = alerts.as_ref().map(|table| alerts::check(report, table));
     machine::check(report, tables, &nodes);
     let admin_dir = admin_dir(report, cluster.admin_dir.as_ref(), &nodes);
     let refused = cluster.refused_admins.as_ref().map_or(&[][..], |list| list.get_ref());
@@ -236,6 +241,12 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         inbound,
         limits,
         nodes,
+        alerts,
+        site: SiteConfig {
+            name: site.name.as_ref().map(|name| name.get_ref().clone()),
+            contact: site.contact.as_ref().map(|contact| contact.get_ref().clone()),
+            logo: site.logo.as_ref().map(|logo| report.path(logo.get_ref())),
+        },
         settings: Vec::new(),
     })
 }

@@ -119,6 +119,18 @@ groups:
         annotations:
           summary: Other sites refuse more than one recipient in ten
           description: "The site may be on a block list. `holdfast trace` has the replies."
+      - alert: HoldfastRouteFailing
+        expr: max(holdfast_problems{kind="route-failing"}) > 0
+        for: 10m
+        labels: { severity: page }
+        annotations:
+          summary: "Mail cannot leave: `holdfast status` names the smarthost and the error"
+      - alert: HoldfastConfigProblem
+        expr: max(holdfast_problems{kind=~"config-invalid|config-differs"}) > 0
+        for: 15m
+        labels: { severity: ticket }
+        annotations:
+          summary: "A cluster file is invalid, or the nodes differ: `holdfast status` names them"
       - alert: HoldfastMailDeferred
         expr: |
           sum(rate(holdfast_recipients_total{outcome="deferred"}[10m]))

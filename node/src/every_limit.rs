@@ -28,6 +28,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         mailbox::limits::table(),
         delivery::log::limits::table(),
         web::limits::table(),
+        alerts::limits::table(),
         membership::contact::limits::table(),
         ingress::dns::limits::table(),
         outbound::smtp_client::limits::table(),

@@ -36,10 +36,10 @@ const SUPPORTED_LEVEL: u32 = mail_model::Level::MAX_SUPPORTED.0;
 )]
 struct Arguments {
     /// The cluster file
-    #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
+    #[arg(long, value_name = "FILE", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup", "check_startup"])]
     config: Option<PathBuf>,
     /// The name of this node in the cluster file
-    #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup"])]
+    #[arg(long, value_name = "NAME", required_unless_present_any = ["limits", "man", "check_backup", "survey_backup", "check_startup"])]
     node: Option<String>,
     /// Create this node's shelves (once only) and exit; in a restored cluster, fill them from the backup
     #[arg(long)]
@@ -65,6 +65,9 @@ struct Arguments {
     /// For holdfast backup restore --cluster: read a JSON request, print what the backup has as JSON and exit
     #[arg(long, exclusive = true, hide = true)]
     survey_backup: bool,
+    /// For holdfast node restart and config apply: read a JSON request, print what would keep the node from starting, and exit
+    #[arg(long, exclusive = true, hide = true)]
+    check_startup: bool,
 }
 
 /// The global allocator; RocksDB also allocates through jemalloc. The GNU allocator is unsuitable: it either takes a lock per
@@ -135,6 +138,15 @@ fn survey_backup() -> anyhow::Result<()> {
     Ok(serde_json::to_writer(io::stdout().lock(), &survey)?)
 }
 
+fn check_startup() -> anyhow::Result<()> {
+    let request = serde_json::from_reader(io::stdin().lock())?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+    let findings = runtime.block_on(Box::pin(node::boot::check_startup(request)));
+    // A thread may hang on a shelf.
+    runtime.shutdown_background();
+    Ok(serde_json::to_writer(io::stdout().lock(), &findings)?)
+}
+
 fn run(arguments: &Arguments) -> anyhow::Result<ExitReason> {
     // Sets the default crypto provider. Only a second call in the process would fail, which would be a bug in Holdfast.
     let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
@@ -143,6 +155,9 @@ fn run(arguments: &Arguments) -> anyhow::Result<ExitReason> {
     }
     if arguments.survey_backup {
         return survey_backup().map(|()| ExitReason::Stop);
+    }
+    if arguments.check_startup {
+        return check_startup().map(|()| ExitReason::Stop);
     }
     let (Some(config), Some(node)) = (&arguments.config, &arguments.node) else {
         anyhow::bail!("name the cluster file with --config FILE and the node with --node NAME");

@@ -13,9 +13,11 @@ use net::certificate::ServiceCertificate;
 use node_base::clock::now_ms;
 use node_base::worker::Supervisor;
 use outbound::Fitness;
+use outbound::smtp_client::RouteHealth;
 use screening::Screening;
 use tokio::sync::watch;
 
+use crate::config_watch::ConfigWatch;
 use crate::every_limit;
 
 /// A handle to the state of each service that has a status.
@@ -30,6 +32,11 @@ pub(crate) struct NodeStatus {
     pub(crate) screening: Screening,
     /// Which addresses of this node may send directly to MX hosts.
     pub(crate) fitness: Fitness,
+    /// Which routes to other sites fail.
+    pub(crate) routes: RouteHealth,
+    pub(crate) config_watch: ConfigWatch,
+    /// When the node started, in milliseconds since 1970.
+    pub(crate) started_ms: u64,
     /// The mail that rate limits are holding back.
     pub(crate) held_mail: HeldMail,
     /// The undeliverable mail of the groups that this node leads.
@@ -50,6 +57,7 @@ impl NodeStatus {
         let node_context = &self.node;
         let health = node_context.replicator.health();
         let view = node_context.directory_view.borrow().clone();
+        let backup_summary = self.backup.borrow().summary();
         NodeReport {
             cluster: node_context.plan.cluster.to_string(),
             node: node_context.name.clone(),
@@ -84,6 +92,10 @@ impl NodeStatus {
             held: self.held_mail.rows(),
             undeliverable: *self.undeliverable.borrow(),
             backup: self.backup.borrow().problems(&node_context.names, now_ms()),
+            backup_summary: Some(backup_summary),
+            failing_routes: self.routes.failures(),
+            config: Some(self.config_watch.state()),
+            alerts_since_ms: node_context.config.alerts.as_ref().map(|_| self.started_ms),
             knows: Some(node_context.max_known_level.0),
             allowed: node_context.allowed_level.last_seen().map(Into::into),
         }

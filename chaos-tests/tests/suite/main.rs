@@ -17,6 +17,7 @@ mod monitoring;
 mod names;
 mod openings;
 mod pebble;
+mod problems;
 mod queue;
 mod quickstart;
 mod released;

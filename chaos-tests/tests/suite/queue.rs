@@ -53,7 +53,7 @@ fn count(cluster: &Cluster, node: u16, account: usize) -> usize {
 }
 
 #[test]
-fn m13_unreachable_recipients_get_the_message_later_exactly_once() {
+fn i05_m13_unreachable_recipients_get_the_message_later_exactly_once() {
     let mut cluster = Cluster::start(SHAPE);
     let placement = placement(&cluster.status().0);
     let down = two_to_kill(&placement);

@@ -1,6 +1,8 @@
 //! Outbound mail arrives although the sending node is killed. `chaos sending` covers the faults that take minutes.
 
-use chaos_tests::sending::{self, SenderFault};
+use chaos_tests::process::Shape;
+use chaos_tests::sending::{self, Receiver, SenderFault};
+use nix::sys::signal::{Signal, kill};
 
 #[test]
 fn kill_around_remote_250_loses_nothing_and_repeats_only_in_flight_mail() {
@@ -9,4 +11,17 @@ fn kill_around_remote_250_loses_nothing_and_repeats_only_in_flight_mail() {
         report.duplicated > 0,
         "the first kill met no message in flight: {report}"
     );
+}
+
+#[test]
+fn i30_mail_leaves_through_the_other_nodes_while_one_hangs() {
+    let receiver = Receiver::start().unwrap();
+    let cluster = sending::start_relaying_cluster(Shape::SMALL, receiver.port);
+    let hanging = cluster.pid(1);
+    kill(hanging, Signal::SIGSTOP).unwrap();
+    for node in [2, 3] {
+        sending::send(&cluster, node, node.into());
+        assert!(receiver.wait_for_arrival(node.into()).contains(&(node.into(), 1)));
+    }
+    kill(hanging, Signal::SIGCONT).unwrap();
 }

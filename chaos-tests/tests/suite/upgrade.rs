@@ -4,7 +4,7 @@
 use chaos_tests::upgrade;
 
 #[test]
-fn rolling_upgrade_and_rollback_lose_no_acknowledged_mail() {
+fn i12_rolling_upgrade_and_rollback_lose_no_acknowledged_mail() {
     let older = upgrade::simulate_older();
     let report = upgrade::run(older.path()).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");

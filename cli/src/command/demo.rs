@@ -61,6 +61,9 @@ pub(super) struct Demo {
     /// Check senders (SPF, DKIM, DMARC, a block list) against a simulated DNS, and show sample messages
     #[arg(long)]
     screen: bool,
+    /// Mail the cluster's problems to user1@demo.test, such as a node that you have killed
+    #[arg(long)]
+    alerts: bool,
     /// Create the demo from the backup at this location, like holdfast backup restore --cluster
     #[arg(long, value_name = "PLACE")]
     restore_from: Option<Address>,
@@ -91,7 +94,7 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     };
     let programs = Programs::find()?;
     let demo_dir = DemoDir::lock(&dir)?;
-    let config = demo_dir.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen)?;
+    let config = demo_dir.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen, demo.alerts)?;
     output::line(&format!("demo in {}", demo_dir.dir().display()))?;
     // Repeating the same command resumes a restored demo.
     let is_not_restored =
@@ -133,7 +136,6 @@ async fn run_cluster(
     demo: &Demo,
     progress: Progress,
 ) -> anyhow::Result<()> {
-    let accounts = demo.accounts;
     if demo.screen {
         resolver::start(client.config(), samples::records()?).await?;
     }
@@ -141,20 +143,24 @@ async fn run_cluster(
     nodes.start()?;
     progress.suspend(|| output::line("waiting for the nodes"))?;
     let status = ready::wait(nodes, client, &progress).await?;
-    accounts::provision(client, accounts, &progress)
+    accounts::provision(client, demo.accounts, &progress)
         .await
         .context("create the accounts")?;
+    let accounts = match demo.accounts {
+        0 if demo.restore_from.is_some() => accounts::DemoAccounts::restored(client).await?,
+        count => accounts::DemoAccounts::Numbered(count),
+    };
     let relay_lines = relay::wait(client, &progress).await?;
     drop(progress);
     let programs = nodes.programs();
-    screen::print_ports_and_accounts(client.config(), accounts)?;
+    screen::print_ports_and_accounts(client.config(), &accounts)?;
     relay_lines.iter().try_for_each(|line| output::line(line))?;
     if demo.screen {
         let lines = samples::write(client.config(), &programs.tool, demo_dir.dir())?;
         lines.iter().try_for_each(|line| output::line(line))?;
     }
-    output::line(&screen::ready_line(&status, accounts, demo_dir.dir()))?;
-    for line in screen::example_commands(client.config(), programs, demo_dir.dir()) {
+    output::line(&screen::ready_line(&status, accounts.count(), demo_dir.dir()))?;
+    for line in screen::example_commands(client.config(), programs, demo_dir.dir(), &accounts) {
         output::line(&line)?;
     }
     screen::watch(nodes, client, status).await

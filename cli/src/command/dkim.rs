@@ -80,7 +80,7 @@ fn show(global: &Global, report: &DkimReport, signatures: Signatures) -> anyhow:
     } else {
         output::rows(&Rows {
             kind: Some("key"),
-            header: &["SELECTOR", "STATE", "MADE", "DOMAINS", "GOES"],
+            header: &["SELECTOR", "STATE", "MADE (UTC)", "DOMAINS", "GOES"],
             rows: &Vec::from_iter(report.keys.iter().map(|key| key_cells(key, signatures))),
             empty_text: "",
         })?;

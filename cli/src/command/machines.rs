@@ -15,6 +15,13 @@ pub(super) fn update_inventory(client: &mut AdminClient, inventory: &Inventory) 
     }
 }
 
+/// Like [`update_inventory`], after the removal of `removed`, such as `node n2`. That it is still in the file is expected.
+pub(super) fn update_inventory_after_removal(client: &mut AdminClient, inventory: &Inventory, removed: &str) {
+    let mut warnings = client.merge_inventory(inventory);
+    warnings.retain(|line| !line.starts_with(&format!("{removed} ")));
+    warnings.iter().for_each(|line| note(&format!("warning: {line}")));
+}
+
 /// Looks up a node by name in the cluster file or the inventory.
 pub(super) fn find_node<'c>(client: &'c AdminClient, name: &str) -> anyhow::Result<&'c NodeConfig> {
     ensure!(!client.has_removed(name), "node {name} was removed from the cluster");

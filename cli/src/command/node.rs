@@ -2,7 +2,7 @@
 
 mod join;
 mod leave;
-mod restart;
+pub(super) mod restart;
 mod restore;
 
 use std::process::ExitCode;
@@ -45,8 +45,9 @@ pub(super) enum Node {
     Refuse(leave::Remove),
     /// Restart nodes one at a time, so that they run the installed release
     ///
-    /// Each restart waits until holdfast status exits with 0 and the cluster would survive losing the node, so service is not
-    /// interrupted. If a node does not come back within ten minutes, the command stops and does not restart the remaining nodes.
+    /// Each restart waits until all nodes, shelves and replicas are up and the cluster would survive losing the node, so service is
+    /// not interrupted. A node that could not start again with its cluster file is not stopped. If a node does not come back within
+    /// ten minutes, the command stops and does not restart the remaining nodes.
     /// The nodes must run under systemd, for example with the unit holdfast-node@.service.
     #[command(
         after_help = "Examples:\n  holdfast node restart n1 n2\n  holdfast node restart --all\n\n\

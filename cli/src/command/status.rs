@@ -5,10 +5,10 @@ use std::process::ExitCode;
 use anyhow::bail;
 use cluster_config::NodeConfig;
 use cluster_config::admin::{
-    CertificateRow, FailureKind, FilterRow, GetInventory, GetNode, HeldRow, NodeReport, ShelfRow, ShelfState,
-    UndeliverableMail,
+    FailureKind, FilterRow, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState, UndeliverableMail,
 };
 use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
+use inspect::problem::Problem;
 use tokio::time::{Instant, sleep};
 
 use super::Global;
@@ -19,14 +19,21 @@ use crate::output::{self, Cell, Rows, Tone};
 
 /// Show the state of nodes, shelves and groups, and which failures the cluster would survive now
 #[derive(clap::Args)]
-#[command(after_help = "Examples:\n  holdfast status\n  holdfast --dir DIR status --json\n\n\
-    The last lines say which losses would be survived now: without a break in service, for which every group needs a \
-    majority that runs, and without losing mail, for which every group needs a majority that is not destroyed.\n\n\
-    Exit status, suitable for monitoring: 0 all in order; 3 something is down or being resized, the order of a certificate, a filter or the backup fails, an allowance holds mail, or the cluster survives less than it could (a \
-    warning); 4 a group accepts no changes (critical); 1 the query failed; 2 wrong usage")]
-pub(super) struct Status {}
+#[command(
+    after_help = "Examples:\n  holdfast status\n  holdfast status --brief\n  holdfast --dir DIR status --json\n\n\
+    Below the tables it says which losses would be survived now: without a break in service, for which every group needs a \
+    majority that runs, and without losing mail, for which every group needs a majority that is not destroyed. The last lines \
+    list the problems, the worst first, each with what to do.\n\n\
+    Exit status, suitable for monitoring: 0 no problems; 3 there are problems (a warning); 4 a group accepts no changes \
+    (critical); 1 the query failed; 2 wrong usage"
+)]
+pub(super) struct Status {
+    /// Show only the problems, and then the lines on fault tolerance and on the backup
+    #[arg(long)]
+    brief: bool,
+}
 
-pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
+pub(super) fn run(global: &Global, options: &Status) -> anyhow::Result<ExitCode> {
     let initial_client = AdminClient::new(global.cluster()?)?;
     let (mut answers, inventories) = global.block_on(futures::future::join(
         initial_client.call_all(&GetNode {}, STATUS_TIMEOUT),
@@ -70,7 +77,7 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
     if global.json {
         output::json(&status)?;
     } else if !all_unreachable {
-        show(&status)?;
+        show(&status, options.brief)?;
     }
     if all_unreachable {
         let reason =
@@ -81,13 +88,11 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
             reasons.concat()
         );
     }
-    Ok(
-        match (status.is_healthy_without_warnings(), status.all_groups_have_leader()) {
-            (true, _) => ExitCode::SUCCESS,
-            (false, true) => NEEDS_ATTENTION.into(),
-            (false, false) => NO_LEADER.into(),
-        },
-    )
+    Ok(match status.problems.first() {
+        None => ExitCode::SUCCESS,
+        Some(worst) if worst.is_critical() => NO_LEADER.into(),
+        Some(_) => NEEDS_ATTENTION.into(),
+    })
 }
 
 /// Polls again while a group has all replicas running but no leader. A planned leader transfer is brief and is not an outage.
@@ -136,11 +141,35 @@ fn verify_node_name(name: &str, address: &str, answer: Result<NodeReport, CallEr
     }
 }
 
-fn show(status: &ClusterStatus) -> std::io::Result<()> {
+fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
+    let problems = Vec::from_iter(status.problems.iter().map(problem_line));
+    let mut summary = survival_lines(status);
+    summary.push(backup_line(status));
+    summary.extend(
+        restart_line(status)
+            .into_iter()
+            .chain(undeliverable_line(status.undeliverable)),
+    );
+    let lines = match is_brief {
+        true => [problems, summary],
+        false => print_tables(status).map(|()| [summary, problems])?,
+    };
+    lines.iter().flatten().try_for_each(|line| output::line(line))
+}
+
+fn print_tables(status: &ClusterStatus) -> std::io::Result<()> {
+    let shelf_cells = |node: &NodeStatus, shelf: &ShelfRow| {
+        let mut cells = Vec::from(shelf_row(&node.name, shelf));
+        // Scripts rely on the columns in a pipe.
+        if output::is_terminal() {
+            cells.insert(2, usage_cell(shelf));
+        }
+        cells
+    };
     let shelves = status
         .nodes
         .iter()
-        .flat_map(|node| node.shelves.iter().map(|shelf| shelf_row(&node.name, shelf).into()));
+        .flat_map(|node| node.shelves.iter().map(move |shelf| shelf_cells(node, shelf)));
     output::rows(&Rows {
         kind: Some("node"),
         header: &["NODE", "STATE", "LEADS", "REPLICAS", "UP FOR", "NOTE"],
@@ -150,7 +179,7 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
     output::gap()?;
     output::rows(&Rows {
         kind: Some("shelf"),
-        header: &["SHELF", "STATE", "FREE", "OF", "NOTE"],
+        header: &["SHELF", "STATE", "USED", "FREE", "OF", "NOTE"],
         rows: &shelves.collect::<Vec<_>>(),
         empty_text: "no node reports its shelves",
     })?;
@@ -162,28 +191,7 @@ fn show(status: &ClusterStatus) -> std::io::Result<()> {
         empty_text: "",
     })?;
     output::gap()?;
-    print_filter_table(&status.filters)?;
-    let certificates = status.certificates.iter().map(certificate_line);
-    // Without its topic, a line that begins with "node" would look like a node's record in a pipe.
-    let topics = [
-        ("sending", &status.sending),
-        ("screening", &status.screening),
-        ("backup", &status.backup),
-    ];
-    let problems = topics.into_iter().flat_map(|(topic, problems)| {
-        problems
-            .iter()
-            .map(move |problem| format!("{topic}: {}", output::escaped(problem)))
-    });
-    let probations = super::shelf::probations(status).into_iter();
-    let mut lines = survival_lines(status)
-        .into_iter()
-        .chain(probations.map(|line| Tone::Warning.paint(&output::escaped(&line)).into_owned()))
-        .chain(certificates)
-        .chain(problems)
-        .chain(status.held.iter().map(held_line))
-        .chain(undeliverable_line(status.undeliverable));
-    lines.try_for_each(|line| output::line(&line))
+    print_filter_table(&status.filters)
 }
 
 fn print_filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
@@ -213,17 +221,49 @@ fn print_filter_table(rows: &[FilterRow]) -> std::io::Result<()> {
     output::gap()
 }
 
-fn held_line(row: &HeldRow) -> String {
-    let (charged_to, deliveries) = (&row.charged_to, row.deliveries);
-    let line = match row.is_restored {
-        true => format!(
-            "held: mail to {deliveries} recipients waits since the cluster was restored: holdfast queue list --reason restored"
-        ),
-        false => format!(
-            "held: {charged_to} has used up its allowance, and mail to {deliveries} recipients waits: holdfast events says what to do"
-        ),
+fn usage_cell(shelf: &ShelfRow) -> Cell {
+    let tone = if shelf.is_filling_up {
+        Tone::Warning
+    } else {
+        Tone::Plain
     };
-    Tone::Warning.paint(&output::escaped(&line)).into_owned()
+    tone.cell(
+        shelf
+            .used_percent
+            .map_or_else(|| "?".to_owned(), |percent| format!("{percent}%")),
+    )
+}
+
+/// Formats a problem as one line, in the color of its severity.
+pub(crate) fn problem_line(problem: &Problem) -> String {
+    let tone = if problem.is_critical() {
+        Tone::Bad
+    } else {
+        Tone::Warning
+    };
+    tone.paint(&output::escaped(&problem.to_string())).into_owned()
+}
+
+fn backup_line(status: &ClusterStatus) -> String {
+    let Some(summary) = &status.backup_summary else {
+        return "backup: run holdfast backup status; nodes of this release do not report it here".to_owned();
+    };
+    let Some(place) = summary.place.as_deref().map(output::escaped) else {
+        return Tone::Warning
+            .paint("backup: off; holdfast backup run --to PLACE starts one")
+            .into_owned();
+    };
+    match summary.complete_ms {
+        Some(complete_ms) => format!("backup: to {place}, last full run {} UTC", output::time(complete_ms)),
+        None => format!("backup: to {place}, no full run yet"),
+    }
+}
+
+fn restart_line(status: &ClusterStatus) -> Option<String> {
+    let outdated = status.nodes.iter().filter(|node| node.needs_restart);
+    let names = Vec::from_iter(outdated.map(|node| node.name.as_str())).join(", ");
+    (!names.is_empty())
+        .then(|| format!("note: the changed cluster file is not in effect yet at {names}: holdfast config apply"))
 }
 
 fn undeliverable_line(UndeliverableMail { messages, bytes }: UndeliverableMail) -> Option<String> {
@@ -235,17 +275,7 @@ fn undeliverable_line(UndeliverableMail { messages, bytes }: UndeliverableMail) 
     })
 }
 
-fn certificate_line(row: &CertificateRow) -> String {
-    let validity = match row.end_ms {
-        Some(end_ms) => format!("has one until {}", output::time(end_ms)),
-        None => "has none".to_owned(),
-    };
-    let failure = row.failure.as_deref().unwrap_or_default();
-    let line = format!("certificate: {} {validity}, and gets no new one: {failure}", row.name);
-    Tone::Warning.paint(&output::escaped(&line)).into_owned()
-}
-
-/// Describes the failures that the cluster would survive, and any warnings.
+/// Describes the failures that the cluster would survive.
 pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
     let (service, mail) = (&status.survival.service, &status.survival.mail);
     let tone = match (status.all_groups_have_leader(), status.is_healthy()) {
@@ -263,13 +293,6 @@ pub(crate) fn survival_lines(status: &ClusterStatus) -> Vec<String> {
             "survives without losing mail, once what is down is back with what it has: {mail}"
         ));
     }
-    let weakened = status
-        .weakened
-        .iter()
-        .map(|weakness| format!("weakened: {}", weakness.reason));
-    let resizing = status.resizing.iter().flat_map(|resizing| &resizing.pending);
-    let warnings = weakened.chain(resizing.map(|pending| format!("resizing: {pending}")));
-    lines.extend(warnings.map(|line| Tone::Warning.paint(&line).into_owned()));
     lines
 }
 

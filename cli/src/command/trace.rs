@@ -4,9 +4,9 @@ use std::process::ExitCode;
 
 use anyhow::bail;
 use clap::builder::RangedU64ValueParser;
-use cluster_config::admin::{Trace as Call, TraceRow};
+use cluster_config::admin::{Trace as Call, TraceFilter, TraceRow};
 
-use super::{Global, note};
+use super::{Global, moment, note};
 use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{REPLY_TIMEOUT, TRACE_RECORDS_DEFAULT, TRACE_RECORDS_MAX};
@@ -17,13 +17,24 @@ use crate::output::{self, Cell, Rows, Tone};
 /// The full address of an account also finds the account's mail that came through aliases and through its other addresses.
 #[derive(clap::Args)]
 #[command(
-    after_help = "Examples:\n  holdfast trace ann@example.org\n  holdfast trace '<4711@example.net>'\n\n\
+    after_help = "Examples:\n  holdfast trace ann@example.org\n  holdfast trace '<4711@example.net>'\n  \
+    holdfast trace --since 2h --outcome refused,deferred\n\n\
     Exit status: 0 something was found; 3 nothing was found; 1 nothing was found and not all nodes answered; \
     2 wrong usage"
 )]
 pub(super) struct Trace {
     /// The id from the 250 reply to the sender, a Message-ID, or a part of an address
-    what: String,
+    #[arg(required_unless_present_any = ["since", "before", "outcome"])]
+    what: Option<String>,
+    /// Only from this time on, such as 2h or '2026-03-01 14:30 Europe/Berlin'; without a zone it is UTC
+    #[arg(long, value_name = "TIME", value_parser = moment::parse)]
+    since: Option<u64>,
+    /// Only before this time
+    #[arg(long, value_name = "TIME", value_parser = moment::parse)]
+    before: Option<u64>,
+    /// Only these outcomes; sent, failed and expired are those of mail to other sites
+    #[arg(long, value_delimiter = ',', value_parser = ["accepted", "refused", "deferred", "sent", "failed", "expired"])]
+    outcome: Vec<String>,
     /// How many of the newest lines to show
     #[arg(long, value_name = "NUMBER", default_value_t = TRACE_RECORDS_DEFAULT as u64,
           value_parser = RangedU64ValueParser::<u64>::new().range(1..=TRACE_RECORDS_MAX as u64))]
@@ -34,20 +45,35 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
     let client = AdminClient::new(global.cluster()?)?;
     let limit = usize::try_from(arguments.limit)?;
     let call = Call {
-        text: arguments.what.clone(),
+        text: arguments.what.clone().unwrap_or_default(),
         limit,
+        filter: TraceFilter {
+            since_ms: arguments.since,
+            before_ms: arguments.before,
+            outcomes: arguments.outcome.clone(),
+        },
     };
+    arguments.since.into_iter().for_each(moment::warn_if_future);
     let answers = global.block_on(client.call_all(&call, REPLY_TIMEOUT))?;
     let mut records = Vec::new();
     let mut unreachable = Vec::new();
     let mut partly_read = Vec::new();
+    let mut log_starts = Vec::new();
     for (node, answer) in answers {
         match answer {
             Ok(reply) => {
-                if !reply.is_whole && reply.records.len() < limit {
+                // A node of an older release ignores the filter.
+                let mut selected = reply.records;
+                selected.retain(|record| call.filter.selects(record.time_ms, &record.outcome));
+                if !reply.is_whole && selected.len() < limit {
                     partly_read.push(node.name.as_str());
                 }
-                records.extend(reply.records);
+                records.extend(selected);
+                log_starts.extend(
+                    reply
+                        .begins_ms
+                        .map(|ms| format!("{} at {} UTC", node.name, output::time(ms))),
+                );
             }
             Err(error) => {
                 note(&error.to_string());
@@ -77,9 +103,15 @@ pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode
     }
     if records.is_empty() && unreachable.is_empty() && partly_read.is_empty() {
         note(
-            "no node was offered such a message: it went elsewhere, a relay still has it, or it is larger than \
+            "the delivery logs have no such message: it went elsewhere, a relay still has it, or it is larger than \
              message_bytes_max allows",
         );
+    }
+    if records.is_empty() && !log_starts.is_empty() {
+        note(&format!(
+            "mail from before a node's log begins is not known; the logs begin: {}",
+            log_starts.join(", ")
+        ));
     }
     match (records.is_empty(), unreachable.is_empty()) {
         (false, _) => Ok(ExitCode::SUCCESS),

@@ -22,6 +22,53 @@ pub(crate) fn address(number: u32) -> String {
     format!("user{number}@{DOMAIN}")
 }
 
+/// The accounts that a demo offers.
+pub(crate) enum DemoAccounts {
+    /// This many accounts with the demo's password.
+    Numbered(u32),
+    /// The addresses of the accounts that came from a backup, with their own passwords.
+    Restored(Vec<String>),
+}
+
+impl DemoAccounts {
+    pub(crate) async fn restored(client: &AdminClient) -> anyhow::Result<Self> {
+        let rows = account::fetch_all(client).await?.into_iter();
+        Ok(Self::Restored(
+            rows.filter_map(|row| row.addresses.into_iter().next()).collect(),
+        ))
+    }
+
+    pub(crate) fn count(&self) -> usize {
+        match self {
+            Self::Numbered(count) => *count as usize,
+            Self::Restored(addresses) => addresses.len(),
+        }
+    }
+
+    /// Returns a line that names the accounts, if there are any.
+    pub(crate) fn describe(&self) -> Option<String> {
+        let (first, _) = self.example_login();
+        Some(match (self, self.count()) {
+            (_, 0) => return None,
+            (Self::Numbered(_), 1) => format!("account {first}, password {PASSWORD}"),
+            (Self::Numbered(count), _) => format!("accounts {first} to {}, password {PASSWORD}", address(*count)),
+            (Self::Restored(_), 1) => format!("restored account {first}, with its own password"),
+            (Self::Restored(_), count) => format!(
+                "restored accounts {first} and {} more, with their own passwords",
+                count - 1
+            ),
+        })
+    }
+
+    /// Returns an address and a password for example commands.
+    pub(crate) fn example_login(&self) -> (String, &'static str) {
+        match self {
+            Self::Restored(addresses) if !addresses.is_empty() => (addresses[0].clone(), "PASSWORD"),
+            _ => (address(1), PASSWORD),
+        }
+    }
+}
+
 /// Returns once the domain and the first `count` accounts exist. Retries after a failure, since every step is idempotent.
 pub(crate) async fn provision(client: &AdminClient, count: u32, progress: &Progress) -> anyhow::Result<()> {
     let deadline = Instant::now() + DEMO_READY_TIMEOUT;

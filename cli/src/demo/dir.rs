@@ -9,7 +9,7 @@ use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, bail};
-use cluster_config::demo::{Relay, cluster_file, with_relay, with_screening};
+use cluster_config::demo::{Relay, cluster_file, with_alerts, with_relay, with_screening};
 use cluster_config::{ClusterConfig, Listener, PLAN_FILE, Transport};
 use nix::fcntl::{Flock, FlockArg};
 
@@ -76,18 +76,19 @@ impl DemoDir {
         &self.dir
     }
 
-    /// Loads the existing cluster file, which must match `shape`, or writes a new file. In both cases, applies `relay` and
-    /// `has_screening`.
+    /// Loads the existing cluster file, which must match `shape`, or writes a new file. In both cases, applies `relay`,
+    /// `has_screening` and `has_alerts`.
     pub(crate) fn cluster(
         &self,
         shape: &ShapeOptions,
         relay: Option<&Relay>,
         has_screening: bool,
+        has_alerts: bool,
     ) -> anyhow::Result<ClusterConfig> {
         let file = self.dir.join(CLUSTER_FILE);
         let with_options = |text: &str, base_port| {
             with_screening(
-                &with_relay(text, relay),
+                &with_alerts(&with_relay(text, relay), has_alerts),
                 has_screening.then(|| resolver::address(base_port)),
             )
         };
@@ -239,11 +240,11 @@ mod tests {
             base_port: Some(base),
             ..NO_OPTIONS
         };
-        let error = demo_dir.cluster(&shape, None, false).unwrap_err().to_string();
+        let error = demo_dir.cluster(&shape, None, false, false).unwrap_err().to_string();
         let expected = format!("port {}, for imap of n2", base + 2_143);
         assert!(error.contains(&expected) && error.contains("--base-port"), "{error}");
         drop(holder);
-        assert!(demo_dir.cluster(&shape, None, false).is_ok());
+        assert!(demo_dir.cluster(&shape, None, false, false).is_ok());
     }
 
     #[test]
@@ -256,14 +257,20 @@ mod tests {
             base_port: Some(base),
             ..NO_OPTIONS
         };
-        assert_eq!(demo_dir.cluster(&five_nodes, None, false).unwrap().nodes.len(), 5);
-        assert_eq!(demo_dir.cluster(&NO_OPTIONS, None, false).unwrap().nodes.len(), 5);
-        assert!(demo_dir.cluster(&five_nodes, None, false).is_ok());
+        assert_eq!(
+            demo_dir.cluster(&five_nodes, None, false, false).unwrap().nodes.len(),
+            5
+        );
+        assert_eq!(
+            demo_dir.cluster(&NO_OPTIONS, None, false, false).unwrap().nodes.len(),
+            5
+        );
+        assert!(demo_dir.cluster(&five_nodes, None, false, false).is_ok());
         let other = ShapeOptions {
             base_port: Some(base + 1),
             ..NO_OPTIONS
         };
-        let error = demo_dir.cluster(&other, None, false).unwrap_err().to_string();
+        let error = demo_dir.cluster(&other, None, false, false).unwrap_err().to_string();
         assert!(error.contains(&format!("has base port {base}")), "{error}");
     }
 
@@ -292,7 +299,7 @@ mod tests {
             base_port: Some(free_base_port()),
             ..NO_OPTIONS
         };
-        let config = demo_dir.cluster(&shape, None, false).unwrap();
+        let config = demo_dir.cluster(&shape, None, false, false).unwrap();
         let now = std::time::SystemTime::now();
         let prepare =
             |locations: NodeLocations<'_>| Ok((crate::bootstrap::prepare(&config, locations, None, now)?, true));

@@ -7,9 +7,10 @@ use std::path::Path;
 use cluster_config::admin::{ShelfRow, ShelfState};
 use cluster_config::{ClusterConfig, Listener, NodeConfig, PID_FILE, Transport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
+use inspect::problem::ProblemKind;
 use tokio::time::sleep;
 
-use super::accounts::{PASSWORD, address};
+use super::accounts::DemoAccounts;
 use super::processes::{Nodes, Programs};
 use crate::admin_client::AdminClient;
 use crate::command::status;
@@ -18,7 +19,7 @@ use crate::output::{self, Cell, Rows, Tone};
 use crate::shell;
 
 /// Prints the ports and the login credentials.
-pub(crate) fn print_ports_and_accounts(config: &ClusterConfig, accounts: u32) -> std::io::Result<()> {
+pub(crate) fn print_ports_and_accounts(config: &ClusterConfig, accounts: &DemoAccounts) -> std::io::Result<()> {
     let listeners: Vec<Listener> = Listener::ALL
         .into_iter()
         .filter(|listener| listener.uses(Transport::Tcp))
@@ -49,15 +50,9 @@ pub(crate) fn print_ports_and_accounts(config: &ClusterConfig, accounts: u32) ->
             output::line(&format!("{} {} {ports}", node.name, node.host))?;
         }
     }
-    match accounts {
-        0 => Ok(()),
-        1 => output::line(&format!("account {}, password {PASSWORD}", address(1))),
-        _ => output::line(&format!(
-            "accounts {} to {}, password {PASSWORD}",
-            address(1),
-            address(accounts)
-        )),
-    }
+    accounts
+        .describe()
+        .map_or(Ok(()), |line| output::line(&output::escaped(&line)))
 }
 
 fn port(node: &NodeConfig, listener: Listener) -> String {
@@ -66,7 +61,7 @@ fn port(node: &NodeConfig, listener: Listener) -> String {
 }
 
 /// The line that announces readiness. Other programs wait for this line.
-pub(crate) fn ready_line(status: &ClusterStatus, accounts: u32, dir: &Path) -> String {
+pub(crate) fn ready_line(status: &ClusterStatus, accounts: usize, dir: &Path) -> String {
     let shelves: usize = status.nodes.iter().map(|node| node.shelves.len()).sum();
     format!(
         "ready: {} nodes, {shelves} shelves, {} groups, {accounts} accounts in {}",
@@ -77,7 +72,12 @@ pub(crate) fn ready_line(status: &ClusterStatus, accounts: u32, dir: &Path) -> S
 }
 
 /// Commands to try next.
-pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir: &Path) -> Vec<String> {
+pub(crate) fn example_commands(
+    config: &ClusterConfig,
+    programs: &Programs,
+    dir: &Path,
+    accounts: &DemoAccounts,
+) -> Vec<String> {
     let mut lines = vec![format!(
         "{} --dir {} status",
         shell::quote(&programs.tool),
@@ -86,7 +86,8 @@ pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir:
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
     };
-    let user = address(1);
+    let (user, password) = accounts.example_login();
+    let user = shell::quote(output::escaped(&user));
     // Anyone with Rust has curl. Send through one node, and read from another.
     lines.push(format!(
         r"printf 'Subject: hello\r\n\r\nIt works.\r\n' | curl smtp://{}:{} --mail-from you@example.org --mail-rcpt {user} -T -",
@@ -94,14 +95,14 @@ pub(crate) fn example_commands(config: &ClusterConfig, programs: &Programs, dir:
         port(first, Listener::Smtp)
     ));
     lines.push(format!(
-        "curl --user {user}:{PASSWORD} 'imap://{}:{}/INBOX;MAILINDEX=1'",
+        "curl --user {user}:{password} 'imap://{}:{}/INBOX;MAILINDEX=1'",
         last.host,
         port(last, Listener::Imap)
     ));
     let pid = shell::quote(first.state_dir.join(PID_FILE));
     lines.push(format!("to see a node fail: kill -9 $(cat {pid})"));
     lines.push(format!(
-        "mail client: user {user}, password {PASSWORD}, server {}",
+        "mail client: user {user}, password {password}, server {}",
         last.host
     ));
     lines.push(format!(
@@ -208,6 +209,12 @@ fn status_lines(status: &ClusterStatus, start_command: impl Fn(&str) -> String) 
     let led_count = status.groups.iter().filter(|group| group.leader.is_some()).count();
     lines.push(format!("{led_count} of {} groups have a leader", status.groups.len()));
     lines.extend(status::survival_lines(status));
+    // The lines above show the nodes and shelves that are down.
+    let other_problems = status
+        .problems
+        .iter()
+        .filter(|problem| problem.kind > ProblemKind::ShelfDown);
+    lines.extend(other_problems.map(status::problem_line));
     lines
 }
 
@@ -284,25 +291,7 @@ mod tests {
             version: "1".to_owned(),
             pid: 1,
             uptime_s: 1,
-            shelves: Vec::new(),
-            replicas: Vec::new(),
-            dead_nodes: Vec::new(),
-            last_group: None,
-            seats: None,
-            clock: None,
-            key: None,
-            inventory: None,
-            workers: Vec::new(),
-            crowding: Vec::new(),
-            certificates: Vec::new(),
-            sending: Vec::new(),
-            filters: Vec::new(),
-            screening: Vec::new(),
-            backup: Vec::new(),
-            held: Vec::new(),
-            undeliverable: Default::default(),
-            knows: None,
-            allowed: None,
+            ..NodeReport::default()
         };
         let answers = vec![
             ("n1".to_owned(), Ok(report("n1"))),
@@ -321,6 +310,8 @@ mod tests {
             free_bytes: None,
             total_bytes: None,
             scrubbed_ms: None,
+            used_percent: None,
+            is_filling_up: false,
         });
         assert_eq!(unhealthy_shelves(&status), ["shelf n2/a is link-down it is empty"]);
     }

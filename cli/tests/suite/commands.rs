@@ -526,6 +526,8 @@ fn node_report() -> NodeReport {
             free_bytes: None,
             total_bytes: None,
             scrubbed_ms: None,
+            used_percent: None,
+            is_filling_up: false,
         }],
         replicas: vec![ReplicaRow {
             replica: 1,
@@ -544,23 +546,8 @@ fn node_report() -> NodeReport {
             }],
             stopped: None,
         }],
-        dead_nodes: vec![],
-        last_group: None,
-        seats: None,
-        clock: None,
-        key: None,
-        inventory: None,
-        workers: Vec::new(),
-        crowding: Vec::new(),
-        certificates: Vec::new(),
-        sending: Vec::new(),
-        filters: Vec::new(),
-        screening: Vec::new(),
-        backup: Vec::new(),
-        held: Vec::new(),
-        undeliverable: Default::default(),
         knows: Some(2),
-        allowed: None,
+        ..NodeReport::default()
     }
 }
 

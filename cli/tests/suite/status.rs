@@ -103,7 +103,7 @@ fn problem_does_not_look_like_a_record() {
     site.node(0, Some((200, &report.to_string())));
     let stdout = String::from_utf8(site.output(&["status"]).stdout).unwrap();
     assert!(
-        stdout.contains("\nbackup: node n1 cannot write the backup\n"),
+        stdout.contains("\nbackup: node n1 cannot write the backup; "),
         "{stdout}"
     );
 }

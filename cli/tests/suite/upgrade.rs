@@ -109,23 +109,9 @@ impl MockCluster {
             uptime_s: 1,
             shelves: Vec::new(),
             replicas: if number == 0 { vec![replica] } else { Vec::new() },
-            dead_nodes: Vec::new(),
             last_group: Some(0),
-            seats: None,
-            clock: None,
-            key: None,
-            inventory: None,
-            workers: Vec::new(),
-            crowding: Vec::new(),
-            certificates: Vec::new(),
-            sending: Vec::new(),
-            filters: Vec::new(),
-            screening: Vec::new(),
-            backup: Vec::new(),
-            held: Vec::new(),
-            undeliverable: Default::default(),
             knows: Some(self.max_levels[number]),
-            allowed: None,
+            ..NodeReport::default()
         }
     }
 

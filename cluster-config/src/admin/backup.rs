@@ -26,6 +26,15 @@ pub struct BackupReport {
     pub troubles: Vec<String>,
 }
 
+/// The backup in brief, for `holdfast status`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BackupSummary {
+    /// The backup destination; absent if backup is off.
+    pub place: Option<String>,
+    /// When the oldest of the groups' latest base snapshots began; absent while some group has none.
+    pub complete_ms: Option<u64>,
+}
+
 /// The backup schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupScheduleRow {

@@ -52,3 +52,23 @@ pub struct OutboundSettingsRow {
     /// The account's own rate limit; absent if the default from the cluster file applies.
     pub allowance: Option<Allowance>,
 }
+
+/// A route by which a node fails to send mail to other sites.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RouteFailure {
+    /// The smarthost, as `host:port`; absent for direct delivery to MX hosts.
+    pub smarthost: Option<String>,
+    /// The last error.
+    pub error: String,
+}
+
+impl RouteFailure {
+    /// Describes a route, as the end of a sentence that begins with "sends mail".
+    #[must_use]
+    pub fn describe_route(smarthost: Option<&str>) -> String {
+        smarthost.map_or_else(
+            || "directly to other sites".to_owned(),
+            |name| format!("through the smarthost {name}"),
+        )
+    }
+}

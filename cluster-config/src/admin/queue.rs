@@ -238,7 +238,7 @@ pub enum SumBy {
     Sender,
 }
 
-/// The deliveries of one domain or sender that wait for one reason.
+/// The deliveries of one domain or sender that wait for one reason, with one SMTP status.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct QueueSum {
     /// The domain or the sender.
@@ -271,9 +271,11 @@ impl QueueSum {
         }
     }
 
-    /// Merges this sum into the entry of `sums` with the same name and reason.
-    pub fn add_to(self, sums: &mut BTreeMap<(String, QueueReason), Self>) {
-        let key = (self.name.clone(), self.reason);
+    /// Merges this sum into the entry of `sums` with the same name, reason and kind of last reply.
+    pub fn add_to(self, sums: &mut BTreeMap<(String, QueueReason, String), Self>) {
+        // Replies often end with an address or a session id. Their first words are the status codes, or the kind of error.
+        let first_words = self.last.iter().flat_map(|last| last.split(' ').take(2));
+        let key = (self.name.clone(), self.reason, first_words.collect());
         let mut merged = self;
         if let Some(other) = sums.remove(&key) {
             let deliveries = merged.deliveries + other.deliveries;

@@ -7,6 +7,7 @@
 //!
 //! Must not know: protocols, and the meaning of the groups' commands.
 
+mod check;
 mod groups;
 mod levels;
 mod make_shelves;
@@ -33,6 +34,7 @@ use ingress::dns::NameServer;
 use ingress::floating::{Floating, Kernel};
 use mail_model::Level;
 use mailstore::front::DeliveryCloser;
+use membership::cluster_reports::ClusterReports;
 use membership::context::NodeContext;
 use membership::key_rotation::KeyRotator;
 use membership::keys::{self, Tickets};
@@ -40,14 +42,15 @@ use membership::node_calls::NodeCalls;
 use membership::shelves::{self, Shelves};
 use membership::upkeep::retire_shelf;
 use net::admission::{Admission, AdmissionLimits};
-use net::certificate::ServiceCertificate;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
+use node_base::clock::now_ms;
 use node_base::events::{AllowedLevel, EventKind, Journal};
 use node_base::limits::{BLOCK_CACHE_BYTES, SESSION_SHUTDOWN_TIMEOUT};
 use node_base::replicator::NodeReplicator;
 use node_base::systemd;
 use node_base::worker::Supervisor;
 use outbound::Fitness;
+use outbound::smtp_client::RouteHealth;
 use replication::quic::{QuicTransport, Refusal};
 use shelf::SharedPool;
 use tokio::signal::unix::{SignalKind, signal};
@@ -56,9 +59,11 @@ use tokio::task::AbortHandle;
 use tokio::time::timeout;
 use tokio_util::task::TaskTracker;
 
+pub use self::check::check_startup;
 use self::setup::Setup;
 use self::state_dir::StateDir;
 use self::wiring::Wiring;
+use crate::config_watch::ConfigWatch;
 use crate::limits::{
     DELIVERIES_SHUTDOWN_TIMEOUT, EVENTS_SHUTDOWN_TIMEOUT, GROUPS_SHUTDOWN_TIMEOUT, SHELF_STARTUP_TIMEOUT,
     SHUTDOWN_TIMEOUT, TRANSPORT_SHUTDOWN_TIMEOUT, descriptors_needed,
@@ -178,12 +183,10 @@ pub async fn run(
     let supervisor = Supervisor::new(setup.id(), journal.clone());
     let listeners = Listeners::bind(&setup.node)?;
     let kernel = Kernel::for_addresses(&setup.config.service.floating_addresses).await?;
-    let files = setup.config.service_certificate(&setup.node);
-    let certificate = ServiceCertificate::load(
-        files,
-        setup.config.service.certificate_names(),
-        setup.config.acme.is_some(),
-    )?;
+    let certificate = setup.service_certificate()?;
+    if let Err(error) = setup.config.check_referenced_files() {
+        tracing::warn!(%error, "a file that the cluster file names is unusable");
+    }
     let mut mail_tls = certificate.tls_config()?;
     let tickets = Tickets::new(mail_tls.ticketer);
     mail_tls.ticketer = tickets.clone();
@@ -230,6 +233,9 @@ pub async fn run(
         dkim: delivery.dkim.clone(),
         screening: delivery.screening.clone(),
         fitness: Fitness::default(),
+        routes: RouteHealth::default(),
+        config_watch: ConfigWatch::new(&setup.config),
+        started_ms: now_ms(),
         held_mail: HeldMail::default(),
         undeliverable: watch::Sender::default(),
         backup: watch::Sender::default(),
@@ -246,19 +252,30 @@ pub async fn run(
     )?;
     let mut background = workers::start(&wiring, &status, &metrics, &setup.node.state_dir, hangup, keys);
     let sessions = TaskTracker::new();
-    background.extend(workers::start_sending(delivery, &status, &setup.node, &sessions));
-    let name_server = NameServer::new(&node_context, directory, status.acme.texts());
     let calls = NodeCalls::new(&setup.credentials, &node_context)?;
+    let reports = ClusterReports {
+        node: node_context.clone(),
+        local_report: status.report_fn(),
+        calls: calls.clone(),
+    };
+    background.extend(workers::start_sending(
+        delivery,
+        &status,
+        &setup.node,
+        &sessions,
+        reports.clone(),
+    ));
+    let name_server = NameServer::new(&node_context, directory, status.acme.texts());
     let floating = kernel.map(|kernel| Floating::new(kernel, &node_context, directory, calls.clone()));
     background.extend(name_server.clone().map(|server| status.workers.start(server)));
     background.extend(floating.clone().map(|floating| status.workers.start(floating)));
     let restores = backup::Restores::new(node_context.clone(), calls, setup.node.state_dir.clone());
     let restart = Arc::new(Notify::new());
-    let admin = AdminApi::new(wiring.admin(&status, restores, restart.clone()));
+    let admin = AdminApi::new(wiring.admin(&setup, &status, restores, restart.clone()));
     let admission = Admission::new(AdmissionLimits::from_config(&setup.config));
     let web = web::server(
         &wiring.web(),
-        (&node_context, status.report_fn()),
+        reports,
         (&status.acme, status.certificate.clone()),
         (&setup.node, &setup.credentials),
         mail_tls.clone(),

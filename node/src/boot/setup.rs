@@ -14,6 +14,7 @@ use mail_model::{GroupId, Level, NodeId, ReplicaId, ShelfId};
 use membership::keys::OwnKey;
 use membership::machines::Machines;
 use membership::shelves::{ShelfSpec, StateFileCopies};
+use net::certificate::ServiceCertificate;
 use nix::unistd::{Uid, User};
 use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
@@ -23,6 +24,8 @@ use super::RemovedError;
 /// The configuration and identity that a node starts with.
 pub(crate) struct Setup {
     pub(crate) config: ClusterConfig,
+    /// The text that `config` was parsed from.
+    pub(crate) config_text: String,
     pub(crate) node: NodeConfig,
     pub(crate) plan: BootstrapPlan,
     /// This node's entry in the inventory, as read at startup.
@@ -38,12 +41,22 @@ pub(crate) struct Setup {
 impl Setup {
     /// Reads everything that node `name` needs to start, for a binary that supports levels up to `max_supported_level`.
     pub(crate) fn load(file: &Path, name: &str, max_supported_level: Level) -> anyhow::Result<Self> {
-        let config = ClusterConfig::load(file)?;
+        let (config, text) = ClusterConfig::load_with_text(file)?;
+        Self::new(config, text, name, max_supported_level)
+    }
+
+    /// Like [`Self::load`], with a cluster file that is already parsed.
+    pub(crate) fn new(
+        config: ClusterConfig,
+        config_text: String,
+        name: &str,
+        max_supported_level: Level,
+    ) -> anyhow::Result<Self> {
         let Some(node) = config.node(name).cloned() else {
             let node_names: Vec<_> = config.nodes.iter().map(|node| node.name.as_str()).collect();
             bail!(
                 "{} has no node {name}, it has {}",
-                file.display(),
+                config.file.display(),
                 node_names.join(", ")
             );
         };
@@ -84,6 +97,7 @@ impl Setup {
         ));
         Ok(Self {
             config,
+            config_text,
             node,
             plan,
             inventory_entry: node_entry,
@@ -97,6 +111,15 @@ impl Setup {
     /// Returns the id of this node.
     pub(crate) fn id(&self) -> NodeId {
         self.inventory_entry.id
+    }
+
+    /// Loads the certificate for mail clients. Blocks.
+    pub(crate) fn service_certificate(&self) -> anyhow::Result<Arc<ServiceCertificate>> {
+        let (files, names) = (
+            self.config.service_certificate(&self.node),
+            self.config.service.certificate_names(),
+        );
+        ServiceCertificate::load(files, names, self.config.acme.is_some())
     }
 
     /// Returns the inventory entry of a shelf of this node.

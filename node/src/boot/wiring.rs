@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use admin::AdminContext;
+use admin::{AdminContext, Startup};
 use anyhow::Context;
 use auth::{Access, Authenticator};
 use backup::Restores;
@@ -128,7 +128,13 @@ impl Wiring {
         }
     }
 
-    pub(super) fn admin(&self, status: &Arc<NodeStatus>, restores: Restores, restart: Arc<Notify>) -> AdminContext {
+    pub(super) fn admin(
+        &self,
+        setup: &Setup,
+        status: &Arc<NodeStatus>,
+        restores: Restores,
+        restart: Arc<Notify>,
+    ) -> AdminContext {
         AdminContext {
             local: status.node.clone(),
             store: self.delivery.store.clone(),
@@ -140,6 +146,11 @@ impl Wiring {
             restores: Arc::new(restores),
             report: status.report_fn(),
             node_settings: status.settings(),
+            startup: Startup {
+                // Unlike `current_exe`, this follows a symbolic link to a newly installed release.
+                program: std::env::args_os().next().unwrap_or_default(),
+                config_text: setup.config_text.clone(),
+            },
             restart,
         }
     }

@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use accounts::{DeletedMailWorker, Eraser};
 use admin::HeldMailMonitor;
+use alerts::ProblemMonitor;
 use async_trait::async_trait;
 use auth::{IssuerWatch, LoginRecorder, ScramWatch};
 use backup::{BackupScheduler, BackupWorker};
@@ -17,6 +18,7 @@ use dkim::{DkimFollower, DkimRotator};
 use ingress::acme::{CertificateFollower, Orderer};
 use ingress::dns::Publisher;
 use mailstore::front::Sweeper;
+use membership::cluster_reports::ClusterReports;
 use membership::key_rotation::KeyRotator;
 use membership::machines::{InventoryFollower, NodeRegistrar};
 use membership::upkeep::Upkeep;
@@ -24,7 +26,7 @@ use net::resolver::Resolver;
 use node_base::events::Journal;
 use node_base::time_zone::ZoneFollower;
 use node_base::worker::Worker;
-use outbound::smtp_client::SmtpClient;
+use outbound::smtp_client::{RouteWatch, SmtpClient};
 use outbound::{SenderCheck, dispatcher};
 use screening::filters::FilterWatch;
 use screening::learning::FilterTrainer;
@@ -82,6 +84,7 @@ pub(super) fn start(
             hangup: hangup.into(),
         }),
         workers.start(PeerWatch(local.clone())),
+        workers.start(status.config_watch.clone()),
         workers.start(NodeRegistrar(local.machines.clone(), directory.clone())),
         workers.start(Publisher(local.clone(), directory.clone())),
         workers.start(keys),
@@ -187,29 +190,49 @@ pub(super) fn start(
     abort_handles
 }
 
-/// Starts the workers for outbound mail, if outbound mail is configured. Returns the handles of the workers that must end before
-/// the node shuts down. Blocks.
+/// Starts the workers for outbound mail, if outbound mail is configured, and the monitor that sends alert mail. Returns the handles
+/// of the workers that must end before the node shuts down. Blocks.
 pub(super) fn start_sending(
-    delivery: &DeliveryContext,
+    delivery: &Arc<DeliveryContext>,
     status: &Arc<NodeStatus>,
     node: &NodeConfig,
     sessions: &TaskTracker,
+    reports: ClusterReports,
 ) -> Vec<AbortHandle> {
-    let local = &status.node;
-    let Some(outbound) = &local.config.outbound else {
-        return Vec::new();
+    let (local, workers, directory) = (&status.node, &status.workers, &delivery.directory);
+    let resolver = local
+        .config
+        .outbound
+        .as_ref()
+        .map(|outbound| Resolver::new(&outbound.resolvers));
+    let smtp_client = resolver.clone().and_then(|resolver| {
+        SmtpClient::new(
+            &local.config,
+            node,
+            resolver,
+            status.fitness.clone(),
+            status.routes.clone(),
+        )
+    });
+    let monitor = workers.start(ProblemMonitor {
+        reports,
+        delivery: delivery.clone(),
+        smtp_client: smtp_client.clone(),
+    });
+    let Some((resolver, smtp_client)) = resolver.zip(smtp_client) else {
+        return vec![monitor];
     };
-    let (workers, directory, resolver) = (&status.workers, &delivery.directory, Resolver::new(&outbound.resolvers));
-    if let Some(smtp_client) = SmtpClient::new(&local.config, node, resolver.clone(), status.fitness.clone()) {
-        workers.start(smtp_client.clone());
-        workers.start(dispatcher(
-            delivery,
-            local.clone(),
-            (smtp_client, status.fitness.clone()),
-            sessions.token(),
-        ));
-    }
+    workers.start(smtp_client.clone());
+    let sender = (smtp_client.clone(), status.fitness.clone());
+    workers.start(dispatcher(delivery, local.clone(), sender, sessions.token()));
     vec![
+        monitor,
+        workers.start(RouteWatch {
+            client: smtp_client,
+            journal: local.journal.clone(),
+            node: local.id,
+            node_name: local.name.clone(),
+        }),
         workers.start(DkimFollower(local.clone(), directory.clone(), delivery.dkim.clone())),
         workers.start(DkimRotator {
             dkim: delivery.dkim.clone(),

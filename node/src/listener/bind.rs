@@ -21,15 +21,19 @@ pub(crate) struct BoundPort {
 
 /// Why a port cannot be bound.
 #[derive(Debug, thiserror::Error)]
-#[error("take the {} port {address}: {error}{}", listener.name(), advice(error))]
+#[error("take the {} port {address}: {error}{}", listener.name(), advice(*listener, error))]
 pub(crate) struct BindError {
     listener: Listener,
     address: SocketAddr,
     error: io::Error,
 }
 
-fn advice(error: &io::Error) -> &'static str {
+fn advice(listener: Listener, error: &io::Error) -> &'static str {
     match error.kind() {
+        io::ErrorKind::AddrInUse if listener == Listener::Dns => {
+            "; if a local resolver has it, bind this listener to the node's public address only, as in \
+             listeners.dns.bind = [\"192.0.2.11\"]"
+        }
         io::ErrorKind::AddrInUse => "; stop the program that has it, or give this listener another port",
         io::ErrorKind::PermissionDenied => "; ports below 1024 need CAP_NET_BIND_SERVICE",
         io::ErrorKind::AddrNotAvailable => "; this machine has no such address",

@@ -56,6 +56,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
         "outbound",
         &["delivery", "dkim", "membership", "net", "node-base", "smtp-wire"],
     ),
+    ("alerts", &["delivery", "membership", "node-base", "outbound"]),
     ("ingress", &["dkim", "membership", "net", "node-base"]),
     ("backup", &["membership", "node-base"]),
     (

@@ -93,7 +93,7 @@ fn list_missing_rights(global: &Global, client: &AdminClient) -> anyhow::Result<
     });
     Ok(output::rows(&Rows {
         kind: None,
-        header: &["ACCOUNT", "FROM", "CLIENT", "SEEN"],
+        header: &["ACCOUNT", "FROM", "CLIENT", "SEEN (UTC)"],
         rows: &rows.collect::<Vec<_>>(),
         empty_text: "no account has used a From address without a right",
     })?)

@@ -220,7 +220,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
         output::gap()?;
         output::rows(&Rows {
             kind: Some("group"),
-            header: &["group", "latest change"],
+            header: &["group", "latest change (UTC)"],
             rows: &Vec::from_iter(report.groups.iter().map(end)),
             empty_text: "no group can be restored",
         })?;

@@ -1,5 +1,6 @@
-//! `holdfast config`: validates the cluster file and shows the effective settings.
+//! `holdfast config`: validates the cluster file, applies it to all nodes, and shows the effective settings.
 
+mod apply;
 mod show;
 
 use std::process::ExitCode;
@@ -14,13 +15,16 @@ use super::Global;
 use crate::limits::CERTIFICATE_EXPIRY_WARNING_PERIOD;
 use crate::output::{self, Tone};
 
-/// Validate the cluster file, or show the effective settings
+/// Validate the cluster file, apply it to all nodes, or show the effective settings
 #[derive(Subcommand)]
-#[command(after_help = "Examples:\n  holdfast --config cluster.toml config check\n  holdfast config show")]
+#[command(
+    after_help = "Examples:\n  holdfast --config cluster.toml config check\n  holdfast config apply\n  holdfast config show"
+)]
 pub(super) enum Config {
     /// Validate the cluster file, and explain how to fix any errors
     #[command(after_help = "Example:\n  holdfast --config cluster.toml config check")]
     Check,
+    Apply(apply::Apply),
     Show(show::Show),
 }
 
@@ -39,6 +43,7 @@ struct ConfigSummary<'a> {
 pub(super) fn run(global: &Global, config: &Config) -> anyhow::Result<ExitCode> {
     match config {
         Config::Check => check(global).map(|()| ExitCode::SUCCESS),
+        Config::Apply(apply) => apply::run(global, apply),
         Config::Show(show) => show::run(global, show).map(|()| ExitCode::SUCCESS),
     }
 }

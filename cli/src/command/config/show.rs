@@ -10,7 +10,7 @@ use std::process::Command;
 
 use anyhow::{Context, bail};
 use cluster_config::admin::{GetConfig, LimitRow, NodeSettings};
-use cluster_config::{ClusterConfig, Setting};
+use cluster_config::{ClusterConfig, Setting, compare};
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
@@ -83,7 +83,7 @@ pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
             in_node,
         } = difference;
         note(&format!(
-            "{node} runs with a different {key}: {in_node:?}, the file here has {in_file:?}; copy the file there, and restart it"
+            "{node} runs with a different {key}: {in_node:?}, the file here has {in_file:?}; holdfast config apply makes them equal"
         ));
     }
     if report.limits_from.is_none() {
@@ -150,31 +150,17 @@ fn fetch_node_settings(global: &Global, config: &ClusterConfig) -> anyhow::Resul
     Ok(answers.into_iter().filter_map(|(_, answer)| answer.ok()).collect())
 }
 
-/// Settings that are not compared: paths may differ between machines, and bootstrap generates the paths that were not set.
-const MACHINE_LOCAL_KEYS: [&str; 6] = ["admin_dir", "state_dir", "path", "lmtp_socket", "certificate", "key"];
-
+/// Paths are not compared: they may differ between machines, and bootstrap generates the paths that were not set.
 fn differences(file: &[Setting], node: &NodeSettings) -> Vec<Difference> {
-    let last_segment = |key: &str| key.rsplit(": ").next().unwrap_or_default().to_owned();
-    let comparable = |setting: &&Setting| !MACHINE_LOCAL_KEYS.contains(&last_segment(&setting.key).as_str());
-    let value = |settings: &[Setting], key: &str| {
-        let found = settings.iter().find(|setting| setting.key == key);
-        found.map(|setting| setting.value.clone()).unwrap_or_default()
+    let changes = compare::changes(&node.settings, file).into_iter();
+    let comparable = changes.filter(|change| change.old != change.new && !compare::is_machine_local(&change.key));
+    let difference = |change: compare::Change| Difference {
+        node: node.node.clone(),
+        key: change.key,
+        in_file: change.new,
+        in_node: change.old,
     };
-    let node_only = node
-        .settings
-        .iter()
-        .filter(|node_setting| file.iter().all(|other| other.key != node_setting.key));
-    let keys = file.iter().chain(node_only).filter(comparable);
-    let difference = |key: &String| {
-        let (in_file, in_node) = (value(file, key), value(&node.settings, key));
-        (in_file != in_node).then(|| Difference {
-            node: node.node.clone(),
-            key: key.clone(),
-            in_file,
-            in_node,
-        })
-    };
-    keys.filter_map(|setting| difference(&setting.key)).collect()
+    comparable.map(difference).collect()
 }
 
 /// Reads the limits from the node binary beside this program.

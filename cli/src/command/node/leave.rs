@@ -6,7 +6,7 @@ use clap::Args;
 use cluster_config::admin::{DrainNode, DrainReply, GetInventory, Removal, RemoveNode};
 
 use crate::admin_client::AdminClient;
-use crate::command::machines::{abandoned_replicas_note, call_other_nodes, update_inventory};
+use crate::command::machines::{abandoned_replicas_note, call_other_nodes, update_inventory_after_removal};
 use crate::command::{Changed, Global, note};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::REPLY_TIMEOUT;
@@ -60,7 +60,7 @@ pub(super) fn remove(global: &Global, args: &Remove) -> anyhow::Result<()> {
     let (node_name, done) = (&args.node, "removed");
     let (_, removal) = send_removal(global, args, false)?;
     let text = format!(
-        "node {node_name} is removed, and stops when it is notified; take it out of DNS, and wipe its disks{}",
+        "node {node_name} is removed, and stops when it is notified; take it out of the cluster file and the DNS, and wipe its disks{}",
         abandoned_replicas_note(&removal)
     );
     global.report_done(&text, &Changed { what: node_name, done })
@@ -96,6 +96,6 @@ fn send_removal(global: &Global, args: &Remove, refuse: bool) -> anyhow::Result<
         accept_risk: args.accept_risk,
     };
     let removal = call_other_nodes(global, &client, &args.node, &call)?;
-    update_inventory(&mut client, &removal.inventory);
+    update_inventory_after_removal(&mut client, &removal.inventory, &format!("node {}", args.node));
     Ok((client, removal))
 }

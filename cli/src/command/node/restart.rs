@@ -8,6 +8,7 @@ use anyhow::{anyhow, bail, ensure};
 use cluster_config::NodeConfig;
 use cluster_config::admin::RestartNode;
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
+use inspect::problem::ProblemKind;
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 
@@ -35,7 +36,7 @@ pub(in crate::command) struct Restart {
 
 /// The JSON report of a restarted node.
 #[derive(Serialize)]
-struct Restarted {
+pub(in crate::command) struct Restarted {
     node: String,
     /// The version that the node now runs.
     version: String,
@@ -44,7 +45,7 @@ struct Restarted {
 }
 
 impl Restarted {
-    fn line(&self) -> String {
+    pub(in crate::command) fn line(&self) -> String {
         format!(
             "{} serves again after {} s, holdfast {}",
             self.node, self.took_s, self.version
@@ -53,18 +54,17 @@ impl Restarted {
 }
 
 /// Why the rolling restart stopped early.
-struct RestartAborted {
+pub(in crate::command) struct RestartAborted {
     /// Whether a node was asked to restart and has not recovered.
-    is_node_unrecovered: bool,
-    error: anyhow::Error,
+    pub(in crate::command) is_node_unrecovered: bool,
+    pub(in crate::command) error: anyhow::Error,
 }
 
 impl RestartAborted {
     /// A failure before the node was asked to restart.
-    fn before_restart(error: anyhow::Error) -> Self {
-        let is_unrecovered = false;
+    pub(in crate::command) fn before_restart(error: anyhow::Error) -> Self {
         Self {
-            is_node_unrecovered: is_unrecovered,
+            is_node_unrecovered: false,
             error,
         }
     }
@@ -81,8 +81,15 @@ pub(super) fn run(global: &Global, restart: &Restart) -> anyhow::Result<ExitCode
     let progress = global.progress();
     let mut restarted = Vec::new();
     let outcome = block_on(&progress, async {
+        let problems = status::fetch_status(&client).await.problems;
+        for problem in problems
+            .iter()
+            .filter(|problem| problem.kind == ProblemKind::ConfigDiffers)
+        {
+            progress.suspend(|| note(&output::escaped(&format!("warning: {problem}"))));
+        }
         for node in &nodes {
-            let report = restart_one(&client, &progress, node, restart.accept_risk).await?;
+            let report = restart_one(&client, &progress, node, restart.accept_risk, RESTART_TIMEOUT).await?;
             if !global.json && !global.quiet {
                 let print_result = progress.suspend(|| output::line(&report.line()));
                 print_result.map_err(|error| RestartAborted::before_restart(error.into()))?;
@@ -128,12 +135,13 @@ fn describe_untouched_nodes(nodes: &[&str]) -> String {
     }
 }
 
-/// Waits until the node is safe to stop, restarts it, and waits until the cluster is healthy again.
-async fn restart_one(
+/// Waits until the node is safe to stop, restarts it, and waits until the cluster is healthy again, for at most `timeout`.
+pub(in crate::command) async fn restart_one(
     client: &AdminClient,
     progress: &Progress,
     node: &NodeConfig,
     accept_risk: bool,
+    timeout: Duration,
 ) -> Result<Restarted, RestartAborted> {
     let name = node.name.as_str();
     let old_pid = wait_until_safe_to_stop(client, progress, name, accept_risk)
@@ -158,7 +166,7 @@ async fn restart_one(
                     took_s: elapsed.as_secs(),
                 });
             }
-            state if elapsed >= RESTART_TIMEOUT => {
+            state if elapsed >= timeout => {
                 let (is_unrecovered, error) = (true, anyhow!(state.timeout_message(name)));
                 return Err(RestartAborted {
                     is_node_unrecovered: is_unrecovered,
@@ -295,23 +303,8 @@ mod tests {
                 members: (1..).zip(names).map(member).collect(),
                 stopped: None,
             }],
-            dead_nodes: Vec::new(),
-            last_group: None,
-            seats: None,
-            clock: None,
-            key: None,
-            inventory: None,
-            workers: Vec::new(),
-            crowding: Vec::new(),
-            certificates: Vec::new(),
-            sending: Vec::new(),
-            filters: Vec::new(),
-            screening: Vec::new(),
-            backup: Vec::new(),
-            held: Vec::new(),
-            undeliverable: Default::default(),
             knows: Some(2),
-            allowed: None,
+            ..NodeReport::default()
         };
         let answers = (1..).zip(names).zip(pids).map(|((replica, node), pid)| {
             let report = pid.map(|pid| report(replica, node, pid));

@@ -21,7 +21,7 @@ pub(super) fn generate(options: &Quickstart, targets: &[Target]) -> anyhow::Resu
     let name = label.as_ref().map_or("mail", Name::as_str);
     let mut text = format!(
         "{HEADER} Every machine has the same file; docs/admin/cluster-file.md explains all keys.\n\
-         # After a change, copy it to all machines, and run: holdfast node restart --all\n\n\
+         # After a change, run: holdfast config apply\n\n\
          [cluster]\nname = \"{name}\"\nrefuse_weak_passwords = true\n\n\
          [service]\n# The name for mail clients and the MX record.\nnames = [\"{}\"]\n\
          # The service page, and automatic configuration of mail clients.\nweb = true\n",
@@ -49,6 +49,13 @@ pub(super) fn generate(options: &Quickstart, targets: &[Target]) -> anyhow::Resu
              filter = [{ kind = \"rspamd\", hosts = [\"127.0.0.1\"], learn_hosts = [\"127.0.0.1\"] }]\n",
         );
     }
+    writeln!(
+        text,
+        "\n# Who gets mail when a problem begins or ends. Add an address at another site, which works during an outage.\n\
+         [alerts]\nto = [{}]\n\n\
+         # What the web pages show.\n[site]\n# name = \"Example Laboratory\"\n# contact = \"help@{domain}, room 101\"",
+        quoted(&options.address.quoted())
+    )?;
     write_outbound(&mut text, options)?;
     for target in targets {
         write_node(&mut text, options, target, targets)?;

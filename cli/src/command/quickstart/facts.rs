@@ -11,7 +11,7 @@ use cluster_config::Transport;
 use jiff::Timestamp;
 
 use super::Quickstart;
-use super::machine::Machine;
+use crate::machine::Machine;
 
 #[derive(Debug, Default)]
 pub(super) struct Facts {

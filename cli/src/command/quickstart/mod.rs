@@ -14,7 +14,6 @@ mod cluster_file;
 mod facts;
 mod first_account;
 mod keys;
-mod machine;
 mod options;
 mod plan;
 mod programs;
@@ -32,11 +31,11 @@ use cluster_config::admin::Password;
 use cluster_config::{ClusterConfig, text};
 
 use self::facts::Facts;
-use self::machine::Machine;
 pub(super) use self::options::Quickstart;
 use self::options::{Backup, Host};
 use self::programs::Programs;
 use super::{Global, SYSTEM_FILE};
+use crate::machine::Machine;
 use crate::{output, prompt};
 
 /// The paths that the systemd unit expects.
@@ -148,7 +147,7 @@ fn inspect_machines(options: &Quickstart) -> anyhow::Result<Vec<Target>> {
     for (index, host) in options.hosts.iter().enumerate() {
         let machine = match index {
             0 => Machine::Local,
-            _ => Machine::Remote(host.name.clone()),
+            _ => Machine::Remote(host.name.to_string()),
         };
         let host = host.clone();
         // The script of an interrupted run may delay this for minutes.

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, ensure};
 
-use super::machine::Machine;
+use crate::machine::Machine;
 
 /// The files that a node needs, relative to the prefix of `make install`.
 const REQUIRED_FILES: [&str; 5] = [

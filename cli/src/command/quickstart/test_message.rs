@@ -50,6 +50,7 @@ pub(super) async fn wait_until_sent(client: &AdminClient, message_id: &str) -> b
     let call = Trace {
         text: message_id.to_owned(),
         limit: TRACE_RECORDS_DEFAULT,
+        filter: Default::default(),
     };
     let deadline = Instant::now() + TEST_MESSAGE_TIMEOUT;
     while Instant::now() < deadline {

@@ -5,7 +5,7 @@ use cluster_config::admin::{AddShelf, RemoveShelf, ShelfState};
 
 use super::ShelfArg;
 use crate::admin_client::AdminClient;
-use crate::command::machines::{abandoned_replicas_note, find_node, update_inventory};
+use crate::command::machines::{abandoned_replicas_note, find_node, update_inventory, update_inventory_after_removal};
 use crate::command::{Changed, Global, note};
 
 /// Arguments of `shelf remove`.
@@ -66,10 +66,10 @@ pub(super) fn remove(global: &Global, mut client: AdminClient, args: &Remove) ->
         accept_risk: args.accept_risk,
     };
     let removal = global.block_on(client.call_any(&call))??;
-    update_inventory(&mut client, &removal.inventory);
     let (shelf_name, done) = (&args.which.shelf, "removed");
+    update_inventory_after_removal(&mut client, &removal.inventory, &format!("shelf {shelf_name}"));
     let text = format!(
-        "{shelf_name} is removed, and its node closes it; wipe its disk before you give it away{}",
+        "{shelf_name} is removed, and its node closes it; take it out of the cluster file, and wipe its disk before you give it away{}",
         abandoned_replicas_note(&removal)
     );
     global.report_done(&text, &Changed { what: shelf_name, done })

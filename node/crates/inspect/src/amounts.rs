@@ -1,4 +1,4 @@
-//! Formats sizes and durations for humans.
+//! Formats sizes, durations and times for humans.
 
 /// Formats a size in binary units.
 #[must_use]
@@ -27,4 +27,16 @@ pub fn duration(seconds: u64) -> String {
         3_600..172_800 => format!("{} h", seconds / 3_600),
         _ => format!("{} d", seconds / 86_400),
     }
+}
+
+/// Formats milliseconds since the Unix epoch as a UTC time.
+#[must_use]
+pub fn time(ms: u64) -> String {
+    let time = i64::try_from(ms)
+        .ok()
+        .and_then(|ms| jiff::Timestamp::from_millisecond(ms).ok());
+    time.map_or_else(
+        || format!("{ms} ms"),
+        |time| time.strftime("%Y-%m-%d %H:%M:%S").to_string(),
+    )
 }

@@ -1,6 +1,7 @@
 //! Inspects a running cluster from outside. The tool and the service page both use it, so they agree.
 //!
-//! [`selftest`] connects as mail clients do. [`call`] queries a node, and [`cluster_status`] combines the answers.
+//! [`selftest`] connects as mail clients do. [`call`] queries a node, and [`cluster_status`] combines the answers into
+//! a list of each [`problem`].
 //!
 //! Must not know: RocksDB, Raft, terminals, HTML.
 
@@ -8,6 +9,7 @@ pub mod amounts;
 pub mod call;
 pub mod cluster_status;
 pub mod limits;
+pub mod problem;
 pub mod resizing;
 pub mod selftest;
 pub mod survival;

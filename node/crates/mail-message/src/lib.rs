@@ -56,6 +56,6 @@ pub use section::{Section, SectionBytes, SectionText};
 pub use text_match::{TextMatch, fold};
 pub use transfer::{TransferEncoding, TransferReader};
 pub use write::{
-    Author, DefaultFields, Dsn, DsnAction, HeaderTooLarge, MessageRewriter, Received, ReportedRecipient, authors,
-    delivered_to_field, return_path_field, rfc5322_date, was_authenticated,
+    Author, DefaultFields, Dsn, DsnAction, HeaderTooLarge, MessageRewriter, Notice, Received, ReportedRecipient,
+    authors, delivered_to_field, return_path_field, rfc5322_date, was_authenticated,
 };

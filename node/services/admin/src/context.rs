@@ -10,6 +10,9 @@ use delivery::DeliveryContext;
 use mailstore::Mailstore;
 use membership::context::{NodeContext, ReportFn};
 use tokio::sync::Notify;
+
+use crate::Startup;
+
 /// The services that the admin API reads and changes.
 pub struct AdminContext {
     /// This node.
@@ -32,6 +35,8 @@ pub struct AdminContext {
     pub report: ReportFn,
     /// The settings and limits that the node runs with.
     pub node_settings: NodeSettings,
+    /// How this process was started.
+    pub startup: Startup,
     /// Makes the node exit so that it is restarted.
     pub restart: Arc<Notify>,
 }

@@ -15,6 +15,7 @@ mod authority;
 mod backup;
 mod certificates;
 mod check;
+mod config;
 mod context;
 mod deleted;
 mod dkim;
@@ -56,7 +57,7 @@ use axum::extract::{DefaultBodyLimit, State};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
-use cluster_config::admin::{Call, GetConfig, GetNode, NodeReport, NodeSettings};
+use cluster_config::admin::{Call, GetNode, NodeReport};
 use cluster_config::limits::{CALL_BYTES_MAX, FILTER_TEST_BYTES_MAX};
 use cluster_config::tls;
 use net::accept::{Acceptor, Stream};
@@ -69,10 +70,11 @@ use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
 use self::audit::Audit;
+pub use self::config::Startup;
 pub use self::context::AdminContext;
 use self::failure::{ApiError, from_json};
 pub use self::lists::rule_rows;
-pub use self::queue::{HeldMail, HeldMailMonitor, depth as queue_depth};
+pub use self::queue::{HeldMail, HeldMailMonitor, sums as queue_sums};
 
 /// The context of one call.
 #[derive(Clone)]
@@ -119,7 +121,8 @@ impl AdminApi {
         let context = Arc::new(context);
         let router = Router::new()
             .call(node)
-            .call(config)
+            .call(config::get)
+            .call(config::check)
             .call(authority::get)
             .call(accounts::list)
             .call(accounts::add)
@@ -324,8 +327,4 @@ fn into_logged_response<C: Call>(who: &Administrator, outcome: Result<C::Reply, 
 
 async fn node(node: CallContext, _: GetNode) -> Result<NodeReport, ApiError> {
     Ok((node.report)())
-}
-
-async fn config(node: CallContext, _: GetConfig) -> Result<NodeSettings, ApiError> {
-    Ok(node.node_settings.clone())
 }

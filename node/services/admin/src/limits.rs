@@ -14,6 +14,8 @@ pub const UNDELETE_STEPS_TIMEOUT: Duration = Duration::from_secs(30);
 pub const COMPARISON_TIMEOUT: Duration = Duration::from_secs(80);
 /// How long `holdfast shelf add` waits until the new shelf is in use.
 pub const NEW_SHELF_TIMEOUT: Duration = Duration::from_secs(10);
+/// Timeout for the check of whether a node could start again.
+pub const STARTUP_CHECK_TIMEOUT: Duration = Duration::from_secs(60);
 
 // The last request may start just before the deadline.
 const _: () = assert!(
@@ -30,5 +32,5 @@ const _: () = assert!(
 mail_model::limits_table!("node":
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
-    NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN",
+    NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT,
 );

@@ -4,23 +4,24 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::{Trace, TraceReply, TraceRow};
+use cluster_config::admin::{Trace, TraceFilter, TraceReply, TraceRow};
 use cluster_directory::Read;
 use delivery::log::limits::NAME_LOOKUP_TIMEOUT;
 use delivery::log::{DeliveryRecord, LoggedOutcome, Query};
 use futures::future::join_all;
 use mail_model::{AccountId, MailboxId};
 use mailstore::front::Freshness;
+use node_base::clock::now_ms;
 use tokio::time::timeout;
 
 use super::CallContext;
 use super::failure::ApiError;
 
 pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, ApiError> {
-    if call.text.trim().is_empty() {
+    if call.text.trim().is_empty() && call.filter == TraceFilter::default() {
         return Err(ApiError::refused("name an id, a Message-ID or an address"));
     }
-    let query = Query::new(&call.text, call.limit);
+    let query = Query::new(&call.text, call.limit).with_filter(call.filter);
     let account = match query.address() {
         Some(address) => with_lookup_timeout(node.directory.account_of(&address, Read::Local)).await,
         None => Some(None),
@@ -41,6 +42,7 @@ pub(super) async fn trace(node: CallContext, call: Trace) -> Result<TraceReply, 
             .collect(),
         // If the directory did not answer, mail delivered through aliases is missing.
         is_whole: search_result.is_complete && account.is_some(),
+        begins_ms: Some(search_result.begins_ms.unwrap_or_else(now_ms)),
     })
 }
 
@@ -76,8 +78,8 @@ async fn with_lookup_timeout<T, E>(lookup: impl Future<Output = Result<T, E>>) -
 }
 
 fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
-    let (outcome, detail) = describe_outcome(&record.outcome, &Names::new());
-    let (_, by_name) = describe_outcome(&record.outcome, names);
+    let detail = describe_outcome(&record.outcome, &Names::new());
+    let by_name = describe_outcome(&record.outcome, names);
     TraceRow {
         time_ms: record.time_ms,
         id: record.id,
@@ -88,14 +90,14 @@ fn row(record: DeliveryRecord, names: &Names) -> TraceRow {
         recipient: record.recipient,
         message_id: record.message_id,
         bytes: record.bytes,
-        outcome: outcome.to_owned(),
+        outcome: record.outcome.name().to_owned(),
         detail,
         detail_by_name: Some(by_name),
         screened: record.screened,
     }
 }
 
-fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> (&'static str, String) {
+fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> String {
     match outcome {
         LoggedOutcome::Accepted {
             account,
@@ -117,31 +119,22 @@ fn describe_outcome(outcome: &LoggedOutcome, names: &Names) -> (&'static str, St
             if let Some(first) = first {
                 detail.push_str(&format!(", the same as {first}"));
             }
-            ("accepted", detail)
+            detail
         }
         LoggedOutcome::Queued { to, held, first } => {
             let held = if *held { ", held: the allowance is used up" } else { "" };
             let first = first.as_ref().map(|first| format!(", the same as {first}"));
-            (
-                "accepted",
-                format!("queued for <{to}>{held}{}", first.unwrap_or_default()),
-            )
+            format!("queued for <{to}>{held}{}", first.unwrap_or_default())
         }
         LoggedOutcome::Attempted {
-            result,
-            attempt,
-            text,
-            remote,
-            ..
+            attempt, text, remote, ..
         } => {
             let remote_suffix = remote.as_ref().map(|remote| format!(" at {remote}"));
-            (
-                result.name(),
-                format!("attempt {attempt}{}: {text}", remote_suffix.unwrap_or_default()),
-            )
+            format!("attempt {attempt}{}: {text}", remote_suffix.unwrap_or_default())
         }
-        LoggedOutcome::Refused { code, enhanced, text } => ("refused", reply(*code, enhanced.as_deref(), text)),
-        LoggedOutcome::Deferred { code, enhanced, text } => ("deferred", reply(*code, enhanced.as_deref(), text)),
+        LoggedOutcome::Refused { code, enhanced, text } | LoggedOutcome::Deferred { code, enhanced, text } => {
+            reply(*code, enhanced.as_deref(), text)
+        }
     }
 }
 
@@ -167,7 +160,7 @@ mod tests {
             first: Some("abc".to_owned()),
         };
         assert_eq!(
-            describe_outcome(&accepted, &Names::new()),
+            (accepted.name(), describe_outcome(&accepted, &Names::new())),
             ("accepted", "account 7 mailbox 3 uid 12, the same as abc".to_owned())
         );
         let refused = LoggedOutcome::Refused {
@@ -176,7 +169,7 @@ mod tests {
             text: "no such user".to_owned(),
         };
         assert_eq!(
-            describe_outcome(&refused, &Names::new()),
+            (refused.name(), describe_outcome(&refused, &Names::new())),
             ("refused", "550 5.1.1 no such user".to_owned())
         );
     }

@@ -57,6 +57,13 @@ pub(super) async fn restart(node: CallContext, _: RestartNode) -> Result<Done, A
             "{name} was not started by systemd: restart it as it was started"
         )));
     }
+    let fatal = super::config::check_startup(&node, None).await?.fatal;
+    if !fatal.is_empty() {
+        let errors = fatal.join("\n").replace('\n', "\n  ");
+        return Err(ApiError::refused(format_args!(
+            "{name} was not restarted, because it could not start again:\n  {errors}"
+        )));
+    }
     tracing::info!("restarting at an administrator's request");
     node.restart.notify_one();
     Ok(Done {})

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use cluster_config::admin::{
-    BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupRunningRow, group_list,
+    BackupBaseRow, BackupErrorRow, BackupGapRow, BackupGroupRow, BackupRunningRow, BackupSummary, group_list,
 };
 use cluster_directory::{BackupState, GroupBackup};
 use mail_model::{GroupId, LogPosition};
@@ -140,6 +140,21 @@ impl BackupSnapshot {
             .chain(self.base_problems())
             .chain(others.map(|(_, text)| text.to_owned()))
             .collect()
+    }
+
+    /// The backup in brief.
+    pub fn summary(&self) -> BackupSummary {
+        let bases = self.state.groups.values().map(|row| row.base.map(|base| base.began_ms));
+        BackupSummary {
+            place: self
+                .state
+                .backup
+                .destination
+                .as_ref()
+                .map(|place| place.address.clone()),
+            // `None` sorts first.
+            complete_ms: bases.min().flatten(),
+        }
     }
 
     /// One row for each group.

@@ -40,6 +40,12 @@ pub struct DsnRecipients {
 }
 
 impl DsnRecipients {
+    /// Whether some recipient is an account of this cluster.
+    #[must_use]
+    pub fn has_local(&self) -> bool {
+        !self.accounts.is_empty()
+    }
+
     /// Drops the remote recipients. Returns `None` if no recipient is left.
     pub fn local_only(mut self) -> Option<Self> {
         self.remote.clear();

@@ -2,6 +2,7 @@
 //!
 //! Must not know: clients and their protocols.
 
+pub mod cluster_reports;
 pub mod contact;
 pub mod context;
 pub mod key_rotation;

@@ -106,6 +106,9 @@ pub const WRAPPING_KEYS_MAX: usize = 16;
 pub const SHELF_CLOSE_TIMEOUT: Duration = Duration::from_secs(8);
 
 // The allowed renewals must cover more than the ten-year lifetime of a node's certificate.
+/// Timeout for another node's status report.
+pub const NODE_REPORT_TIMEOUT: Duration = Duration::from_secs(3);
+
 const _: () =
     assert!(KEY_RENEWAL_INTERVAL.as_secs() * cluster_config::limits::KEY_RENEWALS_MAX as u64 > 3_653 * 86_400);
 const _: () = assert!(CALL_CHECK_INTERVAL.as_millis() < SLOW_CALL_THRESHOLD.as_millis());
@@ -140,4 +143,5 @@ mail_model::limits_table!("node":
     KEY_CHECK_INTERVAL as "KEYS_EVERY", KEY_REGISTRATION_TIMEOUT as "KEY_ENTERED_WITHIN", SECRET_SEAL_TIMEOUT,
     SECRET_LOSS_TIMEOUT as "SECRET_LOST_AFTER", TICKET_KEY_RENEWAL_INTERVAL as "TICKET_KEY_RENEWED_AFTER",
     WRAPPING_KEYS_MAX as "WRAPPERS_KEPT", SHELF_CLOSE_TIMEOUT as "SHELF_END_WITHIN",
+    NODE_REPORT_TIMEOUT as "REPORT_WITHIN",
 );

@@ -45,7 +45,12 @@ impl Names {
 
     /// Returns the node's name, or its id if the name is unknown.
     pub fn node(&self, id: NodeId) -> String {
-        self.read().nodes.get(&id).cloned().unwrap_or_else(|| id.to_string())
+        self.known_node(id).unwrap_or_else(|| id.to_string())
+    }
+
+    /// Returns the node's name. The nodes of a cluster from before a restore have none.
+    pub fn known_node(&self, id: NodeId) -> Option<String> {
+        self.read().nodes.get(&id).cloned()
     }
 
     /// Returns the shelf's name on its node, or its id if the name is unknown.

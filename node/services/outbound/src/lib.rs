@@ -8,6 +8,7 @@
 //! | `send_task`, `dsn` | the task for one claimed row: its pending DSNs, and the delivery attempt |
 //! | `content` | the bytes of the message, in the form that the next server accepts |
 //! | `env`, `message`, `smtp_client` | the SMTP client and the interface to it |
+//! | `unqueued` | one attempt without the queue, for alert mail |
 //!
 //! Must not know: how mail came in, and how a queue is stored.
 
@@ -26,6 +27,8 @@ mod sender_view;
 pub mod smtp_client;
 #[cfg(test)]
 mod tests;
+mod unqueued;
 
 pub use self::dispatcher::dispatcher;
 pub use self::fitness::{Fitness, SenderCheck};
+pub use self::unqueued::send_unqueued;

@@ -55,6 +55,8 @@ pub const DSN_CONCURRENCY: usize = 32;
 pub const SHUTDOWN_REPLY_TIMEOUT: Duration = Duration::from_secs(2);
 /// Total time that a stopping node has to wait for replies, settle the finished claims, and release the remaining claims.
 pub const SHUTDOWN_CLAIMS_TIMEOUT: Duration = Duration::from_secs(4);
+/// How long a message that bypasses the queue waits for the DKIM keys. It is then sent unsigned.
+pub const UNQUEUED_SIGN_TIMEOUT: Duration = Duration::from_secs(2);
 
 const _: () = assert!(OUTBOUND_ROW_RECIPIENTS_MAX <= RECIPIENTS_PER_CLAIM as usize);
 const _: () = assert!(RECIPIENTS_PER_CLAIM as usize <= OUTBOUND_ROWS_PER_COMMAND);
@@ -78,4 +80,5 @@ mail_model::limits_table!("node: outbound":
     SENDER_VIEW_REFRESH_INTERVAL as "ROSTER_EVERY", QUEUE_GAUGE_INTERVAL as "COUNTED_EVERY",
     FIRST_SENDER_CHECK_TIMEOUT as "FIRST_CHECK_AWAITED", DSN_CONCURRENCY as "NOTICES_AT_ONCE",
     SHUTDOWN_REPLY_TIMEOUT as "REPLIES_END_WITHIN", SHUTDOWN_CLAIMS_TIMEOUT as "CLAIMS_END_WITHIN",
+    UNQUEUED_SIGN_TIMEOUT,
 );

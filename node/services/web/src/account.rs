@@ -1,4 +1,4 @@
-//! The page on which account owners change their password, and create and revoke app passwords.
+//! The page on which account owners change their password, create and revoke app passwords, and see their usage.
 //!
 //! Invariants
 //! - Every form carries the account's main password, which is checked and throttled like any login. There is no cookie or
@@ -7,6 +7,7 @@
 //! - No response echoes a submitted password.
 
 mod change;
+mod overview;
 #[cfg(test)]
 mod tests;
 
@@ -26,6 +27,8 @@ use mail_model::{Level, SASL_TEXT_BYTES_MAX, Secret};
 use serde::Deserialize;
 
 use self::change::Owner;
+use self::overview::Overview;
+use super::branding::Branding;
 use super::server::ClientAddress;
 use super::{ErrorPage, render};
 use crate::WebContext;
@@ -34,14 +37,16 @@ use crate::WebContext;
 #[derive(Clone)]
 struct AccountPageState {
     context: Arc<WebContext>,
+    branding: Arc<Branding>,
     refuses_weak_passwords: bool,
 }
 
 /// `refuses_weak_passwords` is the setting `refuse_weak_passwords` of the cluster file.
-pub(super) fn routes<S>(context: Arc<WebContext>, refuses_weak_passwords: bool) -> Router<S> {
+pub(super) fn routes<S>(context: Arc<WebContext>, branding: Arc<Branding>, refuses_weak_passwords: bool) -> Router<S> {
     let routes = Router::new().route("/account", get(sign_in).post(submit));
     routes.with_state(AccountPageState {
         context,
+        branding,
         refuses_weak_passwords,
     })
 }
@@ -89,7 +94,7 @@ impl Notice {
 #[derive(Template)]
 #[template(path = "account.html")]
 struct Page {
-    host: String,
+    branding: Arc<Branding>,
     address: String,
     notice: Option<Notice>,
     /// Whether an OAuth issuer is configured, so that some users may have no password.
@@ -102,6 +107,8 @@ struct SignedIn {
     /// Whether the cluster's level supports app passwords.
     has_app_passwords: bool,
     rows: Vec<Row>,
+    /// `None` if it cannot be read in time.
+    overview: Option<Overview>,
 }
 
 /// One app password.
@@ -194,7 +201,7 @@ impl AccountPageState {
 
     fn page(&self, address: String, notice: Option<Notice>, signed_in: Option<SignedIn>) -> Page {
         Page {
-            host: self.context.settings.host.to_string(),
+            branding: self.branding.clone(),
             address,
             notice,
             has_issuer: self.context.auth.issuer().is_some(),

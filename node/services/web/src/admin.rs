@@ -1,14 +1,16 @@
-//! The administrator's part of the service page: nodes, shelves, groups, tolerated failures, queues, and lists.
+//! The administrator's part of the service page: problems, space, backup, certificates, filters, queue, events, lists and groups.
 //!
 //! The link from `holdfast sign-in` carries a sign-in token. The browser stores the token as a cookie, which every node accepts.
 //!
 //! Invariant: these pages change nothing in the cluster.
 
+mod queue;
+
 use std::cmp::Reverse;
 use std::sync::Arc;
+use std::time::UNIX_EPOCH;
 
-use admin::limits::QUEUE_ROWS_MAX;
-use admin::{queue_depth, rule_rows};
+use admin::rule_rows;
 use askama::Template;
 use axum::Router;
 use axum::extract::{Query, State};
@@ -18,16 +20,18 @@ use axum::routing::{get, post};
 use cluster_config::admin::{RuleRow, ShelfState, SubscriptionRow};
 use cluster_config::tls::SignInToken;
 use cluster_directory::{ListSelector, Read};
-use futures::{StreamExt, stream};
 use inspect::amounts;
 use inspect::cluster_status::{ClusterStatus, NodeState, ReplicaState};
-use mail_model::{Domain, GroupId, Level};
+use mail_model::Level;
 use node_base::clock::now_ms;
+use node_base::events::EventKind;
 use screening::lists::limits::RULES_SHOWN_MAX;
 use serde::Deserialize;
 use tokio::time::{Instant, timeout_at};
 
-use super::limits::{GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT};
+use self::queue::QueueSummary;
+use super::branding::Branding;
+use super::limits::{GROUP_QUERY_TIMEOUT, RECENT_EVENTS_MAX};
 use super::{ErrorPage, Site, Time, render};
 
 /// The name of the cookie. With the `__Host-` prefix, browsers accept the cookie from no other host of the domain.
@@ -52,9 +56,13 @@ async fn sign_in(
     Query(link): Query<SignInQuery>,
 ) -> Result<impl IntoResponse, ErrorPage> {
     let text = "This link is incomplete, or its time is over. Run holdfast sign-in for a new one.";
-    let token = verify_token(&site, &link.pass).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
+    let token = verify_token(&site, &link.pass).ok_or_else(|| sign_in_page(text))?;
     tracing::info!(administrator = token.administrator, "signed in to the service page");
     Ok(with_cookie(&link.pass, token.remaining_s, "/admin"))
+}
+
+fn sign_in_page(text: &str) -> ErrorPage {
+    ErrorPage::new(StatusCode::FORBIDDEN, text).with_title("Sign in as an administrator")
 }
 
 fn with_cookie(token: &str, max_age_s: u64, next: &str) -> impl IntoResponse + use<> {
@@ -76,41 +84,54 @@ fn signed_in(site: &Site, headers: &HeaderMap) -> Option<SignInToken> {
     verify_token(site, cookies.find_map(|cookie| cookie.trim().strip_prefix(COOKIE))?)
 }
 
-/// The queue of one group.
-struct Queue {
-    group: GroupId,
-    /// The local and outbound queue depths as text, and the time of the oldest entry. `None` if the group does not answer.
-    waiting: Option<(String, String, Time)>,
+/// One event of the journal.
+struct RecentEvent {
+    time: Time,
+    text: String,
+    is_problem: bool,
 }
 
 #[derive(Template)]
 #[template(path = "admin.html")]
 struct Page<'a> {
-    name: &'a Domain,
+    site: &'a Site,
+    branding: &'a Branding,
     node: &'a str,
     pass: SignInToken,
     now: Time,
     status: ClusterStatus,
-    queues: Vec<Queue>,
+    /// When the first of this node's certificates for mail clients expires.
+    certificate_expiry: Time,
+    queue: QueueSummary,
+    /// The newest first. `None` if the directory does not answer.
+    events: Option<Vec<RecentEvent>>,
     /// `None` if the directory does not answer.
     rules: Option<Vec<RuleRow>>,
     subscriptions: Vec<SubscriptionRow>,
 }
 
 async fn page(State(site): State<Arc<Site>>, headers: HeaderMap) -> Result<Html<String>, ErrorPage> {
-    let text = "This page is for administrators. Run holdfast sign-in, and open the link that it prints.";
-    let pass = signed_in(&site, &headers).ok_or_else(|| ErrorPage::new(StatusCode::FORBIDDEN, text))?;
-    let (cluster, deadline) = (site.node.cluster(), Instant::now() + GROUP_QUERY_TIMEOUT);
-    let queues = stream::iter(site.mail_groups()).map(|group| queue(&site, group, deadline));
-    let queues = queues.buffered(GROUP_QUERY_CONCURRENCY).collect::<Vec<_>>();
-    let (status, queues, rules) = tokio::join!(site.reports.status(&cluster), queues, rules(&site, deadline));
+    let text =
+        "Run holdfast sign-in on a machine with the administrator's certificate, and open the link that it prints.";
+    let pass = signed_in(&site, &headers).ok_or_else(|| sign_in_page(text))?;
+    let deadline = Instant::now() + GROUP_QUERY_TIMEOUT;
+    let (status, queue, events, rules) = tokio::join!(
+        site.reports.status(),
+        QueueSummary::read(&site, deadline),
+        recent_events(&site, deadline),
+        rules(&site, deadline)
+    );
+    let expiry = site.certificate.earliest_expiry().duration_since(UNIX_EPOCH);
     Ok(Html(render(&Page {
-        name: site.name(),
+        site: &site,
+        branding: &site.branding,
         node: &site.node.name,
         pass,
         now: site.time(now_ms()),
         status,
-        queues: queues.into_iter().flatten().collect(),
+        certificate_expiry: site.time(expiry.unwrap_or_default().as_secs().saturating_mul(1_000)),
+        queue,
+        events,
         rules,
         subscriptions: site.context.screening.lists().subscriptions(&site.node.name),
     })))
@@ -128,35 +149,42 @@ async fn rules(site: &Site, deadline: Instant) -> Option<Vec<RuleRow>> {
     Some(rules)
 }
 
-/// Returns `None` if the queue is empty.
-async fn queue(site: &Site, group: GroupId, deadline: Instant) -> Option<Queue> {
-    let Ok(Ok(depth)) = timeout_at(deadline, queue_depth(&site.context.store, group)).await else {
-        return Some(Queue { group, waiting: None });
-    };
-    let oldest = site.time(depth.oldest_ms?);
-    let local_depth = match depth.local_deliveries {
-        0..=QUEUE_ROWS_MAX => depth.local_deliveries.to_string(),
-        _ => format!("more than {QUEUE_ROWS_MAX}"),
-    };
-    let outbound = match depth.held {
-        0 => depth.outbound.to_string(),
-        held => format!("{}, of which {held} held", depth.outbound),
-    };
-    let waiting = Some((local_depth, outbound, oldest));
-    Some(Queue { group, waiting })
+async fn recent_events(site: &Site, deadline: Instant) -> Option<Vec<RecentEvent>> {
+    let mut events = timeout_at(deadline, site.events(RECENT_EVENTS_MAX)).await.ok()?.ok()?;
+    events.sort_by_key(|event| Reverse(event.time_ms));
+    let recent = events
+        .into_iter()
+        .take(RECENT_EVENTS_MAX as usize)
+        .map(|event| RecentEvent {
+            time: site.time(event.time_ms),
+            is_problem: EventKind::from_name(&event.kind).is_some_and(EventKind::is_problem),
+            text: event.text,
+        });
+    Some(recent.collect())
 }
 
 impl Page<'_> {
     /// Returns the CSS class and text of the headline.
-    fn headline(&self) -> (&'static str, &'static str) {
-        match (
-            self.status.is_healthy_without_warnings(),
-            self.status.all_groups_have_leader(),
-        ) {
-            (true, _) => ("good", "All is in order"),
-            (false, true) => ("warning", "Something needs a look, but every group has a leader"),
-            (false, false) => ("bad", "A group has no leader"),
+    fn headline(&self) -> (&'static str, String) {
+        match &self.status.problems[..] {
+            [] => ("good", "No problems".to_owned()),
+            [worst, ..] if worst.is_critical() => ("bad", "A group has no leader".to_owned()),
+            [_] => ("warning", "1 problem".to_owned()),
+            problems => ("warning", format!("{} problems", problems.len())),
         }
+    }
+
+    fn time(&self, time_ms: &u64) -> Time {
+        self.site.time(*time_ms)
+    }
+}
+
+/// Capitalizes the first word, unless it may be a name or a command.
+fn sentence(text: &str) -> String {
+    let first_word = text.split(' ').next().unwrap_or_default();
+    match first_word.bytes().all(|byte| byte.is_ascii_lowercase()) && first_word.len() > 1 && first_word != "holdfast" {
+        true => text[..1].to_ascii_uppercase() + &text[1..],
+        false => text.to_owned(),
     }
 }
 

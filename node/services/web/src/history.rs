@@ -5,6 +5,7 @@
 //! - All events of one incident form one item, however many nodes report the incident and however often the state flaps.
 //! - A node counts as down if it reports its own shutdown, if most other nodes report it, or if it restarts. One reporter is not
 //!   enough, because a partitioned node wrongly reports all other nodes as down.
+//! - A short planned restart is left out, because users do not notice it.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +13,7 @@ use cluster_directory::{Event, Subject};
 use mail_model::NodeId;
 use node_base::events::EventKind;
 
-use super::limits::{HISTORY_ITEMS_MAX, INCIDENT_MERGE_WINDOW};
+use super::limits::{HISTORY_ITEMS_MAX, INCIDENT_MERGE_WINDOW, PLANNED_RESTART_DURATION_MAX};
 
 /// One history item.
 pub(super) struct HistoryItem {
@@ -27,7 +28,17 @@ enum Topic {
     Disk(NodeId, Subject),
     Started(NodeId),
     Recovered,
+    Restored,
     Upgraded,
+}
+
+impl Topic {
+    fn node(self) -> Option<NodeId> {
+        match self {
+            Self::NodeDown(node) | Self::Disk(node, _) | Self::Started(node) => Some(node),
+            Self::Recovered | Self::Restored | Self::Upgraded => None,
+        }
+    }
 }
 
 struct Incident {
@@ -43,18 +54,26 @@ struct Incident {
 #[derive(Default)]
 struct Incidents(Vec<Incident>);
 
-/// Summarizes `events` for the users of a cluster with `node_count` nodes, oldest first.
+/// Summarizes `events` for the users of a cluster with `node_count` nodes, oldest first. Leaves out nodes without a name.
 pub(super) fn summarize(
     mut events: Vec<Event>,
     node_count: usize,
-    name_of: impl Fn(NodeId) -> String,
+    name_of: impl Fn(NodeId) -> Option<String>,
 ) -> Vec<HistoryItem> {
     events.sort_by_key(|event| event.time_ms);
     let mut incidents = Incidents::default();
     events.iter().for_each(|event| incidents.record(event, node_count));
-    incidents.0.retain(|incident| incident.unconfirmed_reporters.is_none());
+    incidents.0.retain(|incident| {
+        let is_named = incident.topic.node().is_none_or(|node| name_of(node).is_some());
+        is_named && incident.unconfirmed_reporters.is_none() && !(node_count > 1 && incident.is_short_restart())
+    });
     let newest = &incidents.0[incidents.0.len().saturating_sub(HISTORY_ITEMS_MAX)..];
-    let name_of = |node| name_of(node).trim_start_matches("former:").to_owned();
+    let name_of = |node| {
+        name_of(node)
+            .unwrap_or_default()
+            .trim_start_matches("former:")
+            .to_owned()
+    };
     let to_item = |incident: &Incident| HistoryItem {
         time_ms: incident.began_ms,
         text: incident.text(name_of),
@@ -65,10 +84,10 @@ pub(super) fn summarize(
 impl Incidents {
     fn record(&mut self, event: &Event, node_count: usize) {
         use EventKind::{
-            GroupRecovered, LevelRaised, NodeBack, NodeSilent, NodeStarted, NodeStops, ShelfBack, ShelfDamaged,
-            ShelfFailed, ShelfHealthy, ShelfLinkDown, ShelfStalled,
+            ClusterRestored, GroupRecovered, LevelRaised, NodeBack, NodeSilent, NodeStarted, NodeStops, ShelfBack,
+            ShelfDamaged, ShelfFailed, ShelfHealthy, ShelfLinkDown, ShelfStalled,
         };
-        let Some(kind) = EventKind::ALL.iter().find(|kind| kind.as_str() == event.kind) else {
+        let Some(kind) = EventKind::from_name(&event.kind) else {
             return;
         };
         let (now_ms, disk) = (event.time_ms, Topic::Disk(event.node, event.subject));
@@ -92,6 +111,7 @@ impl Incidents {
             (ShelfFailed | ShelfStalled | ShelfLinkDown | ShelfDamaged, _) => drop(self.begin(disk, now_ms, None)),
             (ShelfBack | ShelfHealthy, _) => self.end(disk, now_ms),
             (GroupRecovered, _) => self.begin(Topic::Recovered, now_ms, None).ended_ms = Some(now_ms),
+            (ClusterRestored, _) => self.begin(Topic::Restored, now_ms, None).ended_ms = Some(now_ms),
             (LevelRaised, _) => self.begin(Topic::Upgraded, now_ms, None).ended_ms = Some(now_ms),
             _ => {}
         }
@@ -140,6 +160,11 @@ impl Incidents {
 }
 
 impl Incident {
+    fn is_short_restart(&self) -> bool {
+        let is_short = |ended_ms| u128::from(ended_ms - self.began_ms) < PLANNED_RESTART_DURATION_MAX.as_millis();
+        self.is_planned && self.ended_ms.is_some_and(is_short)
+    }
+
     fn text(&self, name_of: impl Fn(NodeId) -> String) -> String {
         let description = match self.topic {
             Topic::NodeDown(node) if self.is_planned => {
@@ -149,6 +174,10 @@ impl Incident {
             Topic::Disk(node, _) => format!("A disk of server {} went out of service.", name_of(node)),
             Topic::Started(node) => return format!("Server {} started.", name_of(node)),
             Topic::Upgraded => return "An upgrade of the mail software was completed.".to_owned(),
+            Topic::Restored => {
+                return "All mail was restored from a backup. Mail that arrived or changed after that backup is missing."
+                    .to_owned();
+            }
             Topic::Recovered => {
                 return "After a failure, some data was restored from its last copy. Mail that arrived or changed shortly \
                         before may be missing."
@@ -194,7 +223,9 @@ mod tests {
             text: "ann@a.org".to_owned(),
             evidence: Vec::new(),
         };
-        let items = summarize(events.iter().map(event).collect(), 3, |node| format!("n{}", node.0[0]));
+        let items = summarize(events.iter().map(event).collect(), 3, |node| {
+            (node.0[0] < 9).then(|| format!("n{}", node.0[0]))
+        });
         items.into_iter().map(|one| one.text).collect()
     }
 
@@ -220,6 +251,21 @@ mod tests {
             "A disk of server n1 went out of service.",
         ];
         assert_eq!(history_texts(&events), expected);
+    }
+
+    #[test]
+    fn short_restarts_and_former_nodes_are_left_out_and_a_restore_is_shown() {
+        let events = [
+            (0, 9, "node-stops", 9),
+            (100, 1, "cluster-restored", 1),
+            (200, 2, "node-stops", 2),
+            (210, 2, "node-started", 2),
+        ];
+        let texts = history_texts(&events);
+        assert!(
+            matches!(&texts[..], [text] if text.contains("restored from a backup")),
+            "{texts:?}"
+        );
     }
 
     #[test]

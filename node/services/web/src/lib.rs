@@ -13,13 +13,13 @@
 mod account;
 mod admin;
 mod authority;
+mod branding;
 mod context;
 mod history;
 mod latest;
 pub mod limits;
 mod mta_sts;
 mod redirect;
-mod reports;
 mod server;
 mod service_page;
 mod settings;
@@ -37,16 +37,16 @@ use cluster_config::{Listener, NodeConfig};
 use ingress::acme::{self, Acme};
 use inspect::selftest::Selftest;
 use mail_model::Domain;
-use membership::context::{NodeContext, ReportFn};
-use membership::node_calls::NodeCalls;
+use membership::cluster_reports::ClusterReports;
+use membership::context::NodeContext;
 use net::certificate::ServiceCertificate;
 use rustls::ServerConfig;
 
 use self::authority::Authority;
+use self::branding::Branding;
 pub use self::context::WebContext;
 use self::latest::MeasurementCache;
 use self::redirect::Origin;
-use self::reports::Reports;
 pub use self::server::WebServer;
 use self::settings::Server;
 
@@ -63,7 +63,8 @@ struct Site {
     selftest: Selftest,
     measurement_cache: MeasurementCache<service_page::Measurements>,
     token_verifier: SignInTokenVerifier,
-    reports: Reports,
+    reports: ClusterReports,
+    branding: Arc<Branding>,
 }
 
 /// Builds the routes of both ports. `tls` is the configuration used for mail clients. Blocks.
@@ -72,17 +73,18 @@ struct Site {
 /// When the certificate of the CA cannot be read.
 pub fn server(
     context: &Arc<WebContext>,
-    (node_context, report): (&Arc<NodeContext>, ReportFn),
+    reports: ClusterReports,
     (acme, certificate): (&Acme, Arc<ServiceCertificate>),
     (node, credentials): (&NodeConfig, &Credentials),
     tls: ServerConfig,
 ) -> anyhow::Result<WebServer> {
+    let node_context = reports.node.clone();
     let service = &node_context.config.service;
     let port = node.listeners.get(&Listener::Https).map(|listener| listener.port);
     let http_routes = redirect::routes(port.map(|port| Origin::new(service.all_names(), port)));
     let http_routes = http_routes.merge(acme::routes(acme));
     let https_routes = match port {
-        Some(port) => Site::new(context, (node_context, report), certificate, node, credentials)?.routes(port),
+        Some(port) => Site::new(context, reports, certificate, node, credentials)?.routes(port),
         None => Router::new(),
     };
     Ok(WebServer::new(
@@ -96,11 +98,12 @@ pub fn server(
 impl Site {
     fn new(
         context: &Arc<WebContext>,
-        (node_context, report): (&Arc<NodeContext>, ReportFn),
+        reports: ClusterReports,
         certificate: Arc<ServiceCertificate>,
         node: &NodeConfig,
         credentials: &Credentials,
     ) -> anyhow::Result<Self> {
+        let node_context = reports.node.clone();
         Ok(Self {
             context: context.clone(),
             node: node_context.clone(),
@@ -110,11 +113,8 @@ impl Site {
             selftest: Selftest::new(&node.authority())?,
             measurement_cache: MeasurementCache::default(),
             token_verifier: SignInTokenVerifier::new(credentials)?,
-            reports: Reports {
-                node: node_context.clone(),
-                local_report: report,
-                calls: NodeCalls::new(credentials, node_context)?,
-            },
+            reports,
+            branding: Branding::load(&node_context.config.site, &context.settings.host),
         })
     }
 
@@ -127,9 +127,11 @@ impl Site {
             .route("/", get(service_page::page))
             .route("/style.css", get(style))
             .route("/ca.crt", get(authority::download))
+            .merge(self.branding.routes())
             .merge(admin::routes())
             .merge(account::routes(
                 self.context.clone(),
+                self.branding.clone(),
                 self.node.config.refuse_weak_passwords,
             ))
             .merge(settings::routes())
@@ -179,13 +181,19 @@ struct Time {
 #[template(path = "refusal.html")]
 struct ErrorPage {
     status: StatusCode,
+    title: &'static str,
     text: String,
 }
 
 impl ErrorPage {
     fn new(status: StatusCode, text: impl Into<String>) -> Self {
-        let text = text.into();
-        Self { status, text }
+        let (title, text) = (status.canonical_reason().unwrap_or("Error"), text.into());
+        Self { status, title, text }
+    }
+
+    /// Replaces the heading, which by default names the HTTP status.
+    fn with_title(self, title: &'static str) -> Self {
+        Self { title, ..self }
     }
 }
 

@@ -36,8 +36,14 @@ pub const MEASUREMENT_INTERVAL: Duration = Duration::from_secs(10);
 pub const GROUP_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
 /// Maximum number of mail groups that a page queries concurrently.
 pub const GROUP_QUERY_CONCURRENCY: usize = 256;
-/// Timeout for another node's report for the administrator's page.
-pub const NODE_REPORT_TIMEOUT: Duration = Duration::from_secs(3);
+/// Rows of the queue table on the administration page.
+pub const QUEUE_DOMAINS_SHOWN_MAX: usize = 20;
+/// Events on the administration page.
+pub const RECENT_EVENTS_MAX: u32 = 15;
+/// The history leaves out a planned shutdown that was shorter than this, unless the cluster has only one node.
+pub const PLANNED_RESTART_DURATION_MAX: Duration = Duration::from_secs(120);
+/// Timeout for reading the usage and forwarding of an account. The account page leaves out what it cannot read.
+pub const ACCOUNT_OVERVIEW_TIMEOUT: Duration = Duration::from_secs(2);
 /// Number of recent events from which the service page builds its history.
 pub const HISTORY_EVENTS_MAX: u32 = 2_000;
 /// Maximum number of items in the history on the service page.
@@ -51,8 +57,10 @@ pub const ACCOUNT_CHANGE_TIMEOUT: Duration = Duration::from_secs(8);
 /// Timeout for rereading the app passwords after a change. A new app password is shown even if the list cannot be read.
 pub const APP_PASSWORD_LIST_TIMEOUT: Duration = Duration::from_secs(2);
 
-const _: () =
-    assert!(ACCOUNT_CHANGE_TIMEOUT.as_secs() + APP_PASSWORD_LIST_TIMEOUT.as_secs() < WEB_RESPONSE_TIMEOUT.as_secs());
+const _: () = assert!(
+    ACCOUNT_CHANGE_TIMEOUT.as_secs() + APP_PASSWORD_LIST_TIMEOUT.as_secs() + ACCOUNT_OVERVIEW_TIMEOUT.as_secs()
+        < WEB_RESPONSE_TIMEOUT.as_secs()
+);
 const _: () =
     assert!(PROBE_CONNECT_TIMEOUT.as_millis() + PROBE_SESSION_TIMEOUT.as_millis() < MEASUREMENT_INTERVAL.as_millis());
 const _: () = assert!(MEASUREMENT_INTERVAL.as_millis() < WEB_RESPONSE_TIMEOUT.as_millis());
@@ -66,7 +74,8 @@ mail_model::limits_table!("node: web":
     WEB_HEADER_TIMEOUT as "WEB_HEAD_WITHIN", WEB_RESPONSE_TIMEOUT as "WEB_ANSWER_WITHIN",
     WEB_CONNECTION_TTL as "WEB_CONNECTION_KEPT", MEASUREMENT_INTERVAL as "MEASURED_EVERY",
     GROUP_QUERY_TIMEOUT as "GROUPS_ANSWER_WITHIN", GROUP_QUERY_CONCURRENCY as "GROUPS_ASKED_AT_ONCE",
-    NODE_REPORT_TIMEOUT as "REPORT_WITHIN", HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX,
+    HISTORY_EVENTS_MAX, HISTORY_ITEMS_MAX,
     INCIDENT_MERGE_WINDOW as "TROUBLES_JOINED_WITHIN", ANNOUNCEMENT_PIN_PERIOD as "ANNOUNCEMENT_ON_TOP_FOR",
     ACCOUNT_CHANGE_TIMEOUT as "OWNERS_CHANGE_WITHIN", APP_PASSWORD_LIST_TIMEOUT as "OWNERS_LIST_WITHIN",
+    QUEUE_DOMAINS_SHOWN_MAX, RECENT_EVENTS_MAX, PLANNED_RESTART_DURATION_MAX, ACCOUNT_OVERVIEW_TIMEOUT,
 );

@@ -10,17 +10,18 @@ use askama::Template;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Html;
-use cluster_config::ClusterConfig;
 use cluster_config::admin::FilterRow;
 use cluster_directory::{Announcement, Event, Read, Unavailable};
 use futures::{StreamExt, stream};
-use inspect::selftest::{self, Mode, Report, Verdict};
-use mail_model::{Domain, GroupId, Level};
+use inspect::problem::{Problem, ProblemKind};
+use inspect::selftest::{self, Mode, Report, Row, Service, Verdict};
+use mail_model::{GroupId, Level};
 use node_base::clock::now_ms;
 use replication::GroupClient;
 use tokio::time::Instant;
 
 use super::authority::Authority;
+use super::branding::Branding;
 use super::history::{self, HistoryItem};
 use super::limits::{ANNOUNCEMENT_PIN_PERIOD, GROUP_QUERY_CONCURRENCY, GROUP_QUERY_TIMEOUT, HISTORY_EVENTS_MAX};
 use super::settings::Server;
@@ -33,6 +34,7 @@ pub(super) struct Measurements {
     mailboxes: Mailboxes,
     /// The state of the filters as the other nodes see it.
     filters: Vec<FilterRow>,
+    problems: Vec<Problem>,
     history: Result<Vec<HistoryItem>, Unavailable>,
 }
 
@@ -54,11 +56,12 @@ struct Item<'a> {
 #[derive(Template)]
 #[template(path = "front.html")]
 struct Page<'a> {
-    name: &'a Domain,
+    branding: &'a Branding,
     node: &'a str,
     measured: &'a Measurements,
     measured_at: Time,
-    absent_filters: BTreeSet<&'static str>,
+    /// What the cluster's problems mean for users.
+    warnings: BTreeSet<&'static str>,
     on_top: Option<Item<'a>>,
     servers: &'a [Server],
     authority: Option<&'a Authority>,
@@ -88,18 +91,15 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
     let mut items = Vec::from_iter(announced.clone().chain(history_items).rev());
     items.sort_by_key(|(time_ms, ..)| Reverse(*time_ms));
     let is_new = |time_ms| u128::from(now_ms().saturating_sub(time_ms)) < ANNOUNCEMENT_PIN_PERIOD.as_millis();
+    let own_filters = site.context.screening.filters().rows(&site.node.name);
+    let mut warnings = filter_warnings(&[own_filters, measured.filters.clone()].concat());
+    warnings.extend(measured.problems.iter().filter_map(problem_warning));
     Ok(Html(render(&Page {
-        name: site.name(),
+        branding: &site.branding,
         node: &site.node.name,
         measured: &measured,
         measured_at: site.time(measured.time_ms),
-        absent_filters: filter_warnings(
-            &[
-                site.context.screening.filters().rows(&site.node.name),
-                measured.filters.clone(),
-            ]
-            .concat(),
-        ),
+        warnings,
         on_top: announced
             .clone()
             .next_back()
@@ -121,18 +121,20 @@ async fn announcements(site: &Site) -> Result<Vec<Announcement>, Unavailable> {
 
 async fn measure(site: Arc<Site>) -> Measurements {
     let (time_ms, cluster) = (now_ms(), site.node.cluster());
-    let (report, mailboxes, filters, events) = tokio::join!(
+    let (report, mailboxes, mut status, events) = tokio::join!(
         site.selftest.run(&cluster),
         mailboxes(&site),
-        filters(&site, &cluster),
-        events(&site)
+        site.reports.status(),
+        site.events(HISTORY_EVENTS_MAX)
     );
-    let name_of = |node| site.node.names.node(node);
+    status.filters.retain(|row| row.node != site.node.name);
+    let name_of = |node| site.node.names.known_node(node);
     Measurements {
         time_ms,
         report,
         mailboxes,
-        filters,
+        filters: status.filters,
+        problems: status.problems,
         history: events.map(|events| history::summarize(events, cluster.nodes.len(), name_of)),
     }
 }
@@ -156,14 +158,15 @@ async fn mailboxes(site: &Site) -> Mailboxes {
     }
 }
 
-/// Returns the state of the filters as the other nodes see it.
-async fn filters(site: &Site, cluster: &ClusterConfig) -> Vec<FilterRow> {
-    if cluster.inbound.iter().all(|inbound| inbound.filters.is_empty()) {
-        return Vec::new();
+/// Describes for users the effect of a problem that the page's own measurements do not show. Names no host and no cause.
+fn problem_warning(problem: &Problem) -> Option<&'static str> {
+    match problem.kind {
+        ProblemKind::RouteFailing => {
+            Some("Mail to other sites may be delayed. It is kept and sent later, so do not send it again.")
+        }
+        ProblemKind::ConfigDiffers => Some("The servers have different settings. If something fails, try again."),
+        _ => None,
     }
-    let mut rows = site.reports.status(cluster).await.filters;
-    rows.retain(|row| row.node != site.node.name);
-    rows
 }
 
 /// Describes for users the effect of filters that some node cannot reach. Names no host and no cause.
@@ -179,23 +182,23 @@ fn filter_warnings(rows: &[FilterRow]) -> BTreeSet<&'static str> {
         .collect()
 }
 
-/// Returns the newest events, including those not yet in the journal.
-async fn events(site: &Site) -> Result<Vec<Event>, Unavailable> {
-    let directory = &site.context.directory;
-    let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
-    let mut after = newest.map_or(0, |entry| entry.number.saturating_sub(HISTORY_EVENTS_MAX.into()));
-    let mut events = site.node.journal.pending();
-    loop {
-        let page = directory.events(Some(after), HISTORY_EVENTS_MAX, Read::Local).await?;
-        after = page.rows.last().map_or(after, |entry| entry.number);
-        events.extend(page.rows.into_iter().map(|entry| entry.event));
-        if !page.has_more {
-            return Ok(events);
+impl Site {
+    /// Returns the newest `count` events of the journal, and this node's events that are not in the journal yet.
+    pub(super) async fn events(&self, count: u32) -> Result<Vec<Event>, Unavailable> {
+        let directory = &self.context.directory;
+        let newest = directory.events(None, 1, Read::Local).await?.rows.pop();
+        let mut after = newest.map_or(0, |entry| entry.number.saturating_sub(count.into()));
+        let mut events = self.node.journal.pending();
+        loop {
+            let page = directory.events(Some(after), count, Read::Local).await?;
+            after = page.rows.last().map_or(after, |entry| entry.number);
+            events.extend(page.rows.into_iter().map(|entry| entry.event));
+            if !page.has_more {
+                return Ok(events);
+            }
         }
     }
-}
 
-impl Site {
     /// Returns the groups that hold accounts.
     pub(super) fn mail_groups(&self) -> Vec<GroupId> {
         let view = self.node.directory_view.borrow();
@@ -210,9 +213,33 @@ impl Page<'_> {
             (Mailboxes::None, _) => ("bad", "Mailboxes cannot be opened at the moment"),
             (Mailboxes::Some, _) => ("bad", "Some mailboxes cannot be opened at the moment"),
             (Mailboxes::All, Verdict::Down) => ("bad", "A service does not work at the moment"),
-            (Mailboxes::All, Verdict::Ok) if self.absent_filters.is_empty() => ("good", "Everything works"),
+            (Mailboxes::All, Verdict::Ok) if self.warnings.is_empty() => ("good", "Everything works"),
             (Mailboxes::All, Verdict::Ok | Verdict::Impaired) => ("warning", "Mail works, with some faults"),
         }
+    }
+
+    /// Returns the CSS class and the state of a service, all ports together. `None` for a service that mail clients do not use, or
+    /// that is switched off.
+    fn service_state(&self, row: &Row) -> Option<(&'static str, &'static str)> {
+        let states = || row.cells.iter().flatten().map(|cell| &cell.state);
+        let (works, has_fault) = (
+            states().any(|state| *state == selftest::State::Ok),
+            states().any(|state| state.is_fault()),
+        );
+        let is_route_failing = self
+            .measured
+            .problems
+            .iter()
+            .any(|problem| problem.kind == ProblemKind::RouteFailing);
+        let is_for_clients = self.servers.iter().any(|server| server.service == row.service);
+        Some(match self.measured.mailboxes {
+            _ if !is_for_clients || !works && !has_fault => return None,
+            Mailboxes::None => ("bad", "unavailable"),
+            Mailboxes::Some => ("bad", "unavailable for some"),
+            Mailboxes::All if has_fault => ("warning", "has faults"),
+            Mailboxes::All if is_route_failing && row.service == Service::Submission => ("warning", "delayed"),
+            Mailboxes::All => ("good", "works"),
+        })
     }
 }
 

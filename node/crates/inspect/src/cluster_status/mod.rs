@@ -6,16 +6,19 @@
 //! - A group has a leader only while it accepts changes: a leader without a majority does not count.
 //! - The replicas of an isolated node count as down. A node is isolated if it answers, but most other nodes cannot reach it.
 
+mod problems;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_config::admin::{
-    CertificateRow, FilterRow, HeldRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState, UndeliverableMail,
-    WorkerRow, WorkerState, group_list,
+    BackupSummary, CertificateRow, FilterRow, HeldRow, MemberRow, NodeReport, ReplicaRow, ShelfRow, ShelfState,
+    UndeliverableMail, WorkerRow, WorkerState, group_list,
 };
 use mail_model::{Votes, is_majority};
 use placement::crowded_nodes;
 use serde::Serialize;
 
+use crate::problem::Problem;
 use crate::resizing::Resizing;
 use crate::survival::{Survival, Voter};
 
@@ -48,6 +51,8 @@ pub enum ReplicaState {
 /// The state of all nodes and groups, with the cluster's fault tolerance and warnings.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct ClusterStatus {
+    /// Everything that needs attention, the worst first.
+    pub problems: Vec<Problem>,
     /// Every node of the cluster file, in its order.
     pub nodes: Vec<NodeStatus>,
     /// Every group, the system group first.
@@ -75,6 +80,8 @@ pub struct ClusterStatus {
     pub undeliverable: UndeliverableMail,
     /// Problems with the backup. They do not block a restart.
     pub backup: BTreeSet<String>,
+    /// The state of the backup; absent if only nodes of older releases answer.
+    pub backup_summary: Option<BackupSummary>,
 }
 
 /// A node with several voters of a group, while another node has none.
@@ -118,6 +125,14 @@ pub struct NodeStatus {
     pub leads: usize,
     /// Its background workers.
     pub workers: Vec<WorkerRow>,
+    /// Whether the node's cluster file has changed since the node started.
+    pub needs_restart: bool,
+    /// See [`NodeReport::alerts_since_ms`].
+    #[serde(skip)]
+    pub alerts_since_ms: Option<u64>,
+    /// Whether the node fails to send mail by some route.
+    #[serde(skip)]
+    pub has_failing_routes: bool,
 }
 
 /// One group.
@@ -167,9 +182,6 @@ impl ClusterStatus {
             .max_by_key(|seats| seats.as_of);
         numbers.extend(seats.iter().flat_map(|seats| &seats.groups));
         let isolated = isolated_nodes(&reports().collect::<Vec<_>>());
-        let allowed = reports().filter_map(|report| report.allowed.as_ref());
-        let allowed = allowed.max_by_key(|allowed| allowed.level);
-        let required_release = allowed.and_then(|allowed| allowed.program.clone());
         let status_of = |number| group_status(number, reports(), &isolated);
         let groups: Vec<GroupStatus> = numbers.into_iter().map(status_of).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
@@ -182,6 +194,11 @@ impl ClusterStatus {
         let filters = reports().flat_map(|report| report.filters.clone()).collect();
         let screening = reports().flat_map(|report| report.screening.clone()).collect();
         let backup = reports().flat_map(|report| report.backup.clone()).collect();
+        // A node that has just started has not read the backup's state yet.
+        let backup_summary = reports()
+            .filter_map(|report| report.backup_summary.clone())
+            .max_by_key(|summary| (summary.place.is_some(), summary.complete_ms));
+        let problems = problems::from_reports(&reports().collect::<Vec<_>>());
         let undeliverable = reports().map(|report| report.undeliverable).sum();
         let held = reports().flat_map(|report| report.held.clone());
         let (restored, mut held): (Vec<_>, Vec<_>) = held.partition(|row| row.is_restored);
@@ -193,11 +210,6 @@ impl ClusterStatus {
             .into_iter()
             .map(|(name, answer)| {
                 let unreachable_from = isolated.get(&name).map(Vec::as_slice).unwrap_or_default();
-                // An older release can no longer start on that node, and reports the failure only on the node's own machine.
-                let answer = answer.map_err(|reason| match &required_release {
-                    Some(program) => format!("{reason}; if its holdfast is older than {program}, it cannot start"),
-                    None => reason,
-                });
                 let replicas = groups.iter().flat_map(|group| &group.replicas);
                 let leads = replicas
                     .filter(|replica| replica.state == ReplicaState::Leader && replica.node == name)
@@ -205,7 +217,8 @@ impl ClusterStatus {
                 NodeStatus::from_report(name, answer, unreachable_from, leads)
             })
             .collect();
-        Self {
+        let mut status = Self {
+            problems,
             nodes,
             groups,
             survives_now: survival.service.to_string(),
@@ -219,7 +232,11 @@ impl ClusterStatus {
             held,
             undeliverable,
             backup,
-        }
+            backup_summary,
+        };
+        status.problems.extend(problems::from_status(&status));
+        status.problems.sort();
+        status
     }
 
     /// Whether every group accepts changes.
@@ -238,18 +255,6 @@ impl ClusterStatus {
             && self.nodes.iter().all(NodeStatus::is_healthy)
             && replicas.clone().all(|replica| replica.state != ReplicaState::Down)
             && !self.groups.iter().any(GroupStatus::is_under_replicated)
-    }
-
-    /// Whether the cluster is healthy, and certificates, sending, screening and the backup need no attention.
-    #[must_use]
-    pub fn is_healthy_without_warnings(&self) -> bool {
-        let is_screening_healthy = self.screening.is_empty() && self.filters.iter().all(|row| row.trouble.is_none());
-        self.is_healthy()
-            && is_screening_healthy
-            && self.certificates.is_empty()
-            && self.sending.is_empty()
-            && self.held.is_empty()
-            && self.backup.is_empty()
     }
 
     /// Whether a node can stop now without interrupting service: the cluster is healthy, and every group keeps its majority. If
@@ -300,6 +305,11 @@ impl NodeStatus {
                 leads,
                 shelves: report.shelves,
                 workers: report.workers,
+                needs_restart: report
+                    .config
+                    .is_some_and(|state| state.on_disk.is_some_and(|on_disk| on_disk != state.running)),
+                alerts_since_ms: report.alerts_since_ms,
+                has_failing_routes: !report.failing_routes.is_empty(),
             },
             Err(reason) => Self {
                 name,
@@ -313,6 +323,9 @@ impl NodeStatus {
                 replicas: 0,
                 leads: 0,
                 workers: Vec::new(),
+                needs_restart: false,
+                alerts_since_ms: None,
+                has_failing_routes: false,
             },
         }
     }

@@ -1,6 +1,6 @@
 //! Tests of the cluster status, with fabricated node reports.
 
-use cluster_config::admin::{LevelRow, SeatGoalRow, SeatsReport};
+use cluster_config::admin::{ConfigState, RouteFailure, SeatGoalRow, SeatsReport};
 
 use super::*;
 
@@ -27,6 +27,8 @@ fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) 
             free_bytes: Some(1),
             total_bytes: Some(2),
             scrubbed_ms: None,
+            used_percent: Some(50),
+            is_filling_up: false,
         }],
         replicas: vec![ReplicaRow {
             replica,
@@ -38,23 +40,7 @@ fn report(node: &str, replica: u64, leads: bool, term: u64, applied_index: u64) 
             members: vec![member(1, "n1"), member(2, "n2"), member(3, "n3")],
             stopped: None,
         }],
-        dead_nodes: Vec::new(),
-        last_group: None,
-        seats: None,
-        clock: None,
-        key: None,
-        inventory: None,
-        workers: Vec::new(),
-        crowding: Vec::new(),
-        certificates: Vec::new(),
-        sending: Vec::new(),
-        filters: Vec::new(),
-        screening: Vec::new(),
-        backup: Vec::new(),
-        held: Vec::new(),
-        undeliverable: Default::default(),
-        knows: None,
-        allowed: None,
+        ..NodeReport::default()
     }
 }
 
@@ -64,7 +50,9 @@ fn status(third: Result<NodeReport, String>) -> ClusterStatus {
         ("n2".to_owned(), Ok(report("n2", 2, false, 4, 7))),
         ("n3".to_owned(), third),
     ];
-    ClusterStatus::from_reports(answers, 0)
+    let status = ClusterStatus::from_reports(answers, 0);
+    assert!(status.is_healthy() || !status.problems.is_empty(), "{status:?}");
+    status
 }
 
 #[test]
@@ -257,39 +245,6 @@ fn wrong_clock_is_reported_as_unhealthy() {
 }
 
 #[test]
-fn down_node_is_reported_with_the_required_release() {
-    let level_row = |level, program: Option<&str>| LevelRow {
-        level,
-        program: program.map(str::to_owned),
-    };
-    let status_with_levels = |levels: [LevelRow; 2]| {
-        let [first, second] = levels.map(|allowed| NodeReport {
-            allowed: Some(allowed),
-            ..report("n1", 1, true, 4, 9)
-        });
-        let second = NodeReport {
-            node: "n2".to_owned(),
-            ..second
-        };
-        let answers = [Ok(first), Ok(second), Err("no answer".to_owned())];
-        let names = ["n1", "n2", "n3"].map(str::to_owned).into_iter();
-        ClusterStatus::from_reports(names.zip(answers).collect(), 0).nodes[2]
-            .reason
-            .clone()
-    };
-    assert_eq!(
-        status_with_levels([level_row(0, None), level_row(0, None)]).as_deref(),
-        Some("no answer")
-    );
-    // One node does not know the new level yet.
-    let mixed_level_result = status_with_levels([level_row(2, Some("0.3.0")), level_row(1, Some("0.2.0"))]);
-    assert_eq!(
-        mixed_level_result.as_deref(),
-        Some("no answer; if its holdfast is older than 0.3.0, it cannot start")
-    );
-}
-
-#[test]
 fn node_can_stop_if_cluster_is_healthy_and_groups_keep_quorum() {
     let stoppable_nodes = |status: &ClusterStatus| ["n1", "n2", "n3"].map(|node| status.can_stop_node(node));
     assert_eq!(stoppable_nodes(&status(Ok(report("n3", 3, false, 4, 9)))), [true; 3]);
@@ -368,5 +323,103 @@ fn undeliverable_mail_is_counted_and_is_no_warning() {
         ..report("n3", 3, false, 4, 9)
     }));
     assert_eq!(status.undeliverable, undeliverable);
-    assert!(status.is_healthy_without_warnings());
+    assert!(status.problems.is_empty());
+}
+
+/// Returns the status of three healthy nodes after `change` has edited their reports.
+fn status_after(change: impl FnOnce(&mut [NodeReport; 3])) -> ClusterStatus {
+    let mut reports = [1, 2, 3].map(|number| report(&format!("n{number}"), number, number == 1, 4, 9));
+    change(&mut reports);
+    ClusterStatus::from_reports(reports.map(|report| (report.node.clone(), Ok(report))).into(), 0)
+}
+
+fn problem_lines(status: &ClusterStatus) -> Vec<String> {
+    status.problems.iter().map(ToString::to_string).collect()
+}
+
+fn config_state(running: &str, on_disk: &str) -> Option<ConfigState> {
+    let digests = |digest: &str| [("outbound".to_owned(), digest.to_owned())].into();
+    Some(ConfigState {
+        running: digests(running),
+        on_disk: Some(digests(on_disk)),
+        error: None,
+    })
+}
+
+#[test]
+fn down_node_is_one_problem_that_names_the_nodes_not_to_stop() {
+    assert_eq!(
+        problem_lines(&status(Err("refused".to_owned()))),
+        [
+            "down: node n3 is down (refused); run journalctl -u holdfast-node@n3 on its machine. Meanwhile, do not stop n1 or n2"
+        ]
+    );
+}
+
+#[test]
+fn every_cause_of_an_unhealthy_cluster_is_a_problem() {
+    type Change = fn(&mut [NodeReport; 3]);
+    let cases: [(Change, &str); 8] = [
+        (|[n1, ..]| n1.replicas[0].leads = false, "no-leader"),
+        (
+            |[n1, n2, _]| [n1, n2].map(|node| node.dead_nodes.push("n3".to_owned()))[0],
+            "node-down",
+        ),
+        (|[n1, ..]| n1.shelves[0].state = ShelfState::Stalled, "shelf-down"),
+        (|[n1, ..]| n1.shelves[0].state = ShelfState::Suspect, "shelf-restricted"),
+        (
+            |[n1, ..]| n1.shelves[0].reason = Some("drained".to_owned()),
+            "shelf-restricted",
+        ),
+        (|[n1, ..]| n1.key = Some("no key".to_owned()), "node-fault"),
+        (|[_, n2, _]| n2.replicas.clear(), "replicas-missing"),
+        (|[n1, ..]| n1.crowding.push((0, "n2".to_owned())), "weakened"),
+    ];
+    for (change, kind) in cases {
+        let status = status_after(change);
+        let kinds = Vec::from_iter(status.problems.iter().map(|problem| problem.kind.as_str()));
+        assert_eq!((status.is_healthy(), kinds), (false, vec![kind]));
+    }
+    assert_eq!(status_after(|_| {}).problems, []);
+}
+
+#[test]
+fn problems_that_a_restart_may_fix_block_no_restart_and_are_sorted_by_severity() {
+    let status = status_after(|reports| {
+        for (report, digest) in reports.iter_mut().zip(["new", "old", "old"]) {
+            report.config = config_state(digest, digest);
+            report.failing_routes = vec![RouteFailure {
+                smarthost: Some("relay:587".to_owned()),
+                error: "535 wrong\npassword".to_owned(),
+            }];
+        }
+        reports[1].config.as_mut().unwrap().error = Some("unknown field `usr`".to_owned());
+        (reports[2].shelves[0].used_percent, reports[2].shelves[0].is_filling_up) = (Some(87), true);
+    });
+    let descriptions = Vec::from_iter(status.problems.iter().map(|problem| problem.description.as_str()));
+    let expected = [
+        "nodes n1, n2, n3 cannot send mail through the smarthost relay:587 (535 wrong password)",
+        "shelf n3/a is 87% full",
+        "node n2 could not start again with its cluster file (unknown field `usr`)",
+        "the nodes run with different settings in [outbound] (n1 versus n2, n3)",
+    ];
+    assert_eq!(descriptions, expected);
+    assert!(status.can_stop_node("n1"));
+}
+
+#[test]
+fn forgotten_copy_of_the_cluster_file_is_a_problem_before_any_restart() {
+    let with_files = |files: [&str; 3], third_release: &str| {
+        status_after(|reports| {
+            for (report, on_disk) in reports.iter_mut().zip(files) {
+                report.config = config_state("old", on_disk);
+            }
+            reports[2].version = third_release.to_owned();
+        })
+    };
+    let forgotten = problem_lines(&with_files(["new", "new", "old"], "1"));
+    assert!(forgotten[0].starts_with("config: the cluster files differ in [outbound] (n1, n2 versus n3)"));
+    let copied = with_files(["new"; 3], "1");
+    assert!(copied.problems.is_empty() && copied.nodes.iter().all(|node| node.needs_restart));
+    assert_eq!(with_files(["new", "new", "old"], "2").problems, []);
 }

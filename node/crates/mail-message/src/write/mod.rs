@@ -8,6 +8,7 @@ mod completion;
 mod date;
 mod dsn;
 mod long_lines;
+mod notice;
 mod raw_header;
 mod trace;
 
@@ -15,4 +16,5 @@ pub use authors::{Author, authors};
 pub use completion::{DefaultFields, HeaderTooLarge, MessageRewriter};
 pub use date::rfc5322_date;
 pub use dsn::{Dsn, DsnAction, ReportedRecipient};
+pub use notice::Notice;
 pub use trace::{Received, delivered_to_field, return_path_field, was_authenticated};

@@ -126,7 +126,8 @@ impl HeldMailMonitor {
 
 /// Counts the held deliveries of a group: per sending limit, and those held because the cluster was restored.
 async fn count_held(context: &DeliveryContext, group: GroupId) -> Result<(BTreeMap<String, u64>, u64), StoreError> {
-    let (mut scan, mut deliveries, mut restored) = (Scan::new(context, group), BTreeMap::new(), 0);
+    let (mut scan, mut deliveries, mut restored) =
+        (Scan::new(&context.store, &context.directory, group), BTreeMap::new(), 0);
     while let Some(rows) = scan.next().await? {
         restored += rows.iter().filter(|row| row.reason() == QueueReason::Restored).count() as u64;
         let held = rows.into_iter().filter(|row| row.reason() == QueueReason::Allowance);

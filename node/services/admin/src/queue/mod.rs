@@ -11,14 +11,15 @@ mod undeliverable;
 use std::collections::BTreeMap;
 
 use cluster_config::admin::{
-    ChangeQueue, ListQueue, QueueAction, QueueChanged, QueuePage, QueueReason, QueueSum, SumQueue,
+    ChangeQueue, ListQueue, QueueAction, QueueChanged, QueueFilter, QueuePage, QueueReason, QueueSum, SumBy, SumQueue,
 };
+use cluster_directory::Directory;
 use delivery::{DeliveryContext, QueueWorker};
 use mail_model::GroupId;
+use mailstore::{Mailstore, StoreError};
 
 pub use self::held::{HeldMail, HeldMailMonitor};
 use self::scan::Scan;
-pub use self::scan::depth;
 use super::CallContext;
 use super::failure::ApiError;
 use crate::limits::QUEUE_ROWS_MAX;
@@ -29,7 +30,7 @@ pub(super) async fn list(node: CallContext, call: ListQueue) -> Result<QueuePage
 
 async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, ApiError> {
     let group = mail_group(call.group)?;
-    let mut scan = Scan::new(context, group).for_filter(&call.filter);
+    let mut scan = Scan::new(&context.store, &context.directory, group).for_filter(&call.filter);
     if let Some(after) = &call.after {
         scan.resume_from(after)
             .ok_or_else(|| ApiError::refused("no page of this queue ends there"))?;
@@ -52,11 +53,32 @@ async fn page(context: &DeliveryContext, call: ListQueue) -> Result<QueuePage, A
 }
 
 pub(super) async fn sum(node: CallContext, call: SumQueue) -> Result<Vec<QueueSum>, ApiError> {
-    let mut scan = Scan::new(&node.delivery, mail_group(call.group)?).for_filter(&call.filter);
+    Ok(sums(
+        &node.store,
+        &node.directory,
+        mail_group(call.group)?,
+        &call.filter,
+        call.by,
+    )
+    .await?)
+}
+
+/// Sums the queued mail of a group that passes `filter`. Reads the whole queue.
+///
+/// # Errors
+/// When no replica of the group can be read.
+pub async fn sums(
+    store: &Mailstore,
+    directory: &Directory,
+    group: GroupId,
+    filter: &QueueFilter,
+    by: SumBy,
+) -> Result<Vec<QueueSum>, StoreError> {
+    let mut scan = Scan::new(store, directory, group).for_filter(filter);
     let mut sums = BTreeMap::new();
     while let Some(rows) = scan.next().await? {
-        let selected = rows.into_iter().filter(|row| call.filter.selects(row));
-        selected.for_each(|row| QueueSum::from_row(row, call.by).add_to(&mut sums));
+        let selected = rows.into_iter().filter(|row| filter.selects(row));
+        selected.for_each(|row| QueueSum::from_row(row, by).add_to(&mut sums));
     }
     Ok(sums.into_values().collect())
 }

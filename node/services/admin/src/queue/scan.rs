@@ -1,14 +1,14 @@
 //! Reads both queues of a group, and its undeliverable mail, page by page. A scan reads the nearest replica and needs no quorum.
 
 use cluster_config::admin::{QueueFilter, QueueRow};
-use delivery::{DeliveryContext, queue_row};
+use cluster_directory::Directory;
+use delivery::queue_row;
 use mail_model::GroupId;
 use mailstore::front::QueuedDelivery;
 use mailstore::record::OutboundRowId;
 use mailstore::{DeliveryId, Mailstore, StoreError};
 
 use super::rows::RowBuilder;
-use crate::limits::QUEUE_ROWS_MAX;
 
 /// The prefix of a cursor into the undeliverable mail.
 const UNDELIVERABLE: &str = "undeliverable";
@@ -32,11 +32,11 @@ enum Cursor {
 }
 
 impl<'s> Scan<'s> {
-    pub(super) fn new(context: &'s DeliveryContext, group: GroupId) -> Self {
+    pub(super) fn new(store: &'s Mailstore, directory: &'s Directory, group: GroupId) -> Self {
         Self {
-            store: &context.store,
+            store,
             group,
-            row_builder: RowBuilder::new(&context.directory, group),
+            row_builder: RowBuilder::new(directory, group),
             position: Cursor::Local(0, None),
             already_read: 0,
             reads_undeliverable: false,
@@ -119,39 +119,4 @@ impl<'s> Scan<'s> {
         }
         Some(())
     }
-}
-
-/// The queue depth of a group.
-pub struct Depth {
-    /// Local deliveries. Counting stops above [`QUEUE_ROWS_MAX`].
-    pub local_deliveries: usize,
-    /// Outbound messages, counted once per domain.
-    pub outbound: u64,
-    /// Outbound messages that are held.
-    pub held: u64,
-    /// When the oldest queued message was queued, in milliseconds since 1970.
-    pub oldest_ms: Option<u64>,
-}
-
-/// Counts queued mail without scanning the outbound queue, which may be large.
-pub async fn depth(store: &Mailstore, group: GroupId) -> Result<Depth, StoreError> {
-    let mut local_queue: Vec<QueuedDelivery> = Vec::new();
-    while local_queue.len() <= QUEUE_ROWS_MAX {
-        let page = store.queued(group, u64::MAX, local_queue.last()).await?;
-        if page.is_empty() {
-            break;
-        }
-        local_queue.extend(page);
-    }
-    let outbound = match store.outbound_groups().contains(&group) {
-        true => store.outbound(group).summary().await?,
-        false => Default::default(),
-    };
-    let times = local_queue.iter().map(|delivery| delivery.row().queued_ms);
-    Ok(Depth {
-        local_deliveries: local_queue.len(),
-        outbound: outbound.rows,
-        held: outbound.held,
-        oldest_ms: times.chain(outbound.oldest_ms).min(),
-    })
 }

@@ -44,7 +44,7 @@ async fn queue(node: &TestNode, domain: &str, recipients: usize) -> u32 {
     transaction.deliver(message, 14).await;
     let store = &node.services.delivery.store;
     for group in store.outbound_groups() {
-        if depth(store, group).await.unwrap().outbound > 0 {
+        if store.outbound(group).summary().await.unwrap().rows > 0 {
             return group.0;
         }
     }
@@ -59,7 +59,7 @@ async fn pages_list_every_delivery_once() {
         group = queue(&node, &format!("d{number}.example"), 1).await;
     }
     let group = GroupId(group);
-    let mut scan = Scan::new(&node.services.delivery, group);
+    let mut scan = Scan::new(&node.services.delivery.store, &node.services.delivery.directory, group);
     let first = scan.next().await.unwrap().unwrap();
     let (filter, after) = (QueueFilter::default(), Some(scan.cursor()));
     let second_page = page(

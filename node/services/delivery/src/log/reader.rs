@@ -4,21 +4,25 @@
 //! [`SEARCH_TIME_MAX`].
 
 use std::fs::File;
-use std::io::{self, Read, Seek, SeekFrom};
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom};
 use std::path::Path;
 use std::time::Instant;
 
+use cluster_config::admin::TraceFilter;
+use jiff::civil::Date;
 use mail_model::{AccountId, Address};
 
 use super::files::days_in;
 use super::limits::{LINE_BYTES_MAX, READ_BYTES, RECORDS_FOUND_MAX, SEARCH_TIME_MAX};
 use super::record::{DeliveryRecord, LoggedOutcome};
+use super::writer::day_at;
 
 /// A search query.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Query {
     text: String,
     account: Option<AccountId>,
+    filter: TraceFilter,
     limit: usize,
 }
 
@@ -29,6 +33,8 @@ pub struct SearchResult {
     pub records: Vec<DeliveryRecord>,
     /// Whether the whole log was read. False if the search hit its record or time limit, or a file could not be read.
     pub is_complete: bool,
+    /// The time of the log's oldest record, in milliseconds since 1970; `None` if the log is empty.
+    pub begins_ms: Option<u64>,
 }
 
 impl Query {
@@ -41,6 +47,7 @@ impl Query {
         Self {
             text: unbracketed.unwrap_or(text).to_owned(),
             account: None,
+            filter: TraceFilter::default(),
             limit: limit.min(RECORDS_FOUND_MAX),
         }
     }
@@ -57,7 +64,26 @@ impl Query {
         Self { account, ..self }
     }
 
+    /// Finds only records that also pass `filter`.
+    #[must_use]
+    pub fn with_filter(self, filter: TraceFilter) -> Self {
+        Self { filter, ..self }
+    }
+
+    /// Whether the file of this day can have matching records.
+    fn may_match_day(&self, day: Date) -> bool {
+        let TraceFilter {
+            since_ms, before_ms, ..
+        } = self.filter;
+        since_ms.is_none_or(|since_ms| day >= day_at(since_ms))
+            && before_ms.is_none_or(|before_ms| day <= day_at(before_ms))
+    }
+
     fn matches(&self, record: &DeliveryRecord) -> bool {
+        self.filter.selects(record.time_ms, record.outcome.name()) && self.matches_text(record)
+    }
+
+    fn matches_text(&self, record: &DeliveryRecord) -> bool {
         record.id.eq_ignore_ascii_case(&self.text)
             || record.message_id.as_ref() == Some(&self.text)
             || contains(&record.recipient, &self.text)
@@ -76,11 +102,13 @@ fn contains(text: &str, part: &str) -> bool {
 /// Searches the daily files in `dir`, starting with the newest line.
 pub(super) fn search(dir: &Path, query: &Query) -> io::Result<SearchResult> {
     let deadline = Instant::now() + SEARCH_TIME_MAX;
+    let days = days_in(dir)?;
     let mut result = SearchResult {
         records: Vec::new(),
         is_complete: true,
+        begins_ms: days.iter().find_map(|(_, path)| first_record_ms(path)),
     };
-    for (_, path) in days_in(dir)?.into_iter().rev() {
+    for (_, path) in days.into_iter().rev().filter(|(day, _)| query.may_match_day(*day)) {
         let is_more_wanted =
             match File::open(&path).and_then(|file| search_day(file, query, deadline, &mut result.records)) {
                 Ok(is_more_wanted) => is_more_wanted,
@@ -96,6 +124,13 @@ pub(super) fn search(dir: &Path, query: &Query) -> io::Result<SearchResult> {
         }
     }
     Ok(result)
+}
+
+/// Returns the time of the first record in a file.
+fn first_record_ms(path: &Path) -> Option<u64> {
+    let beginning = BufReader::new(File::open(path).ok()?.take(2 * LINE_BYTES_MAX as u64));
+    let mut lines = beginning.split(b'\n').map_while(Result::ok);
+    lines.find_map(|line| Some(serde_json::from_slice::<DeliveryRecord>(&line).ok()?.time_ms))
 }
 
 /// Adds the matching records of one day. Returns whether the search should continue with the previous day.

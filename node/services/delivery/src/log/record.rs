@@ -130,6 +130,19 @@ pub enum AttemptResult {
     Expired,
 }
 
+impl LoggedOutcome {
+    /// The word by which `holdfast trace` shows and selects this outcome.
+    #[must_use]
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Accepted { .. } | Self::Queued { .. } => "accepted",
+            Self::Attempted { result, .. } => result.name(),
+            Self::Refused { .. } => "refused",
+            Self::Deferred { .. } => "deferred",
+        }
+    }
+}
+
 impl AttemptResult {
     /// Every result, in the order of declaration.
     pub const ALL: [Self; 4] = [Self::Sent, Self::Deferred, Self::Failed, Self::Expired];

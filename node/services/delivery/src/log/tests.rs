@@ -266,3 +266,30 @@ proptest! {
         prop_assert_eq!(read, expected);
     }
 }
+
+#[tokio::test]
+async fn search_filters_by_time_and_outcome_and_reports_where_the_log_begins() {
+    let dir = tempfile::tempdir().unwrap();
+    let log = open(&dir);
+    assert_eq!(log.search(Query::new("", 9)).await.unwrap().begins_ms, None);
+    for number in [0, DAY_MS, DAY_MS + 1, 2 * DAY_MS] {
+        log.record(record(number, "bob@example.org"));
+    }
+    log.flush().await;
+    let search = async |since_ms, before_ms, outcome: &str| {
+        let filter = cluster_config::admin::TraceFilter {
+            since_ms: Some(TUESDAY_MS + since_ms),
+            before_ms: Some(TUESDAY_MS + before_ms),
+            outcomes: vec![outcome.to_owned()],
+        };
+        let found = log.search(Query::new("", 9).with_filter(filter)).await.unwrap();
+        assert_eq!(found.begins_ms, Some(TUESDAY_MS));
+        Vec::from_iter(found.records.iter().map(|record| record.time_ms - TUESDAY_MS))
+    };
+    assert_eq!(search(DAY_MS, 2 * DAY_MS, "accepted").await, [DAY_MS + 1, DAY_MS]);
+    assert_eq!(
+        search(DAY_MS + 1, 2 * DAY_MS + 1, "accepted").await,
+        [2 * DAY_MS, DAY_MS + 1]
+    );
+    assert!(search(0, 3 * DAY_MS, "refused").await.is_empty());
+}

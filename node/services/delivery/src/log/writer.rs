@@ -164,7 +164,7 @@ fn open_day(path: &Path) -> io::Result<File> {
     Ok(file)
 }
 
-fn day_at(time_ms: u64) -> Date {
+pub(super) fn day_at(time_ms: u64) -> Date {
     let time = i64::try_from(time_ms)
         .ok()
         .and_then(|ms| Timestamp::from_millisecond(ms).ok());

@@ -45,7 +45,7 @@ use self::opener::ShelfOpener;
 pub use self::opener::state_machine_for;
 use self::scrub::ScrubState;
 pub use self::set::Shelves;
-use self::space::Watermarks;
+use self::space::{Space, Watermarks};
 pub use self::space::{bytes_before_early_purge, free_bytes};
 pub use self::supervisor::ShelfSnapshot;
 use self::supervisor::{ShelfSupervisor, SupervisorCommand};
@@ -291,6 +291,8 @@ impl ShelfHandle {
             free_bytes: status.space.map(|space| space.free),
             total_bytes: status.space.map(|space| space.total),
             scrubbed_ms: self.scrubs.ended_ms(),
+            used_percent: status.space.and_then(Space::used_percent),
+            is_filling_up: status.space_level > FreeSpaceClass::Enough,
         }
     }
 }

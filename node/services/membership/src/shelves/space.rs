@@ -30,6 +30,12 @@ impl Space {
         })
     }
 
+    /// Returns the usage as `df` shows it: relative to the space that this process may use, and rounded up.
+    pub(super) fn used_percent(self) -> Option<u8> {
+        let usable = u128::from(self.used) + u128::from(self.free);
+        (usable > 0).then(|| u8::try_from((u128::from(self.used) * 100).div_ceil(usable)).unwrap_or(100))
+    }
+
     fn usage_reaches(self, permille: u32) -> bool {
         let (used, usable) = (u128::from(self.used), u128::from(self.used) + u128::from(self.free));
         usable > 0 && used * 1_000 >= usable * u128::from(permille)

@@ -339,7 +339,7 @@ impl ShelfSupervisor {
                 let reason = self.status.borrow().reason.clone();
                 match reason.is_empty() {
                     true => (Event::Opened, reason),
-                    false => (Event::Opened, format!("it is back after this: {reason}")),
+                    false => (Event::Opened, format!("recovered from: {reason}")),
                 }
             }
             ActionResult::RetireFinished(Ok(())) => (Event::ReplicasRetired, self.status.borrow().reason.clone()),

@@ -39,6 +39,10 @@ pub enum EventKind {
     DkimChanged,
     /// A node does not use one of its sender addresses.
     SenderUnfit,
+    /// A node cannot send mail through a smarthost, or reaches no MX host.
+    RouteFailed,
+    /// A node can send mail by that route again.
+    RouteBack,
     /// A filter host returns no verdicts to a node.
     FilterFailed,
     /// A filter host returns verdicts again.
@@ -130,6 +134,8 @@ impl EventKind {
         Self::CertificateFailed,
         Self::DkimChanged,
         Self::SenderUnfit,
+        Self::RouteFailed,
+        Self::RouteBack,
         Self::FilterFailed,
         Self::FilterBack,
         Self::BackupFailed,
@@ -187,6 +193,8 @@ impl EventKind {
             Self::CertificateFailed => "certificate-failed",
             Self::DkimChanged => "dkim-changed",
             Self::SenderUnfit => "sender-unfit",
+            Self::RouteFailed => "route-failed",
+            Self::RouteBack => "route-back",
             Self::FilterFailed => "filter-failed",
             Self::FilterBack => "filter-back",
             Self::BackupFailed => "backup-failed",
@@ -224,8 +232,13 @@ impl EventKind {
         }
     }
 
+    /// Looks up a kind by its machine-readable name. Returns `None` for a kind of a newer release.
+    pub fn from_name(name: &str) -> Option<Self> {
+        Self::ALL.iter().copied().find(|kind| kind.as_str() == name)
+    }
+
     /// Whether the event reports a problem.
-    pub(crate) fn is_problem(self) -> bool {
+    pub fn is_problem(self) -> bool {
         matches!(
             self,
             Self::NodeSilent
@@ -238,6 +251,7 @@ impl EventKind {
                 | Self::ReloadFailed
                 | Self::CertificateFailed
                 | Self::SenderUnfit
+                | Self::RouteFailed
                 | Self::FilterFailed
                 | Self::BackupFailed
                 | Self::BackupGap

@@ -10,23 +10,24 @@ use std::ops::ControlFlow::{self, Break, Continue};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use cluster_config::{Listener, Smarthost, SmarthostTls};
+use cluster_config::{Listener, Smarthost};
 use futures::future::join_all;
-use mail_model::{Domain, Host, StatusCode};
-use metrics::counter;
+use mail_model::{Host, StatusCode};
 use rand::seq::SliceRandom;
 use smtp_wire::client::{Envelope, Failure, Outcome};
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::Inner;
-use super::connection::{Connection, ConnectionParams, Connector, Via, is_expired};
+use super::connection::{Connection, ConnectionParams, Via, is_expired};
+use super::endpoint::Endpoint;
 use super::error::{ConnectionError, local_result, refusal_result, remote_result, unmet_requirement};
+use super::health::RouteError;
 use super::limits::{ADDRESSES_TRIED_MAX, DEFER_DELAY_MIN, SERVERS_TRIED_MAX};
 use super::routes::MxHost;
-use super::scheduler::{HostLimits, Lease, LeaseDenied};
+use super::scheduler::{Lease, LeaseDenied};
 use super::tls::TlsRequirement;
-use crate::message::{Attempt, ClaimedMessage, NotTried, Protection, Remote, Verdict};
+use crate::message::{Attempt, ClaimedMessage, NotTried, Protection, Verdict};
 
 struct DeliveryAttempt<'a> {
     client: &'a Inner,
@@ -42,16 +43,10 @@ struct DeliveryAttempt<'a> {
     servers_tried: usize,
     /// The retry delay, if the next host cannot be tried now.
     retry_after: Option<Duration>,
+    /// Whether the current smarthost, or any MX host, was usable. A success overrides the failures of other addresses.
+    route_result: Option<Result<(), RouteError>>,
     /// Whether a transaction is open. The outcome of an open transaction is awaited even after the claim has expired.
     in_transaction: &'a AtomicBool,
-}
-
-/// One address of one host.
-struct Endpoint<'a> {
-    address: SocketAddr,
-    params: ConnectionParams,
-    helo: &'a Domain,
-    smarthost: Option<&'a Smarthost>,
 }
 
 /// The result of using one connection.
@@ -74,6 +69,7 @@ pub(super) async fn attempt_delivery(client: &Inner, message: &ClaimedMessage) -
         addresses_tried: 0,
         servers_tried: 0,
         retry_after: None,
+        route_result: None,
         in_transaction: &in_transaction,
     };
     let claim_expired = async {
@@ -103,7 +99,13 @@ impl<'a> DeliveryAttempt<'a> {
     async fn run(&mut self) -> ControlFlow<()> {
         let smarthosts = Vec::from_iter(self.client.config.smarthosts_for(&self.message.host));
         match smarthosts.is_empty() {
-            true => self.deliver_via_mx().await,
+            true => {
+                let flow = self.deliver_via_mx().await;
+                if let Some(result) = self.route_result.take() {
+                    self.client.health.record_mx(&self.message.host, result);
+                }
+                flow
+            }
             false => self.deliver_via_smarthosts(smarthosts).await,
         }
     }
@@ -129,38 +131,28 @@ impl<'a> DeliveryAttempt<'a> {
     }
 
     async fn deliver_via_smarthosts(&mut self, smarthosts: Vec<&'a Smarthost>) -> ControlFlow<()> {
-        let Inner {
-            config,
-            routes,
-            service_name,
-            ..
-        } = self.client;
+        let Inner { config, health, .. } = self.client;
         for smarthost in smarthosts {
-            let addresses = match &smarthost.host {
-                Host::Literal(address) => Ok(vec![*address]),
-                Host::Domain(name) => routes.smarthost_addresses(name).await,
-            };
             let index = config.smarthosts.iter().take_while(|other| *other != smarthost).count();
-            for address in addresses
-                .map_err(|attempt| self.record_for_all(&attempt))
-                .unwrap_or_default()
-            {
-                let tls_requirement = match smarthost.tls {
-                    SmarthostTls::Starttls | SmarthostTls::Implicit => TlsRequirement::Verified,
-                    SmarthostTls::Optional => TlsRequirement::Opportunistic,
-                };
-                let (name, via) = (smarthost.name(), Via::Smarthost(index));
-                let endpoint = Endpoint {
-                    address: SocketAddr::new(address, smarthost.port),
-                    params: ConnectionParams {
-                        name,
-                        tls_requirement,
-                        via,
-                    },
-                    helo: service_name,
-                    smarthost: Some(smarthost),
-                };
-                self.try_endpoint(&endpoint).await?;
+            let flow = self.try_smarthost(index).await;
+            if let Some(result) = self.route_result.take() {
+                health.record_smarthost(index, smarthost, result);
+            }
+            flow?;
+        }
+        Continue(())
+    }
+
+    async fn try_smarthost(&mut self, index: usize) -> ControlFlow<()> {
+        match Endpoint::of_smarthost(self.client, index).await {
+            Ok(endpoints) => {
+                for endpoint in &endpoints {
+                    self.try_endpoint(endpoint).await?;
+                }
+            }
+            Err(attempt) => {
+                self.route_result = Some(Err(RouteError::Connection(attempt.text.clone())));
+                self.record_for_all(&attempt);
             }
         }
         Continue(())
@@ -271,18 +263,8 @@ impl<'a> DeliveryAttempt<'a> {
 
     async fn try_endpoint(&mut self, endpoint: &Endpoint<'_>) -> ControlFlow<()> {
         let client = self.client;
-        let host_limits = HostLimits {
-            connections_max: endpoint
-                .smarthost
-                .map_or(client.mx_connections, |_| client.smarthost_connections),
-            is_default_smarthost: endpoint.smarthost.is_some_and(|smarthost| smarthost.domains.is_empty()),
-        };
         loop {
-            match client
-                .scheduler
-                .lease(endpoint.address, &endpoint.params, host_limits)
-                .await
-            {
+            match endpoint.lease(client).await {
                 Ok(_) if is_expired(&self.message.claim_expiry) => return Break(()),
                 // Boxed, so that the futures of thousands of waiting messages stay small.
                 Ok(lease) => {
@@ -317,7 +299,7 @@ impl<'a> DeliveryAttempt<'a> {
             let is_reused = reused.is_some();
             let mut connection = match reused.take() {
                 Some(connection) => connection,
-                None => match self.open(endpoint, &mut lease).await {
+                None => match endpoint.open(self.client, &mut lease).await {
                     Ok(connection) => connection,
                     Err(error) => {
                         if lease.record_failure(&error) {
@@ -341,40 +323,29 @@ impl<'a> DeliveryAttempt<'a> {
                     self.record_for_all(&endpoint.with_remote(error.attempt.clone(), connection.protection()));
                     // Any other interruption may have been caused by this one message.
                     if is_rejected {
+                        self.route_result
+                            .get_or_insert(Err(RouteError::Transaction(error.attempt.text.clone())));
                         lease.record_failure(&error);
                     }
                 }
-                SessionResult::Answered if connection.is_reusable() => lease.return_to_pool(connection),
-                SessionResult::Answered => {}
+                SessionResult::Answered => {
+                    self.route_result = Some(self.login_demand().map_or(Ok(()), Err));
+                    if connection.is_reusable() {
+                        lease.return_to_pool(connection);
+                    }
+                }
             }
             self.servers_tried += 1;
             return Break(());
         }
     }
 
-    async fn open(
-        &self,
-        endpoint: &Endpoint<'_>,
-        lease: &mut Lease<'_, Connection>,
-    ) -> Result<Connection, ConnectionError> {
-        let connector = Connector {
-            address: endpoint.address,
-            params: &endpoint.params,
-            helo: endpoint.helo,
-            smarthost: endpoint.smarthost,
-            tls: &self.client.tls,
-            tokens: &self.client.tokens,
-        };
-        let opened = Box::pin(connector.open(&mut lease.work_permit)).await;
-        match &opened {
-            Ok(connection) => {
-                lease.record_opened();
-                counter!("holdfast_outbound_connections_total", "protection" => connection.protection().name())
-            }
-            Err(error) => counter!("holdfast_outbound_connection_failures_total", "cause" => error.cause.name()),
-        }
-        .increment(1);
-        opened
+    /// Returns an error if the server has replied to every recipient that a login or TLS is required (RFC 4954 6).
+    fn login_demand(&self) -> Option<RouteError> {
+        let is_demand = |attempt: &&Attempt| attempt.is_reply && attempt.text.starts_with("530");
+        let demands = self.attempts.iter().map(|attempt| attempt.as_ref().filter(is_demand));
+        let first = *demands.collect::<Option<Vec<_>>>()?.first()?;
+        Some(RouteError::Transaction(first.text.clone()))
     }
 
     /// Offers the message for all pending recipients, in as many transactions as the server requires.
@@ -497,6 +468,9 @@ impl<'a> DeliveryAttempt<'a> {
     /// Records a failure to open a connection. A smarthost that accepts no mail is a misconfiguration that the administrator can
     /// correct, so that case only defers.
     fn record_open_failure(&mut self, endpoint: &Endpoint<'_>, error: ConnectionError) {
+        if self.route_result != Some(Ok(())) {
+            self.route_result = Some(Err(RouteError::from(&error)));
+        }
         match error.as_no_mail().filter(|_| endpoint.smarthost.is_none()) {
             Some(no_mail) => self.permanent_failure = Some(endpoint.with_remote(no_mail, Protection::Clear)),
             None => self.record_for_all(&endpoint.with_remote(error.attempt, Protection::Clear)),
@@ -513,17 +487,6 @@ impl<'a> DeliveryAttempt<'a> {
             StatusCode(5, 4, 6),
             format!("mail for {} would come back to this site", self.message.host),
         )
-    }
-}
-
-impl Endpoint<'_> {
-    fn with_remote(&self, attempt: Attempt, protection: Protection) -> Attempt {
-        let remote = Some(Remote {
-            name: self.params.name.clone(),
-            address: self.address.ip(),
-            protection,
-        });
-        Attempt { remote, ..attempt }
     }
 }
 

@@ -104,6 +104,17 @@ pub(super) const POLICY_TTL_MAX: Duration = Duration::from_secs(31_557_600);
 /// Maximum number of policies that a node caches. The least recently fetched policy is evicted.
 pub(super) const POLICIES_CACHED_MAX: usize = 16_384;
 
+/// Interval at which a node looks for routes that have failed or recovered.
+pub(super) const ROUTE_CHECK_INTERVAL: Duration = Duration::from_secs(2);
+/// Interval between probes of a smarthost that cannot be reached.
+pub(super) const SMARTHOST_PROBE_INTERVAL: Duration = Duration::from_secs(30);
+/// Interval between probes of a smarthost that refuses the login. More frequent failures may get the account locked.
+pub(super) const LOGIN_PROBE_INTERVAL: Duration = Duration::from_mins(5);
+/// Direct delivery counts as failing once this many domains in a row were unreachable.
+pub(super) const UNREACHABLE_DOMAINS_MIN: usize = 3;
+/// How long an unreachable domain counts towards that number.
+pub(super) const UNREACHABLE_DOMAIN_TTL: Duration = Duration::from_hours(2);
+
 const _: () = assert!(
     FAILED_HOST_TRIALS_MAX < TRIAL_CONNECTIONS_MAX && TRIAL_CONNECTIONS_MAX + WORK_PERMITS_MAX < CONNECTIONS_MAX
 );
@@ -128,5 +139,6 @@ mail_model::limits_table!("node: courier":
     ROUTE_TTL_MIN as "ROUTE_KEPT_MIN", ROUTE_TTL_MAX as "ROUTE_KEPT_MAX", ROUTES_CACHED_MAX as "ROUTES_KEPT_MAX",
     POLICY_BYTES_MAX, POLICY_HOSTS_MAX, POLICY_FETCH_TIMEOUT as "POLICY_WITHIN", POLICY_FETCHES_MAX,
     POLICY_REFRESH_INTERVAL as "POLICY_REFRESHED_AFTER", POLICY_RETRY_DELAY as "POLICY_RETRY_AFTER",
-    POLICY_TTL_MAX as "POLICY_KEPT_MAX", POLICIES_CACHED_MAX as "POLICIES_KEPT_MAX",
+    POLICY_TTL_MAX as "POLICY_KEPT_MAX", POLICIES_CACHED_MAX as "POLICIES_KEPT_MAX", ROUTE_CHECK_INTERVAL,
+    SMARTHOST_PROBE_INTERVAL, LOGIN_PROBE_INTERVAL, UNREACHABLE_DOMAINS_MIN, UNREACHABLE_DOMAIN_TTL,
 );

@@ -6,8 +6,9 @@
 //! | `attempt` | one delivery attempt: which host to try next, and which result to report |
 //! | `routes`, `sts`, `ttl_cache` | DNS and MTA-STS lookups for a domain, and their cache |
 //! | `scheduler` | which message gets a connection, and when |
-//! | `connection`, `tls`, `dane` | one connection, and the checks of its certificate |
+//! | `endpoint`, `connection`, `tls`, `dane` | one connection, and the checks of its certificate |
 //! | `tokens` | access tokens for a smarthost |
+//! | `health`, `route_watch` | which routes fail, and their probes |
 //!
 //! Invariants
 //! - A recipient fails permanently only on a host's 5xx reply to the message, a missing server capability, 521 from every MX
@@ -19,8 +20,11 @@
 mod attempt;
 mod connection;
 mod dane;
+mod endpoint;
 mod error;
+mod health;
 pub mod limits;
+mod route_watch;
 mod routes;
 mod scheduler;
 mod sts;
@@ -40,7 +44,9 @@ use net::resolver::Resolver;
 use node_base::worker::Worker;
 
 use self::connection::Connection;
+pub use self::health::RouteHealth;
 use self::limits::{EVICTION_INTERVAL, HOST_CONNECTIONS_MAX};
+pub use self::route_watch::RouteWatch;
 use self::routes::Routes;
 use self::scheduler::Scheduler;
 use self::tls::Tls;
@@ -59,6 +65,7 @@ struct Inner {
     /// The EHLO name for MX hosts, if this node is a sender.
     helo: Option<Domain>,
     fitness: Fitness,
+    health: RouteHealth,
     routes: Routes,
     tls: Tls,
     /// The token cache of each smarthost, in the order of the cluster file.
@@ -72,7 +79,13 @@ struct Inner {
 
 impl SmtpClient {
     /// Creates the client for `node`. Returns `None` if outbound mail is not configured. Blocks while it reads files.
-    pub fn new(cluster: &ClusterConfig, node: &NodeConfig, resolver: Resolver, fitness: Fitness) -> Option<Self> {
+    pub fn new(
+        cluster: &ClusterConfig,
+        node: &NodeConfig,
+        resolver: Resolver,
+        fitness: Fitness,
+        health: RouteHealth,
+    ) -> Option<Self> {
         let config = cluster.outbound.clone()?;
         describe_metrics();
         let share = |node_count: usize| (HOST_CONNECTIONS_MAX / node_count.max(1)).max(1);
@@ -83,6 +96,7 @@ impl SmtpClient {
             service_name: cluster.service.names[0].clone(),
             helo: node.sender.as_ref().map(|sender| sender.helo.clone()),
             fitness,
+            health,
             routes: Routes::new(cluster, node, resolver, tls.clone()),
             tls,
             scheduler: Scheduler::new(),

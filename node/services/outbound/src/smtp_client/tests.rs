@@ -30,6 +30,7 @@ use super::*;
 use crate::message::{Content, Form, Verdict};
 
 mod oauth;
+mod route_health;
 
 /// A CA.
 pub(super) struct Authority(CertifiedIssuer<'static, KeyPair>);
@@ -252,7 +253,14 @@ impl Site {
         );
         let config = ClusterConfig::parse(&self.dir.path().join("cluster.toml"), &text).unwrap();
         let resolver = Resolver::new(&[resolver(records).await]);
-        SmtpClient::new(&config, &config.nodes[0], resolver, Fitness::default()).unwrap()
+        SmtpClient::new(
+            &config,
+            &config.nodes[0],
+            resolver,
+            Fitness::default(),
+            RouteHealth::default(),
+        )
+        .unwrap()
     }
 }
 

@@ -15,8 +15,8 @@ use replication::ProposeError;
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-use super::{AccountPageState, Action, Fields, Notice, Page, SignedIn, refusal};
-use crate::limits::{ACCOUNT_CHANGE_TIMEOUT, APP_PASSWORD_LIST_TIMEOUT};
+use super::{AccountPageState, Action, Fields, Notice, Overview, Page, SignedIn, refusal};
+use crate::limits::{ACCOUNT_CHANGE_TIMEOUT, ACCOUNT_OVERVIEW_TIMEOUT, APP_PASSWORD_LIST_TIMEOUT};
 
 /// Administrators search their logs for these lines, so the target must not change.
 const TARGET: &str = "node::web::account::change";
@@ -36,7 +36,7 @@ impl Owner {
     /// Performs the form's action, and renders the account's new state.
     pub(super) async fn serve(self, fields: Fields) -> Page {
         let result = match fields.action {
-            Action::Show => return self.page(None, Some(self.account.clone())),
+            Action::Show => return self.page(None, Some(self.account.clone())).await,
             Action::ChangePassword => self.change_password(fields.new, &fields.again).await,
             Action::Make | Action::TakeBack if !self.has_app_passwords => Err(refusal_notice(
                 "App passwords come when your administrator runs holdfast upgrade finish.",
@@ -51,12 +51,15 @@ impl Owner {
             .ok()
             .and_then(Result::ok)
             .flatten();
-        self.page(Some(notice), account)
+        self.page(Some(notice), account).await
     }
 
     /// Renders the page. Without an account, the notice appears above the sign-in form.
-    fn page(&self, notice: Option<Notice>, account: Option<Account>) -> Page {
+    async fn page(&self, notice: Option<Notice>, account: Option<Account>) -> Page {
+        let overview = Box::pin(Overview::read(&self.state.context, self.user.account, &self.account));
+        let overview = timeout(ACCOUNT_OVERVIEW_TIMEOUT, overview).await.ok().flatten();
         let signed_in = account.map(|account| SignedIn {
+            overview,
             has_app_passwords: self.has_app_passwords,
             rows: Vec::from_iter(account.app_passwords.into_iter().map(|app| self.state.row(app))),
         });

@@ -29,7 +29,13 @@ async fn post_from(site: &str, services: &TestServices, password: &str, fields: 
         screening: services.screening.clone(),
         settings: services.delivery.settings.clone(),
     };
-    let routes: Router = routes(Arc::new(context), true);
+    let site = cluster_config::SiteConfig {
+        name: Some("<Lab>".to_owned()),
+        contact: Some("Room 12".to_owned()),
+        logo: None,
+    };
+    let branding = Branding::load(&site, &context.settings.host);
+    let routes: Router = routes(Arc::new(context), branding, true);
     let response = TowerToHyperService::new(routes).call(request.unwrap()).await.unwrap();
     let status = response.status().as_u16();
     let body = to_bytes(response.into_body(), usize::MAX).await.unwrap();
@@ -170,4 +176,14 @@ fn without_sec_fetch_site_the_origin_has_to_be_this_host() {
             "{origin:?}"
         );
     }
+}
+
+#[tokio::test]
+async fn page_shows_the_site_and_the_usage_before_the_forms() {
+    let node = node_testing::node_with_outbound(1).await;
+    let response = post(&node.services, "demo", "").await;
+    for part in ["Your account at &#60;Lab&#62;", "Room 12", "0 B used, no limit"] {
+        assert_response(&response, 200, part);
+    }
+    assert!(response.1.find("Forwarding") < response.1.find("Change your password"));
 }

@@ -129,7 +129,7 @@ fn explain_status(StatusCode(class, subject, detail): StatusCode) -> Option<&'st
 }
 
 /// Reduces untrusted text to one short line, without control characters or bidirectional overrides.
-pub(super) fn one_line(text: &str) -> String {
+pub(in crate::write) fn one_line(text: &str) -> String {
     let text = &text[..text.floor_char_boundary(DSN_QUOTED_TEXT_BYTES_MAX)];
     let is_separator = |letter: char| {
         letter.is_control()
@@ -141,7 +141,7 @@ pub(super) fn one_line(text: &str) -> String {
 }
 
 /// Wraps a line at spaces.
-pub(super) fn wrapped(text: &str) -> Vec<String> {
+pub(in crate::write) fn wrapped(text: &str) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for word in text.split(' ') {
         match lines.last_mut() {

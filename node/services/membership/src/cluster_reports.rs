@@ -3,26 +3,31 @@
 use std::sync::Arc;
 
 use anyhow::Context;
+use cluster_config::NodeConfig;
 use cluster_config::admin::{GetNode, NodeReport};
-use cluster_config::{ClusterConfig, NodeConfig};
 use futures::future::join_all;
 use inspect::cluster_status::ClusterStatus;
-use membership::context::{NodeContext, ReportFn};
-use membership::node_calls::NodeCalls;
 use tokio::time::timeout;
 
-use super::limits::NODE_REPORT_TIMEOUT;
+use crate::context::{NodeContext, ReportFn};
+use crate::limits::NODE_REPORT_TIMEOUT;
+use crate::node_calls::NodeCalls;
 
-/// Collects the reports of all nodes.
-pub(super) struct Reports {
-    pub(super) node: Arc<NodeContext>,
-    pub(super) local_report: ReportFn,
-    pub(super) calls: NodeCalls,
+/// Collects the reports of all nodes. Cheap to clone.
+#[derive(Clone)]
+pub struct ClusterReports {
+    /// This node.
+    pub node: Arc<NodeContext>,
+    /// Builds this node's own report.
+    pub local_report: ReportFn,
+    /// Calls the other nodes.
+    pub calls: NodeCalls,
 }
 
-impl Reports {
-    /// Returns the current status of `cluster`, from the reports of its nodes.
-    pub(super) async fn status(&self, cluster: &ClusterConfig) -> ClusterStatus {
+impl ClusterReports {
+    /// Returns the current status of the cluster, as this node sees it.
+    pub async fn status(&self) -> ClusterStatus {
+        let cluster = self.node.cluster();
         let answers = join_all(cluster.nodes.iter().map(|node| self.node_report(node))).await;
         ClusterStatus::from_reports(answers, cluster.groups)
     }

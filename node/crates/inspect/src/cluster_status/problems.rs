@@ -1,0 +1,281 @@
+//! Derives the list of problems from the status of a cluster.
+//!
+//! Invariants
+//! - A cluster that is not [healthy](ClusterStatus::is_healthy) has at least one problem. The other problems block no restart,
+//!   because a restart may be their remedy.
+//! - One cause is one problem, however many nodes report it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use cluster_config::admin::{NodeReport, RouteFailure, ShelfRow, ShelfState, group_list};
+use cluster_config::compare::{TableDigests, differing_tables};
+
+use super::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
+use crate::problem::{Problem, ProblemKind as Kind};
+
+/// The problems that only the nodes' reports show.
+pub(super) fn from_reports(reports: &[&NodeReport]) -> Vec<Problem> {
+    let mut problems = failing_routes(reports);
+    problems.extend(reports.iter().filter_map(|report| invalid_file(report)));
+    problems.extend(differing_files(reports));
+    problems
+}
+
+/// The problems that `status` shows.
+pub(super) fn from_status(status: &ClusterStatus) -> Vec<Problem> {
+    let mut problems = Vec::from_iter(no_leader(status));
+    for node in &status.nodes {
+        problems.extend(node_problem(node, status));
+        problems.extend(node.shelves.iter().filter_map(|shelf| shelf_problem(&node.name, shelf)));
+    }
+    if !problems.iter().any(|problem| problem.kind <= Kind::ShelfDown) {
+        problems.extend(missing_replicas(status));
+    }
+    problems.extend(placement_problems(status));
+    problems.extend(failing_filters(status));
+    problems.extend(service_problems(status));
+    problems
+}
+
+fn no_leader(status: &ClusterStatus) -> Option<Problem> {
+    let leaderless = status.groups.iter().filter(|group| group.leader.is_none());
+    let groups = Vec::from_iter(leaderless.map(|group| group.group));
+    let effect = match groups[..] {
+        [] => return None,
+        [0] => "accounts and settings cannot be changed",
+        _ => "the mailboxes there cannot be opened",
+    };
+    let affected = match groups.len() {
+        count if count > 1 && count == status.groups.len() => "any group".to_owned(),
+        _ => group_list(groups),
+    };
+    let description = format!("there is no leader in {affected}, so {effect}");
+    Some(Problem::new(
+        Kind::NoLeader,
+        "",
+        &description,
+        "bring back the nodes and shelves that are down",
+    ))
+}
+
+fn node_problem(node: &NodeStatus, status: &ClusterStatus) -> Option<Problem> {
+    let (name, reason) = (&node.name, node.reason.as_ref()?);
+    let needed = &status.survival.service.nodes_not;
+    let caution = match needed.is_empty() || !status.all_groups_have_leader() {
+        true => String::new(),
+        false => format!(". Meanwhile, do not stop {}", needed.join(" or ")),
+    };
+    let (kind, description, advice) = match node.state {
+        NodeState::Down => (
+            Kind::NodeDown,
+            format!("node {name} is down ({reason})"),
+            format!("run journalctl -u holdfast-node@{name} on its machine{caution}"),
+        ),
+        NodeState::Isolated => (
+            Kind::NodeDown,
+            format!("node {name} is isolated ({reason})"),
+            format!("repair its network{caution}"),
+        ),
+        NodeState::Up => (
+            Kind::NodeFault,
+            format!("node {name}: {reason}"),
+            "holdfast events has the details".to_owned(),
+        ),
+    };
+    Some(Problem::new(kind, name, &description, &advice))
+}
+
+fn shelf_problem(node: &str, shelf: &ShelfRow) -> Option<Problem> {
+    let name = format!("{node}/{}", shelf.name);
+    let reason = shelf.reason.as_ref().map(|reason| format!(" ({reason})"));
+    let (reason, explain) = (reason.unwrap_or_default(), format!("run holdfast shelf explain {name}"));
+    let (kind, description, advice) = match (shelf.state, shelf.used_percent) {
+        (state, _) if !state.is_in_use() => (
+            Kind::ShelfDown,
+            format!("shelf {name} is not in use: {}{reason}", state.as_str()),
+            explain,
+        ),
+        (_, Some(percent)) if shelf.is_filling_up => (
+            Kind::ShelfFilling,
+            format!("shelf {name} is {percent}% full"),
+            "free space on its file system, or add a shelf".to_owned(),
+        ),
+        (ShelfState::Suspect, _) => (
+            Kind::ShelfRestricted,
+            format!("shelf {name} is on probation{reason}"),
+            format!("if the cause is fixed, holdfast shelf trust {name} ends that now"),
+        ),
+        _ if shelf.reason.is_some() => (
+            Kind::ShelfRestricted,
+            format!("shelf {name} is restricted{reason}"),
+            explain,
+        ),
+        _ => return None,
+    };
+    Some(Problem::new(kind, &name, &description, &advice))
+}
+
+fn missing_replicas(status: &ClusterStatus) -> Option<Problem> {
+    let is_short = |group: &&GroupStatus| {
+        group.is_under_replicated() || group.replicas.iter().any(|replica| replica.state == ReplicaState::Down)
+    };
+    let groups = Vec::from_iter(status.groups.iter().filter(is_short).map(|group| group.group));
+    (!groups.is_empty()).then(|| {
+        let description = format!("replicas of {} are down or still being built", group_list(groups));
+        Problem::new(
+            Kind::ReplicasMissing,
+            "",
+            &description,
+            "holdfast plan show has the progress",
+        )
+    })
+}
+
+fn placement_problems(status: &ClusterStatus) -> Vec<Problem> {
+    let advice = "give each node a healthy shelf with free space";
+    let weakened = status.weakened.iter();
+    let weakened = weakened.map(|weakness| Problem::new(Kind::Weakened, &weakness.node, &weakness.reason, advice));
+    let resizing = status.resizing.iter().map(|resizing| {
+        Problem::new(
+            Kind::Resizing,
+            "",
+            &resizing.pending.join(", and "),
+            "holdfast plan show has the progress",
+        )
+    });
+    weakened.chain(resizing).collect()
+}
+
+/// Names nodes in a sentence: "node n1", "nodes n1, n2".
+fn node_list(nodes: &[&str]) -> String {
+    let noun = if nodes.len() == 1 { "node" } else { "nodes" };
+    format!("{noun} {}", nodes.join(", "))
+}
+
+fn failing_filters(status: &ClusterStatus) -> Vec<Problem> {
+    let mut failures: BTreeMap<(&str, &str), (Vec<&str>, String)> = BTreeMap::new();
+    for row in &status.filters {
+        if let Some(failure) = row.describe_problem(&status.filters) {
+            let (nodes, _) = failures
+                .entry((&row.filter, &row.host))
+                .or_insert((Vec::new(), failure));
+            nodes.push(&row.node);
+        }
+    }
+    let problem = |((filter, host), (nodes, failure)): ((&str, &str), (Vec<&str>, String))| {
+        let description = format!("filter {filter} at {host} fails for {} ({failure})", node_list(&nodes));
+        Problem::new(
+            Kind::FilterFailing,
+            &format!("{filter} {host}"),
+            &description,
+            "restart or repair the filter",
+        )
+    };
+    failures.into_iter().map(problem).collect()
+}
+
+fn service_problems(status: &ClusterStatus) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    for (kind, sentences, advice) in [
+        (Kind::Backup, &status.backup, "holdfast backup status has the details"),
+        (
+            Kind::Sending,
+            &status.sending,
+            "holdfast dns check shows what the DNS lacks",
+        ),
+        (
+            Kind::Screening,
+            &status.screening,
+            "check [inbound] in the cluster file",
+        ),
+    ] {
+        problems.extend(
+            sentences
+                .iter()
+                .map(|sentence| Problem::new(kind, "", sentence, advice)),
+        );
+    }
+    for row in &status.certificates {
+        let validity = match row.end_ms {
+            Some(end_ms) => format!("has one until {} UTC", crate::amounts::time(end_ms)),
+            None => "has none".to_owned(),
+        };
+        let failure = row.failure.as_deref().unwrap_or_default();
+        let description = format!("{} {validity}, and gets no new one: {failure}", row.name);
+        let advice = "fix the cause, then run holdfast certificate renew";
+        problems.push(Problem::new(Kind::Certificate, &row.name, &description, advice));
+    }
+    for row in &status.held {
+        let (sender, count) = (row.charged_to.as_str(), row.deliveries);
+        let (subject, description, advice) = match row.is_restored {
+            true => (
+                "",
+                format!("mail to {count} recipients waits since the cluster was restored"),
+                "run holdfast queue list --reason restored",
+            ),
+            false => (
+                sender,
+                format!("{sender} has used up its allowance, and mail to {count} recipients waits"),
+                "holdfast events says what to do",
+            ),
+        };
+        problems.push(Problem::new(Kind::MailHeld, subject, &description, advice));
+    }
+    problems
+}
+
+fn failing_routes(reports: &[&NodeReport]) -> Vec<Problem> {
+    let mut failures: BTreeMap<Option<&str>, (Vec<&str>, &str)> = BTreeMap::new();
+    for report in reports {
+        for route in &report.failing_routes {
+            let (nodes, _) = failures
+                .entry(route.smarthost.as_deref())
+                .or_insert((Vec::new(), &route.error));
+            nodes.push(&report.node);
+        }
+    }
+    let problem = |(smarthost, (nodes, error)): (Option<&str>, (Vec<&str>, &str))| {
+        let route = RouteFailure::describe_route(smarthost);
+        let advice = match smarthost {
+            Some(_) => "check that server, and its entry in the cluster file",
+            None => "check that outgoing port 25 is open, or use a smarthost",
+        };
+        let description = format!("{} cannot send mail {route} ({error})", node_list(&nodes));
+        Problem::new(Kind::RouteFailing, smarthost.unwrap_or_default(), &description, advice)
+    };
+    failures.into_iter().map(problem).collect()
+}
+
+fn invalid_file(report: &NodeReport) -> Option<Problem> {
+    let (node, error) = (&report.node, report.config.as_ref()?.error.as_ref()?);
+    let description = format!("node {node} could not start again with its cluster file ({error})");
+    let advice = "correct the file, or replace it with holdfast config apply";
+    Some(Problem::new(Kind::ConfigInvalid, node, &description, advice))
+}
+
+/// Compares only nodes of one release, because a default may change between releases.
+fn differing_files(reports: &[&NodeReport]) -> Option<Problem> {
+    let releases = BTreeSet::from_iter(reports.iter().map(|report| &report.version));
+    let description = releases.into_iter().find_map(|release| {
+        let states = || {
+            let same_release = reports.iter().filter(|report| report.version == *release);
+            same_release.filter_map(|report| Some((report.node.as_str(), report.config.as_ref()?)))
+        };
+        let running = describe_difference(states().map(|(node, state)| (node, &state.running)));
+        let on_disk = describe_difference(states().filter_map(|(node, state)| Some((node, state.on_disk.as_ref()?))));
+        let running = running.map(|difference| format!("the nodes run with different settings {difference}"));
+        running.or(on_disk.map(|difference| format!("the cluster files differ {difference}")))
+    })?;
+    let advice = "run holdfast config apply on the machine that has the right file";
+    Some(Problem::new(Kind::ConfigDiffers, "", &description, advice))
+}
+
+/// Returns text such as "in [outbound] (n1 versus n2, n3)", or `None` if all digests are equal.
+fn describe_difference<'r>(nodes: impl Iterator<Item = (&'r str, &'r TableDigests)>) -> Option<String> {
+    let mut variants: BTreeMap<&TableDigests, Vec<&str>> = BTreeMap::new();
+    nodes.for_each(|(node, digests)| variants.entry(digests).or_default().push(node));
+    let tables = differing_tables(&Vec::from_iter(variants.keys().copied()));
+    let tables = Vec::from_iter(tables.iter().map(|table| format!("[{table}]")));
+    let sides = BTreeSet::from_iter(variants.values().map(|nodes| nodes.join(", ")));
+    (!tables.is_empty()).then(|| format!("in {} ({})", tables.join(", "), Vec::from_iter(sides).join(" versus ")))
+}

@@ -1,0 +1,151 @@
+//! A problem that an administrator should look at. `holdfast status`, the web pages, the Nagios plugin, the metrics and the alert
+//! mail all show the same list of them.
+
+use std::fmt;
+
+use serde::{Serialize, Serializer};
+
+/// One problem.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub struct Problem {
+    /// What kind of problem it is. Problems sort by kind, the worst first.
+    pub kind: ProblemKind,
+    /// What is affected, such as a node or a shelf; empty for the whole cluster. It stays the same while the problem lasts, even if
+    /// the description changes.
+    pub subject: String,
+    /// What is wrong.
+    pub description: String,
+    /// What to do about it.
+    pub advice: String,
+}
+
+/// The kinds of problems, the worst first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ProblemKind {
+    /// A group accepts no changes. This is the only critical kind.
+    NoLeader,
+    /// A node does not answer, or most other nodes cannot reach it.
+    NodeDown,
+    /// A shelf is not in use.
+    ShelfDown,
+    /// A smarthost fails, or no MX host can be reached.
+    RouteFailing,
+    /// A filter host returns no verdicts.
+    FilterFailing,
+    /// A shelf is running out of space.
+    ShelfFilling,
+    /// A node has a problem with its clock, key, inventory or workers.
+    NodeFault,
+    /// A node's cluster file is invalid, so the node would not start again.
+    ConfigInvalid,
+    /// Nodes have different settings.
+    ConfigDiffers,
+    /// The backup fails or is late.
+    Backup,
+    /// A certificate order fails.
+    Certificate,
+    /// A sender address or a DKIM key cannot be used.
+    Sending,
+    /// A block list or a subscription does not work.
+    Screening,
+    /// Outgoing mail waits for an administrator.
+    MailHeld,
+    /// A shelf is on probation or drained.
+    ShelfRestricted,
+    /// Groups lack replicas although all nodes and shelves are up.
+    ReplicasMissing,
+    /// A node has several replicas of a group while another node has none.
+    Weakened,
+    /// `holdfast group resize` has not reached its goal yet.
+    Resizing,
+}
+
+impl ProblemKind {
+    /// All kinds.
+    pub const ALL: [Self; 18] = [
+        Self::NoLeader,
+        Self::NodeDown,
+        Self::ShelfDown,
+        Self::RouteFailing,
+        Self::FilterFailing,
+        Self::ShelfFilling,
+        Self::NodeFault,
+        Self::ConfigInvalid,
+        Self::ConfigDiffers,
+        Self::Backup,
+        Self::Certificate,
+        Self::Sending,
+        Self::Screening,
+        Self::MailHeld,
+        Self::ShelfRestricted,
+        Self::ReplicasMissing,
+        Self::Weakened,
+        Self::Resizing,
+    ];
+
+    /// The name in JSON and in metrics.
+    #[must_use]
+    pub fn as_str(self) -> &'static str {
+        self.names().0
+    }
+
+    /// The word that begins the problem's line. In a pipe it must differ from the record kinds of `holdfast status`, such as `node`.
+    #[must_use]
+    pub fn topic(self) -> &'static str {
+        self.names().1
+    }
+
+    fn names(self) -> (&'static str, &'static str) {
+        match self {
+            Self::NoLeader => ("no-leader", "outage"),
+            Self::NodeDown => ("node-down", "down"),
+            Self::ShelfDown => ("shelf-down", "down"),
+            Self::RouteFailing => ("route-failing", "sending"),
+            Self::FilterFailing => ("filter-failing", "screening"),
+            Self::ShelfFilling => ("shelf-filling", "space"),
+            Self::NodeFault => ("node-fault", "fault"),
+            Self::ConfigInvalid => ("config-invalid", "config"),
+            Self::ConfigDiffers => ("config-differs", "config"),
+            Self::Backup => ("backup", "backup"),
+            Self::Certificate => ("certificate", "certificate"),
+            Self::Sending => ("sending", "sending"),
+            Self::Screening => ("screening", "screening"),
+            Self::MailHeld => ("mail-held", "held"),
+            Self::ShelfRestricted => ("shelf-restricted", "disk"),
+            Self::ReplicasMissing => ("replicas-missing", "degraded"),
+            Self::Weakened => ("weakened", "weakened"),
+            Self::Resizing => ("resizing", "resizing"),
+        }
+    }
+}
+
+impl Serialize for ProblemKind {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.as_str())
+    }
+}
+
+impl Problem {
+    /// Creates a problem. Line breaks in `description` are replaced, because each problem is shown as one line.
+    #[must_use]
+    pub fn new(kind: ProblemKind, subject: &str, description: &str, advice: &str) -> Self {
+        Self {
+            kind,
+            subject: subject.to_owned(),
+            description: Vec::from_iter(description.split_whitespace()).join(" "),
+            advice: advice.to_owned(),
+        }
+    }
+
+    /// Whether mailboxes are unavailable because of this problem.
+    #[must_use]
+    pub fn is_critical(&self) -> bool {
+        self.kind == ProblemKind::NoLeader
+    }
+}
+
+impl fmt::Display for Problem {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}; {}", self.kind.topic(), self.description, self.advice)
+    }
+}

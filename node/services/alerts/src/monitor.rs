@@ -1,0 +1,161 @@
+//! The worker that polls the cluster for problems.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use delivery::DeliveryContext;
+use futures::future::{join, join_all};
+use inspect::cluster_status::{ClusterStatus, NodeState};
+use inspect::problem::ProblemKind;
+use mailstore::DeliveryId;
+use membership::cluster_reports::ClusterReports;
+use metrics::{describe_counter, describe_gauge, gauge};
+use node_base::worker::Worker;
+use outbound::smtp_client::SmtpClient;
+use tokio::sync::broadcast;
+use tokio::time::sleep;
+
+use crate::alert::AlertText;
+use crate::limits::{ALERTS_PENDING_MAX, PROBLEM_POLL_INTERVAL, PROBLEM_POLL_INTERVAL_PER_NODE};
+use crate::mailer::{Alert, Mailer, count_mails};
+use crate::tracker::Tracker;
+
+/// Polls the cluster, keeps the metric `holdfast_problems` up to date, and sends alert mail if the cluster file has `[alerts]`.
+pub struct ProblemMonitor {
+    /// Collects the status of the cluster.
+    pub reports: ClusterReports,
+    /// Stores and queues the mail.
+    pub delivery: Arc<DeliveryContext>,
+    /// Sends the mail while no group can queue it; `None` without `[outbound]`.
+    pub smtp_client: Option<SmtpClient>,
+}
+
+#[async_trait]
+impl Worker for ProblemMonitor {
+    const NAME: &'static str = "problem-monitor";
+
+    async fn work(&self) {
+        describe_metrics();
+        // A recipient that cannot be reached falls behind, and then skips the oldest alerts. It delays no other recipient.
+        let outbox = broadcast::Sender::new(ALERTS_PENDING_MAX);
+        let mut mailers = Vec::new();
+        if let Some(config) = &self.reports.node.config.alerts {
+            for to in &config.to {
+                let mailer = Mailer {
+                    delivery: &self.delivery,
+                    smtp_client: self.smtp_client.as_ref(),
+                    from: config.from.as_ref(),
+                    to,
+                };
+                mailers.push(mailer.run(outbox.subscribe()));
+            }
+        }
+        join(self.poll(&outbox), join_all(mailers)).await;
+    }
+}
+
+impl ProblemMonitor {
+    async fn poll(&self, outbox: &broadcast::Sender<Arc<Alert>>) {
+        let node = &self.reports.node;
+        let mut tracker = node.config.alerts.as_ref().map(|alerts| Tracker::new(alerts.delay));
+        loop {
+            sleep(self.poll_interval()).await;
+            let status = self.reports.status().await;
+            for kind in ProblemKind::ALL {
+                let count = status.problems.iter().filter(|problem| problem.kind == kind).count();
+                gauge!("holdfast_problems", "kind" => kind.as_str()).set(count as f64);
+            }
+            let Some(tracker) = &mut tracker else { continue };
+            let transitions = tracker.observe(&status.problems, Instant::now());
+            if alerting_node(&status) == Some(&node.name)
+                && let Some(text) = AlertText::new(
+                    node.config.name.as_str(),
+                    &transitions,
+                    &status.problems,
+                    &self.footer(),
+                )
+            {
+                let (id, date) = (DeliveryId::random(), self.delivery.zone.now());
+                // There is always a receiver, because the cluster file has at least one recipient.
+                let _ = outbox.send(Arc::new(Alert { id, date, text }));
+            }
+        }
+    }
+
+    fn poll_interval(&self) -> Duration {
+        let node = &self.reports.node;
+        let node_count = u32::try_from(node.machines.current().nodes.len()).unwrap_or(u32::MAX);
+        let for_alerts = node
+            .config
+            .alerts
+            .as_ref()
+            .map_or(Duration::MAX, |alerts| alerts.delay / 3);
+        PROBLEM_POLL_INTERVAL
+            .min(for_alerts)
+            .max(PROBLEM_POLL_INTERVAL_PER_NODE * node_count)
+    }
+
+    fn footer(&self) -> String {
+        let name = &self.reports.node.name;
+        format!("As seen by node {name}. holdfast status shows the current state.")
+    }
+}
+
+fn describe_metrics() {
+    describe_gauge!(
+        "holdfast_problems",
+        "problems that holdfast status lists, by kind, as this node sees the cluster"
+    );
+    describe_counter!(
+        "holdfast_alert_mails_total",
+        "alert mails, by result: stored in a mailbox or queue, sent without the queue, or dropped"
+    );
+    ["stored", "sent", "dropped"]
+        .into_iter()
+        .for_each(|result| count_mails(result, 0));
+}
+
+/// Returns the node that sends the alerts. All nodes that see the same reports choose the same one. The node that has run longest
+/// is preferred, because it has seen the beginning of the most problems.
+fn alerting_node(status: &ClusterStatus) -> Option<&String> {
+    let candidates = status.nodes.iter().filter_map(|node| {
+        let is_isolated = node.state != NodeState::Up;
+        Some((is_isolated, node.has_failing_routes, node.alerts_since_ms?, &node.name))
+    });
+    candidates.min().map(|(.., name)| name)
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_config::admin::{NodeReport, RouteFailure};
+
+    use super::*;
+
+    #[test]
+    fn oldest_node_that_can_send_mail_sends_the_alerts() {
+        let choose = |since_ms: [Option<u64>; 3], failing_node: &str| {
+            let answers = ["n1", "n2", "n3"]
+                .into_iter()
+                .zip(since_ms)
+                .map(|(name, alerts_since_ms)| {
+                    let failure = RouteFailure {
+                        smarthost: None,
+                        error: String::new(),
+                    };
+                    let report = NodeReport {
+                        node: name.to_owned(),
+                        alerts_since_ms,
+                        failing_routes: Vec::from_iter((name == failing_node).then_some(failure)),
+                        ..NodeReport::default()
+                    };
+                    (name.to_owned(), Ok(report))
+                });
+            alerting_node(&ClusterStatus::from_reports(answers.collect(), 0)).cloned()
+        };
+        assert_eq!(choose([Some(9), Some(5), Some(5)], "").unwrap(), "n2");
+        assert_eq!(choose([Some(9), Some(5), Some(5)], "n2").unwrap(), "n3");
+        assert_eq!(choose([None, Some(5), None], "n2").unwrap(), "n2");
+        assert_eq!(choose([None; 3], ""), None);
+    }
+}

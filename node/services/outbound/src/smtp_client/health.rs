@@ -1,0 +1,147 @@
+//! Tracks which routes to other sites fail, for `holdfast status`. No I/O.
+//!
+//! Invariants
+//! - A smarthost fails from a failed attempt until the next success. An attempt fails only if all addresses of the host do.
+//! - A dead domain is not our problem. Direct delivery fails only if several domains in a row were unreachable.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use cluster_config::Smarthost;
+use cluster_config::admin::RouteFailure;
+use mail_model::Host;
+use tokio::time::Instant;
+
+use super::error::{Cause, ConnectionError};
+use super::limits::{LOGIN_PROBE_INTERVAL, SMARTHOST_PROBE_INTERVAL, UNREACHABLE_DOMAIN_TTL, UNREACHABLE_DOMAINS_MIN};
+
+/// Why a host was not usable. Each variant has the error text.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum RouteError {
+    /// No connection could be established.
+    Unreachable(String),
+    /// The host has no address, refuses the connection, or lacks the required TLS.
+    Connection(String),
+    /// The login failed.
+    Login(String),
+    /// The connection was ready, but the host accepts no mail on it.
+    Transaction(String),
+}
+
+impl From<&ConnectionError> for RouteError {
+    fn from(error: &ConnectionError) -> Self {
+        let text = error.attempt.text.clone();
+        match error.cause {
+            Cause::Unreachable => Self::Unreachable(text),
+            Cause::Refused | Cause::Tls => Self::Connection(text),
+            Cause::LogIn => Self::Login(text),
+        }
+    }
+}
+
+/// The health of this node's routes. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct RouteHealth(Arc<Mutex<State>>);
+
+#[derive(Default)]
+struct State {
+    /// The failing smarthosts by their index in the cluster file, each with the time of its next probe.
+    smarthosts: BTreeMap<usize, (RouteFailure, Option<Instant>)>,
+    /// The domains that were unreachable since the last connection to an MX host, with the time and error of their last attempt.
+    unreachable_domains: HashMap<Host, (Instant, String)>,
+}
+
+impl RouteHealth {
+    /// Returns the routes that fail now.
+    pub fn failures(&self) -> Vec<RouteFailure> {
+        let mut state = self.lock();
+        let domains = &mut state.unreachable_domains;
+        domains.retain(|_, (at, _)| at.elapsed() < UNREACHABLE_DOMAIN_TTL);
+        let latest = domains
+            .values()
+            .max()
+            .filter(|_| domains.len() >= UNREACHABLE_DOMAINS_MIN);
+        let direct = latest.map(|(_, error)| RouteFailure {
+            smarthost: None,
+            error: error.clone(),
+        });
+        state
+            .smarthosts
+            .values()
+            .map(|(failure, _)| failure.clone())
+            .chain(direct)
+            .collect()
+    }
+
+    pub(super) fn record_smarthost(&self, index: usize, smarthost: &Smarthost, result: Result<(), RouteError>) {
+        let (error, probe_interval) = match result {
+            Ok(()) => return drop(self.lock().smarthosts.remove(&index)),
+            Err(RouteError::Unreachable(text) | RouteError::Connection(text)) => (text, Some(SMARTHOST_PROBE_INTERVAL)),
+            Err(RouteError::Login(text)) => (text, Some(LOGIN_PROBE_INTERVAL)),
+            // A probe sends no mail, so it would wrongly succeed.
+            Err(RouteError::Transaction(text)) => (text, None),
+        };
+        let smarthost = Some(format!("{}:{}", smarthost.name(), smarthost.port));
+        let next_probe = probe_interval.map(|interval| Instant::now() + interval);
+        self.lock()
+            .smarthosts
+            .insert(index, (RouteFailure { smarthost, error }, next_probe));
+    }
+
+    pub(super) fn record_mx(&self, domain: &Host, result: Result<(), RouteError>) {
+        let domains = &mut self.lock().unreachable_domains;
+        let Err(RouteError::Unreachable(error)) = result else {
+            return domains.clear();
+        };
+        domains.insert(domain.clone(), (Instant::now(), error));
+        if domains.len() > UNREACHABLE_DOMAINS_MIN {
+            let oldest = domains
+                .iter()
+                .min_by_key(|(_, (at, _))| *at)
+                .map(|(domain, _)| domain.clone());
+            domains.retain(|domain, _| Some(domain) != oldest.as_ref());
+        }
+    }
+
+    /// Returns the indexes of the failing smarthosts whose next probe is due at `now`.
+    pub(super) fn due_probes(&self, now: Instant) -> Vec<usize> {
+        let state = self.lock();
+        let due = state
+            .smarthosts
+            .iter()
+            .filter(|(_, (_, probe))| probe.is_some_and(|at| at <= now));
+        due.map(|(index, _)| *index).collect()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_directory::testing::domain;
+
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn direct_delivery_fails_only_while_several_domains_in_a_row_are_unreachable() {
+        let health = RouteHealth::default();
+        let fail = |names: &[&str]| {
+            for name in names {
+                health.record_mx(
+                    &Host::Domain(domain(name)),
+                    Err(RouteError::Unreachable("timed out".to_owned())),
+                );
+            }
+            health.failures().len()
+        };
+        assert_eq!(fail(&["a.org", "b.org", "a.org", "b.org"]), 0);
+        assert_eq!(fail(&["c.org", "d.org"]), 1);
+        health.record_mx(&Host::Domain(domain("e.org")), Ok(()));
+        assert_eq!(fail(&["a.org", "b.org"]), 0);
+        assert_eq!(fail(&["c.org"]), 1);
+        tokio::time::advance(UNREACHABLE_DOMAIN_TTL).await;
+        assert_eq!(fail(&[]), 0);
+    }
+}

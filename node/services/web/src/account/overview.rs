@@ -1,0 +1,48 @@
+//! What the account page shows of an account besides its passwords: usage, forwarding and deleted mail.
+
+use cluster_directory::{Account, Read, Target};
+use inspect::amounts;
+use mail_model::{AccountId, Level};
+
+use crate::WebContext;
+
+pub(super) struct Overview {
+    pub(super) used: String,
+    /// The quota, and the percentage of it that is used.
+    pub(super) quota: Option<(String, u64)>,
+    pub(super) forwarded_to: Vec<String>,
+    pub(super) keeps_copy: bool,
+    /// The number of deleted messages that an administrator can bring back.
+    pub(super) deleted_messages: u64,
+}
+
+impl Overview {
+    /// Returns `None` if the directory or the account's group does not answer.
+    pub(super) async fn read(context: &WebContext, id: AccountId, account: &Account) -> Option<Self> {
+        let directory = &context.directory;
+        let (_, usage) = context.store.usage(account.group, vec![id]).await.ok()?.pop()?;
+        let outbound = match directory.level(Read::Local).await.ok()? >= Level::OUTBOUND_MAIL {
+            true => directory.outbound_settings(id, Read::Local).await.ok()?,
+            false => Default::default(),
+        };
+        let mut forwarded_to = Vec::new();
+        for target in &outbound.forwarded_to {
+            forwarded_to.extend(match target {
+                Target::Account(other) => {
+                    let other = directory.account(*other, Read::Local).await.ok()?;
+                    other.and_then(|other| Some(other.primary()?.to_string()))
+                }
+                _ => Some(target.to_string()),
+            });
+        }
+        let used_bytes = usage.quota.used_bytes;
+        let with_percent = |quota: u64| (amounts::bytes(quota), used_bytes.saturating_mul(100) / quota.max(1));
+        Some(Self {
+            used: amounts::bytes(used_bytes),
+            quota: usage.quota.quota_bytes.map(with_percent),
+            forwarded_to,
+            keeps_copy: outbound.keeps_copy,
+            deleted_messages: usage.deleted.map_or(0, |amount| amount.messages),
+        })
+    }
+}
