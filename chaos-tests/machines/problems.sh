@@ -59,6 +59,7 @@ mistakes_in_the_cluster_file_stop_no_node() {
     exits_with 0 holdfast config apply
     expect log 'Copy the file to: n2'
     all_files_equal original
+    on n2 grep -q wbe $FILE.previous
     pids | cmp - first-pids
 
     # The checks cannot see that this isolates n2.

@@ -8,7 +8,7 @@ use std::process::Stdio;
 
 use anyhow::{Context, bail};
 use cluster_config::admin::{CheckConfig, ConfigCheck, GetConfig, NodeSettings, StartupCheck, StartupFindings};
-use cluster_config::compare::changes;
+use cluster_config::compare::{Change, changes};
 use cluster_config::{ClusterConfig, NodeConfig, Transport, text};
 use node_base::systemd;
 use tokio::io::AsyncWriteExt;
@@ -40,10 +40,11 @@ pub(super) async fn check(node: CallContext, call: CheckConfig) -> Result<Config
     let file = config.file.clone();
     let on_disk = spawn_blocking(move || text::read_file(&file).ok()).await;
     let on_disk = on_disk.map_err(ApiError::unavailable)?;
-    // The file may have newer comments than at startup.
+    // The file may have newer comments than at startup, and shelves that were added without a restart.
     let has_running_settings = |text: &String| {
-        ClusterConfig::parse(&config.file, text)
-            .is_ok_and(|parsed| changes(&config.settings, &parsed.settings).is_empty())
+        let parsed = ClusterConfig::parse(&config.file, text);
+        let is_about_shelves = |change: &Change| change.key.contains(": shelf ");
+        parsed.is_ok_and(|parsed| changes(&config.settings, &parsed.settings).iter().all(is_about_shelves))
     };
     Ok(ConfigCheck {
         file: config.file.clone(),

@@ -61,7 +61,8 @@ pub(super) async fn restart(node: CallContext, _: RestartNode) -> Result<Done, A
     if !fatal.is_empty() {
         let errors = fatal.join("\n").replace('\n', "\n  ");
         return Err(ApiError::refused(format_args!(
-            "{name} was not restarted, because it could not start again:\n  {errors}"
+            "{name} was not restarted, because it could not start again:\n  {errors}\n\
+             If you have changed its systemd unit, restart it once with systemctl"
         )));
     }
     tracing::info!("restarting at an administrator's request");

@@ -67,6 +67,10 @@ pub(super) fn run(global: &Global, apply: &Apply) -> anyhow::Result<ExitCode> {
         output::line(&output::escaped(&plan.describe(apply.no_restart)))?;
     }
     if !apply.dry_run && !plan.is_empty() {
+        // A node that is only in the file would count as down, and block every restart.
+        let mut members = client.config().clone();
+        members.nodes = plan.nodes.iter().map(|node| node.config.clone()).collect();
+        let client = AdminClient::new(members)?;
         let progress = global.progress();
         let rollout = Rollout::prepare(&client, &plan, &text, apply, &progress, global.json || global.quiet)?;
         if !apply.yes {

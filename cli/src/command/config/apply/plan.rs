@@ -127,6 +127,12 @@ impl NodePlan {
                 .iter()
                 .filter_map(|change| unsupported_change(&entry.name, &shelves, change)),
         );
+        // A shelf that `holdfast shelf add` has added since the node started is not among its running settings.
+        let configured = Vec::from_iter(new.shelf_names());
+        let in_use = shelves.iter().map(|shelf| format!("{}/{shelf}", entry.name));
+        errors.extend(in_use.filter(|shelf| !configured.contains(shelf)).map(|shelf| {
+            format!("the file lacks shelf {shelf}; add it there, or run holdfast shelf drain and holdfast shelf remove first")
+        }));
         if !errors.is_empty() {
             return Err(errors);
         }
@@ -134,7 +140,7 @@ impl NodePlan {
             node: entry.name.clone(),
             file: check.file,
             needs_copy: !check.is_installed,
-            needs_restart: changes.iter().any(|change| compare::is_used_by_nodes(&change.key)),
+            needs_restart: changes.iter().any(needs_restart),
             changes,
             config: node.clone(),
             running: check.running,
@@ -144,17 +150,22 @@ impl NodePlan {
     }
 }
 
+/// Shelves, weights and labels take effect through `holdfast shelf add`, without a restart.
+fn needs_restart(Change { key, .. }: &Change) -> bool {
+    let is_about_shelves = key.starts_with("node ") && (key.contains(": shelf ") || key.contains(": labels"));
+    compare::is_used_by_nodes(key) && !is_about_shelves
+}
+
 /// Refuses a change after which `node` would lose one of its `shelves`, or this command would lose the node.
 fn unsupported_change(node: &str, shelves: &[&str], change: &Change) -> Option<String> {
     let key = change.key.strip_prefix(&format!("node {node}: "))?;
     let shelf = key.strip_prefix("shelf ").and_then(|rest| rest.strip_suffix(": path"));
     let is_in_use = shelf.is_some_and(|name| shelves.contains(&name)) && !change.old.is_empty();
     let advice = match key {
-        "host" | "state_dir" | "listeners: admin: port" => {
+        "host" | "state_dir" | "listeners: admin: port" | "listeners: admin: bind" => {
             "change the file on each machine, and restart the node there"
         }
-        _ if is_in_use && change.new.is_empty() => "run holdfast shelf drain and holdfast shelf remove first",
-        _ if is_in_use => "stop the node, move the shelf, and change the file on its machine",
+        _ if is_in_use && !change.new.is_empty() => "stop the node, move the shelf, and change the file on its machine",
         _ => return None,
     };
     Some(format!("{}: this command cannot change it; {advice}", change.key))
@@ -168,7 +179,12 @@ mod tests {
     fn changes_that_would_lose_a_node_or_a_shelf_are_refused() {
         for (key, old, new, expected) in [
             ("node n1: listeners: admin: port", "90", "91", Some("each machine")),
-            ("node n1: shelf a: path", "/a", "", Some("shelf drain")),
+            (
+                "node n1: listeners: admin: bind",
+                "0.0.0.0",
+                "127.0.0.1",
+                Some("each machine"),
+            ),
             ("node n1: shelf a: path", "/a", "/b", Some("move the shelf")),
             ("node n1: shelf a: path", "", "/a", None),
             ("node n1: shelf removed: path", "/r", "", None),

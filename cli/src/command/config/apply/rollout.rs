@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - A node is restarted only after it has confirmed that it reads the new text.
-//! - A rollback loses no edit: a file that had the new text before this command is saved beside the restored one.
+//! - A rollback loses no edit: a replaced file is saved as `.previous`, and an edit that is rolled back as `.rejected`.
 
 use std::time::Duration;
 
@@ -101,6 +101,7 @@ impl<'a> Rollout<'a> {
     }
 
     pub(super) async fn run(&self, timeout: Duration) -> Result<(), RolloutError> {
+        self.ensure_restarts_allowed().await.map_err(RolloutError::RolledBack)?;
         for (index, target) in self.targets.iter().enumerate() {
             let Err(aborted) = self.update(target, timeout).await else {
                 continue;
@@ -111,6 +112,24 @@ impl<'a> Rollout<'a> {
                 Ok(()) => RolloutError::RolledBack(anyhow!("the file was not applied, and all nodes run as before")),
                 Err(error) => RolloutError::Incomplete(error.context("the rollback failed; see holdfast status")),
             });
+        }
+        Ok(())
+    }
+
+    /// Refuses before any file is written if a restart needs `--accept-risk`.
+    async fn ensure_restarts_allowed(&self) -> anyhow::Result<()> {
+        let cluster = status::fetch_status(self.client).await;
+        for plan in self
+            .targets
+            .iter()
+            .map(|target| target.plan)
+            .filter(|plan| self.is_restarted(plan))
+        {
+            ensure!(
+                self.options.accept_risk || !cluster.is_healthy() || cluster.can_stop_node(&plan.node),
+                "nothing was changed: some groups have no majority while {} restarts. To go on anyway, add --accept-risk",
+                plan.node
+            );
         }
         Ok(())
     }
@@ -135,6 +154,8 @@ impl<'a> Rollout<'a> {
     }
 
     async fn copy(&self, target: &Target<'_>) -> anyhow::Result<()> {
+        let saved = target.machine.run(r#"cp -p "$1" "$1.previous""#, &[&target.path]);
+        saved.with_context(|| target.plan.node.clone())?;
         target.write("", self.text)?;
         let call = CheckConfig {
             text: self.text.to_owned(),
@@ -150,7 +171,7 @@ impl<'a> Rollout<'a> {
 
     /// Undoes the targets up to the one at `failed`. All files are restored first, so that no node starts with the new one.
     async fn roll_back(&self, failed: usize, is_unrecovered: bool) -> anyhow::Result<()> {
-        let mut first_error = None;
+        let (mut first_error, mut restored_nodes) = (None, Vec::new());
         for (index, target) in self.targets.iter().enumerate() {
             let plan = target.plan;
             let restored = match plan.needs_copy {
@@ -158,13 +179,15 @@ impl<'a> Rollout<'a> {
                 true => target.write("", &plan.running_text),
                 false => self.restore_edited_file(target),
             };
+            if restored.is_ok() && index < failed {
+                restored_nodes.push(plan);
+            }
             first_error = first_error.or(restored.err());
         }
         if is_unrecovered {
             self.recover(self.targets[failed].plan).await?;
         }
-        first_error.map_or(Ok(()), Err)?;
-        for plan in self.targets[..failed].iter().rev().map(|target| target.plan) {
+        for plan in restored_nodes.into_iter().rev() {
             if self.is_restarted(plan) {
                 let restarted = restart_one(
                     self.client,
@@ -176,14 +199,17 @@ impl<'a> Rollout<'a> {
                 self.report(&restarted.await.map_err(|aborted| aborted.error)?.line());
             }
         }
-        Ok(())
+        first_error.map_or(Ok(()), Err)
     }
 
     fn restore_edited_file(&self, target: &Target<'_>) -> anyhow::Result<()> {
         target.write(".rejected", self.text)?;
         let (name, path) = (&target.plan.node, output::escaped(&target.path));
-        self.progress
-            .suspend(|| note(&format!("the edited file of {name} is saved as {path}.rejected")));
+        self.progress.suspend(|| {
+            note(&format!(
+                "the edited file of {name} is saved as {path}.rejected; to retry, pass that file to config apply"
+            ))
+        });
         target.write("", &target.plan.running_text)
     }
 

@@ -192,7 +192,7 @@ fn service_problems(status: &ClusterStatus) -> Vec<Problem> {
         problems.extend(
             sentences
                 .iter()
-                .map(|sentence| Problem::new(kind, "", sentence, advice)),
+                .map(|sentence| Problem::new(kind, &stable_part(sentence), sentence, advice)),
         );
     }
     for row in &status.certificates {
@@ -222,6 +222,12 @@ fn service_problems(status: &ClusterStatus) -> Vec<Problem> {
         problems.push(Problem::new(Kind::MailHeld, subject, &description, advice));
     }
     problems
+}
+
+/// Identifies a problem that a node reports as a sentence. The cause after the colon and all numbers may change while it lasts.
+fn stable_part(sentence: &str) -> String {
+    let statement = sentence.split(':').next().unwrap_or_default();
+    statement.replace(|letter: char| letter.is_ascii_digit(), "")
 }
 
 fn failing_routes(reports: &[&NodeReport]) -> Vec<Problem> {

@@ -323,8 +323,7 @@ impl<'a> DeliveryAttempt<'a> {
                     self.record_for_all(&endpoint.with_remote(error.attempt.clone(), connection.protection()));
                     // Any other interruption may have been caused by this one message.
                     if is_rejected {
-                        self.route_result
-                            .get_or_insert(Err(RouteError::Transaction(error.attempt.text.clone())));
+                        self.route_result.get_or_insert(Err(RouteError::from(&error)));
                         lease.record_failure(&error);
                     }
                 }
@@ -468,9 +467,7 @@ impl<'a> DeliveryAttempt<'a> {
     /// Records a failure to open a connection. A smarthost that accepts no mail is a misconfiguration that the administrator can
     /// correct, so that case only defers.
     fn record_open_failure(&mut self, endpoint: &Endpoint<'_>, error: ConnectionError) {
-        if self.route_result != Some(Ok(())) {
-            self.route_result = Some(Err(RouteError::from(&error)));
-        }
+        RouteError::record(&mut self.route_result, &error);
         match error.as_no_mail().filter(|_| endpoint.smarthost.is_none()) {
             Some(no_mail) => self.permanent_failure = Some(endpoint.with_remote(no_mail, Protection::Clear)),
             None => self.record_for_all(&endpoint.with_remote(error.attempt, Protection::Clear)),

@@ -13,7 +13,7 @@ use mail_model::Host;
 use tokio::time::Instant;
 
 use super::error::{Cause, ConnectionError};
-use super::limits::{LOGIN_PROBE_INTERVAL, SMARTHOST_PROBE_INTERVAL, UNREACHABLE_DOMAIN_TTL, UNREACHABLE_DOMAINS_MIN};
+use super::limits::{LOGIN_PROBE_INTERVAL, ROUTE_FAILURE_TTL, SMARTHOST_PROBE_INTERVAL, UNREACHABLE_DOMAINS_MIN};
 
 /// Why a host was not usable. Each variant has the error text.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -26,6 +26,15 @@ pub(super) enum RouteError {
     Login(String),
     /// The connection was ready, but the host accepts no mail on it.
     Transaction(String),
+}
+
+impl RouteError {
+    /// Adds the failure of one address to the result of a host. An unreachable address never hides what another one has replied.
+    pub(super) fn record(result: &mut Option<Result<(), Self>>, error: &ConnectionError) {
+        if matches!(result, None | Some(Err(Self::Unreachable(_)))) {
+            *result = Some(Err(error.into()));
+        }
+    }
 }
 
 impl From<&ConnectionError> for RouteError {
@@ -46,7 +55,7 @@ pub struct RouteHealth(Arc<Mutex<State>>);
 #[derive(Default)]
 struct State {
     /// The failing smarthosts by their index in the cluster file, each with the time of its next probe.
-    smarthosts: BTreeMap<usize, (RouteFailure, Option<Instant>)>,
+    smarthosts: BTreeMap<usize, (RouteFailure, Instant)>,
     /// The domains that were unreachable since the last connection to an MX host, with the time and error of their last attempt.
     unreachable_domains: HashMap<Host, (Instant, String)>,
 }
@@ -56,7 +65,7 @@ impl RouteHealth {
     pub fn failures(&self) -> Vec<RouteFailure> {
         let mut state = self.lock();
         let domains = &mut state.unreachable_domains;
-        domains.retain(|_, (at, _)| at.elapsed() < UNREACHABLE_DOMAIN_TTL);
+        domains.retain(|_, (at, _)| at.elapsed() < ROUTE_FAILURE_TTL);
         let latest = domains
             .values()
             .max()
@@ -76,13 +85,13 @@ impl RouteHealth {
     pub(super) fn record_smarthost(&self, index: usize, smarthost: &Smarthost, result: Result<(), RouteError>) {
         let (error, probe_interval) = match result {
             Ok(()) => return drop(self.lock().smarthosts.remove(&index)),
-            Err(RouteError::Unreachable(text) | RouteError::Connection(text)) => (text, Some(SMARTHOST_PROBE_INTERVAL)),
-            Err(RouteError::Login(text)) => (text, Some(LOGIN_PROBE_INTERVAL)),
-            // A probe sends no mail, so it would wrongly succeed.
-            Err(RouteError::Transaction(text)) => (text, None),
+            Err(RouteError::Unreachable(text) | RouteError::Connection(text)) => (text, SMARTHOST_PROBE_INTERVAL),
+            Err(RouteError::Login(text)) => (text, LOGIN_PROBE_INTERVAL),
+            // A probe sends no mail, so it succeeds. That lets the failure expire if no mail is retried.
+            Err(RouteError::Transaction(text)) => (text, ROUTE_FAILURE_TTL),
         };
         let smarthost = Some(format!("{}:{}", smarthost.name(), smarthost.port));
-        let next_probe = probe_interval.map(|interval| Instant::now() + interval);
+        let next_probe = Instant::now() + probe_interval;
         self.lock()
             .smarthosts
             .insert(index, (RouteFailure { smarthost, error }, next_probe));
@@ -106,10 +115,7 @@ impl RouteHealth {
     /// Returns the indexes of the failing smarthosts whose next probe is due at `now`.
     pub(super) fn due_probes(&self, now: Instant) -> Vec<usize> {
         let state = self.lock();
-        let due = state
-            .smarthosts
-            .iter()
-            .filter(|(_, (_, probe))| probe.is_some_and(|at| at <= now));
+        let due = state.smarthosts.iter().filter(|(_, (_, probe))| *probe <= now);
         due.map(|(index, _)| *index).collect()
     }
 
@@ -141,7 +147,7 @@ mod tests {
         health.record_mx(&Host::Domain(domain("e.org")), Ok(()));
         assert_eq!(fail(&["a.org", "b.org"]), 0);
         assert_eq!(fail(&["c.org"]), 1);
-        tokio::time::advance(UNREACHABLE_DOMAIN_TTL).await;
+        tokio::time::advance(ROUTE_FAILURE_TTL).await;
         assert_eq!(fail(&[]), 0);
     }
 }

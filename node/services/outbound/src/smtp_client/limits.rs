@@ -112,8 +112,8 @@ pub(super) const SMARTHOST_PROBE_INTERVAL: Duration = Duration::from_secs(30);
 pub(super) const LOGIN_PROBE_INTERVAL: Duration = Duration::from_mins(5);
 /// Direct delivery counts as failing once this many domains in a row were unreachable.
 pub(super) const UNREACHABLE_DOMAINS_MIN: usize = 3;
-/// How long an unreachable domain counts towards that number.
-pub(super) const UNREACHABLE_DOMAIN_TTL: Duration = Duration::from_hours(2);
+/// How long an unreachable domain counts towards that number, and how long a smarthost's demand for a login is reported.
+pub(super) const ROUTE_FAILURE_TTL: Duration = Duration::from_hours(2);
 
 const _: () = assert!(
     FAILED_HOST_TRIALS_MAX < TRIAL_CONNECTIONS_MAX && TRIAL_CONNECTIONS_MAX + WORK_PERMITS_MAX < CONNECTIONS_MAX
@@ -140,5 +140,5 @@ mail_model::limits_table!("node: courier":
     POLICY_BYTES_MAX, POLICY_HOSTS_MAX, POLICY_FETCH_TIMEOUT as "POLICY_WITHIN", POLICY_FETCHES_MAX,
     POLICY_REFRESH_INTERVAL as "POLICY_REFRESHED_AFTER", POLICY_RETRY_DELAY as "POLICY_RETRY_AFTER",
     POLICY_TTL_MAX as "POLICY_KEPT_MAX", POLICIES_CACHED_MAX as "POLICIES_KEPT_MAX", ROUTE_CHECK_INTERVAL,
-    SMARTHOST_PROBE_INTERVAL, LOGIN_PROBE_INTERVAL, UNREACHABLE_DOMAINS_MIN, UNREACHABLE_DOMAIN_TTL,
+    SMARTHOST_PROBE_INTERVAL, LOGIN_PROBE_INTERVAL, UNREACHABLE_DOMAINS_MIN, ROUTE_FAILURE_TTL,
 );

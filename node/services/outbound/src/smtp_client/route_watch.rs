@@ -96,7 +96,7 @@ async fn probe(client: &Inner, index: usize) -> Option<Result<(), RouteError>> {
         let Err(error) = endpoint.open(client, &mut lease).await else {
             return Some(Ok(()));
         };
-        result = Some(Err(RouteError::from(&error)));
+        RouteError::record(&mut result, &error);
         lease.record_failure(&error);
     }
     result
