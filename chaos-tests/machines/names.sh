@@ -19,7 +19,6 @@ await() {
 }
 # Succeeds if a node answers a question with these data.
 says() { [ "$(dig +short +norec +time=1 +tries=1 "@$(address_of "$1")" $2 | sort | xargs)" = "$3" ]; }
-fails() { dig +norec +time=1 +tries=1 "@$(address_of "$1")" mail.example.org | grep -c SERVFAIL >/dev/null; }
 # The machines that have a floating address.
 holders() {
     for node in n1 n2 n3; do
@@ -162,6 +161,9 @@ a_machine_goes_silent() {
         grep -q SERVFAIL said
     }
     await servfail
+    # A client that keeps asking has no answer from another node, and gets the last known records.
+    has_last_records() { on "$silent" dig +norec @127.0.0.1 mail.example.org | grep -c 'ANSWER: 3' >/dev/null; }
+    await has_last_records
     await is_held_by_another "$silent"
     await points_at 192.0.2.10 "$(holders)"
     await points_at 2001:db8::10 "$(holders)"

@@ -23,6 +23,16 @@ pub const DNS_CONNECTIONS_PER_CLIENT_MAX: usize = 16;
 /// Maximum lifetime of such a connection.
 pub const DNS_CONNECTION_TIMEOUT: Duration = Duration::from_secs(10);
 
+/// After SERVFAIL, a resolver has this long to ask the other nodes before it gets the last known records.
+pub const LAST_RESORT_DELAY: Duration = Duration::from_secs(2);
+/// A resolver that repeats its query within this time is assumed to have got no answer from another node.
+pub const LAST_RESORT_WINDOW: Duration = Duration::from_secs(20);
+/// Failed queries that a node remembers.
+pub const LAST_RESORT_QUERIES_MAX: usize = 20_000;
+
+// Resolvers that prefetch do so in the last tenth of the TTL.
+const _: () = assert!(LAST_RESORT_WINDOW.as_secs() < ZONE_TTL_S as u64 * 9 / 10);
+
 /// How long the holder of the floating addresses may be silent before it loses them.
 pub const HOLDER_SILENCE_TIMEOUT: Duration = Duration::from_secs(2);
 /// How long the next holder waits after that timeout. The kernel drops an address up to two seconds late.
@@ -67,4 +77,5 @@ mail_model::limits_table!("node: dns":
     UNHEALTHY_CLAIM_DELAY as "RELUCTANT_FOR", CLAIM_FAILURE_BACKOFF as "UNFIT_FOR",
     INITIAL_ANNOUNCEMENTS as "FIRST_ANNOUNCEMENTS", RENEWALS_PER_ANNOUNCEMENT,
     CONNECTION_LIST_INTERVAL as "LISTED_EVERY", ADDRESS_HANDOVER_TIMEOUT as "TURN_END_WITHIN",
+    LAST_RESORT_DELAY, LAST_RESORT_WINDOW, LAST_RESORT_QUERIES_MAX,
 );

@@ -3,12 +3,13 @@
 //!
 //! Invariants
 //! - The zone is built only right after a quorum of the system group has answered. A partitioned node therefore never reports all
-//!   others as dead: it serves its last zone, and then SERVFAIL.
+//!   others as dead: it serves its last zone, and then SERVFAIL, except as a [last resort](last_resort).
 //! - No query waits for the directory, and none makes the node query another server.
 //!
 //! Must not know: what the TXT records of ACME are for, how a DKIM key signs.
 
 mod answer;
+mod last_resort;
 pub mod limits;
 mod public;
 mod tcp;
@@ -17,11 +18,12 @@ mod tests;
 mod udp;
 mod zone;
 
-use std::sync::Arc;
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use async_trait::async_trait;
 use cluster_directory::{Directory, Read, Unavailable};
-use hickory_proto::op::Message;
+use hickory_proto::op::{Message, ResponseCode};
 use mail_model::{Domain, Level};
 use membership::contact::Contact;
 use membership::context::NodeContext;
@@ -30,6 +32,7 @@ use node_base::worker::Worker;
 use tokio::sync::watch;
 use tokio::time::Instant;
 
+use self::last_resort::LastResort;
 pub use self::public::{Publisher, public_nodes};
 pub use self::udp::DnsUdpSocket;
 use self::udp::ReplyRateLimit;
@@ -46,6 +49,7 @@ pub struct NameServer {
     directory: Directory,
     texts: Texts,
     rate_limit: ReplyRateLimit,
+    last_resort: Arc<Mutex<LastResort>>,
     /// The zone and its expiry.
     zone: watch::Sender<Option<(Arc<Zone>, Instant)>>,
 }
@@ -59,17 +63,29 @@ impl NameServer {
             directory: directory.clone(),
             texts,
             rate_limit: ReplyRateLimit::default(),
+            last_resort: Arc::default(),
             zone: watch::Sender::default(),
         })
     }
 
     /// Returns the reply to a query, and the maximum UDP size that its sender accepts.
-    fn reply(&self, query: &[u8]) -> Option<(Message, usize)> {
-        let zone = self.zone.borrow().clone();
-        let zone = zone
-            .filter(|(_, expires_at)| Instant::now() < *expires_at)
-            .map(|(zone, _)| zone);
-        let reply = answer::reply(&self.origin, zone.as_deref(), &self.texts.borrow(), query)?;
+    fn reply(&self, resolver: IpAddr, query: &[u8]) -> Option<(Message, usize)> {
+        let (last_zone, now) = (self.zone.borrow().clone(), Instant::now());
+        let reply_from = |zone: Option<&Zone>| answer::reply(&self.origin, zone, &self.texts.borrow(), query);
+        let current = last_zone.as_ref().filter(|(_, expires_at)| now < *expires_at);
+        let mut reply = reply_from(current.map(|(zone, _)| &**zone))?;
+        // An outdated zone never denies a record, which may be newer than it.
+        if reply.0.metadata.response_code == ResponseCode::ServFail
+            && let Some(outdated) = last_zone.as_ref().and_then(|(zone, _)| reply_from(Some(zone)))
+            && let ([question], [_, ..]) = (&outdated.0.queries[..], &outdated.0.answers[..])
+            && self
+                .last_resort
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .admits(resolver, question, now)
+        {
+            reply = outdated;
+        }
         metrics::counter!("holdfast_dns_answers_total", "code" => answer::code_name(&reply.0)).increment(1);
         Some(reply)
     }

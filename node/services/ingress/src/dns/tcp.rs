@@ -19,7 +19,7 @@ impl NameServer {
             };
             let server = self.clone();
             tokio::spawn(async move {
-                let reply = |query: &[u8]| answer::encode(&server.reply(query)?.0, u16::MAX.into());
+                let reply = |query: &[u8]| answer::encode(&server.reply(peer.ip(), query)?.0, u16::MAX.into());
                 serve_connection(ticket.guard(stream), reply).await;
             });
         }

@@ -159,7 +159,8 @@ impl NameServer {
             };
             match received {
                 Ok(query) => {
-                    if let Some((to, (reply, bytes_max))) = query.sender().zip(self.reply(&buffer[..query.len]))
+                    if let Some(to) = query.sender()
+                        && let Some((reply, bytes_max)) = self.reply(to, &buffer[..query.len])
                         && let Some(datagram) = self.rate_limit.datagram(to, query.len, &reply, bytes_max)
                     {
                         port.send(&datagram, &query);
