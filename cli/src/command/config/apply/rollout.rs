@@ -4,6 +4,7 @@
 //! - A node is restarted only after it has confirmed that it reads the new text.
 //! - A rollback loses no edit: a replaced file is saved as `.previous`, and an edit that is rolled back as `.rejected`.
 
+use std::path::Path;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
@@ -49,9 +50,12 @@ struct Target<'a> {
 }
 
 impl<'a> Target<'a> {
-    fn inspect(plan: &'a NodePlan) -> anyhow::Result<Self> {
+    fn inspect(plan: &'a NodePlan, own_file: &Path) -> anyhow::Result<Self> {
         let machine = Machine::at(&plan.config.host)?;
-        let stat = machine.run(include_str!("inspect-file.sh"), &[&plan.file.to_string_lossy()])?;
+        let stat = machine.run(
+            include_str!("inspect-file.sh"),
+            &[&plan.file.to_string_lossy(), &own_file.to_string_lossy()],
+        )?;
         let fields = Vec::from_iter(stat.trim_end_matches('\n').splitn(3, ' ').map(str::to_owned));
         let [owner, mode, path] = fields.try_into().map_err(|_| anyhow!("unexpected output: {stat}"))?;
         Ok(Self {
@@ -88,7 +92,9 @@ impl<'a> Rollout<'a> {
                 node.can_restart || !node.needs_restart || options.no_restart,
                 "nothing was changed: {name} was not started by systemd. Add --no-restart, and restart the nodes yourself"
             );
-            targets.push(Target::inspect(node).with_context(|| format!("nothing was changed: {name}"))?);
+            targets.push(
+                Target::inspect(node, &client.config().file).with_context(|| format!("nothing was changed: {name}"))?,
+            );
         }
         Ok(Self {
             client,
@@ -140,21 +146,22 @@ impl<'a> Rollout<'a> {
             self.copy(target).await.map_err(RestartAborted::before_restart)?;
             self.report(&format!("{} has the new file", plan.node));
         }
+        self.restart_if_needed(plan, timeout).await
+    }
+
+    async fn restart_if_needed(&self, plan: &NodePlan, timeout: Duration) -> Result<(), RestartAborted> {
         if self.is_restarted(plan) {
-            let restarted = restart_one(
-                self.client,
-                self.progress,
-                &plan.config,
-                self.options.accept_risk,
-                timeout,
-            );
-            self.report(&restarted.await?.line());
+            let accept_risk = self.options.accept_risk;
+            let restarted = restart_one(self.client, self.progress, &plan.config, accept_risk, timeout).await?;
+            self.report(&restarted.line());
         }
         Ok(())
     }
 
     async fn copy(&self, target: &Target<'_>) -> anyhow::Result<()> {
-        let saved = target.machine.run(r#"cp -p "$1" "$1.previous""#, &[&target.path]);
+        let saved = target
+            .machine
+            .run(r#"[ ! -s "$1" ] || cp -p "$1" "$1.previous""#, &[&target.path]);
         saved.with_context(|| target.plan.node.clone())?;
         target.write("", self.text)?;
         let call = CheckConfig {
@@ -188,16 +195,8 @@ impl<'a> Rollout<'a> {
             self.recover(self.targets[failed].plan).await?;
         }
         for plan in restored_nodes.into_iter().rev() {
-            if self.is_restarted(plan) {
-                let restarted = restart_one(
-                    self.client,
-                    self.progress,
-                    &plan.config,
-                    self.options.accept_risk,
-                    RESTART_TIMEOUT,
-                );
-                self.report(&restarted.await.map_err(|aborted| aborted.error)?.line());
-            }
+            let restarted = self.restart_if_needed(plan, RESTART_TIMEOUT).await;
+            restarted.map_err(|aborted| aborted.error)?;
         }
         first_error.map_or(Ok(()), Err)
     }
