@@ -33,7 +33,6 @@ pub fn run(seeds: Range<u64>, mut report: impl FnMut(u64, Result<Report, Violati
             accounts: runs.last().map_or(0, |(_, user)| *user),
             ..Shape::SMALL
         });
-        cluster.wait_for_latest_level();
         let mut has_failed = false;
         for runs in runs.chunks(RUN_CONCURRENCY) {
             for ((seed, _), outcome) in runs.iter().zip(run_concurrently(&runtime, &mut cluster, runs)) {

@@ -152,19 +152,6 @@ impl Cluster {
         })
     }
 
-    /// Waits until every group of a new cluster has adopted the latest level. The demo is ready a moment earlier, and until then
-    /// an account may lack features such as QRESYNC.
-    ///
-    /// # Panics
-    /// On a timeout.
-    pub fn wait_for_latest_level(&self) {
-        wait_for("every group is at the latest level", || {
-            let status = self.tool_json(&["upgrade", "status"]);
-            let is_raised = status["level"] == mail_model::Level::MAX_SUPPORTED.0;
-            (is_raised && status["groups_behind"].as_array()?.is_empty()).then_some(())
-        });
-    }
-
     /// Raises the cluster to the highest level that all its nodes support, as an administrator does, and returns that level.
     /// Retries while the tool refuses because the cluster is unhealthy.
     ///

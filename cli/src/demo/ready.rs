@@ -1,7 +1,7 @@
-//! Waits until a demo is ready: every listener answers, and every group has a leader.
+//! Waits until a demo is ready: every listener answers, and every group has a leader and has adopted the cluster's level.
 
 use anyhow::bail;
-use cluster_config::admin::GetPublicAddresses;
+use cluster_config::admin::{GetPublicAddresses, GetUpgrade};
 use cluster_config::{ClusterConfig, Listener, ListenerBinding, Transport};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;
@@ -33,7 +33,8 @@ pub(crate) async fn wait(
             false => Some("some groups have no leader".to_owned()),
             true => unresponsive_listener(client.config())
                 .await
-                .or(incomplete_zone(client).await),
+                .or(incomplete_zone(client).await)
+                .or(groups_behind(client).await),
         };
         match missing {
             None => return Ok(status),
@@ -65,6 +66,13 @@ async fn unresponsive_listener(config: &ClusterConfig) -> Option<String> {
         })
     });
     join_all(probes).await.into_iter().flatten().next()
+}
+
+/// Until a group has adopted the level, its accounts lack features such as QRESYNC.
+async fn groups_behind(client: &AdminClient) -> Option<String> {
+    let report = client.call_any(&GetUpgrade {}).await.ok()?;
+    let is_behind = report.groups.iter().any(|group| group.level < report.allowed.level);
+    is_behind.then(|| "some groups have not adopted the cluster's level".to_owned())
 }
 
 /// Describes a node whose DNS zone does not list all nodes yet, if there is one.
