@@ -218,6 +218,13 @@ impl Page<'_> {
         }
     }
 
+    /// Whether a port of a running node fails. The ports of a node that is down are not in the table.
+    fn has_failing_port(&self) -> bool {
+        let report = &self.measured.report;
+        let mut checks = report.checks.iter();
+        checks.any(|check| check.state.is_fault() && !report.away.contains(&check.node))
+    }
+
     /// Returns the CSS class and the state of a service, all ports together. `None` for a service that mail clients do not use, or
     /// that is switched off.
     fn service_state(&self, row: &Row) -> Option<(&'static str, &'static str)> {
