@@ -147,6 +147,12 @@ def last(demo):
         with smtplib.SMTP("127.0.0.1", demo.port(1, 25), "client.example") as smtp:
             smtp.sendmail("x" * 60 + "@sender.example", ["tickets@demo.test"], LETTERS["plain"])
         demo.tool("queue hold --to Inbox.K7@far.example")
+    if demo.knows("account import"):
+        demo.tool(f"account set {ANN} --name Ann --uid ann.b --end-date 2099-03-31")
+        demo.tool(f"account set {LEAVER} --surname Leaver --must-change-password")
+        demo.tool(f"account lock {LOCKED}")
+        demo.tool(f"account moved {LEAVER} leaver@far.example")
+        demo.tool("policy set --junk-days 36500 --trash-days 36500")
     if demo.knows("list show"):
         demo.tool("list deny 198.51.100.0/24 --comment flood")
         demo.tool(f"list junk offers.example --for {ANN}")

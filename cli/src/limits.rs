@@ -71,6 +71,19 @@ pub const DEMO_STOP_TIMEOUT: Duration = Duration::from_secs(40);
 /// Lines of a node's log that are shown when the node does not start.
 pub const DEMO_LOG_LINES: usize = 5;
 
+/// Maximum size of a file of accounts: about two million rows.
+pub const SHEET_BYTES_MAX: u64 = 256 << 20;
+/// Rows at the top of a table that are searched for its headings.
+pub const SHEET_TITLE_ROWS_MAX: usize = 100;
+/// Attempts to import a batch of accounts after a temporary failure, or an unknown outcome.
+pub const IMPORT_ATTEMPTS_MAX: usize = 4;
+/// Delay before a batch of accounts is sent again. A failover takes about this long.
+pub const IMPORT_RETRY_DELAY: Duration = Duration::from_secs(3);
+/// Errors of an import that are shown as text; further ones are only counted.
+pub const IMPORT_ERRORS_SHOWN_MAX: usize = 50;
+/// Groups of four letters in a generated password: 74 bits.
+pub const GENERATED_PASSWORD_GROUPS: usize = 4;
+
 /// Accounts that are updated concurrently with a new default quota.
 pub const QUOTA_UPDATE_CONCURRENCY: usize = 16;
 
@@ -161,5 +174,6 @@ mail_model::limits_table!("cli":
     RENEWAL_TIMEOUT as "RENEWAL_WITHIN", CERTIFICATE_EXPIRY_WARNING_PERIOD as "CERTIFICATE_ENDS_SOON",
     DNS_QUERY_TIMEOUT as "DNS_ANSWER_WITHIN", DNS_RETRIES, DNS_DOMAIN_CONCURRENCY as "DNS_DOMAINS_AT_ONCE",
     RECORD_TTL_S, NODE_RECORD_TTL_S, SSH_TIMEOUT, CLOCK_OFFSET_MAX, NEW_CLUSTER_TIMEOUT, TEST_MESSAGE_TIMEOUT,
-    SCRIPT_ERROR_LINES,
+    SCRIPT_ERROR_LINES, SHEET_BYTES_MAX, SHEET_TITLE_ROWS_MAX, IMPORT_ATTEMPTS_MAX, IMPORT_RETRY_DELAY,
+    IMPORT_ERRORS_SHOWN_MAX, GENERATED_PASSWORD_GROUPS,
 );

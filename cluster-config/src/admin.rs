@@ -54,6 +54,7 @@ mod lists;
 mod machines;
 mod outbound;
 mod passwords;
+mod persons;
 mod plan;
 mod policy;
 mod queue;
@@ -96,6 +97,10 @@ pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRu
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, RouteFailure, SetAllowance, SetForwarding};
 pub use passwords::{AppPasswordRow, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScramPage};
+pub use persons::{
+    AccountDetails, AccountSettings, ChangeAccount, CheckImport, Forwarding, ImportAccounts, ImportPlan, ImportRow,
+    ListMoved, MovedRow, QuotaSetting, SetMoved,
+};
 pub use plan::{ControlRebalance, GetPlan, MoveRow, PlanReport, ShareRow, StuckRow};
 pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SetPolicy, SetSubaddressing};
 pub use queue::{
@@ -431,6 +436,9 @@ pub struct AccountRow {
     pub quota_bytes: Option<u64>,
     /// Creation time, in milliseconds since 1970.
     pub created_ms: u64,
+    /// The owner, the login restrictions and the last login.
+    #[serde(flatten)]
+    pub details: AccountDetails,
 }
 
 /// Creates an account, or completes an interrupted creation.

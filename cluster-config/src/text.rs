@@ -72,7 +72,10 @@ pub(crate) fn read_bytes(source: impl Read) -> io::Result<Vec<u8>> {
 }
 
 /// The text of these bytes, with line feeds as line ends.
-pub(crate) fn decode(bytes: &[u8]) -> io::Result<String> {
+///
+/// # Errors
+/// When the bytes are not UTF-8 or UTF-16 text.
+pub fn decode(bytes: &[u8]) -> io::Result<String> {
     let not_text_error = || invalid("it is not UTF-8 or UTF-16 text; is it another file?");
     let text = match (utf16_order(bytes), bytes.as_chunks()) {
         (Some(order), (pairs, [])) => {

@@ -2,6 +2,7 @@
 //! and restarted with the command that the demo prints. The next demo on the same directory finds all mail.
 
 mod daily;
+mod people;
 
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Output};

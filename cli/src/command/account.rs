@@ -2,28 +2,37 @@
 
 mod address;
 mod app_password;
+mod columns;
+mod export;
+mod import;
+mod moved;
 mod outbound;
 pub(super) mod password;
 pub(super) mod removed;
 mod send_as;
+mod settings;
 mod usage;
 
 use std::process::ExitCode;
 
+use anyhow::Context;
 use clap::Subcommand;
 use cluster_config::admin::{
-    AccountCreated, AccountRow, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram, RemoveAccount,
-    SetAccountEnabled, SetPassword, SetQuota,
+    AccountCreated, AccountRow, AccountSettings, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram,
+    RemoveAccount, SetAccountEnabled, SetPassword, SetQuota,
 };
 use serde::Serialize;
 
 use self::password::PasswordSource;
+use self::settings::SettingsArgs;
 use super::size::{self, QuotaSize, Size};
 use super::{Changed, Global, domain, note};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows, Tone};
 
-/// Add, list, show, disable, enable and remove accounts; set addresses, passwords, quotas and forwarding
+const NO_ACCOUNTS: &str = "there is no account yet: holdfast account add ADDRESS creates one";
+
+/// Add, import, list, lock and remove accounts; set names, addresses, passwords, quotas and forwarding
 #[derive(Subcommand)]
 #[command(
     after_help = "Examples:\n  holdfast account add ann@example.org\n  holdfast account list\n  \
@@ -40,7 +49,11 @@ pub(super) enum Account {
         quota: Option<Size>,
         #[command(flatten)]
         password: PasswordSource,
+        #[command(flatten)]
+        settings: SettingsArgs,
     },
+    Import(import::Import),
+    Export(export::Export),
     /// List all accounts
     #[command(
         after_help = "Examples:\n  holdfast account list --json\n  holdfast account list --by-size | head\n  \
@@ -57,12 +70,38 @@ pub(super) enum Account {
         /// at its next password login
         #[arg(long, conflicts_with_all = ["removed", "by_size"])]
         without_scram: bool,
+        /// Show the last login, end date and name of each account, the longest unused first
+        #[arg(long, conflicts_with_all = ["removed", "by_size", "without_scram"])]
+        by_last_login: bool,
     },
-    /// Show the addresses, quota and size of an account
+    /// Show the addresses, owner, quota, size and last login of an account
     #[command(after_help = "Example:\n  holdfast account show ann@example.org\n\n\
         Sizes are what the quota counts: each message in full, even if others share its bytes on the disk.\n\
         It exits with status 3 if the account's group does not answer. See also mailbox list and session list.")]
     Show {
+        /// An address of the account
+        address: String,
+    },
+    /// Set the owner's name, the uid or the end date of an account, or demand a new password
+    #[command(
+        after_help = "Example:\n  holdfast account set ann@example.org --name 'Ann Smith' --end-date 2027-03-31",
+        mut_group("settings", |group| group.required(true))
+    )]
+    Set {
+        /// An address of the account
+        address: String,
+        #[command(flatten)]
+        settings: SettingsArgs,
+    },
+    /// Block logins and end the sessions of an account; mail still arrives, and is still forwarded
+    #[command(after_help = "Example:\n  holdfast account lock ann@example.org")]
+    Lock {
+        /// An address of the account
+        address: String,
+    },
+    /// Allow logins for a locked account again
+    #[command(after_help = "Example:\n  holdfast account unlock ann@example.org")]
+    Unlock {
         /// An address of the account
         address: String,
     },
@@ -110,6 +149,7 @@ pub(super) enum Account {
     #[command(subcommand)]
     AppPassword(app_password::AppPassword),
     Forward(outbound::Forward),
+    Moved(moved::Moved),
     Allowance(outbound::AllowanceArgs),
     /// Set the password of an account, end its sessions and revoke its app passwords
     #[command(after_help = "Example:\n  holdfast account passwd ann@example.org")]
@@ -118,6 +158,9 @@ pub(super) enum Account {
         address: String,
         #[command(flatten)]
         password: PasswordSource,
+        /// The password works only for choosing a new one on the account page
+        #[arg(long)]
+        must_change_password: bool,
     },
     /// Set the quota of an account
     #[command(after_help = "Example:\n  holdfast account quota ann@example.org 5G")]
@@ -138,7 +181,18 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
             address,
             quota,
             password,
-        } => add(global, &client, address, *quota, password),
+            settings,
+        } => add(global, &client, address, *quota, password, settings),
+        Account::Import(command) => return import::run(global, &client, command),
+        Account::Export(command) => export::run(global, &client, command),
+        Account::Set { address, settings } => settings::change(global, &client, address, settings.to_settings())
+            .and_then(|()| report_change(global, address, "set", "is changed")),
+        Account::Lock { address } => settings::set_locked(global, &client, address, true),
+        Account::Unlock { address } => settings::set_locked(global, &client, address, false),
+        Account::Moved(command) => moved::run(global, &client, command),
+        Account::List {
+            by_last_login: true, ..
+        } => settings::list_by_last_login(global, &client),
         Account::Show { address } => return usage::show(global, &client, address),
         Account::List { by_size: true, .. } => return usage::list(global, &client),
         Account::List {
@@ -163,14 +217,11 @@ pub(super) fn run(global: &Global, account: &Account) -> anyhow::Result<ExitCode
         Account::AppPassword(command) => app_password::run(global, &client, command),
         Account::Forward(command) => outbound::forward(global, &client, command),
         Account::Allowance(command) => outbound::set_allowance(global, &client, command),
-        Account::Passwd { address, password } => {
-            let call = SetPassword {
-                address: address.clone(),
-                password: password.read(client.config(), address)?,
-            };
-            call_for_account(global, &client, &call)?;
-            report_change(global, address, "password set", "has a new password")
-        }
+        Account::Passwd {
+            address,
+            password,
+            must_change_password,
+        } => set_password(global, &client, address, password, *must_change_password),
         Account::Quota { address, size } => {
             size::warn_if_no_unit(size.0);
             let call = SetQuota {
@@ -219,6 +270,7 @@ fn add(
     address: &str,
     quota: Option<Size>,
     password: &PasswordSource,
+    settings: &SettingsArgs,
 ) -> anyhow::Result<()> {
     // Check the domain before prompting for the password.
     global.block_on(domain::check_new_address(client, address))??;
@@ -229,10 +281,33 @@ fn add(
         quota_bytes: quota.map(Size::bytes),
     };
     let created = global.block_on(client.call_any(&call))??;
+    settings::change(global, client, address, settings.to_settings())
+        .with_context(|| format!("{address} was added, but its other options need holdfast account set"))?;
     let text = format!("{address} is account {} in group {}", created.account, created.group);
     let (what, done) = (address, "added");
     let changed = Changed { what, done };
     global.report_done(&text, &CreatedAccount { changed, made: created })
+}
+
+fn set_password(
+    global: &Global,
+    client: &AdminClient,
+    address: &str,
+    password: &PasswordSource,
+    must_change: bool,
+) -> anyhow::Result<()> {
+    let call = SetPassword {
+        address: address.to_owned(),
+        password: password.read(client.config(), address)?,
+    };
+    call_for_account(global, client, &call)?;
+    let settings = AccountSettings {
+        must_change: must_change.then_some(true),
+        ..AccountSettings::default()
+    };
+    settings::change(global, client, address, settings)
+        .context("the password is set, but --must-change-password could not be applied")?;
+    report_change(global, address, "password set", "has a new password")
 }
 
 fn set_enabled(global: &Global, client: &AdminClient, address: &str, enabled: bool) -> anyhow::Result<()> {
@@ -269,11 +344,7 @@ fn sort_key(account: &AccountRow) -> Option<(&str, &str)> {
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
     let all = global.block_on(fetch_all(client))??;
-    print_accounts(
-        global,
-        &all,
-        "there is no account yet: holdfast account add ADDRESS creates one",
-    )
+    print_accounts(global, &all, NO_ACCOUNTS)
 }
 
 fn list_without_scram(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
@@ -314,18 +385,23 @@ fn print_accounts(global: &Global, accounts: &[AccountRow], empty_message: &str)
 
 fn row(account: &AccountRow) -> Vec<Cell> {
     let mut addresses = account.addresses.iter();
-    let tone = match account.state.as_str() {
-        "active" => Tone::Good,
-        _ => Tone::Warning,
-    };
     vec![
         addresses.next().cloned().unwrap_or_default().into(),
-        tone.cell(&account.state),
+        state_cell(account),
         format_quota(account.quota_bytes).into(),
         account.account.to_string().into(),
         account.group.to_string().into(),
         addresses.cloned().collect::<Vec<_>>().join(" ").into(),
     ]
+}
+
+fn state_cell(account: &AccountRow) -> Cell {
+    match account.state.as_str() {
+        "active" if account.details.is_locked => Tone::Warning.cell("locked"),
+        "active" if account.details.is_expired => Tone::Warning.cell("expired"),
+        state @ "active" => Tone::Good.cell(state),
+        state => Tone::Warning.cell(state),
+    }
 }
 
 fn format_quota(quota: Option<u64>) -> String {

@@ -9,6 +9,7 @@ mod certificate;
 mod check;
 mod completion;
 mod config;
+mod date;
 mod demo;
 mod dkim;
 mod dns;

@@ -13,7 +13,7 @@ use crate::admin_client::AdminClient;
 use crate::limits::QUOTA_UPDATE_CONCURRENCY;
 use crate::output::{self, Rows};
 
-/// Show and set the default quota and domain, the postmaster, the time zone, rules for senders, and how long deleted and undeliverable mail is kept
+/// Show and set the default quota and domain, the postmaster, the time zone, rules for senders, and how long deleted, undeliverable, Junk and Trash mail is kept
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast policy show\n  holdfast policy set --default-quota 5G")]
 pub(super) enum Policy {
@@ -57,6 +57,12 @@ pub(super) struct Set {
     /// dropped
     #[arg(long, value_name = "SIZE")]
     undeliverable_size: Option<Size>,
+    /// Delete mail that has been in Junk for this many days; 0 never does. mailbox undelete can restore it
+    #[arg(long, value_name = "DAYS")]
+    junk_days: Option<u32>,
+    /// Delete mail that has been in Trash for this many days; 0 never does. mailbox undelete can restore it
+    #[arg(long, value_name = "DAYS")]
+    trash_days: Option<u32>,
 }
 
 pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
@@ -88,7 +94,10 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         undelete_days,
         undeliverable_days,
         undeliverable_bytes,
+        junk_days,
+        trash_days,
     } = policy;
+    let days_or_never = |days: Option<u32>| days.map_or("never".to_owned(), |days| days.to_string());
     let rows = [
         (
             "default quota",
@@ -120,6 +129,8 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
             "undeliverable size",
             undeliverable_bytes.map_or("none".to_owned(), output::bytes),
         ),
+        ("junk days", days_or_never(junk_days)),
+        ("trash days", days_or_never(trash_days)),
     ];
     output::rows(&Rows {
         kind: None,
@@ -150,6 +161,8 @@ async fn apply_changes(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
         set.undeliverable_days.map(PolicyChange::UndeliverableDays),
         set.undeliverable_size
             .map(|size| PolicyChange::UndeliverableBytes(size.limit())),
+        set.junk_days.map(PolicyChange::JunkDays),
+        set.trash_days.map(PolicyChange::TrashDays),
     ];
     let changes = changes.into_iter().flatten().collect();
     client.call_any(&SetPolicy { changes }).await?;

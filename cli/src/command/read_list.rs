@@ -77,7 +77,7 @@ fn validate_fields(fields: &[&str], passwords: usize) -> anyhow::Result<()> {
     );
     ensure!(
         !fields[0].contains([',', ';']),
-        "has commas or semicolons between its fields; use blanks or tabs"
+        "has commas or semicolons between its fields; use blanks or tabs, or holdfast account import"
     );
     ensure!(
         Address::new(fields[0]).is_ok(),

@@ -298,6 +298,7 @@ fn the_fields_of_lists_are_documented() {
             addresses: vec![],
             quota_bytes: Some(1),
             created_ms: 1,
+            details: Default::default(),
         },
     );
     assert_documented(
@@ -331,6 +332,8 @@ fn the_fields_of_lists_are_documented() {
             undelete_days: Some(30),
             undeliverable_days: Some(30),
             undeliverable_bytes: Some(1),
+            junk_days: Some(1),
+            trash_days: Some(1),
         },
     );
     assert_documented(

@@ -36,6 +36,12 @@ pub struct PolicyRow {
     /// The size limit for retained undeliverable mail; absent for no limit, and below level 11.
     #[serde(default)]
     pub undeliverable_bytes: Option<u64>,
+    /// Days after which mail in Junk is deleted; absent for never.
+    #[serde(default)]
+    pub junk_days: Option<u32>,
+    /// Days after which mail in Trash is deleted; absent for never.
+    #[serde(default)]
+    pub trash_days: Option<u32>,
 }
 
 /// See [`PolicyRow::foreign_from`].
@@ -81,6 +87,10 @@ pub enum PolicyChange {
     UndeliverableDays(u32),
     /// The size limit for all groups together; `None` for no limit.
     UndeliverableBytes(Option<u64>),
+    /// 0 for never.
+    JunkDays(u32),
+    /// 0 for never.
+    TrashDays(u32),
 }
 
 /// Turns subaddressing (`ann+anything` reaches `ann`) on or off for a domain.

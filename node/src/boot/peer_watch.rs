@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use cluster_directory::Subject;
+use cluster_directory::{Directory, Read, Subject};
 use mail_model::NodeId;
 use membership::context::NodeContext;
 use node_base::events::EventKind;
@@ -63,7 +63,24 @@ impl ReportedState {
 }
 
 /// The worker that emits events about other nodes and the clock.
-pub(super) struct PeerWatch(pub(super) Arc<NodeContext>);
+pub(super) struct PeerWatch(pub(super) Arc<NodeContext>, pub(super) Directory);
+
+impl PeerWatch {
+    /// Leaves out nodes that were added and have not started yet.
+    async fn silent_nodes(&self) -> BTreeSet<NodeId> {
+        let mut silent = self.0.replicator.health().dead;
+        if !silent.is_empty()
+            && let Ok(Some(topology)) = self.1.topology(Read::Local).await
+        {
+            let unstarted = topology
+                .nodes
+                .iter()
+                .filter(|info| info.record.address.is_some() && info.record.release.is_none());
+            unstarted.for_each(|info| _ = silent.remove(&info.id));
+        }
+        silent
+    }
+}
 
 #[async_trait]
 impl Worker for PeerWatch {
@@ -76,7 +93,7 @@ impl Worker for PeerWatch {
         let mut state = ReportedState::default();
         loop {
             let current = Snapshot {
-                silent_nodes: local.replicator.health().dead,
+                silent_nodes: self.silent_nodes().await,
                 clock_warning: local.clock_warning(),
             };
             let (nodes, clock) = state.update(current);

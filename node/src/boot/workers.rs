@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use accounts::{DeletedMailWorker, Eraser};
+use accounts::{DeletedMailWorker, Eraser, FolderExpiry};
 use admin::HeldMailMonitor;
 use alerts::ProblemMonitor;
 use async_trait::async_trait;
@@ -83,7 +83,7 @@ pub(super) fn start(
             certificate: status.certificate.clone(),
             hangup: hangup.into(),
         }),
-        workers.start(PeerWatch(local.clone())),
+        workers.start(PeerWatch(local.clone(), directory.clone())),
         workers.start(status.config_watch.clone()),
         workers.start(NodeRegistrar(local.machines.clone(), directory.clone())),
         workers.start(Publisher(local.clone(), directory.clone())),
@@ -135,6 +135,11 @@ pub(super) fn start(
             status: status.backup.clone(),
         }),
         workers.start(DeletedMailWorker {
+            store: store.clone(),
+            directory: directory.clone(),
+            local: local.clone(),
+        }),
+        workers.start(FolderExpiry {
             store: store.clone(),
             directory: directory.clone(),
             local: local.clone(),

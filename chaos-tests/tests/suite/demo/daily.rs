@@ -35,7 +35,7 @@ pub(super) fn run_daily_tasks(demo: &Cluster) {
 
 /// Returns the output of a command that must exit with `status`.
 #[track_caller]
-fn run(demo: &Cluster, arguments: &[&str], status: i32) -> String {
+pub(super) fn run(demo: &Cluster, arguments: &[&str], status: i32) -> String {
     let output = demo.tool(arguments);
     assert_eq!(output.status.code(), Some(status), "{output:?}");
     String::from_utf8(output.stdout).unwrap()

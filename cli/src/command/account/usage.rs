@@ -60,7 +60,7 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
     ];
     let fields = [
         ("addresses", row.addresses.join(" ").into()),
-        ("state", row.state.into()),
+        ("state", super::state_cell(&row)),
         ("used", used),
         ("quota", quota),
         ("quota from", source.into()),
@@ -70,7 +70,10 @@ pub(super) fn show(global: &Global, client: &AdminClient, address: &str) -> anyh
         ("group", row.group.to_string().into()),
         ("created (UTC)", output::time(row.created_ms).into()),
     ];
-    let fields = fields.into_iter().chain(optional.into_iter().flatten());
+    let fields = fields
+        .into_iter()
+        .chain(optional.into_iter().flatten())
+        .chain(super::settings::fields(&row));
     output::rows(&Rows {
         kind: None,
         header: &["FIELD", "VALUE"],
@@ -91,7 +94,7 @@ pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<Exit
                 "ADDRESS", "USED", "QUOTA", "FULL", "MESSAGES", "STATE", "GROUP", "DELETED",
             ],
             rows: &accounts.into_iter().map(row).collect::<Vec<_>>(),
-            empty_text: "there is no account yet: holdfast account add ADDRESS creates one",
+            empty_text: super::NO_ACCOUNTS,
         })?;
     }
     Ok(failure_status.unwrap_or(ExitCode::SUCCESS))

@@ -1,5 +1,5 @@
 //! A feed of accounts that may have lost access. `apply` emits an event when an account is disabled or removed, or its
-//! credentials change.
+//! credentials or login restrictions change.
 //!
 //! An event only names the account. The subscriber must read the account, which may have been enabled again since.
 //!
@@ -31,7 +31,7 @@ pub(super) fn emit_access_event(txn: &mut StateTxn<'_>, account: AccountId) {
 /// An item of the [`AccessFeed`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AccessUpdate {
-    /// This account was disabled or removed, or its credentials changed.
+    /// This account was disabled or removed, or its credentials or login restrictions changed.
     Account(AccountId),
     /// Events may have been missed: recheck every account.
     RecheckAll,

@@ -7,6 +7,7 @@
 //! - Every call ends within the timeouts in [`super::limits`].
 
 mod backup;
+mod persons;
 #[cfg(test)]
 mod tests;
 
@@ -57,6 +58,9 @@ pub enum ResolveError {
     /// Permanent (5.2.1): an administrator disabled the account, so the sender should get a bounce now rather than in five days.
     #[error("the account is disabled")]
     Disabled,
+    /// Permanent (5.1.6): the owner has left, and has this address now.
+    #[error("the recipient has moved to {0}")]
+    Moved(Address),
     /// Temporary (4.2.1): the account is being created.
     #[error("the account is not ready yet")]
     NotReady,
@@ -75,7 +79,10 @@ impl ResolveError {
     /// Whether a retry is pointless. True only for answers that ReadIndex confirmed.
     #[must_use]
     pub fn is_permanent(&self) -> bool {
-        matches!(self, Self::NoSuchUser | Self::NoSuchDomain | Self::Disabled)
+        matches!(
+            self,
+            Self::NoSuchUser | Self::NoSuchDomain | Self::Disabled | Self::Moved(_)
+        )
     }
 }
 
@@ -227,6 +234,7 @@ impl Directory {
                 Resolution::NoSuchUser => Err(ResolveError::NoSuchUser),
                 Resolution::NoSuchDomain => Err(ResolveError::NoSuchDomain),
                 Resolution::Disabled => Err(ResolveError::Disabled),
+                Resolution::Moved(address) => Err(ResolveError::Moved(address)),
                 Resolution::NotReady => Err(ResolveError::NotReady),
                 Resolution::TooManyTargets => Err(ResolveError::TooManyTargets),
                 Resolution::NoPostmaster => Err(ResolveError::NoPostmaster),

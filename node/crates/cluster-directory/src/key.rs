@@ -28,6 +28,13 @@ pub(super) const REMOVED: &[u8] = &[0x15];
 pub(super) const DOMAIN_ALIASES: &[u8] = &[0x16];
 pub(super) const ERASED: &[u8] = &[0x17];
 pub(super) const SEND_AS_STATES: &[u8] = &[0x18];
+pub(super) const PERSONS: &[u8] = &[0x19];
+/// The account of the person with a uid.
+pub(super) const UIDS: &[u8] = &[0x1A];
+/// The account of the person with a UUID.
+pub(super) const UUIDS: &[u8] = &[0x1B];
+/// The new address of somebody who has left.
+pub(super) const MOVED: &[u8] = &[0x1C];
 
 /// The key of the cluster's CA, sealed.
 pub(super) const AUTHORITY: &[u8] = &[0x20];
@@ -142,6 +149,22 @@ pub(super) fn erased(id: AccountId) -> Vec<u8> {
 
 pub(super) fn send_as_state(id: AccountId) -> Vec<u8> {
     [SEND_AS_STATES, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn person(id: AccountId) -> Vec<u8> {
+    [PERSONS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn uid(uid: &str) -> Vec<u8> {
+    [UIDS, uid.to_ascii_lowercase().as_bytes()].concat()
+}
+
+pub(super) fn uuid(uuid: &[u8; 16]) -> Vec<u8> {
+    [UUIDS, uuid].concat()
+}
+
+pub(super) fn moved(address: &Address) -> Vec<u8> {
+    address_key(MOVED, address)
 }
 
 pub(super) fn outbound_settings(id: AccountId) -> Vec<u8> {

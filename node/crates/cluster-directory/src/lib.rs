@@ -51,6 +51,7 @@ pub use command::{
 };
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{CountListHits, RemoveListRule, SetListRule};
+pub use command::{FirstPassword, LoginChange, PersonChange, RecordLogins, SetMoved, UpdateAccount};
 pub use command::{RebootstrapCluster, SetFloatingHolder, SetPublicEndpoints};
 pub use command::{SetAllowance, SetForwarding};
 pub use front::{ChangeError, Directory, NewAccount, Read, ResolveError, Unavailable};
@@ -62,6 +63,7 @@ pub use query::{
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
 };
 pub use query::{Forward, Forwarder, Route};
+pub use query::{Identifier, Owner};
 pub use query::{ListRules, ListSelector};
 pub use record::{
     Account, AccountState, Announcement, AppPassword, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node,
@@ -79,4 +81,5 @@ pub use record::{
 };
 pub use record::{FloatingTerm, PublicEndpoints};
 pub use record::{ListRule, RuleEffect, RuleName, RuleTerms};
+pub use record::{LoginRules, Person};
 pub use rejection::Rejection;

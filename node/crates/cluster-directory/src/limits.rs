@@ -23,6 +23,12 @@ pub const SCHEME_BYTES_MAX: usize = 32;
 /// Bytes of the value of one credential. The longest known form, SHA-512 crypt, has 106 bytes.
 pub const CREDENTIAL_BYTES_MAX: usize = 512;
 
+/// Bytes of a person's uid, and of each of their names.
+pub const PERSON_TEXT_BYTES_MAX: usize = 600;
+
+/// Accounts whose logins one command records.
+pub const LOGINS_BATCH_MAX: usize = 1_000;
+
 /// Targets of one alias. Anything larger calls for a mailing list, with bounce handling and an archive.
 pub const ALIAS_TARGETS_MAX: usize = 1_000;
 
@@ -192,6 +198,8 @@ const _: () = assert!(ALIAS_TARGETS_MAX <= EXPANSION_RECIPIENTS_MAX);
 const _: () = assert!(EXPANSION_RECIPIENTS_MAX * 2 < EXPANSION_ROWS_MAX);
 const _: () = assert!(SEND_AS_RIGHTS_MAX * ADDRESS_ENCODED_MAX < PAYLOAD_BYTES_MAX);
 const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX < FOREIGN_FROM_BYTES_MAX);
+// A default uid is at most an address, a hyphen and an account id.
+const _: () = assert!(LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 22 <= PERSON_TEXT_BYTES_MAX);
 const _: () = assert!(ACCOUNT_ADDRESSES_MAX <= IDENTITIES_MAX);
 const _: () = assert!(LOCAL_READ_TIMEOUT.as_millis() < READ_INDEX_TIMEOUT.as_millis());
 const _: () = assert!(READ_INDEX_TIMEOUT.as_millis() < CHANGE_TIMEOUT.as_millis());
@@ -212,5 +220,5 @@ mail_model::limits_table!("mailstore: directory":
     FOREIGN_FROM_BYTES_MAX, FOREIGN_FROM_RENEWAL_INTERVAL_MS as "FOREIGN_FROM_RENEWED_MS", ENVELOPE_BYTES_MAX,
     ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX, BACKUP_DESTINATION_BYTES_MAX as "BACKUP_PLACE_BYTES_MAX", BACKUP_DAYS_MAX,
     BACKUP_LOG_INTERVAL_S_MAX as "BACKUP_LOG_EVERY_S_MAX", BACKUP_ERROR_BYTES_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX,
-    LIST_HITS_BATCH_MAX as "LIST_HITS_AT_ONCE_MAX",
+    LIST_HITS_BATCH_MAX as "LIST_HITS_AT_ONCE_MAX", PERSON_TEXT_BYTES_MAX, LOGINS_BATCH_MAX,
 );

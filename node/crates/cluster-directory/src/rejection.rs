@@ -423,6 +423,21 @@ pub enum Rejection {
     #[n(132)]
     #[error("the account has no such app password")]
     NoSuchAppPassword,
+    /// Another person has this uid or UUID.
+    #[n(133)]
+    #[error("account {account} already has this {what}")]
+    PersonIdTaken {
+        /// `uid` or `UUID`.
+        #[n(0)]
+        what: String,
+        /// The other person's account, which may be removed.
+        #[n(1)]
+        account: AccountId,
+    },
+    /// The person has another UUID.
+    #[n(134)]
+    #[error("the UUID of a person cannot be changed")]
+    UuidChanged,
     /// Another node has begun the next term of the floating addresses.
     #[n(90)]
     #[error("the floating addresses have changed their holder meanwhile")]

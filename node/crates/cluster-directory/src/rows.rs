@@ -11,7 +11,7 @@ use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 use super::key;
 use super::record::{
     self, Account, AddressOwner, Alias, Announcements, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group,
-    ListsHead, Node, OutboundSettings, Policy, RemovedAccount, Replica, SendAsState, Shelf, Target,
+    ListsHead, Node, OutboundSettings, Person, Policy, RemovedAccount, Replica, SendAsState, Shelf, Target,
 };
 
 /// Read access to rows, so that commands and queries share the same lookup code.
@@ -188,7 +188,20 @@ pub(super) fn is_erased(rows: &dyn Rows, id: AccountId) -> Result<bool, ShelfErr
 }
 
 pub(super) fn owner(rows: &dyn Rows, address: &Address) -> Result<Option<AccountId>, ShelfError> {
-    Ok(read::<AddressOwner>(rows, &key::address(address))?.map(|owner| owner.account))
+    indexed_account(rows, &key::address(address))
+}
+
+/// The account in a row of the index of addresses, uids or UUIDs.
+pub(super) fn indexed_account(rows: &dyn Rows, key: &[u8]) -> Result<Option<AccountId>, ShelfError> {
+    Ok(read::<AddressOwner>(rows, key)?.map(|owner| owner.account))
+}
+
+pub(super) fn person(rows: &dyn Rows, id: AccountId) -> Result<Option<Person>, ShelfError> {
+    read(rows, &key::person(id))
+}
+
+pub(super) fn moved_to(rows: &dyn Rows, address: &Address) -> Result<Option<Address>, ShelfError> {
+    read(rows, &key::moved(address))
 }
 
 pub(super) fn alias(rows: &dyn Rows, address: &Address) -> Result<Option<Alias>, ShelfError> {

@@ -56,6 +56,17 @@ pub fn credential(value: &str) -> Credential {
     }
 }
 
+/// A command that changes only the login restrictions of an account.
+#[must_use]
+pub fn update_account(account: AccountId, changes: &[crate::LoginChange]) -> crate::UpdateAccount {
+    crate::UpdateAccount {
+        account,
+        login_changes: changes.to_vec(),
+        person: None,
+        first_password: None,
+    }
+}
+
 /// Three nodes with a shelf each, and three groups of three replicas: the system group and two for mail.
 #[must_use]
 pub fn bootstrap_command() -> BootstrapCluster {
@@ -181,6 +192,12 @@ pub fn empty_group() -> SystemGroup {
     Replica::new().into_group()
 }
 
+/// Like [`empty_group`], for a group that applies entries at `level`.
+#[must_use]
+pub fn empty_group_at(level: Level) -> SystemGroup {
+    Replica::new().at_level(level).into_group()
+}
+
 /// One replica of the system group. It asserts that a rejected command changes nothing. Each entry advances the log's clock by
 /// one second.
 pub struct Replica {
@@ -225,7 +242,6 @@ impl Replica {
     }
 
     /// The same replica, applying the next commands at another level.
-    #[cfg(test)]
     pub(crate) fn at_level(mut self, level: Level) -> Self {
         self.memory.level = level;
         self

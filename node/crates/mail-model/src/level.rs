@@ -81,6 +81,11 @@ const LEVELS: &[LevelInfo] = &[
         summary: "keeping forwarded mail that cannot be delivered, personal lists for forwarded mail, capitals in forwarding \
                  targets, SRS addresses of at most 64 octets, and % and * in folder names",
     },
+    LevelInfo {
+        release: "0.13.0",
+        summary: "holdfast account import, people's names, locked and expiring accounts, the last login, passwords that must \
+                 be changed, replies for people who have moved, and expiry of Junk and Trash",
+    },
 ];
 
 impl Level {
@@ -136,6 +141,10 @@ impl Level {
 
     /// From this level on the name of a mailbox may contain `%` and `*`.
     pub const WILDCARD_NAMES: Self = Self(11);
+
+    /// From this level on, the directory stores persons, login restrictions, last logins, moved addresses, and how long mail stays
+    /// in Junk and Trash. An undeleted message gets a new save date.
+    pub const PERSONS: Self = Self(12);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

@@ -16,6 +16,8 @@ pub enum Refusal {
     Binding,
     /// The name and password are correct, but the account is disabled.
     AccountDisabled,
+    /// The name and password are correct, but the owner has to set a new password.
+    MustChangePassword,
     /// The maildrop is locked by another session.
     InUse,
     /// The account has reached its connection limit.
@@ -42,6 +44,7 @@ impl Refusal {
             Self::Token => "-ERR [AUTH] the token is not valid",
             Self::Binding => "-ERR [AUTH] the channel binding does not fit this connection",
             Self::AccountDisabled => "-ERR [AUTH] the account is disabled",
+            Self::MustChangePassword => "-ERR [AUTH] change your password on the account page first",
             Self::InUse => "-ERR [IN-USE] the maildrop is open in another session",
             Self::TooManyConnections => "-ERR [SYS/TEMP] this account has too many connections, close some of them",
             Self::Temporary => "-ERR [SYS/TEMP] not possible for now, try later",

@@ -278,6 +278,13 @@ pub fn recipient_disabled() -> Reply {
     Reply::new(550, Detail(2, 1), "the recipient takes no mail")
 }
 
+/// The recipient has left, and has another address (RFC 5321 3.4, RFC 3463 3.2).
+#[must_use]
+pub fn recipient_moved(new_address: &str) -> Reply {
+    let text = format!("the recipient has moved, please try <{new_address}>");
+    Reply::new(551, Detail(1, 6), &text)
+}
+
 /// The transaction has reached its recipient limit (RFC 5321 4.5.3.1.10).
 #[must_use]
 pub fn too_many_recipients() -> Reply {
@@ -460,6 +467,12 @@ pub fn bad_binding() -> Reply {
 #[must_use]
 pub fn account_disabled() -> Reply {
     Reply::new(525, Detail(7, 13), "the account is disabled")
+}
+
+/// Name and password are right, but the owner has to set a new password.
+#[must_use]
+pub fn must_change_password() -> Reply {
+    Reply::new(535, Detail(7, 8), "change your password on the account page first")
 }
 
 /// Passwords cannot be checked now.

@@ -1,11 +1,13 @@
 //! The life cycle of accounts. Creating an account requires an entry in the directory and mailboxes in its group. [`erase`]
-//! erases the mail of removed accounts, and [`deleted`] purges the mail that owners have deleted.
+//! erases the mail of removed accounts, [`deleted`] purges the mail that owners have deleted, and [`folder_expiry`] deletes old
+//! mail in Junk and Trash.
 //!
 //! The directory first assigns the id, in state Creating. The group then creates the mailboxes, and the account becomes active.
 //! After a crash in between, mail to the account is deferred, and repeating the call completes the creation.
 
 mod deleted;
 mod erase;
+mod folder_expiry;
 pub mod limits;
 
 use auth::{Authenticator, CredentialError};
@@ -15,6 +17,7 @@ use mailstore::{Mailstore, StoreError};
 
 pub use self::deleted::{DROP_REASONS, DeletedMailWorker, undelete_days};
 pub use self::erase::Eraser;
+pub use self::folder_expiry::FolderExpiry;
 
 /// Why an account was not created.
 #[derive(Debug, thiserror::Error)]
@@ -57,6 +60,21 @@ pub async fn create(
         quota_bytes,
     };
     let NewAccount { account, group, .. } = directory.add_account(command).await?;
+    activate(directory, store, account, group, quota_bytes).await?;
+    Ok((account, group))
+}
+
+/// Creates the mailboxes of an account in state Creating, and puts it into use.
+///
+/// # Errors
+/// See [`CreateError`].
+pub async fn activate(
+    directory: &Directory,
+    store: &Mailstore,
+    account: AccountId,
+    group: GroupId,
+    quota_bytes: Option<u64>,
+) -> Result<(), CreateError> {
     // The mail group does not know the policy, so it gets the effective quota.
     let default_bytes = directory.policy(Read::Fresh).await?.default_quota_bytes;
     let quota_bytes = quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
@@ -71,7 +89,7 @@ pub async fn create(
     let created = mailboxes.await;
     created.map_err(|source| CreateError::Mailboxes { account, source })?;
     directory.change(ActivateAccount { account }).await?;
-    Ok((account, group))
+    Ok(())
 }
 
 #[cfg(test)]

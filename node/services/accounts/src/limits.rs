@@ -12,6 +12,8 @@ pub const SPACE_PURGE_PERMILLE: u64 = 5;
 pub const SPACE_PURGE_BYTES_MAX: u64 = 128 << 20;
 /// Interval at which a node reads from the policy whether deleted mail is retained.
 pub const UNDELETE_POLICY_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Interval between rounds that delete old mail in Junk and Trash.
+pub const FOLDER_EXPIRY_INTERVAL: Duration = Duration::from_secs(3_600);
 
 const _: () =
     assert!(SPACE_PURGE_BYTES_MAX <= SPACE_PURGE_INTERVAL.as_secs() * membership::limits::GARBAGE_BYTES_PER_SECOND / 4);
@@ -19,4 +21,5 @@ const _: () =
 mail_model::limits_table!("node":
     SPACE_PURGE_INTERVAL as "DROPPED_EVERY", SPACE_PURGE_PERMILLE as "DROPPED_PERMILLE",
     SPACE_PURGE_BYTES_MAX as "DROPPED_BYTES_MAX", UNDELETE_POLICY_POLL_INTERVAL as "UNDELETE_POLICY_EVERY",
+    FOLDER_EXPIRY_INTERVAL,
 );

@@ -17,12 +17,12 @@ use super::failure::{ApiError, address, new_address};
 pub(super) async fn list(node: CallContext, call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
     let page = node.directory.accounts(call.after.map(AccountId), Read::Fresh).await?;
     Ok(Page {
-        rows: page.rows.iter().map(row).collect(),
+        rows: page.rows.iter().map(|summary| row(&node, summary)).collect(),
         more: page.has_more,
     })
 }
 
-pub(super) fn row(summary: &AccountSummary) -> AccountRow {
+pub(super) fn row(node: &CallContext, summary: &AccountSummary) -> AccountRow {
     AccountRow {
         account: summary.account.0,
         group: summary.group.0,
@@ -30,6 +30,7 @@ pub(super) fn row(summary: &AccountSummary) -> AccountRow {
         addresses: summary.addresses.iter().map(ToString::to_string).collect(),
         quota_bytes: summary.quota_bytes,
         created_ms: summary.created_ms,
+        details: super::persons::details(&node.delivery.zone, summary),
     }
 }
 
@@ -125,4 +126,10 @@ pub(super) async fn find(node: &CallContext, text: &str) -> Result<(AccountId, A
         .ok_or_else(not_found)?;
     let account = directory.account(id, Read::Fresh).await?.ok_or_else(not_found)?;
     Ok((id, account))
+}
+
+/// Reads an account that was found a moment ago, with its person.
+pub(super) async fn summary(node: &CallContext, account: AccountId) -> Result<AccountSummary, ApiError> {
+    let summary = node.directory.account_summary(account, Read::Fresh).await?;
+    summary.ok_or_else(|| ApiError::refused("the account was removed meanwhile"))
 }

@@ -47,22 +47,47 @@ impl Drop for Audit {
 /// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.
 fn describe_call<C: Call>(call: &C) -> String {
     let mut parts = vec![C::PATH.trim_start_matches("/v1/").replace('/', " ")];
-    if let Ok(Value::Object(fields)) = serde_json::to_value(call) {
-        let public_fields = fields
-            .iter()
-            .filter(|(name, _)| !name.contains("password") && !name.contains("secret"));
-        parts.extend(public_fields.map(|(name, value)| format!("{name}={value}")));
+    if let Ok(Value::Object(fields)) = serde_json::to_value(call).map(without_secrets) {
+        parts.extend(fields.iter().map(|(name, value)| format!("{name}={value}")));
     }
     parts.join(" ")
 }
 
+/// Removes the fields that hold passwords and secrets, at any depth. Shortens the rows of an import.
+fn without_secrets(value: Value) -> Value {
+    match value {
+        Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
+            let [first, last] = [0, rows.len() - 1].map(|index| rows[index]["address"].as_str().unwrap_or_default());
+            format!("{}, from {first} to {last}", rows.len()).into()
+        }
+        Value::Array(items) => items.into_iter().map(without_secrets).collect(),
+        Value::Object(fields) => fields
+            .into_iter()
+            .filter(|(name, _)| !name.contains("password") && !name.contains("secret"))
+            .map(|(name, value)| (name, without_secrets(value)))
+            .collect(),
+        scalar => scalar,
+    }
+}
+
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::{GetNode, Password, SetPassword};
+    use cluster_config::admin::{GetNode, ImportAccounts, ImportRow, Password, SetPassword};
     use mail_model::NodeId;
     use node_base::limits::EVENTS_SERIES_WINDOW;
 
     use super::*;
+
+    #[test]
+    fn nested_passwords_are_omitted() {
+        let rows = vec![ImportRow {
+            address: "bob@a.org".to_owned(),
+            password: Some(Password("sesame".to_owned())),
+            ..ImportRow::default()
+        }];
+        let line = describe_call(&ImportAccounts { rows });
+        assert!(line.contains("bob@a.org") && !line.contains("sesame"), "{line}");
+    }
 
     #[tokio::test(start_paused = true)]
     async fn changes_are_audited_without_passwords_even_after_disconnect() {

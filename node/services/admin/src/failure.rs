@@ -25,6 +25,10 @@ impl ApiError {
         self.0.kind
     }
 
+    pub(super) fn into_failure(self) -> Failure {
+        self.0
+    }
+
     fn new(kind: FailureKind, error: impl fmt::Display) -> Self {
         let error = error.to_string();
         Self(Failure { kind, error })

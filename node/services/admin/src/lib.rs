@@ -28,12 +28,15 @@ mod filter_test;
 mod from_nodes;
 mod groups;
 mod grow;
+mod import;
 mod inventory;
 mod level;
 pub mod limits;
 mod lists;
+mod moved;
 mod outbound;
 mod passwords;
+mod persons;
 mod plan;
 mod policy;
 mod queue;
@@ -132,6 +135,11 @@ impl AdminApi {
             .call(accounts::set_quota)
             .call(accounts::add_address)
             .call(accounts::remove_address)
+            .call(persons::change)
+            .call(import::check)
+            .call(import::import)
+            .call(moved::set)
+            .call(moved::list)
             .call(passwords::list)
             .call(passwords::revoke)
             .call(passwords::without_scram)

@@ -16,6 +16,8 @@ pub const COMPARISON_TIMEOUT: Duration = Duration::from_secs(80);
 pub const NEW_SHELF_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for the check of whether a node could start again.
 pub const STARTUP_CHECK_TIMEOUT: Duration = Duration::from_secs(60);
+/// Accounts of one import call that are processed concurrently, so that they share writes to the logs.
+pub const IMPORT_CONCURRENCY: usize = 64;
 
 // The last request may start just before the deadline.
 const _: () = assert!(
@@ -32,5 +34,5 @@ const _: () = assert!(
 mail_model::limits_table!("node":
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
-    NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT,
+    NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_CONCURRENCY,
 );

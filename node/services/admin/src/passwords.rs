@@ -43,7 +43,7 @@ pub(super) async fn without_scram(node: CallContext, call: ListWithoutScram) -> 
     ensure_level(&node, Level::APP_PASSWORDS).await?;
     let (accounts, next) = auth::without_scram(&node.directory, call.after.map(AccountId), Read::Fresh).await?;
     Ok(WithoutScramPage {
-        rows: accounts.iter().map(row).collect(),
+        rows: accounts.iter().map(|summary| row(&node, summary)).collect(),
         next: next.map(|account| account.0),
     })
 }

@@ -26,6 +26,8 @@ pub(super) async fn get(node: CallContext, _: GetPolicy) -> Result<PolicyRow, Ap
         undelete_days: (level >= Level::UNDELETE).then(|| undelete_days(&policy)),
         undeliverable_days: retention.map(|retention| retention.days),
         undeliverable_bytes: retention.and_then(|retention| retention.bytes),
+        junk_days: policy.junk_days,
+        trash_days: policy.trash_days,
         default_quota_bytes: policy.default_quota_bytes,
         default_domain: policy.default_domain.as_ref().map(ToString::to_string),
         postmaster,
@@ -49,6 +51,8 @@ pub(super) async fn set(node: CallContext, call: SetPolicy) -> Result<Done, ApiE
             PolicyChange::TimeZone(name) => Change::TimeZone(time_zone(&node, name).await?),
             PolicyChange::ForeignFrom(rule) => Change::RefusesForeignFrom(*rule == ForeignFromRule::Refuse),
             PolicyChange::SendAsHosts(hosts) => Change::SendAsHosts(networks(hosts)?),
+            PolicyChange::JunkDays(days) => Change::JunkDays(Some(*days).filter(|days| *days > 0)),
+            PolicyChange::TrashDays(days) => Change::TrashDays(Some(*days).filter(|days| *days > 0)),
             PolicyChange::UndeliverableBytes(bytes) => Change::UndeliverableBytes(bytes.unwrap_or(0)),
             PolicyChange::UndeliverableDays(days @ ..=UNDELIVERABLE_DAYS_MAX) => Change::UndeliverableDays(*days),
             PolicyChange::UndeliverableDays(_) => {

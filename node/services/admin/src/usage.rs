@@ -11,15 +11,8 @@ use super::queue::mail_group;
 use super::{CallContext, accounts};
 
 pub(super) async fn find(node: CallContext, call: FindAccount) -> Result<AccountRow, ApiError> {
-    let (id, account) = accounts::find(&node, &call.address).await?;
-    Ok(AccountRow {
-        account: id.0,
-        group: account.group.0,
-        state: account.state.to_string(),
-        addresses: account.addresses.iter().map(ToString::to_string).collect(),
-        quota_bytes: account.quota_bytes,
-        created_ms: account.created_ms,
-    })
+    let (id, _) = accounts::find(&node, &call.address).await?;
+    Ok(accounts::row(&node, &accounts::summary(&node, id).await?))
 }
 
 pub(super) async fn get(node: CallContext, call: GetUsage) -> Result<Vec<(u64, UsageRow)>, ApiError> {

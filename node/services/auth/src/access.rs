@@ -1,7 +1,7 @@
 //! Ends the sessions of locked-out users on every node, driven by the directory's change feed.
 //!
-//! A logged-in session holds a [`Pass`]. One task per node follows the directory. When an account is closed or removed, or loses
-//! a password, the task revokes the passes of that account that are no longer valid.
+//! A logged-in session holds a [`Pass`]. One task per node follows the directory. When an account is disabled, locked or removed,
+//! expires, or loses a password, the task revokes the passes of that account that are no longer valid.
 //!
 //! Invariants
 //! - Each pass is checked once after it is issued, so a change between the login and the issuing of the pass is not missed.
@@ -13,15 +13,16 @@
 
 mod holders;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use cluster_directory::{AccessFeed, AccessUpdate, Account, AccountState, Directory, Read};
+use cluster_directory::{AccessFeed, AccessUpdate, Account, Directory, Read};
 use futures::StreamExt;
 use mail_model::AccountId;
+use node_base::clock::now_ms;
 use node_base::worker::Worker;
 use tokio::sync::Notify;
 use tokio::time::sleep;
@@ -29,7 +30,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::holders::Holder;
 use super::authenticator::{LoggedIn, has_credential};
-use super::limits::{ACCESS_CHECK_RETRY_DELAY, ACCESS_CHECKS_MAX};
+use super::limits::{ACCESS_CHECK_RETRY_DELAY, ACCESS_CHECKS_MAX, ACCOUNT_EXPIRY_CHECK_INTERVAL};
 
 /// The passes of a node. Cheap to clone.
 #[derive(Clone)]
@@ -51,6 +52,8 @@ struct Registry {
     next_number: u64,
     /// Accounts with a pending check, and the kind of read that it needs.
     pending_checks: BTreeMap<AccountId, Read>,
+    /// The expiry times that checks have read. An outdated entry only causes a needless check.
+    expiries: BTreeSet<(u64, AccountId)>,
 }
 
 /// The registry's record of a pass.
@@ -106,7 +109,7 @@ impl Access {
                 address: user.address.clone(),
                 protocol,
                 peer,
-                since_ms: node_base::clock::now_ms(),
+                since_ms: now_ms(),
             },
             credential_version: user.credential_version,
             app_password: user.app_password,
@@ -137,7 +140,9 @@ impl Access {
             }
             () = self.shared.check_requested.notified() => {}
             () = sleep(ACCESS_CHECK_RETRY_DELAY), if has_pending => {}
+            () = sleep(ACCOUNT_EXPIRY_CHECK_INTERVAL) => {}
         }
+        self.shared.registry().schedule_expired(now_ms());
         true
     }
 
@@ -156,12 +161,7 @@ impl Access {
         let passes = (account, 0)..(account, self.shared.registry().next_number);
         if read == Read::Local
             && let Ok(record) = directory.account(account, Read::Local).await
-            && self
-                .shared
-                .registry()
-                .invalid_passes(&passes, record.as_ref())
-                .next()
-                .is_none()
+            && self.shared.registry().are_valid(&passes, record.as_ref())
         {
             return;
         }
@@ -170,7 +170,8 @@ impl Access {
         }
         match directory.account(account, Read::Fresh).await {
             Ok(record) => {
-                let registry = self.shared.registry();
+                let mut registry = self.shared.registry();
+                registry.note_expiry(account, record.as_ref());
                 registry
                     .invalid_passes(&passes, record.as_ref())
                     .for_each(|pass| pass.revoked.cancel());
@@ -201,6 +202,27 @@ impl Registry {
         }
     }
 
+    fn schedule_expired(&mut self, now_ms: u64) {
+        while let Some(&(expires_ms, account)) = self.expiries.first()
+            && expires_ms <= now_ms
+        {
+            self.expiries.pop_first();
+            self.pending_checks.insert(account, Read::Fresh);
+        }
+    }
+
+    fn note_expiry(&mut self, account: AccountId, record: Option<&Account>) {
+        let expires_ms = record.and_then(|record| record.login_rules.expires_ms);
+        let in_future = expires_ms.filter(|expires_ms| *expires_ms > now_ms());
+        self.expiries.extend(in_future.map(|expires_ms| (expires_ms, account)));
+    }
+
+    /// Whether all passes are valid now. Records the expiry of the account for a later check.
+    fn are_valid(&mut self, passes: &Range<(AccountId, u64)>, record: Option<&Account>) -> bool {
+        self.note_expiry(passes.start.0, record);
+        self.invalid_passes(passes, record).next().is_none()
+    }
+
     /// The passes of one account within a range of numbers.
     fn passes_in(&self, passes: &Range<(AccountId, u64)>) -> impl Iterator<Item = &PassRecord> {
         self.passes.range(passes.clone()).map(|(_, pass)| pass)
@@ -212,7 +234,7 @@ impl Registry {
         passes: &Range<(AccountId, u64)>,
         record: Option<&Account>,
     ) -> impl Iterator<Item = &PassRecord> {
-        let record = record.filter(|record| record.state == AccountState::Active);
+        let record = record.filter(|record| record.allows_sessions(now_ms()));
         self.passes_in(passes).filter(move |pass| {
             record.is_none_or(|record| !has_credential(record, pass.credential_version, pass.app_password))
         })
@@ -242,7 +264,7 @@ impl Drop for Pass {
 mod tests {
     use std::time::Duration;
 
-    use cluster_directory::{DisableAccount, EnableAccount, RemoveAccount, SetQuota};
+    use cluster_directory::{DisableAccount, EnableAccount, LoginChange, RemoveAccount, SetQuota};
     use mail_model::GroupId;
     use replication::testing::Fault;
     use tokio::task::JoinHandle;
@@ -290,6 +312,24 @@ mod tests {
         assert!(is_revoked_in_time(&old).await);
         let new = admit(&cluster, &running.access, "new").await;
         assert!(!is_revoked_in_time(&new).await);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn locking_and_expiry_end_sessions() {
+        let cluster = Cluster::with_ann_at(mail_model::Level::PERSONS, "pencil").await;
+        let running = start_access(&cluster);
+        let pass = admit(&cluster, &running.access, "pencil").await;
+        cluster.change_login_rules(LoginChange::Locked(true)).await;
+        assert!(is_revoked_in_time(&pass).await);
+        cluster.change_login_rules(LoginChange::Locked(false)).await;
+        let pass = admit(&cluster, &running.access, "pencil").await;
+        // Expiry follows the system clock, which the test cannot advance.
+        let soon = Duration::from_millis(300);
+        let expires_ms = now_ms() + u64::try_from(soon.as_millis()).unwrap();
+        cluster.change_login_rules(LoginChange::Expires(Some(expires_ms))).await;
+        sleep(Duration::from_secs(1)).await;
+        std::thread::sleep(2 * soon);
+        assert!(is_revoked_in_time(&pass).await);
     }
 
     #[tokio::test(start_paused = true)]

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use cluster_config::OauthConfig;
-use cluster_directory::{Account, AccountState, Credential, Directory, LoginRecord, Read, Unavailable};
+use cluster_directory::{Account, Credential, Directory, LoginRecord, Read, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
@@ -20,7 +20,9 @@ use super::attempt_queue::{AttemptPermit, AttemptQueues};
 use super::error::LoginError;
 use super::issuer::Issuer;
 use super::known_clients::{Day, KnownClients};
+use super::last_login::LastLogins;
 use super::limits::{ATTEMPT_PERMIT_TIMEOUT, INITIAL_DELAY};
+use super::login_rules::{ensure_may_log_in, ensure_may_use_proof};
 use super::password::{self, InvalidPassword};
 use super::pool::{Busy, HashPool};
 use super::post_login::PostLoginWrites;
@@ -59,7 +61,7 @@ impl LoginError {
     pub fn is_permanent(&self) -> bool {
         matches!(
             self,
-            Self::Denied | Self::Disabled | Self::BadToken(_) | Self::BadBinding
+            Self::Denied | Self::Disabled | Self::MustChangePassword | Self::BadToken(_) | Self::BadBinding
         )
     }
 }
@@ -104,6 +106,7 @@ pub struct Authenticator {
     directory: Directory,
     pool: Arc<HashPool>,
     pub(super) post_login_writes: PostLoginWrites,
+    pub(super) last_logins: LastLogins,
     pub(super) scram: ScramOffer,
     issuer: Option<Issuer>,
     account_queues: AttemptQueues<(ClientNetwork, LoginTarget)>,
@@ -136,6 +139,7 @@ impl Authenticator {
         Ok(Self {
             post_login_writes: PostLoginWrites::new(directory.clone(), pool.clone()),
             scram: ScramOffer::default(),
+            last_logins: LastLogins::new(directory.clone()),
             issuer: None,
             directory,
             pool,
@@ -249,6 +253,7 @@ impl Authenticator {
                 Err(_) => self.token_account(&name, claimed_name.trim(), Read::Fresh).await?,
             };
             self.state().known_clients.record(record.account, peer, today());
+            self.last_logins.note(record.account);
             Ok(logged_in(&record, None))
         };
         count_login(attempt.await)
@@ -263,7 +268,7 @@ impl Authenticator {
                 return Err(LoginError::BadToken(format!("it is for {name}")));
             }
         }
-        ensure_active(record.state)?;
+        ensure_may_log_in(record.state, &record.login_rules)?;
         Ok(record)
     }
 
@@ -279,7 +284,7 @@ impl Authenticator {
         let account = self.directory.account(user.account, read).await?;
         let account = account.filter(|account| has_credential(account, user.credential_version, user.app_password));
         let account = account.ok_or(LoginError::Denied)?;
-        ensure_active(account.state).map(|()| account)
+        ensure_may_log_in(account.state, &account.login_rules).map(|()| account)
     }
 
     async fn attempt(&self, name: &str, proof: &Proof, peer: IpAddr) -> Result<(LoggedIn, VerifiedProof), LoginError> {
@@ -309,6 +314,7 @@ impl Authenticator {
         }
         let (record, verified) = outcome?;
         self.state().known_clients.record(record.account, peer, today());
+        self.last_logins.note(record.account);
         self.spawn_post_login_writes(&record, proof, verified);
         Ok((logged_in(&record, verified.app_password), verified))
     }
@@ -391,9 +397,8 @@ impl Authenticator {
         verified: Option<VerifiedProof>,
         trust: TrustLevel,
     ) -> Result<(LoginRecord, VerifiedProof), LoginError> {
-        if let Some((record, verified)) = local_record
-            .filter(|record| record.state == AccountState::Active)
-            .zip(verified)
+        if let Some((record, verified)) = local_record.zip(verified)
+            && ensure_may_use_proof(record, proof, verified).is_ok()
         {
             return Ok((record.clone(), verified));
         }
@@ -413,7 +418,7 @@ impl Authenticator {
             false => self.verify_proof(fresh.as_ref(), proof, trust).await?,
         };
         let (record, verified) = fresh.zip(verified).ok_or(LoginError::Denied)?;
-        ensure_active(record.state)?;
+        ensure_may_use_proof(&record, proof, verified)?;
         Ok((record, verified))
     }
 
@@ -496,14 +501,6 @@ fn has_same_secrets(one: Option<&LoginRecord>, other: Option<&LoginRecord>) -> b
     let are_same =
         |(one, other): (&LoginRecord, &LoginRecord)| one.credentials == other.credentials && apps(one) == apps(other);
     version(one) == version(other) && one.zip(other).is_none_or(are_same)
-}
-
-fn ensure_active(state: AccountState) -> Result<(), LoginError> {
-    match state {
-        AccountState::Active => Ok(()),
-        AccountState::Disabled => Err(LoginError::Disabled),
-        AccountState::Creating => Err(LoginError::NotReady),
-    }
 }
 
 fn logged_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {

@@ -17,9 +17,12 @@ pub enum LoginError {
     /// Temporary: the node lacks the token's signing key, and cannot fetch it from the issuer.
     #[error("the keys of the token's issuer cannot be fetched at the moment")]
     NoIssuerKeys,
-    /// Permanent, until an administrator enables the account. Returned only if the password is correct.
+    /// Permanent: the account is disabled, locked or expired. Returned only if the password is correct.
     #[error("the account is disabled")]
     Disabled,
+    /// Permanent, until the owner sets a new password. Returned only if the password is correct.
+    #[error("change your password on the account page first")]
+    MustChangePassword,
     /// Temporary: the account is being created.
     #[error("the account is not ready yet")]
     NotReady,

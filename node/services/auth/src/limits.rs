@@ -96,8 +96,10 @@ pub const KNOWN_CLIENT_DELAY_MAX: Duration = Duration::from_secs(1);
 pub const KNOWN_NETWORKS_PER_ACCOUNT_MAX: usize = 32;
 /// Days for which such a network is remembered: longer than a holiday.
 pub const KNOWN_NETWORK_RETENTION_DAYS: u64 = 30;
-/// Interval at which a node saves the known networks and reports password guessing.
+/// Interval at which a node saves the known networks, records last logins and reports password guessing.
 pub const LOGIN_RECORD_INTERVAL: Duration = Duration::from_secs(30);
+/// A node records the last login of an account at most this often.
+pub const LAST_LOGIN_PRECISION: Duration = Duration::from_secs(3_600);
 /// Minimum interval between such reports, so that guessing cannot fill the journal.
 pub const GUESSING_REPORT_INTERVAL: Duration = Duration::from_secs(3_600);
 
@@ -125,6 +127,8 @@ pub const ACCESS_CHECKS_MAX: usize = 16;
 pub const SESSIONS_LISTED_MAX: usize = 2_000;
 /// Delay before a failed check of an account is retried.
 pub const ACCESS_CHECK_RETRY_DELAY: Duration = Duration::from_secs(1);
+/// Interval at which a node looks for sessions of accounts that have expired.
+pub const ACCOUNT_EXPIRY_CHECK_INTERVAL: Duration = Duration::from_secs(10);
 
 const _: () = assert!(ARGON2_MEMORY_KIB <= ARGON2_MEMORY_KIB_MAX);
 const _: () = assert!(ARGON2_PASSES <= ARGON2_PASSES_MAX && ARGON2_LANES <= ARGON2_LANES_MAX);
@@ -160,5 +164,6 @@ mail_model::limits_table!("node: auth":
     APP_PASSWORD_GROUPS, POST_LOGIN_WRITES_MAX as "ERRANDS_AT_ONCE_MAX", TOKEN_CLOCK_SLACK_S,
     ISSUER_KEYS_REFRESH_INTERVAL as "ISSUER_KEYS_EVERY", ISSUER_KEYS_REFETCH_DELAY as "ISSUER_KEYS_AGAIN_AFTER",
     ISSUER_KEYS_TIMEOUT as "ISSUER_KEYS_WITHIN", ISSUER_DOCUMENT_BYTES_MAX, ISSUER_KEYS_TRIED_MAX, ACCESS_CHECKS_MAX,
-    SESSIONS_LISTED_MAX, ACCESS_CHECK_RETRY_DELAY as "ACCESS_RETRY",
+    SESSIONS_LISTED_MAX, ACCESS_CHECK_RETRY_DELAY as "ACCESS_RETRY", ACCOUNT_EXPIRY_CHECK_INTERVAL,
+    LAST_LOGIN_PRECISION,
 );

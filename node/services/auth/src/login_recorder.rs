@@ -1,4 +1,4 @@
-//! Persists the known clients, and reports password guessing to the journal.
+//! Persists the known clients and last logins, and reports password guessing to the journal.
 //!
 //! Invariant: the file is only a hint. Without it, owners count as unknown clients until they log in again.
 
@@ -22,7 +22,7 @@ use super::limits::{GUESSES_MAX, GUESSING_REPORT_INTERVAL, LOGIN_RECORD_INTERVAL
 /// The file name within the state directory.
 const FILE: &str = "known-clients";
 
-/// The worker that saves known clients and reports password guessing.
+/// The worker that saves known clients and last logins, and reports password guessing.
 pub struct LoginRecorder {
     auth: Arc<Authenticator>,
     journal: Journal,
@@ -53,6 +53,15 @@ impl LoginRecorder {
         }
     }
 
+    async fn record_last_logins(&self) {
+        loop {
+            sleep(LOGIN_RECORD_INTERVAL).await;
+            if let Err(error) = self.auth.last_logins.flush().await {
+                tracing::debug!(%error, "failed to record last logins, will retry");
+            }
+        }
+    }
+
     async fn report_guessing(&self) {
         loop {
             let has_reported = report(&self.auth, &self.journal, self.node);
@@ -71,7 +80,11 @@ impl Worker for LoginRecorder {
     const NAME: &'static str = "log-ins";
 
     async fn work(&self) {
-        tokio::join!(self.save_known_clients(), self.report_guessing());
+        tokio::join!(
+            self.save_known_clients(),
+            self.record_last_logins(),
+            self.report_guessing()
+        );
     }
 }
 

@@ -6,7 +6,7 @@
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use cluster_directory::{AccountState, AccountSummary, Directory, Read, Unavailable};
+use cluster_directory::{AccountSummary, Directory, Read, Unavailable};
 use mail_model::{AccountId, Level};
 
 use super::scram::{Salt, lacks_keys};
@@ -60,13 +60,13 @@ impl ScramOffer {
     }
 }
 
-/// Whether an account in `lacking` is active and still lacks keys. Removes visited accounts that now have keys or no longer
+/// Whether an account in `lacking` may log in and still lacks keys. Removes visited accounts that now have keys or no longer
 /// exist.
 async fn any_active_lacks_keys(directory: &Directory, lacking: &mut Vec<AccountId>) -> Result<bool, Unavailable> {
     for index in (0..lacking.len()).rev() {
         let account = directory.account(lacking[index], Read::Local).await?;
         match account.filter(|account| lacks_keys(&account.credentials)) {
-            Some(account) if account.state == AccountState::Active => return Ok(true),
+            Some(account) if account.allows_sessions(node_base::clock::now_ms()) => return Ok(true),
             Some(_) => {}
             None => {
                 lacking.swap_remove(index);

@@ -3,14 +3,14 @@
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use cluster_directory::testing::{SystemGroup, address, empty_group};
+use cluster_directory::testing::{SystemGroup, address, empty_group_at};
 use cluster_directory::{
     ActivateAccount, AddAccount, AddDomain, BootstrapCluster, Credential, Directory, DirectoryCommand, NewNode,
     NewReplica, NewShelf, SetCredentials,
 };
 use jsonwebtoken::jwk::Jwk;
 use jsonwebtoken::{Algorithm, EncodingKey, Header};
-use mail_model::{AccountId, ClusterId, Domain, GroupId, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
+use mail_model::{AccountId, ClusterId, Domain, GroupId, Level, LevelMark, NodeId, ReplicaId, Secret, ShelfId};
 use serde_json::{Value, json};
 
 use super::authenticator::{Authenticator, LoggedIn};
@@ -94,7 +94,11 @@ pub struct Cluster {
 impl Cluster {
     /// Bootstraps a cluster with the account of Ann, who has this password.
     pub async fn with_ann(password: &str) -> Self {
-        let client = empty_group();
+        Self::with_ann_at(Level::FIRST, password).await
+    }
+
+    pub(super) async fn with_ann_at(level: Level, password: &str) -> Self {
+        let client = empty_group_at(level);
         let directory = Directory::new(client.clone());
         let authenticator = Authenticator::new(directory.clone()).expect("random");
         let mut cluster = Self {
@@ -103,7 +107,13 @@ impl Cluster {
             authenticator,
             ann: AccountId(0),
         };
-        cluster.change(bootstrap_command()).await;
+        let level = LevelMark::of(level);
+        cluster
+            .change(BootstrapCluster {
+                level,
+                ..bootstrap_command()
+            })
+            .await;
         let domain = Domain::new("a.org").expect("a domain");
         cluster.change(AddDomain { domain }).await;
         let account = cluster.add_inactive_account("ann@a.org", password).await;
@@ -134,6 +144,12 @@ impl Cluster {
             quota_bytes: None,
         };
         self.directory.add_account(command).await.expect("added").account
+    }
+
+    #[cfg(test)]
+    pub(super) async fn change_login_rules(&self, change: cluster_directory::LoginChange) {
+        self.change(cluster_directory::testing::update_account(self.ann, &[change]))
+            .await;
     }
 
     /// Replaces Ann's credentials with those for `password`.

@@ -6,7 +6,7 @@ use mailstore::{DeliveryId, LimitKind, Rejection, StoreError};
 use screening::Ground;
 
 /// Why a sender, a recipient or a message is refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Refusal {
     /// The sender is none of the account's addresses. Permanent.
     SenderNotOwned,
@@ -34,6 +34,8 @@ pub enum Refusal {
     TooMuchHeld,
     /// The account accepts no mail. Permanent.
     RecipientDisabled,
+    /// The recipient has left, and has this address now. Permanent.
+    RecipientMoved(mail_model::Address),
     /// The message has reached its recipient limit. Further recipients need a separate message.
     TooManyRecipients,
     /// The recipient is over quota until its owner frees space.

@@ -56,6 +56,7 @@ impl Session {
             LoginError::Denied | LoginError::BadToken(_) | LoginError::BadBinding => Code::AuthenticationFailed,
             // Returned only if the password is correct.
             LoginError::Disabled => Code::ContactAdmin,
+            LoginError::MustChangePassword => Code::Expired,
             LoginError::NotReady | LoginError::Busy | LoginError::Stopped | LoginError::Unavailable(_) => {
                 Code::Unavailable
             }

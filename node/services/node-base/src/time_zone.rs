@@ -39,6 +39,20 @@ impl ClusterZone {
         timestamp_from_ms(time_ms).to_zoned_datetime(self.0.borrow().clone())
     }
 
+    /// The end of the day `date`, such as `2026-03-31`, in milliseconds since 1970. `None` if that is not a date from 1970 on.
+    pub fn end_of_day_ms(&self, date: &str) -> Option<u64> {
+        let next_day = date.parse::<jiff::civil::Date>().ok()?.tomorrow().ok()?;
+        let start = next_day.to_zoned_datetime(self.0.borrow().clone()).ok()?;
+        u64::try_from(start.timestamp().as_millisecond()).ok()
+    }
+
+    /// The inverse of [`Self::end_of_day_ms`]. It uses the day's noon, so that a later change of the zone does not shift the date.
+    pub fn day_ending_at(&self, end_ms: u64) -> String {
+        self.zoned_datetime(end_ms.saturating_sub(12 * 3_600_000))
+            .date()
+            .to_string()
+    }
+
     /// Like [`Self::zoned_datetime`], but returns an IMAP date.
     pub fn internal_date(&self, time_ms: u64) -> InternalDate {
         self.date_at(timestamp_from_ms(time_ms))

@@ -63,6 +63,7 @@ impl Session {
             LoginError::BadToken(_) => Refusal::Token,
             LoginError::BadBinding => Refusal::Binding,
             LoginError::Disabled => Refusal::AccountDisabled,
+            LoginError::MustChangePassword => Refusal::MustChangePassword,
             LoginError::NotReady
             | LoginError::Busy
             | LoginError::Stopped

@@ -46,6 +46,7 @@ impl Session {
             Err(LoginError::BadToken(_)) => replies::bad_token(),
             Err(LoginError::BadBinding) => replies::bad_binding(),
             Err(LoginError::Disabled) => replies::account_disabled(),
+            Err(LoginError::MustChangePassword) => replies::must_change_password(),
             Err(
                 LoginError::NotReady
                 | LoginError::Busy

@@ -17,7 +17,7 @@ impl Session {
             ..
         } = request;
         if let Err(refusal) = self.check_sender(&sender).await {
-            return Ok(self.pump.machine.refuse(reply_map::refusal(refusal))?);
+            return Ok(self.pump.machine.refuse(reply_map::refusal(&refusal))?);
         }
         let transaction = Transaction::new(
             self.context.delivery.clone(),

@@ -16,7 +16,7 @@ impl Session {
         let Err(refusal) = transaction.add_recipient(recipient, dsn).await else {
             return Ok(self.pump.machine.accept()?);
         };
-        let reply = reply_map::refusal(refusal);
+        let reply = reply_map::refusal(&refusal);
         let is_permanent = reply.is_permanent();
         self.pump.machine.refuse(reply)?;
         if is_permanent {

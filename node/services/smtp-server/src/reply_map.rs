@@ -6,7 +6,7 @@ use screening::Ground;
 use smtp_wire::{Reply, replies};
 
 /// The reply for a refused sender, recipient or message.
-pub(super) fn refusal(refusal: Refusal) -> Reply {
+pub(super) fn refusal(refusal: &Refusal) -> Reply {
     match refusal {
         Refusal::SenderNotOwned => replies::sender_not_owned(),
         Refusal::FromNotOwned => replies::from_not_owned(),
@@ -25,6 +25,7 @@ pub(super) fn refusal(refusal: Refusal) -> Reply {
         Refusal::Unscreened => replies::not_checked(),
         Refusal::TooMuchHeld => replies::too_much_mail(),
         Refusal::RecipientDisabled => replies::recipient_disabled(),
+        Refusal::RecipientMoved(address) => replies::recipient_moved(&address.to_string()),
         Refusal::TooManyRecipients => replies::too_many_recipients(),
         Refusal::Full => replies::over_quota(),
         Refusal::TooLarge => replies::larger_than_quota(),
@@ -39,7 +40,7 @@ pub(super) fn answer(answer: &Answer) -> Reply {
         Answer::Delivered(id) => replies::delivered(&id.to_string()),
         Answer::DeliveredBefore(id) => replies::delivered_before(&id.to_string()),
         Answer::Queued(id) => replies::queued(&id.to_string()),
-        Answer::Refused(refused) => refusal(*refused),
+        Answer::Refused(refused) => refusal(refused),
     }
 }
 

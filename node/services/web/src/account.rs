@@ -104,6 +104,7 @@ struct Page {
 }
 
 struct SignedIn {
+    must_change_password: bool,
     /// Whether the cluster's level supports app passwords.
     has_app_passwords: bool,
     rows: Vec<Row>,
@@ -158,11 +159,11 @@ async fn submit(
             "This form came from another site. Nothing was changed.",
         ));
     }
-    let Form(mut fields) = form.map_err(|error| ErrorPage::new(error.status(), "This form cannot be read."))?;
+    let Form(fields) = form.map_err(|error| ErrorPage::new(error.status(), "This form cannot be read."))?;
     if fields.address.len().max(fields.password.len()) > SASL_TEXT_BYTES_MAX {
         return Ok(state.page(String::new(), Some(refusal(&LoginError::Denied)), None));
     }
-    let password = Secret::new(std::mem::take(&mut fields.password));
+    let password = Secret::new(fields.password.clone());
     let (user, account, level) = match state.authenticate(&fields.address, &password, client).await {
         Ok(login) => login,
         Err(error) => {

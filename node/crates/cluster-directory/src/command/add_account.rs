@@ -5,10 +5,12 @@ use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, KeyRange, StateTxn};
 
-use super::{ChangeReply, ensure_address_unused, ensure_credentials, ensure_own_domain, require_cluster};
+use super::{
+    ChangeReply, assign_address, ensure_address_unused, ensure_credentials, ensure_own_domain, require_cluster,
+};
 use crate::key;
 use crate::limits::BOOTSTRAP_ROWS_MAX;
-use crate::record::{Account, AccountState, AddressOwner, Cluster, Credential, Group};
+use crate::record::{Account, AccountState, Cluster, Credential, Group, LoginRules};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
 
@@ -49,7 +51,7 @@ impl AddAccount {
         );
         record.accounts = record.accounts.saturating_add(1);
         rows::write(txn, key::group(group), &record);
-        rows::write(txn, key::address(&self.address), &AddressOwner { account });
+        assign_address(txn, &self.address, account)?;
         rows::write(txn, key::account(account), &self.new_record(group, applied));
         Ok(ChangeReply::AccountAdded {
             account,
@@ -68,6 +70,8 @@ impl AddAccount {
             credential_version: applied.index.0,
             created_ms: applied.log_time_ms,
             app_passwords: Vec::new(),
+            login_rules: LoginRules::default(),
+            last_login_ms: None,
         }
     }
 

@@ -4,10 +4,9 @@ use mail_model::{AccountId, Address};
 use minicbor::{Decode, Encode};
 use replication::StateTxn;
 
-use super::{ChangeReply, ensure_address_unused, ensure_own_domain, existing_account};
+use super::{ChangeReply, assign_address, ensure_address_unused, ensure_own_domain, existing_account};
 use crate::key;
 use crate::limits::ACCOUNT_ADDRESSES_MAX;
-use crate::record::AddressOwner;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
 
@@ -35,7 +34,7 @@ impl AddAddress {
             return Err(Rejection::too_many("addresses of an account", ACCOUNT_ADDRESSES_MAX).into());
         }
         record.addresses.push(self.address.clone());
-        rows::write(txn, key::address(&self.address), &AddressOwner { account });
+        assign_address(txn, &self.address, account)?;
         rows::write(txn, key::account(account), &record);
         Ok(ChangeReply::Done)
     }

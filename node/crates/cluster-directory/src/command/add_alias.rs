@@ -4,6 +4,7 @@ use mail_model::Address;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
+use super::set_moved::clear_moved;
 use super::{ChangeReply, ensure_address_unused, ensure_mail_out_level, ensure_own_domain, require_cluster};
 use crate::key;
 use crate::limits::ALIAS_TARGETS_MAX;
@@ -55,6 +56,7 @@ impl AddAlias {
         }
         references::replace_references(txn, &Referrer::Alias(&self.address), &old_targets, &targets);
         rows::write(txn, key::alias(&self.address), &Alias { targets });
+        clear_moved(txn, &self.address)?;
         Ok(ChangeReply::Done)
     }
 

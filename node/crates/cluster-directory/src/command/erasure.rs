@@ -7,7 +7,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, lists, restorable_account};
+use super::{ChangeReply, lists, persons, restorable_account};
 use crate::key;
 use crate::rejection::{CommandError, Rejection};
 use crate::rows;
@@ -58,6 +58,7 @@ impl EndErasure {
             Ok(_) => Err(Rejection::MailStillRetained { account }.into()),
             Err(CommandError::Rejection(Rejection::MailErased { .. })) => {
                 lists::delete_account_rules(txn, account)?;
+                persons::delete_person(txn, account)?;
                 txn.delete(key::removed(account));
                 txn.put(key::erased(account), ERASED_ROW_VALUE);
                 Ok(ChangeReply::Done)

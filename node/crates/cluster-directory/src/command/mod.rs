@@ -28,9 +28,11 @@ mod machines;
 mod orders;
 mod outbound;
 mod passwords;
+mod persons;
 mod raise_level;
 mod rebootstrap;
 mod record_foreign_from;
+mod record_logins;
 mod recover_from_replica;
 mod remove_account;
 mod remove_address;
@@ -43,12 +45,14 @@ mod restore_account;
 mod retire_replicas;
 mod set_catch_all;
 mod set_credentials;
+mod set_moved;
 mod set_policy;
 mod set_quota;
 mod set_seats;
 mod set_secret;
 mod set_send_as;
 mod steer_rebalance;
+mod update_account;
 
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
 use minicbor::{Decode, Encode};
@@ -82,9 +86,11 @@ pub use machines::{
 pub use orders::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates};
 pub use outbound::{SetAllowance, SetForwarding};
 pub use passwords::{AddAppPassword, ChangePassword, RecordAppPasswordUse, RemoveAppPasswords, RenewCredentials};
+pub use persons::PersonChange;
 pub use raise_level::RaiseLevel;
 pub use rebootstrap::RebootstrapCluster;
 pub use record_foreign_from::RecordForeignFrom;
+pub use record_logins::RecordLogins;
 pub use recover_from_replica::RecoverFromReplica;
 pub use remove_account::RemoveAccount;
 pub use remove_address::RemoveAddress;
@@ -97,17 +103,20 @@ pub use restore_account::RestoreAccount;
 pub use retire_replicas::RetireReplicas;
 pub use set_catch_all::SetCatchAll;
 pub use set_credentials::SetCredentials;
+pub use set_moved::SetMoved;
 pub use set_policy::{PolicyChange, SetPolicy};
 pub use set_quota::SetQuota;
 pub use set_seats::SetSeats;
 pub use set_secret::SetSecret;
 pub use set_send_as::SetSendAs;
 pub use steer_rebalance::SteerRebalance;
+pub use update_account::{FirstPassword, LoginChange, UpdateAccount};
 
+use super::key;
 use super::limits::{
     CREDENTIAL_BYTES_MAX, CREDENTIALS_MAX, POLICY_TEXT_BYTES_MAX, RELEASE_NAME_BYTES_MAX, SCHEME_BYTES_MAX,
 };
-use super::record::{Account, Cluster, Credential, DomainKind, RemovedAccount, SecretName};
+use super::record::{Account, AddressOwner, Cluster, Credential, DomainKind, RemovedAccount, SecretName};
 use super::rejection::{CommandError, Rejection};
 use super::rows::{self, Rows};
 
@@ -254,6 +263,12 @@ pub enum DirectoryCommand {
     RemoveListRule(#[n(0)] RemoveListRule),
     #[n(72)]
     CountListHits(#[n(0)] CountListHits),
+    #[n(120)]
+    UpdateAccount(#[n(0)] UpdateAccount),
+    #[n(121)]
+    RecordLogins(#[n(0)] RecordLogins),
+    #[n(122)]
+    SetMoved(#[n(0)] SetMoved),
 }
 
 /// The result of a command.
@@ -348,6 +363,8 @@ impl DirectoryCommand {
             {
                 Level::FORWARDING
             }
+            Self::UpdateAccount(_) | Self::RecordLogins(_) | Self::SetMoved(_) => Level::PERSONS,
+            Self::SetPolicy(command) if command.sets_folder_expiry() => Level::PERSONS,
             Self::SetPolicy(command) if command.needs_forwarding() => Level::FORWARDING,
             Self::AddAlias(command) if command.has_remote_target() => Level::OUTBOUND_MAIL,
             Self::SetForwarding(_) | Self::SetAllowance(_) => Level::OUTBOUND_MAIL,
@@ -365,8 +382,9 @@ impl DirectoryCommand {
     }
 
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        if self.level() == Level::FORWARDING && applied.level < Level::FORWARDING {
-            let reason = format!("it needs level {}", Level::FORWARDING);
+        // Commands of earlier levels check their level themselves.
+        if self.level() >= Level::FORWARDING && applied.level < self.level() {
+            let reason = format!("it needs level {}", self.level());
             return Err(Rejection::Unreadable { reason }.into());
         }
         match self {
@@ -439,6 +457,9 @@ impl DirectoryCommand {
             Self::SetListRule(command) => command.apply(txn, applied),
             Self::RemoveListRule(command) => command.apply(txn, applied),
             Self::CountListHits(command) => command.apply(txn, applied),
+            Self::UpdateAccount(command) => command.apply(txn, applied),
+            Self::RecordLogins(command) => command.apply(txn, applied),
+            Self::SetMoved(command) => command.apply(txn),
         }
     }
 }
@@ -522,7 +543,10 @@ into_command!(
     RecordForeignFrom,
     SetListRule,
     RemoveListRule,
-    CountListHits
+    CountListHits,
+    UpdateAccount,
+    RecordLogins,
+    SetMoved
 );
 
 /// Returns the cluster record, or rejects the command if the cluster is not bootstrapped yet.
@@ -626,6 +650,12 @@ fn ensure_address_unused(rows: &dyn Rows, address: &Address) -> Result<(), Comma
     };
     let address = address.clone();
     Err(Rejection::AddressTaken { address, by }.into())
+}
+
+/// Gives an unused address to an account.
+fn assign_address(txn: &mut StateTxn<'_>, address: &Address, account: AccountId) -> Result<(), CommandError> {
+    rows::write(txn, key::address(address), &AddressOwner { account });
+    Ok(set_moved::clear_moved(txn, address)?)
 }
 
 /// Rejects a release name that is too long.

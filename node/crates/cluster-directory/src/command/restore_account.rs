@@ -4,9 +4,11 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_address_unused, ensure_credentials, ensure_own_domain, restorable_account};
+use super::{
+    ChangeReply, assign_address, ensure_address_unused, ensure_credentials, ensure_own_domain, restorable_account,
+};
 use crate::key;
-use crate::record::{Account, AccountState, AddressOwner, Credential};
+use crate::record::{Account, AccountState, Credential, LoginRules};
 use crate::rejection::CommandError;
 use crate::rows;
 
@@ -39,13 +41,15 @@ impl RestoreAccount {
             credential_version: applied.index.0,
             created_ms: removed.created_ms.unwrap_or(removed.removed_ms),
             app_passwords: Vec::new(),
+            login_rules: LoginRules::default(),
+            last_login_ms: None,
         };
         if let Some(mut group) = rows::group(txn, record.group)? {
             group.accounts = group.accounts.saturating_add(1);
             rows::write(txn, key::group(record.group), &group);
         }
         for address in &record.addresses {
-            rows::write(txn, key::address(address), &AddressOwner { account });
+            assign_address(txn, address, account)?;
         }
         rows::write(txn, key::account(account), &record);
         txn.delete(key::removed(account));

@@ -29,6 +29,7 @@ impl SetCredentials {
         record.credentials.clone_from(&self.credentials);
         record.credential_version = applied.index.0;
         record.app_passwords.clear();
+        record.login_rules.must_change_password = false;
         rows::write(txn, key::account(self.account), &record);
         access::emit_access_event(txn, self.account);
         Ok(ChangeReply::Done)

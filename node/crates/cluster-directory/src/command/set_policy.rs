@@ -53,6 +53,12 @@ pub enum PolicyChange {
     /// See [`Policy::undeliverable_bytes`].
     #[n(10)]
     UndeliverableBytes(#[n(0)] u64),
+    /// See [`Policy::junk_days`].
+    #[n(11)]
+    JunkDays(#[n(0)] Option<u32>),
+    /// See [`Policy::trash_days`].
+    #[n(12)]
+    TrashDays(#[n(0)] Option<u32>),
 }
 
 /// Changes the policy atomically: if one change is rejected, none applies.
@@ -80,6 +86,13 @@ impl SetPolicy {
         use PolicyChange::{UndeliverableBytes, UndeliverableDays};
         let needs_level = |change: &PolicyChange| matches!(change, UndeliverableDays(_) | UndeliverableBytes(_));
         self.changes.iter().any(needs_level)
+    }
+
+    pub(super) fn sets_folder_expiry(&self) -> bool {
+        use PolicyChange::{JunkDays, TrashDays};
+        self.changes
+            .iter()
+            .any(|change| matches!(change, JunkDays(_) | TrashDays(_)))
     }
 
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
@@ -123,6 +136,8 @@ fn prepare(
 ) -> Result<(), CommandError> {
     match change {
         PolicyChange::DefaultQuotaBytes(quota) => policy.default_quota_bytes = *quota,
+        PolicyChange::JunkDays(days) => policy.junk_days = *days,
+        PolicyChange::TrashDays(days) => policy.trash_days = *days,
         PolicyChange::DefaultDomain(domain) => {
             if let Some(domain) = domain {
                 ensure_own_domain(txn, domain)?;

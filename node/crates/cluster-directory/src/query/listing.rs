@@ -1,13 +1,14 @@
 //! Pages of accounts, domains, aliases and removed accounts, in the order of their keys.
 
-use mail_model::{AccountId, Address, Domain, GroupId};
+use mail_model::{AccountId, Address, Domain, GroupId, Level};
 use minicbor::{Decode, Encode};
 use replication::{KeyRange, ShelfError};
 
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
 use crate::record::{
-    self, Account, AccountState, Alias, DomainKind, DomainRecord, OutboundSettings, RemovedAccount, SendAsState, Target,
+    self, Account, AccountState, Alias, DomainKind, DomainRecord, LoginRules, OutboundSettings, Person, RemovedAccount,
+    SendAsState, Target,
 };
 use crate::rows::{self, Rows};
 
@@ -43,6 +44,18 @@ pub struct AccountSummary {
     /// Creation time, in milliseconds since 1970.
     #[n(5)]
     pub created_ms: u64,
+    /// Restrictions on logging in.
+    #[cbor(n(6), skip_if = "LoginRules::is_default")]
+    pub login_rules: LoginRules,
+    /// See [`Account::last_login_ms`].
+    #[n(7)]
+    pub last_login_ms: Option<u64>,
+    /// The owner, if the account has a name or a uid.
+    #[n(8)]
+    pub person: Option<Person>,
+    /// Whether the account has no password. From level 12 on.
+    #[cbor(n(9), skip_if = "std::ops::Not::not")]
+    pub lacks_password: bool,
 }
 
 /// One line of a list of domains.
@@ -80,10 +93,11 @@ pub struct RemovedSummary {
 
 pub(super) fn accounts(
     rows: &dyn Rows,
+    level: Level,
     after: Option<AccountId>,
     limit: u32,
 ) -> Result<Page<AccountSummary>, ShelfError> {
-    page(
+    let mut accounts = page(
         rows,
         key::ACCOUNTS,
         after.map(key::account),
@@ -96,9 +110,24 @@ pub(super) fn accounts(
                 addresses: account.addresses,
                 quota_bytes: account.quota_bytes,
                 created_ms: account.created_ms,
+                login_rules: account.login_rules,
+                last_login_ms: account.last_login_ms,
+                person: None,
+                lacks_password: level >= Level::PERSONS && account.credentials.is_empty(),
             })
         },
-    )
+    )?;
+    for summary in &mut accounts.rows {
+        summary.person = rows::person(rows, summary.account)?;
+    }
+    Ok(accounts)
+}
+
+/// Pairs of an old address and the new one.
+pub(super) fn moved(rows: &dyn Rows, after: Option<&Address>) -> Result<Page<(Address, Address)>, ShelfError> {
+    page(rows, key::MOVED, after.map(key::moved), u32::MAX, |row, moved_to| {
+        Some((key::address_of(key::MOVED, row)?, moved_to))
+    })
 }
 
 pub(super) fn domains(rows: &dyn Rows, after: Option<&Domain>, limit: u32) -> Result<Page<DomainSummary>, ShelfError> {

@@ -4,7 +4,7 @@ use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
 
-use crate::record::{AccountState, AppPassword, Credential};
+use crate::record::{AccountState, AppPassword, Credential, LoginRules};
 use crate::rows::{self, Rows};
 
 /// The data needed to authenticate a user.
@@ -34,6 +34,9 @@ pub struct LoginRecord {
     /// The app passwords. Mail clients may log in with any of them.
     #[cbor(n(7), skip_if = "Vec::is_empty")]
     pub app_passwords: Vec<AppPassword>,
+    /// Restrictions on logging in. Check them only after the password has been verified.
+    #[cbor(n(8), skip_if = "LoginRules::is_default")]
+    pub login_rules: LoginRules,
 }
 
 /// The result of looking up a login name.
@@ -74,6 +77,7 @@ pub(super) fn login(rows: &dyn Rows, name: &str) -> Result<LoginReply, ShelfErro
         credentials: account.credentials,
         credential_version: account.credential_version,
         app_passwords: account.app_passwords,
+        login_rules: account.login_rules,
     }))
 }
 

@@ -10,6 +10,7 @@ mod keys;
 mod listing;
 mod lists;
 mod login;
+mod owner;
 mod resolve;
 mod topology;
 
@@ -28,6 +29,7 @@ pub use listing::{AccountSummary, AliasSummary, DomainSummary, Page, RemovedSumm
 pub use lists::{ListRules, ListSelector};
 pub use login::LoginRecord;
 pub(super) use login::LoginReply;
+pub use owner::{Identifier, Owner};
 pub use resolve::{Forward, Recipient, Route};
 pub(super) use resolve::{Reachability, Resolution, check_reachability};
 pub(crate) use topology::topology;
@@ -154,6 +156,12 @@ pub(super) enum Request {
     /// Lists the rules after this rule. From level 8 on.
     #[n(71)]
     ListRules(#[n(0)] ListSelector, #[n(1)] Option<RuleName>),
+    /// From level 12 on.
+    #[n(120)]
+    Owner(#[n(0)] Identifier),
+    /// Lists the moved addresses after this one. From level 12 on.
+    #[n(121)]
+    Moved(#[n(0)] Option<Address>),
 }
 
 /// A reply, with one variant per kind of query.
@@ -215,6 +223,10 @@ pub(super) enum Reply {
     ListChanges(#[n(0)] u64),
     #[n(71)]
     ListRules(#[n(0)] lists::RulesPage),
+    #[n(120)]
+    Owner(#[n(0)] Option<Owner>),
+    #[n(121)]
+    Moved(#[n(0)] Page<(Address, Address)>),
 }
 
 /// Answers an encoded request with an encoded reply.
@@ -235,7 +247,7 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::MaySendAs { account, address } => Reply::MaySendAs(identities::may_send_as(view, *account, address)?),
         Request::Account(id) => Reply::Account(rows::account(view, *id)?),
         Request::AccountOf(address) => Reply::AccountOf(login::owner_of(view, address)?),
-        Request::Accounts { after, limit } => Reply::Accounts(listing::accounts(view, *after, *limit)?),
+        Request::Accounts { after, limit } => Reply::Accounts(listing::accounts(view, level, *after, *limit)?),
         Request::Domains { after, limit } => Reply::Domains(listing::domains(view, after.as_ref(), *limit)?),
         Request::Aliases { after, limit } => Reply::Aliases(listing::aliases(view, after.as_ref(), *limit)?),
         Request::Removed { after, limit } => Reply::Removed(listing::removed(view, *after, *limit)?),
@@ -251,6 +263,8 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::CertificateRecords(after) => Reply::CertificateRecords(certificates::names(view, after.as_ref())?),
         Request::ListChanges => Reply::ListChanges(rows::lists_head(view)?.changes),
         Request::ListRules(selector, after) => Reply::ListRules(lists::rules(view, *selector, after.as_ref())?),
+        Request::Owner(identifier) => Reply::Owner(owner::owner(view, identifier)?),
+        Request::Moved(after) => Reply::Moved(listing::moved(view, after.as_ref())?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),

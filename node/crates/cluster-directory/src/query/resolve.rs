@@ -1,7 +1,7 @@
 //! Resolves an address to the accounts and remote addresses that receive its mail.
 //!
-//! The lookup order is: the address itself, the address without its `+detail`, the postmaster rule, the catch-all. The first
-//! match is expanded through aliases and forwardings.
+//! The lookup order is: the address itself, the address without its `+detail`, the postmaster rule, a moved address, the
+//! catch-all. The first match is expanded through aliases and forwardings.
 //!
 //! Invariants
 //! - Expansion terminates: every target is visited once, and depth, rows and recipients are limited.
@@ -123,6 +123,9 @@ pub(crate) enum Resolution {
     /// Some recipients are remote. From [`mail_model::Level::OUTBOUND_MAIL`] on.
     #[n(7)]
     WithRemote(#[n(0)] Route),
+    /// The owner has left, and has this address now. From [`Level::PERSONS`] on.
+    #[n(8)]
+    Moved(#[n(0)] Address),
 }
 
 impl Resolution {
@@ -158,35 +161,31 @@ pub(super) fn resolve(rows: &dyn Rows, requested: &Address) -> Result<Resolution
         return Ok(Resolution::NoSuchDomain);
     };
     let split = if domain.detail { address.split_detail() } else { None };
-    if exists(rows, &address)? {
-        let target = Target::Address(address.clone());
-        let detail = None;
-        return expand(
-            rows,
-            Match {
-                target,
-                address,
-                detail,
-            },
-        );
-    }
-    if let Some((base, detail)) = &split
-        && exists(rows, base)?
-    {
-        let target = Target::Address(base.clone());
-        let detail = Some((*detail).to_owned());
-        return expand(
-            rows,
-            Match {
-                target,
-                address: base.clone(),
-                detail,
-            },
-        );
+    let without_detail = split.as_ref().map(|(base, detail)| (base, Some(*detail)));
+    let candidates = [(&address, None)].into_iter().chain(without_detail);
+    for (candidate, detail) in candidates.clone() {
+        if exists(rows, candidate)? {
+            let matched = Match {
+                target: Target::Address(candidate.clone()),
+                address: candidate.clone(),
+                detail: detail.map(str::to_owned),
+            };
+            return Ok(match expand(rows, matched)? {
+                Resolution::Disabled => {
+                    rows::moved_to(rows, candidate)?.map_or(Resolution::Disabled, Resolution::Moved)
+                }
+                resolution => resolution,
+            });
+        }
     }
     let detail = split.as_ref().map(|(_, detail)| (*detail).to_owned());
     if split.as_ref().map_or(address.local(), |(base, _)| base.local()) == POSTMASTER {
         return resolve_postmaster_rule(rows, Some(&address), detail);
+    }
+    for (candidate, _) in candidates {
+        if let Some(moved_to) = rows::moved_to(rows, candidate)? {
+            return Ok(Resolution::Moved(moved_to));
+        }
     }
     match domain.catch_all {
         Some(target) => expand(

@@ -68,6 +68,38 @@ pub struct AppPassword {
     pub last_used_ms: Option<u64>,
 }
 
+/// Restrictions on logging in to an account. They do not affect delivery. From level 12 on.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct LoginRules {
+    /// Whether an administrator has blocked all logins.
+    #[n(0)]
+    pub is_locked: bool,
+    /// The time from which all logins are blocked, in milliseconds since 1970.
+    #[n(1)]
+    pub expires_ms: Option<u64>,
+    /// Whether the password works only for setting a new one. Any new password clears this.
+    #[n(2)]
+    pub must_change_password: bool,
+}
+
+impl LoginRules {
+    /// Whether the account has expired at this time.
+    #[must_use]
+    pub fn is_expired(&self, now_ms: u64) -> bool {
+        self.expires_ms.is_some_and(|expires_ms| expires_ms <= now_ms)
+    }
+
+    /// Whether the account is locked or has expired at this time.
+    #[must_use]
+    pub fn blocks_login(&self, now_ms: u64) -> bool {
+        self.is_locked || self.is_expired(now_ms)
+    }
+
+    pub(crate) fn is_default(&self) -> bool {
+        *self == Self::default()
+    }
+}
+
 /// An account that exists.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct Account {
@@ -95,9 +127,21 @@ pub struct Account {
     /// The app passwords, oldest first. Setting a new password removes them.
     #[cbor(n(7), skip_if = "Vec::is_empty")]
     pub app_passwords: Vec<AppPassword>,
+    /// Restrictions on logging in.
+    #[cbor(n(8), skip_if = "LoginRules::is_default")]
+    pub login_rules: LoginRules,
+    /// The log timestamp of the last login that a node has recorded, in milliseconds since 1970. From level 12 on.
+    #[n(9)]
+    pub last_login_ms: Option<u64>,
 }
 
 impl Account {
+    /// Whether the account may have sessions at this time.
+    #[must_use]
+    pub fn allows_sessions(&self, now_ms: u64) -> bool {
+        self.state == AccountState::Active && !self.login_rules.blocks_login(now_ms)
+    }
+
     /// The account's primary address.
     #[must_use]
     pub fn primary(&self) -> Option<&Address> {
@@ -111,7 +155,7 @@ impl Account {
     }
 }
 
-/// The row that maps an address to its account.
+/// The row that maps an address, a uid or a UUID to its account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
 pub(crate) struct AddressOwner {
     /// The account that owns the address.
@@ -175,8 +219,18 @@ mod tests {
             credential_version: 9,
             created_ms: 7,
             app_passwords: Vec::new(),
+            login_rules: LoginRules::default(),
+            last_login_ms: None,
         };
         golden::check(&account, "01870302818263616e6e63622e63058182615361760907");
+        let has_logged_in = Account {
+            last_login_ms: Some(8),
+            ..account
+        };
+        assert_eq!(
+            super::super::decode(&super::super::encode(&has_logged_in)),
+            Ok(has_logged_in)
+        );
         let removed = RemovedAccount {
             group: GroupId(3),
             address: Some(ann()),

@@ -36,6 +36,12 @@ pub struct Policy {
     /// Bytes of undeliverable mail that all groups retain together; `None` for the default, 0 for no limit. From level 11 on.
     #[n(9)]
     pub undeliverable_bytes: Option<u64>,
+    /// Days after which mail in Junk is deleted; `None` means never. From level 12 on.
+    #[n(10)]
+    pub junk_days: Option<u32>,
+    /// Days after which mail in Trash is deleted; `None` means never. From level 12 on.
+    #[n(11)]
+    pub trash_days: Option<u32>,
 }
 
 #[cfg(test)]

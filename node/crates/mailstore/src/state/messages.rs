@@ -7,7 +7,7 @@
 //!   reference.
 //! - UIDs are assigned in ascending order and never reused.
 
-use mail_model::{AccountId, EmailId, InternalDate, Keyword, MailboxId, SystemFlags, ThreadId, Uid};
+use mail_model::{AccountId, EmailId, InternalDate, Keyword, Level, MailboxId, SystemFlags, ThreadId, Uid};
 
 use crate::key;
 use crate::limits::PREFIX_BYTES_MAX;
@@ -104,7 +104,20 @@ impl AccountTxn<'_, '_, '_> {
             has_pop3_identity: false,
             ..hot.clone()
         };
-        self.insert(to, &hot, &ColdRow { pop3: None, ..cold })
+        // With its old save date, mail that has expired from Junk or Trash would expire again at once.
+        let saved_ms = match self.buffer.level() >= Level::PERSONS {
+            true => self.buffer.now_ms(),
+            false => cold.saved_ms,
+        };
+        self.insert(
+            to,
+            &hot,
+            &ColdRow {
+                pop3: None,
+                saved_ms,
+                ..cold
+            },
+        )
     }
 
     /// Maps keywords to the target mailbox. Those beyond its limit are dropped, because a message must always be movable (RFC

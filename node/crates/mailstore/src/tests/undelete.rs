@@ -124,19 +124,13 @@ async fn m15_undelete_recovers_message_under_a_new_uid_and_sessions_see_it() {
     let details_after = details(&ann, INBOX, 2).await.unwrap();
     let facts = |message_details: &Details| {
         let (hot, cold) = (&message_details.summary.hot, &message_details.cold);
-        (
-            hot.flags,
-            hot.keywords.clone(),
-            hot.date,
-            cold.email,
-            cold.thread,
-            cold.saved_ms,
-        )
+        (hot.flags, hot.keywords.clone(), hot.date, cold.email, cold.thread)
     };
     assert_eq!(
         (facts(&details_after), &details_after.cold.pop3),
         (facts(&details_before), &None)
     );
+    assert!(details_after.cold.saved_ms > details_before.cold.saved_ms);
     assert!(
         ann.read(&details_after, 0..u64::MAX)
             .read_head(usize::MAX)

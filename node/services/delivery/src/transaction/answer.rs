@@ -15,7 +15,7 @@ use crate::outcome::{Outcome, StoredIn};
 use crate::{Refusal, Transaction};
 
 /// The reply for one recipient, or for a whole message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer {
     /// The message is delivered under this id.
     Delivered(DeliveryId),
@@ -43,7 +43,7 @@ impl Answer {
                     // Prefer `TryLater`, which is not the recipient's fault and may clear sooner. A permanent refusal has the lowest
                     // priority.
                     let refusal = failure.refusal();
-                    let is_replaceable = refused.is_none_or(|previous| previous == Refusal::TooLarge);
+                    let is_replaceable = refused.as_ref().is_none_or(|previous| *previous == Refusal::TooLarge);
                     if is_replaceable || refusal == Refusal::TryLater {
                         refused = Some(refusal);
                     }
@@ -62,7 +62,7 @@ impl Answer {
     }
 
     /// Whether the reply accepts the message.
-    pub(super) fn is_accepted(self) -> bool {
+    pub(super) fn is_accepted(&self) -> bool {
         !matches!(self, Self::Refused(_))
     }
 }

@@ -55,7 +55,7 @@ pub struct Origin {
     /// groups may be queued.
     pub replies_per_recipient: bool,
     /// Maps a refusal to the protocol's reply, in the form of the delivery log.
-    pub refusal_outcome: fn(Refusal) -> delivery_log::LoggedOutcome,
+    pub refusal_outcome: fn(&Refusal) -> delivery_log::LoggedOutcome,
 }
 
 impl Origin {
@@ -169,7 +169,7 @@ impl Transaction {
             Ok(destinations) => (self.admit(&destinations).await, destinations),
             Err(refusal) => (Err(refusal), Vec::new()),
         };
-        match admitted {
+        match &admitted {
             Ok(()) => self.recipients.push(AcceptedRecipient {
                 path,
                 dsn,
@@ -363,7 +363,7 @@ impl Transaction {
     }
 
     fn refuse_message(self, message: Message, refusal: Refusal) -> Delivered {
-        let outcome = (self.origin.refusal_outcome)(refusal);
+        let outcome = (self.origin.refusal_outcome)(&refusal);
         let count = if self.origin.replies_per_recipient {
             self.recipients.len()
         } else {
@@ -463,7 +463,7 @@ impl Transaction {
 /// Merges the replies for the remaining recipients with the refusals from [`Transaction::screen`], in order.
 fn with_refusals(answers: Vec<Answer>, refusals: &[Option<Refusal>]) -> Vec<Answer> {
     let mut answers = answers.into_iter();
-    let answer = |refusal: &Option<Refusal>| refusal.map(Answer::Refused).or_else(|| answers.next());
+    let answer = |refusal: &Option<Refusal>| refusal.clone().map(Answer::Refused).or_else(|| answers.next());
     let mut merged = Vec::from_iter(refusals.iter().filter_map(answer));
     merged.extend(answers);
     merged

@@ -31,7 +31,7 @@ impl Transaction {
         for ((recipient, destination, verdict), outcome) in self.screened().zip(outcomes) {
             let outcome = match outcome {
                 Ok(stored) => accepted_as(destination, stored, self.id),
-                Err(failure) => (self.origin.refusal_outcome)(failure.refusal()),
+                Err(failure) => (self.origin.refusal_outcome)(&failure.refusal()),
             };
             self.record(
                 info,

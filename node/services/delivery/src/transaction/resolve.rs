@@ -200,6 +200,7 @@ fn refusal(error: &ResolveError) -> Refusal {
         ResolveError::NoSuchUser => Refusal::NoSuchRecipient,
         ResolveError::NoSuchDomain => Refusal::NotOurDomain,
         ResolveError::Disabled => Refusal::RecipientDisabled,
+        ResolveError::Moved(address) => Refusal::RecipientMoved(address.clone()),
         ResolveError::NotReady => Refusal::TryLater,
         ResolveError::TooManyTargets | ResolveError::NoPostmaster | ResolveError::Unavailable(_) => {
             tracing::warn!(%error, "a recipient is deferred");

@@ -91,14 +91,14 @@ impl Transaction {
             }
             // Addressees who share an answer share their refusal.
             let refusal = recipient.verdicts.first().and_then(refusal);
-            refusals.push(refusal);
+            refusals.push(refusal.clone());
             let Some(refusal) = refusal else {
                 self.is_sender_confirmed &= !recipient.verdicts.iter().any(is_junk);
                 recipient.keep_junk_here();
                 self.recipients.push(recipient);
                 continue;
             };
-            let outcome = (self.origin.refusal_outcome)(refusal);
+            let outcome = (self.origin.refusal_outcome)(&refusal);
             self.record(
                 info,
                 &recipient.path,

@@ -37,7 +37,10 @@ impl Owner {
     pub(super) async fn serve(self, fields: Fields) -> Page {
         let result = match fields.action {
             Action::Show => return self.page(None, Some(self.account.clone())).await,
-            Action::ChangePassword => self.change_password(fields.new, &fields.again).await,
+            Action::ChangePassword => self.change_password(&fields).await,
+            Action::Make if self.account.login_rules.must_change_password => {
+                Err(refusal_notice("Change your password first."))
+            }
             Action::Make | Action::TakeBack if !self.has_app_passwords => Err(refusal_notice(
                 "App passwords come when your administrator runs holdfast upgrade finish.",
             )),
@@ -60,17 +63,23 @@ impl Owner {
         let overview = timeout(ACCOUNT_OVERVIEW_TIMEOUT, overview).await.ok().flatten();
         let signed_in = account.map(|account| SignedIn {
             overview,
+            must_change_password: account.login_rules.must_change_password,
             has_app_passwords: self.has_app_passwords,
             rows: Vec::from_iter(account.app_passwords.into_iter().map(|app| self.state.row(app))),
         });
         self.state.page(self.user.address.to_string(), notice, signed_in)
     }
 
-    async fn change_password(&self, new_password: String, confirmation: &str) -> Result<Notice, Notice> {
-        if new_password != confirmation {
+    async fn change_password(&self, fields: &Fields) -> Result<Notice, Notice> {
+        if fields.new != fields.again {
             return Err(refusal_notice("The two new passwords differ."));
         }
-        let (auth, new_password) = (&self.state.context.auth, Secret::new(new_password));
+        if self.account.login_rules.must_change_password && fields.new == fields.password {
+            return Err(refusal_notice(
+                "The new password must differ from the one that you were given.",
+            ));
+        }
+        let (auth, new_password) = (&self.state.context.auth, Secret::new(fields.new.clone()));
         let credentials = auth.make_credentials(&new_password).await?;
         let address = self.user.address.to_string();
         let weakness = spawn_blocking(move || password_weakness(new_password.expose(), &address)).await;

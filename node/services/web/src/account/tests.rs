@@ -2,7 +2,8 @@
 
 use axum::body::{Body, to_bytes};
 use axum::http::Request;
-use cluster_directory::DisableAccount;
+use cluster_directory::testing::update_account;
+use cluster_directory::{DisableAccount, LoginChange};
 use hyper::service::Service;
 use hyper_util::service::TowerToHyperService;
 use node_testing::{OtherNode, PASSWORD, TestServices, node_with_lists, node_with_scram};
@@ -186,4 +187,27 @@ async fn page_shows_the_site_and_the_usage_before_the_forms() {
         assert_response(&response, 200, part);
     }
     assert!(response.1.find("Forwarding") < response.1.find("Change your password"));
+}
+
+#[tokio::test]
+async fn first_password_must_be_replaced_by_another_one() {
+    let node = node_testing::node_at_persons_level(1).await;
+    let services = &node.services;
+    let command = update_account(mail_model::AccountId(1), &[LoginChange::MustChangePassword(true)]);
+    services.directory.change(command).await.unwrap();
+    assert!(!can_log_in(services, PASSWORD).await);
+    assert_response(&post(services, PASSWORD, "").await, 200, "Choose your own password now");
+    assert_response(
+        &post(services, PASSWORD, "action=make&name=phone").await,
+        422,
+        "Change your password first",
+    );
+    let change = |new| format!("action=change-password&new={new}&again={new}");
+    assert_response(&post(services, PASSWORD, &change(PASSWORD)).await, 422, "must differ");
+    let changed = post(services, PASSWORD, &change(STRONG_PASSWORD)).await;
+    assert!(
+        changed.0 == 200 && !changed.1.contains("Choose your own"),
+        "{changed:?}"
+    );
+    assert!(can_log_in(services, STRONG_PASSWORD).await);
 }

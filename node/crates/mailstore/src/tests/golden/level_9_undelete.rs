@@ -50,7 +50,7 @@ fn purge_older_than(kept_ms: u64, enough_bytes: Option<u64>) -> PurgeDeleted {
     }
 }
 
-fn undelete(log: &mut Recorder) {
+pub(super) fn undelete(log: &mut Recorder) {
     let account = ANN;
     let first_validity = u32::try_from(log.now_ms / 1_000).unwrap() + 1;
     log.expect_ok(ensure(ANN, None));

@@ -24,6 +24,7 @@ mod level_10_backup;
 mod level_10_new_cluster;
 mod level_10_restore;
 mod level_11;
+mod level_12;
 mod level_2;
 mod level_3;
 mod level_4;
@@ -133,6 +134,8 @@ const LOGS: &[(&str, &str)] = &[
     ("level-11/mail-stored-senders", "b5da2f3e416f334e"),
     ("level-11/mail-wildcards", "8a9f5f40bec588e0"),
     ("level-11/directory-forwarding", "667211b56a3b67cb"),
+    ("level-12/directory-persons", "ef8bfe013c8717ff"),
+    ("level-12/mail-undelete", "b7337a0c92414433"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -158,6 +161,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-3/mail-messages", Level(3)),
     ("level-3/mail-queue", Level(3)),
     ("level-3/mail-random", Level(3)),
+    ("level-9/mail-undelete", Level(11)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.
@@ -304,6 +308,7 @@ fn every_script_has_its_log() {
         .chain(level_10_backup::SCRIPTS)
         .chain(level_6_orders::SCRIPTS)
         .chain(level_11::SCRIPTS)
+        .chain(level_12::SCRIPTS)
     {
         if log::path(name).exists() {
             missing.extend((!listed_names.contains(name)).then(|| format!("{name}: not in the list of logs")));

@@ -1,0 +1,29 @@
+//! Fuzzes the reader of CSV and TSV files. Checks for no panic, and that rows come in the order of their lines.
+#![no_main]
+
+use libfuzzer_sys::fuzz_target;
+use sheet::{Sheet, decode, unescape_formula};
+
+// The two source files are included, because their crates would bring in TLS, DNS and HTTP.
+extern crate self as cluster_config;
+#[allow(dead_code)]
+#[path = "../../../cli/src/sheet.rs"]
+mod sheet;
+#[allow(dead_code)]
+#[path = "../../../cluster-config/src/text.rs"]
+mod text;
+mod limits {
+    pub const FILE_BYTES_MAX: u64 = 1 << 20;
+    pub const SHEET_TITLE_ROWS_MAX: usize = 10;
+}
+
+fuzz_target!(|input: &[u8]| {
+    let Ok(text) = decode(input, None) else { return };
+    let score = |cells: &[String]| cells.iter().filter(|cell| cell.len() == 1).count();
+    let Ok(Some(sheet)) = Sheet::parse(&text, score) else { return };
+    assert!(sheet.rows.is_sorted_by(|one, next| one.line < next.line));
+    for row in &sheet.rows {
+        assert!(row.line <= text.lines().count());
+        assert!(row.cells.iter().all(|cell| unescape_formula(cell).len() <= cell.len()));
+    }
+});

@@ -1,0 +1,137 @@
+//! `holdfast account export`: writes all accounts as a table that `account import` reads.
+
+use std::collections::HashMap;
+use std::fs::File;
+use std::io::{BufWriter, Write, stdout};
+use std::path::PathBuf;
+
+use anyhow::Context;
+use cluster_config::admin::{AccountRow, ListOutboundSettings, OutboundSettingsRow};
+
+use crate::admin_client::AdminClient;
+use crate::command::{Changed, Global};
+use crate::{output, sheet};
+
+const HEADINGS: [&str; 15] = [
+    "address",
+    "name",
+    "given name",
+    "surname",
+    "uid",
+    "uuid",
+    "quota",
+    "aliases",
+    "forward to",
+    "keep copy",
+    "end date",
+    "locked",
+    "disabled",
+    "last login (UTC)",
+    "created (UTC)",
+];
+
+/// Write all accounts as a CSV or TSV file that account import reads; passwords and mail are not included
+#[derive(clap::Args)]
+#[command(
+    after_help = "Examples:\n  holdfast account export people.csv\n  holdfast account export --separator tab | cut -f1,2\n\n\
+    Text that a spreadsheet program would take as a formula gets an apostrophe in front, which account import removes."
+)]
+pub(in crate::command) struct Export {
+    /// The file to write or replace [default: standard output]
+    file: Option<PathBuf>,
+    /// The separator; Excel expects semicolons where the decimal sign is a comma [default: tab for a .tsv file, else comma]
+    #[arg(long, value_parser = ["comma", "semicolon", "tab"])]
+    separator: Option<String>,
+}
+
+pub(super) fn run(global: &Global, client: &AdminClient, export: &Export) -> anyhow::Result<()> {
+    let accounts = global.block_on(super::fetch_all(client))??;
+    let outbound = global.block_on(client.call_any(&ListOutboundSettings {}))??;
+    let outbound: HashMap<_, _> = outbound.iter().map(|settings| (&settings.address, settings)).collect();
+    let rows = accounts.iter().map(|account| {
+        let settings = account.addresses.first().and_then(|address| outbound.get(address));
+        cells(account, settings.copied()).to_vec()
+    });
+    let rows = [HEADINGS.map(str::to_owned).to_vec()].into_iter().chain(rows);
+    let extension = export.file.as_ref().and_then(|file| file.extension());
+    let separator = match export.separator.as_deref() {
+        Some("semicolon") => b';',
+        Some("tab") => b'\t',
+        None if extension.is_some_and(|extension| extension.eq_ignore_ascii_case("tsv")) => b'\t',
+        _ => b',',
+    };
+    let Some(path) = export.file.as_ref().filter(|path| path.as_os_str() != "-") else {
+        return sheet::write(stdout().lock(), separator, rows);
+    };
+    let write_file = || {
+        let mut file = BufWriter::new(File::create(path)?);
+        // Excel reads a file as UTF-8 only if it has a byte-order mark.
+        file.write_all("\u{feff}".as_bytes())?;
+        sheet::write(file, separator, rows)
+    };
+    let what = path.display().to_string();
+    write_file().with_context(|| format!("write {what}"))?;
+    let text = format!("accounts written to {what}: {}", accounts.len());
+    global.report_done(
+        &text,
+        &Changed {
+            what: &what,
+            done: "exported",
+        },
+    )
+}
+
+fn cells(account: &AccountRow, outbound: Option<&OutboundSettingsRow>) -> [String; HEADINGS.len()] {
+    let details = &account.details;
+    let text = |value: &Option<String>| value.clone().unwrap_or_default();
+    let flag = |is_set: bool| if is_set { "yes" } else { "no" }.to_owned();
+    let forwarding = outbound.filter(|settings| !settings.forwarded_to.is_empty());
+    [
+        account.addresses.first().cloned().unwrap_or_default(),
+        text(&details.name),
+        text(&details.given_name),
+        text(&details.surname),
+        text(&details.uid),
+        text(&details.uuid),
+        exact_quota(account.quota_bytes),
+        account.addresses.get(1..).unwrap_or_default().join(" "),
+        forwarding
+            .map(|settings| settings.forwarded_to.join(" "))
+            .unwrap_or_default(),
+        forwarding.map(|settings| flag(settings.keeps_copy)).unwrap_or_default(),
+        text(&details.end_date),
+        flag(details.is_locked),
+        flag(account.state == "disabled"),
+        details.last_login_ms.map(output::time).unwrap_or_default(),
+        output::time(account.created_ms),
+    ]
+}
+
+/// Uses the largest unit that loses nothing.
+fn exact_quota(quota_bytes: Option<u64>) -> String {
+    let Some(bytes @ 1..) = quota_bytes else {
+        return super::format_quota(quota_bytes);
+    };
+    let power = (bytes.trailing_zeros() / 10).min(4);
+    format!("{}{}", bytes >> (10 * power), ["B", "K", "M", "G", "T"][power as usize])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::columns::Column;
+    use super::*;
+
+    #[test]
+    fn import_knows_every_heading() {
+        assert_eq!(
+            HEADINGS.iter().find(|heading| Column::from_heading(heading).is_none()),
+            None
+        );
+    }
+
+    #[test]
+    fn quotas_are_exact() {
+        let quotas = [None, Some(0), Some(5 << 30), Some(3 << 29), Some(1_000)];
+        assert_eq!(quotas.map(exact_quota), ["default", "none", "5G", "1536M", "1000B"]);
+    }
+}

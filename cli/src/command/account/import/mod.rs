@@ -1,0 +1,354 @@
+//! `holdfast account import`: creates and updates accounts from a table.
+//!
+//! Invariants
+//! - Every row is checked against the cluster first. If any has an error, nothing is imported.
+//! - Running the command again completes an interrupted import, and changes nothing after a complete one.
+
+mod batches;
+mod generated;
+mod table;
+
+use std::fs::File;
+use std::io::{Read, stdin};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+use anyhow::{Context, ensure};
+use cluster_config::admin::{CheckImport, ImportAccounts, ImportPlan, ImportRow};
+use cluster_config::password_weakness;
+use encoding_rs::Encoding;
+use serde::Serialize;
+
+use self::table::{Entry, Table};
+use crate::admin_client::AdminClient;
+use crate::command::date::DateOrder;
+use crate::command::{Global, block_on, note};
+use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
+use crate::limits::{IMPORT_ERRORS_SHOWN_MAX, SHEET_BYTES_MAX};
+use crate::output::{self, Rows};
+use crate::sheet;
+
+/// Create and update accounts from a CSV or TSV file with headings
+///
+/// Only the column address is required. The others, in any order: name, given name, surname, uid, uuid, password, quota (5G, none
+/// or default), aliases, forward to, keep copy, end date, locked, disabled. Separate several addresses in a cell by blanks. An empty
+/// cell changes nothing; none clears a forwarding or an end date.
+///
+/// An import never replaces a password and never removes an account or an alias, so it can be repeated.
+#[derive(clap::Args)]
+#[command(after_help = "Examples:\n  holdfast account import people.csv --dry-run\n  \
+    holdfast account import people.csv --generate-passwords passwords.csv --must-change-password\n\n\
+    If any line has an error, it exits with status 1 and imports nothing. If a line fails later, it exits with status 3.")]
+pub(in crate::command) struct Import {
+    /// The file, or - for standard input
+    file: PathBuf,
+    /// Check the file and list the changes, without making them
+    #[arg(long)]
+    dry_run: bool,
+    /// Generate a password for each account that would have none, and add them to this file
+    #[arg(long, value_name = "FILE")]
+    generate_passwords: Option<PathBuf>,
+    /// The passwords that this import sets work only for choosing a new one on the account page
+    #[arg(long)]
+    must_change_password: bool,
+    /// The encoding of a file that is not in UTF-8 or UTF-16, such as windows-1252
+    #[arg(long, value_name = "NAME", value_parser = parse_encoding)]
+    encoding: Option<&'static Encoding>,
+    /// The order in dates such as 03/04/2026
+    #[arg(long, value_name = "ORDER")]
+    date_order: Option<DateOrder>,
+}
+
+fn parse_encoding(name: &str) -> Result<&'static Encoding, &'static str> {
+    Encoding::for_label_no_replacement(name.as_bytes()).ok_or("write it as in windows-1252, iso-8859-2 or macintosh")
+}
+
+#[derive(Debug, PartialEq, Eq, Serialize)]
+struct LineError {
+    line: usize,
+    error: String,
+}
+
+/// A row, and what it changes.
+type Planned = (Entry, ImportPlan);
+
+#[derive(Default, Serialize)]
+struct Report {
+    dry_run: bool,
+    created: usize,
+    updated: usize,
+    unchanged: usize,
+    /// The accounts that are created or updated.
+    accounts: Vec<ChangedAccount>,
+    errors: Vec<LineError>,
+}
+
+#[derive(Serialize)]
+struct ChangedAccount {
+    line: usize,
+    address: String,
+    is_new: bool,
+    changes: Vec<String>,
+}
+
+pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> anyhow::Result<ExitCode> {
+    let table = read_table(import).with_context(|| format!("read {}", import.file.display()))?;
+    if !table.ignored_headings.is_empty() {
+        note(&format!(
+            "ignoring unknown columns: {}",
+            output::escaped(&table.ignored_headings.join(", "))
+        ));
+    }
+    let (mut planned, errors) = check(global, client, table)?;
+    if !errors.is_empty() {
+        let (dry_run, count) = (import.dry_run, errors.len());
+        print_report(
+            global,
+            &Report {
+                dry_run,
+                errors,
+                ..Report::default()
+            },
+        )?;
+        note(&format!("nothing was imported; lines with errors: {count}"));
+        return Ok(NOT_DONE.into());
+    }
+    settle_passwords(import, &mut planned)?;
+    let errors = if import.dry_run {
+        Vec::new()
+    } else {
+        apply(global, client, &planned)?
+    };
+    let report = Report::new(import.dry_run, planned, errors);
+    print_report(global, &report)?;
+    if report.errors.is_empty() {
+        return Ok(ExitCode::SUCCESS);
+    }
+    note(&format!(
+        "lines that were imported partly or not at all: {}; fix the causes, and run the import again",
+        report.errors.len()
+    ));
+    Ok(NEEDS_ATTENTION.into())
+}
+
+fn read_table(import: &Import) -> anyhow::Result<Table> {
+    let source: Box<dyn Read> = match import.file == Path::new("-") {
+        true => Box::new(stdin()),
+        false => Box::new(File::open(&import.file)?),
+    };
+    let mut bytes = Vec::new();
+    source.take(SHEET_BYTES_MAX + 1).read_to_end(&mut bytes)?;
+    ensure!(
+        bytes.len() as u64 <= SHEET_BYTES_MAX,
+        "it has more than {}; split it",
+        output::bytes(SHEET_BYTES_MAX)
+    );
+    let table = Table::parse(&sheet::decode(&bytes, import.encoding)?, import.date_order)?;
+    ensure!(
+        table.entries.len() + table.errors.len() > 0,
+        "it has no rows below its headings"
+    );
+    Ok(table)
+}
+
+/// Asks the cluster what each row would change. Returns all errors of the file, in the order of their lines.
+fn check(global: &Global, client: &AdminClient, mut table: Table) -> anyhow::Result<(Vec<Planned>, Vec<LineError>)> {
+    let rows: Vec<_> = table.entries.iter().map(|entry| entry.row.clone()).collect();
+    let progress = global.progress();
+    let results = block_on(
+        &progress,
+        batches::send(client, (&progress, "checking"), &rows, |rows| CheckImport { rows }),
+    )??;
+    let (mut planned, mut errors, mut weak_lines) = (Vec::new(), std::mem::take(&mut table.errors), Vec::new());
+    for (entry, result) in std::mem::take(&mut table.entries).into_iter().zip(results) {
+        let line = entry.line;
+        let checked = result.map_err(|failure| failure.error).and_then(|plan| {
+            if let Some(target) = plan.missing_targets.iter().find(|target| !table.has_address(target)) {
+                return Err(format!(
+                    "the forwarding target {target} is neither in the cluster nor in this file"
+                ));
+            }
+            let new_password = entry.row.password.as_ref().filter(|_| !plan.had_password);
+            match new_password.and_then(|password| password_weakness(&password.0, &entry.row.address)) {
+                Some(weakness) if client.config().refuse_weak_passwords => {
+                    return Err(format!("the password {weakness}"));
+                }
+                weakness => weak_lines.extend(weakness.map(|_| line)),
+            }
+            Ok(plan)
+        });
+        match checked {
+            Ok(plan) => planned.push((entry, plan)),
+            Err(error) => errors.push(LineError { line, error }),
+        }
+    }
+    if let Some(first) = weak_lines.first() {
+        progress.suspend(|| {
+            note(&format!(
+                "weak passwords: {}, the first on line {first}",
+                weak_lines.len()
+            ))
+        });
+    }
+    errors.sort_by_key(|error| error.line);
+    Ok((planned, errors))
+}
+
+/// Generates the missing passwords if asked to, and reports ignored and missing passwords.
+fn settle_passwords(import: &Import, planned: &mut [Planned]) -> anyhow::Result<()> {
+    let (mut lacking, mut ignored) = (Vec::new(), 0);
+    for (entry, plan) in planned {
+        entry.row.settings.must_change = import.must_change_password.then_some(true);
+        match (&entry.row.password, plan.had_password) {
+            (Some(_), true) => ignored += 1,
+            (None, false) => lacking.push((&mut entry.row, plan)),
+            _ => {}
+        }
+    }
+    if ignored > 0 {
+        note(&format!(
+            "passwords that are ignored because the account has one: {ignored}; holdfast account passwd replaces one"
+        ));
+    }
+    let count = lacking.len();
+    match &import.generate_passwords {
+        _ if count == 0 => {}
+        None => note(&format!(
+            "accounts without a password: {count}; --generate-passwords FILE gives them one"
+        )),
+        Some(path) => {
+            lacking
+                .iter_mut()
+                .for_each(|(_, plan)| plan.changes.push("password".to_owned()));
+            if !import.dry_run {
+                let reused = generated::assign_passwords(path, lacking.into_iter().map(|(row, _)| row))
+                    .with_context(|| format!("save the generated passwords in {}", path.display()))?;
+                note(&format!(
+                    "generated passwords: {count}, in {}; delete it once you have handed them out",
+                    path.display()
+                ));
+                if reused > 0 {
+                    note(&format!("{reused} of them are from an earlier import with that file"));
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Imports all rows. Those with a uid go first, so that no default uid takes theirs. A forwarding to an account of the same file is
+/// set in a last pass, when that account exists.
+fn apply(global: &Global, client: &AdminClient, planned: &[Planned]) -> anyhow::Result<Vec<LineError>> {
+    let progress = global.progress();
+    let (with_uid, without_uid): (Vec<_>, Vec<_>) =
+        planned.iter().partition(|(entry, _)| entry.row.settings.uid.is_some());
+    let forwards_within_file = planned.iter().filter(|(_, plan)| !plan.missing_targets.is_empty());
+    let passes = [
+        ("importing", with_uid, false),
+        ("importing", without_uid, false),
+        ("forwarding", forwards_within_file.collect(), true),
+    ];
+    let mut errors: Vec<LineError> = Vec::new();
+    for (activity, entries, is_last) in passes {
+        let rows: Vec<ImportRow> = entries.iter().map(|(entry, _)| entry.row.clone()).collect();
+        let sending = batches::send(client, (&progress, activity), &rows, |rows| ImportAccounts { rows });
+        let results =
+            block_on(&progress, sending)?.context("the import stopped partway; run it again to complete it")?;
+        for ((entry, _), result) in entries.into_iter().zip(results) {
+            let missing = |plan: ImportPlan| plan.missing_targets.into_iter().next().filter(|_| is_last);
+            let error = match result.map(missing) {
+                Ok(None) => continue,
+                Ok(Some(target)) => format!("the forwarding target {target} does not exist"),
+                Err(failure) => failure.error,
+            };
+            errors.push(LineError {
+                line: entry.line,
+                error,
+            });
+        }
+    }
+    errors.sort_by_key(|error| error.line);
+    errors.dedup_by_key(|error| error.line);
+    Ok(errors)
+}
+
+impl Report {
+    /// `errors` must be in the order of their lines.
+    fn new(dry_run: bool, planned: Vec<Planned>, errors: Vec<LineError>) -> Self {
+        let mut report = Self {
+            dry_run,
+            errors,
+            ..Self::default()
+        };
+        for (Entry { line, row }, plan) in planned {
+            if report.errors.binary_search_by_key(&line, |error| error.line).is_ok() {
+                continue;
+            }
+            if !plan.is_new && plan.changes.is_empty() {
+                report.unchanged += 1;
+                continue;
+            }
+            *if plan.is_new {
+                &mut report.created
+            } else {
+                &mut report.updated
+            } += 1;
+            report.accounts.push(ChangedAccount {
+                line,
+                address: row.address,
+                is_new: plan.is_new,
+                changes: plan.changes,
+            });
+        }
+        report
+    }
+}
+
+fn print_report(global: &Global, report: &Report) -> anyhow::Result<()> {
+    if global.json {
+        return output::json(report);
+    }
+    for LineError { line, error } in report.errors.iter().take(IMPORT_ERRORS_SHOWN_MAX) {
+        note(&format!("line {line}: {}", output::escaped(error)));
+    }
+    if report.errors.len() > IMPORT_ERRORS_SHOWN_MAX {
+        note(&format!(
+            "these are the first {IMPORT_ERRORS_SHOWN_MAX} errors; --json lists all"
+        ));
+    }
+    let Report {
+        created,
+        updated,
+        unchanged,
+        ..
+    } = report;
+    if created + updated + unchanged == 0 {
+        return Ok(());
+    }
+    if !report.dry_run {
+        return global.report_done(
+            &format!("{created} created, {updated} updated, {unchanged} unchanged"),
+            report,
+        );
+    }
+    let row = |account: &ChangedAccount| {
+        let action = if account.is_new { "create" } else { "update" };
+        let cells = [
+            account.line.to_string(),
+            account.address.clone(),
+            action.to_owned(),
+            account.changes.join(", "),
+        ];
+        cells.map(Into::into).to_vec()
+    };
+    output::rows(&Rows {
+        kind: None,
+        header: &["LINE", "ADDRESS", "ACTION", "SETS"],
+        rows: &report.accounts.iter().map(row).collect::<Vec<_>>(),
+        empty_text: "no account would change",
+    })?;
+    note(&format!(
+        "dry run: {created} to create, {updated} to update, {unchanged} unchanged"
+    ));
+    Ok(())
+}

@@ -1,0 +1,143 @@
+//! `holdfast account set`, `lock` and `list --by-last-login`: the owner of an account, and its login restrictions.
+
+use cluster_config::admin::{AccountRow, AccountSettings, ChangeAccount};
+
+use super::{fetch_all, state_cell};
+use crate::admin_client::AdminClient;
+use crate::command::{Global, date};
+use crate::output::{self, Cell, Rows};
+
+/// The options of `account add` and `account set`.
+#[derive(clap::Args)]
+#[group(id = "settings", multiple = true)]
+pub(in crate::command) struct SettingsArgs {
+    /// The owner's full name; an empty text clears it
+    #[arg(long)]
+    name: Option<String>,
+    /// The owner's given name
+    #[arg(long, value_name = "NAME")]
+    given_name: Option<String>,
+    /// The owner's surname
+    #[arg(long, value_name = "NAME")]
+    surname: Option<String>,
+    /// The owner's unique user name [default: the local part of the address, once the account has a name]
+    #[arg(long)]
+    uid: Option<String>,
+    /// The last day on which the account can log in, such as 2027-03-31, or none; mail still arrives afterwards
+    #[arg(long, value_name = "DATE", value_parser = parse_end_date)]
+    end_date: Option<String>,
+    /// The password works only for choosing a new one on the account page; with =no it works again for mail clients
+    #[arg(long, value_name = "yes|no", num_args = 0..=1, require_equals = true, default_missing_value = "yes",
+        hide_possible_values = true, value_parser = clap::builder::BoolishValueParser::new())]
+    must_change_password: Option<bool>,
+}
+
+fn parse_end_date(text: &str) -> Result<String, String> {
+    match text.eq_ignore_ascii_case("none") {
+        true => Ok(String::new()),
+        false => date::parse(text, None)
+            .map(|date| date.to_string())
+            .map_err(|cause| format!("it {cause}")),
+    }
+}
+
+impl SettingsArgs {
+    pub(super) fn to_settings(&self) -> AccountSettings {
+        AccountSettings {
+            name: self.name.clone(),
+            given_name: self.given_name.clone(),
+            surname: self.surname.clone(),
+            uid: self.uid.clone(),
+            end_date: self.end_date.clone(),
+            must_change: self.must_change_password,
+            ..AccountSettings::default()
+        }
+    }
+}
+
+/// Makes no call if `settings` is empty, so that commands without these options work at every level.
+pub(super) fn change(
+    global: &Global,
+    client: &AdminClient,
+    address: &str,
+    settings: AccountSettings,
+) -> anyhow::Result<()> {
+    if settings != AccountSettings::default() {
+        let address = address.to_owned();
+        global.block_on(client.call_any(&ChangeAccount { address, settings }))??;
+    }
+    Ok(())
+}
+
+pub(super) fn set_locked(global: &Global, client: &AdminClient, address: &str, is_locked: bool) -> anyhow::Result<()> {
+    let settings = AccountSettings {
+        is_locked: Some(is_locked),
+        ..AccountSettings::default()
+    };
+    change(global, client, address, settings)?;
+    match is_locked {
+        true => super::report_change(
+            global,
+            address,
+            "locked",
+            "is locked: nobody can log in, and mail still arrives",
+        ),
+        false => super::report_change(global, address, "unlocked", "is unlocked"),
+    }
+}
+
+/// The rows that `account show` adds for the values that are set.
+pub(super) fn fields(account: &AccountRow) -> Vec<(&'static str, Cell)> {
+    let details = account.details.clone();
+    let password = [
+        (details.lacks_password, "none"),
+        (details.must_change_password, "must be changed"),
+    ];
+    let fields = [
+        ("name", details.name),
+        ("given name", details.given_name),
+        ("surname", details.surname),
+        ("uid", details.uid),
+        ("uuid", details.uuid),
+        ("end date", details.end_date),
+        (
+            "password",
+            password
+                .iter()
+                .find(|(applies, _)| *applies)
+                .map(|(_, text)| (*text).to_owned()),
+        ),
+        ("last login (UTC)", details.last_login_ms.map(output::time)),
+    ];
+    fields
+        .into_iter()
+        .filter_map(|(name, value)| Some((name, value?.into())))
+        .collect()
+}
+
+pub(super) fn list_by_last_login(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
+    let mut accounts = global.block_on(fetch_all(client))??;
+    accounts.sort_by_key(|account| account.details.last_login_ms);
+    if global.json {
+        return output::json(&accounts);
+    }
+    let row = |account: &AccountRow| {
+        let details = account.details.clone();
+        vec![
+            account.addresses.first().cloned().unwrap_or_default().into(),
+            state_cell(account),
+            details
+                .last_login_ms
+                .map_or_else(|| "none recorded".to_owned(), output::time)
+                .into(),
+            details.end_date.unwrap_or_default().into(),
+            details.name.unwrap_or_default().into(),
+        ]
+    };
+    Ok(output::rows(&Rows {
+        kind: None,
+        header: &["ADDRESS", "STATE", "LAST LOGIN (UTC)", "END DATE", "NAME"],
+        rows: &accounts.iter().map(row).collect::<Vec<_>>(),
+        empty_text: super::NO_ACCOUNTS,
+    })?)
+}

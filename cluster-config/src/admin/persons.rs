@@ -1,0 +1,158 @@
+//! Persons, login restrictions, moved addresses, and the import of accounts. All calls need level 12.
+
+use serde::{Deserialize, Serialize};
+
+use super::{Call, Done, Failure, Page, Password};
+
+/// The part of [`AccountRow`](super::AccountRow) that an older node does not send.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct AccountDetails {
+    /// The owner's full name.
+    pub name: Option<String>,
+    /// The owner's given name.
+    pub given_name: Option<String>,
+    /// The owner's surname.
+    pub surname: Option<String>,
+    /// The owner's user name.
+    pub uid: Option<String>,
+    /// The owner's permanent identifier.
+    pub uuid: Option<String>,
+    /// Whether an administrator has blocked logins.
+    pub is_locked: bool,
+    /// The last day on which the account can log in, in the cluster's time zone, such as `2026-03-31`.
+    pub end_date: Option<String>,
+    /// Whether that day has passed.
+    pub is_expired: bool,
+    /// Whether the account has no password.
+    pub lacks_password: bool,
+    /// Whether the password works only for setting a new one.
+    pub must_change_password: bool,
+    /// The last login, in milliseconds since 1970. It is updated at most once an hour.
+    pub last_login_ms: Option<u64>,
+}
+
+/// Changes to [`AccountDetails`]. An absent field leaves its value unchanged. An empty text clears a name or the end date.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[allow(missing_docs, reason = "the fields are those of AccountDetails")]
+pub struct AccountSettings {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub given_name: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub surname: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub uid: Option<String>,
+    /// Refused if the person has another UUID.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub uuid: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub is_locked: Option<bool>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub end_date: Option<String>,
+    /// [`AccountDetails::must_change_password`]. An import applies it only to a password that it sets.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub must_change: Option<bool>,
+}
+
+/// Changes the settings of an account atomically.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangeAccount {
+    /// Any address of the account.
+    pub address: String,
+    /// The changes.
+    pub settings: AccountSettings,
+}
+call!(change ChangeAccount, "account/set", Done);
+
+/// Creates or updates accounts. The reply has one result for each row. The call can be repeated.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportAccounts {
+    /// At most [`IMPORT_ROWS_PER_CALL`](crate::limits::IMPORT_ROWS_PER_CALL).
+    pub rows: Vec<ImportRow>,
+}
+call!(change ImportAccounts, "account/import", Vec<Result<ImportPlan, Failure>>);
+
+/// Finds out what [`ImportAccounts`] would do.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CheckImport {
+    /// As in [`ImportAccounts`].
+    pub rows: Vec<ImportRow>,
+}
+call!(CheckImport, "account/import/check", Vec<Result<ImportPlan, Failure>>);
+
+/// The wanted state of one account. An absent field leaves its value unchanged.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportRow {
+    /// The first address of the account.
+    pub address: String,
+    /// The owner and the login restrictions.
+    pub settings: AccountSettings,
+    /// Used only if the account has no password.
+    pub password: Option<Password>,
+    /// The account's quota.
+    pub quota: Option<QuotaSetting>,
+    /// Further addresses. An import never removes one.
+    pub aliases: Vec<String>,
+    /// The account's forwarding.
+    pub forwarding: Option<Forwarding>,
+    /// Whether logins and delivery are blocked.
+    pub is_disabled: Option<bool>,
+}
+
+/// The quota of an account.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct QuotaSetting {
+    /// 0 for no limit; absent for the policy's default.
+    pub bytes: Option<u64>,
+}
+
+/// The forwarding of an account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Forwarding {
+    /// Addresses; none turns forwarding off.
+    pub targets: Vec<String>,
+    /// Whether the account keeps a copy. If absent, an existing forwarding keeps its setting, and a new one keeps a copy.
+    pub keeps_copy: Option<bool>,
+}
+
+/// What the import of one row changes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ImportPlan {
+    /// Whether the account is created.
+    pub is_new: bool,
+    /// Whether the account had a password before.
+    pub had_password: bool,
+    /// The names of the values that change.
+    pub changes: Vec<String>,
+    /// Local forwarding targets that do not exist yet. The forwarding cannot be set before they do.
+    pub missing_targets: Vec<String>,
+}
+
+/// Sets or clears the address that senders are told when mail to an old address is refused.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetMoved {
+    /// The old address.
+    pub address: String,
+    /// The new address; absent to clear the entry.
+    pub moved_to: Option<String>,
+}
+call!(change SetMoved, "account/moved", Done);
+
+/// Lists a page of moved addresses.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListMoved {
+    /// Lists only addresses that sort after this one.
+    pub after: Option<String>,
+}
+call!(ListMoved, "account/moved/list", Page<MovedRow>);
+
+/// One moved address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MovedRow {
+    /// The old address.
+    pub address: String,
+    /// The new address.
+    pub moved_to: String,
+}

@@ -1,0 +1,169 @@
+//! Creates, changes and deletes the row of a person, together with its two indexes.
+
+use mail_model::AccountId;
+use minicbor::{Decode, Encode};
+use replication::{ShelfError, StateTxn};
+
+use crate::limits::PERSON_TEXT_BYTES_MAX;
+use crate::record::{Account, AddressOwner, Person};
+use crate::rejection::{CommandError, Rejection};
+use crate::{key, rows};
+
+/// Creates or changes a [`Person`]. A field that is `None` leaves its value unchanged.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct PersonChange {
+    /// The UUID of a new person. An existing person keeps theirs.
+    #[cbor(n(0), with = "minicbor::bytes")]
+    pub uuid: [u8; 16],
+    /// Whether to reject the change if the person exists with another UUID.
+    #[n(1)]
+    pub requires_uuid: bool,
+    /// The uid. A new person without one gets the local part of the account's address, or a longer form if that is taken.
+    #[n(2)]
+    pub uid: Option<String>,
+    /// See [`Person::name`].
+    #[n(3)]
+    pub name: Option<String>,
+    /// See [`Person::given_name`].
+    #[n(4)]
+    pub given_name: Option<String>,
+    /// See [`Person::surname`].
+    #[n(5)]
+    pub surname: Option<String>,
+}
+
+impl PersonChange {
+    /// Writes nothing if the change is rejected.
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, id: AccountId, account: &Account) -> Result<(), CommandError> {
+        let before = rows::person(txn, id)?;
+        let mut person = match &before {
+            Some(person) if self.requires_uuid && person.uuid != self.uuid => {
+                return Err(Rejection::UuidChanged.into());
+            }
+            Some(person) => person.clone(),
+            None => Person {
+                uuid: self.uuid,
+                uid: default_uid(txn, id, account)?,
+                name: String::new(),
+                given_name: String::new(),
+                surname: String::new(),
+            },
+        };
+        for (field, value) in [
+            (&mut person.uid, &self.uid),
+            (&mut person.name, &self.name),
+            (&mut person.given_name, &self.given_name),
+            (&mut person.surname, &self.surname),
+        ] {
+            if let Some(value) = value {
+                if value.len() > PERSON_TEXT_BYTES_MAX {
+                    return Err(Rejection::too_many("octets of a name or a uid", PERSON_TEXT_BYTES_MAX).into());
+                }
+                field.clone_from(value);
+            }
+        }
+        let indexes = [("uid", key::uid(&person.uid)), ("UUID", key::uuid(&person.uuid))];
+        for (what, index) in &indexes {
+            if let Some(account) = rows::indexed_account(txn, index)?.filter(|other| *other != id) {
+                let what = (*what).to_owned();
+                return Err(Rejection::PersonIdTaken { what, account }.into());
+            }
+        }
+        if let Some(before) = before {
+            txn.delete(key::uid(&before.uid));
+        }
+        for (_, index) in indexes {
+            rows::write(txn, index, &AddressOwner { account: id });
+        }
+        rows::write(txn, key::person(id), &person);
+        Ok(())
+    }
+}
+
+fn default_uid(txn: &StateTxn<'_>, id: AccountId, account: &Account) -> Result<String, ShelfError> {
+    let Some(address) = account.primary() else {
+        return Ok(id.to_string());
+    };
+    for uid in [address.local().to_owned(), address.to_string()] {
+        if rows::indexed_account(txn, &key::uid(&uid))?.is_none() {
+            return Ok(uid);
+        }
+    }
+    Ok(format!("{}-{id}", address.local()))
+}
+
+/// Deletes the person of an erased account, which frees the uid and the UUID.
+pub(super) fn delete_person(txn: &mut StateTxn<'_>, account: AccountId) -> Result<(), ShelfError> {
+    if let Some(person) = rows::person(txn, account)? {
+        txn.delete(key::uid(&person.uid));
+        txn.delete(key::uuid(&person.uuid));
+        txn.delete(key::person(account));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::Level;
+
+    use super::*;
+    use crate::command::{BeginErasure, EndErasure, LoginChange, RemoveAccount, RestoreAccount, UpdateAccount};
+    use crate::testing::{Replica, update_account};
+
+    fn set(account: AccountId, uuid: u8, uid: Option<&str>) -> UpdateAccount {
+        UpdateAccount {
+            person: Some(PersonChange {
+                uuid: [uuid; 16],
+                uid: uid.map(str::to_owned),
+                ..PersonChange::default()
+            }),
+            ..update_account(account, &[LoginChange::Locked(true)])
+        }
+    }
+
+    fn ids(replica: &Replica, account: AccountId) -> (u8, String) {
+        let person = rows::person(&replica.view(), account).unwrap().unwrap();
+        (person.uuid[0], person.uid)
+    }
+
+    #[test]
+    fn uid_and_uuid_are_unique_and_the_uuid_never_changes() {
+        let mut replica = Replica::with_domain("a.org").at_level(Level::PERSONS);
+        replica.add_domain("b.org");
+        let [ann, other] = ["ann@a.org", "ann@b.org"].map(|name| replica.add_active_account(name));
+        replica.apply_ok(set(ann, 1, None));
+        for (what, command) in [("UUID", set(other, 1, None)), ("uid", set(other, 2, Some("ANN")))] {
+            let (what, account) = (what.to_owned(), ann);
+            assert_eq!(
+                replica.apply_rejected(command),
+                Rejection::PersonIdTaken { what, account }
+            );
+        }
+        replica.apply_ok(set(other, 2, None));
+        assert_eq!(ids(&replica, other), (2, "ann@b.org".to_owned()));
+
+        let mut rename = set(ann, 3, Some("asmith"));
+        replica.apply_ok(rename.clone());
+        assert_eq!(ids(&replica, ann), (1, "asmith".to_owned()));
+        replica.apply_ok(set(other, 2, Some("ann")));
+        rename.person.as_mut().unwrap().requires_uuid = true;
+        assert_eq!(replica.apply_rejected(rename), Rejection::UuidChanged);
+    }
+
+    #[test]
+    fn person_survives_removal_and_is_deleted_by_erasure() {
+        let mut replica = Replica::with_domain("a.org").at_level(Level::PERSONS);
+        let account = replica.add_active_account("ann@a.org");
+        replica.apply_ok(set(account, 1, None));
+        replica.apply_ok(RemoveAccount { account });
+        let credentials = Vec::new();
+        replica.apply_ok(RestoreAccount { account, credentials });
+        assert_eq!(ids(&replica, account), (1, "ann".to_owned()));
+        replica.apply_ok(RemoveAccount { account });
+        let retention_ms = 0;
+        replica.apply_ok(BeginErasure { account, retention_ms });
+        replica.apply_ok(EndErasure { account });
+        let tables = [key::PERSONS, key::UIDS, key::UUIDS];
+        assert!(replica.rows().keys().all(|row| !tables.contains(&&row[..1])));
+    }
+}

@@ -1,0 +1,202 @@
+//! Deletes old mail in Junk and Trash as the policy says, in the groups that this node leads.
+//!
+//! Invariants
+//! - Age counts from when a message came into the folder, not from its date.
+//! - Mail is expunged as a mail client would do it, so undelete retains it.
+//! - Nothing is deleted on a stale policy, by a node that doubts its clock, or in INBOX.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use cluster_directory::{AccountState, Directory, Policy, Read, Unavailable};
+use mail_model::{FlagSet, MailboxId, SpecialUse, SystemFlags, Uid};
+use mailstore::command::StoreMode;
+use mailstore::front::Freshness;
+use mailstore::limits::SWEEP_INTERVAL;
+use mailstore::{Account, Mailstore, StoreError};
+use membership::context::NodeContext;
+use node_base::clock::now_ms;
+use node_base::worker::Worker;
+use tokio::time::{Instant, sleep};
+
+use crate::limits::FOLDER_EXPIRY_INTERVAL;
+
+/// The worker that deletes old mail in Junk and Trash.
+pub struct FolderExpiry {
+    /// The store in which mail is deleted.
+    pub store: Mailstore,
+    /// The source of the policy and the accounts.
+    pub directory: Directory,
+    /// Tells whether this node's clock is right.
+    pub local: Arc<NodeContext>,
+}
+
+/// The days that mail stays in each kind of folder; `None` means forever.
+type Retention = [(SpecialUse, Option<u32>); 2];
+
+fn retention(policy: &Policy) -> Retention {
+    [
+        (SpecialUse::Junk, policy.junk_days),
+        (SpecialUse::Trash, policy.trash_days),
+    ]
+}
+
+#[async_trait]
+impl Worker for FolderExpiry {
+    const NAME: &'static str = "folder-expiry";
+
+    /// Runs a round each interval, and soon after the policy changes. Cancel safe: the next round completes an interrupted one.
+    async fn work(&self) {
+        let mut last_round: Option<(Retention, Instant)> = None;
+        loop {
+            sleep(SWEEP_INTERVAL).await;
+            let Ok(current) = self
+                .directory
+                .policy(Read::Local)
+                .await
+                .map(|policy| retention(&policy))
+            else {
+                continue;
+            };
+            let is_due = last_round.is_none_or(|(used, at)| used != current || at.elapsed() >= FOLDER_EXPIRY_INTERVAL);
+            if !is_due || current.iter().all(|(_, days)| days.is_none()) {
+                continue;
+            }
+            let now_ms = now_ms();
+            if self.local.clock_warning().is_some() {
+                continue;
+            }
+            match run_round(&self.store, &self.directory, now_ms).await {
+                Ok(()) => last_round = Some((current, Instant::now())),
+                Err(error) => tracing::debug!(%error, "failed to expire mail in Junk and Trash, will retry"),
+            }
+        }
+    }
+}
+
+async fn run_round(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
+    let mut after = None;
+    loop {
+        let retention = retention(&directory.policy(Read::Fresh).await?);
+        let page = directory.accounts(after, Read::Local).await?;
+        let led_groups = store.led_groups();
+        for summary in &page.rows {
+            if summary.state == AccountState::Creating || !led_groups.contains(&summary.group) {
+                continue;
+            }
+            let account = summary.account;
+            match expire_account(&store.account(account, summary.group), retention, now_ms).await {
+                Ok(0) => {}
+                Ok(messages) => tracing::info!(%account, messages, "deleted old mail in Junk and Trash"),
+                Err(error) => tracing::debug!(%account, %error, "failed to expire mail in Junk and Trash, will retry"),
+            }
+        }
+        after = page.rows.last().map(|summary| summary.account);
+        if !page.has_more {
+            return Ok(());
+        }
+    }
+}
+
+/// Returns the number of deleted messages.
+async fn expire_account(account: &Account, retention: Retention, now_ms: u64) -> Result<usize, StoreError> {
+    let list = account.list(Freshness::Latest).await?;
+    let mut deleted = 0;
+    for info in list
+        .mailboxes
+        .iter()
+        .filter(|info| info.messages > 0 && info.name != "INBOX")
+    {
+        // A folder with several uses keeps its mail as long as any of them demands.
+        let days_for = |special| retention.iter().find(|(kind, _)| *kind == special)?.1;
+        let days: Option<Vec<u32>> = list.uses_of(info).map(days_for).collect();
+        if let Some(days) = days.and_then(|days| days.into_iter().max()) {
+            deleted += expire_mailbox(account, info.id, now_ms.saturating_sub(u64::from(days) * 86_400_000)).await?;
+        }
+    }
+    Ok(deleted)
+}
+
+/// UIDs rise with the time at which messages came into the mailbox, so this stops at the first message that is too young.
+async fn expire_mailbox(account: &Account, mailbox: MailboxId, cutoff_ms: u64) -> Result<usize, StoreError> {
+    let deleted_flag = FlagSet {
+        system: SystemFlags::DELETED,
+        ..FlagSet::default()
+    };
+    let (mut deleted, mut next) = (0, Some(1));
+    while let Some(from) = next {
+        let page = account.hot_page(mailbox, from, u32::MAX).await?;
+        let uids: Vec<Uid> = page
+            .messages()
+            .map(|row| row.map(|(uid, _)| uid))
+            .collect::<Result<_, _>>()?;
+        let mut rest = uids.as_slice();
+        while !rest.is_empty() {
+            let (details, _) = account.details(mailbox, rest, false).await?;
+            let old = details.iter().take_while(|message| message.cold.saved_ms <= cutoff_ms);
+            let old: Vec<Uid> = old.map(|message| message.summary.uid).collect();
+            let Some(last) = old.last() else {
+                return Ok(deleted);
+            };
+            account
+                .store_flags(mailbox, &old, StoreMode::Add, &deleted_flag)
+                .await?;
+            account.expunge(mailbox, &old).await?;
+            deleted += old.len();
+            rest = &rest[rest.partition_point(|uid| uid <= last)..];
+        }
+        next = page.next;
+    }
+    Ok(deleted)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use cluster_directory::testing::Replica as DirectoryReplica;
+    use cluster_directory::{PolicyChange, SetPolicy};
+    use mail_model::Level;
+    use mailstore::front::DeletedFilter;
+    use mailstore::testing::{Cluster, ONE, uid};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn mail_expires_by_its_time_in_the_folder_and_can_be_undeleted() {
+        let cluster = Cluster::new(&[ONE]);
+        let mut replica = DirectoryReplica::with_domain("a.org");
+        replica.memory.level = Level::MAX_SUPPORTED;
+        let ann = cluster
+            .mailstore()
+            .account(replica.add_active_account("ann@a.org"), ONE);
+        let directory = Directory::new(replica.into_group());
+        ann.ensure(None).await.unwrap();
+        let folders = async || {
+            let list = ann.list(Freshness::Latest).await.unwrap();
+            ["INBOX", "Junk", "Trash"].map(|name| list.mailboxes.iter().find(|info| info.name == name).unwrap().clone())
+        };
+        let [inbox, junk, trash] = folders().await.map(|info| info.id);
+        for (mailbox, count) in [(inbox, 3), (junk, 2), (trash, 1_200)] {
+            cluster.fill(&ann, mailbox, count, 100);
+        }
+        cluster.advance_time(ONE, Duration::from_hours(10 * 24));
+        ann.move_messages(inbox, &[uid(1)], trash).await.unwrap();
+        let counts_after = async |changes| {
+            directory.change(SetPolicy { changes }).await.unwrap();
+            run_round(cluster.mailstore(), &directory, cluster.now_ms(ONE))
+                .await
+                .unwrap();
+            folders().await.map(|info| info.messages)
+        };
+        assert_eq!(counts_after(vec![]).await, [2, 2, 1_201]);
+        let changes = vec![PolicyChange::JunkDays(Some(11)), PolicyChange::TrashDays(Some(9))];
+        assert_eq!(counts_after(changes).await, [2, 2, 1]);
+        assert_eq!(counts_after(vec![PolicyChange::JunkDays(Some(9))]).await, [2, 0, 1]);
+        let retained = ann.select_deleted(&DeletedFilter::default()).await.unwrap();
+        assert_eq!(
+            Vec::from_iter(retained.folders.iter().map(|folder| folder.name.as_str())),
+            ["Junk", "Trash"]
+        );
+    }
+}

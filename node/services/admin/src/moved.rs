@@ -1,0 +1,41 @@
+//! The new addresses of people who have left.
+
+use cluster_config::admin::{Done, ListMoved, MovedRow, Page, SetMoved};
+use cluster_directory::Read;
+use mail_model::{Address, Level};
+
+use super::CallContext;
+use super::failure::{ApiError, address, new_address};
+use super::level::ensure_level;
+
+pub(super) async fn set(node: CallContext, call: SetMoved) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::PERSONS).await?;
+    let address = address(&call.address)?;
+    let moved_to = call.moved_to.as_deref().map(new_address).transpose()?;
+    if moved_to.as_ref() == Some(&address) {
+        return Err(ApiError::refused("the new address is the same as the old one"));
+    }
+    node.directory
+        .change(cluster_directory::SetMoved { address, moved_to })
+        .await?;
+    tracing::info!(
+        address = call.address,
+        moved_to = call.moved_to,
+        "moved address changed"
+    );
+    Ok(Done {})
+}
+
+pub(super) async fn list(node: CallContext, call: ListMoved) -> Result<Page<MovedRow>, ApiError> {
+    ensure_level(&node, Level::PERSONS).await?;
+    let after = call.after.as_deref().map(address).transpose()?;
+    let page = node.directory.moved(after, Read::Fresh).await?;
+    let row = |(old, new): &(Address, Address)| MovedRow {
+        address: old.to_string(),
+        moved_to: new.to_string(),
+    };
+    Ok(Page {
+        rows: page.rows.iter().map(row).collect(),
+        more: page.has_more,
+    })
+}

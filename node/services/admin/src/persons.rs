@@ -1,0 +1,194 @@
+//! The person and the login restrictions of an account: checks what an administrator sends, and compares it with what is stored.
+
+use cluster_config::admin::{AccountDetails, AccountSettings, ChangeAccount, Done};
+use cluster_directory::limits::PERSON_TEXT_BYTES_MAX;
+use cluster_directory::{AccountSummary, LoginChange, Person, PersonChange, UpdateAccount};
+use mail_model::{AccountId, Level};
+use node_base::clock::now_ms;
+use node_base::time_zone::ClusterZone;
+use unicode_normalization::UnicodeNormalization;
+use uuid::Uuid;
+
+use super::CallContext;
+use super::accounts::{find, summary};
+use super::failure::ApiError;
+use super::level::ensure_level;
+
+pub(super) async fn change(node: CallContext, call: ChangeAccount) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::PERSONS).await?;
+    let (account, _) = find(&node, &call.address).await?;
+    let current = details(&node.delivery.zone, &summary(&node, account).await?);
+    let difference = Difference::between(&node.delivery.zone, &current, &call.settings)?;
+    node.directory.change(difference.to_command(account)).await?;
+    tracing::info!(%account, changes = ?difference.names, "account changed");
+    Ok(Done {})
+}
+
+pub(super) fn details(zone: &ClusterZone, summary: &AccountSummary) -> AccountDetails {
+    let (person, rules) = (summary.person.as_ref(), summary.login_rules);
+    let text = |field: fn(&Person) -> &String| person.map(field).filter(|text| !text.is_empty()).cloned();
+    AccountDetails {
+        name: text(|person| &person.name),
+        given_name: text(|person| &person.given_name),
+        surname: text(|person| &person.surname),
+        uid: text(|person| &person.uid),
+        uuid: person.map(|person| Uuid::from_bytes(person.uuid).to_string()),
+        is_locked: rules.is_locked,
+        end_date: rules.expires_ms.map(|end_ms| zone.day_ending_at(end_ms)),
+        is_expired: rules.is_expired(now_ms()),
+        lacks_password: summary.lacks_password,
+        must_change_password: rules.must_change_password,
+        last_login_ms: summary.last_login_ms,
+    }
+}
+
+/// The settings that differ from the stored ones.
+#[derive(Debug, Default)]
+pub(super) struct Difference {
+    /// What differs, in words.
+    pub(super) names: Vec<String>,
+    pub(super) person: Option<PersonChange>,
+    login_changes: Vec<LoginChange>,
+}
+
+impl Difference {
+    /// Refuses settings that are not valid.
+    pub(super) fn between(
+        zone: &ClusterZone,
+        current: &AccountDetails,
+        wanted: &AccountSettings,
+    ) -> Result<Self, ApiError> {
+        let mut difference = Self::default();
+        difference.compare_person(current, wanted)?;
+        if let Some(date) = difference.changed_text("end date", &current.end_date, &wanted.end_date)? {
+            let invalid = || ApiError::refused(format_args!("the end date {date:?} is not a date from 1970 to 9998"));
+            let end_ms = (!date.is_empty()).then(|| zone.end_of_day_ms(&date).ok_or_else(invalid));
+            difference.login_changes.push(LoginChange::Expires(end_ms.transpose()?));
+        }
+        if wanted.is_locked == Some(!current.is_locked) {
+            difference.names.push("locked".to_owned());
+            difference.login_changes.push(LoginChange::Locked(!current.is_locked));
+        }
+        if let Some(must_change) = wanted.must_change.filter(|must| *must != current.must_change_password) {
+            difference.names.push("must change password".to_owned());
+            difference
+                .login_changes
+                .push(LoginChange::MustChangePassword(must_change));
+        }
+        Ok(difference)
+    }
+
+    pub(super) fn to_command(&self, account: AccountId) -> UpdateAccount {
+        UpdateAccount {
+            account,
+            login_changes: self.login_changes.clone(),
+            person: self.person.clone(),
+            first_password: None,
+        }
+    }
+
+    fn compare_person(&mut self, current: &AccountDetails, wanted: &AccountSettings) -> Result<(), ApiError> {
+        let is_valid_uid = |uid: &String| !uid.is_empty() && !uid.contains(char::is_whitespace);
+        if !wanted.uid.as_ref().is_none_or(is_valid_uid) {
+            return Err(ApiError::refused("a uid must not be empty or contain blanks"));
+        }
+        let uuid = wanted.uuid.as_deref().map(Uuid::try_parse).transpose();
+        let uuid =
+            uuid.map_err(|_| ApiError::refused("the UUID is not 32 hexadecimal digits, with or without hyphens"))?;
+        match (uuid, &current.uuid) {
+            (Some(uuid), Some(stored)) if uuid.to_string() != *stored => {
+                return Err(ApiError::refused(format_args!(
+                    "the person has the UUID {stored}, which cannot be changed"
+                )));
+            }
+            (Some(_), None) => self.names.push("UUID".to_owned()),
+            _ => {}
+        }
+        let change = PersonChange {
+            uuid: uuid.unwrap_or_else(Uuid::new_v4).into_bytes(),
+            requires_uuid: uuid.is_some(),
+            uid: self.changed_text("uid", &current.uid, &wanted.uid)?,
+            name: self.changed_text("name", &current.name, &wanted.name)?,
+            given_name: self.changed_text("given name", &current.given_name, &wanted.given_name)?,
+            surname: self.changed_text("surname", &current.surname, &wanted.surname)?,
+        };
+        self.person = (!self.names.is_empty()).then_some(change);
+        Ok(())
+    }
+
+    /// Returns the wanted text if it differs from the current one.
+    fn changed_text(
+        &mut self,
+        what: &str,
+        current: &Option<String>,
+        wanted: &Option<String>,
+    ) -> Result<Option<String>, ApiError> {
+        // A Mac and a web page spell the same name with other code points.
+        let wanted: Option<String> = wanted.as_ref().map(|text| text.replace('\u{a0}', " ").nfc().collect());
+        let Some(text) = wanted.filter(|text| text != current.as_deref().unwrap_or_default()) else {
+            return Ok(None);
+        };
+        if text.len() > PERSON_TEXT_BYTES_MAX {
+            return Err(ApiError::refused(format_args!(
+                "the {what} has more than {PERSON_TEXT_BYTES_MAX} bytes"
+            )));
+        }
+        let is_control =
+            |letter: char| letter.is_control() || matches!(letter, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
+        if text.contains(is_control) {
+            return Err(ApiError::refused(format_args!(
+                "the {what} contains a line break or a control character"
+            )));
+        }
+        self.names.push(what.to_owned());
+        Ok(Some(text))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn text(text: &str) -> Option<String> {
+        Some(text.to_owned())
+    }
+
+    #[test]
+    fn only_differences_are_sent_and_the_end_date_includes_its_day() {
+        let current = AccountDetails {
+            name: text("Zoë B"),
+            uuid: text("00000000-0000-0000-0000-00000000000a"),
+            ..AccountDetails::default()
+        };
+        let wanted = AccountSettings {
+            name: text("Zoe\u{308}\u{a0}B"),
+            surname: text(""),
+            uuid: text("0000000000000000000000000000000A"),
+            end_date: text("1970-01-01"),
+            is_locked: Some(false),
+            ..AccountSettings::default()
+        };
+        let zone = ClusterZone::default();
+        let difference = Difference::between(&zone, &current, &wanted).unwrap();
+        assert_eq!(
+            (difference.names, difference.person),
+            (vec!["end date".to_owned()], None)
+        );
+        assert_eq!(difference.login_changes, [LoginChange::Expires(Some(86_400_000))]);
+        assert_eq!(zone.day_ending_at(86_400_000), "1970-01-01");
+    }
+
+    #[test]
+    fn invalid_settings_are_refused_with_the_cause() {
+        let refusal = |set: fn(&mut AccountSettings)| {
+            let mut wanted = AccountSettings::default();
+            set(&mut wanted);
+            let result = Difference::between(&ClusterZone::default(), &AccountDetails::default(), &wanted);
+            result.unwrap_err().to_string()
+        };
+        assert!(refusal(|wanted| wanted.name = text("Ann\r\nBcc: eve")).contains("line break"));
+        assert!(refusal(|wanted| wanted.uid = text("a b")).contains("blanks"));
+        assert!(refusal(|wanted| wanted.uuid = text("7")).contains("hexadecimal"));
+        assert!(refusal(|wanted| wanted.end_date = text("2026-02-30")).contains("not a date"));
+    }
+}
