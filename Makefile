@@ -46,6 +46,7 @@ help:
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
 	@echo "make strict-receiver  break each DNS record for sending, and test with a receiver as strict as large providers; needs root"
 	@echo "make quickstart-test  run holdfast quickstart with the real package, sshd and Rspamd; needs root"
+	@echo "make accidents    check that status, plugin and page name each accident; FROM=c425f3e upgrades despite problems; needs root"
 	@echo "make install      build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
 	@echo "make tarball      the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
 	@echo "make deb          the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
@@ -199,6 +200,14 @@ outages: build-all
 quickstart-test: build-all
 	@.ci/packages filters
 	$(CARGO_TARGET_DIR)/debug/chaos quickstart
+
+.PHONY: accidents
+accidents: deps-test build-all
+ifdef FROM
+	older=$$(.ci/older $(FROM)) && $(CARGO_TARGET_DIR)/debug/chaos accidents --older "$$older"
+else
+	$(CARGO_TARGET_DIR)/debug/chaos accidents $(ARGS)
+endif
 
 strict-receiver: deps-test build-all
 	$(CARGO_TARGET_DIR)/debug/chaos strict-receiver

@@ -26,11 +26,12 @@ exits_with() {
     [ $status = "$1" ] || { echo "${*:2}: exit status $status instead of $1"; cat log; return 1; } >&2
 }
 
-# Fails unless `holdfast status`, the first line of the Nagios plugin and the administration page all have this text.
+# Fails unless `holdfast status`, the first line of the Nagios plugin and the administration page all have this text. The page
+# may capitalize its first letter.
 is_reported() {
     exits_with 3 holdfast status && expect log "$1" &&
         exits_with 1 /usr/local/share/holdfast/check_holdfast && head -n 1 log >first-line && expect first-line "$1" &&
-        curl_at n1 -L -b /dev/null "$(on n1 holdfast --quiet sign-in)" >page && expect page "$1"
+        curl_at n1 -L -b /dev/null "$(on n1 holdfast --quiet sign-in)" >page && expect page "${1:1}"
 }
 
 pids() { for node in n1 n2 n3; do on $node cat /var/lib/holdfast/pid; done; }

@@ -109,6 +109,15 @@ enum Command {
     StrictReceiver,
     /// Run holdfast quickstart with the Debian package, sshd and Rspamd. Needs root and `.ci/packages filters`
     Quickstart,
+    /// Cause accidents on three machines, and check that status, the Nagios plugin and the administration page name each. Needs root
+    Accidents {
+        /// Scenarios of chaos-tests/machines/accidents.sh
+        #[arg(default_values = ["machines_fail", "disks_fail", "settings_are_wrong", "mail_cannot_leave"])]
+        scenarios: Vec<String>,
+        /// Instead, upgrade from the release in this directory while the cluster has problems
+        #[arg(long, value_name = "DIR", value_parser = parse_release_dir)]
+        older: Option<PathBuf>,
+    },
     /// Upgrade a real cluster from an older release to the binaries next to this executable, roll back, and upgrade again, under
     /// delivery load
     #[command(after_help = "Example: chaos upgrade --older \"$(.ci/older HEAD~10)\"")]
@@ -171,14 +180,25 @@ fn main() -> ExitCode {
             );
             ExitCode::SUCCESS
         }
-        Command::Quickstart => {
-            let specs = machines::THREE_MACHINES.map(|machine| machines::MachineSpec { disks: 2, ..machine });
-            let steps = "three_machines_are_set_up_with_the_real_package_sshd_and_rspamd";
-            print!("{}", machines::run_steps("quickstart.sh", &specs, steps));
-            ExitCode::SUCCESS
+        Command::Quickstart => on_machines_with_disks(
+            "quickstart.sh",
+            &["three_machines_are_set_up_with_the_real_package_sshd_and_rspamd".to_owned()],
+        ),
+        Command::Accidents { scenarios, older } => {
+            let upgrade = older.map(|dir| vec![format!("upgrade_with_problems '{}'", dir.display())]);
+            on_machines_with_disks("accidents.sh", &upgrade.unwrap_or(scenarios))
         }
         Command::Upgrade { older } => upgrade(older),
     }
+}
+
+/// Runs each scenario of a script on three new machines.
+fn on_machines_with_disks(script: &str, scenarios: &[String]) -> ExitCode {
+    let specs = machines::THREE_MACHINES.map(|machine| machines::MachineSpec { disks: 2, ..machine });
+    for scenario in scenarios {
+        print!("{}", machines::run_steps(script, &specs, scenario));
+    }
+    ExitCode::SUCCESS
 }
 
 fn openings(seed: u64, per_kind: usize) -> ExitCode {
