@@ -13,6 +13,8 @@ use super::world::World;
 
 /// How long a disk hangs.
 const HANG_DURATION: Duration = Duration::from_secs(10);
+/// Time for the replicas of a disk to catch up before the next disk hangs. Otherwise a group would lack two replicas at once.
+const CATCH_UP_DELAY: Duration = Duration::from_secs(5);
 /// How long a group may take for a write meanwhile.
 const WRITE_TIMEOUT: Duration = Duration::from_secs(1);
 
@@ -33,6 +35,7 @@ pub async fn hang_each(world: &Arc<World>) -> Result<BTreeMap<&'static str, usiz
         }
         hanging.stalled = false;
         disk.set_faults(hanging);
+        simulation::sleep(CATCH_UP_DELAY).await;
         *faults.entry("hang").or_default() += 1;
     }
     Ok(faults)

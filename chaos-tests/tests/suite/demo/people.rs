@@ -16,7 +16,7 @@ const PEOPLE: &str = "Guests of the spring term\r\n\r\n\
 
 /// Returns the refusal of a login, or an empty text.
 fn login_error(demo: &Cluster, user: &str, password: &str) -> String {
-    let result = Imap::log_in_once(demo.port(2, 143), user, password);
+    let result = Imap::log_in_once(demo.port(2, 143), user, &format!("\"{password}\""));
     result.err().map(|error| error.to_string()).unwrap_or_default()
 }
 
