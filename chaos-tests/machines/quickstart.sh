@@ -136,6 +136,7 @@ three_machines_are_set_up_with_the_real_package_sshd_and_rspamd() {
         start_resolver $node
         define_unit $node redis-server '/usr/bin/redis-server --daemonize yes --bind 127.0.0.1 --dir /tmp'
         define_unit $node rspamd '/usr/bin/rspamd -u _rspamd -g _rspamd'
+        on $node 'install -d -o _rspamd -g _rspamd /run/rspamd'
         on n1 'cat ~root/.ssh/id_ed25519.pub' | on $node 'mkdir -p /run/sshd; cat >/etc/ssh/test_keys; ssh-keygen -A
             /usr/sbin/sshd -f /dev/null -o AuthorizedKeysFile=/etc/ssh/test_keys -o UsePAM=yes -o StrictModes=no'
     done
@@ -153,7 +154,7 @@ three_machines_are_set_up_with_the_real_package_sshd_and_rspamd() {
     # Rspamd takes a while to load its rules. Then it refuses the standard test pattern for spam.
     local gtube='XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X'
     until on n1 'holdfast status' >log; do
-        ((SECONDS < start + 200)) || { cat log && return 1; }
+        ((SECONDS < start + 150)) || { cat log && on n1 tail /var/log/rspamd/rspamd.log && return 1; }
         sleep 1
     done
     swaks --server n3.example.org --from you@example.net --to ann@example.org --body "$gtube" >log || true
