@@ -17,6 +17,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("pop3-wire", &["line-wire", "mail-model"]),
     ("smtp-wire", &["line-wire", "mail-model"]),
     ("spf", &["mail-model"]),
+    ("mail-files", &["imap-wire", "mail-model"]),
     ("dns-client", &["mail-model"]),
     ("shelf", &["mail-model"]),
     ("placement", &["mail-model"]),

@@ -1,0 +1,42 @@
+//! Reads and writes the mailbox files of other mail servers: mbox, MBX, MIX, Maildir and `.eml` files.
+//!
+//! [`open`] lists the folders below a path, and [`Folder::read`] iterates over the messages of one. [`Exporter`] writes Maildir or
+//! mbox. All I/O is blocking.
+//!
+//! Invariants
+//! - The content of a message is what the old server showed: CRLF line ends, and none of the format's own header fields.
+//! - The UIDs of a folder are strictly ascending.
+//! - Whatever cannot be read is reported as a [`Problem`], and reading goes on behind it.
+//! - Readers open only regular files below the path they were given, and never write to them.
+//!
+//! Must not know: the cluster.
+
+mod content;
+mod convert;
+mod date;
+mod discover;
+mod eml;
+mod export;
+mod flags;
+mod folder;
+#[cfg(any(test, feature = "fuzzing"))]
+pub mod fuzzing;
+pub mod limits;
+mod maildir;
+mod mbox;
+mod mbx;
+mod mix;
+mod names;
+mod problem;
+mod reader;
+mod scanner;
+mod source;
+mod text;
+mod tree;
+
+pub use content::Content;
+pub use discover::{OpenError, ReadOptions, Store, open};
+pub use export::{ExportFormat, Exporter, FolderWriter};
+pub use folder::{Folder, Format};
+pub use problem::Problem;
+pub use reader::{FolderReader, Message};

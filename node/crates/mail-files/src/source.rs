@@ -1,0 +1,97 @@
+//! An open file that is read by position, so that a reader and the messages it has returned can share it.
+//!
+//! The parsers see nothing else of the disk. Tests and the fuzz target give them bytes in memory.
+
+use std::fs::{File, Metadata};
+use std::io;
+use std::os::unix::fs::{FileExt, MetadataExt};
+use std::path::Path;
+use std::sync::Arc;
+
+use mail_model::InternalDate;
+
+use crate::date;
+
+trait ReadAt: Send + Sync {
+    fn read_at(&self, buffer: &mut [u8], offset: u64) -> io::Result<usize>;
+}
+
+impl ReadAt for File {
+    fn read_at(&self, buffer: &mut [u8], offset: u64) -> io::Result<usize> {
+        FileExt::read_at(self, buffer, offset)
+    }
+}
+
+impl ReadAt for Vec<u8> {
+    fn read_at(&self, buffer: &mut [u8], offset: u64) -> io::Result<usize> {
+        let rest = usize::try_from(offset).ok().and_then(|offset| self.get(offset..));
+        io::Read::read(&mut rest.unwrap_or_default(), buffer)
+    }
+}
+
+/// A file with the size that it had when it was opened. Whatever is appended later is not read.
+#[derive(Clone)]
+pub(crate) struct Source {
+    bytes: Arc<dyn ReadAt>,
+    pub(crate) path: Arc<Path>,
+    pub(crate) size: u64,
+    pub(crate) modified: InternalDate,
+}
+
+impl Source {
+    pub(crate) fn from_file(file: File, path: &Path, metadata: &Metadata) -> Self {
+        Self {
+            bytes: Arc::new(file),
+            path: path.into(),
+            size: metadata.len(),
+            modified: date::utc(metadata.mtime()),
+        }
+    }
+
+    #[cfg(any(test, feature = "fuzzing"))]
+    pub(crate) fn from_bytes(bytes: &[u8]) -> Self {
+        Self {
+            bytes: Arc::new(bytes.to_vec()),
+            path: Path::new("memory").into(),
+            size: bytes.len() as u64,
+            modified: InternalDate::default(),
+        }
+    }
+
+    /// Reads `length` bytes, or fewer at the end of the file.
+    pub(crate) fn read(&self, offset: u64, length: usize) -> io::Result<Vec<u8>> {
+        let length = self.size.saturating_sub(offset).min(length as u64);
+        let mut buffer = vec![0; length as usize];
+        let mut filled = 0;
+        while filled < buffer.len() {
+            match self.bytes.read_at(&mut buffer[filled..], offset + filled as u64) {
+                Ok(0) => return Err(changed()),
+                Ok(count) => filled += count,
+                Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
+                Err(error) => return Err(error),
+            }
+        }
+        Ok(buffer)
+    }
+}
+
+pub(crate) fn changed() -> io::Error {
+    io::Error::other("the file changed while it was read")
+}
+
+/// Fails with the name of the program if a file that starts with `head` is compressed.
+pub(crate) fn check_uncompressed(head: &[u8]) -> io::Result<()> {
+    let program = match head {
+        [0x1f, 0x8b, ..] => "gzip",
+        [0x1f, 0x9d, ..] => "compress",
+        [b'B', b'Z', b'h', b'1'..=b'9', b'1', b'A', b'Y', ..] => "bzip2",
+        [0xfd, b'7', b'z', b'X', b'Z', ..] => "xz",
+        [0x28, 0xb5, 0x2f, 0xfd, ..] => "zstd",
+        [b'P', b'K', 3, 4, ..] => "zip",
+        [0x04, 0x22, 0x4d, 0x18, ..] => "lz4",
+        _ if head.starts_with(b"Dovecot-LZ4") => "Dovecot's lz4",
+        _ => return Ok(()),
+    };
+    let detail = format!("the file is compressed with {program}; decompress it first");
+    Err(io::Error::new(io::ErrorKind::InvalidData, detail))
+}
