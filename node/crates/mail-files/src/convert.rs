@@ -56,7 +56,8 @@ impl Decoder {
         output.extend_from_slice(&QUOTED_FROM[..self.matched.take().unwrap_or(0)]);
     }
 
-    /// Consumes the start of a line until it is known whether the line is quoted. Removes the last `>`, so that only one is held back.
+    /// Consumes the start of a line until it is known whether the line is quoted. Removes the last `>`, so that only one is held
+    /// back.
     fn unquote<'a>(&mut self, mut input: &'a [u8], output: &mut Vec<u8>) -> &'a [u8] {
         while let (Some(matched), [byte, rest @ ..]) = (self.matched, input) {
             if matched == 1 && *byte == b'>' {

@@ -72,14 +72,16 @@ pub(crate) fn from_field(value: &[u8]) -> Option<InternalDate> {
 }
 
 /// Formats a date for the separator line of an mbox file. The zone is always written, or servers would assume their own.
-pub(crate) fn for_separator(date: InternalDate) -> String {
+pub(crate) fn for_separator(mut date: InternalDate) -> String {
+    // Dovecot 2.3 takes the minutes of a zone for seconds.
+    if date.offset_minutes % 60 != 0 {
+        date.offset_minutes = 0;
+    }
     let local = Timestamp::from_second(date.local_seconds()).ok();
     let local = local.map(|local| Offset::UTC.to_datetime(local));
     let local = local.filter(|local| local.year() >= 0).unwrap_or_default();
-    let sign = if date.offset_minutes < 0 { '-' } else { '+' };
-    let minutes = date.offset_minutes.unsigned_abs();
     let (time, year) = (local.strftime("%a %b %e %H:%M:%S"), local.year());
-    format!("{time} {year:04} {sign}{:02}{:02}", minutes / 60, minutes % 60)
+    format!("{time} {year:04} {:+03}00", date.offset_minutes / 60)
 }
 
 fn at(year: i16, month: i8, day: i8, [hour, minute, second]: [i8; 3], offset_minutes: i16) -> Option<InternalDate> {

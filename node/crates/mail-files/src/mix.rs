@@ -1,8 +1,8 @@
 //! Reads UW's MIX format: a directory with `.mixmeta` (numbers and keywords), `.mixindex` (where each message is), `.mixstatus`
 //! (flags), and data files.
 //!
-//! Only the index says which messages exist, because data files keep expunged ones. Each entry of the index is checked against the line
-//! that precedes the message in the data file.
+//! Only the index says which messages exist, because data files keep expunged ones. Each entry of the index is checked against
+//! the line that precedes the message in the data file.
 
 use std::collections::HashMap;
 use std::io;

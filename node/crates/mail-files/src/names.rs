@@ -1,7 +1,7 @@
 //! Converts between the levels of folder names and file names.
 //!
-//! File names are in modified UTF-7. A character that a format cannot have in a name is written as a backslash and two hex digits, as
-//! Dovecot's listescape plugin does.
+//! File names are in modified UTF-7. A character that a format cannot have in a name is written as a backslash and two hex
+//! digits, as Dovecot's listescape plugin does.
 
 use encoding_rs::WINDOWS_1252;
 use imap_wire::{decode_mutf7, encode_mutf7};

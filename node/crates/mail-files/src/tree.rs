@@ -1,7 +1,8 @@
 //! Opens files below one directory, and no others.
 //!
-//! Root imports directories that their owners can change at any time. So a file is opened one path component after the other, without
-//! following links, from a directory whose identity is checked. A link is resolved first, and its target is opened in the same way.
+//! Root imports directories that their owners can change at any time. So a file is opened one path component after the other,
+//! without following links, from a directory whose identity is checked. A link is resolved first, and its target is opened in the
+//! same way.
 
 use std::ffi::{OsStr, OsString};
 use std::fs::{self, File, Metadata};
@@ -114,7 +115,8 @@ pub(crate) fn identity(metadata: &Metadata) -> (u64, u64) {
     (metadata.dev(), metadata.ino())
 }
 
-/// Fails if `path` goes through a user's link to something that this user does not own. A user's `Maildir` can itself be such a link.
+/// Fails if `path` goes through a user's link to something that this user does not own. A user's `Maildir` can itself be such a
+/// link.
 fn check_link_owners(path: &Path) -> io::Result<()> {
     // Without a trailing slash, which would make the system follow the last link.
     let path: PathBuf = std::path::absolute(path)?.components().collect();

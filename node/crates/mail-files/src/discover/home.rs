@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use super::subscriptions::{self, DOVECOT_MBOX, UW};
 use crate::maildir::is_maildir;
 use crate::mix;
-use crate::names::INBOX;
+use crate::names::{INBOX, decode_levels};
 use crate::tree::Tree;
 
 const MAILDIR_NAMES: [&str; 2] = ["Maildir", ".maildir"];
@@ -49,7 +49,16 @@ impl Home {
         }
     }
 
-    /// Whether the name of a mail directory is part of the names of its folders. UW's subscriptions show that it served the whole home.
+    /// The folder name of the top directory. Empty, unless it is a single folder of a Maildir++, which is not the INBOX.
+    pub(super) fn own_name(&self) -> Vec<String> {
+        match self.path.file_name().unwrap_or_default().as_encoded_bytes() {
+            [b'.', dotted @ ..] if self.path.parent().is_some_and(is_maildir) => decode_levels(dotted, b'.'),
+            _ => Vec::new(),
+        }
+    }
+
+    /// Whether the name of a mail directory is part of the names of its folders. UW's subscriptions show that it served the whole
+    /// home.
     pub(super) fn keeps_prefix(&self, directory: &Path) -> bool {
         let prefix = [directory.file_name().unwrap_or_default().as_encoded_bytes(), b"/"].concat();
         let has_prefix = |name: &Vec<u8>| name.strip_prefix(b"~/").unwrap_or(name).starts_with(&prefix);

@@ -30,7 +30,8 @@ pub(super) fn lines(tree: &Tree, directory: &Path, name: &str) -> io::Result<Opt
     Ok(Some(lines))
 }
 
-/// Reads the list in `directory`. A directory that Dovecot has taken over from another server has both lists, and Dovecot's is newer.
+/// Reads the list in `directory`. A directory that Dovecot has taken over from another server has both lists, and Dovecot's is
+/// newer.
 pub(super) fn read(tree: &Tree, directory: &Path) -> io::Result<Option<Vec<Vec<String>>>> {
     for file in [DOVECOT_MAILDIR, DOVECOT_MBOX, COURIER, UW] {
         let Some(lines) = lines(tree, directory, file)? else {

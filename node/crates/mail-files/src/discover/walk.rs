@@ -3,6 +3,7 @@
 //! Each directory is visited once. Links to directories are followed last, so that a folder keeps its own name if it has one.
 
 use std::collections::{HashSet, VecDeque};
+use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -42,7 +43,7 @@ impl<'a> Walk<'a> {
     pub(super) fn run(tree: &'a Tree, home: &'a Home, options: &'a MboxOptions, store: &'a mut Store) {
         let root = Place {
             path: home.path.clone(),
-            name: Vec::new(),
+            name: home.own_name(),
             is_for_mail: home.mail_directories.is_empty(),
         };
         let mut walk = Self {
@@ -78,6 +79,11 @@ impl<'a> Walk<'a> {
             let bytes = mix::estimate_bytes(self.tree, &place.path);
             self.add(place, leaf_without(&place.path, "mix"), Layout::Mix, bytes);
         }
+        self.entries(place, names, is_maildir);
+        Ok(())
+    }
+
+    fn entries(&mut self, place: &Place, names: Vec<OsString>, is_maildir: bool) {
         let mut eml_files = Vec::new();
         for name in names {
             let path = place.path.join(&name);
@@ -99,7 +105,6 @@ impl<'a> Walk<'a> {
                 bytes,
             );
         }
-        Ok(())
     }
 
     /// Adds the folder that a directory is. `top_name` is its name if the directory is the top of the hierarchy.

@@ -1,6 +1,7 @@
 //! Reads one folder of a Maildir.
 //!
-//! Messages with a listed UID come first. The others follow in the order of delivery, which the number at the start of a file name gives.
+//! Messages with a listed UID come first. The others follow in the order of delivery, which the number at the start of a file
+//! name gives.
 
 pub(crate) mod lists;
 

@@ -1,6 +1,7 @@
 //! The programs that write mbox files, and the header fields that each keeps for itself.
 //!
-//! The first message decides the dialect of a file. The fields of other dialects are ordinary content: a sender can write any of them.
+//! The first message decides the dialect of a file. The fields of other dialects are ordinary content: a sender can write any of
+//! them.
 
 use super::header::Header;
 use super::separator::{Sender, Separator};

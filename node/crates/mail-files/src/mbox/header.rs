@@ -91,7 +91,8 @@ impl Header {
         occurrence.field == Field::Uidl && self.first(Field::Uid).is_some_and(is_directly_before)
     }
 
-    /// The stored UIDL. UW ignores `X-UIDL`, and so does Dovecot by default. POP3 servers without UIDs, such as Qpopper, rely on it.
+    /// The stored UIDL. UW ignores `X-UIDL`, and so does Dovecot by default. POP3 servers without UIDs, such as Qpopper, rely on
+    /// it.
     pub(super) fn uidl(&self, dialect: Dialect) -> Option<String> {
         let is_used = match dialect {
             Dialect::Plain => true,

@@ -14,7 +14,7 @@ use mail_model::Uid;
 
 pub(crate) use self::dialect::{Dialect, Field};
 use self::labels::Labels;
-use self::separator::Separator;
+use self::separator::{Sender, Separator};
 pub(crate) use self::separator::{contains_message, is_mbox};
 use self::split::{Entry, read_entry, read_header};
 use crate::content::Extent;
@@ -94,6 +94,11 @@ impl Mbox {
             None => {}
         }
         if has(Field::Imap) {
+            if !matches!(first.sender, Sender::Uw | Sender::Dovecot) {
+                let detail = "the first message is skipped, because its X-IMAP field marks it as internal data";
+                self.damage
+                    .push(Problem::loss(&self.scanner.source.path, detail).at(first.start));
+            }
             self.next = read_entry(&mut self.scanner, first, self.dialect)?.next;
         }
         Ok(())

@@ -25,6 +25,8 @@ pub(super) enum Sender {
     Thunderbird,
     /// Dovecot's spelling in the message that holds the folder's numbers.
     Dovecot,
+    /// UW's spelling there.
+    Uw,
     Other,
 }
 
@@ -38,6 +40,7 @@ impl Separator {
         let sender = match words(rest).next() {
             None | Some(b"-") => Sender::Thunderbird,
             Some(b"MAILER_DAEMON") => Sender::Dovecot,
+            Some(b"MAILER-DAEMON") => Sender::Uw,
             Some(_) => Sender::Other,
         };
         let date = date::in_separator(rest);

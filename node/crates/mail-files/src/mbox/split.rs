@@ -1,7 +1,7 @@
 //! Finds where the messages of an mbox file start and end.
 //!
-//! `Content-Length` is believed only if a separator or the end of the file follows that many bytes. Otherwise a message ends at the next
-//! separator.
+//! `Content-Length` is believed only if a separator or the end of the file follows that many bytes. Otherwise a message ends at
+//! the next separator.
 
 use std::io;
 
@@ -10,7 +10,7 @@ use super::header::Header;
 use super::separator::Separator;
 use crate::limits::SEPARATOR_BYTES_MAX;
 use crate::scanner::Scanner;
-use crate::text::{decimal, split_once};
+use crate::text::{decimal, header_field, split_once};
 
 /// A message in the file.
 pub(super) struct Entry {
@@ -30,7 +30,7 @@ pub(super) fn read_header(scanner: &mut Scanner, separator: &Separator) -> io::R
         if line.text.is_empty() {
             return Ok((header, true));
         }
-        if Separator::parse(line.text, line.start, line.end).is_some_and(|next| next.date.is_some()) {
+        if is_dated_separator(line.text) {
             scanner.position = line.start;
             break;
         }
@@ -42,15 +42,11 @@ pub(super) fn read_header(scanner: &mut Scanner, separator: &Separator) -> io::R
 /// Reads the message that starts with `separator`.
 pub(super) fn read_entry(scanner: &mut Scanner, separator: Separator, dialect: Dialect) -> io::Result<Entry> {
     let (header, has_body) = read_header(scanner, &separator)?;
-    let length = header.get(Field::ContentLength).and_then(decimal::<u32>);
-    let stated_end = length.map(|length| scanner.position + u64::from(length));
-    let mut stated_end = stated_end.filter(|_| has_body && dialect.uses_content_length());
-    if let Some(end) = stated_end {
-        match is_end_of_message(scanner, end)? {
-            true => scanner.position = end,
-            false => stated_end = None,
-        }
-    }
+    let stated_end = match has_body && dialect.uses_content_length() {
+        true => stated_end(scanner, &header)?,
+        false => None,
+    };
+    scanner.position = stated_end.unwrap_or(scanner.position);
     let next = find_separator(scanner, separator.date.is_none() || dialect == Dialect::Thunderbird)?;
     let end = match stated_end {
         Some(end) => end,
@@ -81,21 +77,29 @@ fn find_separator(scanner: &mut Scanner, may_lack_date: bool) -> io::Result<Opti
 
 fn is_before_header_field(scanner: &mut Scanner) -> io::Result<bool> {
     let position = scanner.position;
-    let is_field = scanner
-        .line()?
-        .is_some_and(|line| crate::text::header_field(line.text).is_some());
+    let is_field = scanner.line()?.is_some_and(|line| header_field(line.text).is_some());
     scanner.position = position;
     Ok(is_field)
 }
 
-/// Whether a line end and a separator, or the end of the file, are at `offset`.
-fn is_end_of_message(scanner: &Scanner, offset: u64) -> io::Result<bool> {
-    let bytes = scanner.source.read(offset, SEPARATOR_BYTES_MAX)?;
-    let Some(rest) = bytes.strip_prefix(b"\n").or_else(|| bytes.strip_prefix(b"\r\n")) else {
-        return Ok(offset == scanner.source.size);
+/// Where `Content-Length` ends the body that starts at the scanner's position, if a separator or the end of the file follows.
+fn stated_end(scanner: &Scanner, header: &Header) -> io::Result<Option<u64>> {
+    let Some(length) = header.get(Field::ContentLength).and_then(decimal::<u32>) else {
+        return Ok(None);
     };
-    let next = split_once(rest, b'\n').and_then(|(line, _)| Separator::parse(line, 0, 0));
-    Ok(rest.is_empty() || next.is_some_and(|next| next.date.is_some()))
+    let end = scanner.position + u64::from(length);
+    let bytes = scanner.source.read(end, SEPARATOR_BYTES_MAX)?;
+    let is_confirmed = match bytes.strip_prefix(b"\n").or_else(|| bytes.strip_prefix(b"\r\n")) {
+        Some([]) => true,
+        Some(rest) => split_once(rest, b'\n').is_some_and(|(line, _)| is_dated_separator(line)),
+        // If the file ends with the header's empty line, that line is the writer's padding.
+        None => end == scanner.source.size && length > 0,
+    };
+    Ok(is_confirmed.then_some(end))
+}
+
+fn is_dated_separator(line: &[u8]) -> bool {
+    Separator::parse(line, 0, 0).is_some_and(|separator| separator.date.is_some())
 }
 
 /// The length of the line end before `offset` that the writer added to the message.
