@@ -575,11 +575,10 @@ fn every_limit_is_shown_to_the_administrator() {
         let missing = declared.symmetric_difference(&listed);
         findings
             .extend(missing.map(|name| format!("{path}: {name} stands above or in limits_table!, and not in both")));
-        // The tool lists its own limits, because the node does not depend on it.
+        // The tool lists its own limits and those of `mail-files`, because the node depends on neither.
+        let is_of_tool = ["cli/src/limits.rs", "node/crates/mail-files/src/limits.rs"].contains(&path.as_str());
         let is_shown = |name: &str| limits.iter().any(|limit| limit.constant == name);
-        let unshown = declared
-            .iter()
-            .filter(|name| path != "cli/src/limits.rs" && !is_shown(name));
+        let unshown = declared.iter().filter(|name| !is_of_tool && !is_shown(name));
         findings.extend(unshown.map(|name| format!("{path}: every_limit of the node does not show {name}")));
     }
     assert!(files >= 16, "{files} files");
