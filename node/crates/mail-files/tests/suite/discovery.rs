@@ -1,0 +1,117 @@
+//! Which files of a directory are folders, what they are called, and what is never opened.
+
+use std::ffi::OsStr;
+use std::fs;
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::{lchown, symlink};
+
+use mail_files::{Content, Folder, FolderReader, FolderWriter, OpenError, ReadOptions};
+use nix::sys::stat::Mode;
+use nix::unistd::{geteuid, mkfifo};
+
+use crate::harness::{Contents, Directory, SEPARATOR, names, open, subscriptions};
+
+#[test]
+fn values_can_move_between_threads() {
+    fn is_send<T: Send + 'static>() {}
+    fn is_shared<T: Clone + Send + Sync>() {}
+    is_send::<(Content, FolderReader, FolderWriter)>();
+    is_shared::<Folder>();
+}
+
+#[test]
+fn home_may_mix_formats_and_unrelated_files() {
+    let home = Directory::new();
+    home.write("Maildir/cur/1", "a");
+    home.write("mail/Empty", "");
+    home.write(OsStr::from_bytes(b"mail/B\xfcro"), SEPARATOR);
+    home.write("mbox", SEPARATOR);
+    let unrelated = [".profile", "backup.gz", "empty", "notes/letter"].map(|name| home.write(name, ""));
+    home.write("backup.gz", b"\x1f\x8b");
+    home.write("notes/letter", "From here on\n");
+    let store = home.open();
+    assert_eq!(names(&store), ["INBOX", "Büro", "Empty", "mbox"]);
+    assert_eq!(store.ignored, unrelated);
+    assert_eq!((store.problems, store.subscriptions), (vec![], None));
+}
+
+#[test]
+fn names_keep_the_prefix_that_uw_showed() {
+    let home = Directory::new();
+    home.write("mail/Sent", SEPARATOR);
+    home.write(".mailboxlist", "mail/Sent\n");
+    let store = home.open();
+    assert_eq!(names(&store), ["mail/Sent"]);
+    assert_eq!(subscriptions(&store), ["mail/Sent"]);
+}
+
+#[test]
+fn spool_file_is_the_inbox_and_another_inbox_is_renamed() {
+    let directory = Directory::new();
+    let spool = directory.write("spool", SEPARATOR);
+    directory.write("ann/INBOX", SEPARATOR);
+    symlink(&spool, directory.path("ann/link")).unwrap();
+    let options = ReadOptions {
+        inbox: Some(spool.clone()),
+        mboxrd: false,
+    };
+    let store = mail_files::open(&directory.path("ann"), &options).unwrap();
+    assert_eq!(names(&store), ["INBOX", "INBOX (2)"]);
+    assert_eq!(store.folders[0].path, spool);
+    assert!(matches!(&store.problems[..], [note] if !note.is_loss));
+}
+
+#[test]
+fn files_that_cannot_be_imported_say_why() {
+    let directory = Directory::new();
+    let error = |name, content: &[u8]| mail_files::open(&directory.write(name, content), &ReadOptions::default());
+    assert!(matches!(error("text", b"hello"), Err(OpenError::UnknownFormat { .. })));
+    assert!(error("old.gz", b"\x1f\x8b").unwrap_err().to_string().contains("gzip"));
+    assert!(matches!(&directory.open().problems[..], [loss] if loss.is_loss && loss.detail.contains("gzip")));
+}
+
+#[test]
+fn links_out_of_the_tree_loops_and_fifos_are_not_read() {
+    let directory = Directory::new();
+    let secret = directory.write("bob/cur/1", SEPARATOR);
+    directory.write("ann/cur/1", "own");
+    symlink(&secret, directory.path("ann/cur/2")).unwrap();
+    symlink(&secret, directory.path("ann/file")).unwrap();
+    symlink("../bob", directory.path("ann/.Bob")).unwrap();
+    symlink(".", directory.path("ann/loop")).unwrap();
+    mkfifo(&directory.path("ann/fifo"), Mode::S_IRWXU).unwrap();
+    mkfifo(&directory.path("ann/cur/3"), Mode::S_IRWXU).unwrap();
+    let store = open(&directory.path("ann"));
+    assert_eq!(names(&store), ["INBOX"]);
+    assert_eq!(store.ignored, [directory.path("ann/fifo")]);
+    let losses: Vec<_> = store.problems.iter().map(|problem| problem.is_loss).collect();
+    assert_eq!(losses, [true, true, false]);
+    let contents = Contents::of(&store.folders[0]);
+    assert_eq!(contents.summary(), ["1 () own"]);
+    assert_eq!(contents.losses(), [true, true]);
+}
+
+#[test]
+fn directory_that_becomes_a_link_after_the_search_is_not_read() {
+    for replaced in ["ann", "ann/Work"] {
+        let directory = Directory::new();
+        directory.write("ann/Work/Old", SEPARATOR);
+        directory.write("bob/Work/Old", SEPARATOR);
+        let store = open(&directory.path("ann"));
+        fs::rename(directory.path(replaced), directory.path("moved")).unwrap();
+        symlink(directory.path(replaced.replace("ann", "bob")), directory.path(replaced)).unwrap();
+        assert!(store.folders[0].read().is_err());
+    }
+}
+
+#[test]
+fn given_path_may_not_be_a_users_link_to_another_users_mail() {
+    let directory = Directory::new();
+    directory.write("bob/cur/1", "");
+    symlink("bob", directory.path("Maildir")).unwrap();
+    assert_eq!(names(&open(&directory.path("Maildir"))), ["INBOX"]);
+    // Only root can make a link that belongs to someone else.
+    if geteuid().is_root() && lchown(directory.path("Maildir"), Some(1), None).is_ok() {
+        assert!(mail_files::open(&directory.path("Maildir/"), &ReadOptions::default()).is_err());
+    }
+}
