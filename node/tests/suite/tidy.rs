@@ -19,6 +19,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("spf", &["mail-model"]),
     ("mail-files", &["imap-wire", "mail-model"]),
     ("dns-client", &["mail-model"]),
+    ("mail-client", &["imap-wire", "mail-model"]),
     ("shelf", &["mail-model"]),
     ("placement", &["mail-model"]),
     ("replication", &["mail-model", "placement", "shelf"]),

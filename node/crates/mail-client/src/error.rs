@@ -1,0 +1,100 @@
+//! The errors of both clients, classed by what the caller should do next.
+
+use std::io;
+
+use crate::limits::OLD_SERVER_TEXT_BYTES_MAX;
+
+/// Why a request to the old server failed. Text from the server has no control characters.
+#[derive(Debug, thiserror::Error)]
+pub enum ClientError {
+    /// The connection failed or ended, or the caller's sink failed.
+    #[error(transparent)]
+    Io(#[from] io::Error),
+    /// The server sent or accepted nothing for too long.
+    #[error("the server did not answer in time")]
+    Timeout,
+    /// The credentials are wrong.
+    #[error("the server refused the login: {0}")]
+    LoginRefused(String),
+    /// The server cannot serve this session now. The credentials may be right.
+    #[error("the server is unavailable: {0}")]
+    Unavailable(String),
+    /// The server answered NO, BAD or -ERR. The connection stays usable.
+    #[error("the server refused {command}: {text}")]
+    Refused {
+        /// The name of the command.
+        command: &'static str,
+        /// The server's reason.
+        text: String,
+    },
+    /// The server violated the protocol, or exceeded a limit.
+    #[error("protocol error: {0}")]
+    Protocol(String),
+}
+
+pub(crate) type Result<T> = std::result::Result<T, ClientError>;
+
+/// Response codes that blame something other than the credentials (RFC 5530, RFC 2449, RFC 3206).
+const UNAVAILABLE_CODES: &[&str] = &[
+    "UNAVAILABLE",
+    "SYS",
+    "IN-USE",
+    "INUSE",
+    "LIMIT",
+    "LOGIN-DELAY",
+    "SERVERBUG",
+    "CONTACTADMIN",
+    "PRIVACYREQUIRED",
+];
+
+impl ClientError {
+    pub(crate) fn protocol(problem: impl Into<String>) -> Self {
+        Self::Protocol(problem.into())
+    }
+
+    pub(crate) fn unexpected(line: &[u8]) -> Self {
+        Self::Protocol(format!("unexpected response: {}", printable(line)))
+    }
+
+    /// Replaces a refusal with the error that `class` makes of its text.
+    pub(crate) fn map_refusal(self, class: fn(String) -> Self) -> Self {
+        match self {
+            Self::Refused { text, .. } => class(text),
+            other => other,
+        }
+    }
+
+    /// Classes a negative answer to a login by the response code with which `text` begins.
+    pub(crate) fn failed_login(text: String) -> Self {
+        let code = text
+            .strip_prefix('[')
+            .and_then(|rest| rest.split([']', ' ', '/']).next());
+        if code.is_some_and(|code| UNAVAILABLE_CODES.iter().any(|known| known.eq_ignore_ascii_case(code))) {
+            Self::Unavailable(text)
+        } else {
+            Self::LoginRefused(text)
+        }
+    }
+}
+
+/// Fails if `count` exceeds `limit`. `things` names what was counted.
+pub(crate) fn ensure_at_most(count: usize, limit: usize, things: &str) -> Result<()> {
+    if count > limit {
+        return Err(ClientError::Protocol(format!("more than {limit} {things}")));
+    }
+    Ok(())
+}
+
+/// Returns the start of a server's text, in a form that is safe in a log and on a terminal.
+pub(crate) fn printable(text: &[u8]) -> String {
+    let start = &text[..text.len().min(OLD_SERVER_TEXT_BYTES_MAX)];
+    String::from_utf8_lossy(start.trim_ascii()).replace(char::is_control, " ")
+}
+
+/// Turns a refusal into `None`, for a command that the client can do without.
+pub(crate) fn unless_refused<T>(outcome: Result<T>) -> Result<Option<T>> {
+    match outcome {
+        Err(ClientError::Refused { .. }) => Ok(None),
+        outcome => outcome.map(Some),
+    }
+}

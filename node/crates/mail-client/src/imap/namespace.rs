@@ -1,0 +1,106 @@
+//! Namespaces (RFC 2342): which folders belong to the account itself, and what they are called without the server's prefix.
+
+use imap_wire::decode_mutf7;
+
+use super::value::Value;
+
+pub(super) const INBOX: &str = "INBOX";
+
+/// The namespaces of a server. Without any, all folders are personal.
+#[derive(Default)]
+pub(super) struct Namespaces {
+    personal: Vec<Namespace>,
+    /// The shared namespaces, and those of other users.
+    foreign: Vec<Namespace>,
+}
+
+struct Namespace {
+    prefix: Vec<u8>,
+    separator: Option<u8>,
+}
+
+impl Namespace {
+    fn parse(value: &Value) -> Option<Self> {
+        let [prefix, separator, ..] = value.items() else {
+            return None;
+        };
+        Some(Self {
+            prefix: prefix.text()?.to_vec(),
+            separator: parse_separator(separator),
+        })
+    }
+
+    /// Whether `name` is in this namespace, or is its root.
+    fn contains(&self, name: &[u8]) -> bool {
+        let root = self
+            .separator
+            .and_then(|separator| self.prefix.strip_suffix(&[separator]));
+        name.starts_with(&self.prefix) || root == Some(name)
+    }
+}
+
+impl Namespaces {
+    /// Parses the arguments of a NAMESPACE response.
+    pub(super) fn parse(values: &[Value]) -> Self {
+        let mut classes = values
+            .iter()
+            .map(|class| class.items().iter().filter_map(Namespace::parse));
+        Self {
+            personal: classes.next().into_iter().flatten().collect(),
+            foreign: classes.flatten().collect(),
+        }
+    }
+
+    /// The prefix that is stripped from names. It is that of the first personal namespace, unless another has none: stripping
+    /// could then give two folders the same name.
+    pub(super) fn prefix(&self) -> &[u8] {
+        match self.personal.first() {
+            Some(first) if self.personal.iter().all(|other| !other.prefix.is_empty()) => &first.prefix,
+            _ => &[],
+        }
+    }
+
+    /// The separator of the first personal namespace.
+    pub(super) fn separator(&self) -> Option<u8> {
+        self.personal.first()?.separator
+    }
+
+    /// Whether the folder belongs to the account. The longest prefix decides, because Cyrus has shared folders under the empty
+    /// prefix, and Dovecot has personal ones there.
+    pub(super) fn is_personal(&self, name: &[u8]) -> bool {
+        let longest_prefix = |namespaces: &[Namespace]| {
+            let containing = namespaces.iter().filter(|namespace| namespace.contains(name));
+            containing.map(|namespace| namespace.prefix.len()).max()
+        };
+        is_inbox(name) || longest_prefix(&self.personal) >= longest_prefix(&self.foreign)
+    }
+
+    /// The levels of a folder's name in Unicode, without the prefix.
+    pub(super) fn levels(&self, name: &[u8], separator: Option<u8>) -> Vec<String> {
+        // `INBOX.INBOX` keeps its prefix, because it is not the inbox.
+        let stripped = name
+            .strip_prefix(self.prefix())
+            .filter(|rest| !rest.is_empty() && !is_inbox(rest));
+        let levels = stripped.unwrap_or(name).split(|byte| Some(*byte) == separator);
+        let mut levels: Vec<String> = levels.map(decode_name).collect();
+        if is_inbox(levels[0].as_bytes()) {
+            INBOX.clone_into(&mut levels[0]);
+        }
+        levels
+    }
+}
+
+pub(super) fn is_inbox(name: &[u8]) -> bool {
+    name.eq_ignore_ascii_case(INBOX.as_bytes())
+}
+
+/// Parses a hierarchy separator. `None` means that names have no levels.
+pub(super) fn parse_separator(value: &Value) -> Option<u8> {
+    value.string()?.first().copied()
+}
+
+/// Decodes modified UTF-7. UW sends file names as they are, so other names are read as UTF-8, or else as Latin-1.
+pub(super) fn decode_name(wire: &[u8]) -> String {
+    let decoded = decode_mutf7(wire).or_else(|_| String::from_utf8(wire.to_vec()));
+    decoded.unwrap_or_else(|_| wire.iter().copied().map(char::from).collect())
+}

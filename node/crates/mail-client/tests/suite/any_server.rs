@@ -1,0 +1,72 @@
+//! Runs both clients against arbitrary bytes from a server. The fuzz target `mail_client` shares this file.
+
+use mail_client::{ClientError, ImapClient, Login, Pop3Client};
+use mail_model::{Secret, Uid};
+use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, duplex, join, sink};
+
+/// Checks that the clients do not panic, and that their results do not depend on packet boundaries.
+pub(crate) fn check(server_bytes: &[u8]) {
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .enable_time()
+        .build()
+        .unwrap();
+    for is_imap in [true, false] {
+        let observe = |packet_bytes| runtime.block_on(observe(server_bytes, packet_bytes, is_imap));
+        assert_eq!(observe(3), observe(1 << 16));
+    }
+}
+
+/// Returns the results of one session as text.
+pub(crate) async fn observe(server_bytes: &[u8], packet_bytes: usize, is_imap: bool) -> Vec<String> {
+    let (mut server, client) = duplex(packet_bytes);
+    let send = async move { server.write_all(server_bytes).await };
+    let login = Login::Password {
+        user: "ann".to_owned(),
+        password: Secret::new("demo".to_owned()),
+    };
+    let mut results = Vec::new();
+    let session = async {
+        let stream = join(client, sink());
+        if is_imap {
+            imap_session(stream, &login, &mut results).await
+        } else {
+            pop3_session(stream, &login, &mut results).await
+        }
+    };
+    let (_, outcome) = tokio::join!(send, session);
+    let end = outcome.map_or_else(|error| error.to_string(), |()| "complete".to_owned());
+    assert!(!end.contains(char::is_control));
+    results.push(end);
+    results
+}
+
+async fn imap_session<S>(stream: S, login: &Login, results: &mut Vec<String>) -> Result<(), ClientError>
+where
+    S: AsyncRead + AsyncWrite + Unpin + Send,
+{
+    let mut client = ImapClient::login(stream, login).await?;
+    let listing = client.folders().await?;
+    let state = client.examine(&listing.folders[0]).await?;
+    let messages = client.list_messages(Uid::MIN).await?;
+    results.push(format!("{listing:?} {state:?} {messages:?}"));
+    let uids: Vec<Uid> = messages.iter().map(|message| message.uid).collect();
+    assert!(uids.is_sorted_by(|earlier, later| earlier < later));
+    client.start_fetch(&uids).await?;
+    let mut bodies = Vec::new();
+    while let Some(uid) = client.next_body(&mut bodies).await? {
+        assert!(uids.contains(&uid));
+        results.push(format!("{uid} {bodies:?}"));
+    }
+    results.push(format!("{:?}", client.fetch_headers(&uids).await?));
+    Ok(())
+}
+
+async fn pop3_session<S>(stream: S, login: &Login, results: &mut Vec<String>) -> Result<(), ClientError>
+where
+    S: AsyncRead + AsyncWrite + Unpin + Send,
+{
+    let mut client = Pop3Client::login(stream, login).await?;
+    results.push(format!("{:?}", client.list().await?));
+    results.push(format!("{:?}", client.header(1).await?));
+    Ok(())
+}

@@ -1,0 +1,90 @@
+//! Listing and opening folders.
+
+use mail_client::Listing;
+use mail_model::SpecialUse;
+
+use crate::script::{imap, uid};
+
+fn names(listing: &Listing) -> Vec<String> {
+    listing.folders.iter().map(|folder| folder.name.join("|")).collect()
+}
+
+#[tokio::test]
+async fn the_personal_prefix_is_stripped_and_other_namespaces_are_left_out() {
+    let transcript = r#"C: h2 NAMESPACE
+        S: * NAMESPACE (("INBOX." ".")) (("user." ".")) (("" "."))
+        S: h2 OK
+        C: h3 LIST "" "*"
+        S: * LIST () "." INBOX
+        S: * LIST (\Sent) "." "INBOX.Sent"
+        S: * LIST (\NoSelect) "." INBOX.a
+        S: * LIST () "." {20}
+        S: INBOX.a.Entw&APw-rfe
+        S: * LIST () "." INBOX.INBOX
+        S: * LIST () "." user.bob
+        S: * LIST () "." news
+        S: h3 OK
+        C: h4 LSUB "" "*"
+        S: * LSUB () "." INBOX.gone
+        S: * LSUB () "." news
+        S: h4 OK"#;
+    let listing = imap("NAMESPACE", transcript).await.folders().await.unwrap();
+    assert_eq!(names(&listing), ["INBOX", "INBOX|INBOX", "Sent", "a|Entwürfe"]);
+    assert_eq!(listing.folders[2].special_use, Some(SpecialUse::Sent));
+    assert_eq!(listing.subscriptions, [["gone"]]);
+    assert_eq!(
+        (listing.stripped_prefix.as_deref(), listing.separator),
+        (Some("INBOX."), Some('.'))
+    );
+}
+
+#[tokio::test]
+async fn odd_names_are_kept_and_virtual_folders_are_marked() {
+    let transcript = r#"C: h2 LIST "" "*"
+        S: * LIST (\All) "/" [Gmail]/All
+        S: * LIST () NIL NIL
+        S: * LIST () "/" "R&D/Büro"
+        S: h2 OK
+        C: h3 LSUB "" "*"
+        S: h3 OK"#;
+    let listing = imap("", transcript).await.folders().await.unwrap();
+    assert_eq!(names(&listing), ["INBOX", "NIL", "R&D|Büro", "[Gmail]|All"]);
+    assert!(
+        listing
+            .folders
+            .iter()
+            .map(|folder| folder.is_virtual)
+            .eq([false, false, false, true])
+    );
+}
+
+const ONLY_INBOX: &str = "C: h2 LIST \"\" \"*\"\nS: h2 OK\nC: h3 LSUB \"\" \"*\"\nS: h3 OK\nC: h4 EXAMINE \"INBOX\"";
+
+#[tokio::test]
+async fn a_missing_uidnext_comes_from_status_or_from_the_last_message() {
+    let examine = "S: * 2 EXISTS\nS: * OK [UIDVALIDITY 7]\nS: h4 OK\nC: h5 STATUS \"INBOX\" (UIDNEXT)";
+    for (rest, expected) in [
+        ("S: * STATUS INBOX (UIDNEXT 20)\nS: h5 OK", 20),
+        ("S: h5 NO\nC: h6 UID FETCH * (UID)\nS: * 2 FETCH (UID 9)\nS: h6 OK", 10),
+    ] {
+        let mut client = imap("", &[ONLY_INBOX, examine, rest].join("\n")).await;
+        let inbox = client.folders().await.unwrap().folders.remove(0);
+        let state = client.examine(&inbox).await.unwrap();
+        assert_eq!(
+            (state.uid_next, state.exists, state.highest_modseq),
+            (uid(expected), 2, None)
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_refused_list_of_messages_counts_as_empty_only_in_an_empty_folder() {
+    let fetch = "C: h5 UID FETCH 1:* (UID FLAGS INTERNALDATE RFC822.SIZE)\nS: h5 BAD";
+    let opened = |count| format!("S: * {count} EXISTS\nS: * OK [UIDVALIDITY 7]\nS: * OK [UIDNEXT 5]\nS: h4 OK");
+    for (examine, is_empty) in [(opened(0), true), (opened(1), false), ("S: h4 NO".to_owned(), false)] {
+        let mut client = imap("", &[ONLY_INBOX, &examine, fetch].join("\n")).await;
+        let inbox = client.folders().await.unwrap().folders.remove(0);
+        let _ = client.examine(&inbox).await;
+        assert_eq!(client.list_messages(uid(1)).await.ok(), is_empty.then(Vec::new));
+    }
+}
