@@ -20,6 +20,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("mail-files", &["imap-wire", "mail-model"]),
     ("dns-client", &["mail-model"]),
     ("mail-client", &["imap-wire", "mail-model"]),
+    ("legacy-hash", &["mail-model"]),
     ("shelf", &["mail-model"]),
     ("placement", &["mail-model"]),
     ("replication", &["mail-model", "placement", "shelf"]),
@@ -186,6 +187,7 @@ const PURE_CRATES: &[&str] = &[
     "pop3-wire",
     "smtp-wire",
     "spf",
+    "legacy-hash",
     "placement",
     "cluster-config",
 ];
