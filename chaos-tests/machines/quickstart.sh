@@ -135,7 +135,9 @@ three_machines_are_set_up_with_the_real_package_sshd_and_rspamd() {
     for node in n1 n2 n3; do
         start_resolver $node
         define_unit $node redis-server '/usr/bin/redis-server --daemonize yes --bind 127.0.0.1 --dir /tmp'
-        define_unit $node rspamd '/usr/bin/rspamd -u _rspamd -g _rspamd'
+        # Rspamd keeps its standard streams open, which would keep the SSH session of quickstart from ending.
+        echo 'exec rspamd -f -u _rspamd -g _rspamd </dev/null >/dev/null 2>&1' | on $node 'cat >/run/start-rspamd'
+        define_unit $node rspamd '/usr/bin/setsid -f sh /run/start-rspamd'
         on $node 'install -d -o _rspamd -g _rspamd /run/rspamd'
         on n1 'cat ~root/.ssh/id_ed25519.pub' | on $node 'mkdir -p /run/sshd; cat >/etc/ssh/test_keys; ssh-keygen -A
             /usr/sbin/sshd -f /dev/null -o AuthorizedKeysFile=/etc/ssh/test_keys -o UsePAM=yes -o StrictModes=no'
@@ -154,7 +156,7 @@ three_machines_are_set_up_with_the_real_package_sshd_and_rspamd() {
     # Rspamd takes a while to load its rules. Then it refuses the standard test pattern for spam.
     local gtube='XJS*C4JDBQADN1.NSBN3*2IDNEN*GTUBE-STANDARD-ANTI-UBE-TEST-EMAIL*C.34X'
     until on n1 'holdfast status' >log; do
-        ((SECONDS < start + 150)) || { cat log && on n1 tail /var/log/rspamd/rspamd.log && return 1; }
+        ((SECONDS < start + 240)) || { cat log && on n1 tail /var/log/rspamd/rspamd.log && return 1; }
         sleep 1
     done
     swaks --server n3.example.org --from you@example.net --to ann@example.org --body "$gtube" >log || true
