@@ -25,8 +25,15 @@ pub(super) struct ReadList {
 
 pub(super) fn run(list: &ReadList) -> anyhow::Result<()> {
     let text = text::read(stdin().lock()).context("read the list from standard input")?;
+    let mut with_blanks = 0;
     for line in normalize_lines(&text, list.passwords.into())? {
+        with_blanks += usize::from(line.contains(' '));
         output::line(&line)?;
+    }
+    if with_blanks > 0 && !text.contains('\t') {
+        super::note(&format!(
+            "lines whose password contains blanks: {with_blanks}; if those are further columns, use holdfast account import"
+        ));
     }
     Ok(())
 }

@@ -354,7 +354,7 @@ impl Shelf {
     /// if the disk never answers. An earlier failure takes precedence.
     pub fn fail(&self, class: ErrorClass, detail: &str) {
         let core = self.core();
-        core.fail(ShelfError::new(&core.label, class, "use shelf", detail));
+        core.fail(ShelfError::new(&core.label, class, "I/O", detail));
         if let Some(threads) = &self.handle.threads {
             threads.io.fail();
             threads.background.fail();

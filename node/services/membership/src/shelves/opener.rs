@@ -64,7 +64,10 @@ impl From<Judgement> for OpenFailure {
             (_, Verdict::NoSpace) => Finding::NoSpace,
             _ => Finding::Unreachable,
         };
-        Self::new(finding, format_args!("{}: {}", judgement.verdict, judgement.reason))
+        match judgement.verdict {
+            shelf::Verdict::Unknown => Self::new(finding, &judgement.reason),
+            verdict => Self::new(finding, format_args!("{verdict}: {}", judgement.reason)),
+        }
     }
 }
 
