@@ -153,6 +153,11 @@ def last(demo):
         demo.tool(f"account lock {LOCKED}")
         demo.tool(f"account moved {LEAVER} leaver@far.example")
         demo.tool("policy set --junk-days 36500 --trash-days 36500")
+    if demo.knows("mailbox merge"):
+        with tempfile.TemporaryDirectory() as place:
+            demo.tool(f"export {ANN} {place}/Maildir")
+            demo.tool(f"import {POSTMASTER} {place}/Maildir")
+            demo.tool(f"mailbox merge {POSTMASTER} --from {BOB} --backup-days 3650")
     if demo.knows("list show"):
         demo.tool("list deny 198.51.100.0/24 --comment flood")
         demo.tool(f"list junk offers.example --for {ANN}")

@@ -18,7 +18,8 @@ use cluster_config::admin::{Call, Failure, FailureKind};
 use cluster_config::keys::KnownKeys;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, Listener, NodeConfig, tls};
 use futures::future::join_all;
-use inspect::call::{UnknownCall, post};
+use hyper::body::Bytes;
+use inspect::call::{RawCall, UnknownCall, post, post_raw};
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
 use tokio::net::TcpStream;
@@ -27,7 +28,7 @@ use tokio_rustls::TlsConnector;
 use tokio_rustls::client::TlsStream;
 
 use crate::bootstrap;
-use crate::limits::{CONNECT_TIMEOUT, REPLY_TIMEOUT};
+use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, CONNECT_TIMEOUT, REPLY_TIMEOUT};
 
 /// Why a call failed.
 #[derive(Debug, thiserror::Error)]
@@ -164,6 +165,22 @@ impl AdminClient {
     /// # Errors
     /// See [`CallError`].
     pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> Result<C::Reply, CallError> {
+        self.exchange(node, C::IS_CHANGE, |stream| post(&node.host, stream, call))
+            .await
+    }
+
+    /// Like [`Self::call`], for a call that is not JSON.
+    pub(crate) async fn call_raw(&self, node: &NodeConfig, call: RawCall, is_change: bool) -> Result<Bytes, CallError> {
+        self.exchange(node, is_change, |stream| post_raw(&node.host, stream, call))
+            .await
+    }
+
+    async fn exchange<T, F: Future<Output = anyhow::Result<Result<T, Failure>>>>(
+        &self,
+        node: &NodeConfig,
+        is_change: bool,
+        send: impl FnOnce(TlsStream<TcpStream>) -> F,
+    ) -> Result<T, CallError> {
         let name = node.name.to_string();
         let unreachable = |error: &anyhow::Error| CallError::Unreachable {
             is_certificate_rejected: tls_error(error).is_some(),
@@ -180,7 +197,7 @@ impl AdminClient {
                 )));
             }
         };
-        let answer = match timeout(REPLY_TIMEOUT, post(&node.host, stream, call)).await {
+        let answer = match timeout(REPLY_TIMEOUT, send(stream)).await {
             Ok(Ok(answer)) => return answer.map_err(|failure| CallError::Failed { failure }),
             // A node that rejects the certificate has not read the request.
             Ok(Err(error)) if tls_alert(&error).is_some() => return Err(unreachable(&error)),
@@ -191,7 +208,7 @@ impl AdminClient {
         };
         Err(CallError::NoAnswer {
             node: name,
-            is_change: C::IS_CHANGE,
+            is_change,
             detail: answer,
         })
     }
@@ -224,6 +241,21 @@ impl AdminClient {
         Err(CallError::AllNodesFailed(errors))
     }
 
+    /// Like [`Self::call_any`], for a call that can be repeated. Waits for a failover.
+    pub(crate) async fn call_with_retries<C: Call>(&self, call: &C) -> Result<C::Reply, CallError> {
+        let nodes = &self.config.nodes;
+        for attempt in 0..CALL_ATTEMPTS_MAX - 1 {
+            match self
+                .call_in_order(nodes.iter().cycle().skip(attempt).take(nodes.len()), call)
+                .await
+            {
+                Err(error) if !error.is_refusal() => tokio::time::sleep(CALL_RETRY_DELAY).await,
+                outcome => return outcome,
+            }
+        }
+        self.call_any(call).await
+    }
+
     /// Calls all nodes concurrently, each with `call_timeout`. Returns the results in the order of the cluster file.
     pub async fn call_all<C: Call>(
         &self,
@@ -248,6 +280,7 @@ impl AdminClient {
             .context("has its admin listener disabled in the cluster file")?
             .port;
         let stream = TcpStream::connect((node.host.as_str(), port)).await?;
+        stream.set_nodelay(true)?;
         let host = ServerName::try_from(node.host.clone()).context("has a host that is not a valid TLS server name")?;
         let stream = TlsConnector::from(self.tls.clone()).connect(host, stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
@@ -375,6 +408,11 @@ impl CallError {
             Self::NoAnswer { is_change, .. } => !is_change,
             Self::AllNodesFailed(_) => false,
         }
+    }
+
+    /// Whether a node has refused the call, so that repeating it is useless.
+    pub(crate) fn is_refusal(&self) -> bool {
+        matches!(self, Self::Failed { failure } if failure.kind == FailureKind::Refused)
     }
 
     /// Appends `advice` to the message if the node refused the call.

@@ -151,6 +151,30 @@ const _: () = assert!(STATUS_TIMEOUT.as_secs() < REPLY_TIMEOUT.as_secs());
 const _: () = assert!(DEMO_ACCOUNTS <= DEMO_ACCOUNTS_MAX);
 const _: () = assert!(DEMO_POLL_INTERVAL.as_millis() < DEMO_STATUS_INTERVAL.as_millis());
 
+/// Attempts at a call that can be repeated, each at all nodes.
+pub const CALL_ATTEMPTS_MAX: usize = 5;
+
+/// Pause between those attempts.
+pub const CALL_RETRY_DELAY: Duration = Duration::from_secs(2);
+
+/// Accounts that are imported, merged or exported at a time, unless --jobs says otherwise.
+pub const TRANSFER_JOBS_DEFAULT: u16 = 4;
+
+/// The highest value of --jobs.
+pub const TRANSFER_JOBS_MAX: u16 = 16;
+
+/// How often an import tells the cluster that it is still running.
+pub const IMPORT_RENEW_INTERVAL: Duration = Duration::from_secs(15);
+
+/// Accounts that holdfast migrate changes at a time.
+pub const MIGRATION_STEP_CONCURRENCY: usize = 8;
+
+/// How often it checks whether a switch is done.
+pub const MIGRATION_POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// Lines about missing mail, and notes, that are shown for one account. --json has more.
+pub const TRANSFER_LINES_SHOWN_MAX: usize = 20;
+
 mail_model::limits_table!("cli":
     CONNECT_TIMEOUT as "CONNECT_WITHIN", REPLY_TIMEOUT as "ANSWER_WITHIN", STATUS_TIMEOUT as "STATUS_WITHIN",
     PROGRESS_DELAY as "PROGRESS_AFTER", PROGRESS_REDRAW_INTERVAL as "PROGRESS_EVERY",
@@ -176,4 +200,6 @@ mail_model::limits_table!("cli":
     RECORD_TTL_S, NODE_RECORD_TTL_S, SSH_TIMEOUT, CLOCK_OFFSET_MAX, NEW_CLUSTER_TIMEOUT, TEST_MESSAGE_TIMEOUT,
     SCRIPT_ERROR_LINES, SHEET_BYTES_MAX, SHEET_TITLE_ROWS_MAX, IMPORT_ATTEMPTS_MAX, IMPORT_RETRY_DELAY,
     IMPORT_ERRORS_SHOWN_MAX, GENERATED_PASSWORD_GROUPS,
+    CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, TRANSFER_JOBS_DEFAULT, TRANSFER_JOBS_MAX, IMPORT_RENEW_INTERVAL,
+    MIGRATION_STEP_CONCURRENCY, MIGRATION_POLL_INTERVAL, TRANSFER_LINES_SHOWN_MAX,
 );

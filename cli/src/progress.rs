@@ -38,11 +38,24 @@ impl Progress {
     /// Sets the message, and shows `completed` of `total` steps.
     pub(crate) fn set_count(&self, message: &str, completed: usize, total: usize) {
         if self.bar.length() != Some(total as u64) {
-            self.bar.set_style(counter_style());
+            self.bar
+                .set_style(bar_style("{spinner} {msg} [{wide_bar}] {pos} of {len} {elapsed}"));
             self.bar.set_length(total as u64);
         }
         self.bar.set_message(message.to_owned());
         self.bar.set_position(completed as u64);
+    }
+
+    /// Sets the message, and shows which part is done, from 0 to 1, and the time that is left.
+    pub(crate) fn set_fraction(&self, message: String, fraction: f64) {
+        const STEPS: u32 = 1_000_000;
+        if self.bar.length() != Some(STEPS.into()) {
+            self.bar
+                .set_style(bar_style("{spinner} {msg} [{wide_bar}] {percent}%, {eta} left"));
+            self.bar.set_length(STEPS.into());
+        }
+        self.bar.set_message(message);
+        self.bar.set_position((fraction * f64::from(STEPS)) as u64);
     }
 
     /// Hides the progress line while `write` runs.
@@ -61,8 +74,7 @@ fn spinner_style() -> ProgressStyle {
     ProgressStyle::with_template("{spinner} {wide_msg} {elapsed}").unwrap_or_else(|_| ProgressStyle::default_spinner())
 }
 
-fn counter_style() -> ProgressStyle {
-    let template = "{spinner} {msg} [{wide_bar}] {pos} of {len} {elapsed}";
+fn bar_style(template: &str) -> ProgressStyle {
     let style = ProgressStyle::with_template(template).unwrap_or_else(|_| ProgressStyle::default_bar());
     style.progress_chars("=> ")
 }

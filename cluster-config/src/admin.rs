@@ -52,6 +52,7 @@ mod filters;
 mod formatting;
 mod lists;
 mod machines;
+mod migration;
 mod outbound;
 mod passwords;
 mod persons;
@@ -95,6 +96,10 @@ pub use filters::FilterRow;
 pub use formatting::group_list;
 pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
+pub use migration::{
+    ChangeMigration, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
+    MigrationStep, OldServerRow, RenewImport, SetImporting, SetOldServer, StuckTransfers,
+};
 pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, RouteFailure, SetAllowance, SetForwarding};
 pub use passwords::{AppPasswordRow, ListAppPasswords, ListWithoutScram, RevokeAppPasswords, WithoutScramPage};
 pub use persons::{
@@ -251,6 +256,9 @@ pub struct NodeReport {
     /// The routes by which this node fails to send mail to other sites.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub failing_routes: Vec<RouteFailure>,
+    /// The imports and migrations that need an administrator. Only the leader of the system group reports them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stuck_transfers: Vec<StuckTransfers>,
     /// The state of the node's cluster file; absent from an older node.
     #[serde(default)]
     pub config: Option<ConfigState>,

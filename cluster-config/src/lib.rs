@@ -30,6 +30,7 @@ mod new_address;
 mod oauth;
 mod outbound;
 mod page;
+mod password_generator;
 mod password_strength;
 mod pem;
 pub mod restored;
@@ -65,6 +66,7 @@ pub use outbound::{
     DkimConfig, OutboundConfig, SenderConfig, Smarthost, SmarthostLogin, SmarthostOauth, SmarthostSecret, SmarthostTls,
 };
 pub use page::page;
+pub use password_generator::{generate_password, is_generated_password};
 pub use password_strength::password_weakness;
 pub use settings::Setting;
 pub use site::{Logo, SiteConfig};

@@ -9,6 +9,7 @@ use cluster_config::admin::{NodeReport, NodeSettings, SeatsReport, Undeliverable
 use dkim::Dkim;
 use ingress::acme::{self, Acme};
 use membership::context::{NodeContext, ReportFn};
+use migration::{MigrationStatus, OldServerAccess};
 use net::certificate::ServiceCertificate;
 use node_base::clock::now_ms;
 use node_base::worker::Supervisor;
@@ -42,6 +43,8 @@ pub(crate) struct NodeStatus {
     /// The undeliverable mail of the groups that this node leads.
     pub(crate) undeliverable: watch::Sender<UndeliverableMail>,
     pub(crate) backup: BackupStatus,
+    pub(crate) old_server: Arc<OldServerAccess>,
+    pub(crate) migration: MigrationStatus,
     pub(crate) workers: Supervisor,
 }
 
@@ -94,6 +97,7 @@ impl NodeStatus {
             backup: self.backup.borrow().problems(&node_context.names, now_ms()),
             backup_summary: Some(backup_summary),
             failing_routes: self.routes.failures(),
+            stuck_transfers: self.migration.borrow().clone(),
             config: Some(self.config_watch.state()),
             alerts_since_ms: node_context.config.alerts.as_ref().map(|_| self.started_ms),
             knows: Some(node_context.max_known_level.0),

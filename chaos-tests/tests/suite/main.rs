@@ -13,6 +13,7 @@ mod local_copies;
 mod lying_links;
 mod machines;
 mod manual_setup;
+mod migration;
 mod monitoring;
 mod names;
 mod openings;

@@ -1,6 +1,7 @@
 //! `holdfast mailbox`: the mailboxes of an account.
 
 pub(super) mod deleted;
+mod merge;
 
 use std::process::ExitCode;
 
@@ -12,7 +13,7 @@ use super::{Changed, Global, account};
 use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows};
 
-/// Show the mailboxes (folders) of an account, set their special uses, and restore deleted mail
+/// Show the mailboxes (folders) of an account, set their special uses, restore deleted mail, and merge mail into them
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast mailbox list ann@example.org")]
 pub(super) enum Mailbox {
@@ -48,6 +49,7 @@ pub(super) enum Mailbox {
     Deleted(deleted::Deleted),
     Undelete(deleted::Undelete),
     Forget(deleted::Forget),
+    Merge(Box<merge::Merge>),
 }
 
 pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode> {
@@ -63,6 +65,7 @@ pub(super) fn run(global: &Global, command: &Mailbox) -> anyhow::Result<ExitCode
         Mailbox::Deleted(arguments) => deleted::list(global, &client, arguments)?,
         Mailbox::Undelete(arguments) => return deleted::undelete(global, &client, arguments),
         Mailbox::Forget(arguments) => return deleted::forget(global, &client, arguments),
+        Mailbox::Merge(arguments) => return merge::run(global, &client, arguments),
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -15,13 +15,16 @@ mod dkim;
 mod dns;
 pub(crate) mod domain;
 mod events;
+mod export;
 mod filter;
 mod group;
+mod import;
 mod init;
 mod list;
 mod machines;
 mod mailbox;
 mod man;
+mod migrate;
 mod moment;
 mod node;
 mod partial_results;
@@ -38,6 +41,7 @@ mod sign_in;
 mod size;
 pub(crate) mod status;
 mod trace;
+mod transfer;
 mod upgrade;
 
 use std::ffi::OsStr;
@@ -130,6 +134,10 @@ enum Command {
     Account(account::Account),
     #[command(subcommand)]
     Mailbox(mailbox::Mailbox),
+    Import(Box<import::Import>),
+    Export(export::Export),
+    #[command(subcommand)]
+    Migrate(migrate::Migrate),
     #[command(subcommand)]
     Session(session::Session),
     #[command(subcommand)]
@@ -317,6 +325,9 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::SignIn(sign_in) => sign_in::run(global, sign_in).map(|()| ExitCode::SUCCESS),
         Command::Account(account) => account::run(global, account),
         Command::Mailbox(mailbox) => mailbox::run(global, mailbox),
+        Command::Import(import) => import::run(global, import),
+        Command::Export(export) => export::run(global, export),
+        Command::Migrate(migrate) => migrate::run(global, migrate),
         Command::Session(session) => session::run(global, session),
         Command::Domain(domain) => domain::run(global, domain).map(|()| ExitCode::SUCCESS),
         Command::Dns(dns) => dns::run(global, dns),

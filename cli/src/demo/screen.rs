@@ -78,11 +78,8 @@ pub(crate) fn example_commands(
     dir: &Path,
     accounts: &DemoAccounts,
 ) -> Vec<String> {
-    let mut lines = vec![format!(
-        "{} --dir {} status",
-        shell::quote(&programs.tool),
-        shell::quote(dir)
-    )];
+    let tool = format!("{} --dir {}", shell::quote(&programs.tool), shell::quote(dir));
+    let mut lines = vec![format!("{tool} status")];
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
     };
@@ -101,6 +98,7 @@ pub(crate) fn example_commands(
     ));
     let pid = shell::quote(first.state_dir.join(PID_FILE));
     lines.push(format!("to see a node fail: kill -9 $(cat {pid})"));
+    lines.push(format!("to try your own mail: {tool} import {user} ~/Maildir"));
     lines.push(format!(
         "mail client: user {user}, password {password}, server {}",
         last.host

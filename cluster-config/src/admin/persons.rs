@@ -91,6 +91,9 @@ pub struct ImportRow {
     pub settings: AccountSettings,
     /// Used only if the account has no password.
     pub password: Option<Password>,
+    /// The hash that another system has of the password. Used like `password`. Needs level 13.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_hash: Option<Password>,
     /// The account's quota.
     pub quota: Option<QuotaSetting>,
     /// Further addresses. An import never removes one.

@@ -41,6 +41,7 @@ use membership::keys::{self, Tickets};
 use membership::node_calls::NodeCalls;
 use membership::shelves::{self, Shelves};
 use membership::upkeep::retire_shelf;
+use migration::OldServerAccess;
 use net::admission::{Admission, AdmissionLimits};
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use node_base::clock::now_ms;
@@ -239,8 +240,11 @@ pub async fn run(
         held_mail: HeldMail::default(),
         undeliverable: watch::Sender::default(),
         backup: watch::Sender::default(),
+        old_server: Arc::new(OldServerAccess::new(node_context.clone(), directory.clone())),
+        migration: watch::Sender::default(),
         workers: supervisor,
     });
+    wiring.session.auth.set_old_server(status.old_server.clone());
     let relay_policy = delivery.relay_policy.clone();
     let srs_keys = Box::new(move |secret: &[u8], made_ms| relay_policy.set_srs_keys(secret, made_ms));
     let keys = KeyRotator::new(

@@ -144,6 +144,8 @@ impl Wiring {
             delivery: self.delivery.clone(),
             backup: status.backup.clone(),
             restores: Arc::new(restores),
+            old_server: status.old_server.clone(),
+            transfer_audits: admin::TransferAudits::default(),
             report: status.report_fn(),
             node_settings: status.settings(),
             startup: Startup {

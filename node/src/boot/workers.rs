@@ -22,6 +22,7 @@ use membership::cluster_reports::ClusterReports;
 use membership::key_rotation::KeyRotator;
 use membership::machines::{InventoryFollower, NodeRegistrar};
 use membership::upkeep::Upkeep;
+use migration::MigrationWorker;
 use net::resolver::Resolver;
 use node_base::events::Journal;
 use node_base::time_zone::ZoneFollower;
@@ -144,6 +145,13 @@ pub(super) fn start(
             directory: directory.clone(),
             local: local.clone(),
         }),
+        workers.start(MigrationWorker::new(
+            local.clone(),
+            directory.clone(),
+            store.clone(),
+            status.old_server.clone(),
+            status.migration.clone(),
+        )),
         workers.start(Eraser::new(
             store.clone(),
             directory.clone(),

@@ -21,6 +21,10 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("dns-client", &["mail-model"]),
     ("mail-client", &["imap-wire", "mail-model"]),
     ("legacy-hash", &["mail-model"]),
+    (
+        "mail-transfer",
+        &["mail-client", "mail-files", "mail-message", "mail-model"],
+    ),
     ("shelf", &["mail-model"]),
     ("placement", &["mail-model"]),
     ("replication", &["mail-model", "placement", "shelf"]),
@@ -36,7 +40,9 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "cluster-config",
             "dns-client",
             "inspect",
+            "mail-files",
             "mail-model",
+            "mail-transfer",
             "placement",
             "spf",
         ],
@@ -60,6 +66,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
         &["delivery", "dkim", "membership", "net", "node-base", "smtp-wire"],
     ),
     ("alerts", &["delivery", "membership", "node-base", "outbound"]),
+    ("migration", &["auth", "membership", "node-base"]),
     ("ingress", &["dkim", "membership", "net", "node-base"]),
     ("backup", &["membership", "node-base"]),
     (
@@ -94,6 +101,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "dkim",
             "ingress",
             "membership",
+            "migration",
             "net",
             "node-base",
             "screening",
@@ -578,7 +586,7 @@ fn every_limit_is_shown_to_the_administrator() {
         let missing = declared.symmetric_difference(&listed);
         findings
             .extend(missing.map(|name| format!("{path}: {name} stands above or in limits_table!, and not in both")));
-        // The tool lists its own limits and those of `mail-files`, because the node depends on neither.
+        // The tool lists its own limits and those of `mail-files`, because the node uses neither.
         let is_of_tool = ["cli/src/limits.rs", "node/crates/mail-files/src/limits.rs"].contains(&path.as_str());
         let is_shown = |name: &str| limits.iter().any(|limit| limit.constant == name);
         let unshown = declared.iter().filter(|name| !is_of_tool && !is_shown(name));

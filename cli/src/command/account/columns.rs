@@ -10,6 +10,7 @@ pub(super) enum Column {
     Uid,
     Uuid,
     Password,
+    PasswordHash,
     /// With the unit that the heading gives to bare numbers, if any.
     Quota(Option<&'static str>),
     Aliases,
@@ -34,6 +35,7 @@ impl Column {
             "uid" | "username" => Self::Uid,
             "uuid" | "entryuuid" => Self::Uuid,
             "password" | "passwd" | "initialpassword" => Self::Password,
+            "passwordhash" | "hash" | "userpassword" | "crypt" => Self::PasswordHash,
             "quota" => Self::Quota(None),
             "quotabytes" | "quotainbytes" => Self::Quota(Some("B")),
             "quotamb" | "quotamib" | "quotainmb" => Self::Quota(Some("M")),

@@ -66,7 +66,10 @@ pub(super) fn run(global: &Global, show: &Show) -> anyhow::Result<()> {
         Some(name) => report_for_node(global, &config, name)?,
         None => report_for_file(global, config)?,
     };
-    report.limits.extend(limits::table().into_iter().map(LimitRow::from));
+    let own_limits = [limits::table(), mail_files::limits::table()];
+    report
+        .limits
+        .extend(own_limits.into_iter().flatten().map(LimitRow::from));
     if let Some(word) = &show.word {
         report.retain_matching(&word.to_lowercase());
     }

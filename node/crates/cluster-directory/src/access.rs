@@ -1,5 +1,5 @@
 //! A feed of accounts that may have lost access. `apply` emits an event when an account is disabled or removed, or its
-//! credentials or login restrictions change.
+//! credentials, login restrictions or [stage](crate::Stage) change.
 //!
 //! An event only names the account. The subscriber must read the account, which may have been enabled again since.
 //!

@@ -10,6 +10,7 @@ mod backup;
 mod persons;
 #[cfg(test)]
 mod tests;
+mod transfers;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -35,6 +35,10 @@ pub(super) const UIDS: &[u8] = &[0x1A];
 pub(super) const UUIDS: &[u8] = &[0x1B];
 /// The new address of somebody who has left.
 pub(super) const MOVED: &[u8] = &[0x1C];
+/// The accounts that are being imported or migrated.
+pub(super) const TRANSFERS: &[u8] = &[0x1D];
+/// The server that accounts migrate from.
+pub(super) const OLD_SERVER: &[u8] = &[0x1E];
 
 /// The key of the cluster's CA, sealed.
 pub(super) const AUTHORITY: &[u8] = &[0x20];
@@ -153,6 +157,10 @@ pub(super) fn send_as_state(id: AccountId) -> Vec<u8> {
 
 pub(super) fn person(id: AccountId) -> Vec<u8> {
     [PERSONS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn transfer(id: AccountId) -> Vec<u8> {
+    [TRANSFERS, &id.0.to_be_bytes()].concat()
 }
 
 pub(super) fn uid(uid: &str) -> Vec<u8> {

@@ -50,6 +50,7 @@ pub use command::{
     BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
 };
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
+pub use command::{ChangeTransfer, SetOldServer, TransferReport, TransferStep};
 pub use command::{CountListHits, RemoveListRule, SetListRule};
 pub use command::{FirstPassword, LoginChange, PersonChange, RecordLogins, SetMoved, UpdateAccount};
 pub use command::{RebootstrapCluster, SetFloatingHolder, SetPublicEndpoints};
@@ -58,6 +59,7 @@ pub use front::{ChangeError, Directory, NewAccount, Read, ResolveError, Unavaila
 pub use machine::DirectoryMachine;
 pub use query::BackupState;
 pub use query::CertificateRecords;
+pub use query::TransferSummary;
 pub use query::{
     AccountSummary, AliasSummary, DomainSummary, GroupInfo, JournalEntry, Keyring, LoginRecord, NodeInfo, Page,
     Recipient, RemovedSummary, ReplicaInfo, ShelfInfo, Topology,
@@ -75,6 +77,7 @@ pub use record::{
     Backup, BackupBase, BackupDestination, BackupError, BackupGap, BackupSchedule, GroupBackup, ReportEntries,
     RunningBase,
 };
+pub use record::{CopyResult, OldServer, Stage, Transfer, TransferRequest};
 pub use record::{DkimDomain, DkimKey, DkimKeys, DkimPair};
 pub use record::{
     Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfAttributes,

@@ -204,6 +204,12 @@ const _: () = assert!(ACCOUNT_ADDRESSES_MAX <= IDENTITIES_MAX);
 const _: () = assert!(LOCAL_READ_TIMEOUT.as_millis() < READ_INDEX_TIMEOUT.as_millis());
 const _: () = assert!(READ_INDEX_TIMEOUT.as_millis() < CHANGE_TIMEOUT.as_millis());
 
+/// The settings of the old server of a migration, with its certificates.
+pub const OLD_SERVER_BYTES_MAX: usize = 64 << 10;
+
+/// The state of one account's migration, which has a cursor for each folder.
+pub const TRANSFER_BYTES_MAX: usize = 192 << 10;
+
 mail_model::limits_table!("mailstore: directory":
     ACCOUNT_ADDRESSES_MAX, CREDENTIALS_MAX, SCHEME_BYTES_MAX, CREDENTIAL_BYTES_MAX, ALIAS_TARGETS_MAX,
     FORWARDING_TARGETS_MAX, EXPANSION_DEPTH_MAX, EXPANSION_ROWS_MAX, EXPANSION_RECIPIENTS_MAX, IDENTITIES_MAX,
@@ -221,4 +227,5 @@ mail_model::limits_table!("mailstore: directory":
     ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX, BACKUP_DESTINATION_BYTES_MAX as "BACKUP_PLACE_BYTES_MAX", BACKUP_DAYS_MAX,
     BACKUP_LOG_INTERVAL_S_MAX as "BACKUP_LOG_EVERY_S_MAX", BACKUP_ERROR_BYTES_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX,
     LIST_HITS_BATCH_MAX as "LIST_HITS_AT_ONCE_MAX", PERSON_TEXT_BYTES_MAX, LOGINS_BATCH_MAX,
+    OLD_SERVER_BYTES_MAX, TRANSFER_BYTES_MAX,
 );

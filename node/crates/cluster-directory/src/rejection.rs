@@ -5,7 +5,7 @@ use mail_model::{AccountId, Address, ClusterId, Domain, GroupId, Level, NodeId, 
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
 
-use super::record::{AccountState, Target};
+use super::record::{AccountState, Stage, Target};
 
 /// Why a command was rejected. A rejected command has no effect.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode, thiserror::Error)]
@@ -438,6 +438,22 @@ pub enum Rejection {
     #[n(134)]
     #[error("the UUID of a person cannot be changed")]
     UuidChanged,
+    /// The step of an import or a migration does not fit the account's stage.
+    #[n(135)]
+    #[error("{}", describe_stage(*stage))]
+    WrongStage {
+        /// The account's stage.
+        #[n(0)]
+        stage: Option<Stage>,
+    },
+    /// No old server is recorded.
+    #[n(136)]
+    #[error("no old server is set: run holdfast migrate server first")]
+    NoOldServer,
+    /// Accounts still migrate from the old server.
+    #[n(137)]
+    #[error("accounts are still migrating: holdfast migrate status lists them")]
+    OldServerInUse,
     /// Another node has begun the next term of the floating addresses.
     #[n(90)]
     #[error("the floating addresses have changed their holder meanwhile")]
@@ -503,6 +519,16 @@ pub enum Rejection {
         #[n(1)]
         reason: String,
     },
+}
+
+fn describe_stage(stage: Option<Stage>) -> &'static str {
+    match stage {
+        None => "the account is not being imported or migrated",
+        Some(Stage::Importing) => "the account is being imported",
+        Some(Stage::OnOldServer) => "the account is migrating, and has not been switched yet",
+        Some(Stage::Switching) => "the account is being switched",
+        Some(Stage::Switched) => "the account is migrating, and has been switched already",
+    }
 }
 
 impl Rejection {

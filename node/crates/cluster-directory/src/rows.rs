@@ -11,7 +11,8 @@ use replication::{KeyRange, RowVisitor, ShelfError, StateTxn, StateView};
 use super::key;
 use super::record::{
     self, Account, AddressOwner, Alias, Announcements, AuthorityKey, Cluster, DomainKind, DomainRecord, Event, Group,
-    ListsHead, Node, OutboundSettings, Person, Policy, RemovedAccount, Replica, SendAsState, Shelf, Target,
+    ListsHead, Node, OldServer, OutboundSettings, Person, Policy, RemovedAccount, Replica, SendAsState, Shelf, Target,
+    Transfer,
 };
 
 /// Read access to rows, so that commands and queries share the same lookup code.
@@ -168,6 +169,14 @@ pub(super) fn assignments(rows: &dyn Rows) -> Result<Vec<Assignment>, ShelfError
 
 pub(super) fn account(rows: &dyn Rows, id: AccountId) -> Result<Option<Account>, ShelfError> {
     read(rows, &key::account(id))
+}
+
+pub(super) fn transfer(rows: &dyn Rows, id: AccountId) -> Result<Option<Transfer>, ShelfError> {
+    read(rows, &key::transfer(id))
+}
+
+pub(super) fn old_server(rows: &dyn Rows) -> Result<Option<OldServer>, ShelfError> {
+    read(rows, key::OLD_SERVER)
 }
 
 pub(super) fn send_as_state(rows: &dyn Rows, id: AccountId) -> Result<SendAsState, ShelfError> {

@@ -56,6 +56,20 @@ pub fn credential(value: &str) -> Credential {
     }
 }
 
+/// Settings of an old server that nothing connects to.
+#[must_use]
+pub fn old_server() -> crate::OldServer {
+    crate::OldServer {
+        host: "old.a.org".to_owned(),
+        imap_port: 993,
+        pop3_port: Some(995),
+        tls_name: None,
+        certificates: None,
+        master: "boss".to_owned(),
+        wrapped_password: vec![1, 2, 3],
+    }
+}
+
 /// A command that changes only the login restrictions of an account.
 #[must_use]
 pub fn update_account(account: AccountId, changes: &[crate::LoginChange]) -> crate::UpdateAccount {

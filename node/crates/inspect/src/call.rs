@@ -25,24 +25,56 @@ pub async fn post<C: Call>(
     stream: TlsStream<TcpStream>,
     call: &C,
 ) -> anyhow::Result<Result<C::Reply, Failure>> {
+    let request = RawCall {
+        path: C::PATH,
+        content_type: "application/json",
+        body: serde_json::to_vec(call)?.into(),
+        reply_bytes_max: REPLY_BYTES_MAX,
+    };
+    Ok(match post_raw(host, stream, request).await? {
+        Ok(body) => Ok(serde_json::from_slice(&body).context("failed to parse the response")?),
+        Err(failure) => Err(failure),
+    })
+}
+
+/// An encoded call.
+#[derive(Clone)]
+pub struct RawCall {
+    /// The URL path.
+    pub path: &'static str,
+    /// The media type of the body.
+    pub content_type: &'static str,
+    /// The body.
+    pub body: Bytes,
+    /// The largest reply that is read.
+    pub reply_bytes_max: usize,
+}
+
+/// Like [`post`], but neither encodes the call nor decodes the reply.
+///
+/// # Errors
+/// As for [`post`].
+pub async fn post_raw(
+    host: &str,
+    stream: TlsStream<TcpStream>,
+    call: RawCall,
+) -> anyhow::Result<Result<Bytes, Failure>> {
     let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
     // The request reports connection errors as well.
     tokio::spawn(async move { drop(connection.await) });
-    let request = Request::post(C::PATH)
+    let request = Request::post(call.path)
         .header(header::HOST, host)
-        .header(header::CONTENT_TYPE, "application/json")
-        .body(Full::new(Bytes::from(serde_json::to_vec(call)?)))?;
+        .header(header::CONTENT_TYPE, call.content_type)
+        .body(Full::new(call.body))?;
     let response = sender.send_request(request).await?;
     let status = response.status();
     if status == StatusCode::NOT_FOUND {
         return Err(UnknownCall.into());
     }
-    let body = Limited::new(response.into_body(), REPLY_BYTES_MAX).collect().await;
+    let body = Limited::new(response.into_body(), call.reply_bytes_max).collect().await;
     let body = body.map_err(|error| anyhow::anyhow!(error))?.to_bytes();
     if status == StatusCode::OK {
-        return Ok(Ok(
-            serde_json::from_slice(&body).context("failed to parse the response")?
-        ));
+        return Ok(Ok(body));
     }
     let failure = serde_json::from_slice(&body);
     failure

@@ -17,7 +17,11 @@ pub const PROBE_POLICIES_MAX: usize = 8;
 // A whole policy fits, with the response header.
 const _: () = assert!(MTA_STS_MX_MAX * (DOMAIN_BYTES_MAX + 8) + 1_024 < PROBE_ANSWER_BYTES_MAX as usize);
 
+/// Characters of a shelf's reason that the list of problems quotes.
+pub const SHELF_REASON_CHARS_MAX: usize = 160;
+
 mail_model::limits_table!("inspect":
     PROBE_CONNECT_TIMEOUT as "PROBE_ACCEPTED_WITHIN", PROBE_SESSION_TIMEOUT as "PROBE_TALK_WITHIN",
     PROBE_ANSWER_BYTES_MAX, PROBE_POLICIES_MAX,
+    SHELF_REASON_CHARS_MAX,
 );

@@ -50,6 +50,8 @@ pub enum ProblemKind {
     Screening,
     /// Outgoing mail waits for an administrator.
     MailHeld,
+    /// An import was interrupted, or accounts cannot be copied from the old server.
+    Migration,
     /// A shelf is on probation or drained.
     ShelfRestricted,
     /// Groups lack replicas although all nodes and shelves are up.
@@ -62,7 +64,7 @@ pub enum ProblemKind {
 
 impl ProblemKind {
     /// All kinds.
-    pub const ALL: [Self; 18] = [
+    pub const ALL: [Self; 19] = [
         Self::NoLeader,
         Self::NodeDown,
         Self::ShelfDown,
@@ -77,6 +79,7 @@ impl ProblemKind {
         Self::Sending,
         Self::Screening,
         Self::MailHeld,
+        Self::Migration,
         Self::ShelfRestricted,
         Self::ReplicasMissing,
         Self::Weakened,
@@ -111,6 +114,7 @@ impl ProblemKind {
             Self::Sending => ("sending", "sending"),
             Self::Screening => ("screening", "screening"),
             Self::MailHeld => ("mail-held", "held"),
+            Self::Migration => ("migration", "migration"),
             Self::ShelfRestricted => ("shelf-restricted", "disk"),
             Self::ReplicasMissing => ("replicas-missing", "degraded"),
             Self::Weakened => ("weakened", "weakened"),

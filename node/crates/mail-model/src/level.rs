@@ -86,6 +86,10 @@ const LEVELS: &[LevelInfo] = &[
         summary: "holdfast account import, people's names, locked and expiring accounts, the last login, passwords that must \
                  be changed, replies for people who have moved, and expiry of Junk and Trash",
     },
+    LevelInfo {
+        release: "0.14.0",
+        summary: "holdfast import, mailbox merge and migrate, and password hashes from other servers",
+    },
 ];
 
 impl Level {
@@ -145,6 +149,10 @@ impl Level {
     /// From this level on, the directory stores persons, login restrictions, last logins, moved addresses, and how long mail stays
     /// in Junk and Trash. An undeleted message gets a new save date.
     pub const PERSONS: Self = Self(12);
+
+    /// From this level on, a mailbox can take the UIDVALIDITY and UIDs of another server. The directory stores which accounts are
+    /// being imported or migrated, and the old server of a migration.
+    pub const IMPORT: Self = Self(13);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

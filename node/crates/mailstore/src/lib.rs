@@ -35,5 +35,5 @@ pub use front::{Account, Mailstore, StoreError};
 pub use id::{DeliveryId, DeliveryKey, IdSeed, LockId, RestoreStep, SenderToken, Snapshot, ThreadKey, UploadId};
 pub use machine::MailMachine;
 pub use rejection::{LimitKind, Rejection};
-pub use state::{Allowance, BodySource};
+pub use state::{Allowance, BodySource, default_uidl};
 pub use uid_set::{UidRange, UidSet};

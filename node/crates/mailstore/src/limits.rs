@@ -12,6 +12,24 @@ pub const PIECES_MAX: usize = (MESSAGE_BYTES_MAX / PIECE_BYTES as u64) as usize;
 /// Bytes that a piece takes in a row or command: log index, length, checksum, and their CBOR headers.
 const PIECE_RECORD_BYTES: usize = 56;
 
+/// UIDs above those of its source that a mailbox reserves while that source may still assign them.
+pub const IMPORT_UID_SKIP: u64 = 1 << 20;
+
+/// How far an import raises the modseq above that of its source, which may still be in use.
+pub const IMPORT_MODSEQ_SKIP: u64 = 1 << 32;
+
+/// Highest modseq of a source that an import rises above. The rest is left for the account's own changes.
+pub const IMPORT_MODSEQ_MAX: u64 = 1 << 62;
+
+/// Highest imported UIDVALIDITY that raises the account's counter. A higher one would leave no values for new mailboxes.
+pub const IMPORT_UID_VALIDITY_MAX: u32 = 0xF000_0000;
+
+/// Messages that an import adds with one entry. Other accounts of the shelf wait while an entry is applied.
+pub const IMPORT_STEP_MESSAGES: usize = 100;
+
+/// Messages that one import parses and uploads at a time.
+pub const IMPORT_UPLOADS_IN_FLIGHT: usize = 64;
+
 /// Largest prefix: trace headers of one delivery.
 pub const PREFIX_BYTES_MAX: usize = 8 << 10;
 
@@ -374,6 +392,7 @@ const _: () = assert!(
     STRUCTURE_BYTES_MAX + PREFIX_BYTES_MAX + KEYWORDS_PER_MESSAGE * 132 + APPEND_ITEM_BYTES <= APPEND_BYTES_MAX
 );
 const _: () = assert!(EXPUNGED_BODY_RETENTION_MS < TOMBSTONE_TTL_MS);
+const _: () = assert!(IMPORT_STEP_MESSAGES <= MESSAGES_PER_APPEND);
 const _: () = assert!(MESSAGES_PER_COMMAND <= MESSAGES_PER_COPY);
 const _: () = assert!(LIST_CACHE_ENTRY_MESSAGES_MIN <= SAVED_VIEW_MESSAGES_MIN);
 const _: () =
@@ -414,4 +433,6 @@ mail_model::limits_table!("mailstore":
     REMOTE_REPLY_BYTES_MAX as "LAST_WORDS_BYTES_MAX", CLAIM_LEASE_MS as "CLAIM_MS", OUTBOUND_RETRY_MS_MIN,
     OUTBOUND_RETRY_MS_MAX, DELAY_NOTIFICATION_AGE_MS as "DELAY_TOLD_AFTER_MS", DSN_RETRY_DELAY_MS as "NOTICE_RETRY_MS",
     STORED_SENDER_TTL_MS as "STORED_SENDER_MS", ALLOWANCE_HOUR_MS, ALLOWANCE_DAY_MS, HELD_ALLOWANCES_MAX,
+    IMPORT_UID_SKIP, IMPORT_MODSEQ_SKIP, IMPORT_MODSEQ_MAX, IMPORT_UID_VALIDITY_MAX, IMPORT_STEP_MESSAGES,
+    IMPORT_UPLOADS_IN_FLIGHT,
 );

@@ -143,4 +143,8 @@ pub enum Rejection {
     #[n(81)]
     #[error("another restore is at work in this account")]
     OtherRestore,
+    /// The account has changed since the import read it. From level 13 on.
+    #[n(90)]
+    #[error("another import or new mail has changed the account meanwhile")]
+    ImportConflict,
 }

@@ -188,6 +188,16 @@ impl Server {
         Ok(())
     }
 
+    /// Accepts a login for a proxy that relays the rest of the session. Returns the input after the login.
+    ///
+    /// # Errors
+    /// Fails if that question is not pending.
+    pub fn log_in_to_proxy(&mut self) -> Result<bytes::Bytes, WrongAnswer> {
+        self.take_auth_question()?;
+        self.write_line("+OK logged in");
+        Ok(self.lines.input.split().freeze())
+    }
+
     /// Accepts [`Event::Retrieve`]. Send the message with [`push_message`](Self::push_message) and
     /// [`end_message`](Self::end_message).
     ///

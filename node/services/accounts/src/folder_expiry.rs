@@ -85,6 +85,14 @@ async fn run_round(store: &Mailstore, directory: &Directory, now_ms: u64) -> Res
                 continue;
             }
             let account = summary.account;
+            // The copy would fetch expired messages from the old server again.
+            let stage = directory
+                .account(account, Read::Local)
+                .await?
+                .and_then(|record| record.stage);
+            if stage.is_some_and(|stage| stage != cluster_directory::Stage::Switched) {
+                continue;
+            }
             match expire_account(&store.account(account, summary.group), retention, now_ms).await {
                 Ok(0) => {}
                 Ok(messages) => tracing::info!(%account, messages, "deleted old mail in Junk and Trash"),

@@ -69,7 +69,12 @@ pub(super) async fn remove(node: CallContext, call: RemoveAccount) -> Result<Don
 }
 
 pub(super) async fn set_password(node: CallContext, call: SetPassword) -> Result<Done, ApiError> {
-    let (account, _) = find(&node, &call.address).await?;
+    let (account, record) = find(&node, &call.address).await?;
+    if record.stage.is_some_and(cluster_directory::Stage::is_before_switch) {
+        return Err(ApiError::refused(
+            "until the switch the old server checks the password: change it there, or use holdfast account lock",
+        ));
+    }
     let credentials = node.auth.make_credentials(&Secret::new(call.password.0)).await?;
     let command = SetCredentials { account, credentials };
     node.directory.change(command).await?;

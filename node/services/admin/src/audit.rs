@@ -39,9 +39,13 @@ impl Drop for Audit {
             Some(FailureKind::Uncertain) => format!("outcome unknown: {}", self.call),
             Some(FailureKind::Refused | FailureKind::Unavailable) => return,
         };
-        let text = format!("administrator {} made changes", self.administrator);
-        self.journal.record_in_series(EventKind::AdminChange, text, line);
+        record_change(&self.journal, &self.administrator, line);
     }
+}
+
+pub(super) fn record_change(journal: &Journal, administrator: &str, line: String) {
+    let text = format!("administrator {administrator} made changes");
+    journal.record_in_series(EventKind::AdminChange, text, line);
 }
 
 /// Formats the name and fields of a call. Values are JSON-encoded, so that they cannot forge another line.

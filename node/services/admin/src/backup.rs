@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::sync::Arc;
 
 use backup::limits::{BACKUP_DESTINATION_TIMEOUT, BACKUP_READBACK_TIMEOUT};
-use backup::{BackupSnapshot, Target, load_wrapping_keys, next_run_ms, without_absent_nodes};
+use backup::{BackupSnapshot, Target, next_run_ms, without_absent_nodes};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Destination, Label, SealingKey};
 use base64::Engine;
@@ -123,7 +123,7 @@ pub(super) async fn set_destination(node: CallContext, call: SetBackupDestinatio
     if replaces.as_ref().map(|old| &old.address) != call.replaces.as_ref() {
         return Err(ApiError::refused(cluster_directory::Rejection::BackupChanged));
     }
-    let wrappers = load_wrapping_keys(&node.local, directory, Read::Fresh).await;
+    let wrappers = node.local.wrapping_keys(directory, Read::Fresh).await;
     let place = wrappers.and_then(|wrappers| target.wrap(&wrappers));
     let command = cluster_directory::SetBackupDestination {
         previous: replaces,

@@ -9,9 +9,10 @@ use cluster_directory::Directory;
 use delivery::DeliveryContext;
 use mailstore::Mailstore;
 use membership::context::{NodeContext, ReportFn};
+use migration::OldServerAccess;
 use tokio::sync::Notify;
 
-use crate::Startup;
+use crate::{Startup, TransferAudits};
 
 /// The services that the admin API reads and changes.
 pub struct AdminContext {
@@ -31,6 +32,10 @@ pub struct AdminContext {
     pub backup: BackupStatus,
     /// The restores that run on this node.
     pub restores: Arc<Restores>,
+    /// Logs in at the old server of a migration.
+    pub old_server: Arc<OldServerAccess>,
+    /// The imports and exports that the journal has recorded lately.
+    pub transfer_audits: TransferAudits,
     /// Builds the status report of this node.
     pub report: ReportFn,
     /// The settings and limits that the node runs with.

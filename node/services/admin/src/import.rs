@@ -13,8 +13,8 @@ use cluster_config::admin::{
 use cluster_config::limits::IMPORT_ROWS_PER_CALL;
 use cluster_directory::limits::{ACCOUNT_ADDRESSES_MAX, FORWARDING_TARGETS_MAX};
 use cluster_directory::{
-    AccountState, AccountSummary, AddAccount, AddAddress, DisableAccount, DomainKind, EnableAccount, FirstPassword,
-    Identifier, NewAccount, OutboundSettings, Owner, Read, Rejection, SetForwarding, SetQuota, Target,
+    AccountState, AccountSummary, AddAccount, AddAddress, Credential, DisableAccount, DomainKind, EnableAccount,
+    FirstPassword, Identifier, NewAccount, OutboundSettings, Owner, Read, Rejection, SetForwarding, SetQuota, Target,
 };
 use futures::{StreamExt, stream};
 use mail_model::{AccountId, Address, Domain, Level, Secret};
@@ -41,6 +41,8 @@ pub(super) async fn import(node: CallContext, call: ImportAccounts) -> Result<Re
 struct Importer {
     node: CallContext,
     is_dry_run: bool,
+    /// Whether the cluster's level allows password hashes from other systems.
+    takes_hashes: bool,
     domains: BTreeMap<Domain, DomainKind>,
     /// Passwords are hashed one at a time, so that logins do not queue behind the import.
     hashing: Mutex<()>,
@@ -73,6 +75,7 @@ impl Importer {
             }
         }
         Ok(Self {
+            takes_hashes: node.directory.level(Read::Local).await? >= Level::IMPORT,
             node,
             is_dry_run,
             domains,
@@ -149,12 +152,16 @@ impl Importer {
             Some(wanted) => self.changed_forwarding(id, wanted, &mut plan.missing_targets).await?,
             None => None,
         };
+        let hashed = self.hashed_password(row).await?;
         let quota_bytes = existing.as_ref().and_then(|stored| stored.quota_bytes);
         let is_disabled = existing
             .as_ref()
             .is_some_and(|stored| stored.state == AccountState::Disabled);
         let others = [
-            ("password", row.password.is_some() && !plan.had_password),
+            (
+                "password",
+                (row.password.is_some() || hashed.is_some()) && !plan.had_password,
+            ),
             ("quota", row.quota.is_some_and(|quota| quota.bytes != quota_bytes)),
             ("aliases", !new_aliases.is_empty()),
             ("forwarding", forwarding.is_some()),
@@ -322,18 +329,36 @@ impl Importer {
         Ok(())
     }
 
-    async fn first_password(&self, row: &ImportRow, plan: &ImportPlan) -> Result<Option<FirstPassword>, ApiError> {
-        let Some(password) = row.password.as_ref().filter(|_| !plan.had_password) else {
+    async fn hashed_password(&self, row: &ImportRow) -> Result<Option<Credential>, ApiError> {
+        let Some(hash) = &row.password_hash else {
             return Ok(None);
         };
-        let _turn = self.hashing.lock().await;
+        if !self.takes_hashes {
+            ensure_level(&self.node, Level::IMPORT).await?;
+        }
+        let credential = auth::legacy_credential(&hash.0);
+        credential
+            .map(Some)
+            .map_err(|cause| ApiError::refused(format_args!("the password hash cannot be used: {cause}")))
+    }
+
+    async fn first_password(&self, row: &ImportRow, plan: &ImportPlan) -> Result<Option<FirstPassword>, ApiError> {
+        let credentials = match (&row.password, self.hashed_password(row).await?) {
+            _ if plan.had_password => return Ok(None),
+            (Some(password), _) => {
+                let _turn = self.hashing.lock().await;
+                self.node
+                    .auth
+                    .make_credentials(&Secret::new(password.0.clone()))
+                    .await?
+            }
+            (None, Some(hashed)) => vec![hashed],
+            (None, None) => return Ok(None),
+        };
+        let must_change = row.settings.must_change == Some(true);
         Ok(Some(FirstPassword {
-            credentials: self
-                .node
-                .auth
-                .make_credentials(&Secret::new(password.0.clone()))
-                .await?,
-            must_change: row.settings.must_change == Some(true),
+            credentials,
+            must_change,
         }))
     }
 }

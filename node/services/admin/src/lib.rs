@@ -33,6 +33,7 @@ mod inventory;
 mod level;
 pub mod limits;
 mod lists;
+mod migrate;
 mod moved;
 mod outbound;
 mod passwords;
@@ -49,6 +50,7 @@ mod shelves;
 mod shrink;
 mod special_use;
 mod trace;
+mod transfer;
 mod upgrade;
 mod usage;
 
@@ -63,6 +65,7 @@ use axum::{Extension, Json, Router};
 use cluster_config::admin::{Call, GetNode, NodeReport};
 use cluster_config::limits::{CALL_BYTES_MAX, FILTER_TEST_BYTES_MAX};
 use cluster_config::tls;
+use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;
 use net::accept::{Acceptor, Stream};
 use net::admission::{Admission, Ticket};
 use net::http;
@@ -78,6 +81,7 @@ pub use self::context::AdminContext;
 use self::failure::{ApiError, from_json};
 pub use self::lists::rule_rows;
 pub use self::queue::{HeldMail, HeldMailMonitor, sums as queue_sums};
+pub use self::transfer::TransferAudits;
 
 /// The context of one call.
 #[derive(Clone)]
@@ -138,6 +142,14 @@ impl AdminApi {
             .call(persons::change)
             .call(import::check)
             .call(import::import)
+            .call(migrate::set_importing)
+            .call(migrate::renew_import)
+            .call(migrate::set_server)
+            .call(migrate::forget_server)
+            .call(migrate::get_server)
+            .call(migrate::step)
+            .call(migrate::get)
+            .call(migrate::list)
             .call(moved::set)
             .call(moved::list)
             .call(passwords::list)
@@ -227,9 +239,13 @@ impl AdminApi {
         let screening_test_routes = Router::new()
             .call(filter_test::try_message)
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX + FILTER_TEST_BYTES_MAX / 3 * 4));
+        let transfer_routes = Router::new()
+            .route(mail_transfer::protocol::PATH, post(transfer::execute))
+            .layer(DefaultBodyLimit::max(TRANSFER_CALL_BYTES_MAX));
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))
-            .merge(screening_test_routes);
+            .merge(screening_test_routes)
+            .merge(transfer_routes);
         let router = router.with_state(CallContext {
             context: context.clone(),
             caller: String::new(),

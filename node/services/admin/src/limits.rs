@@ -31,8 +31,12 @@ const _: () = assert!(
         < net::limits::ADMIN_REQUEST_TIMEOUT.as_secs()
 );
 
+/// How often the journal records that an administrator is still importing or exporting an account's mail.
+pub const TRANSFER_AUDIT_INTERVAL: Duration = Duration::from_secs(600);
+
 mail_model::limits_table!("node":
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
     NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_CONCURRENCY,
+    TRANSFER_AUDIT_INTERVAL,
 );

@@ -1,7 +1,7 @@
 //! Ends the sessions of locked-out users on every node, driven by the directory's change feed.
 //!
 //! A logged-in session holds a [`Pass`]. One task per node follows the directory. When an account is disabled, locked or removed,
-//! expires, or loses a password, the task revokes the passes of that account that are no longer valid.
+//! expires, loses a password, or is switched from an old server, the task revokes the passes of that account that are no longer valid.
 //!
 //! Invariants
 //! - Each pass is checked once after it is issued, so a change between the login and the issuing of the pass is not missed.
@@ -19,7 +19,7 @@ use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
-use cluster_directory::{AccessFeed, AccessUpdate, Account, Directory, Read};
+use cluster_directory::{AccessFeed, AccessUpdate, Account, Directory, Read, Stage};
 use futures::StreamExt;
 use mail_model::AccountId;
 use node_base::clock::now_ms;
@@ -61,6 +61,8 @@ struct PassRecord {
     holder: Holder,
     credential_version: u64,
     app_password: Option<u64>,
+    /// For a session that reads mail: whether it is passed to the old server.
+    is_proxied: Option<bool>,
     revoked: CancellationToken,
 }
 
@@ -113,6 +115,7 @@ impl Access {
             },
             credential_version: user.credential_version,
             app_password: user.app_password,
+            is_proxied: None,
             revoked: revocation.clone(),
         };
         let mut registry = self.shared.registry();
@@ -236,12 +239,36 @@ impl Registry {
     ) -> impl Iterator<Item = &PassRecord> {
         let record = record.filter(|record| record.allows_sessions(now_ms()));
         self.passes_in(passes).filter(move |pass| {
-            record.is_none_or(|record| !has_credential(record, pass.credential_version, pass.app_password))
+            record.is_none_or(|record| {
+                !has_credential(record, pass.credential_version, pass.app_password) || !pass.fits(record.stage)
+            })
+        })
+    }
+}
+
+impl PassRecord {
+    /// Whether the session reads the mail where it is now.
+    fn fits(&self, stage: Option<Stage>) -> bool {
+        self.is_proxied.is_none_or(|is_proxied| match stage {
+            None | Some(Stage::Switched) => !is_proxied,
+            Some(Stage::OnOldServer) => is_proxied,
+            Some(Stage::Importing | Stage::Switching) => false,
         })
     }
 }
 
 impl Pass {
+    /// Records that the session reads mail, here or at the old server. It ends when the account's mail is no longer there.
+    pub fn read_mail(&self, is_proxied: bool) {
+        let mut registry = self.shared.registry();
+        if let Some(record) = registry.passes.get_mut(&(self.account, self.number)) {
+            record.is_proxied = Some(is_proxied);
+        }
+        registry.pending_checks.entry(self.account).or_insert(Read::Local);
+        drop(registry);
+        self.shared.check_requested.notify_one();
+    }
+
     /// Waits until the session has to end. Cancel safe.
     pub async fn revoked(&self) {
         self.revoked.cancelled().await;

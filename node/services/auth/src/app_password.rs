@@ -8,7 +8,6 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_directory::{AppPassword, Credential};
 use mail_model::Secret;
-use rand::RngExt;
 
 use super::limits::APP_PASSWORD_GROUPS;
 use super::scram::{self, Salt};
@@ -16,15 +15,10 @@ use super::scram::{self, Salt};
 /// Name of the scheme in the directory. The value is the hash in base64.
 const SCHEME: &str = "SHA-256";
 
-/// The alphabet of app passwords. It omits `l`, which people read as `1` or `I`.
-const LETTERS: &[u8] = b"abcdefghijkmnopqrstuvwxyz";
-
 /// Generates an app password and its credentials. `account_credentials` holds the credentials of the account's main password.
 /// Uses about 15 ms of CPU time.
 pub(super) fn generate(account_credentials: &[Credential]) -> (Secret, Vec<Credential>) {
-    let mut random = rand::rng();
-    let mut group = || String::from_iter([(); 4].map(|()| char::from(LETTERS[random.random_range(..LETTERS.len())])));
-    let password = Secret::new([(); APP_PASSWORD_GROUPS].map(|()| group()).join("-"));
+    let password = Secret::new(cluster_config::generate_password(APP_PASSWORD_GROUPS));
     let mut credentials = scram::make_credentials(password.expose(), &Salt::for_account(account_credentials));
     credentials.push(Credential {
         scheme: SCHEME.to_owned(),

@@ -7,11 +7,11 @@
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, RandomState};
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Instant;
 
 use cluster_config::OauthConfig;
-use cluster_directory::{Account, Credential, Directory, LoginRecord, Read, Unavailable};
+use cluster_directory::{Account, Credential, Directory, LoginRecord, Read, Stage, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
@@ -23,10 +23,11 @@ use super::known_clients::{Day, KnownClients};
 use super::last_login::LastLogins;
 use super::limits::{ATTEMPT_PERMIT_TIMEOUT, INITIAL_DELAY};
 use super::login_rules::{ensure_may_log_in, ensure_may_use_proof};
+use super::old_server::{OldServer, decides_password};
 use super::password::{self, InvalidPassword};
 use super::pool::{Busy, HashPool};
 use super::post_login::PostLoginWrites;
-use super::proof::{Proof, VerifiedProof};
+use super::proof::{Proof, SentPassword, VerifiedProof};
 use super::scram::{Salt, ScramProof, ServerSignature, lacks_keys};
 use super::scram_offer::ScramOffer;
 use super::success_cache::SuccessCache;
@@ -44,6 +45,8 @@ pub struct LoggedIn {
     pub address: Address,
     /// The version of the credentials that were verified.
     pub credential_version: u64,
+    /// Set while the account's mail is moving in.
+    pub stage: Option<Stage>,
     /// The id of the app password, if the client used one.
     pub(crate) app_password: Option<u64>,
 }
@@ -109,6 +112,7 @@ pub struct Authenticator {
     pub(super) last_logins: LastLogins,
     pub(super) scram: ScramOffer,
     issuer: Option<Issuer>,
+    old_server: OnceLock<Arc<dyn OldServer>>,
     account_queues: AttemptQueues<(ClientNetwork, LoginTarget)>,
     site_queues: AttemptQueues<ClientNetwork>,
     hasher: RandomState,
@@ -141,6 +145,7 @@ impl Authenticator {
             scram: ScramOffer::default(),
             last_logins: LastLogins::new(directory.clone()),
             issuer: None,
+            old_server: OnceLock::new(),
             directory,
             pool,
             account_queues: AttemptQueues::new(),
@@ -153,6 +158,17 @@ impl Authenticator {
     /// Sets the issuer whose tokens are accepted. `None` disables tokens.
     pub fn set_issuer(&mut self, issuer: Option<OauthConfig>) {
         self.issuer = issuer.map(Issuer::new);
+    }
+
+    /// Sets the access to the old server of a migration. Only the first call has an effect.
+    pub fn set_old_server(&self, old_server: Arc<dyn OldServer>) {
+        self.old_server.get_or_init(|| old_server);
+    }
+
+    /// The access to the old server of a migration.
+    pub fn old_server(&self) -> Result<&dyn OldServer, Unavailable> {
+        let reason = "this node is still starting".to_owned();
+        self.old_server.get().map(Arc::as_ref).ok_or(Unavailable { reason })
     }
 
     /// The issuer of OAuth tokens, if one is configured.
@@ -325,6 +341,11 @@ impl Authenticator {
             if app.last_used_ms.is_none_or(|used_ms| day_of(used_ms) < today()) {
                 self.post_login_writes.record_app_password_use(record.account, app.id);
             }
+        } else if let Some(password) = proof
+            .password()
+            .filter(|_| credential::has_legacy_hash(&record.credentials))
+        {
+            self.post_login_writes.store_password(record, password.clone());
         } else if let Some(password) = proof.password()
             && self.scram.is_at_level()
             && lacks_keys(&record.credentials)
@@ -427,7 +448,7 @@ impl Authenticator {
         record: Option<&LoginRecord>,
         proof: &Proof,
         trust: TrustLevel,
-    ) -> Result<Option<VerifiedProof>, Busy> {
+    ) -> Result<Option<VerifiedProof>, LoginError> {
         let verified = record.and_then(|record| proof.check_quickly(record));
         match proof.password() {
             Some(password) if verified.is_none() => Ok(self
@@ -443,12 +464,12 @@ impl Authenticator {
     async fn is_main_password(
         &self,
         record: Option<&LoginRecord>,
-        password: &Arc<Secret>,
+        password: &Arc<SentPassword>,
         trust: TrustLevel,
-    ) -> Result<bool, Busy> {
+    ) -> Result<bool, LoginError> {
         let entry = record.map(|record| {
             let (account, version) = (record.account, record.credential_version);
-            self.state().successes.entry(account, version, password)
+            self.state().successes.entry(account, version, &password.prepared)
         });
         let (state, started) = (self.state.clone(), now());
         let is_cached =
@@ -457,18 +478,33 @@ impl Authenticator {
             return Ok(true);
         }
         let credentials = record.map(|record| record.credentials.clone()).unwrap_or_default();
-        let password = password.clone();
+        let (is_final, sent) = (!record.is_some_and(decides_password), password.clone());
         let check = move || {
             if is_cached(&state) {
                 return true;
             }
-            let is_correct = credential::check(&credentials, &password);
-            if let Some(entry) = entry.filter(|_| is_correct) {
+            let is_correct =
+                credential::check(&credentials, &sent.prepared) || credential::check_legacy(&credentials, &sent.sent);
+            if let Some(entry) = entry.filter(|_| is_correct && is_final) {
                 lock(&state).successes.insert(entry, started);
             }
             is_correct
         };
-        self.pool.run(trust, check).await
+        let is_stored = self.pool.run(trust, check).await?;
+        let migrating = record.filter(|record| !is_final || record.stage == Some(Stage::Switched) && !is_stored);
+        let Some((record, entry)) = migrating.zip(entry) else {
+            return Ok(is_stored);
+        };
+        match self.old_server()?.check_password(record, &password.sent).await {
+            Ok(true) if is_stored => self.state().successes.insert(entry, started),
+            // It is cached only once it is stored, so that a failed write is repeated.
+            Ok(true) => self.post_login_writes.store_password(record, password.clone()),
+            Ok(false) => return Ok(false),
+            Err(error) if record.credentials.is_empty() => return Err(error.into()),
+            // A wrong password must count as one, or it could be guessed without a limit while the old server is down.
+            Err(_) => return Ok(is_stored),
+        }
+        Ok(true)
     }
 }
 
@@ -498,8 +534,9 @@ fn version(record: Option<&LoginRecord>) -> Option<(AccountId, u64)> {
 /// Whether every proof gives the same result against both records.
 fn has_same_secrets(one: Option<&LoginRecord>, other: Option<&LoginRecord>) -> bool {
     let apps = |record: &LoginRecord| Vec::from_iter(record.app_passwords.iter().map(|app| app.id));
-    let are_same =
-        |(one, other): (&LoginRecord, &LoginRecord)| one.credentials == other.credentials && apps(one) == apps(other);
+    let are_same = |(one, other): (&LoginRecord, &LoginRecord)| {
+        one.credentials == other.credentials && apps(one) == apps(other) && one.stage == other.stage
+    };
     version(one) == version(other) && one.zip(other).is_none_or(are_same)
 }
 
@@ -509,6 +546,7 @@ fn logged_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
         group: record.group,
         address: record.address.clone(),
         credential_version: record.credential_version,
+        stage: record.stage,
         app_password,
     }
 }

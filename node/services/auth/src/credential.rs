@@ -3,9 +3,38 @@
 //! Invariant: a check always costs at least one hash, even if nothing can match.
 
 use cluster_directory::Credential;
+use legacy_hash::{InvalidHash, LegacyHash};
 use mail_model::Secret;
 
 use super::{argon2id, scram};
+
+/// The scheme of a hash from another system. The value names its own algorithm.
+const LEGACY_SCHEME: &str = "LEGACY";
+
+/// The credential for a password hash from another system. The first login replaces it.
+///
+/// # Errors
+/// If the hash cannot be checked.
+pub fn legacy_credential(hash: &str) -> Result<Credential, InvalidHash> {
+    LegacyHash::parse(hash)?;
+    Ok(Credential {
+        scheme: LEGACY_SCHEME.to_owned(),
+        value: hash.to_owned(),
+    })
+}
+
+pub(super) fn has_legacy_hash(credentials: &[Credential]) -> bool {
+    credentials.iter().any(|credential| credential.scheme == LEGACY_SCHEME)
+}
+
+/// Whether a hash from another system matches. Those systems hash a password as it was sent, without normalizing it.
+pub(super) fn check_legacy(credentials: &[Credential], sent: &Secret) -> bool {
+    let legacy = credentials
+        .iter()
+        .filter(|credential| credential.scheme == LEGACY_SCHEME);
+    let mut hashes = legacy.filter_map(|credential| LegacyHash::parse(&credential.value).ok());
+    hashes.any(|hash| hash.verify(sent.expose().as_bytes()))
+}
 
 /// Creates all stored credentials of a prepared password. Returns `None` if the system's random source fails. Uses about 50 ms of
 /// CPU time.

@@ -23,7 +23,7 @@ pub enum LoginError {
     /// Permanent, until the owner sets a new password. Returned only if the password is correct.
     #[error("change your password on the account page first")]
     MustChangePassword,
-    /// Temporary: the account is being created.
+    /// Temporary: the account is being created or imported.
     #[error("the account is not ready yet")]
     NotReady,
     /// Temporary: too many passwords are being checked.

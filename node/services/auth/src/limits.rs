@@ -125,6 +125,9 @@ pub const DAILY_COUNTER_ENTRIES_MAX: usize = 100_000;
 pub const ACCESS_CHECKS_MAX: usize = 16;
 /// Sessions that one answer to an administrator lists. Log-ins wait while the node collects them.
 pub const SESSIONS_LISTED_MAX: usize = 2_000;
+/// How long after a fresh read of its account a proxied session may still pass commands to the old server.
+pub const PROXY_LEASE: Duration = Duration::from_millis(250);
+
 /// Delay before a failed check of an account is retried.
 pub const ACCESS_CHECK_RETRY_DELAY: Duration = Duration::from_secs(1);
 /// Interval at which a node looks for sessions of accounts that have expired.
@@ -164,6 +167,7 @@ mail_model::limits_table!("node: auth":
     APP_PASSWORD_GROUPS, POST_LOGIN_WRITES_MAX as "ERRANDS_AT_ONCE_MAX", TOKEN_CLOCK_SLACK_S,
     ISSUER_KEYS_REFRESH_INTERVAL as "ISSUER_KEYS_EVERY", ISSUER_KEYS_REFETCH_DELAY as "ISSUER_KEYS_AGAIN_AFTER",
     ISSUER_KEYS_TIMEOUT as "ISSUER_KEYS_WITHIN", ISSUER_DOCUMENT_BYTES_MAX, ISSUER_KEYS_TRIED_MAX, ACCESS_CHECKS_MAX,
+    PROXY_LEASE,
     SESSIONS_LISTED_MAX, ACCESS_CHECK_RETRY_DELAY as "ACCESS_RETRY", ACCOUNT_EXPIRY_CHECK_INTERVAL,
     LAST_LOGIN_PRECISION,
 );

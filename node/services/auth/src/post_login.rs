@@ -7,13 +7,15 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use cluster_directory::{Directory, LoginRecord, RecordAppPasswordUse, RenewCredentials};
-use mail_model::{AccountId, Secret};
+use cluster_directory::{Credential, Directory, LoginRecord, RecordAppPasswordUse, RenewCredentials};
+use mail_model::AccountId;
 use tokio::sync::watch;
 
+use super::authenticator::CredentialError;
 use super::credential;
 use super::limits::POST_LOGIN_WRITES_MAX;
 use super::pool::HashPool;
+use super::proof::SentPassword;
 use super::throttle::TrustLevel;
 
 /// Runs the background writes that follow log-ins.
@@ -43,16 +45,25 @@ impl PostLoginWrites {
         }
     }
 
-    /// Stores SCRAM keys for the account's own `password`, which must be prepared and verified.
-    pub(super) fn store_scram_keys(&self, record: &LoginRecord, password: Arc<Secret>) {
+    /// Stores SCRAM keys for the account's own `password`, which must be verified.
+    pub(super) fn store_scram_keys(&self, record: &LoginRecord, password: Arc<SentPassword>) {
+        let old_credentials = record.credentials.clone();
+        self.renew(record, move || {
+            Some(credential::with_scram_keys(old_credentials, &password.prepared))
+        });
+    }
+
+    /// Replaces all credentials by those of a password that another system, or its hash, has accepted. No session ends.
+    pub(super) fn store_password(&self, record: &LoginRecord, password: Arc<SentPassword>) {
+        self.renew(record, move || credential::from_password(&password.prepared));
+    }
+
+    fn renew(&self, record: &LoginRecord, hash: impl FnOnce() -> Option<Vec<Credential>> + Send + 'static) {
         let (directory, pool) = (self.directory.clone(), self.pool.clone());
-        let (account, version, old_credentials) =
-            (record.account, record.credential_version, record.credentials.clone());
+        let (account, version) = (record.account, record.credential_version);
         self.spawn(account, async move {
-            let hashing = pool.run(TrustLevel::Known, move || {
-                credential::with_scram_keys(old_credentials, &password)
-            });
-            let credentials = hashing.await?;
+            let credentials = pool.run(TrustLevel::Known, hash).await?;
+            let credentials = credentials.ok_or(CredentialError::NoRandomness)?;
             directory
                 .change(RenewCredentials {
                     account,

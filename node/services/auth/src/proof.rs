@@ -6,16 +6,34 @@ use std::sync::Arc;
 use cluster_directory::LoginRecord;
 use mail_model::Secret;
 
+use super::old_server::decides_password;
 use super::scram::{ScramProof, ServerSignature};
 use super::{app_password, password};
 
 /// What a client has sent.
 pub(super) enum Proof {
-    /// A prepared password, which may be an app password.
-    AnyPassword(Arc<Secret>),
-    /// A prepared password, which must be the account's own.
-    OwnPassword(Arc<Secret>),
+    /// A password, which may be an app password.
+    AnyPassword(Arc<SentPassword>),
+    /// A password, which must be the account's own.
+    OwnPassword(Arc<SentPassword>),
     Scram(ScramProof),
+}
+
+/// A password from a client.
+pub(super) struct SentPassword {
+    /// The form that our own credentials use.
+    pub(super) prepared: Secret,
+    /// The form that other systems use.
+    pub(super) sent: Secret,
+}
+
+impl SentPassword {
+    fn new(sent: &Secret) -> Arc<Self> {
+        Arc::new(Self {
+            prepared: password::prepare(sent),
+            sent: sent.clone(),
+        })
+    }
 }
 
 /// The result of a valid proof.
@@ -29,15 +47,15 @@ pub(super) struct VerifiedProof {
 
 impl Proof {
     pub(super) fn any_password(password: &Secret) -> Self {
-        Self::AnyPassword(Arc::new(password::prepare(password)))
+        Self::AnyPassword(SentPassword::new(password))
     }
 
     pub(super) fn account_password(password: &Secret) -> Self {
-        Self::OwnPassword(Arc::new(password::prepare(password)))
+        Self::OwnPassword(SentPassword::new(password))
     }
 
     /// The password itself, if the client has sent it.
-    pub(super) fn password(&self) -> Option<&Arc<Secret>> {
+    pub(super) fn password(&self) -> Option<&Arc<SentPassword>> {
         match self {
             Self::AnyPassword(password) | Self::OwnPassword(password) => Some(password),
             Self::Scram(_) => None,
@@ -49,12 +67,14 @@ impl Proof {
         match self {
             Self::OwnPassword(_) => None,
             Self::AnyPassword(password) => Some(VerifiedProof {
-                app_password: Some(app_password::find(&record.app_passwords, password)?),
+                app_password: Some(app_password::find(&record.app_passwords, &password.prepared)?),
                 ..VerifiedProof::default()
             }),
             Self::Scram(proof) => {
                 let apps = record.app_passwords.iter().map(|app| (Some(app.id), &app.credentials));
-                let mut candidates = [(None, &record.credentials)].into_iter().chain(apps);
+                // The old server cannot check a SCRAM proof.
+                let main = (!decides_password(record)).then_some((None, &record.credentials));
+                let mut candidates = main.into_iter().chain(apps);
                 candidates.find_map(|(app_password, credentials)| {
                     let signature = proof.check(credentials)?;
                     Some(VerifiedProof {
@@ -73,7 +93,7 @@ impl Hash for Proof {
     fn hash<H: Hasher>(&self, state: &mut H) {
         std::mem::discriminant(self).hash(state);
         match self {
-            Self::AnyPassword(password) | Self::OwnPassword(password) => password.expose().hash(state),
+            Self::AnyPassword(password) | Self::OwnPassword(password) => password.sent.expose().hash(state),
             Self::Scram(proof) => proof.hash(state),
         }
     }

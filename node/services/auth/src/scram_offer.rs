@@ -1,12 +1,13 @@
 //! Whether SCRAM may be offered: only while every active account has keys for it (incident i20).
 //!
 //! From [`Level::APP_PASSWORDS`] on, every release creates such keys with each password. So a node reads all accounts once, and
-//! then tracks only those that lacked keys. A connection reads one flag.
+//! then tracks only those that lacked keys or have changed: an import or a migration brings accounts without keys. A connection reads
+//! one flag.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use cluster_directory::{AccountSummary, Directory, Read, Unavailable};
+use cluster_directory::{Account, AccountSummary, Directory, Read, Stage, Unavailable};
 use mail_model::{AccountId, Level};
 
 use super::scram::{Salt, lacks_keys};
@@ -60,12 +61,18 @@ impl ScramOffer {
     }
 }
 
+/// Whether the account has a password without keys. One that migrates may have such a password at the old server.
+fn cannot_use_scram(account: &Account) -> bool {
+    let is_migrating = account.stage.is_some_and(|stage| stage != Stage::Importing);
+    lacks_keys(&account.credentials) || is_migrating
+}
+
 /// Whether an account in `lacking` may log in and still lacks keys. Removes visited accounts that now have keys or no longer
 /// exist.
 async fn any_active_lacks_keys(directory: &Directory, lacking: &mut Vec<AccountId>) -> Result<bool, Unavailable> {
     for index in (0..lacking.len()).rev() {
         let account = directory.account(lacking[index], Read::Local).await?;
-        match account.filter(|account| lacks_keys(&account.credentials)) {
+        match account.filter(cannot_use_scram) {
             Some(account) if account.allows_sessions(node_base::clock::now_ms()) => return Ok(true),
             Some(_) => {}
             None => {
@@ -99,7 +106,7 @@ pub async fn without_scram(
     let mut found = Vec::new();
     for summary in page.rows {
         let account = directory.account(summary.account, Read::Local).await?;
-        if account.is_some_and(|account| lacks_keys(&account.credentials)) {
+        if account.as_ref().is_some_and(cannot_use_scram) {
             found.push(summary);
         }
     }

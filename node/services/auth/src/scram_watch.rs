@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use cluster_directory::Directory;
+use cluster_directory::{AccessUpdate, Directory};
 use node_base::worker::Worker;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 use crate::Authenticator;
 use crate::limits::{SCRAM_CHECK_INTERVAL, SCRAM_STARTUP_CHECK_INTERVAL};
@@ -19,11 +19,19 @@ impl Worker for ScramWatch {
 
     async fn work(&self) {
         let (offer, directory, mut lacking) = (&self.0.scram, &self.1, None);
+        let mut feed = directory.subscribe_access();
         while offer.refresh(directory, &mut lacking).await != Ok(true) {
             sleep(SCRAM_STARTUP_CHECK_INTERVAL).await;
         }
         loop {
-            sleep(SCRAM_CHECK_INTERVAL).await;
+            match (timeout(SCRAM_CHECK_INTERVAL, feed.next()).await, &mut lacking) {
+                (Ok(None), _) => return,
+                (Ok(Some(AccessUpdate::Account(account))), Some(lacking)) if !lacking.contains(&account) => {
+                    lacking.push(account)
+                }
+                (Ok(Some(AccessUpdate::RecheckAll)), _) => lacking = None,
+                _ => {}
+            }
             if let Err(error) = offer.refresh(directory, &mut lacking).await {
                 tracing::debug!(%error, "failed to check whether SCRAM can be offered, will retry");
             }

@@ -30,7 +30,7 @@ pub use self::restore::{Job, LiveArchive, Restores};
 pub use self::schedule::{BackupScheduler, next_run_ms};
 pub use self::seed::Seeder;
 pub use self::survey::survey;
-pub use self::target::{Target, configured_destination, load_wrapping_keys};
+pub use self::target::{Target, configured_destination};
 pub use self::worker::BackupWorker;
 
 /// The latest state of the backup that this node has seen.

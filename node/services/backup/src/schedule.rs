@@ -15,7 +15,7 @@ use replication::GroupClient;
 use tokio::time::sleep;
 
 use super::limits::BACKUP_SCHEDULE_INTERVAL;
-use super::{BackupStatus, Target, load_wrapping_keys};
+use super::{BackupStatus, Target};
 
 /// Starts scheduled backup runs and rewraps the backup's secrets.
 pub struct BackupScheduler {
@@ -59,7 +59,7 @@ impl BackupScheduler {
             directory.change(BeginBackupRun { after_ms }).await?;
         }
         // Rewrap promptly, because the cluster retains only a few former wrapping keys.
-        let wrapping_keys = load_wrapping_keys(&self.local, directory, Read::Local).await?;
+        let wrapping_keys = self.local.wrapping_keys(directory, Read::Local).await?;
         if !wrapping_keys.is_wrapped_by_current(&destination.wrapped_secrets) {
             let command = SetBackupDestination {
                 previous: Some(destination.clone()),

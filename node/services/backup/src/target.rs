@@ -5,7 +5,7 @@ use std::sync::Arc;
 use anyhow::Context;
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Destination, SealingKey, Writer};
-use cluster_directory::{BackupDestination, Directory, Read, SecretName};
+use cluster_directory::{BackupDestination, Directory, Read};
 use mail_model::Level;
 use membership::context::NodeContext;
 use membership::keys::WrappingKeys;
@@ -72,17 +72,6 @@ impl Target {
     }
 }
 
-/// The keys that wrap the secrets of the backup.
-pub async fn load_wrapping_keys(
-    local: &NodeContext,
-    directory: &Directory,
-    read: Read,
-) -> anyhow::Result<WrappingKeys> {
-    let secret = directory.keyring(SecretName::CertificateKeys, read).await?.secret;
-    let opened = secret.and_then(|secret| WrappingKeys::open(&secret, local.plan.cluster, &local.key));
-    opened.context("this node does not have the secrets of the cluster yet")
-}
-
 /// Returns the configured backup destination, if any.
 pub async fn configured_destination(
     local: &NodeContext,
@@ -94,6 +83,6 @@ pub async fn configured_destination(
     let Some(destination) = directory.backup(Read::Fresh).await?.backup.destination else {
         return Ok(None);
     };
-    let target = Target::open(&destination, &load_wrapping_keys(local, directory, Read::Fresh).await?)?;
+    let target = Target::open(&destination, &local.wrapping_keys(directory, Read::Fresh).await?)?;
     Ok(Some((target.address, target.credential)))
 }

@@ -27,7 +27,7 @@ use super::limits::{
 };
 use super::readback::Readback;
 use super::report::without_absent_nodes;
-use super::{BackupStatus, Target, load_wrapping_keys};
+use super::{BackupStatus, Target};
 
 /// The backup worker of a node.
 pub struct BackupWorker(pub Arc<NodeContext>, pub Directory, pub BackupStatus);
@@ -116,7 +116,7 @@ impl BackupWorker {
                 .as_ref()
                 .is_none_or(|(_, job_context)| job_context.target.is_err())
         }) {
-            let keys_result = load_wrapping_keys(local, directory, Read::Local).await;
+            let keys_result = local.wrapping_keys(directory, Read::Local).await;
             let target = keys_result.and_then(|wrappers| Target::open(destination, &wrappers));
             let job_context = JobContext {
                 local: local.clone(),

@@ -86,6 +86,12 @@ impl RelayPolicy {
         self.0.node.filter(|_| can_send)
     }
 
+    /// Whether a smarthost lists this domain.
+    pub fn has_route_for(&self, domain: &Domain) -> bool {
+        let mut smarthosts = self.0.config.iter().flat_map(|config| &config.smarthosts);
+        smarthosts.any(|smarthost| smarthost.domains.contains(domain))
+    }
+
     /// The rate limit from the cluster file.
     pub(super) fn rate_limit(&self) -> Allowance {
         let config = self.0.config.as_ref();

@@ -53,7 +53,7 @@ impl Session {
                 self.in_progress = InProgress::Exchange(tag.clone(), exchange);
                 Ok(None)
             }
-            Outcome::Ended(login_result) => self.finish_login(login_result).map(Some),
+            Outcome::Ended(login_result) => self.finish_login(login_result).await.map(Some),
             Outcome::Malformed(error) => Err(Failure::no(Code::AuthenticationFailed, error.to_string())),
         }
     }

@@ -11,6 +11,7 @@ use imap_wire::response::{self, Code};
 use imap_wire::{Command, Event, Numbering, Rejected, Tag};
 use mail_model::NumberRanges;
 use mail_session::channel::ChannelEvent;
+use mail_session::proxy::relay;
 use mailstore::front::Freshness;
 use net::budget::ReachedLimit;
 use tokio::time::{Instant, sleep_until};
@@ -57,6 +58,10 @@ impl Session {
         while let Some(event) = self.machine.poll() {
             self.channel.check()?;
             self.on_event(event).await?;
+            if let Some(upstream) = self.upstream.take() {
+                Box::pin(relay(&mut self.channel, *upstream, self.machine.take_unread_input())).await;
+                return Err(End::Silent);
+            }
             self.renew_deadline();
             self.channel.flush_if_full().await?;
         }

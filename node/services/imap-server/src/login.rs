@@ -1,6 +1,6 @@
 //! LOGIN (RFC 3501, section 6.2.3), and the steps that it shares with AUTHENTICATE. The response codes follow RFC 5530.
 
-use auth::LoginError;
+use auth::{LoginError, MailProtocol};
 use imap_wire::SessionState;
 use imap_wire::command::Login;
 use imap_wire::response::Code;
@@ -21,7 +21,7 @@ impl Session {
             password: command.password,
         };
         let login_result = self.login_client().log_in(&credentials).await;
-        self.finish_login(login_result)
+        self.finish_login(login_result).await
     }
 
     pub(super) fn login_client(&self) -> LoginClient<'_> {
@@ -42,9 +42,16 @@ impl Session {
     }
 
     /// Enters the authenticated state, or returns the reason for the refusal.
-    pub(super) fn finish_login(&mut self, login_result: Result<Admitted, LoginError>) -> CommandResult {
-        let (user, access_pass) = login_result.map_err(|error| self.login_failed(&error))?;
+    pub(super) async fn finish_login(&mut self, login_result: Result<Admitted, LoginError>) -> CommandResult {
+        let admitted = login_result.map_err(|error| self.login_failed(&error))?;
+        let located = Box::pin(self.login_client().locate_mail(&admitted, MailProtocol::Imap)).await;
+        let (upstream, (user, access_pass)) = (located.map_err(|error| self.login_failed(&error))?, admitted);
         self.channel.admit(access_pass);
+        if let Some(session) = upstream {
+            let names = proxied_capabilities(&session.upstream.capabilities);
+            self.upstream = Some(Box::new(session));
+            return Ok(Done::with_code(DoneCode::ProxiedCapability(names), "logged in"));
+        }
         self.account = Some(self.context.store.account(user.account, user.group));
         self.machine.set_state(SessionState::Authenticated);
         Ok(Done::with_code(DoneCode::Capability(self.capabilities()), "logged in"))
@@ -70,4 +77,15 @@ impl Session {
             _ => Failure::no(code, error.to_string()),
         }
     }
+}
+
+/// Omits the capabilities for logging in, and anything that could end the response code.
+fn proxied_capabilities(capabilities: &[String]) -> String {
+    let is_shown = |name: &&str| {
+        let upper = name.to_ascii_uppercase();
+        let is_for_login =
+            upper.starts_with("AUTH=") || ["STARTTLS", "LOGINDISABLED", "UNAUTHENTICATE"].contains(&&*upper);
+        !is_for_login && name.bytes().all(|byte| byte.is_ascii_graphic() && byte != b']')
+    };
+    Vec::from_iter(capabilities.iter().map(String::as_str).filter(is_shown)).join(" ")
 }

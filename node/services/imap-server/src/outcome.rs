@@ -25,6 +25,7 @@ pub(super) enum DoneCode {
     ReadWrite,
     ExpungeIssued,
     Capability(Capabilities),
+    ProxiedCapability(String),
     AppendUid(UidValidity, Vec<Uid>),
     CopyUid(CopyUid),
     Downgraded(Vec<Uid>),
@@ -56,8 +57,8 @@ impl Done {
 }
 
 impl DoneCode {
-    /// Returns the UIDs that the command added to the mailbox with this UIDVALIDITY, ascending. UIDVALIDITY is unique within an
-    /// account.
+    /// Returns the UIDs that the command added to the mailbox with this UIDVALIDITY, ascending. Only imported mailboxes may
+    /// share a UIDVALIDITY.
     pub(super) fn uids_added_to(&self, mailbox: UidValidity) -> &[Uid] {
         match self {
             Self::AppendUid(validity, uids) if *validity == mailbox => uids,
@@ -74,6 +75,7 @@ impl DoneCode {
             Self::ReadWrite => Code::ReadWrite,
             Self::ExpungeIssued => Code::ExpungeIssued,
             Self::Capability(capabilities) => Code::Capability(*capabilities),
+            Self::ProxiedCapability(names) => Code::ProxiedCapability(names),
             Self::AppendUid(validity, uids) => Code::AppendUid(*validity, uids),
             Self::CopyUid(copy) => copy.code(),
             Self::Downgraded(uids) => Code::Downgraded(uids),

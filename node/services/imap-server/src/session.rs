@@ -44,6 +44,8 @@ pub(super) struct Session {
     pub(super) context: Arc<ImapContext>,
     /// The authenticated account, after login.
     pub(super) account: Option<Account>,
+    /// Set instead of `account` by the login of an account that is still on the old server.
+    pub(super) upstream: Option<Box<mail_session::proxy::ProxiedSession>>,
     /// Boxed, because a session's future stores the session twice.
     pub(super) selected: Option<Box<Selected>>,
     pub(super) in_progress: InProgress,
@@ -87,6 +89,7 @@ impl Session {
             machine: ImapServer::new(append_limit),
             context,
             account: None,
+            upstream: None,
             selected: None,
             in_progress: InProgress::Nothing,
             tracking: ChangeTracking::Off,

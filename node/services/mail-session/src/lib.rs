@@ -7,6 +7,7 @@ mod context;
 pub mod deflate;
 pub mod limits;
 pub mod login;
+pub mod proxy;
 pub mod pump;
 pub mod sasl;
 

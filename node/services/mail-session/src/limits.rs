@@ -37,9 +37,19 @@ pub const DEFLATE_PLAIN_BYTES_MAX: usize = 256;
 const _: () = assert!(READ_BYTES_QUIET < READ_BYTES_BUSY && OUTPUT_RETAINED_BYTES_MAX < OUTPUT_BYTES);
 const _: () = assert!(WRITE_TIMEOUT.as_secs() < CONNECTION_LIFETIME_MAX.as_secs());
 
+/// Longest time that a login waits for its account's switch from the old server.
+pub const SWITCH_WAIT_MAX: Duration = Duration::from_secs(15);
+
+/// How often that login checks whether the switch is complete.
+pub const SWITCH_POLL_INTERVAL: Duration = Duration::from_millis(200);
+
+/// A session that is passed to the old server ends after this time without traffic. The server's own timeout is shorter.
+pub const PROXY_IDLE_TIMEOUT: Duration = Duration::from_secs(3_600);
+
 mail_model::limits_table!("node: smtp and pop3":
     OUTPUT_BYTES, OUTPUT_RETAINED_BYTES_MAX as "OUTPUT_KEEP_BYTES", WRITE_BYTES, WRITE_TIMEOUT as "WRITE_WITHIN",
     READ_BYTES_QUIET, READ_BYTES_BUSY, START_TLS_TIMEOUT as "START_TLS_WITHIN", CLOSE_TIMEOUT as "CLOSE_WITHIN",
     CONNECTION_LIFETIME_MAX as "CONNECTION_WITHIN", TOP_BYTES, LOCK_RELEASE_TIMEOUT as "RELEASE_WITHIN", DEFLATE_LEVEL,
     DEFLATE_PLAIN_BYTES_MAX,
+    SWITCH_WAIT_MAX, SWITCH_POLL_INTERVAL, PROXY_IDLE_TIMEOUT,
 );

@@ -6,6 +6,7 @@ use std::time::Instant;
 
 use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow, ShelfRow};
 use cluster_config::{BootstrapPlan, ClusterConfig};
+use cluster_directory::{Directory, Read, SecretName};
 use mail_model::{Level, NodeId, ShelfId, is_majority};
 use node_base::events::{AllowedLevel, Journal};
 use node_base::names::Names;
@@ -15,7 +16,7 @@ use replication::{ClockStatus, Health, ReplicaStatus};
 use shelf::SharedPool;
 use tokio::sync::watch;
 
-use crate::keys::OwnKey;
+use crate::keys::{OwnKey, WrappingKeys};
 use crate::machines::Machines;
 use crate::shelves::{ShelfHandle, Shelves};
 use crate::upkeep::DirectoryView;
@@ -62,6 +63,13 @@ pub struct NodeContext {
 }
 
 impl NodeContext {
+    /// The keys that wrap the secrets in the directory, such as those of the backup.
+    pub async fn wrapping_keys(&self, directory: &Directory, read: Read) -> anyhow::Result<WrappingKeys> {
+        let secret = directory.keyring(SecretName::CertificateKeys, read).await?.secret;
+        let opened = secret.and_then(|secret| WrappingKeys::open(&secret, self.plan.cluster, &self.key));
+        opened.ok_or_else(|| anyhow::anyhow!("this node does not have the secrets of the cluster yet"))
+    }
+
     /// The cluster file with the nodes that the cluster has now.
     pub fn cluster(&self) -> ClusterConfig {
         self.machines.current().complete_config(&self.config)

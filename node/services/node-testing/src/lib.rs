@@ -183,6 +183,12 @@ pub async fn node_at_persons_level(accounts: usize) -> TestNode {
     node_at_level(level, relay_policy(), Dkim::default(), None, accounts).await
 }
 
+/// Like [`node_with_outbound`], at the level that imports mail with its numbers.
+pub async fn node_at_import_level(accounts: usize) -> TestNode {
+    let level = cluster_directory::testing::mark(Level::IMPORT.0);
+    node_at_level(level, relay_policy(), Dkim::default(), None, accounts).await
+}
+
 /// Like [`node_with_outbound`], with DKIM keys.
 pub async fn node_with_dkim(dkim: Dkim, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::OUTBOUND_MAIL.0);

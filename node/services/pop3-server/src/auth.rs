@@ -1,8 +1,9 @@
 //! USER, PASS and AUTH (RFC 1939 7, RFC 5034). A login locks the maildrop, unless another session holds the lock.
 
-use auth::{LoginError, Pass};
+use auth::{LoggedIn, LoginError, MailProtocol};
 use mail_model::PlainCredentials;
 use mail_session::login::{Admitted, LoginClient};
+use mail_session::proxy::relay;
 use mail_session::sasl::Outcome;
 use mailstore::{Rejection, StoreError};
 use pop3_wire::{Machine, Maildrop, Refusal, SaslStep};
@@ -43,8 +44,24 @@ impl Session {
     }
 
     async fn finish_login(&mut self, login_result: Result<Admitted, LoginError>) -> Result<(), End> {
-        match self.open_maildrop(login_result).await {
-            Ok((locked, listing, pass)) => {
+        let locating = async {
+            let admitted = login_result?;
+            let upstream = Box::pin(self.login_client().locate_mail(&admitted, MailProtocol::Pop3)).await?;
+            Ok((admitted, upstream))
+        };
+        let ((user, pass), upstream) = match locating.await {
+            Ok(located) => located,
+            Err(error) => return Ok(self.pump.machine.refuse(login_refusal(&error))?),
+        };
+        if let Some(upstream) = upstream {
+            self.pump.channel.admit(pass);
+            let input = self.pump.machine.log_in_to_proxy()?;
+            self.pump.buffer_output().await?;
+            Box::pin(relay(&mut self.pump.channel, upstream, input)).await;
+            return Err(End);
+        }
+        match self.open_maildrop(&user).await {
+            Ok((locked, listing)) => {
                 self.maildrop = Some(locked);
                 self.pump.channel.admit(pass);
                 Ok(self.pump.machine.log_in(listing)?)
@@ -53,33 +70,33 @@ impl Session {
         }
     }
 
-    async fn open_maildrop(
-        &self,
-        login_result: Result<Admitted, LoginError>,
-    ) -> Result<(LockedMaildrop, Maildrop, Pass), Refusal> {
-        let (user, pass) = login_result.map_err(|error| match error {
-            LoginError::TooManyConnections => Refusal::TooManyConnections,
-            LoginError::Denied => Refusal::Credentials,
-            LoginError::BadToken(_) => Refusal::Token,
-            LoginError::BadBinding => Refusal::Binding,
-            LoginError::Disabled => Refusal::AccountDisabled,
-            LoginError::MustChangePassword => Refusal::MustChangePassword,
-            LoginError::NotReady
-            | LoginError::Busy
-            | LoginError::Stopped
-            | LoginError::NoIssuerKeys
-            | LoginError::Unavailable(_) => Refusal::Temporary,
-        })?;
+    async fn open_maildrop(&self, user: &LoggedIn) -> Result<(LockedMaildrop, Maildrop), Refusal> {
         let account = self.context.store.account(user.account, user.group);
         let locked = LockedMaildrop::open(account).await.map_err(|error| refusal(&error))?;
         match list(&locked) {
-            Ok(listing) => Ok((locked, listing, pass)),
+            Ok(listing) => Ok((locked, listing)),
             Err(error) => {
                 tracing::error!(account = %locked.account.id(), %error, "failed to list a maildrop");
                 locked.release().await;
                 Err(Refusal::Temporary)
             }
         }
+    }
+}
+
+fn login_refusal(error: &LoginError) -> Refusal {
+    match error {
+        LoginError::TooManyConnections => Refusal::TooManyConnections,
+        LoginError::Denied => Refusal::Credentials,
+        LoginError::BadToken(_) => Refusal::Token,
+        LoginError::BadBinding => Refusal::Binding,
+        LoginError::Disabled => Refusal::AccountDisabled,
+        LoginError::MustChangePassword => Refusal::MustChangePassword,
+        LoginError::NotReady
+        | LoginError::Busy
+        | LoginError::Stopped
+        | LoginError::NoIssuerKeys
+        | LoginError::Unavailable(_) => Refusal::Temporary,
     }
 }
 

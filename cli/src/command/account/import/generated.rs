@@ -11,14 +11,12 @@ use std::path::Path;
 
 use anyhow::Context;
 use cluster_config::admin::{ImportRow, Password};
-use rand::RngExt;
+use cluster_config::{generate_password, is_generated_password};
 
 use crate::limits::GENERATED_PASSWORD_GROUPS;
 use crate::sheet::{self, unescape_formula};
 
 const HEADINGS: &str = "address,password\r\n";
-/// Omits `l`, which people read as `1` or `I`.
-const LETTERS: &[u8] = b"abcdefghijkmnopqrstuvwxyz";
 
 /// Gives each row a password, and saves the new ones in `path`. Returns how many were there already.
 pub(super) fn assign_passwords<'r>(
@@ -43,7 +41,7 @@ pub(super) fn assign_passwords<'r>(
     let mut new_lines = Vec::new();
     for row in rows {
         let password = known.remove(&row.address).unwrap_or_else(|| {
-            let password = generate();
+            let password = generate_password(GENERATED_PASSWORD_GROUPS);
             new_lines.push(vec![row.address.clone(), password.clone()]);
             password
         });
@@ -64,20 +62,13 @@ pub(super) fn assign_passwords<'r>(
 
 /// Returns the password of each address, or `None` if the text has anything else than generated passwords.
 fn parse(text: &str) -> Option<HashMap<String, String>> {
-    let is_group = |group: &str| group.len() == 4 && group.bytes().all(|letter| LETTERS.contains(&letter));
     let entry = |record: csv::Result<csv::StringRecord>| {
         let record = record.ok()?;
         let (address, password) = (record.get(0)?, record.get(1)?);
-        let is_generated = password.split('-').map(is_group).eq([true; GENERATED_PASSWORD_GROUPS]);
+        let is_generated = is_generated_password(password, GENERATED_PASSWORD_GROUPS);
         is_generated.then(|| (unescape_formula(address), password.to_owned()))
     };
     csv::Reader::from_reader(text.as_bytes()).records().map(entry).collect()
-}
-
-fn generate() -> String {
-    let mut random = rand::rng();
-    let mut group = || String::from_iter([(); 4].map(|()| char::from(LETTERS[random.random_range(..LETTERS.len())])));
-    [(); GENERATED_PASSWORD_GROUPS].map(|()| group()).join("-")
 }
 
 #[cfg(test)]

@@ -30,9 +30,9 @@ use crate::sheet;
 
 /// Create and update accounts from a CSV or TSV file with headings
 ///
-/// Only the column address is required. The others, in any order: name, given name, surname, uid, uuid, password, quota (5G, none
-/// or default), aliases, forward to, keep copy, end date, locked, disabled. Separate several addresses in a cell by blanks. An empty
-/// cell changes nothing; none clears a forwarding or an end date.
+/// Only the column address is required. The others, in any order: name, given name, surname, uid, uuid, password, password hash,
+/// quota (5G, none or default), aliases, forward to, keep copy, end date, locked, disabled. Separate several addresses in a cell by
+/// blanks. An empty cell changes nothing; none clears a forwarding or an end date.
 ///
 /// An import never replaces a password and never removes an account or an alias, so it can be repeated.
 #[derive(clap::Args)]
@@ -168,6 +168,13 @@ fn check(global: &Global, client: &AdminClient, mut table: Table) -> anyhow::Res
                     "the forwarding target {target} is neither in the cluster nor in this file"
                 ));
             }
+            // An older node ignores the field.
+            if entry.row.password_hash.is_some()
+                && !plan.had_password
+                && !plan.changes.iter().any(|name| name == "password")
+            {
+                return Err("password hashes need release 0.14.0 on every node".to_owned());
+            }
             let new_password = entry.row.password.as_ref().filter(|_| !plan.had_password);
             match new_password.and_then(|password| password_weakness(&password.0, &entry.row.address)) {
                 Some(weakness) if client.config().refuse_weak_passwords => {
@@ -199,7 +206,10 @@ fn settle_passwords(import: &Import, planned: &mut [Planned]) -> anyhow::Result<
     let (mut lacking, mut ignored) = (Vec::new(), 0);
     for (entry, plan) in planned {
         entry.row.settings.must_change = import.must_change_password.then_some(true);
-        match (&entry.row.password, plan.had_password) {
+        match (
+            entry.row.password.as_ref().or(entry.row.password_hash.as_ref()),
+            plan.had_password,
+        ) {
             (Some(_), true) => ignored += 1,
             (None, false) => lacking.push((&mut entry.row, plan)),
             _ => {}

@@ -156,6 +156,7 @@ fn parse_row(columns: &[Option<Column>], row: &Row, date_order: Option<DateOrder
             Column::Uid => settings.uid = Some(cell),
             Column::Uuid => settings.uuid = Some(cell),
             Column::Password => account.password = Some(parse_password(raw)?),
+            Column::PasswordHash => account.password_hash = Some(Password(raw.clone())),
             Column::Quota(unit) => account.quota = Some(parse_quota(&cell, unit)?),
             Column::Aliases => account.aliases = parse_addresses("alias", &cell)?,
             Column::ForwardTo => {
@@ -171,6 +172,9 @@ fn parse_row(columns: &[Option<Column>], row: &Row, date_order: Option<DateOrder
     }
     if let Some(forwarding) = &mut account.forwarding {
         forwarding.keeps_copy = keeps_copy;
+    }
+    if account.password.is_some() && account.password_hash.is_some() {
+        return Err("it has both a password and a password hash".to_owned());
     }
     match account.address.is_empty() {
         true => Err("it has no address".to_owned()),
@@ -229,7 +233,7 @@ fn parse_password(cell: &str) -> Result<Password, String> {
     let problem = if is_scientific || ["#NAME?", "#VALUE!", "Err:501", "Err:509"].contains(&cell) {
         "was changed by a spreadsheet program; format the column as text, and enter it again"
     } else if is_hash.iter().any(|prefix| cell.starts_with(prefix)) {
-        "is a hash; only passwords in clear text can be imported"
+        "is a hash; put it in a column \"password hash\""
     } else if cell.contains(char::is_control) {
         "contains a line break or a control character"
     } else if cell.len() > SASL_TEXT_BYTES_MAX {
@@ -295,6 +299,7 @@ mod tests {
                 ..AccountSettings::default()
             },
             password: Some(Password("long secret".to_owned())),
+            password_hash: None,
             quota: Some(QuotaSetting { bytes: Some(2 << 30) }),
             aliases: vec!["i@a.org".to_owned(), "n@a.org".to_owned()],
             forwarding: Some(Forwarding {

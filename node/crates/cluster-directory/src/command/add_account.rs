@@ -72,6 +72,7 @@ impl AddAccount {
             app_passwords: Vec::new(),
             login_rules: LoginRules::default(),
             last_login_ms: None,
+            stage: None,
         }
     }
 

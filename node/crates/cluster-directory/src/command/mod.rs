@@ -52,6 +52,7 @@ mod set_seats;
 mod set_secret;
 mod set_send_as;
 mod steer_rebalance;
+mod transfer;
 mod update_account;
 
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark, ReplicaId};
@@ -110,6 +111,7 @@ pub use set_seats::SetSeats;
 pub use set_secret::SetSecret;
 pub use set_send_as::SetSendAs;
 pub use steer_rebalance::SteerRebalance;
+pub use transfer::{ChangeTransfer, SetOldServer, TransferReport, TransferStep};
 pub use update_account::{FirstPassword, LoginChange, UpdateAccount};
 
 use super::key;
@@ -269,6 +271,10 @@ pub enum DirectoryCommand {
     RecordLogins(#[n(0)] RecordLogins),
     #[n(122)]
     SetMoved(#[n(0)] SetMoved),
+    #[n(130)]
+    ChangeTransfer(#[n(0)] ChangeTransfer),
+    #[n(131)]
+    SetOldServer(#[n(0)] SetOldServer),
 }
 
 /// The result of a command.
@@ -363,6 +369,7 @@ impl DirectoryCommand {
             {
                 Level::FORWARDING
             }
+            Self::ChangeTransfer(_) | Self::SetOldServer(_) => Level::IMPORT,
             Self::UpdateAccount(_) | Self::RecordLogins(_) | Self::SetMoved(_) => Level::PERSONS,
             Self::SetPolicy(command) if command.sets_folder_expiry() => Level::PERSONS,
             Self::SetPolicy(command) if command.needs_forwarding() => Level::FORWARDING,
@@ -460,6 +467,8 @@ impl DirectoryCommand {
             Self::UpdateAccount(command) => command.apply(txn, applied),
             Self::RecordLogins(command) => command.apply(txn, applied),
             Self::SetMoved(command) => command.apply(txn),
+            Self::ChangeTransfer(command) => command.apply(txn, applied),
+            Self::SetOldServer(command) => command.apply(txn),
         }
     }
 }
@@ -546,7 +555,9 @@ into_command!(
     CountListHits,
     UpdateAccount,
     RecordLogins,
-    SetMoved
+    SetMoved,
+    ChangeTransfer,
+    SetOldServer
 );
 
 /// Returns the cluster record, or rejects the command if the cluster is not bootstrapped yet.

@@ -5,7 +5,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, existing_account, outbound};
+use super::{ChangeReply, existing_account, outbound, transfer};
 use crate::access;
 use crate::key;
 use crate::record::{RemovedAccount, Target};
@@ -40,6 +40,7 @@ impl RemoveAccount {
             txn.delete(key::send_as_state(self.account));
         }
         outbound::delete_settings(txn, self.account)?;
+        transfer::delete_transfer(txn, self.account, &record);
         let tombstone = RemovedAccount {
             group: record.group,
             address: record.primary().cloned(),

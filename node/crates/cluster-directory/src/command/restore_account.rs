@@ -43,6 +43,7 @@ impl RestoreAccount {
             app_passwords: Vec::new(),
             login_rules: LoginRules::default(),
             last_login_ms: None,
+            stage: None,
         };
         if let Some(mut group) = rows::group(txn, record.group)? {
             group.accounts = group.accounts.saturating_add(1);

@@ -4,7 +4,7 @@ use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
 
-use crate::record::{AccountState, AppPassword, Credential, LoginRules};
+use crate::record::{AccountState, AppPassword, Credential, LoginRules, Stage};
 use crate::rows::{self, Rows};
 
 /// The data needed to authenticate a user.
@@ -37,6 +37,9 @@ pub struct LoginRecord {
     /// Restrictions on logging in. Check them only after the password has been verified.
     #[cbor(n(8), skip_if = "LoginRules::is_default")]
     pub login_rules: LoginRules,
+    /// See [`Account::stage`](crate::Account::stage).
+    #[n(9)]
+    pub stage: Option<Stage>,
 }
 
 /// The result of looking up a login name.
@@ -78,6 +81,7 @@ pub(super) fn login(rows: &dyn Rows, name: &str) -> Result<LoginReply, ShelfErro
         credential_version: account.credential_version,
         app_passwords: account.app_passwords,
         login_rules: account.login_rules,
+        stage: account.stage,
     }))
 }
 

@@ -13,6 +13,7 @@ mod login;
 mod owner;
 mod resolve;
 mod topology;
+mod transfers;
 
 use mail_model::{AccountId, Address, Domain, Level};
 use minicbor::{Decode, Encode};
@@ -34,6 +35,7 @@ pub use resolve::{Forward, Recipient, Route};
 pub(super) use resolve::{Reachability, Resolution, check_reachability};
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
+pub use transfers::TransferSummary;
 
 use super::record::{
     self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, RuleName, SecretName,
@@ -162,6 +164,12 @@ pub(super) enum Request {
     /// Lists the moved addresses after this one. From level 12 on.
     #[n(121)]
     Moved(#[n(0)] Option<Address>),
+    /// Lists the imports and migrations after this account, at most so many. From level 13 on.
+    #[n(130)]
+    Transfers(#[n(0)] Option<AccountId>, #[n(1)] u32),
+    /// From level 13 on.
+    #[n(131)]
+    OldServer,
 }
 
 /// A reply, with one variant per kind of query.
@@ -227,6 +235,10 @@ pub(super) enum Reply {
     Owner(#[n(0)] Option<Owner>),
     #[n(121)]
     Moved(#[n(0)] Page<(Address, Address)>),
+    #[n(130)]
+    Transfers(#[n(0)] Page<TransferSummary>),
+    #[n(131)]
+    OldServer(#[n(0)] Option<record::OldServer>),
 }
 
 /// Answers an encoded request with an encoded reply.
@@ -265,6 +277,8 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::ListRules(selector, after) => Reply::ListRules(lists::rules(view, *selector, after.as_ref())?),
         Request::Owner(identifier) => Reply::Owner(owner::owner(view, identifier)?),
         Request::Moved(after) => Reply::Moved(listing::moved(view, after.as_ref())?),
+        Request::Transfers(after, limit) => Reply::Transfers(transfers::list(view, *after, *limit)?),
+        Request::OldServer => Reply::OldServer(rows::old_server(view)?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),

@@ -6,7 +6,7 @@
 //! Invariants
 //! - Expansion terminates: every target is visited once, and depth, rows and recipients are limited.
 //! - An account gets a message once, however many paths lead to it.
-//! - No recipient is dropped silently. If an account is being created, or a limit is reached, the whole address is deferred. Only
+//! - No recipient is dropped silently. If an account is being created or imported, or a limit is reached, the whole address is deferred. Only
 //!   disabled accounts are skipped, and only if another recipient remains.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,7 +18,7 @@ use replication::{KeyRange, ShelfError};
 use super::forwarders::{Forwarder, Paths};
 use crate::key;
 use crate::limits::{EXPANSION_DEPTH_MAX, EXPANSION_RECIPIENTS_MAX, EXPANSION_ROWS_MAX};
-use crate::record::{Account, AccountState, Target};
+use crate::record::{Account, AccountState, Stage, Target};
 use crate::rows::{self, Rows};
 
 /// The local part that every domain must accept (RFC 5321 4.5.1).
@@ -64,6 +64,9 @@ pub struct Forward {
     /// The local part of `to` as an administrator wrote it, if that spelling has capitals.
     #[n(3)]
     cased_local_part: Option<String>,
+    /// Set if `to` is the address of this account, which is still on the old server. From [`Level::IMPORT`] on.
+    #[n(4)]
+    pub migrating: Option<AccountId>,
 }
 
 impl Forward {
@@ -284,19 +287,25 @@ fn exists(rows: &dyn Rows, address: &Address) -> Result<bool, ShelfError> {
 
 fn expand(rows: &dyn Rows, matched: Match) -> Result<Resolution, ShelfError> {
     let default_quota = rows::policy(rows)?.default_quota_bytes;
-    let mut recipients = Vec::new();
+    let (mut recipients, mut to_old_server) = (Vec::new(), Vec::new());
     let (mut not_ready, mut disabled) = (false, false);
     let mut walk = Traversal::from(&matched.target);
     while let Some(id) = walk.next_account(rows)? {
         let Some(account) = rows::account(rows, id)? else {
             continue;
         };
+        // The old server applies its own forwarding.
+        if account.state == AccountState::Active && account.stage.is_some_and(Stage::is_before_switch) {
+            to_old_server.extend(pass_to_old_server(id, &account, &matched));
+            continue;
+        }
         let gets_mail = account.state != AccountState::Active || walk.follow_forwarding(rows, id)?;
         if walk.paths.successors.contains_key(&Target::Account(id)) {
             walk.paths.forwarding.insert(id, account.group);
         }
         match account.state {
             _ if !gets_mail => {}
+            AccountState::Active if account.stage == Some(Stage::Importing) => not_ready = true,
             AccountState::Active if recipients.len() == EXPANSION_RECIPIENTS_MAX => {
                 return Ok(Resolution::TooManyTargets);
             }
@@ -322,8 +331,9 @@ fn expand(rows: &dyn Rows, matched: Match) -> Result<Resolution, ShelfError> {
         local_address: matched.address.clone(),
         forwarders: forwarders_of(Target::Remote(to.clone())),
         cased_local_part: walk.cased_local_parts.get(to).cloned(),
+        migrating: None,
     };
-    let remote_recipients: Vec<_> = walk.remote.iter().map(forward).collect();
+    let remote_recipients: Vec<_> = walk.remote.iter().map(forward).chain(to_old_server).collect();
     Ok(
         match (walk.exceeded_limit, not_ready, recipients.is_empty(), disabled) {
             _ if recipients.len() + remote_recipients.len() > EXPANSION_RECIPIENTS_MAX => Resolution::TooManyTargets,
@@ -338,6 +348,22 @@ fn expand(rows: &dyn Rows, matched: Match) -> Result<Resolution, ShelfError> {
             (None, false, true, false) => Resolution::NoSuchUser,
         },
     )
+}
+
+fn pass_to_old_server(id: AccountId, account: &Account, matched: &Match) -> Option<Forward> {
+    let primary = account.primary()?;
+    let with_detail = |detail| Address::of(&format!("{}+{detail}", primary.local()), primary.domain().clone()).ok();
+    Some(Forward {
+        to: matched
+            .detail
+            .as_ref()
+            .and_then(with_detail)
+            .unwrap_or_else(|| primary.clone()),
+        local_address: matched.address.clone(),
+        forwarders: Vec::new(),
+        cased_local_part: None,
+        migrating: Some(id),
+    })
 }
 
 /// A traversal of aliases and forwardings, in the order in which they list their targets.

@@ -5,6 +5,8 @@ use std::fmt;
 use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 
+use super::Stage;
+
 /// The lifecycle state of an account: Creating -> Active <-> Disabled. An account can be removed in any state, and then has a
 /// separate record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Encode, Decode)]
@@ -133,6 +135,9 @@ pub struct Account {
     /// The log timestamp of the last login that a node has recorded, in milliseconds since 1970. From level 12 on.
     #[n(9)]
     pub last_login_ms: Option<u64>,
+    /// Set while the account's mail is moving in. From level 13 on.
+    #[n(10)]
+    pub stage: Option<Stage>,
 }
 
 impl Account {
@@ -221,6 +226,7 @@ mod tests {
             app_passwords: Vec::new(),
             login_rules: LoginRules::default(),
             last_login_ms: None,
+            stage: None,
         };
         golden::check(&account, "01870302818263616e6e63622e63058182615361760907");
         let has_logged_in = Account {

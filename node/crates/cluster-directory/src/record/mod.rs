@@ -21,6 +21,7 @@ mod policy;
 mod public;
 mod sending;
 mod topology;
+mod transfer;
 
 use minicbor::{Decode, Encode};
 use replication::{ShelfError, ShelfLabel};
@@ -51,6 +52,7 @@ pub use public::{FloatingTerm, PublicEndpoints};
 pub use sending::{ForeignFrom, SendAs, SendAsState};
 pub(super) use topology::AuthorityKey;
 pub use topology::{Cluster, Group, Node, Replica, Shelf};
+pub use transfer::{CopyResult, OldServer, Stage, Transfer, TransferRequest};
 
 /// The record version that this release writes, and the only version that it reads.
 const VERSION: u8 = 1;

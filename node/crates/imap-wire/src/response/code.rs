@@ -16,6 +16,8 @@ pub enum Code<'a> {
     BadCharset,
     /// The server's capabilities.
     Capability(Capabilities),
+    /// The capabilities of the server that the session is passed to: atoms, separated by spaces.
+    ProxiedCapability(&'a str),
     /// A message could not be parsed.
     Parse,
     /// The flags that the client can change permanently.
@@ -116,7 +118,7 @@ impl Code<'_> {
         match self {
             Self::Alert => "ALERT",
             Self::BadCharset => "BADCHARSET",
-            Self::Capability(_) => "CAPABILITY",
+            Self::Capability(_) | Self::ProxiedCapability(_) => "CAPABILITY",
             Self::Parse => "PARSE",
             Self::PermanentFlags { .. } => "PERMANENTFLAGS",
             Self::ReadOnly => "READ-ONLY",
@@ -168,6 +170,7 @@ impl Code<'_> {
         match self {
             Self::BadCharset => out.put_slice(b" (US-ASCII UTF-8)"),
             Self::Capability(capabilities) => put_capabilities(out, capabilities),
+            Self::ProxiedCapability(names) => put(out, format_args!(" {names}")),
             Self::PermanentFlags {
                 flags,
                 allows_new_keywords: more,

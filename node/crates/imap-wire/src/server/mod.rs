@@ -143,6 +143,11 @@ impl ImapServer {
         self.state
     }
 
+    /// Takes the input after the last command, for a proxy that relays the rest of the session.
+    pub fn take_unread_input(&mut self) -> bytes::Bytes {
+        self.input.take(u64::MAX).unwrap_or_default()
+    }
+
     /// Sets the session state. Later commands are validated against it.
     pub fn set_state(&mut self, state: SessionState) {
         self.state = state;

@@ -7,10 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::{NodeReport, RouteFailure, ShelfRow, ShelfState, group_list};
+use cluster_config::admin::{NodeReport, RouteFailure, ShelfRow, ShelfState, StuckTransfers, group_list};
 use cluster_config::compare::{TableDigests, differing_tables};
 
 use super::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
+use crate::limits::SHELF_REASON_CHARS_MAX;
 use crate::problem::{Problem, ProblemKind as Kind};
 
 /// The problems that only the nodes' reports show.
@@ -18,6 +19,12 @@ pub(super) fn from_reports(reports: &[&NodeReport]) -> Vec<Problem> {
     let mut problems = failing_routes(reports);
     problems.extend(reports.iter().filter_map(|report| invalid_file(report)));
     problems.extend(differing_files(reports));
+    problems.extend(
+        reports
+            .iter()
+            .flat_map(|report| &report.stuck_transfers)
+            .map(stuck_transfers),
+    );
     problems
 }
 
@@ -87,7 +94,14 @@ fn node_problem(node: &NodeStatus, status: &ClusterStatus) -> Option<Problem> {
 
 fn shelf_problem(node: &str, shelf: &ShelfRow) -> Option<Problem> {
     let name = format!("{node}/{}", shelf.name);
-    let reason = shelf.reason.as_ref().map(|reason| format!(" ({reason})"));
+    let reason = shelf
+        .reason
+        .as_ref()
+        .map(|reason| match reason.char_indices().nth(SHELF_REASON_CHARS_MAX) {
+            // The rest quotes the database, and `shelf explain` has it.
+            Some((end, _)) => format!(" ({}…)", &reason[..end]),
+            None => format!(" ({reason})"),
+        });
     let (reason, explain) = (reason.unwrap_or_default(), format!("run holdfast shelf explain {name}"));
     let (kind, description, advice) = match (shelf.state, shelf.used_percent) {
         (state, _) if !state.is_in_use() => (
@@ -250,6 +264,26 @@ fn failing_routes(reports: &[&NodeReport]) -> Vec<Problem> {
         Problem::new(Kind::RouteFailing, smarthost.unwrap_or_default(), &description, advice)
     };
     failures.into_iter().map(problem).collect()
+}
+
+fn stuck_transfers(stuck: &StuckTransfers) -> Problem {
+    let accounts = match stuck.accounts {
+        0 | 1 => stuck.address.clone(),
+        count => format!("{count} accounts, such as {},", stuck.address),
+    };
+    let (subject, description, advice) = match stuck.is_import {
+        true => (
+            "import",
+            format!("the import into {accounts} was interrupted, so logins and new mail have to wait"),
+            "repeat the import, or give it up with holdfast migrate stop",
+        ),
+        false => (
+            "old server",
+            format!("copying {accounts} from the old server fails ({})", stuck.error),
+            "holdfast migrate status has the details",
+        ),
+    };
+    Problem::new(Kind::Migration, subject, &description, advice)
 }
 
 fn invalid_file(report: &NodeReport) -> Option<Problem> {

@@ -19,9 +19,11 @@ mod enqueue_outbound;
 mod ensure_account;
 mod erase_account;
 mod expunge;
+mod import;
 mod maildrop_lock;
 mod move_messages;
 mod pop3_quit;
+mod prepare_import;
 mod purge_deleted;
 mod queue;
 mod rename_mailbox;
@@ -58,9 +60,11 @@ pub use enqueue_outbound::{EnqueueOutbound, Enqueued, RemoteRecipient};
 pub use ensure_account::EnsureAccount;
 pub use erase_account::EraseAccount;
 pub use expunge::{Expunge, Expunged};
+pub use import::{FinishImport, ImportMessages, UpdateImported};
 pub use maildrop_lock::{LockMaildrop, UnlockMaildrop};
 pub use move_messages::MoveMessages;
 pub use pop3_quit::Pop3Quit;
+pub use prepare_import::{ImportTarget, PrepareImport, SourceNumbers};
 pub use purge_deleted::{PurgeDeleted, PurgeOutcome};
 pub use queue::{CompleteQueued, Enqueue, QueueEntryId, QueuedRecipient, Retry, RetryQueued};
 pub use rename_mailbox::RenameMailbox;
@@ -173,6 +177,8 @@ impl AnyCommand {
             | Self::CreateWithUses(_)
             | Self::RestoreMailbox(_)
             | Self::RestoreMessages(_)
+            | Self::PrepareImport(_)
+            | Self::ImportMessages(_)
             | Self::Enqueue(_) => true,
             // A DSN replaces the message that it reports on.
             Self::EnqueueOutbound(command) => command.envelope.originator != Originator::Cluster,
@@ -213,6 +219,8 @@ impl AnyCommand {
             | Self::ChangeOutbound(_)
             | Self::RetainUndeliverable(_)
             | Self::RemoveUndeliverable(_)
+            | Self::UpdateImported(_)
+            | Self::FinishImport(_)
             | Self::EraseAccount(_) => false,
         }
     }
@@ -267,4 +275,8 @@ commands! {
     70 Reopen
     80 RetainUndeliverable
     81 RemoveUndeliverable
+    90 PrepareImport
+    91 ImportMessages
+    92 UpdateImported
+    93 FinishImport
 }

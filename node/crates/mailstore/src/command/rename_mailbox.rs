@@ -1,9 +1,9 @@
 //! RenameMailbox: RENAME (RFC 3501, section 6.3.5; DESIGN M5, M6). A mailbox keeps its id, UIDVALIDITY and UIDs. Changing one row
 //! renames its children too. RENAME of INBOX moves its messages to a new mailbox. From level 3 on subscriptions are renamed too.
 //! From level 9 on the new mailbox gets copies of the metadata of INBOX (RFC 5464, section 4.1). A restored mailbox becomes an
-//! ordinary one.
+//! ordinary one. An imported mailbox that shares its UIDVALIDITY gets a new one.
 
-use mail_model::{AccountId, Level, MailboxName};
+use mail_model::{AccountId, DEPTH_MAX, Level, MailboxId, MailboxName};
 use minicbor::{Decode, Encode};
 use replication::KeyRange;
 
@@ -64,12 +64,29 @@ impl GroupCommand for RenameMailbox {
             account.touch(id)?.special_use = None;
             self.move_subscriptions(&mut account)?;
         }
+        if account.row.import_steps.is_some() {
+            unshare_uid_validities(&mut account, id)?;
+        }
         account.finish();
         if was_restored {
             recount_restored(buffer, self.account)?;
         }
         Ok(())
     }
+}
+
+/// Under the new name, a client may have cached another mailbox with the same UIDVALIDITY.
+fn unshare_uid_validities(account: &mut AccountTxn<'_, '_, '_>, renamed: MailboxId) -> Result<(), Failure> {
+    let mailboxes = all_mailboxes(account.buffer, account.account)?;
+    for row in mailboxes.values() {
+        let mut ancestors = std::iter::successors(Some(row), |row| mailboxes.get(&row.parent)).take(DEPTH_MAX);
+        if row.imported.is_some_and(|imported| imported.shares_uid_validity) && ancestors.any(|row| row.id == renamed) {
+            let uid_validity = account.next_uid_validity()?;
+            let row = account.touch(row.id)?;
+            (row.uid_validity, row.imported) = (uid_validity, None);
+        }
+    }
+    Ok(())
 }
 
 impl RenameMailbox {

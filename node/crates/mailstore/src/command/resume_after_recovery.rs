@@ -65,6 +65,7 @@ fn advance_account_counters(
             SkipVisibility::WithNextMessage => row.uid_floor = Some(next_uid),
         }
         row.tombstone_floor = modseq;
+        row.leave_source_uids();
     }
     account.finish();
     Ok(())

@@ -8,7 +8,7 @@
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use mail_model::{FlagSet, InternalDate, Level, MailboxId};
+use mail_model::{FlagSet, GroupId, InternalDate, Level, MailboxId};
 use tokio::task::JoinSet;
 
 use super::{Account, Body, BodyWriter, Freshness, MailboxView, SelectMode, StoreError};
@@ -35,10 +35,28 @@ pub struct NewMessage {
 
 impl NewMessage {
     /// An upper bound on the size of its metadata in the entry.
-    fn entry_bytes(&self) -> usize {
-        let flags = self.flags.keywords.iter().map(|keyword| keyword.as_str().len() + 4);
-        APPEND_ITEM_BYTES + self.body.structure().bytes.len() + flags.sum::<usize>()
+    pub(super) fn entry_bytes(&self) -> usize {
+        APPEND_ITEM_BYTES + self.body.structure().bytes.len() + flag_bytes(&self.flags)
     }
+
+    /// Its part of a command to `group`, and its body if that is inline.
+    pub(super) fn item(&self, group: GroupId) -> Result<(AppendItem, Option<Bytes>), StoreError> {
+        let (source, record) = self.body.source(group)?;
+        let item = AppendItem {
+            source,
+            flags: self.flags.clone(),
+            date: self.date,
+            thread_keys: self.body.thread_keys.clone(),
+            pop3: self.pop3.clone(),
+            downgraded_size: self.body.downgraded_size(b""),
+        };
+        Ok((item, record))
+    }
+}
+
+/// An upper bound on the size of the keywords in an entry.
+pub(super) fn flag_bytes(flags: &FlagSet) -> usize {
+    flags.keywords.iter().map(|keyword| keyword.as_str().len() + 4).sum()
 }
 
 /// An APPEND in progress. No message is added before [`PendingAppend::finish`]. [`PendingAppend::abort`] frees the uploads; otherwise a
@@ -217,16 +235,9 @@ impl PendingAppend {
     fn command(&self) -> Result<(AppendMessages, Option<Bytes>), StoreError> {
         let (mut items, mut blob) = (Vec::with_capacity(self.messages.len()), None);
         for message in &self.messages {
-            let (source, record) = message.body.source(self.account.group())?;
+            let (item, record) = message.item(self.account.group())?;
             blob = blob.or(record);
-            items.push(AppendItem {
-                source,
-                flags: message.flags.clone(),
-                date: message.date,
-                thread_keys: message.body.thread_keys.clone(),
-                pop3: message.pop3.clone(),
-                downgraded_size: message.body.downgraded_size(b""),
-            });
+            items.push(item);
         }
         let command = AppendMessages {
             account: self.account.id(),

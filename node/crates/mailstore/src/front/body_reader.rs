@@ -110,19 +110,27 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn read_structure(&self, body: LogIndex, parser: StructureReader) -> Result<Vec<u8>, StoreError> {
-        let body = match self.query(Freshness::Seen, GetBody { body }).await {
-            // The body existed a moment ago: its message was expunged and its retention period has ended.
-            Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),
-            body => body?,
-        };
-        let mut reader = self
-            .store()
-            .read_body(self.group(), Bytes::new(), &body, None, 0..u64::MAX);
+        let mut reader = self.read_by_id(body).await?;
         let mut analyzer = MessageAnalyzer::with_reader(parser);
         while let Some(bytes) = reader.next().await? {
             analyzer.push(&bytes);
         }
         Ok(analyzer.into_row())
+    }
+
+    /// Reads a body without the prefix of any message.
+    ///
+    /// # Errors
+    /// See [`StoreError`]; `Expunged` if the body was freed.
+    pub async fn read_by_id(&self, body: LogIndex) -> Result<BodyReader, StoreError> {
+        let body = match self.query(Freshness::Seen, GetBody { body }).await {
+            // The body existed a moment ago: its message was expunged and its retention period has ended.
+            Err(StoreError::Rejected(Rejection::BodyGone)) => return Err(StoreError::Expunged),
+            body => body?,
+        };
+        Ok(self
+            .store()
+            .read_body(self.group(), Bytes::new(), &body, None, 0..u64::MAX))
     }
 }
 

@@ -57,6 +57,7 @@ impl StoreError {
                 Rejection::NoSuchAccount
                 | Rejection::UploadGone
                 | Rejection::BodyGone
+                | Rejection::ImportConflict
                 | Rejection::MaildropInUse
                 | Rejection::MaildropLockLost => ErrorClass::Temporary,
                 Rejection::Malformed => ErrorClass::Server,

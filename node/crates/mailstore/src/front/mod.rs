@@ -11,6 +11,7 @@
 mod account;
 mod analysis;
 mod append;
+mod backup_folder;
 mod body_reader;
 mod body_writer;
 mod closer;
@@ -22,6 +23,7 @@ mod downgrade;
 mod error;
 mod feed;
 mod field_cache;
+mod import;
 mod led_queues;
 mod list_cache;
 mod maildrop;
@@ -64,6 +66,7 @@ pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Queued, Stor
 pub use error::{ErrorClass, StoreError};
 pub use feed::{AccountFeed, FeedNotification};
 pub use field_cache::{FieldList, Fields};
+pub use import::{ImportReceipt, ImportedMessage};
 pub use led_queues::LedQueues;
 pub use maildrop::Maildrop;
 pub use message_bytes::Pop3Counter;

@@ -167,10 +167,11 @@ impl<R: Rows> Check<'_, R> {
             report.expect(row.id != TOP && row.id <= account.mailbox_id, || {
                 format!("mailbox {} has an id that was never assigned", row.id)
             });
-            report.expect(uid_validities.insert(row.uid_validity), || {
+            let is_imported = row.imported.is_some();
+            report.expect(is_imported || uid_validities.insert(row.uid_validity), || {
                 format!("mailbox {} shares its UIDVALIDITY", row.id)
             });
-            report.expect(row.uid_validity.get() <= account.uid_validity, || {
+            report.expect(is_imported || row.uid_validity.get() <= account.uid_validity, || {
                 format!("mailbox {} has a UIDVALIDITY that was never assigned", row.id)
             });
         }

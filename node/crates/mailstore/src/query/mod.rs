@@ -8,6 +8,7 @@ mod deleted;
 mod details;
 mod due;
 mod hot_page;
+mod imports;
 mod list;
 mod listing;
 mod maildrop;
@@ -32,6 +33,7 @@ pub use deleted::{
 pub use details::{DetailRows, Details, GetDetails, Summary};
 pub use due::GetDue;
 pub use hot_page::{GetHotPage, HotPage};
+pub use imports::{GetImports, Imports};
 pub use list::{ListMailboxes, MailboxInfo, MailboxList};
 pub use listing::{GetListing, Listing};
 pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
@@ -111,4 +113,5 @@ queries! {
     43 GetStructures
     50 GetRestores
     51 HasBodies
+    60 GetImports
 }

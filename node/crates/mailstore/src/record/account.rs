@@ -58,6 +58,9 @@ pub struct AccountRow {
     /// The restore state, set by the first restore from a backup. From level 10 on.
     #[n(13)]
     pub restores: Option<Restores>,
+    /// The number of import steps so far, set by the first import. From level 13 on.
+    #[n(14)]
+    pub import_steps: Option<u64>,
 }
 
 impl AccountRow {

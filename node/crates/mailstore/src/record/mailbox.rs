@@ -1,8 +1,8 @@
 //! One mailbox, and the keywords that it knows.
 //!
 //! Invariants
-//! - `id`, `uid_validity` and `created_modseq` never change; `uid_next`, `first_recent`, `highest_modseq` and
-//!   `tombstone_floor` only grow.
+//! - `id` and `created_modseq` never change; `uid_next`, `first_recent`, `highest_modseq` and `tombstone_floor` only grow.
+//! - `uid_validity` changes only when an import begins in an unused mailbox, and when a RENAME ends its being shared.
 //! - Every UID in the mailbox is below `uid_next`; `first_recent <= uid_next`.
 //! - A keyword's number is its index in the registry. Keywords are never removed, because messages refer to them by number.
 
@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use mail_model::{Keyword, MailboxId, ModSeq, SpecialUse, UidValidity};
 use minicbor::{Decode, Encode};
 
-use crate::record::Restored;
+use crate::record::{Imported, Restored};
 
 /// A mailbox's name, counters and attributes.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -71,15 +71,31 @@ pub struct MailboxRow {
     /// Set if a restore created the mailbox. Only a top-level mailbox has this, until it is renamed. From level 10 on.
     #[n(17)]
     pub restored: Option<Restored>,
-    /// The UID that the next message gets in place of `uid_next`, after the cluster was restored. From level 10 on.
+    /// The UID that the next message gets in place of `uid_next`, after the cluster was restored or while the source of an
+    /// import may still assign UIDs. From level 10 on.
     #[n(18)]
     pub uid_floor: Option<u64>,
+    /// Set if the mailbox has the numbers of another server. From level 13 on.
+    #[n(19)]
+    pub imported: Option<Imported>,
 }
 
 impl MailboxRow {
     /// The UID that the next message gets; 2^32 if none is left.
     pub(crate) fn next_uid(&self) -> u64 {
         self.uid_floor.unwrap_or(self.uid_next)
+    }
+
+    /// Whether an import may still choose the UIDs of new messages.
+    pub(crate) fn has_only_source_uids(&self) -> bool {
+        self.imported.is_some_and(|imported| imported.has_only_source_uids)
+    }
+
+    /// Records that UIDs were used which the source of an import does not know.
+    pub(crate) fn leave_source_uids(&mut self) {
+        if let Some(imported) = &mut self.imported {
+            imported.has_only_source_uids = false;
+        }
     }
 }
 

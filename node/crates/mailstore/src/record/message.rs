@@ -19,7 +19,7 @@
 //! With keywords among the first 32 of the mailbox that is at most 48 bytes (DESIGN D19).
 
 use bytes::{Buf, BufMut, Bytes};
-use mail_model::{EmailId, InternalDate, LogIndex, ModSeq, SystemFlags, ThreadId};
+use mail_model::{EmailId, FlagSet, InternalDate, Keyword, LogIndex, ModSeq, SystemFlags, ThreadId};
 use minicbor::{Decode, Encode};
 
 use crate::codec::CodecError;
@@ -126,6 +126,16 @@ pub struct HotRow {
 }
 
 impl HotRow {
+    /// The flags and keywords of the message, given the keywords of its mailbox.
+    #[must_use]
+    pub fn flag_set(&self, keywords: &[Keyword]) -> FlagSet {
+        let keywords = self.keywords.iter().filter_map(|number| keywords.get(number).cloned());
+        FlagSet {
+            system: self.flags,
+            keywords: keywords.collect(),
+        }
+    }
+
     /// Encodes the row.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {

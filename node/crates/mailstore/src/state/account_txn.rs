@@ -133,6 +133,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
             chosen_uses: None,
             restored: None,
             uid_floor: None,
+            imported: None,
         };
         self.buffer.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);

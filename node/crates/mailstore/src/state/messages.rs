@@ -44,6 +44,16 @@ pub(crate) struct NewMailboxMessage {
 impl AccountTxn<'_, '_, '_> {
     /// Adds a message under the next UID.
     pub(crate) fn add(&mut self, mailbox: MailboxId, message: NewMailboxMessage) -> Result<Uid, Failure> {
+        self.add_as(mailbox, None, message)
+    }
+
+    /// Like `add`. An imported message may keep `source_uid`.
+    pub(crate) fn add_as(
+        &mut self,
+        mailbox: MailboxId,
+        source_uid: Option<Uid>,
+        message: NewMailboxMessage,
+    ) -> Result<Uid, Failure> {
         if message.prefix.len() > PREFIX_BYTES_MAX {
             return Err(Rejection::Limit(LimitKind::Size).into());
         }
@@ -70,7 +80,7 @@ impl AccountTxn<'_, '_, '_> {
             saved_ms: self.buffer.now_ms(),
             pop3: message.pop3,
         };
-        self.insert(mailbox, &hot, &cold)
+        self.insert(mailbox, source_uid, &hot, &cold)
     }
 
     /// Puts a copy of a message into another mailbox, or into the same one.
@@ -84,7 +94,7 @@ impl AccountTxn<'_, '_, '_> {
         // A UIDL is unique in its maildrop and identifies the original message, so the copy does not inherit it.
         cold.pop3 = None;
         copied.keywords = self.translate_keywords(from, to, &hot.keywords)?;
-        self.insert(to, &copied, &cold)
+        self.insert(to, None, &copied, &cold)
     }
 
     /// Puts a deleted message into a mailbox again, without `\Deleted`. It takes a reference of its own to the body.
@@ -111,6 +121,7 @@ impl AccountTxn<'_, '_, '_> {
         };
         self.insert(
             to,
+            None,
             &hot,
             &ColdRow {
                 pop3: None,
@@ -150,16 +161,23 @@ impl AccountTxn<'_, '_, '_> {
         }
     }
 
-    fn insert(&mut self, mailbox: MailboxId, hot: &HotRow, cold: &ColdRow) -> Result<Uid, Failure> {
+    fn insert(
+        &mut self,
+        mailbox: MailboxId,
+        source_uid: Option<Uid>,
+        hot: &HotRow,
+        cold: &ColdRow,
+    ) -> Result<Uid, Failure> {
         self.check_writable(mailbox)?;
         if let Some(pop3) = &cold.pop3 {
             let uid_validity = self.mailbox(mailbox)?.uid_validity;
             check_imported_uidl(self.buffer, self.account, (mailbox, uid_validity), &pop3.uidl)?;
         }
         let row = self.touch_messages(mailbox)?;
-        let next = u32::try_from(row.next_uid()).ok().and_then(Uid::new);
-        let uid = next.ok_or(Rejection::Limit(LimitKind::Uids))?;
-        (row.uid_next, row.uid_floor) = (row.next_uid() + 1, None);
+        let uid = match source_uid {
+            Some(uid) => take_source_uid(row, uid)?,
+            None => take_next_uid(row)?,
+        };
         row.messages += 1;
         row.bytes += u64::from(hot.size);
         update_flag_counts(row, hot.flags, SystemFlags::NONE, true);
@@ -274,6 +292,25 @@ impl AccountTxn<'_, '_, '_> {
         self.buffer.put_bytes(due, Vec::new());
         Ok(())
     }
+}
+
+fn take_next_uid(row: &mut MailboxRow) -> Result<Uid, Rejection> {
+    let next = u32::try_from(row.next_uid()).ok().and_then(Uid::new);
+    let uid = next.ok_or(Rejection::Limit(LimitKind::Uids))?;
+    (row.uid_next, row.uid_floor) = (row.next_uid() + 1, None);
+    row.leave_source_uids();
+    Ok(uid)
+}
+
+fn take_source_uid(row: &mut MailboxRow, uid: Uid) -> Result<Uid, Rejection> {
+    if !row.has_only_source_uids() || u64::from(uid.get()) < row.uid_next {
+        return Err(Rejection::ImportConflict);
+    }
+    row.uid_next = u64::from(uid.get()) + 1;
+    row.uid_floor = row.uid_floor.map(|floor| floor.max(row.uid_next));
+    // Clients have seen the message at the old server.
+    row.first_recent = row.uid_next;
+    Ok(uid)
 }
 
 /// Updates a mailbox's counts for a change of flags from `before` to `after`. A new message was not counted before.

@@ -9,7 +9,8 @@ use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows};
 
 /// The UIDL of a message that has no imported UIDL.
-pub(crate) fn default_uidl(uid_validity: UidValidity, uid: Uid) -> String {
+#[must_use]
+pub fn default_uidl(uid_validity: UidValidity, uid: Uid) -> String {
     format!("{:x}.{:08x}", uid_validity.get(), uid.get())
 }
 

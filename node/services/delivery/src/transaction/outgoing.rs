@@ -5,6 +5,7 @@
 //! |---|---|---|
 //! | the client has named some | the client's | the client's, charged once for each that it named |
 //! | all come from aliases and forwarding | a user's own; any other is [rewritten](crate::srs) | that of the forwarding address, or of its domain if there are several: charged once for the message |
+//! | all are accounts on the old server of a migration | the client's | none |
 //!
 //! So incoming mail never uses up a user's own sending limit, and a flood to one address holds only that address's mail.
 
@@ -59,6 +60,12 @@ impl Transaction {
     pub(super) fn begin_signing(&self) -> Option<Box<Signing>> {
         let may_sign = self.outbound_group.is_some() && self.is_from_trusted_client();
         may_sign.then(|| self.context.dkim.begin())?.map(Box::new)
+    }
+
+    /// Whether the message leaves only for the old server, which gets it as if it had been delivered there directly.
+    fn is_only_for_old_server(&self) -> bool {
+        self.remote_addressees()
+            .all(|(.., reason)| matches!(reason, RemoteReason::Migrating(..)))
     }
 
     /// The local addresses that forward the message.
@@ -131,7 +138,10 @@ impl Transaction {
             group,
             envelope,
             recipients: self.outgoing_recipients(quotas, supports_forwarding),
-            allowance: Some(self.rate_limit().await?),
+            allowance: match self.is_only_for_old_server() {
+                true => None,
+                false => Some(self.rate_limit().await?),
+            },
             stored_sender,
             has_alias_members: self.has_alias_members(),
         }))
@@ -153,6 +163,10 @@ impl Transaction {
         let to = |(recipient, mailbox, reason): (&AcceptedRecipient, &Mailbox, &RemoteReason)| {
             let (dsn, forwarded) = match reason {
                 RemoteReason::Named | RemoteReason::Returned(_) => (recipient.downstream_dsn(), None),
+                RemoteReason::Migrating(_, account) => {
+                    let (copy, account) = (LocalCopy::Missing, Some(*account));
+                    (recipient.forwarded_dsn(), Some(Forwarded { copy, account }))
+                }
                 RemoteReason::Forwarded(_, through) => {
                     let copy = match recipient.destinations.iter().any(has_copy) {
                         true => LocalCopy::InMailbox,
@@ -189,7 +203,7 @@ impl Transaction {
     /// Returns the outgoing reverse path. The reverse path of an unauthenticated client is rewritten even if it is in one of our
     /// domains, because a forged sender would otherwise pass SPF.
     async fn outgoing_sender(&self, may_store: bool) -> Result<(ReversePath, Option<StoredSender>), Refusal> {
-        let is_own = self.is_from_trusted_client();
+        let is_own = self.is_from_trusted_client() || self.is_only_for_old_server();
         let (ReversePath::Mailbox(sender), Some(forwarder), false) =
             (&self.sender, self.forwarders().pop_first(), is_own)
         else {

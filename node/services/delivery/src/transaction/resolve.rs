@@ -11,7 +11,7 @@
 use std::collections::BTreeSet;
 
 use cluster_directory::{Forward, Forwarder, Read, ResolveError, Route};
-use mail_model::{Address, ForwardPath, Host, Mailbox, ReversePath};
+use mail_model::{AccountId, Address, ForwardPath, Host, Mailbox, ReversePath};
 use node_base::clock::now_ms;
 
 use crate::{Refusal, Transaction, is_site, srs};
@@ -35,6 +35,8 @@ pub(crate) enum RemoteReason {
     /// The message is a bounce of forwarded mail, and was sent to an SRS address. This local address represents all SRS addresses
     /// of its domain.
     Returned(Address),
+    /// This local address leads to this account, which is still on the old server.
+    Migrating(Address, AccountId),
 }
 
 impl RemoteReason {
@@ -42,7 +44,7 @@ impl RemoteReason {
     pub(super) fn local_address(&self) -> Option<&Address> {
         match self {
             Self::Named => None,
-            Self::Forwarded(address, _) | Self::Returned(address) => Some(address),
+            Self::Forwarded(address, _) | Self::Returned(address) | Self::Migrating(address, _) => Some(address),
         }
     }
 }
@@ -51,6 +53,15 @@ impl Destination {
     pub(super) fn account(&self) -> Option<&cluster_directory::Recipient> {
         match self {
             Self::Account(account) => Some(account),
+            Self::Remote(..) => None,
+        }
+    }
+
+    /// The account that gets the message, here or at the old server.
+    pub(super) fn owner(&self) -> Option<AccountId> {
+        match self {
+            Self::Account(to) => Some(to.account),
+            Self::Remote(_, RemoteReason::Migrating(_, account)) => Some(*account),
             Self::Remote(..) => None,
         }
     }
@@ -149,11 +160,20 @@ impl Transaction {
             tracing::warn!("a recipient is deferred: it leads to another site, and the cluster file has no [outbound]");
             return Err(Refusal::TryLater);
         }
+        // By MX, the message would come back here, and bounce as a loop.
+        let lacks_route =
+            |to: &Forward| to.migrating.is_some() && !self.context.relay_policy.has_route_for(to.to.domain());
+        if forwards.iter().any(lacks_route) {
+            tracing::warn!("a recipient is deferred: it is on the old server, and no smarthost lists its domain");
+            return Err(Refusal::TryLater);
+        }
         let forwarded = |to: Forward| {
-            Some(Destination::Remote(
-                to.mailbox()?,
-                RemoteReason::Forwarded(to.local_address, to.forwarders),
-            ))
+            let mailbox = to.mailbox()?;
+            let reason = match to.migrating {
+                Some(account) => RemoteReason::Migrating(to.local_address, account),
+                None => RemoteReason::Forwarded(to.local_address, to.forwarders),
+            };
+            Some(Destination::Remote(mailbox, reason))
         };
         let forwarded = forwards.into_iter().filter_map(forwarded);
         Ok(accounts

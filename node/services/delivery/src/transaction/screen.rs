@@ -51,7 +51,7 @@ impl Transaction {
                 // Screened mail has no directly named remote recipient, because naming one makes the site responsible for the
                 // message.
                 address: destination.local_address()?.clone(),
-                account: destination.account().map(|to| to.account),
+                account: destination.owner(),
                 forwarders: destination
                     .forwarders()
                     .iter()
@@ -155,10 +155,10 @@ impl AcceptedRecipient {
                 *destination = Destination::Account(forwarder);
             }
         }
-        let has_mailbox = self.destinations.iter().any(|to| to.account().is_some());
+        let has_mailbox = self.destinations.iter().any(|to| to.owner().is_some());
         let mut accounts = BTreeSet::new();
-        let stays = |(destination, verdict): &(Destination, Verdict)| match destination.account() {
-            Some(to) => accounts.insert(to.account),
+        let stays = |(destination, verdict): &(Destination, Verdict)| match destination.owner() {
+            Some(account) => accounts.insert(account),
             None => !(has_mailbox && is_junk(verdict)),
         };
         let addressees = self.destinations.drain(..).zip(self.verdicts.drain(..));

@@ -8,7 +8,7 @@ use cluster_config::{password_weakness, text};
 use cluster_directory::limits::{APP_PASSWORD_NAME_BYTES_MAX, APP_PASSWORDS_MAX};
 use cluster_directory::{
     Account, AddAppPassword, ChangeError, ChangePassword, DirectoryCommand, Read, Rejection, RemoveAppPasswords,
-    SetCredentials,
+    SetCredentials, Stage,
 };
 use mail_model::Secret;
 use replication::ProposeError;
@@ -73,6 +73,11 @@ impl Owner {
     async fn change_password(&self, fields: &Fields) -> Result<Notice, Notice> {
         if fields.new != fields.again {
             return Err(refusal_notice("The two new passwords differ."));
+        }
+        if self.account.stage.is_some_and(Stage::is_before_switch) {
+            return Err(refusal_notice(
+                "Your mail is still on the old server. Change your password there.",
+            ));
         }
         if self.account.login_rules.must_change_password && fields.new == fields.password {
             return Err(refusal_notice(

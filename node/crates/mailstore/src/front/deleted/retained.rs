@@ -6,7 +6,7 @@ use mail_model::{LogIndex, MailboxId, ModSeq};
 
 use crate::front::{Account, Freshness, StoreError};
 use crate::limits::COPY_SCAN_PASSES_MAX;
-use crate::query::{DeletedMessage, GetDeleted};
+use crate::query::{DeletedMessage, DeletedPage, GetDeleted};
 use crate::record::MailboxLocation;
 use crate::rejection::Rejection;
 
@@ -41,11 +41,20 @@ pub(super) struct RetainedMail {
 }
 
 impl Account {
+    /// Reads the retained mail from a deletion and a UID within it.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn deleted_page(&self, from: (ModSeq, u32), freshness: Freshness) -> Result<DeletedPage, StoreError> {
+        let account = self.id();
+        self.query(freshness, GetDeleted { account, from }).await
+    }
+
     pub(super) async fn retained_mail(&self) -> Result<RetainedMail, StoreError> {
         let (mut retained, mut location_indexes) = (RetainedMail::default(), BTreeMap::new());
-        let (account, mut next, mut freshness) = (self.id(), Some((ModSeq(0), 0)), Freshness::Latest);
+        let (mut next, mut freshness) = (Some((ModSeq(0), 0)), Freshness::Latest);
         while let Some(from) = next {
-            let page = self.query(freshness, GetDeleted { account, from }).await?;
+            let page = self.deleted_page(from, freshness).await?;
             (next, freshness) = (page.next, Freshness::Seen);
             for part in page.parts {
                 let (deletion, deleted_ms, mailbox) = (part.deletion, part.deleted_ms, part.location.mailbox);

@@ -1,0 +1,152 @@
+"""The server that `migration.py` migrates from: the distribution's Dovecot, and an SMTP server that delivers to its Maildirs."""
+
+import contextlib
+import itertools
+import os
+import pathlib
+import shutil
+import socket
+import socketserver
+import subprocess
+import threading
+import time
+
+from patience import PATIENCE_S
+
+IMAP, IMAPS, POP3, POP3S, SMTP = 1143, 1993, 1110, 1995, 1025
+MASTER, MASTER_PASSWORD = "boss", "key of the boss"
+
+CONFIGURATION = """
+protocols = imap pop3
+listen = 127.0.0.1
+base_dir = {dir}/run
+state_dir = {dir}/state
+log_path = {dir}/log
+ssl_cert = <{dir}/both.pem
+ssl_key = <{dir}/both.pem
+disable_plaintext_auth = no
+login_trusted_networks = 127.0.0.1
+auth_failure_delay = 0
+auth_mechanisms = plain
+default_login_user = dovecot
+first_valid_uid = 1
+mail_location = maildir:{dir}/mail/%u
+namespace inbox {{
+  inbox = yes
+  separator = /
+}}
+passdb {{
+  driver = passwd-file
+  args = {dir}/masters
+  master = yes
+  result_success = continue
+}}
+passdb {{
+  driver = passwd-file
+  args = {dir}/users
+}}
+userdb {{
+  driver = static
+  args = uid=dovecot gid=dovecot home={dir}/mail/%u
+}}
+service imap-login {{
+  inet_listener imap {{
+    port = {IMAP}
+  }}
+  inet_listener imaps {{
+    port = {IMAPS}
+  }}
+}}
+service pop3-login {{
+  inet_listener pop3 {{
+    port = {POP3}
+  }}
+  inet_listener pop3s {{
+    port = {POP3S}
+  }}
+}}
+"""
+
+
+def until(what, condition):
+    """Waits until `condition` returns something true, and returns that."""
+    deadline = time.monotonic() + PATIENCE_S
+    while not (result := condition()):
+        assert time.monotonic() < deadline, f"timed out waiting until {what}"
+        time.sleep(0.1)
+    return result
+
+
+class OldServer:
+    """Needs root, and a network namespace of its own for its ports."""
+
+    def __init__(self, directory, passwords):
+        self.dir, self.numbers, self.senders = pathlib.Path(directory), itertools.count(), []
+        (self.dir / "mail").mkdir(parents=True)
+        shutil.chown(self.dir / "mail", "dovecot")
+        # Self-signed, for another name, and in one file with its key, as on many old servers.
+        self.certificate = self.dir / "both.pem"
+        request = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=old -out both.pem -keyout both.pem"
+        subprocess.run(request.split(), cwd=self.dir, check=True, capture_output=True)
+        (self.dir / "masters").write_text(f"{MASTER}:{{PLAIN}}{MASTER_PASSWORD}\n")
+        (self.dir / "users").write_text("".join(f"{user}:{{PLAIN}}{password}\n" for user, password in passwords.items()))
+        (self.dir / "dovecot.conf").write_text(CONFIGURATION.format(dir=self.dir, **globals()))
+
+    def options(self):
+        """The arguments with which the tool reaches it."""
+        url = f"imaps://127.0.0.1:{IMAPS}"
+        return [url, "--master", MASTER, "--password-stdin", "--certificate", self.certificate, "--pop3-port", str(POP3S)]
+
+    def maildir(self, user):
+        return self.dir / "mail" / user
+
+    def give_to_dovecot(self, user):
+        subprocess.run(["chown", "-R", "dovecot:", self.maildir(user)], check=True)
+
+    def deliver(self, user, message):
+        for name in ("cur", "new", "tmp"):
+            (self.maildir(user) / name).mkdir(parents=True, exist_ok=True)
+        for directory in (self.maildir(user), *(self.maildir(user) / name for name in ("cur", "new", "tmp"))):
+            shutil.chown(directory, "dovecot")
+        name = f"{int(time.time())}.M{next(self.numbers):06}.old"
+        (self.maildir(user) / "tmp" / name).write_bytes(message.replace(b"\r\n", b"\n"))
+        os.rename(self.maildir(user) / "tmp" / name, self.maildir(user) / "new" / name)
+
+    @contextlib.contextmanager
+    def running(self):
+        old = self
+
+        class Session(socketserver.StreamRequestHandler):
+            def handle(self):
+                recipients = []
+                self.wfile.write(b"220 old\r\n")
+                for line in self.rfile:
+                    verb, path = line[:4].upper(), line.partition(b"<")[2].partition(b">")[0].decode()
+                    if verb == b"MAIL":
+                        recipients = []
+                        old.senders.append(path)
+                    elif verb == b"RCPT":
+                        recipients.append(path)
+                    elif verb == b"DATA":
+                        self.wfile.write(b"354 go on\r\n")
+                        message = b"".join(itertools.takewhile(lambda line: line != b".\r\n", self.rfile))
+                        for recipient in recipients:
+                            old.deliver(recipient, message)
+                    self.wfile.write(b"250 ok\r\n")
+
+        socketserver.ThreadingTCPServer.allow_reuse_address = socketserver.ThreadingTCPServer.daemon_threads = True
+        with socketserver.ThreadingTCPServer(("127.0.0.1", SMTP), Session) as smtp:
+            threading.Thread(target=smtp.serve_forever, daemon=True).start()
+            dovecot = subprocess.Popen(["/usr/sbin/dovecot", "-F", "-c", self.dir / "dovecot.conf"])
+            try:
+                until("Dovecot listens", lambda: is_listening(POP3S) and is_listening(IMAPS))
+                yield self
+            finally:
+                dovecot.terminate()
+                dovecot.wait()
+                smtp.shutdown()
+
+
+def is_listening(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0

@@ -1,0 +1,99 @@
+//! `holdfast import`: copies mail from files or from an IMAP server, with its numbers.
+//!
+//! Invariant: an account that had no mail takes no logins and no mail until its import is complete. Otherwise a mail client would
+//! take the missing messages for deleted ones, and new mail would use up UIDs.
+
+use std::process::ExitCode;
+
+use cluster_config::admin::{RenewImport, SetImporting};
+use mail_transfer::{CopyOptions, Error, Progress, Report};
+
+use super::Global;
+use super::transfer::endpoint::from_call_error;
+use super::transfer::source::SourceOptions;
+use super::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
+use crate::admin_client::AdminClient;
+use crate::limits::IMPORT_RENEW_INTERVAL;
+
+/// Copy mail from the files of another server or program, or from an IMAP server
+///
+/// Reads mbox, MBX, MIX, Maildir and folders of .eml files. Keeps dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs and UIDLs,
+/// so mail clients download nothing again. A folder that has mail of its own keeps its own numbers, and gets the messages that it
+/// lacks. An import can be stopped and repeated.
+#[derive(clap::Args)]
+#[command(after_help = format!("Examples:\n  holdfast import ann@example.org /home/ann --inbox /var/mail/ann\n  \
+holdfast import '*@example.org' '/srv/vmail/{{domain}}/{{user}}/Maildir' --dry-run\n  \
+holdfast import @people.txt imaps://old.example.org --master admin\n\n{ACCOUNTS_HELP}\n\n\
+Exits with status 3 if any mail is missing."))]
+pub(super) struct Import {
+    /// The accounts that get the mail
+    accounts: String,
+    /// A home directory, a mail directory or a file, or imaps://[USER@]HOST[:PORT]
+    source: String,
+    #[command(flatten)]
+    jobs: Jobs,
+    #[command(flatten)]
+    options: SourceOptions,
+}
+
+pub(super) fn run(global: &Global, import: &Import) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    let mut people = transfer::select_accounts(global, &client, std::slice::from_ref(&import.accounts))?;
+    let sources = import.options.resolve(&import.source, &mut people)?;
+    let options = CopyOptions {
+        keeps_numbers: true,
+        ..import.options.copy_options()
+    };
+    transfer::run_all(
+        global,
+        (Kind::Import, options.is_dry_run),
+        (&people, &import.jobs),
+        async |person, progress| {
+            let copying = sources.copy(&client, person, &options, progress);
+            match options.is_dry_run {
+                true => copying.await,
+                false => Box::pin(while_paused(&client, person.address.to_string(), progress, copying)).await,
+            }
+        },
+    )
+}
+
+async fn while_paused(
+    client: &AdminClient,
+    address: String,
+    progress: &Progress,
+    copying: impl Future<Output = Result<Report, Error>>,
+) -> Result<Report, Error> {
+    let set_importing = async |is_importing| {
+        let address = address.clone();
+        let reply = client.call_with_retries(&SetImporting { address, is_importing }).await;
+        reply.map_err(|error| from_call_error(&error))
+    };
+    let pause = set_importing(true).await?;
+    if !pause.is_paused {
+        return copying.await;
+    }
+    let renew = async {
+        loop {
+            tokio::time::sleep(IMPORT_RENEW_INTERVAL).await;
+            // Without it, `status` only warns too early.
+            drop(
+                client
+                    .call_any(&RenewImport {
+                        address: address.clone(),
+                    })
+                    .await,
+            );
+        }
+    };
+    let result = tokio::select! {
+        result = copying => result,
+        never = renew => never,
+    };
+    match result {
+        Err(error) if pause.was_paused || progress.has_begun() => Err(Error::Permanent(format!(
+            "{error}; the account takes no logins and no mail until you repeat the import, or run holdfast migrate stop {address}"
+        ))),
+        result => set_importing(false).await.and(result),
+    }
+}

@@ -1,0 +1,165 @@
+//! `holdfast migrate`: moves accounts from a running IMAP server, while their owners go on working.
+
+mod status;
+mod steps;
+
+use std::process::ExitCode;
+
+use anyhow::{Context, ensure};
+use clap::Subcommand;
+use cluster_config::admin::{ForgetOldServer, GetOldServer, MigrationStep, OldServerRow, Password, SetOldServer};
+
+use super::transfer::ACCOUNTS_HELP;
+use super::transfer::old_server::ServerOptions;
+use super::{Changed, Global};
+use crate::admin_client::AdminClient;
+use crate::output;
+
+/// Move accounts from a running IMAP server, while their owners go on working
+///
+/// Until an account is switched, the cluster passes its IMAP, POP3 and new mail to the old server, lets that server check its password,
+/// and copies its mail in the background. After the switch, mail clients download nothing again.
+#[derive(Subcommand)]
+#[command(after_help = format!("Example:\n  holdfast migrate server imaps://old.example.org --master admin\n  \
+holdfast migrate start '*@example.org' --login '{{user}}'\n  holdfast migrate status\n  holdfast migrate switch ann@example.org\n  \
+holdfast migrate finish '*'\n\n{}", cluster_config::page("docs/admin/migrate.md")))]
+pub(super) enum Migrate {
+    /// Set the old server and its master user; without arguments, show them
+    #[command(
+        after_help = "Example:\n  holdfast migrate server imaps://old.example.org --master admin\n\n\
+The password is stored encrypted, so that only the nodes can read it."
+    )]
+    Server {
+        /// imaps://HOST[:PORT]. Use a name that stays with the old server
+        url: Option<String>,
+        /// Remove the server and its password, once no account migrates any more
+        #[arg(long, conflicts_with = "url")]
+        forget: bool,
+        #[command(flatten)]
+        options: ServerOptions,
+    },
+    /// Pass accounts to the old server, and begin to copy their mail
+    #[command(after_help = format!("Example:\n  holdfast migrate start '*@example.org' --login '{{user}}'\n\n{ACCOUNTS_HELP}"))]
+    Start {
+        /// The accounts, which must exist here
+        #[arg(required = true)]
+        accounts: Vec<String>,
+        /// The user name on the old server
+        #[arg(long, value_name = "NAME", default_value = "{address}")]
+        login: String,
+    },
+    /// Show how far each account is
+    #[command(after_help = "Example:\n  holdfast migrate status\n\nExits with status 3 if a copy fails or lacks mail.")]
+    Status,
+    /// Make the last copy, and serve accounts from the cluster
+    #[command(after_help = format!("Example:\n  holdfast migrate switch ann@example.org @tonight.txt\n\n{ACCOUNTS_HELP}\n\n\
+Open sessions are closed, and logins wait for a moment. An account that cannot be switched stays on the old server."))]
+    Switch {
+        /// The accounts
+        #[arg(required = true)]
+        accounts: Vec<String>,
+        /// Switch even if the old server cannot send some messages
+        #[arg(long)]
+        accept_missing: bool,
+    },
+    /// Fetch the mail that has reached the old server since the switch once more, and end the migration
+    #[command(after_help = format!("Example:\n  holdfast migrate finish '*'\n\n{ACCOUNTS_HELP}"))]
+    Finish {
+        /// The accounts, which must be switched
+        #[arg(required = true)]
+        accounts: Vec<String>,
+    },
+    /// Give up a migration or an interrupted import, and serve accounts with the mail that they have here
+    #[command(after_help = format!("Example:\n  holdfast migrate stop ann@example.org\n\n{ACCOUNTS_HELP}"))]
+    Stop {
+        /// The accounts
+        #[arg(required = true)]
+        accounts: Vec<String>,
+    },
+}
+
+pub(super) fn run(global: &Global, command: &Migrate) -> anyhow::Result<ExitCode> {
+    let client = AdminClient::new(global.cluster()?)?;
+    match command {
+        Migrate::Server {
+            url: Some(url),
+            options,
+            ..
+        } => set_server(global, &client, url, options)?,
+        Migrate::Server { forget: true, .. } => {
+            global.block_on(client.call_any(&ForgetOldServer {}))??;
+            report_server(global, "the old server and its password are removed", "removed")?;
+        }
+        Migrate::Server { .. } => show_server(global, &client)?,
+        Migrate::Status => return status::show(global, &client),
+        Migrate::Start { accounts, login } => return steps::start(global, &client, accounts, login),
+        Migrate::Switch {
+            accounts,
+            accept_missing,
+        } => {
+            let accepts_missing = *accept_missing;
+            return steps::advance(global, &client, accounts, &MigrationStep::Switch { accepts_missing });
+        }
+        Migrate::Finish { accounts } => return steps::advance(global, &client, accounts, &MigrationStep::Finish),
+        Migrate::Stop { accounts } => return steps::advance(global, &client, accounts, &MigrationStep::Stop),
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn set_server(global: &Global, client: &AdminClient, url: &str, options: &ServerOptions) -> anyhow::Result<()> {
+    let (settings, user) = options.parse(url)?;
+    ensure!(
+        user.is_none(),
+        "leave the user out of the URL: --master names the master user, and start --login the others"
+    );
+    let master = options
+        .master
+        .clone()
+        .context("add --master USER: a user of the old server who may log in as any other")?;
+    let call = SetOldServer {
+        password: Password(options.read_password(&master)?),
+        server: OldServerRow {
+            host: settings.host,
+            imap_port: settings.imap_port,
+            pop3_port: settings.pop3_port,
+            tls_name: settings.tls_name,
+            certificates: settings.certificates,
+            master,
+        },
+    };
+    global.block_on(client.call_any(&call))??;
+    report_server(
+        global,
+        "the old server answers; holdfast migrate start tries the password",
+        "set",
+    )
+}
+
+fn report_server(global: &Global, text: &str, done: &str) -> anyhow::Result<()> {
+    global.report_done(
+        text,
+        &Changed {
+            what: "old server",
+            done,
+        },
+    )
+}
+
+fn show_server(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
+    let server = global.block_on(client.call_any(&GetOldServer {}))??;
+    if global.json {
+        return output::json(&server);
+    }
+    let describe = |server: OldServerRow| {
+        let pop3 = server
+            .pop3_port
+            .map_or("no POP3".to_owned(), |port| format!("POP3 on port {port}"));
+        format!(
+            "{}, IMAP on port {}, {pop3}, master user {}",
+            server.host, server.imap_port, server.master
+        )
+    };
+    Ok(output::line(&output::escaped(
+        &server.map_or("no old server is set".to_owned(), describe),
+    ))?)
+}

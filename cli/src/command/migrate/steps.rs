@@ -1,0 +1,183 @@
+//! `holdfast migrate start`, `switch`, `finish` and `stop`: one step for many accounts.
+//!
+//! A node carries out a switch, so it goes on if this command is interrupted. The accounts that it has not reached stay as they are.
+
+use std::process::ExitCode;
+
+use anyhow::{anyhow, bail, ensure};
+use cluster_config::admin::{ChangeMigration, GetMigration, MigrationRow, MigrationStep};
+use futures::{StreamExt, stream};
+use serde::Serialize;
+
+use super::status::fetch_all;
+use crate::admin_client::AdminClient;
+use crate::command::transfer::accounts::{self, Person, ensure_distinct};
+use crate::command::{Global, block_on, note, transfer};
+use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
+use crate::limits::{MIGRATION_POLL_INTERVAL, MIGRATION_STEP_CONCURRENCY};
+use crate::output;
+
+/// The result for one account.
+#[derive(Serialize)]
+struct Outcome {
+    address: String,
+    /// What was done; absent after an error.
+    done: Option<String>,
+    error: Option<String>,
+    /// The account's migration afterwards.
+    migration: Option<MigrationRow>,
+}
+
+pub(super) fn start(
+    global: &Global,
+    client: &AdminClient,
+    arguments: &[String],
+    login: &str,
+) -> anyhow::Result<ExitCode> {
+    let people = transfer::select_accounts(global, client, arguments)?;
+    ensure_distinct(&people, |person| person.login(login))?;
+    run(global, client, &people, |person| {
+        Ok(MigrationStep::Start {
+            login: person.login(login)?,
+        })
+    })
+}
+
+/// Takes any step but the first. A pattern matches only the accounts that migrate.
+pub(super) fn advance(
+    global: &Global,
+    client: &AdminClient,
+    arguments: &[String],
+    step: &MigrationStep,
+) -> anyhow::Result<ExitCode> {
+    let people = accounts::select(arguments, || {
+        let rows = fetch_all(global, client)?.into_iter();
+        let fitting = rows.filter(|row| *step == MigrationStep::Stop || row.stage != "importing");
+        Ok(fitting.map(|row| row.address).collect())
+    })?;
+    run(global, client, &people, |_| Ok(step.clone()))
+}
+
+fn run(
+    global: &Global,
+    client: &AdminClient,
+    people: &[Person],
+    step_of: impl Fn(&Person) -> anyhow::Result<MigrationStep>,
+) -> anyhow::Result<ExitCode> {
+    let (progress, mut outcomes) = (global.progress(), Vec::new());
+    let steps = stream::iter(people).map(async |person| {
+        let address = person.address.to_string();
+        let result = async { take_step(client, &address, step_of(person)?).await }.await;
+        let error = result.as_ref().err().map(|error| format!("{error:#}"));
+        let (done, migration) = result.ok().unzip();
+        Outcome {
+            address,
+            done,
+            error,
+            migration: migration.flatten(),
+        }
+    });
+    block_on(&progress, async {
+        let mut steps = std::pin::pin!(steps.buffer_unordered(MIGRATION_STEP_CONCURRENCY));
+        while let Some(outcome) = steps.next().await {
+            if !global.json {
+                progress.suspend(|| show(global, &outcome, outcomes.last()))?;
+            }
+            outcomes.push(outcome);
+            progress.set_count("accounts", outcomes.len(), people.len());
+        }
+        std::io::Result::Ok(())
+    })??;
+    drop(progress);
+    if global.json {
+        output::json(&outcomes)?;
+    }
+    let failed = outcomes.iter().filter(|outcome| outcome.error.is_some()).count();
+    let lacks_mail = outcomes
+        .iter()
+        .flat_map(|outcome| &outcome.migration)
+        .any(|row| row.stage == "switched" && row.missing > 0);
+    Ok(match failed {
+        0 if !lacks_mail => ExitCode::SUCCESS,
+        _ if failed == outcomes.len() => NOT_DONE.into(),
+        _ => NEEDS_ATTENTION.into(),
+    })
+}
+
+fn show(global: &Global, outcome: &Outcome, previous: Option<&Outcome>) -> std::io::Result<()> {
+    let address = &outcome.address;
+    match (&outcome.done, &outcome.error) {
+        (Some(_), _) if global.quiet => {}
+        (Some(done), _) => output::line(&output::escaped(&format!("{address} {done}")))?,
+        (_, error) if previous.is_some_and(|previous| previous.error == *error) => {
+            note(&format!("{address}: the same error"))
+        }
+        (_, error) => note(&output::escaped(&format!(
+            "{address}: {}",
+            error.as_deref().unwrap_or_default()
+        ))),
+    }
+    for text in outcome
+        .migration
+        .iter()
+        .filter(|row| row.stage == "switched")
+        .flat_map(|row| &row.notes)
+    {
+        note(&output::escaped(&format!("{address}: {text}")));
+    }
+    Ok(())
+}
+
+/// Returns what was done, and the migration afterwards.
+async fn take_step(
+    client: &AdminClient,
+    address: &str,
+    step: MigrationStep,
+) -> anyhow::Result<(String, Option<MigrationRow>)> {
+    let get = GetMigration {
+        address: address.to_owned(),
+    };
+    let before = client.call_with_retries(&get).await?;
+    let lacks_password = before.as_ref().is_some_and(|row| !row.has_password);
+    let change = ChangeMigration {
+        address: address.to_owned(),
+        step,
+    };
+    client.call_with_retries(&change).await?;
+    let after = loop {
+        match client.call_with_retries(&get).await? {
+            Some(row) if row.is_pending && !matches!(change.step, MigrationStep::Start { .. }) => {
+                tokio::time::sleep(MIGRATION_POLL_INTERVAL).await;
+            }
+            after => break after,
+        }
+    };
+    let error = after.as_ref().and_then(|row| row.error.clone()).unwrap_or_default();
+    let done = match (&change.step, &after) {
+        (MigrationStep::Start { .. }, Some(row)) if row.stage == "switched" => "is switched already".to_owned(),
+        (MigrationStep::Start { .. }, _) => "is passed to the old server, and is being copied".to_owned(),
+        (MigrationStep::Switch { .. }, _) => describe_switch(after.as_ref(), &error)?,
+        (_, Some(_)) => bail!("still migrates: {error}"),
+        _ if before.is_none() => "is not migrating".to_owned(),
+        _ if lacks_password => {
+            "no longer migrates; it has no password here, and holdfast account passwd sets one".to_owned()
+        }
+        _ => "no longer migrates".to_owned(),
+    };
+    Ok((done, after))
+}
+
+fn describe_switch(row: Option<&MigrationRow>, error: &str) -> anyhow::Result<String> {
+    let row = row.ok_or_else(|| anyhow!("the migration was stopped meanwhile"))?;
+    let advice = if error.starts_with("mail would be missing") {
+        "; --accept-missing switches anyway"
+    } else {
+        ""
+    };
+    ensure!(row.stage == "switched", "stays on the old server: {error}{advice}");
+    let seconds = row.paused_ms.unwrap_or_default() as f64 / 1_000.0;
+    Ok(format!(
+        "is switched, with {} messages; logins waited {seconds:.1} s",
+        row.messages
+    ))
+}

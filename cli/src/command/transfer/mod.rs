@@ -1,0 +1,101 @@
+//! What `import`, `export` and `mailbox merge` share: running a transfer for many accounts, with progress and a report.
+
+pub(super) mod accounts;
+pub(super) mod endpoint;
+pub(super) mod old_server;
+mod report;
+pub(super) mod source;
+
+use std::process::ExitCode;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+use futures::{StreamExt, stream};
+use mail_transfer::{Error, Progress, Report};
+
+use self::accounts::Person;
+pub(super) use self::report::Kind;
+use self::report::Outcome;
+use super::{Global, block_on, note};
+use crate::admin_client::AdminClient;
+use crate::exit::NEEDS_ATTENTION;
+use crate::limits::{PROGRESS_REDRAW_INTERVAL, TRANSFER_JOBS_DEFAULT, TRANSFER_JOBS_MAX};
+
+/// The part of the help that describes the argument for the accounts.
+pub(super) const ACCOUNTS_HELP: &str = "\
+ACCOUNTS is an address, a pattern such as '*@example.org', or @FILE for a list with one address on each line, in the order in which \
+they are wanted. A second column of the list is the user name on the old server. In a path, {user} stands for that name, or else for \
+the part before the @; {domain} and {address} work too.";
+
+/// How many accounts are worked on at a time.
+#[derive(clap::Args)]
+pub(super) struct Jobs {
+    /// How many accounts to work on at a time
+    #[arg(long, value_name = "NUMBER", default_value_t = TRANSFER_JOBS_DEFAULT,
+        value_parser = clap::value_parser!(u16).range(1..=i64::from(TRANSFER_JOBS_MAX)))]
+    jobs: u16,
+}
+
+/// Runs `transfer` for each person, shows the report, and returns the exit status.
+pub(super) fn run_all(
+    global: &Global,
+    (kind, is_dry_run): (Kind, bool),
+    (people, jobs): (&[Person], &Jobs),
+    transfer: impl AsyncFn(&Person, &Progress) -> Result<Report, Error>,
+) -> anyhow::Result<ExitCode> {
+    let (bar, done) = (global.progress(), AtomicUsize::new(0));
+    let counters = Vec::from_iter(people.iter().map(|_| Progress::default()));
+    let transfers = stream::iter(people.iter().zip(&counters).enumerate()).map(async |(index, (person, progress))| {
+        let result = Box::pin(transfer(person, progress)).await;
+        progress.complete();
+        done.fetch_add(1, Relaxed);
+        (index, Outcome::new(person, result, progress.has_begun()))
+    });
+    let display = async {
+        loop {
+            let messages: u64 = counters.iter().map(Progress::messages).sum();
+            let message = match people.len() {
+                1 => format!("{messages} messages"),
+                count => format!("{} of {count} accounts, {messages} messages", done.load(Relaxed)),
+            };
+            bar.set_fraction(
+                message,
+                counters.iter().map(Progress::fraction).sum::<f64>() / people.len() as f64,
+            );
+            tokio::time::sleep(PROGRESS_REDRAW_INTERVAL).await;
+        }
+    };
+    let outcomes = block_on(&bar, async {
+        tokio::select! {
+            outcomes = transfers.buffer_unordered(jobs.jobs.into()).collect::<Vec<_>>() => Some(outcomes),
+            _ = tokio::signal::ctrl_c() => None,
+            never = display => never,
+        }
+    })?;
+    drop(bar);
+    let Some(mut outcomes) = outcomes else {
+        note(kind.advice_after_interruption());
+        return Ok(NEEDS_ATTENTION.into());
+    };
+    outcomes.sort_by_key(|(index, _)| *index);
+    report::show(
+        global,
+        kind,
+        is_dry_run,
+        &Vec::from_iter(outcomes.into_iter().map(|(_, outcome)| outcome)),
+    )
+}
+
+/// Resolves the argument for the accounts.
+pub(super) fn select_accounts(
+    global: &Global,
+    client: &AdminClient,
+    arguments: &[String],
+) -> anyhow::Result<Vec<Person>> {
+    accounts::select(arguments, || {
+        let rows = global.block_on(super::account::fetch_all(client))??;
+        Ok(rows
+            .into_iter()
+            .filter_map(|row| row.addresses.into_iter().next())
+            .collect())
+    })
+}

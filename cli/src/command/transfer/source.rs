@@ -1,0 +1,207 @@
+//! The options for the source of an import or a merge, and copying from it.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::ensure;
+use mail_model::{Address, Secret};
+use mail_transfer::source::{AccountSource, FileSource, ImapSource};
+use mail_transfer::{CopyOptions, Error, FolderMap, Login, Progress, ReadOptions, Report, Server, copy};
+
+use super::accounts::{Person, ensure_distinct};
+use super::endpoint::RemoteEndpoint;
+use super::old_server::ServerOptions;
+use crate::admin_client::AdminClient;
+use crate::command::note;
+
+/// What to copy.
+#[derive(clap::Args)]
+pub(in crate::command) struct SourceOptions {
+    /// A file that is the INBOX, such as /var/mail/{user}
+    #[arg(long, value_name = "FILE")]
+    inbox: Option<String>,
+    /// Copy a folder, and those below it, under another name; 'mail=' moves what is below mail to the top
+    #[arg(long, value_name = "OLD=NEW", value_parser = parse_rule)]
+    map: Vec<(String, String)>,
+    /// Leave out a folder, and those below it
+    #[arg(long, value_name = "FOLDER")]
+    exclude: Vec<String>,
+    /// Also add the messages that the owner has deleted here
+    #[arg(long)]
+    include_deleted: bool,
+    /// Remove one > from lines such as >From, as mbox files from Google Takeout and qmail need
+    #[arg(long)]
+    mboxrd: bool,
+    /// Read and compare everything, and change nothing
+    #[arg(long)]
+    pub(in crate::command) dry_run: bool,
+    #[command(flatten)]
+    server: ServerOptions,
+}
+
+fn parse_rule(rule: &str) -> Result<(String, String), &'static str> {
+    let names = rule.split_once('=').filter(|(old, _)| !old.is_empty());
+    names
+        .map(|(old, new)| (old.to_owned(), new.to_owned()))
+        .ok_or("write it as in 'Sent Items=Sent'")
+}
+
+/// The source of every selected account. Its texts may have placeholders.
+pub(in crate::command) enum Sources<'o> {
+    Files(&'o str, &'o SourceOptions),
+    Account(&'o str),
+    Imap {
+        server: Arc<Server>,
+        user: String,
+        master: Option<String>,
+        password: Secret,
+    },
+}
+
+impl SourceOptions {
+    pub(in crate::command) fn copy_options(&self) -> CopyOptions {
+        CopyOptions {
+            includes_deleted: self.include_deleted,
+            is_dry_run: self.dry_run,
+            map: FolderMap {
+                renamed: self.map.clone(),
+                excluded: self.exclude.clone(),
+            },
+            ..CopyOptions::default()
+        }
+    }
+
+    /// Finds out what `source` is, and removes the people that a pattern has selected and that have no files.
+    pub(in crate::command) fn resolve<'o>(
+        &'o self,
+        source: &'o str,
+        people: &mut Vec<Person>,
+    ) -> anyhow::Result<Sources<'o>> {
+        if source.contains("://") {
+            return self.resolve_server(source, people);
+        }
+        ensure_distinct(people, |person| person.fill(source))?;
+        let first = people[0].fill(source)?;
+        if !first.contains('/') && !Path::new(&first).exists() && Address::new(&first).is_ok() {
+            return Ok(Sources::Account(source));
+        }
+        if let Some(inbox) = &self.inbox {
+            ensure_distinct(people, |person| person.fill(inbox))?;
+        }
+        let (without_files, with_files): (Vec<_>, Vec<_>) = people
+            .drain(..)
+            .partition(|person| person.is_from_pattern && self.files_of(source, person).is_none());
+        *people = with_files;
+        ensure!(!people.is_empty(), "no account has files at {source}");
+        if let Some(first) = without_files.first() {
+            note(&format!(
+                "accounts that are skipped because they have no files: {}, such as {}",
+                without_files.len(),
+                first.address
+            ));
+        }
+        // A typo or a missing mount must not leave everybody with half of their mail.
+        for template in self.inbox.iter().flat_map(|inbox| [source, inbox]) {
+            let lacking = Vec::from_iter(people.iter().filter(|person| path_of(template, person).is_none()));
+            if let Some(first) = lacking.first() {
+                let example = first.fill(template)?;
+                ensure!(
+                    lacking.len() < people.len(),
+                    "no account has files at {template}: {example} does not exist"
+                );
+                note(&format!(
+                    "accounts without {template}: {}, such as {}",
+                    lacking.len(),
+                    first.address
+                ));
+            }
+        }
+        Ok(Sources::Files(source, self))
+    }
+
+    fn resolve_server(&self, url: &str, people: &[Person]) -> anyhow::Result<Sources<'_>> {
+        ensure!(self.inbox.is_none(), "--inbox is for files, and the source is a server");
+        let (settings, user) = self.server.parse(url)?;
+        let (user, master) = (
+            user.unwrap_or_else(|| "{address}".to_owned()),
+            self.server.master.clone(),
+        );
+        ensure!(
+            master.is_some() || people.len() == 1,
+            "several accounts need a master user on the old server: add --master USER"
+        );
+        ensure_distinct(people, |person| person.login(&user))?;
+        let password = self
+            .server
+            .read_password(&master.clone().unwrap_or(people[0].login(&user)?))?;
+        Ok(Sources::Imap {
+            server: Arc::new(Server::new(settings)?),
+            user,
+            master,
+            password: Secret::new(password),
+        })
+    }
+
+    /// The path of a person's mail and of their INBOX; `None` if neither exists. Of many people, some have only one of the two.
+    fn files_of(&self, source: &str, person: &Person) -> Option<(PathBuf, Option<PathBuf>)> {
+        let inbox = self.inbox.as_ref().and_then(|inbox| path_of(inbox, person));
+        Some((path_of(source, person).or_else(|| inbox.clone())?, inbox))
+    }
+}
+
+/// Returns `None` if the template has placeholders, and this person has no such file.
+fn path_of(template: &str, person: &Person) -> Option<PathBuf> {
+    let path = PathBuf::from(person.fill(template).ok()?);
+    // Any other error is reported when the path is read.
+    let is_absent = template.contains('{') && matches!(path.try_exists(), Ok(false));
+    (!is_absent).then_some(path)
+}
+
+impl Sources<'_> {
+    pub(in crate::command) async fn copy(
+        &self,
+        client: &AdminClient,
+        person: &Person,
+        options: &CopyOptions,
+        progress: &Progress,
+    ) -> Result<Report, Error> {
+        let (target, permanent) = (RemoteEndpoint::new(client, &person.address), |error| {
+            Error::Permanent(format!("{error}"))
+        });
+        match self {
+            Self::Files(path, files) => {
+                let missing = || Error::Permanent(format!("{} does not exist", person.fill(path).unwrap_or_default()));
+                let (path, inbox) = files.files_of(path, person).ok_or_else(missing)?;
+                let mboxrd = files.mboxrd;
+                copy(
+                    &mut FileSource::new(path, ReadOptions { inbox, mboxrd }),
+                    &target,
+                    options,
+                    progress,
+                )
+                .await
+            }
+            Self::Account(address) => {
+                let address = person.fill(address).and_then(|address| Ok(Address::new(&address)?));
+                let source = RemoteEndpoint::new(client, &address.map_err(permanent)?);
+                copy(&mut AccountSource::new(&source), &target, options, progress).await
+            }
+            Self::Imap {
+                server,
+                user,
+                master,
+                password,
+            } => {
+                let (user, password) = (person.login(user).map_err(permanent)?, password.clone());
+                let login = match master.clone() {
+                    Some(master) => Login::Master { user, master, password },
+                    None => Login::Password { user, password },
+                };
+                let mut source = ImapSource::new(server.clone(), login);
+                let report = copy(&mut source, &target, options, progress).await?;
+                source.close().await;
+                Ok(report)
+            }
+        }
+    }
+}

@@ -1,0 +1,330 @@
+//! Import and merge: adds the messages of a source that the account lacks. Nothing is ever removed.
+//!
+//! The first pass reads every folder. It adds the messages that are certainly new, and skips those whose bytes the folder has. All
+//! others are *undecided* until every exact match is known. They are then matched by identity, within their folder and after that
+//! in the whole account. The second pass adds those that remain.
+//!
+//! Invariant: no message is skipped because of its UID. Two stores that went on from one backup use the same UIDs for different
+//! mail (incident i09).
+
+mod decide;
+mod survey;
+mod target;
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{FlagSet, MailboxId, MailboxName, Uid};
+
+use self::target::Target;
+use crate::account::{Account, Endpoint};
+use crate::digest::Digest;
+use crate::error::Error;
+use crate::inventory::{Inventory, Match};
+use crate::limits::{COPY_ATTEMPTS_MAX, COPY_RETRY_DELAY};
+use crate::names::{FolderMap, NamedFolder, name_folders};
+use crate::progress::Progress;
+use crate::protocol::{Description, Message};
+use crate::report::Report;
+use crate::source::{Catalog, Item, Problem, Selection, Source};
+
+/// How to copy. The default is a merge without a backup folder.
+#[derive(Clone, Debug, Default)]
+pub struct CopyOptions {
+    /// Whether a folder that has never had a message takes the whole folder of the source, with its numbers.
+    pub keeps_numbers: bool,
+    /// Whether messages that the owner has deleted are added again.
+    pub includes_deleted: bool,
+    /// Whether messages that the folder has already get the flags of the source.
+    pub copies_flags: bool,
+    /// Whether messages are the same only if all their bytes are. Otherwise their identity decides.
+    pub needs_same_bytes: bool,
+    /// Whether to count only.
+    pub is_dry_run: bool,
+    /// The rules for folder names.
+    pub map: FolderMap,
+    /// Where a folder is copied to before it changes.
+    pub backup: Option<BackupFolder>,
+    /// If set, only these folders are read, each from this UID on.
+    pub only: Option<BTreeMap<MailboxName, Uid>>,
+    /// The folders of the account whose messages count as absent.
+    pub ignored: BTreeSet<MailboxName>,
+}
+
+impl CopyOptions {
+    fn for_matching(&self, digest: Digest) -> Digest {
+        let identity = if self.needs_same_bytes {
+            digest.hash
+        } else {
+            digest.identity
+        };
+        Digest { identity, ..digest }
+    }
+}
+
+/// A hidden folder that expires.
+#[derive(Clone, Debug)]
+pub struct BackupFolder {
+    /// Its name.
+    pub name: MailboxName,
+    /// How long it stays.
+    pub lifetime_ms: u64,
+}
+
+/// Copies the source into the account. After a temporary error it starts again from what the account has by then.
+///
+/// # Errors
+/// If the source or the account cannot be used. What was added until then stays.
+pub async fn copy(
+    source: &mut dyn Source,
+    endpoint: &dyn Endpoint,
+    options: &CopyOptions,
+    progress: &Progress,
+) -> Result<Report, Error> {
+    let (mut failures, mut furthest) = (0, 0);
+    loop {
+        match attempt(source, endpoint, options, progress).await {
+            Err(Error::Temporary(_)) if progress.messages() > furthest => {
+                (failures, furthest) = (0, progress.messages())
+            }
+            Err(Error::Temporary(_)) if failures + 1 < COPY_ATTEMPTS_MAX => failures += 1,
+            outcome => return outcome,
+        }
+        tokio::time::sleep(COPY_RETRY_DELAY).await;
+    }
+}
+
+/// One attempt of [`copy`].
+pub(crate) async fn attempt(
+    source: &mut dyn Source,
+    endpoint: &dyn Endpoint,
+    options: &CopyOptions,
+    progress: &Progress,
+) -> Result<Report, Error> {
+    let catalog = source.catalog().await?;
+    let all_folders = name_folders(&catalog.folders, &options.map);
+    let is_read = |folder: &&NamedFolder| options.only.as_ref().is_none_or(|only| only.contains_key(&folder.name));
+    let folders = Vec::from_iter(all_folders.iter().filter(is_read));
+    let mut total_bytes = 0;
+    for folder in folders.iter().filter(|_| options.only.is_none()) {
+        // Reading the folder reports its error.
+        total_bytes += source.bytes(folder.index).await.unwrap_or_default();
+    }
+    progress.restart(total_bytes);
+
+    let mut run = Run::begin(source, endpoint, options, (&catalog, &all_folders)).await?;
+    run.copy_subscriptions_without_folder().await?;
+    let mut targets = Vec::new();
+    for folder in folders {
+        match run.first_pass(folder, progress).await {
+            Err(Error::UnreadableFolder(cause)) => run.report.record(Problem::Missing(cause)),
+            target => targets.push(target?),
+        }
+    }
+    decide::match_undecided(&mut run.inventory, &mut targets, options.copies_flags);
+    run.finish_numbers(&targets).await?;
+    for mut target in targets {
+        run.second_pass(&mut target).await?;
+        run.note_reused_uids(&target);
+        run.report.folders.push(target.report);
+    }
+    Ok(run.finish())
+}
+
+/// One attempt in progress.
+struct Run<'r> {
+    source: &'r mut dyn Source,
+    account: Account<'r>,
+    options: &'r CopyOptions,
+    catalog: &'r Catalog,
+    /// The account before the attempt.
+    before: Description,
+    inventory: Inventory,
+    /// The names of the folders that the owner has deleted.
+    deleted_folders: BTreeSet<String>,
+    /// The names here of all folders of the source, and of its subscriptions.
+    source_names: BTreeSet<MailboxName>,
+    subscriptions: Option<BTreeSet<MailboxName>>,
+    /// The names that a folder of the source was read for. A second folder for one name cannot keep its numbers.
+    visited: BTreeSet<MailboxName>,
+    backed_up: BTreeSet<MailboxId>,
+    report: Report,
+}
+
+impl<'r> Run<'r> {
+    async fn begin(
+        source: &'r mut dyn Source,
+        endpoint: &'r dyn Endpoint,
+        options: &'r CopyOptions,
+        (catalog, folders): (&'r Catalog, &[NamedFolder]),
+    ) -> Result<Self, Error> {
+        let (account, before) = Account::open(endpoint).await?;
+        let (inventory, deleted_folders) = survey::take_inventory(&account, before.folders.clone(), options).await?;
+        let mut report = Report::default();
+        catalog
+            .problems
+            .iter()
+            .for_each(|problem| report.record(problem.clone()));
+        for name in options.map.unused(&catalog.folders) {
+            report.note(format!("the source has no folder {name:?}, which an option names"));
+        }
+        let names_here = |names: &Vec<Vec<String>>| names.iter().filter_map(|name| options.map.name_of(name)).collect();
+        Ok(Self {
+            source,
+            account,
+            options,
+            catalog,
+            before,
+            inventory,
+            deleted_folders,
+            source_names: folders.iter().map(|folder| folder.name.clone()).collect(),
+            subscriptions: catalog.subscriptions.as_ref().map(names_here),
+            visited: BTreeSet::new(),
+            backed_up: BTreeSet::new(),
+            report,
+        })
+    }
+
+    async fn first_pass(&mut self, folder: &NamedFolder, progress: &Progress) -> Result<Target, Error> {
+        let from = self.options.only.as_ref().and_then(|only| only.get(&folder.name));
+        let selection = Selection::From(from.copied().unwrap_or(Uid::MIN));
+        let numbers = self.source.open(folder.index, selection).await?;
+        let mut target = self.target(folder, numbers);
+        let uid_next = loop {
+            match self.source.next().await? {
+                Item::Message(message) => {
+                    progress.count_message(message.bytes.len());
+                    target.report.count_message(&message.bytes);
+                    target.lacks_end = false;
+                    if self.is_new(&mut target, &message) {
+                        self.add(&mut target, message).await?;
+                    }
+                }
+                Item::Problem(problem) => {
+                    target.lacks_end |= matches!(problem, Problem::Missing(_));
+                    self.report.record(problem);
+                }
+                Item::End(uid_next) => break uid_next,
+            }
+        };
+        target.report.end(uid_next.get());
+        self.end_first_pass(&mut target).await?;
+        Ok(target)
+    }
+
+    /// Whether the message is added now. Otherwise it is counted as present, or left undecided.
+    fn is_new(&mut self, target: &mut Target, message: &Message) -> bool {
+        // A message with a lower UID needs a new one, and after that no message could keep its own.
+        let is_in_sequence = target
+            .next_kept_uid
+            .is_none_or(|next| u64::from(message.entry.uid.get()) >= next);
+        if target.takes_all || is_in_sequence && self.inventory.is_empty() {
+            return true;
+        }
+        let digest = self.options.for_matching(Digest::of(&message.bytes));
+        if let Some(stored) = target.id.and_then(|id| self.inventory.claim(digest, Match::Exact(id))) {
+            target.count_present(stored, &message.entry, self.options.copies_flags);
+            return false;
+        }
+        // A folder that is continued has never had this UID, so the owner cannot have moved or deleted the message.
+        let continued = target.id.filter(|_| target.is_continued);
+        let rule = continued.map_or(Match::Anywhere, Match::InFolder);
+        let is_new = is_in_sequence && !self.inventory.has(digest, rule);
+        if !is_new {
+            target.undecided.push((message.entry.clone(), digest));
+        }
+        is_new
+    }
+
+    async fn finish_numbers(&mut self, targets: &[Target]) -> Result<(), Error> {
+        let unfinished = targets.iter().filter(|target| target.is_unfinished);
+        // The messages of an unreadable end can still keep their UIDs in a later run.
+        let uid_next = |target: &Target| if target.lacks_end { 1 } else { target.report.uid_next };
+        let folders = Vec::from_iter(unfinished.filter_map(|target| Some((target.id?, uid_next(target)))));
+        // Mail that is added under new UIDs must not get one that the source has assigned, or will assign.
+        let keeps_reservation = self.catalog.is_live
+            || self.report.missing_count > 0
+            || targets.iter().any(|target| !target.undecided.is_empty());
+        match folders.is_empty() || self.options.is_dry_run {
+            true => Ok(()),
+            false => self.account.finish(folders, keeps_reservation).await,
+        }
+    }
+
+    async fn second_pass(&mut self, target: &mut Target) -> Result<(), Error> {
+        let mut changes: Vec<(Uid, Option<FlagSet>)> = std::mem::take(&mut target.flag_changes);
+        if let Some(id) = target.id.filter(|_| !changes.is_empty() && !self.options.is_dry_run) {
+            changes.sort_by_key(|(uid, _)| *uid);
+            self.account.update(id, changes).await?;
+        }
+        let mut wanted: BTreeMap<Uid, Digest> = target
+            .undecided
+            .drain(..)
+            .map(|(entry, digest)| (entry.uid, digest))
+            .collect();
+        if wanted.is_empty() {
+            return Ok(());
+        }
+        if target.next_kept_uid.take().is_some() {
+            target.new_folder.numbers = None;
+        }
+        self.source
+            .open(target.index, Selection::Only(wanted.keys().copied().collect()))
+            .await?;
+        loop {
+            let is_wanted = |message: &Message| {
+                let digest = wanted.get(&message.entry.uid);
+                digest.is_some_and(|digest| digest.hash == Digest::of(&message.bytes).hash)
+            };
+            match self.source.next().await? {
+                Item::Message(message) if is_wanted(&message) => {
+                    wanted.remove(&message.entry.uid);
+                    self.add(target, message).await?;
+                }
+                // The first pass has reported the problems.
+                Item::Message(_) | Item::Problem(_) => {}
+                Item::End(_) => break,
+            }
+        }
+        self.flush(target).await?;
+        match wanted.is_empty() {
+            true => Ok(()),
+            false => Err(Error::Temporary(format!(
+                "{} changes while it is read",
+                target.report.source_name
+            ))),
+        }
+    }
+
+    /// A subscription may outlive its folder (RFC 3501, section 6.3.6). Only the first import copies these.
+    async fn copy_subscriptions_without_folder(&mut self) -> Result<(), Error> {
+        let is_first = self.options.keeps_numbers && self.before.step == 0 && !self.options.is_dry_run;
+        let subscriptions = self.subscriptions.iter().flatten();
+        for name in subscriptions.filter(|name| is_first && !self.source_names.contains(name)) {
+            self.account.subscribe(name.clone(), true).await?;
+        }
+        Ok(())
+    }
+
+    fn finish(mut self) -> Report {
+        if let Some(backup) = self.options.backup.as_ref().filter(|_| !self.backed_up.is_empty()) {
+            self.report.note(format!(
+                "the hidden folder {:?} has the changed folders as they were",
+                backup.name.as_str()
+            ));
+        }
+        let used_before: u64 = self.before.folders.iter().map(|folder| folder.bytes).sum();
+        let added = self
+            .report
+            .sum(|folder| folder.bytes / folder.messages.max(1) * folder.added);
+        if self
+            .before
+            .quota_bytes
+            .is_some_and(|quota| added > 0 && used_before + added >= quota)
+        {
+            self.report.note(
+                "with this mail the account is over its quota, and takes no new mail until you raise it".to_owned(),
+            );
+        }
+        self.report
+    }
+}

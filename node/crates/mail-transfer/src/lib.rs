@@ -1,0 +1,46 @@
+//! Copies mail between an account and mailbox files, an IMAP server or another account (DESIGN D32).
+//! `docs/developer/migration.md` has the rules.
+//!
+//! | module | job |
+//! |---|---|
+//! | [`source`] | where mail comes from |
+//! | [`protocol`], `account` | the account that it goes to: in this process for a node, over the admin API for the tool |
+//! | `copy` | import and merge: adds what the account lacks |
+//! | `mirror` | migration: makes folders equal to those of the old server |
+//! | `export` | writes an account to files |
+//! | `digest`, `inventory`, `names` | which messages are the same, and what a folder is called here; no I/O |
+//!
+//! Invariants
+//! - No run keeps state of its own. Each compares source and account anew, so any run can be stopped and repeated.
+//! - Every message of the source is counted in the [`Report`], or named there as missing.
+//!
+//! Must not know: groups, the directory, how results are displayed.
+
+mod account;
+mod copy;
+mod digest;
+mod error;
+mod export;
+mod inventory;
+pub mod limits;
+mod mirror;
+mod names;
+mod progress;
+pub mod protocol;
+mod report;
+mod server;
+pub mod source;
+mod writer;
+
+pub use account::Endpoint;
+pub use copy::{BackupFolder, CopyOptions, copy};
+pub use digest::Digest;
+pub use error::Error;
+pub use export::export;
+pub use mail_client::Login;
+pub use mail_files::{ExportFormat, ReadOptions};
+pub use mirror::{Mirror, MirrorOutcome};
+pub use names::{FolderMap, NamedFolder, name_folders};
+pub use progress::Progress;
+pub use report::{FolderReport, Report};
+pub use server::{Server, ServerSettings, TlsStream};

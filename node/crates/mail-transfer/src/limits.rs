@@ -1,0 +1,43 @@
+//! All limits of copying mail between servers.
+
+use std::time::Duration;
+
+use mail_model::limits::MESSAGE_BYTES_MAX;
+
+/// Bytes of messages at which a batch of an import or an export is complete. A larger message is a batch of its own.
+pub const BATCH_BYTES: usize = 4 << 20;
+
+/// Messages of one batch of an import.
+pub const BATCH_MESSAGES: usize = 2_000;
+
+/// Largest request or reply of an import or an export: a batch with flags, and one message of the largest size.
+pub const TRANSFER_CALL_BYTES_MAX: usize = MESSAGE_BYTES_MAX as usize + (64 << 20);
+
+/// Messages that one FETCH asks an old server for.
+pub const FETCH_MESSAGES: usize = 500;
+
+/// Batches that are read from files ahead of their upload.
+pub const READ_AHEAD_BATCHES: usize = 1;
+
+/// Bytes of the header fields that identify a message.
+pub const IDENTITY_FIELDS_BYTES_MAX: usize = 64 << 10;
+
+/// Notes, and missing messages, that the report of one account names. The rest is counted.
+pub const REPORT_LINES_MAX: usize = 1_000;
+
+/// Attempts at an import that adds nothing new. Each starts again from what the account has.
+pub const COPY_ATTEMPTS_MAX: usize = 5;
+
+/// Pause between those attempts, in which a group elects a new leader.
+pub const COPY_RETRY_DELAY: Duration = Duration::from_secs(3);
+
+/// Time for connecting to an old server, with the TLS handshake.
+pub const OLD_SERVER_CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// How often the inventory of an account goes on with the messages that have arrived or moved meanwhile.
+pub const INVENTORY_ROUNDS_MAX: usize = 4;
+
+mail_model::limits_table!("mail-transfer":
+    BATCH_BYTES, BATCH_MESSAGES, TRANSFER_CALL_BYTES_MAX, FETCH_MESSAGES, READ_AHEAD_BATCHES, IDENTITY_FIELDS_BYTES_MAX,
+    REPORT_LINES_MAX, COPY_ATTEMPTS_MAX, INVENTORY_ROUNDS_MAX, COPY_RETRY_DELAY, OLD_SERVER_CONNECT_TIMEOUT,
+);

@@ -1,0 +1,178 @@
+//! Connects to an old server by TLS, and logs in.
+//!
+//! Invariant: no password is sent before the server's certificate is verified.
+
+use std::sync::Arc;
+
+use mail_client::{ImapClient, Login, Pop3Client};
+use rustls::client::WebPkiServerVerifier;
+use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
+use rustls::crypto::aws_lc_rs::default_provider;
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
+use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use tokio::net::TcpStream;
+use tokio::time::timeout;
+use tokio_rustls::TlsConnector;
+
+use crate::error::Error;
+use crate::limits::OLD_SERVER_CONNECT_TIMEOUT;
+
+const POP3_ADVICE: &str = "; if it has no POP3, add --no-pop3";
+
+/// A connection to an old server.
+pub type TlsStream = tokio_rustls::client::TlsStream<TcpStream>;
+
+/// Where an old server is, and how it is recognized.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ServerSettings {
+    /// Its name or address.
+    pub host: String,
+    /// The port of IMAP with TLS.
+    pub imap_port: u16,
+    /// The port of POP3 with TLS, if it has one.
+    pub pop3_port: Option<u16>,
+    /// The name in its certificate, if that is not `host`.
+    pub tls_name: Option<String>,
+    /// Its own certificate or that of its CA, in PEM. If absent, the CAs of this machine are trusted.
+    pub certificates: Option<String>,
+}
+
+/// An old server.
+pub struct Server {
+    settings: ServerSettings,
+    name: ServerName<'static>,
+    tls: TlsConnector,
+}
+
+impl Server {
+    /// Prepares TLS. Blocks while it reads the CAs of this machine.
+    ///
+    /// # Errors
+    /// If the name or the certificates are invalid.
+    pub fn new(settings: ServerSettings) -> Result<Self, Error> {
+        let name = settings.tls_name.as_ref().unwrap_or(&settings.host);
+        let name =
+            ServerName::try_from(name.clone()).map_err(|_| Error::Permanent(format!("{name:?} is not a host name")))?;
+        let config = client_config(settings.certificates.as_deref());
+        let config =
+            config.map_err(|error| Error::Permanent(format!("failed to load the trusted certificates: {error}")))?;
+        let tls = TlsConnector::from(Arc::new(config));
+        Ok(Self { settings, name, tls })
+    }
+
+    /// Checks that the server answers on its ports, with a trusted certificate.
+    ///
+    /// # Errors
+    /// If it does not.
+    pub async fn probe(&self) -> Result<(), Error> {
+        self.connect(self.settings.imap_port, "").await?;
+        if let Some(port) = self.settings.pop3_port {
+            self.connect(port, POP3_ADVICE).await?;
+        }
+        Ok(())
+    }
+
+    /// Logs in by IMAP.
+    ///
+    /// # Errors
+    /// If the server cannot be reached or trusted, or refuses the login.
+    pub async fn imap(&self, login: &Login) -> Result<ImapClient<TlsStream>, Error> {
+        let stream = self.connect(self.settings.imap_port, "").await?;
+        Ok(ImapClient::login(stream, login).await?)
+    }
+
+    /// Logs in by POP3; `None` if the server has none.
+    ///
+    /// # Errors
+    /// As for [`Server::imap`].
+    pub async fn pop3(&self, login: &Login) -> Result<Option<Pop3Client<TlsStream>>, Error> {
+        let Some(port) = self.settings.pop3_port else {
+            return Ok(None);
+        };
+        let stream = self.connect(port, POP3_ADVICE).await?;
+        Ok(Some(Pop3Client::login(stream, login).await?))
+    }
+
+    async fn connect(&self, port: u16, advice: &str) -> Result<TlsStream, Error> {
+        let host = &self.settings.host;
+        let connecting = async {
+            let stream = TcpStream::connect((host.as_str(), port)).await?;
+            stream.set_nodelay(true)?;
+            self.tls.connect(self.name.clone(), stream).await
+        };
+        let connected = timeout(OLD_SERVER_CONNECT_TIMEOUT, connecting).await;
+        let connected = connected.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()));
+        connected.map_err(|error| match error.get_ref().and_then(|inner| inner.downcast_ref()) {
+            Some(rustls::Error::InvalidCertificate(cause)) => Error::Permanent(format!(
+                "the certificate of {host} port {port} is not trusted ({cause}); give its file with --certificate, or the name in it \
+                 with --tls-name"
+            )),
+            Some(cause) => Error::Permanent(format!("{host} port {port} does not begin with TLS 1.2 or later ({cause})")),
+            None => Error::Temporary(format!("failed to connect to {host} port {port}: {error}{advice}")),
+        })
+    }
+}
+
+fn client_config(pem: Option<&str>) -> Result<ClientConfig, Box<dyn std::error::Error>> {
+    let certificates = match pem {
+        Some(pem) => CertificateDer::pem_slice_iter(pem.as_bytes()).collect::<Result<_, _>>()?,
+        None => rustls_native_certs::load_native_certs().certs,
+    };
+    let (provider, mut roots) = (Arc::new(default_provider()), RootCertStore::empty());
+    roots.add_parsable_certificates(certificates.iter().cloned());
+    let verifier = Verifier {
+        standard: WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider.clone()).build()?,
+        pinned: if pem.is_some() { certificates } else { Vec::new() },
+    };
+    let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
+    Ok(builder
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(verifier))
+        .with_no_client_auth())
+}
+
+/// Also accepts the very certificates that the administrator gave: those of old servers are often self-signed or expired.
+#[derive(Debug)]
+struct Verifier {
+    standard: Arc<WebPkiServerVerifier>,
+    pinned: Vec<CertificateDer<'static>>,
+}
+
+impl ServerCertVerifier for Verifier {
+    fn verify_server_cert(
+        &self,
+        leaf: &CertificateDer<'_>,
+        chain: &[CertificateDer<'_>],
+        name: &ServerName<'_>,
+        ocsp: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, rustls::Error> {
+        match self.pinned.iter().any(|pinned| pinned == leaf) {
+            true => Ok(ServerCertVerified::assertion()),
+            false => self.standard.verify_server_cert(leaf, chain, name, ocsp, now),
+        }
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        leaf: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        self.standard.verify_tls12_signature(message, leaf, signature)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        leaf: &CertificateDer<'_>,
+        signature: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        self.standard.verify_tls13_signature(message, leaf, signature)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.standard.supported_verify_schemes()
+    }
+}

@@ -1,0 +1,148 @@
+//! Mailbox files as a source. A thread reads ahead while the previous messages are uploaded.
+
+use std::collections::VecDeque;
+use std::io::Read;
+use std::path::PathBuf;
+
+use async_trait::async_trait;
+use mail_files::{Folder, FolderReader, ReadOptions};
+use tokio::sync::mpsc;
+use tokio::task::spawn_blocking;
+
+use super::{Catalog, Item, Problem, Selection, Source, SourceFolder};
+use crate::error::Error;
+use crate::limits::{BATCH_BYTES, BATCH_MESSAGES, READ_AHEAD_BATCHES};
+use crate::protocol::{Entry, Message, Numbers};
+
+/// The mailbox files at one path.
+pub struct FileSource {
+    path: PathBuf,
+    options: ReadOptions,
+    folders: Vec<Folder>,
+    batch: VecDeque<Item>,
+    batches: Option<mpsc::Receiver<VecDeque<Item>>>,
+}
+
+impl FileSource {
+    /// Reads nothing yet.
+    #[must_use]
+    pub fn new(path: PathBuf, options: ReadOptions) -> Self {
+        Self {
+            path,
+            options,
+            folders: Vec::new(),
+            batch: VecDeque::new(),
+            batches: None,
+        }
+    }
+}
+
+impl From<mail_files::Problem> for Problem {
+    fn from(problem: mail_files::Problem) -> Self {
+        match problem.is_loss {
+            true => Self::Missing(problem.to_string()),
+            false => Self::Note(problem.to_string()),
+        }
+    }
+}
+
+#[async_trait]
+impl Source for FileSource {
+    async fn catalog(&mut self) -> Result<Catalog, Error> {
+        let (path, options) = (self.path.clone(), self.options.clone());
+        let store = spawn_blocking(move || mail_files::open(&path, &options)).await?;
+        let store = store.map_err(|error| Error::Permanent(error.to_string()))?;
+        self.folders = store.folders;
+        let folders = self.folders.iter().map(|folder| SourceFolder {
+            name: folder.name.clone(),
+            special_use: folder.special_use,
+        });
+        let mut problems = Vec::from_iter(store.problems.into_iter().map(Problem::from));
+        if let Some(first) = store.ignored.first() {
+            let (count, first) = (store.ignored.len(), first.display());
+            problems.push(Problem::Note(format!(
+                "files that are not mail: {count}, such as {first}"
+            )));
+        }
+        Ok(Catalog {
+            folders: folders.collect(),
+            subscriptions: store.subscriptions,
+            problems,
+            is_live: false,
+        })
+    }
+
+    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
+        Ok(self.folders[folder].bytes)
+    }
+
+    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
+        let folder = self.folders[folder].clone();
+        let path = folder.path.clone();
+        let reader = spawn_blocking(move || folder.read()).await?;
+        let reader = reader.map_err(|problem| Error::UnreadableFolder(problem.to_string()))?;
+        let numbers = reader.uid_validity().map(|uid_validity| Numbers {
+            uid_validity,
+            uid_next: reader.uid_next(),
+            highest_modseq: None,
+        });
+        let (sender, batches) = mpsc::channel(READ_AHEAD_BATCHES);
+        (self.batch, self.batches) = (VecDeque::new(), Some(batches));
+        spawn_blocking(move || read_folder(reader, &path.display().to_string(), &selection, &sender));
+        Ok(numbers)
+    }
+
+    async fn next(&mut self) -> Result<Item, Error> {
+        if self.batch.is_empty()
+            && let Some(batches) = &mut self.batches
+        {
+            self.batch = batches.recv().await.unwrap_or_default();
+        }
+        let item = self.batch.pop_front();
+        item.ok_or_else(|| Error::Permanent("the thread that reads the files has stopped".to_owned()))
+    }
+}
+
+/// Returns early if nobody receives the batches any more.
+fn read_folder(mut reader: FolderReader, path: &str, selection: &Selection, batches: &mpsc::Sender<VecDeque<Item>>) {
+    let (mut batch, mut bytes) = (VecDeque::new(), 0);
+    for read in reader.by_ref() {
+        batch.push_back(match read {
+            Ok(message) if !selection.contains(message.uid) => continue,
+            Ok(message) => {
+                bytes += message.content.size();
+                load(message, path)
+            }
+            Err(problem) => Item::Problem(problem.into()),
+        });
+        if bytes >= BATCH_BYTES as u64 || batch.len() >= BATCH_MESSAGES {
+            bytes = 0;
+            if batches.blocking_send(std::mem::take(&mut batch)).is_err() {
+                return;
+            }
+        }
+    }
+    batch.push_back(Item::End(reader.uid_next()));
+    drop(batches.blocking_send(batch));
+}
+
+fn load(message: mail_files::Message, path: &str) -> Item {
+    let mail_files::Message {
+        uid,
+        flags,
+        date,
+        uidl,
+        content,
+    } = message;
+    let mut bytes = Vec::with_capacity(usize::try_from(content.size()).unwrap_or_default());
+    match content.reader().and_then(|mut reader| reader.read_to_end(&mut bytes)) {
+        Ok(_) => Item::Message(Message {
+            entry: Entry { uid, flags, date },
+            uidl,
+            bytes,
+        }),
+        Err(error) => Item::Problem(Problem::Missing(format!(
+            "{path}: failed to read the message with UID {uid}: {error}"
+        ))),
+    }
+}

@@ -1,0 +1,278 @@
+//! An IMAP server as a source. The UIDLs of its INBOX come from its POP3 server.
+//!
+//! Invariant: a message that the server cannot read costs only itself, even if the server closes the connection because of it.
+
+use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use mail_client::{ClientError, FolderState, ImapClient, Login, RemoteFolder, RemoteMessage, match_uidls};
+use mail_model::Uid;
+
+use super::{Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
+use crate::error::Error;
+use crate::limits::{BATCH_BYTES, FETCH_MESSAGES};
+use crate::protocol::{Entry, Message, Numbers};
+use crate::server::{Server, TlsStream};
+
+/// One user's mail at an IMAP server.
+pub struct ImapSource {
+    server: Arc<Server>,
+    login: Login,
+    client: Option<ImapClient<TlsStream>>,
+    folders: Vec<RemoteFolder>,
+    /// The folder that was examined last.
+    examined: Option<(usize, FolderState)>,
+    /// The selected messages that were not fetched yet.
+    pending: VecDeque<RemoteMessage>,
+    uidls: HashMap<Uid, String>,
+    fetched: VecDeque<Item>,
+}
+
+impl ImapSource {
+    /// Does not connect yet.
+    #[must_use]
+    pub fn new(server: Arc<Server>, login: Login) -> Self {
+        Self {
+            server,
+            login,
+            client: None,
+            folders: Vec::new(),
+            examined: None,
+            pending: VecDeque::new(),
+            uidls: HashMap::new(),
+            fetched: VecDeque::new(),
+        }
+    }
+
+    /// Logs out.
+    pub async fn close(self) {
+        if let Some(client) = self.client {
+            client.logout().await;
+        }
+    }
+
+    async fn client(&mut self) -> Result<&mut ImapClient<TlsStream>, Error> {
+        let client = match self.client.take() {
+            Some(client) => client,
+            None => self.server.imap(&self.login).await?,
+        };
+        Ok(self.client.insert(client))
+    }
+
+    async fn examine(&mut self, index: usize) -> Result<FolderState, Error> {
+        let folder = self.folders[index].clone();
+        let state = self.client().await?.examine(&folder).await;
+        let state = state.map_err(|error| self.folder_error(index, error))?;
+        self.examined = Some((index, state));
+        Ok(state)
+    }
+
+    async fn list_examined(&mut self, index: usize, from: Uid) -> Result<Vec<RemoteMessage>, Error> {
+        let listed = self.client().await?.list_messages(from).await;
+        listed.map_err(|error| self.folder_error(index, error))
+    }
+
+    fn folder_error(&mut self, index: usize, error: ClientError) -> Error {
+        if matches!(error, ClientError::Refused { .. }) {
+            return Error::UnreadableFolder(format!("{}: {error}", self.folders[index].name.join("/")));
+        }
+        self.client = None;
+        error.into()
+    }
+
+    async fn read_uidls(&mut self, inbox: &[RemoteMessage]) -> Result<HashMap<Uid, String>, Error> {
+        let Some(mut pop3) = self.server.pop3(&self.login).await? else {
+            return Ok(HashMap::new());
+        };
+        let uidls = match_uidls(self.client().await?, &mut pop3, inbox).await?;
+        pop3.quit().await;
+        let lacking = self
+            .pending
+            .iter()
+            .filter(|message| !uidls.contains_key(&message.uid))
+            .count();
+        if lacking > 0 {
+            let text = format!("INBOX: messages whose UIDL the POP3 server does not tell: {lacking}");
+            self.fetched.push_back(Item::Problem(Problem::Note(text)));
+        }
+        Ok(uidls)
+    }
+
+    /// Returns the bodies that arrived. After a failure the folder is open again, on a new connection if necessary.
+    async fn fetch(&mut self, uids: &[Uid], folder: (usize, FolderState)) -> Result<HashMap<Uid, Vec<u8>>, Error> {
+        let (client, mut bodies) = (self.client().await?, HashMap::new());
+        let fetching = async {
+            client.start_fetch(uids).await?;
+            let mut bytes = Vec::new();
+            while let Some(uid) = client.next_body(&mut bytes).await? {
+                bodies.insert(uid, std::mem::take(&mut bytes));
+            }
+            Ok::<(), ClientError>(())
+        };
+        match fetching.await {
+            Ok(()) | Err(ClientError::Refused { .. }) => {}
+            Err(_) => {
+                self.client = None;
+                if self.examine(folder.0).await?.uid_validity != folder.1.uid_validity {
+                    return Err(Error::Temporary(
+                        "the old server has renumbered a folder meanwhile".to_owned(),
+                    ));
+                }
+            }
+        }
+        Ok(bodies)
+    }
+
+    async fn fetch_batch(&mut self, folder: (usize, FolderState)) -> Result<(), Error> {
+        let (mut batch, mut bytes) = (Vec::new(), 0);
+        while batch.len() < FETCH_MESSAGES
+            && bytes < BATCH_BYTES as u64
+            && let Some(message) = self.pending.pop_front()
+        {
+            bytes += message.size;
+            batch.push(message);
+        }
+        let uids = Vec::from_iter(batch.iter().map(|message| message.uid));
+        let mut bodies = self.fetch(&uids, folder).await?;
+        for uid in &uids {
+            if !bodies.contains_key(uid) {
+                bodies.extend(self.fetch(&[*uid], folder).await?);
+            }
+        }
+        // A message without a body was expunged meanwhile, unless the server still lists it.
+        let listed = match uids.iter().find(|uid| !bodies.contains_key(uid)) {
+            Some(first) => {
+                self.examine(folder.0).await?;
+                self.list_examined(folder.0, *first).await?
+            }
+            None => Vec::new(),
+        };
+        let listed = BTreeSet::from_iter(listed.iter().map(|message| message.uid));
+        for message in batch {
+            let body = bodies.remove(&message.uid);
+            if body.is_some() || listed.contains(&message.uid) {
+                self.emit(folder.0, message, body);
+            }
+        }
+        Ok(())
+    }
+
+    fn emit(&mut self, folder: usize, message: RemoteMessage, body: Option<Vec<u8>>) {
+        let (name, uid) = (self.folders[folder].name.join("/"), message.uid);
+        if !message.invalid_flags.is_empty() {
+            let text = format!(
+                "{name}: UID {uid} loses the flags {:?}, which are not valid here",
+                message.invalid_flags
+            );
+            self.fetched.push_back(Item::Problem(Problem::Note(text)));
+        }
+        self.fetched.push_back(match body {
+            Some(bytes) => Item::Message(Message {
+                entry: entry(message),
+                uidl: self.uidls.remove(&uid),
+                bytes,
+            }),
+            None => Item::Problem(Problem::Missing(format!(
+                "{name}: the old server fails to send UID {uid}"
+            ))),
+        });
+    }
+}
+
+fn entry(RemoteMessage { uid, flags, date, .. }: RemoteMessage) -> Entry {
+    Entry { uid, flags, date }
+}
+
+fn numbers(state: FolderState) -> Numbers {
+    Numbers {
+        uid_validity: state.uid_validity,
+        uid_next: state.uid_next,
+        highest_modseq: state.highest_modseq,
+    }
+}
+
+#[async_trait]
+impl Source for ImapSource {
+    async fn catalog(&mut self) -> Result<Catalog, Error> {
+        let listing = self.client().await?.folders().await;
+        let listing = listing.inspect_err(|_| self.client = None)?;
+        (self.folders, self.examined) = (listing.folders, None);
+        let mut notes = Vec::from_iter(
+            listing
+                .stripped_prefix
+                .map(|prefix| format!("folder names lose their prefix {prefix:?}")),
+        );
+        let virtual_folders = self.folders.iter().filter(|folder| folder.is_virtual);
+        notes.extend(virtual_folders.map(|folder| {
+            format!(
+                "{} also shows messages of other folders, and is an ordinary folder here",
+                folder.name.join("/")
+            )
+        }));
+        let folders = self.folders.iter().map(|folder| SourceFolder {
+            name: folder.name.clone(),
+            special_use: folder.special_use,
+        });
+        Ok(Catalog {
+            folders: folders.collect(),
+            subscriptions: Some(listing.subscriptions),
+            problems: notes.into_iter().map(Problem::Note).collect(),
+            is_live: true,
+        })
+    }
+
+    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
+        self.examine(folder).await?;
+        let messages = self.list_examined(folder, Uid::MIN).await?;
+        Ok(messages.iter().map(|message| message.size).sum())
+    }
+
+    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
+        let state = self.examine(folder).await?;
+        // Matching UIDLs takes the whole INBOX.
+        let is_inbox = self.folders[folder].name == ["INBOX"];
+        let from = selection.first_from(Uid::MIN).filter(|_| !is_inbox);
+        let listed = self.list_examined(folder, from.unwrap_or(Uid::MIN)).await?;
+        // Mail that arrives from now on belongs to the next run, which starts at this UIDNEXT.
+        let is_wanted = |message: &&RemoteMessage| message.uid < state.uid_next && selection.contains(message.uid);
+        self.pending = listed.iter().filter(is_wanted).cloned().collect();
+        (self.fetched, self.uidls) = Default::default();
+        if is_inbox && !self.pending.is_empty() {
+            self.uidls = self.read_uidls(&listed).await.inspect_err(|_| self.client = None)?;
+        }
+        Ok(Some(numbers(state)))
+    }
+
+    async fn next(&mut self) -> Result<Item, Error> {
+        let folder = self
+            .examined
+            .ok_or_else(|| Error::Permanent("no folder is open".to_owned()))?;
+        while self.fetched.is_empty() && !self.pending.is_empty() {
+            self.fetch_batch(folder).await?;
+        }
+        // Reconnecting has examined the folder again.
+        self.examined = Some(folder);
+        Ok(self.fetched.pop_front().unwrap_or(Item::End(folder.1.uid_next)))
+    }
+}
+
+#[async_trait]
+impl LiveSource for ImapSource {
+    async fn status(&mut self, folder: usize) -> Result<(Numbers, u32), Error> {
+        let state = self.examine(folder).await?;
+        Ok((numbers(state), state.exists))
+    }
+
+    async fn list(&mut self, folder: usize) -> Result<Vec<Entry>, Error> {
+        if self.examined.is_none_or(|(examined, _)| examined != folder) {
+            self.examine(folder).await?;
+        }
+        Ok(self
+            .list_examined(folder, Uid::MIN)
+            .await?
+            .into_iter()
+            .map(entry)
+            .collect())
+    }
+}

@@ -1,0 +1,110 @@
+//! Where mail comes from: mailbox files, an IMAP server, or another account.
+
+mod account;
+mod files;
+mod imap;
+
+use std::collections::BTreeSet;
+
+use async_trait::async_trait;
+use mail_model::{SpecialUse, Uid};
+
+pub use self::account::AccountSource;
+pub(crate) use self::account::{damaged, uid_next, vanished};
+pub use self::files::FileSource;
+pub use self::imap::ImapSource;
+use crate::error::Error;
+use crate::protocol::{Entry, Message, Numbers};
+
+/// The mail of one person. A source is never changed. One folder is open at a time.
+#[async_trait]
+pub trait Source: Send {
+    /// Lists the folders anew. The other methods name a folder by its index in this list.
+    async fn catalog(&mut self) -> Result<Catalog, Error>;
+
+    /// Estimates the bytes of a folder's messages.
+    async fn bytes(&mut self, folder: usize) -> Result<u64, Error>;
+
+    /// Starts reading messages of a folder. Returns its numbers, if it has any.
+    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error>;
+
+    /// The next item of the open folder. UIDs ascend.
+    async fn next(&mut self) -> Result<Item, Error>;
+}
+
+/// A source that is in use, and can tell cheaply what has changed.
+#[async_trait]
+pub trait LiveSource: Source {
+    /// The numbers of a folder, and the count of its messages.
+    async fn status(&mut self, folder: usize) -> Result<(Numbers, u32), Error>;
+
+    /// All messages of a folder, ascending.
+    async fn list(&mut self, folder: usize) -> Result<Vec<Entry>, Error>;
+}
+
+/// The folders of a source.
+#[derive(Clone, Debug, Default)]
+pub struct Catalog {
+    /// The folders that can hold mail.
+    pub folders: Vec<SourceFolder>,
+    /// The subscribed names; `None` if the source does not record them.
+    pub subscriptions: Option<Vec<Vec<String>>>,
+    /// What went wrong in finding them.
+    pub problems: Vec<Problem>,
+    /// Whether the source is a running server, which may assign further UIDs.
+    pub is_live: bool,
+}
+
+/// One folder of a source.
+#[derive(Clone, Debug)]
+pub struct SourceFolder {
+    /// The levels of its name, which need not be valid here.
+    pub name: Vec<String>,
+    /// Its special use, if the source records that.
+    pub special_use: Option<SpecialUse>,
+}
+
+/// The messages to read.
+#[derive(Clone, Debug)]
+pub enum Selection {
+    /// Those from this UID on.
+    From(Uid),
+    /// Those with these UIDs.
+    Only(BTreeSet<Uid>),
+}
+
+impl Selection {
+    /// The lowest selected UID that is not below `from`.
+    fn first_from(&self, from: Uid) -> Option<Uid> {
+        match self {
+            Self::From(first) => Some(from.max(*first)),
+            Self::Only(uids) => uids.range(from..).next().copied(),
+        }
+    }
+
+    /// Whether the message with this UID is selected.
+    #[must_use]
+    pub fn contains(&self, uid: Uid) -> bool {
+        self.first_from(uid) == Some(uid)
+    }
+}
+
+/// What reading a folder yields.
+#[derive(Debug)]
+pub enum Item {
+    /// A message.
+    Message(Message),
+    /// Something that does not stop the reading.
+    Problem(Problem),
+    /// The end of the folder, with its UIDNEXT.
+    End(Uid),
+}
+
+/// Something for the report.
+#[derive(Clone, Debug)]
+pub enum Problem {
+    /// Mail could not be read.
+    Missing(String),
+    /// No mail is affected.
+    Note(String),
+}

@@ -1,0 +1,204 @@
+//! Imports mail from another server, in [steps](crate::command::ImportMessages) (DESIGN D32).
+//!
+//! Invariant: an error may leave some steps applied. The caller reads the account again and continues from what it finds. Sweeps free
+//! the bodies that were uploaded in vain.
+
+use std::sync::atomic::Ordering;
+
+use bytes::Bytes;
+use futures::{StreamExt, stream};
+use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
+
+use super::append::flag_bytes;
+use super::{Account, Body, Freshness, NewMessage, StoreError};
+use crate::command::{FinishImport, ImportMessages, ImportTarget, PrepareImport, SourceNumbers, UpdateImported};
+use crate::id::IdSeed;
+use crate::limits::{APPEND_BYTES_MAX, IMPORT_STEP_MESSAGES, IMPORT_UPLOADS_IN_FLIGHT, MESSAGES_PER_COMMAND};
+use crate::query::{GetImports, Imports};
+use crate::record::Pop3Identity;
+
+/// One message to import.
+pub struct ImportedMessage {
+    /// The UID that it keeps, if any.
+    pub uid: Option<Uid>,
+    /// Its flags.
+    pub flags: FlagSet,
+    /// Its INTERNALDATE.
+    pub date: InternalDate,
+    /// The UIDL that it keeps, if any.
+    pub uidl: Option<String>,
+    /// Its bytes.
+    pub bytes: Bytes,
+}
+
+/// What [`Account::import`] has stored.
+#[derive(Debug, Default)]
+pub struct ImportReceipt {
+    /// The BLAKE3 hash of each stored message.
+    pub hashes: Vec<[u8; 32]>,
+    /// The number of UIDLs that were invalid or repeated.
+    pub dropped_uidls: u32,
+}
+
+impl Account {
+    /// Reads what earlier imports have left. Needs a cluster at level 13.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn imports(&self) -> Result<Imports, StoreError> {
+        let account = self.id();
+        self.query(Freshness::Latest, GetImports { account }).await
+    }
+
+    /// Runs [`PrepareImport`].
+    ///
+    /// # Errors
+    /// See [`StoreError`]; safe to repeat.
+    pub async fn prepare_import(
+        &self,
+        name: MailboxName,
+        is_subscribed: Option<bool>,
+        numbers: Option<SourceNumbers>,
+    ) -> Result<ImportTarget, StoreError> {
+        let command = PrepareImport {
+            account: self.id(),
+            name,
+            is_subscribed,
+            numbers,
+        };
+        self.run(command, None).await
+    }
+
+    /// Adds messages in their order, and advances `step`.
+    ///
+    /// # Errors
+    /// See [`StoreError`]; `ImportConflict` if the account has changed since `step` was read.
+    pub async fn import(
+        &self,
+        step: &mut u64,
+        mailbox: MailboxId,
+        messages: Vec<ImportedMessage>,
+    ) -> Result<ImportReceipt, StoreError> {
+        let uploads = messages.into_iter().map(|message| (self.clone(), message));
+        // Each upload is a task, so it goes on while a step is committed.
+        let uploads =
+            stream::iter(uploads.collect::<Vec<_>>()).map(|(account, message)| tokio::spawn(account.upload(message)));
+        let mut uploads = uploads.buffered(IMPORT_UPLOADS_IN_FLIGHT).boxed();
+        let (mut receipt, mut pending, mut entry_bytes) = (ImportReceipt::default(), Vec::new(), 0);
+        while let Some(joined) = uploads.next().await {
+            let (uid, message) =
+                joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))??;
+            if pending.len() == IMPORT_STEP_MESSAGES || entry_bytes + message.entry_bytes() > APPEND_BYTES_MAX {
+                receipt.dropped_uidls += self.import_step(step, mailbox, std::mem::take(&mut pending)).await?;
+                entry_bytes = 0;
+            }
+            entry_bytes += message.entry_bytes();
+            receipt.hashes.push(message.body.facts.root);
+            pending.push((uid, message));
+        }
+        receipt.dropped_uidls += self.import_step(step, mailbox, pending).await?;
+        Ok(receipt)
+    }
+
+    async fn upload(self, message: ImportedMessage) -> Result<(Option<Uid>, NewMessage), StoreError> {
+        let new = NewMessage {
+            body: self
+                .upload_body(&message.bytes)
+                .await
+                .map_err(StoreError::into_upload_error)?,
+            flags: message.flags,
+            date: message.date,
+            pop3: message.uidl.map(|uidl| Pop3Identity { uidl, order: None }),
+        };
+        Ok((message.uid, new))
+    }
+
+    async fn upload_body(&self, bytes: &[u8]) -> Result<Body, StoreError> {
+        let mut writer = self.store().body_writer([self.group()]);
+        for piece in bytes.chunks(replication::PIECE_BYTES) {
+            writer.push(piece).await?;
+        }
+        let mut body = writer.finish().await?;
+        if let Some((_, upload)) = body.make_upload(self.group()) {
+            upload.await?;
+        }
+        Ok(body)
+    }
+
+    async fn import_step(
+        &self,
+        step: &mut u64,
+        mailbox: MailboxId,
+        uploaded: Vec<(Option<Uid>, NewMessage)>,
+    ) -> Result<u32, StoreError> {
+        let items = uploaded
+            .iter()
+            .map(|(uid, message)| Ok((*uid, message.item(self.group())?.0)));
+        let command = ImportMessages {
+            account: self.id(),
+            step: *step,
+            mailbox,
+            seed: IdSeed::random(),
+            messages: items.collect::<Result<_, StoreError>>()?,
+        };
+        let dropped_uidls = self.run(command, None).await?;
+        *step += 1;
+        Ok(dropped_uidls)
+    }
+
+    /// Runs [`UpdateImported`] for any number of messages, and advances `step`.
+    ///
+    /// # Errors
+    /// As for [`Account::import`].
+    pub async fn update_imported(
+        &self,
+        step: &mut u64,
+        mailbox: MailboxId,
+        mut changes: &[(Uid, Option<FlagSet>)],
+    ) -> Result<(), StoreError> {
+        while !changes.is_empty() {
+            let sizes = changes.iter().map(|(_, flags)| flags.as_ref().map_or(0, flag_bytes));
+            let messages = changes.split_off(..fitting_count(sizes.take(MESSAGES_PER_COMMAND)));
+            let command = UpdateImported {
+                account: self.id(),
+                step: *step,
+                mailbox,
+                messages: messages.unwrap_or_default().to_vec(),
+                retains_deleted: self.store().inner.retains_deleted.load(Ordering::Relaxed),
+            };
+            self.run(command, None).await?;
+            *step += 1;
+        }
+        Ok(())
+    }
+
+    /// Runs [`FinishImport`], and advances `step`.
+    ///
+    /// # Errors
+    /// As for [`Account::import`].
+    pub async fn finish_import(
+        &self,
+        step: &mut u64,
+        mailboxes: Vec<(MailboxId, u32)>,
+        keeps_reservation: bool,
+    ) -> Result<(), StoreError> {
+        let command = FinishImport {
+            account: self.id(),
+            step: *step,
+            mailboxes,
+            keeps_reservation,
+        };
+        self.run(command, None).await?;
+        *step += 1;
+        Ok(())
+    }
+}
+
+/// How many items with these variable sizes go into the next entry: at least one. Half of the entry is left for their fixed fields.
+pub(super) fn fitting_count(sizes: impl Iterator<Item = usize>) -> usize {
+    let totals = sizes.scan(0, |total, size| {
+        *total += size;
+        Some(*total)
+    });
+    totals.take_while(|total| *total <= APPEND_BYTES_MAX / 2).count().max(1)
+}

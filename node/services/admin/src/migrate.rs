@@ -1,0 +1,217 @@
+//! The steps of imports and migrations that are recorded in the directory.
+
+use cluster_config::admin::{
+    ChangeMigration, Done, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
+    MigrationStep, OldServerRow, Page, RenewImport, SetImporting, SetOldServer,
+};
+use cluster_directory::{
+    Account, ChangeTransfer, OldServer, Read, Stage, TransferRequest, TransferStep, TransferSummary,
+};
+use mail_model::{AccountId, Level};
+use mail_transfer::Server;
+use mailstore::front::Freshness;
+use mailstore::record::{OutboundRecipient, Progress};
+use migration::server_settings;
+use tokio::task::spawn_blocking;
+
+use super::CallContext;
+use super::accounts::find;
+use super::failure::ApiError;
+use super::level::ensure_level;
+
+pub(super) async fn set_importing(node: CallContext, call: SetImporting) -> Result<ImportPause, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    let (id, account) = find(&node, &call.address).await?;
+    let was_paused = account.stage == Some(Stage::Importing);
+    // An account with mail is in use, and stays so. Its folders still reserve the UIDs of their source.
+    let is_empty = async {
+        let list = node.store.account(id, account.group).list(Freshness::Latest).await?;
+        Ok::<_, ApiError>(list.ordinary().all(|info| info.messages == 0))
+    };
+    let is_paused = call.is_importing && (was_paused || account.stage.is_none() && is_empty.await?);
+    match (is_paused, was_paused) {
+        (true, _) => change(&node, id, TransferStep::BeginImport).await?,
+        (false, true) => change(&node, id, TransferStep::EndImport).await?,
+        (false, false) => Done {},
+    };
+    Ok(ImportPause { was_paused, is_paused })
+}
+
+pub(super) async fn renew_import(node: CallContext, call: RenewImport) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    change(&node, find(&node, &call.address).await?.0, TransferStep::RenewImport).await
+}
+
+pub(super) async fn set_server(node: CallContext, call: SetOldServer) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    let keys = node.local.wrapping_keys(&node.directory, Read::Fresh).await;
+    let wrapped = keys.and_then(|keys| keys.wrap(call.password.0.as_bytes()));
+    let server = OldServer {
+        host: call.server.host,
+        imap_port: call.server.imap_port,
+        pop3_port: call.server.pop3_port,
+        tls_name: call.server.tls_name,
+        certificates: call.server.certificates,
+        master: call.server.master,
+        wrapped_password: wrapped.map_err(ApiError::unavailable)?,
+    };
+    let settings = server_settings(&server);
+    let probe = async { spawn_blocking(move || Server::new(settings)).await??.probe().await };
+    probe.await.map_err(ApiError::refused)?;
+    let server = Some(server);
+    node.directory
+        .change(cluster_directory::SetOldServer { server })
+        .await?;
+    Ok(Done {})
+}
+
+pub(super) async fn forget_server(node: CallContext, _: ForgetOldServer) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    node.directory
+        .change(cluster_directory::SetOldServer { server: None })
+        .await?;
+    Ok(Done {})
+}
+
+pub(super) async fn get_server(node: CallContext, _: GetOldServer) -> Result<Option<OldServerRow>, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    Ok(node
+        .directory
+        .old_server(Read::Fresh)
+        .await?
+        .map(|server| OldServerRow {
+            host: server.host,
+            imap_port: server.imap_port,
+            pop3_port: server.pop3_port,
+            tls_name: server.tls_name,
+            certificates: server.certificates,
+            master: server.master,
+        }))
+}
+
+pub(super) async fn step(node: CallContext, call: ChangeMigration) -> Result<Done, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    let (id, account) = find(&node, &call.address).await?;
+    let step = match call.step {
+        MigrationStep::Start { login } => {
+            ensure_same_login(&node, id, &login).await?;
+            ensure_route(&node, &account).await?;
+            node.old_server.check_login(&login).await.map_err(ApiError::refused)?;
+            TransferStep::Start(login)
+        }
+        MigrationStep::Switch { accepts_missing: false } => TransferStep::Request(TransferRequest::Switch),
+        MigrationStep::Switch { accepts_missing: true } => TransferStep::Request(TransferRequest::SwitchDespiteMissing),
+        MigrationStep::Finish => {
+            if account.stage == Some(Stage::Switched) {
+                ensure_nothing_queued(&node, id, &account).await?;
+            }
+            TransferStep::Request(TransferRequest::Finish)
+        }
+        MigrationStep::Stop => TransferStep::Stop,
+    };
+    change(&node, id, step).await
+}
+
+/// What was copied under another user name may be another person's mail.
+async fn ensure_same_login(node: &CallContext, id: AccountId, login: &str) -> Result<(), ApiError> {
+    let transfer = node
+        .directory
+        .transfer(id, Read::Fresh)
+        .await?
+        .map(|summary| summary.transfer);
+    match transfer.filter(|transfer| transfer.stage != Stage::Importing && transfer.login != login) {
+        Some(transfer) => Err(ApiError::refused(format_args!(
+            "it migrates as the user {:?}, and has copies of that user's mail. If that is wrong, remove the account and add it again",
+            transfer.login
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// Mail that is still queued for the old server would arrive there when nobody fetches it any more.
+async fn ensure_nothing_queued(node: &CallContext, id: AccountId, account: &Account) -> Result<(), ApiError> {
+    let host = account.primary().map(|address| address.domain().as_str());
+    let is_for_old_server = |recipient: &OutboundRecipient| {
+        matches!(recipient.progress, Progress::Waiting | Progress::Delayed)
+            && recipient
+                .forwarded
+                .as_ref()
+                .is_some_and(|forwarded| forwarded.account == Some(id))
+            && recipient.mailbox.to_string().rsplit('@').next() == host
+    };
+    for group in node.store.outbound_groups() {
+        let (queue, mut after) = (node.store.outbound(group), None);
+        queue.catch_up().await?;
+        loop {
+            let page = queue.page(after).await?;
+            if page
+                .iter()
+                .flat_map(|entry| &entry.row.recipients)
+                .any(is_for_old_server)
+            {
+                return Err(ApiError::refused(
+                    "mail for it is still queued for the old server: see holdfast queue",
+                ));
+            }
+            let Some(last) = page.last() else { break };
+            after = Some(last.id);
+        }
+    }
+    Ok(())
+}
+
+/// New mail reaches the old server as a smarthost for the account's domain.
+async fn ensure_route(node: &CallContext, account: &Account) -> Result<(), ApiError> {
+    let domains = account.primary().map(|address| address.domain());
+    let Some(domain) = domains.filter(|domain| !node.delivery.relay_policy.has_route_for(domain)) else {
+        return Ok(());
+    };
+    let server = node.directory.old_server(Read::Fresh).await?;
+    let host = server
+        .ok_or_else(|| ApiError::refused(cluster_directory::Rejection::NoOldServer))?
+        .host;
+    Err(ApiError::refused(format_args!(
+        "new mail could not be passed to the old server. Add this to the cluster file, and run holdfast config apply:\n\
+         [[outbound.smarthost]]\nhost = \"{host}\"\nport = 25\ntls = \"optional\"\ndomains = [\"{domain}\"]"
+    )))
+}
+
+async fn change(node: &CallContext, account: AccountId, step: TransferStep) -> Result<Done, ApiError> {
+    node.directory.change(ChangeTransfer { account, step }).await?;
+    Ok(Done {})
+}
+
+pub(super) async fn get(node: CallContext, call: GetMigration) -> Result<Option<MigrationRow>, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    let (id, _) = find(&node, &call.address).await?;
+    Ok(node.directory.transfer(id, Read::Fresh).await?.map(row))
+}
+
+pub(super) async fn list(node: CallContext, call: ListMigrations) -> Result<Page<MigrationRow>, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    let page = node.directory.transfers(call.after.map(AccountId), Read::Fresh).await?;
+    Ok(Page {
+        rows: page.rows.into_iter().map(row).collect(),
+        more: page.has_more,
+    })
+}
+
+fn row(summary: TransferSummary) -> MigrationRow {
+    let transfer = summary.transfer;
+    let (copy, copied_ms) = transfer.copy.unzip();
+    let copy = copy.unwrap_or_default();
+    MigrationRow {
+        account: summary.account.0,
+        address: summary.address.to_string(),
+        stage: transfer.stage.as_str().to_owned(),
+        login: transfer.login,
+        is_pending: transfer.request.is_some(),
+        messages: copy.messages,
+        missing: copy.missing,
+        copied_ms,
+        paused_ms: transfer.paused_ms,
+        has_password: summary.has_password,
+        error: transfer.error,
+        notes: copy.notes,
+    }
+}

@@ -1,0 +1,83 @@
+//! The route by which the tool imports, merges and exports mail. Requests and replies are CBOR; failures are JSON, as everywhere.
+//!
+//! Invariant: the journal records which administrator reads or changes whose mail, once for a run of requests.
+
+use std::collections::HashMap;
+use std::sync::{Mutex, PoisonError};
+
+use axum::Extension;
+use axum::body::Bytes;
+use axum::extract::State;
+use cluster_directory::{Read, Rejection, Stage};
+use mail_model::{AccountId, Level};
+use mail_transfer::protocol::{decode_request, encode_reply};
+use mail_transfer::{Endpoint, Error};
+use migration::LocalEndpoint;
+use tokio::time::Instant;
+
+use super::accounts::find;
+use super::audit::record_change;
+use super::failure::ApiError;
+use super::level::ensure_level;
+use super::limits::TRANSFER_AUDIT_INTERVAL;
+use super::{Administrator, CallContext};
+
+/// When the journal last got a line for an administrator, an account, and whether the account was changed.
+#[derive(Default)]
+pub struct TransferAudits(Mutex<HashMap<(String, AccountId, bool), Instant>>);
+
+impl TransferAudits {
+    fn is_due(&self, key: (String, AccountId, bool)) -> bool {
+        let mut recorded = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_recent = |time: &Instant| time.elapsed() < TRANSFER_AUDIT_INTERVAL;
+        if recorded.get(&key).is_some_and(is_recent) {
+            return false;
+        }
+        if recorded.len() == recorded.capacity() {
+            recorded.retain(|_, time| is_recent(time));
+        }
+        recorded.insert(key, Instant::now());
+        true
+    }
+}
+
+pub(super) async fn execute(
+    State(node): State<CallContext>,
+    Extension(administrator): Extension<Administrator>,
+    body: Bytes,
+) -> Result<Vec<u8>, ApiError> {
+    node.authorize(&administrator)?;
+    let (address, request) =
+        decode_request(&body).map_err(|error| ApiError::refused(format_args!("failed to parse the call: {error}")))?;
+    drop(body);
+    let (id, account) = find(&node, &address).await?;
+    // The read above was fresh, so the local one is too.
+    let has_import_level = node.directory.level(Read::Local).await? >= Level::IMPORT;
+    if request.is_change() && !has_import_level {
+        ensure_level(&node, Level::IMPORT).await?;
+    }
+    // Before the switch, the copy here lacks mail, and mail that is added to it would be out of the owner's reach.
+    if account.stage.is_some_and(Stage::is_before_switch) {
+        return Err(ApiError::refused(Rejection::WrongStage { stage: account.stage }));
+    }
+    if node
+        .transfer_audits
+        .is_due((administrator.0.clone(), id, request.is_change()))
+    {
+        let action = if request.is_change() { "write" } else { "read" };
+        record_change(
+            &node.local.journal,
+            &administrator.0,
+            format!("mail {action} address={address:?}"),
+        );
+    }
+    let endpoint = LocalEndpoint {
+        account: node.store.account(id, account.group),
+        has_import_level,
+    };
+    match endpoint.execute(request).await {
+        Ok(reply) => Ok(encode_reply(&reply)),
+        Err(Error::Temporary(cause)) => Err(ApiError::uncertain(cause)),
+        Err(error) => Err(ApiError::refused(error)),
+    }
+}

@@ -1,0 +1,77 @@
+//! Executes the [requests](mail_transfer::protocol) of a transfer on an account of this cluster.
+
+mod read;
+mod write;
+
+use async_trait::async_trait;
+use mail_transfer::protocol::{Reply, Request};
+use mail_transfer::{Endpoint, Error};
+use mailstore::front::ErrorClass;
+use mailstore::{Account, Rejection, StoreError};
+
+/// An account, for a transfer.
+pub struct LocalEndpoint {
+    /// The account.
+    pub account: Account,
+    /// Whether the cluster is at [`Level::IMPORT`](mail_model::Level::IMPORT). Below it, the account can only be read.
+    pub has_import_level: bool,
+}
+
+impl LocalEndpoint {
+    async fn run(&self, request: Request) -> Result<Reply, StoreError> {
+        let account = &self.account;
+        Ok(match request {
+            Request::Describe => Reply::Description(self.describe().await?),
+            Request::List(folder, from) => Reply::Entries(self.list(folder, from).await?),
+            Request::Read(folder, from) => Reply::Messages(self.read(folder, from).await?),
+            Request::Digests(folder, from) => Reply::Digests(self.digests(folder, from).await?),
+            Request::Deleted(from) => Reply::Deleted(self.deleted(from).await?),
+            Request::Prepare(folder) => self.prepare(folder).await?,
+            Request::Add {
+                step,
+                folder,
+                keeps_numbers,
+                messages,
+            } => Reply::Added(self.add(step, folder, keeps_numbers, messages).await?),
+            Request::Update { step, folder, changes } => Reply::Step(self.update(step, folder, changes).await?),
+            Request::Finish {
+                mut step,
+                folders,
+                keeps_reservation,
+            } => {
+                account.finish_import(&mut step, folders, keeps_reservation).await?;
+                Reply::Step(step)
+            }
+            Request::BackUp {
+                folder,
+                copy,
+                lifetime_ms,
+            } => account
+                .back_up_mailbox(folder, copy, lifetime_ms)
+                .await
+                .map(|()| Reply::Done)?,
+            Request::Subscribe(name, is_subscribed) => account
+                .set_subscription(name, is_subscribed)
+                .await
+                .map(|()| Reply::Done)?,
+            Request::Delete(name) => account.delete(name).await.map(|()| Reply::Done)?,
+        })
+    }
+}
+
+#[async_trait]
+impl Endpoint for LocalEndpoint {
+    async fn execute(&self, request: Request) -> Result<Reply, Error> {
+        self.run(request).await.map_err(|error| {
+            // The owner may delete a folder at any time. The next attempt will not look for it.
+            let has_changed = matches!(
+                error.rejection(),
+                Some(Rejection::NoSuchMailbox | Rejection::OtherRestore)
+            );
+            match error.class() {
+                ErrorClass::User | ErrorClass::Server if !has_changed => Error::Permanent(error.to_string()),
+                _ => Error::Temporary(error.to_string()),
+            }
+        })
+    }
+}

@@ -1,0 +1,55 @@
+//! All limits of imports and migrations in the node.
+
+use std::time::Duration;
+
+/// Bytes of messages that one request of a merge reads to compute their digests.
+pub const DIGEST_PAGE_BYTES: usize = 32 << 20;
+
+/// Accounts that are copied from the old server in the background at a time. As many more have their late mail fetched.
+pub const BACKGROUND_COPIES_MAX: usize = 4;
+
+/// Accounts that are switched or finished at a time.
+pub const REQUESTED_JOBS_MAX: usize = 8;
+
+/// How often every migrating account is copied, if the round before has ended.
+pub const MIGRATION_ROUND_INTERVAL: Duration = Duration::from_secs(60);
+
+/// How often a node checks whether it leads the system group, and so runs the migration.
+pub const MIGRATION_LEADER_CHECK_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Time for the leases of an account's proxied sessions to end, and for the old server to finish their commands.
+pub const SWITCH_GRACE_PERIOD: Duration = auth::limits::PROXY_LEASE.saturating_add(Duration::from_millis(500));
+
+/// Longest last copy of a switch. After it, the account goes back to the old server.
+pub const SWITCH_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// Attempts at a switch that fails for a temporary reason, such as an election.
+pub const SWITCH_ATTEMPTS_MAX: usize = 4;
+
+/// Pause between those attempts.
+pub const SWITCH_RETRY_DELAY: Duration = Duration::from_secs(1);
+
+/// How often a copy that has changed nothing is recorded in the directory.
+pub const COPY_RECORD_INTERVAL_MS: u64 = 600_000;
+
+/// Notes that the directory keeps of one account's migration.
+pub const MIGRATION_NOTES_MAX: usize = 10;
+
+/// Longest such note or error.
+pub const MIGRATION_NOTE_BYTES_MAX: usize = 400;
+
+/// Time after which an import that has not reported counts as interrupted.
+pub const IMPORT_SILENCE_TIMEOUT_MS: u64 = 60_000;
+
+/// Time for a login at the old server on behalf of a mail client.
+pub const OLD_SERVER_LOGIN_TIMEOUT: Duration = Duration::from_secs(25);
+
+/// Passwords that one node has the old server check at a time.
+pub const OLD_SERVER_CHECKS_MAX: usize = 64;
+
+mail_model::limits_table!("migration":
+    DIGEST_PAGE_BYTES, BACKGROUND_COPIES_MAX, REQUESTED_JOBS_MAX, MIGRATION_ROUND_INTERVAL,
+    MIGRATION_LEADER_CHECK_INTERVAL, SWITCH_GRACE_PERIOD, SWITCH_TIMEOUT, SWITCH_ATTEMPTS_MAX, SWITCH_RETRY_DELAY,
+    COPY_RECORD_INTERVAL_MS, MIGRATION_NOTES_MAX, MIGRATION_NOTE_BYTES_MAX, IMPORT_SILENCE_TIMEOUT_MS,
+    OLD_SERVER_LOGIN_TIMEOUT, OLD_SERVER_CHECKS_MAX,
+);
