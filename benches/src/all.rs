@@ -27,6 +27,7 @@ const PART_COMMAND_LINES: &[&str] = &[
     "written",
     "restart",
     "rebuild",
+    "import --mailboxes 0",
     "idle-groups --servers three-nodes",
 ];
 

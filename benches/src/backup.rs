@@ -5,28 +5,23 @@
 //! both, so their latency shows the load that each backup puts on the machine. Between the backups, 1% more messages are added.
 
 use std::fs;
-use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::thread::{self, sleep};
-use std::time::{Duration, Instant};
+use std::thread::sleep;
+use std::time::Instant;
 
-use anyhow::{Context, anyhow, ensure};
+use anyhow::{Context, ensure};
 use clap::builder::RangedU64ValueParser;
-use tokio::runtime::Runtime;
 
 use crate::limits::{
-    ACCOUNTS, BACKUP_FILL_STEP, BACKUP_INCREMENT_DIVISOR, BACKUP_MESSAGE_BYTES, CONNECTIONS, FILL_TIMEOUT,
-    GROW_MESSAGES_PER_POLL, REBUILD_BASELINE_DURATION, REBUILD_CLIENTS, REBUILD_POLL_INTERVAL, RESTART_MESSAGES_MAX,
+    ACCOUNTS, BACKUP_FILL_STEP, BACKUP_INCREMENT_DIVISOR, BACKUP_MESSAGE_BYTES, CONNECTIONS, REBUILD_BASELINE_DURATION,
+    RESTART_MESSAGES_MAX,
 };
-use crate::lmtp::{self, Recipients, Workload};
 use crate::message::{self, MessageGenerator};
 use crate::report::{format_number, table};
-use crate::senders::p99_ms;
 use crate::server::{Server, run_checked};
 use crate::statistics::ratio;
+use crate::steady_load::SteadyLoad;
 use crate::turns::{self, Kind};
 use crate::{disk, imap};
 
@@ -65,12 +60,12 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         server.settle()?;
         server.restart(true)?;
         disk::evict_from_page_cache(&mail.maildir)?;
-        let (_, before_ms) = mail.measure_under_load(&server, || {
+        let (_, before_ms) = mail.load.measure(&server, || {
             sleep(REBUILD_BASELINE_DURATION);
             Ok(())
         })?;
-        let restic_run = mail.measure_under_load(&server, || restic(&["backup", "maildir"]))?;
-        let holdfast_run = mail.measure_under_load(&server, || {
+        let restic_run = mail.load.measure(&server, || restic(&["backup", "maildir"]))?;
+        let holdfast_run = mail.load.measure(&server, || {
             server.run_tool(&["backup", "run", "--to", archive_path]).map(drop)
         })?;
         let runs = [
@@ -91,11 +86,11 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             rows.push(row.into_iter().chain(figures.map(format_number)).collect());
         }
     }
-    let stored = mail.runtime.block_on(imap::count_inboxes(&server))?;
+    let stored = mail.load.runtime.block_on(imap::count_inboxes(&server))?;
     ensure!(
-        stored == mail.acknowledged,
+        stored == mail.load.acknowledged,
         "{} messages were acknowledged, but the inboxes hold {stored}",
-        mail.acknowledged
+        mail.load.acknowledged
     );
     let started = Instant::now();
     server.run_tool(&["backup", "check", archive_path, "--key"])?;
@@ -120,10 +115,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 
 /// The same messages in a cluster and in a Maildir.
 struct Mail {
-    runtime: Runtime,
-    generator: Arc<MessageGenerator>,
-    next_message_number: Arc<AtomicU64>,
-    acknowledged: u64,
+    load: SteadyLoad,
     maildir: PathBuf,
     /// Messages in the Maildir.
     maildir_messages: u64,
@@ -135,75 +127,32 @@ impl Mail {
             fs::create_dir_all(maildir.join(format!("user{account}/cur")))?;
         }
         Ok(Self {
-            runtime: turns::runtime()?,
-            generator: Arc::new(MessageGenerator::with_kind(
+            load: SteadyLoad::new(MessageGenerator::with_kind(
                 message::Kind::Distinct,
                 BACKUP_MESSAGE_BYTES,
-            )),
-            next_message_number: Arc::default(),
-            acknowledged: 0,
+            ))?,
             maildir,
             maildir_messages: 0,
         })
     }
 
-    fn deliver(&mut self, to: &[SocketAddr], connections: usize, messages_max: u64) -> anyhow::Result<Vec<f64>> {
-        let workload = Workload {
-            connections,
-            recipients: Recipients::Accounts(1),
-            generator: self.generator.clone(),
-            duration: FILL_TIMEOUT,
-            messages_max,
-        };
-        let load = self
-            .runtime
-            .block_on(lmtp::deliver(to, &workload, &self.next_message_number))?;
-        self.acknowledged += load.operations as u64;
-        Ok(load.latencies)
-    }
-
     /// Delivers `messages` more messages, and fills the Maildir up to the cluster's count.
     fn add(&mut self, server: &Server, messages: u64) -> anyhow::Result<()> {
-        let target_count = self.acknowledged + messages;
-        while self.acknowledged < target_count {
-            let step = BACKUP_FILL_STEP.min(target_count - self.acknowledged);
-            self.deliver(&server.lmtp, CONNECTIONS[2], step)?;
-            eprintln!("{}: {} messages", server.name, self.acknowledged);
+        let target_count = self.load.acknowledged + messages;
+        while self.load.acknowledged < target_count {
+            let step = BACKUP_FILL_STEP.min(target_count - self.load.acknowledged);
+            self.load.deliver(&server.lmtp, CONNECTIONS[2], step)?;
+            eprintln!("{}: {} messages", server.name, self.load.acknowledged);
         }
         let mut message = Vec::new();
-        for number in self.maildir_messages..self.acknowledged {
-            self.generator.write(number, &mut message);
+        for number in self.maildir_messages..self.load.acknowledged {
+            self.load.generator.write(number, &mut message);
             let name = format!("user{}/cur/{number}.bench:2,", number % ACCOUNTS as u64);
             fs::write(self.maildir.join(name), &message).context("write the Maildir")?;
         }
-        self.maildir_messages = self.acknowledged;
+        self.maildir_messages = self.load.acknowledged;
         nix::unistd::sync();
         Ok(())
-    }
-
-    /// Delivers at a steady rate while `action` runs. Returns the duration of `action` and the p99 latency in milliseconds.
-    fn measure_under_load(
-        &mut self,
-        server: &Server,
-        action: impl FnOnce() -> anyhow::Result<()>,
-    ) -> anyhow::Result<(Duration, f64)> {
-        let (should_stop, addresses) = (AtomicBool::new(false), server.lmtp.clone());
-        thread::scope(|scope| {
-            let clients = scope.spawn(|| {
-                let mut latencies = Vec::new();
-                while !should_stop.load(Ordering::Relaxed) {
-                    let batch_started = Instant::now();
-                    latencies.extend(self.deliver(&addresses, REBUILD_CLIENTS, GROW_MESSAGES_PER_POLL)?);
-                    sleep(REBUILD_POLL_INTERVAL.saturating_sub(batch_started.elapsed()));
-                }
-                anyhow::Ok(latencies)
-            });
-            let started = Instant::now();
-            let took = action().map(|()| started.elapsed());
-            should_stop.store(true, Ordering::Relaxed);
-            let mut latencies = clients.join().map_err(|_| anyhow!("the delivery thread panicked"))??;
-            Ok((took?, p99_ms(&mut latencies)))
-        })
     }
 }
 

@@ -91,6 +91,11 @@ pub(crate) const BACKUP_FILL_STEP: u64 = 50_000;
 /// Before the second backup, the message count divided by this number of messages is added.
 pub(crate) const BACKUP_INCREMENT_DIVISOR: u64 = 100;
 
+/// The size of imported and merged messages.
+pub(crate) const IMPORT_MESSAGE_BYTES: usize = 4 << 10;
+/// A merge adds one in so many messages.
+pub(crate) const MERGE_MISSING_DIVISOR: u64 = 20;
+
 /// Clients that deliver during a shelf rebuild: few enough to leave most of the machine to the rebuild.
 pub(crate) const REBUILD_CLIENTS: usize = 4;
 /// How long the clients' latency is measured before the rebuild.

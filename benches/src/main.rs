@@ -21,6 +21,7 @@ mod grow;
 mod idle;
 mod idle_groups;
 mod imap;
+mod import;
 mod limits;
 mod lmtp;
 mod login;
@@ -42,6 +43,7 @@ mod server;
 mod shelf_rates;
 mod small_disk;
 mod statistics;
+mod steady_load;
 mod turns;
 mod written;
 
@@ -97,6 +99,8 @@ enum Benchmark {
     Queue(queue::Options),
     /// Backups of many messages under delivery load, compared with restic. Takes half an hour, so it is not part of all
     Backup(backup::Options),
+    /// Import of a Maildir, compared with doveadm backup, and a merge of many mailboxes
+    Import(import::Options),
     /// CPU usage of many idle groups
     IdleGroups(idle_groups::Options),
     /// Instruction counts of the hot paths, compared with the baseline
@@ -120,6 +124,7 @@ fn main() -> ExitCode {
         Benchmark::Grow(options) => grow::run(&arguments.dir, options),
         Benchmark::Queue(options) => queue::run(&arguments.dir, options),
         Benchmark::Backup(options) => backup::run(&arguments.dir, options),
+        Benchmark::Import(options) => import::run(&arguments.dir, options),
         Benchmark::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
         Benchmark::Micro(options) => micro::run(options),
         Benchmark::Comeback(options) => comeback::run(&arguments.dir, options),
