@@ -5,7 +5,6 @@
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
 use std::path::Path;
-use std::process::Command;
 use std::thread::sleep;
 use std::time::Instant;
 
@@ -16,7 +15,7 @@ use serde_json::Value;
 use crate::limits::{IMPORT_MESSAGE_BYTES, MERGE_MISSING_DIVISOR, REBUILD_BASELINE_DURATION};
 use crate::message::{self, MessageGenerator};
 use crate::report::{format_number, table};
-use crate::server::{Server, run_checked};
+use crate::server::{Server, doveadm_backup};
 use crate::statistics::ratio;
 use crate::steady_load::SteadyLoad;
 use crate::turns::{self, Kind};
@@ -45,7 +44,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     );
     let maildir = dir.join("Maildir");
     write_maildir(&maildir, &generator, options.messages)?;
-    let dovecot_s = doveadm_backup(dir)?;
+    let dovecot_s = doveadm_backup(dir, &maildir)?.as_secs_f64();
     let row = |name: &str, seconds: f64, waits: [f64; 2]| {
         let figures = [
             seconds,
@@ -106,28 +105,6 @@ fn write_maildir(dir: &Path, generator: &MessageGenerator, messages: u64) -> any
         uids += &format!("{number} :{name}\n");
     }
     Ok(fs::write(dir.join("dovecot-uidlist"), uids)?)
-}
-
-/// Copies the Maildir in `dir` to sdbox, and returns the seconds that took.
-fn doveadm_backup(dir: &Path) -> anyhow::Result<f64> {
-    let (home, configuration) = (dir.join("doveadm"), dir.join("doveadm.conf"));
-    fs::create_dir(&home)?;
-    let settings = format!(
-        "ssl = no\nmail_fsync = always\nstats_writer_socket_path =\nmail_location = maildir:{}/Maildir\n",
-        dir.display()
-    );
-    fs::write(&configuration, settings)?;
-    nix::unistd::sync();
-    let mut command = Command::new("doveadm");
-    command
-        .env("USER", "bench")
-        .env("HOME", &home)
-        .arg("-c")
-        .arg(configuration);
-    let started = Instant::now();
-    run_checked(command.args(["backup", &format!("sdbox:{}/mail", home.display())]))
-        .context("install Dovecot with .ci/packages bench")?;
-    Ok(started.elapsed().as_secs_f64())
 }
 
 /// Imports the older part of each mailbox, and returns the seconds that merging the whole of it takes.

@@ -6,11 +6,12 @@ use std::net::{SocketAddr, TcpListener};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, chown};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
 use nix::unistd::{Group, Uid, User, getgid, getuid};
 
-use super::process::{Process, wait_listening};
+use super::process::{Process, run_checked, wait_listening};
 use super::{Clock, Launcher, Server, loopback};
 use crate::limits::{CONNECTIONS, IDLE_SESSIONS, MIXED_CLIENTS};
 
@@ -140,6 +141,35 @@ fn program() -> anyhow::Result<PathBuf> {
     found.context(
         "there is no Dovecot: install dovecot-lmtpd, dovecot-imapd and dovecot-pop3d, or leave it out of --servers",
     )
+}
+
+/// Copies a Maildir to sdbox below `dir`, with syncs, and returns how long that took.
+pub(crate) fn doveadm_backup(dir: &Path, maildir: &Path) -> anyhow::Result<Duration> {
+    let (home, configuration) = (dir.join("doveadm"), dir.join("doveadm.conf"));
+    let Owner { uid, gid, user, .. } = Owner::find()?;
+    fs::create_dir(&home)?;
+    run_checked(
+        Command::new("chown")
+            .arg("-R")
+            .arg(format!("{uid}:{gid}"))
+            .args([&home, maildir]),
+    )?;
+    let settings = format!(
+        "ssl = no\nmail_fsync = always\nstats_writer_socket_path =\nfirst_valid_uid = 1\nmail_uid = {uid}\nmail_gid = {gid}\n\
+         mail_location = maildir:{}\nnamespace inbox {{\ninbox = yes\nseparator = /\n}}\n",
+        maildir.display()
+    );
+    fs::write(&configuration, settings)?;
+    nix::unistd::sync();
+    let mut command = Command::new("doveadm");
+    command
+        .env("USER", user)
+        .env("HOME", &home)
+        .arg("-c")
+        .arg(configuration);
+    let started = Instant::now();
+    run_checked(command.args(["backup", &format!("sdbox:{}/mail", home.display())]))?;
+    Ok(started.elapsed())
 }
 
 /// The user that owns the mail and runs Dovecot's processes.

@@ -19,6 +19,7 @@ use serde_json::Value;
 
 pub(crate) use self::build::Build;
 pub(crate) use self::clock::Clock;
+pub(crate) use self::dovecot::doveadm_backup;
 pub(crate) use self::holdfast::Topology;
 use self::process::Process;
 pub(crate) use self::process::run_checked;
