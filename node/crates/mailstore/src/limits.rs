@@ -24,11 +24,8 @@ pub const IMPORT_MODSEQ_MAX: u64 = 1 << 62;
 /// Highest imported UIDVALIDITY that raises the account's counter. A higher one would leave no values for new mailboxes.
 pub const IMPORT_UID_VALIDITY_MAX: u32 = 0xF000_0000;
 
-/// Messages that an import adds with one entry. Other accounts of the shelf wait while an entry is applied.
-pub const IMPORT_STEP_MESSAGES: usize = 100;
-
-/// Messages that one import parses and uploads at a time.
-pub const IMPORT_UPLOADS_IN_FLIGHT: usize = 64;
+/// Messages that an import uploads at a time, and adds with one entry. With 100, other accounts wait four times as long as usual.
+pub const IMPORT_STEP_MESSAGES: usize = 16;
 
 /// Largest prefix: trace headers of one delivery.
 pub const PREFIX_BYTES_MAX: usize = 8 << 10;
@@ -434,5 +431,4 @@ mail_model::limits_table!("mailstore":
     OUTBOUND_RETRY_MS_MAX, DELAY_NOTIFICATION_AGE_MS as "DELAY_TOLD_AFTER_MS", DSN_RETRY_DELAY_MS as "NOTICE_RETRY_MS",
     STORED_SENDER_TTL_MS as "STORED_SENDER_MS", ALLOWANCE_HOUR_MS, ALLOWANCE_DAY_MS, HELD_ALLOWANCES_MAX,
     IMPORT_UID_SKIP, IMPORT_MODSEQ_SKIP, IMPORT_MODSEQ_MAX, IMPORT_UID_VALIDITY_MAX, IMPORT_STEP_MESSAGES,
-    IMPORT_UPLOADS_IN_FLIGHT,
 );

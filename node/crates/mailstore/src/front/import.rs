@@ -6,14 +6,14 @@
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use futures::{StreamExt, stream};
+use futures::future::try_join_all;
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
 
 use super::append::flag_bytes;
 use super::{Account, Body, Freshness, NewMessage, StoreError};
 use crate::command::{FinishImport, ImportMessages, ImportTarget, PrepareImport, SourceNumbers, UpdateImported};
 use crate::id::IdSeed;
-use crate::limits::{APPEND_BYTES_MAX, IMPORT_STEP_MESSAGES, IMPORT_UPLOADS_IN_FLIGHT, MESSAGES_PER_COMMAND};
+use crate::limits::{APPEND_BYTES_MAX, IMPORT_STEP_MESSAGES, MESSAGES_PER_COMMAND};
 use crate::query::{GetImports, Imports};
 use crate::record::Pop3Identity;
 
@@ -79,28 +79,28 @@ impl Account {
         mailbox: MailboxId,
         messages: Vec<ImportedMessage>,
     ) -> Result<ImportReceipt, StoreError> {
-        let uploads = messages.into_iter().map(|message| (self.clone(), message));
-        // Each upload is a task, so it goes on while a step is committed.
-        let uploads =
-            stream::iter(uploads.collect::<Vec<_>>()).map(|(account, message)| tokio::spawn(account.upload(message)));
-        let mut uploads = uploads.buffered(IMPORT_UPLOADS_IN_FLIGHT).boxed();
-        let (mut receipt, mut pending, mut entry_bytes) = (ImportReceipt::default(), Vec::new(), 0);
-        while let Some(joined) = uploads.next().await {
-            let (uid, message) =
-                joined.map_err(|error| StoreError::Inconsistent(format!("upload task ended: {error}")))??;
-            if pending.len() == IMPORT_STEP_MESSAGES || entry_bytes + message.entry_bytes() > APPEND_BYTES_MAX {
-                receipt.dropped_uidls += self.import_step(step, mailbox, std::mem::take(&mut pending)).await?;
-                entry_bytes = 0;
+        let (mut receipt, mut remaining) = (ImportReceipt::default(), messages.into_iter());
+        while remaining.len() > 0 {
+            let uploads = remaining
+                .by_ref()
+                .take(IMPORT_STEP_MESSAGES)
+                .map(|message| self.upload(message));
+            let (mut pending, mut entry_bytes) = (Vec::new(), 0);
+            for (uid, message) in try_join_all(uploads).await? {
+                if entry_bytes + message.entry_bytes() > APPEND_BYTES_MAX {
+                    receipt.dropped_uidls += self.import_step(step, mailbox, std::mem::take(&mut pending)).await?;
+                    entry_bytes = 0;
+                }
+                entry_bytes += message.entry_bytes();
+                receipt.hashes.push(message.body.facts.root);
+                pending.push((uid, message));
             }
-            entry_bytes += message.entry_bytes();
-            receipt.hashes.push(message.body.facts.root);
-            pending.push((uid, message));
+            receipt.dropped_uidls += self.import_step(step, mailbox, pending).await?;
         }
-        receipt.dropped_uidls += self.import_step(step, mailbox, pending).await?;
         Ok(receipt)
     }
 
-    async fn upload(self, message: ImportedMessage) -> Result<(Option<Uid>, NewMessage), StoreError> {
+    async fn upload(&self, message: ImportedMessage) -> Result<(Option<Uid>, NewMessage), StoreError> {
         let new = NewMessage {
             body: self
                 .upload_body(&message.bytes)
