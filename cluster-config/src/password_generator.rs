@@ -1,15 +1,12 @@
 //! Generates passwords that people can read and type: groups of four letters, such as `kdvr-mwxa-pqze-tbhn`.
 
-use rand::RngExt;
-
 /// Omits `l`, which people read as `1` or `I`.
 const LETTERS: &[u8] = b"abcdefghijkmnopqrstuvwxyz";
 
-/// Generates a password with 18 random bits in each of its groups.
+/// Generates a password with 18 random bits in each of its groups. `random_below` must be cryptographically secure.
 #[must_use]
-pub fn generate_password(groups: usize) -> String {
-    let mut random = rand::rng();
-    let group = |_| String::from_iter([(); 4].map(|()| char::from(LETTERS[random.random_range(..LETTERS.len())])));
+pub fn generate_password(groups: usize, mut random_below: impl FnMut(usize) -> usize) -> String {
+    let group = |_| String::from_iter([(); 4].map(|()| char::from(LETTERS[random_below(LETTERS.len())])));
     Vec::from_iter((0..groups).map(group)).join("-")
 }
 

@@ -21,7 +21,7 @@ use crate::limits::IMPORT_RENEW_INTERVAL;
 /// so mail clients download nothing again. A folder that has mail of its own keeps its own numbers, and gets the messages that it
 /// lacks. An import can be stopped and repeated.
 #[derive(clap::Args)]
-#[command(after_help = format!("Examples:\n  holdfast import ann@example.org /home/ann --inbox /var/mail/ann\n  \
+#[command(after_help = format!("Examples:\n  holdfast import ann@example.org ~ann --inbox /var/mail/ann\n  \
 holdfast import '*@example.org' '/srv/vmail/{{domain}}/{{user}}/Maildir' --dry-run\n  \
 holdfast import @people.txt imaps://old.example.org --master admin\n\n{ACCOUNTS_HELP}\n\n\
 Exits with status 3 if any mail is missing."))]

@@ -246,8 +246,10 @@ fn import_mail_gives_mbsync_the_passwords_of_a_pasted_list() {
         &site,
         &format!("chmod +x mbsync && HOME=$PWD/n1 '{import}' localhost localhost <logins"),
     );
+    let (warning, logins) = mbsync_input.split_once('\n').unwrap();
+    assert!(warning.contains("password contains blanks: 1"), "{warning}");
     assert_eq!(
-        mbsync_input,
+        logins,
         "User ann@a.b\nPass \"o\\\"l\\\\d\"\nUser ann@a.b\nPass \"new one\"\n"
     );
 }

@@ -165,8 +165,8 @@ mod tests {
             assert_eq!(parse_list(list).unwrap(), expected, "{list:?}");
         }
         assert_eq!(
-            expected[1].fill("/home/{user}/{x}{domain}").unwrap(),
-            "/home/robert/{x}a.org"
+            expected[1].fill("/srv/{user}/{x}{domain}").unwrap(),
+            "/srv/robert/{x}a.org"
         );
         assert_eq!(expected[1].login("{address}").unwrap(), "robert");
         assert!(
@@ -180,9 +180,9 @@ mod tests {
     #[test]
     fn no_account_gets_the_mail_of_another() {
         let people = parse_list("ann@a.org\nann@b.org").unwrap();
-        assert!(ensure_distinct(&people, |person| person.fill("/home/{user}")).is_err());
+        assert!(ensure_distinct(&people, |person| person.fill("/srv/{user}")).is_err());
         assert!(ensure_distinct(&people, |person| person.fill("/mail/{domain}/{user}")).is_ok());
-        assert!(parse_list("ann@a.org ../bob").unwrap()[0].fill("/home/{user}").is_err());
+        assert!(parse_list("ann@a.org ../bob").unwrap()[0].fill("/srv/{user}").is_err());
     }
 
     #[test]

@@ -18,7 +18,8 @@ const SCHEME: &str = "SHA-256";
 /// Generates an app password and its credentials. `account_credentials` holds the credentials of the account's main password.
 /// Uses about 15 ms of CPU time.
 pub(super) fn generate(account_credentials: &[Credential]) -> (Secret, Vec<Credential>) {
-    let password = Secret::new(cluster_config::generate_password(APP_PASSWORD_GROUPS));
+    let password = cluster_config::generate_password(APP_PASSWORD_GROUPS, |end| rand::random_range(..end));
+    let password = Secret::new(password);
     let mut credentials = scram::make_credentials(password.expose(), &Salt::for_account(account_credentials));
     credentials.push(Credential {
         scheme: SCHEME.to_owned(),

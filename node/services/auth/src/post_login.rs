@@ -7,11 +7,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use anyhow::Context;
 use cluster_directory::{Credential, Directory, LoginRecord, RecordAppPasswordUse, RenewCredentials};
 use mail_model::AccountId;
 use tokio::sync::watch;
 
-use super::authenticator::CredentialError;
 use super::credential;
 use super::limits::POST_LOGIN_WRITES_MAX;
 use super::pool::HashPool;
@@ -63,7 +63,7 @@ impl PostLoginWrites {
         let (account, version) = (record.account, record.credential_version);
         self.spawn(account, async move {
             let credentials = pool.run(TrustLevel::Known, hash).await?;
-            let credentials = credentials.ok_or(CredentialError::NoRandomness)?;
+            let credentials = credentials.context("the random source has failed")?;
             directory
                 .change(RenewCredentials {
                     account,

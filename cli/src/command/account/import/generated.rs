@@ -41,7 +41,7 @@ pub(super) fn assign_passwords<'r>(
     let mut new_lines = Vec::new();
     for row in rows {
         let password = known.remove(&row.address).unwrap_or_else(|| {
-            let password = generate_password(GENERATED_PASSWORD_GROUPS);
+            let password = generate_password(GENERATED_PASSWORD_GROUPS, |end| rand::random_range(..end));
             new_lines.push(vec![row.address.clone(), password.clone()]);
             password
         });
