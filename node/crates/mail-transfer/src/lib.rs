@@ -11,7 +11,7 @@
 //! | `digest`, `inventory`, `names` | which messages are the same, and what a folder is called here; no I/O |
 //!
 //! Invariants
-//! - No run keeps state of its own. Each compares source and account anew, so any run can be stopped and repeated.
+//! - No run keeps state of its own. Each compares source and account from the start, so any run can be stopped and repeated.
 //! - Every message of the source is counted in the [`Report`], or named there as missing.
 //!
 //! Must not know: groups, the directory, how results are displayed.

@@ -1,4 +1,4 @@
-//! The files that mail programs keep beside the mail: indexes, locks and lists. They are neither folders nor worth a report.
+//! The files that mail servers and clients keep beside the mail: indexes, locks and lists. They are neither folders nor worth a report.
 
 const NAMES: &[&str] = &[
     ".DS_Store",

@@ -19,7 +19,7 @@ use crate::protocol::{Entry, Message, Numbers};
 /// The mail of one person. A source is never changed. One folder is open at a time.
 #[async_trait]
 pub trait Source: Send {
-    /// Lists the folders anew. The other methods name a folder by its index in this list.
+    /// Lists the current folders. The other methods name a folder by its index in this list.
     async fn catalog(&mut self) -> Result<Catalog, Error>;
 
     /// Estimates the bytes of a folder's messages.
