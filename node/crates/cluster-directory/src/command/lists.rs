@@ -147,3 +147,47 @@ fn record_change(txn: &mut StateTxn<'_>, mut head: ListsHead) {
     head.changes += 1;
     rows::write(txn, key::LISTS_HEAD.to_vec(), &head);
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::record::{self, RuleEffect};
+    use crate::testing::Replica;
+
+    #[test]
+    fn new_personal_rules_leave_room_for_the_rules_of_the_site() {
+        let mut replica = Replica::with_domain("a.org");
+        let ann = Some(replica.add_active_account("ann@a.org"));
+        replica.memory.level = Level::SIGN_IN;
+        // The limit looks only at this counter, so the rules themselves need not exist.
+        let head = ListsHead {
+            changes: 0,
+            rules: PERSONAL_RULES_UP_TO as u64 - 1,
+        };
+        replica
+            .memory
+            .damage(key::LISTS_HEAD.to_vec(), Some(record::encode(&head)));
+        let set = |owner, pattern: &str, expected_changes| SetListRule {
+            name: RuleName {
+                owner,
+                pattern: pattern.to_owned(),
+            },
+            terms: RuleTerms {
+                effect: RuleEffect::Deny,
+                comment: String::new(),
+                author: String::new(),
+                expires_ms: None,
+            },
+            expected_changes,
+        };
+        replica.apply_ok(set(ann, "b.org", 0));
+        let too_many = Rejection::too_many("rules of all lists", PERSONAL_RULES_UP_TO);
+        assert_eq!(replica.apply_rejected(set(ann, "c.org", 1)), too_many);
+        // The site can still add a rule, and an owner can still replace one.
+        replica.apply_ok(set(None, "c.org", 1));
+        replica.apply_ok(set(ann, "b.org", 2));
+        // Older entries are applied as before the limit.
+        replica.memory.level = Level::SCREENING;
+        replica.apply_ok(set(ann, "c.org", 3));
+    }
+}

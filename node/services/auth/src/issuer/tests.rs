@@ -15,7 +15,7 @@ use tokio::net::TcpListener;
 use tokio_rustls::TlsAcceptor;
 
 use super::*;
-use crate::testing::{Signer, secret};
+use crate::testing::{Cluster, HOME_IP, Signer, secret};
 
 /// The keys that the issuer serves, and how often they were requested. Without keys the issuer is down.
 #[derive(Default)]
@@ -316,4 +316,19 @@ async fn id_token_counts_only_for_the_flow_and_the_client_that_asked_for_it() {
     assert_eq!(query["code_challenge"], URL_SAFE_NO_PAD.encode(challenge));
     let form = rig.served.lock().unwrap().token_request.clone();
     assert!(form.contains(&format!("code_verifier={verifier}")), "{form}");
+}
+
+#[tokio::test]
+async fn openid_login_has_the_time_of_the_login_at_the_issuer() {
+    let signer = Signer::new("one");
+    let (rig, mut cluster) = (Rig::new(&[&signer]).await, Cluster::with_ann("pencil").await);
+    cluster.authenticator.set_issuer(Some(rig.issuer.config.clone()));
+    let flow = code_flow::CodeFlow::new("https://mail.a.org/back".to_owned());
+    let mut claims = rig.claims();
+    (claims["aud"], claims["nonce"]) = (json!("web"), json!(flow.derive("nonce")));
+    claims["auth_time"] = json!(1_700_000_000);
+    rig.served.lock().unwrap().tokens = json!({ "id_token": signer.sign(&claims) });
+    let login = cluster.authenticator.log_in_by_openid(&flow, "c", HOME_IP);
+    let (user, login_ms) = login.await.unwrap();
+    assert_eq!((user.account, login_ms), (cluster.ann, 1_700_000_000_000));
 }

@@ -19,12 +19,7 @@ use crate::server::ClientAddress;
 const CLIENT: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 1));
 const STRONG_PASSWORD: &str = "kettle-on-a-blue-moor";
 
-/// Sends a request with this form to a node that refuses weak passwords.
-async fn send(services: &TestServices, request: axum::http::request::Builder, form: String) -> Response {
-    let request = request
-        .header("content-type", "application/x-www-form-urlencoded")
-        .extension(ClientAddress(CLIENT))
-        .body(Body::from(form));
+fn page_state(services: &TestServices) -> AccountPageState {
     let context = crate::WebContext {
         store: services.store.clone(),
         directory: services.directory.clone(),
@@ -41,7 +36,20 @@ async fn send(services: &TestServices, request: axum::http::request::Builder, fo
         logo: None,
     };
     let branding = Branding::load(&site, &context.settings.host);
-    let routes: Router = routes(Arc::new(context), branding, true);
+    AccountPageState::new(Arc::new(context), branding, true)
+}
+
+/// Sends a request with this form to a node that refuses weak passwords. Each request gets a new state of the page.
+async fn send(services: &TestServices, request: axum::http::request::Builder, form: String) -> Response {
+    let AccountPageState { context, branding, .. } = page_state(services);
+    send_to(routes(context, branding, true), request, form).await
+}
+
+async fn send_to(routes: Router, request: axum::http::request::Builder, form: String) -> Response {
+    let request = request
+        .header("content-type", "application/x-www-form-urlencoded")
+        .extension(ClientAddress(CLIENT))
+        .body(Body::from(form));
     TowerToHyperService::new(routes).call(request.unwrap()).await.unwrap()
 }
 

@@ -2,13 +2,16 @@
 
 use auth::second_factor::{code_at, parse_key};
 use cluster_directory::{PolicyChange, SecondFactorRule, SetPolicy, TotpKey};
-use mail_model::AccountId;
+use mail_model::{AccountId, FlagSet, InternalDate, MailboxName};
 use mailstore::command::WebSessionChange;
+use mailstore::front::{Freshness, NewMessage};
 use mailstore::record::WebSession;
+use net::budget::Client;
 use node_base::clock::now_ms;
 use node_testing::node_at_sign_in_level;
 
 use super::*;
+use crate::limits::RULE_CHANGE_BURST_MAX;
 
 const SIGN_IN_FORM: &str = "action=\"/account/sign-in\"";
 const SIGNED_IN: &str = "value=\"sign-out\"";
@@ -83,15 +86,20 @@ impl Browser {
     }
 }
 
-/// Changes the stored record of the only session.
-async fn edit_session(services: &TestServices, edit: impl Fn(&mut WebSession)) {
+/// The mail account of `user1`.
+async fn mail_account(services: &TestServices) -> mailstore::Account {
     let record = services
         .directory
         .login_record("user1", Read::Fresh)
         .await
         .unwrap()
         .unwrap();
-    let mail = services.store.account(record.account, record.group);
+    services.store.account(record.account, record.group)
+}
+
+/// Changes the stored record of the only session.
+async fn edit_session(services: &TestServices, edit: impl Fn(&mut WebSession)) {
+    let mail = mail_account(services).await;
     let (id, mut session) = mail.web_sessions().await.unwrap().pop().unwrap();
     edit(&mut session);
     let change = WebSessionChange::Update(id, session);
@@ -291,4 +299,116 @@ async fn callback_of_openid_needs_the_cookie_of_its_flow() {
     let request = Request::get("/account/openid/callback?code=c&state=s").header("cookie", "__Host-openid=other");
     let page = status_and_text(send(&node.services, request, String::new()).await).await;
     assert_response(&page, 403, "begun in another browser");
+}
+
+#[tokio::test]
+async fn cookie_outlasts_the_browser_only_if_the_owner_asks_to_stay_signed_in() {
+    let node = node_at_sign_in_level(1).await;
+    let (services, mail) = (&node.services, mail_account(&node.services).await);
+    for (field, lifetime_s, is_persistent) in [("", 12 * 3_600, false), ("&stays_signed_in=on", 30 * 86_400, true)] {
+        let form = format!("address=user1&password={PASSWORD}{field}");
+        let response = send(services, Request::post("/account/sign-in"), form).await;
+        let cookie = response.headers()["set-cookie"].to_str().unwrap();
+        let id = accounts::web_sessions::id_of(between(cookie, "__Host-session=", ';'));
+        let session = mail.web_session(&id).await.unwrap().unwrap();
+        assert_eq!(session.expires_ms - session.created_ms, lifetime_s * 1_000);
+        assert_eq!(cookie.contains("Max-Age="), is_persistent, "{cookie}");
+        if is_persistent {
+            // The cookie ends with the session, however long the request has taken.
+            let left_s = (session.expires_ms - now_ms()) / 1_000;
+            let max_age_s: u64 = between(cookie, "Max-Age=", ';').parse().unwrap();
+            assert!((left_s..=lifetime_s).contains(&max_age_s), "{cookie}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn sign_in_that_the_openid_provider_remembered_is_not_recent() {
+    let node = node_at_sign_in_level(1).await;
+    let (services, state) = (&node.services, page_state(&node.services));
+    let password = Secret::new(PASSWORD.to_owned());
+    let user = services.auth.log_in("user1", &password, CLIENT).await.unwrap();
+    let account = services.auth.confirm(&user, Read::Fresh).await.unwrap();
+    let visitor = Visitor {
+        client: CLIENT,
+        authority: String::new(),
+        headers: axum::http::HeaderMap::new(),
+        limits: None,
+    };
+    for (age_ms, status, text) in [(3_600_000, 422, "Sign in again first"), (0, 200, "\"secret\">")] {
+        let admitted = state.admit(&user, &account, Some(now_ms() - age_ms), false, &visitor);
+        let response = admitted.await.unwrap();
+        let cookie = response.headers()["set-cookie"].to_str().unwrap();
+        let mut browser = Browser {
+            cookie: cookie.split_once(';').unwrap().0.to_owned(),
+            token: String::new(),
+        };
+        assert_response(&browser.get(services).await, 200, SIGNED_IN);
+        assert_response(&browser.post(services, "action=make&name=a").await, status, text);
+    }
+}
+
+#[tokio::test]
+async fn changes_of_personal_rules_are_rate_limited_for_each_account() {
+    let node = node_at_sign_in_level(2).await;
+    let (services, state) = (&node.services, page_state(&node.services));
+    let routes: Router = Router::new()
+        .route("/account", axum::routing::post(submit))
+        .with_state(state.clone());
+    let browser = Browser::signed_in(services).await;
+    // Leave two changes of the burst.
+    let account = Client::Account(mail_account(services).await.id());
+    state
+        .rule_changes
+        .lock()
+        .unwrap()
+        .charge(account, RULE_CHANGE_BURST_MAX - 2);
+    for (fields, status, text) in [
+        ("set-rule&pattern=a.example.org", 200, "New mail that matches"),
+        ("set-rule&pattern=b.example.org", 200, "New mail that matches"),
+        ("set-rule&pattern=c.example.org", 429, "changed many rules"),
+        ("remove-rule&item=a.example.org", 429, "changed many rules"),
+    ] {
+        let request = Request::post("/account").header("cookie", &browser.cookie);
+        let form = format!("token={}&action={fields}", browser.token);
+        let page = status_and_text(send_to(routes.clone(), request, form).await).await;
+        assert_response(&page, status, text);
+    }
+    let (_, page) = browser.clone().get(services).await;
+    let is_listed = ["a", "b", "c"].map(|name| page.contains(&format!("{name}.example.org</bdi>")));
+    assert_eq!(is_listed, [true, true, false]);
+
+    let form = format!("address=user2&password={PASSWORD}&action=set-rule&pattern=c.example.org");
+    let page = status_and_text(send_to(routes, Request::post("/account"), form).await).await;
+    assert_response(&page, 200, "New mail that matches");
+}
+
+#[tokio::test]
+async fn owner_restores_deleted_mail_only_if_it_fits_the_quota() {
+    let node = node_at_sign_in_level(1).await;
+    let (services, mail) = (&node.services, mail_account(&node.services).await);
+    let name = MailboxName::new("Old").unwrap();
+    let folder = mail.create(name.clone()).await.unwrap();
+    let text = format!("Subject: old\r\n\r\n{}", "fourteen bytes\r\n".repeat(127));
+    assert_eq!(text.len(), 2_048);
+    let mut writer = services.store.body_writer([mail.group()]);
+    writer.push(text.as_bytes()).await.unwrap();
+    let message = NewMessage {
+        body: writer.finish().await.unwrap(),
+        flags: FlagSet::default(),
+        date: InternalDate::default(),
+        pop3: None,
+    };
+    mail.append(folder, message).await.unwrap();
+    mail.delete(name).await.unwrap();
+
+    let mut browser = Browser::signed_in(services).await;
+    for (quota_bytes, status, text, used_bytes) in [
+        (2_047, 422, "takes 2.0 KiB, and your account has less room left", 0),
+        (2_048, 200, "1 message is back in Old.", 2_048),
+    ] {
+        mail.set_quota(Some(quota_bytes)).await.unwrap();
+        assert_response(&browser.post(services, "action=undelete").await, status, text);
+        assert_eq!(mail.quota(Freshness::Latest).await.unwrap().used_bytes, used_bytes);
+    }
 }
