@@ -4,7 +4,7 @@
 //! - Only the leader of the system group copies, and it runs one copy at a time.
 //! - The schedule begins after the first copy that an administrator has started, because adopted accounts lose their passwords.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use anyhow::anyhow;
@@ -18,6 +18,7 @@ use mail_model::{GroupId, Level};
 use mailstore::Mailstore;
 use metrics::{counter, describe_counter, describe_gauge, gauge};
 use node_base::clock::now_ms;
+use node_base::lock;
 use node_base::worker::Worker;
 use replication::GroupClient;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -77,10 +78,6 @@ struct Request {
     id: u64,
     tally: Arc<Tally>,
     task: JoinHandle<()>,
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl SourceSync {

@@ -5,6 +5,7 @@
 pub mod clock;
 pub mod events;
 pub mod limits;
+mod mutex;
 pub mod names;
 pub mod replicator;
 pub mod settings;
@@ -13,3 +14,5 @@ pub mod systemd;
 pub mod testing;
 pub mod time_zone;
 pub mod worker;
+
+pub use self::mutex::lock;

@@ -3,7 +3,7 @@
 //! Invariant: every request starts with the limits of a stranger, and counts against its client's network. It gets more only from
 //! [`RequestLimits::admit`], once its handler knows the account.
 
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use axum::Router;
@@ -13,6 +13,7 @@ use axum::middleware::map_response;
 use axum::response::{IntoResponse, Response};
 use mail_model::AccountId;
 use net::budget::{Client, RateLimiter};
+use node_base::lock;
 use tokio::time::{Instant, sleep_until};
 
 use crate::limits::{
@@ -163,9 +164,4 @@ impl IntoResponse for TooManyRequests {
         );
         (StatusCode::TOO_MANY_REQUESTS, text).into_response()
     }
-}
-
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    // Counters and times stay usable after a panic.
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
