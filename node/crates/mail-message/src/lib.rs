@@ -34,6 +34,7 @@ mod record;
 mod search;
 mod section;
 mod text_match;
+mod text_reader;
 mod transfer;
 mod write;
 
@@ -56,6 +57,7 @@ pub use record::{PARSER_VERSION, RecordError, StructureRow};
 pub use search::{SearchScope, TextSearch};
 pub use section::{Section, SectionBytes, SectionText};
 pub use text_match::{TextMatch, fold};
+pub use text_reader::{TextPlace, TextReader, TextSink, text_version};
 pub use transfer::{TransferEncoding, TransferReader};
 pub use write::{
     Author, AutoReply, DefaultFields, Dsn, DsnAction, HeaderTooLarge, MessageRewriter, Notice, Received, Rejection,

@@ -1,27 +1,13 @@
-//! SEARCH BODY and TEXT (RFC 3501 6.4.4) over a streamed message, guided by its structure.
+//! SEARCH BODY and TEXT (RFC 3501 6.4.4) over a streamed message. `text_reader.rs` defines what is searched.
 //!
-//! The search covers:
-//! - The headers of the message (TEXT only) and of enclosed messages, field by field, with encoded words decoded.
-//! - The file name and description from a part's MIME fields. TEXT also searches these fields whole, but BODY does not, since
-//!   users do not search a body for "text/plain".
-//! - The readable text (`body_text.rs`) of text parts, and of message/* parts without children (delivery reports).
-//!
-//! Nothing else is searched, including the text between parts.
-//!
-//! Invariants: a match never spans two fields or parts. Only a chunk of a few kilobytes and one field are buffered.
+//! Invariant: a match never spans two fields or parts.
 
 use std::ops::Range;
 
-use crate::body_text::{BodyText, Markup};
-use crate::budget::Budget;
-use crate::encoded_word::decode_text;
-use crate::field_scan::ScannedField;
-use crate::header_text::HeaderLines;
-use crate::limits::{MIME_TEXT_BYTES_MAX, SEARCH_CHUNK_BYTES};
-use crate::params::{content_type, disposition, param_value, single_token};
-use crate::part::{Part, PartKind, Structure};
+use crate::limits::SEARCH_CHUNK_BYTES;
+use crate::part::Structure;
 use crate::text_match::TextMatch;
-use crate::transfer::TransferEncoding;
+use crate::text_reader::{TextPlace, TextReader, TextSink};
 
 /// Where a key may match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,72 +20,46 @@ pub enum SearchScope {
 
 /// Looks for several keys in one pass.
 pub struct TextSearch {
+    reader: TextReader,
+    matcher: Matcher,
+}
+
+struct Matcher {
     keys: Vec<(SearchScope, TextMatch)>,
-    /// The segments still to be read, in reverse order.
-    segments: Vec<Segment>,
-    current: Option<ActiveSegment>,
-    offset: u64,
-    /// The encoding from the last header. Structures from older parsers lack an encoding that was quoted.
-    encoding: Option<TransferEncoding>,
-    text: String,
+    place: TextPlace,
 }
 
-/// A range of the message that is searched.
-struct Segment {
-    range: Range<u64>,
-    is_message_header: bool,
-    content: Content,
-}
+impl TextSink for Matcher {
+    fn begin(&mut self, place: TextPlace) {
+        self.place = place;
+        self.keys.iter_mut().for_each(|(_, key)| key.restart());
+    }
 
-enum Content {
-    Header,
-    Body { markup: Markup, charset: Vec<u8> },
-}
-
-/// The segment that is being read.
-struct ActiveSegment {
-    end: u64,
-    is_message_header: bool,
-    reader: Reader,
-}
-
-enum Reader {
-    Header(HeaderLines),
-    Body(BodyText),
+    fn push(&mut self, text: &str) {
+        for (scope, key) in &mut self.keys {
+            if self.place == TextPlace::Body || *scope == SearchScope::Text {
+                key.push(text);
+            }
+        }
+    }
 }
 
 impl TextSearch {
     /// Creates a search for `keys` in a message with the given structure and a prefix of `prefix_len` bytes before its body.
     #[must_use]
     pub fn new(structure: &Structure, prefix_len: u64, keys: &[(SearchScope, &str)]) -> Self {
-        let mut segments = Vec::new();
-        for (index, part) in structure.parts.iter().enumerate() {
-            let header = structure.header_range(index, prefix_len).unwrap_or_default();
-            segments.push(Segment {
-                range: header,
-                is_message_header: index == 0,
-                content: Content::Header,
-            });
-            if is_searched(part) {
-                let range = structure.body_range(index, prefix_len).unwrap_or_default();
-                segments.push(Segment {
-                    range,
-                    is_message_header: false,
-                    content: body_content(part),
-                });
-            }
-        }
-        segments.retain(|segment| !segment.range.is_empty());
-        segments.reverse();
-        let keys = keys.iter().map(|(scope, key)| (*scope, TextMatch::new(key))).collect();
-        Self {
-            keys,
-            segments,
-            current: None,
-            offset: 0,
-            encoding: None,
-            text: String::new(),
-        }
+        let matcher = Matcher {
+            keys: keys.iter().map(|(scope, key)| (*scope, TextMatch::new(key))).collect(),
+            place: TextPlace::Header,
+        };
+        let reader = TextReader::new(structure, prefix_len);
+        Self { reader, matcher }
+    }
+
+    /// See [`TextReader::range`].
+    #[must_use]
+    pub fn range(&self) -> Range<u64> {
+        self.reader.range()
     }
 
     /// Consumes the next bytes of the message, prefix first. Returns true once all keys are found and no more input is needed.
@@ -108,7 +68,7 @@ impl TextSearch {
             if self.is_complete() {
                 return true;
             }
-            self.push_piece(piece);
+            self.reader.push(piece, &mut self.matcher);
         }
         self.is_complete()
     }
@@ -116,184 +76,12 @@ impl TextSearch {
     /// Ends the message. Returns whether each key was found, in the order given.
     #[must_use]
     pub fn finish(mut self) -> Vec<bool> {
-        self.end_current();
-        self.keys.iter().map(|(_, key)| key.is_found()).collect()
+        self.reader.finish(&mut self.matcher);
+        self.matcher.keys.iter().map(|(_, key)| key.is_found()).collect()
     }
 
     fn is_complete(&self) -> bool {
-        self.keys.iter().all(|(_, key)| key.is_found())
-    }
-
-    fn push_piece(&mut self, piece: &[u8]) {
-        let mut rest = piece;
-        while !rest.is_empty() {
-            if self.current.as_ref().is_some_and(|current| current.end <= self.offset) {
-                self.end_current();
-            }
-            if self.current.is_none() && !self.begin_next() {
-                let gap = self
-                    .segments
-                    .last()
-                    .map_or(u64::MAX, |next| next.range.start.saturating_sub(self.offset));
-                rest = self.advance(rest, gap).1;
-                continue;
-            }
-            let segment_bytes_left = self
-                .current
-                .as_ref()
-                .map_or(0, |current| current.end.saturating_sub(self.offset));
-            let (head, tail) = self.advance(rest, segment_bytes_left);
-            rest = tail;
-            self.read(head);
-        }
-    }
-
-    /// Splits off at most `len` bytes and advances the offset by that amount.
-    fn advance<'a>(&mut self, bytes: &'a [u8], len: u64) -> (&'a [u8], &'a [u8]) {
-        let len = usize::try_from(len).unwrap_or(usize::MAX).min(bytes.len());
-        self.offset += len as u64;
-        bytes.split_at(len)
-    }
-
-    /// Begins the next segment if the offset has reached it.
-    fn begin_next(&mut self) -> bool {
-        let Some(segment) = self.segments.pop_if(|next| next.range.start <= self.offset) else {
-            return false;
-        };
-        let encoding = self.encoding.take().unwrap_or(TransferEncoding::Identity);
-        let reader = match segment.content {
-            Content::Header => Reader::Header(HeaderLines::default()),
-            Content::Body { markup, charset } => Reader::Body(BodyText::new(encoding, &charset, markup)),
-        };
-        self.keys.iter_mut().for_each(|(_, key)| key.restart());
-        let is_message_header = segment.is_message_header;
-        self.current = Some(ActiveSegment {
-            end: segment.range.end,
-            is_message_header,
-            reader,
-        });
-        true
-    }
-
-    fn read(&mut self, bytes: &[u8]) {
-        let Self {
-            keys,
-            current,
-            encoding,
-            text,
-            ..
-        } = self;
-        let Some(ActiveSegment {
-            is_message_header,
-            reader,
-            ..
-        }) = current
-        else {
-            return;
-        };
-        match reader {
-            Reader::Header(lines) => {
-                lines.push(
-                    bytes,
-                    |_| true,
-                    |field| {
-                        *encoding = encoding.or_else(|| encoding_in(&field));
-                        match_field(keys, *is_message_header, &field);
-                    },
-                );
-            }
-            Reader::Body(body) => {
-                text.clear();
-                body.push(bytes, text);
-                match_text(keys, *is_message_header, text);
-            }
-        }
-    }
-
-    fn end_current(&mut self) {
-        let Some(ActiveSegment {
-            is_message_header,
-            reader,
-            ..
-        }) = self.current.take()
-        else {
-            return;
-        };
-        match reader {
-            Reader::Header(mut lines) => {
-                if let Some(field) = lines.scan.end() {
-                    self.encoding = self.encoding.or_else(|| encoding_in(&field));
-                    match_field(&mut self.keys, is_message_header, &field);
-                }
-            }
-            Reader::Body(body) => {
-                self.text.clear();
-                body.finish(&mut self.text);
-                match_text(&mut self.keys, is_message_header, &self.text);
-            }
-        }
-    }
-}
-
-fn encoding_in(field: &ScannedField) -> Option<TransferEncoding> {
-    let is_encoding = field.name.eq_ignore_ascii_case(b"content-transfer-encoding");
-    let token = is_encoding.then(|| single_token(&field.value))?;
-    (!token.is_empty()).then(|| TransferEncoding::of(Some(token)))
-}
-
-fn match_text(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, text: &str) {
-    for (scope, key) in keys {
-        if !is_message_header || *scope == SearchScope::Text {
-            key.push(text);
-        }
-    }
-}
-
-fn match_field(keys: &mut [(SearchScope, TextMatch)], is_message_header: bool, field: &ScannedField) {
-    let name = field.name.to_ascii_lowercase();
-    let is_mime_field = name.starts_with(b"content-") || name == b"mime-version";
-    keys.iter_mut().for_each(|(_, key)| key.restart());
-    for text in [
-        &*String::from_utf8_lossy(&field.name),
-        ": ",
-        &*decode_text(&field.value),
-    ] {
-        match_text(keys, is_message_header || is_mime_field, text);
-    }
-    if let Some(visible_text) = visible_mime_value(&name, &field.value) {
-        keys.iter_mut().for_each(|(_, key)| key.restart());
-        match_text(keys, is_message_header, &visible_text);
-    }
-}
-
-/// The user-visible value of a MIME field: the file name or the description. `name` is in lower case.
-fn visible_mime_value(name: &[u8], value: &[u8]) -> Option<String> {
-    let mut budget = Budget::new(MIME_TEXT_BYTES_MAX);
-    match name {
-        b"content-description" => Some(decode_text(value)),
-        b"content-type" => param_value(&content_type(value, &mut budget)?.params, "name"),
-        b"content-disposition" => param_value(&disposition(value, &mut budget)?.params, "filename"),
-        _ => None,
-    }
-}
-
-fn is_searched(part: &Part) -> bool {
-    match part.kind {
-        PartKind::Text => true,
-        PartKind::Basic => part.mime.media_type.eq_ignore_ascii_case(b"message"),
-        PartKind::Message | PartKind::Multipart => false,
-    }
-}
-
-fn body_content(part: &Part) -> Content {
-    let charset = part
-        .mime
-        .params
-        .iter()
-        .find(|param| param.name.eq_ignore_ascii_case(b"charset"));
-    Content::Body {
-        markup: Markup::of(&part.mime),
-        charset: charset.map_or_else(Vec::new, |param| param.value.to_vec()),
+        self.matcher.keys.iter().all(|(_, key)| key.is_found())
     }
 }
 

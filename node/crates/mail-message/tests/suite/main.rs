@@ -7,3 +7,4 @@ mod properties;
 mod real_messages;
 mod stored_row;
 mod support;
+mod text_version;
