@@ -32,7 +32,7 @@ help:
 	@echo "make test-long    run it with the long scenarios that make test skips"
 	@echo "make build        build the two programs as the demo and the tests use them"
 	@echo "make release      build them as make install, tarball and deb ship them"
-	@echo "make bench        measure every goal and its floor, beside Dovecot: 45 minutes; ARGS=mixed is one part, ARGS=--help lists them"
+	@echo "make bench        measure every goal and its floor, beside Dovecot: over an hour; ARGS=mixed is one part, ARGS=--help lists them"
 	@echo "                  FROM=66f3db8 compares rate and CPU with the programs of that commit"
 	@echo "make bench-micro  count instructions of the hot paths; fails if one costs 10 % more; ARGS=--update takes the new counts"
 	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""

@@ -16,12 +16,15 @@ use crate::server::Build;
 const PART_COMMAND_LINES: &[&str] = &[
     "shelf --rounds 3",
     "delivery --size 4096 --connections 64 --rounds 5",
+    "delivery --size 65536 --connections 16 --servers dovecot,one-node,three-nodes --seconds 1 --rounds 5",
+    "index-cost --rounds 3",
     "screening",
     "sieve --servers dovecot,one-node --rounds 5",
     "append --servers dovecot,one-node --seconds 1 --rounds 5",
     "python --servers dovecot,one-node --seconds 1 --rounds 5",
     "mixed --servers dovecot,one-node,three-nodes --rounds 5",
     "mailbox --servers dovecot,one-node --seconds 1",
+    "search",
     "comeback --servers dovecot,one-node",
     "login --servers dovecot,one-node --seconds 1",
     "idle --servers one-node",
@@ -33,11 +36,11 @@ const PART_COMMAND_LINES: &[&str] = &[
     "ldap",
 ];
 
-/// Parts that have no goal, and so need no floor.
-const PARTS_WITHOUT_GOAL: [&str; 3] = ["shelf", "comeback", "login"];
+/// Parts that have no goal and so need no floor, and `search`, whose warm rows are the floor of its cold ones.
+const PARTS_WITHOUT_FLOOR: [&str; 4] = ["shelf", "comeback", "login", "search"];
 
 /// Parts that need a feature which older commits lack.
-const PARTS_OF_NEW_FEATURES: [&str; 1] = ["sieve"];
+const PARTS_OF_NEW_FEATURES: [&str; 2] = ["sieve", "search"];
 
 /// Whether a part accepts an option.
 fn accepts_option(part: &str, option: &str) -> bool {
@@ -59,7 +62,7 @@ fn parts(second_build: Option<&Path>) -> impl Iterator<Item = Vec<&OsStr>> {
             Some(_) if PARTS_OF_NEW_FEATURES.contains(&part) => return None,
             Some(dir) if accepts_option(part, "beside") => arguments.extend([OsStr::new("--beside"), dir.as_os_str()]),
             Some(_) => return None,
-            None if accepts_option(part, "floor") && !PARTS_WITHOUT_GOAL.contains(&part) => {
+            None if accepts_option(part, "floor") && !PARTS_WITHOUT_FLOOR.contains(&part) => {
                 arguments.push(OsStr::new("--floor"))
             }
             None => {}
@@ -108,7 +111,9 @@ mod tests {
         let compared = parts_with(second, "--beside");
         assert_eq!(
             compared,
-            ["delivery", "append", "python", "mixed", "mailbox", "comeback", "login"]
+            [
+                "delivery", "delivery", "append", "python", "mixed", "mailbox", "comeback", "login"
+            ]
         );
         assert_eq!(parts(second).count(), compared.len());
         assert!(parts_with(second, "--floor").is_empty());

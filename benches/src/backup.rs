@@ -3,6 +3,8 @@
 //!
 //! Both start with a cold page cache and write to a directory on the same disk. The same clients deliver to the cluster during
 //! both, so their latency shows the load that each backup puts on the machine. Between the backups, 1% more messages are added.
+//!
+//! The search index is off. A backup does not contain it, and three nodes would index for many minutes, or during restic's turn.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -50,6 +52,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let archive_path = archive.to_str().context("the archive path is not valid UTF-8")?;
 
     let mut server = Kind::ThreeNodes.start(temp_dir.path(), options.base_port)?;
+    server.restart_without_index()?;
     let mut mail = Mail::new(maildir)?;
     let (mut rows, mut sizes) = (Vec::new(), [0, 0]);
     for (round, messages) in [
@@ -73,7 +76,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
             ("Holdfast", holdfast_run, &archive),
         ];
         for ((name, (took, p99_ms), dir), size) in runs.into_iter().zip(&mut sizes) {
-            let previous_size = std::mem::replace(size, octets_below(dir)?);
+            let previous_size = std::mem::replace(size, disk::octets_below(dir)?);
             #[expect(clippy::cast_precision_loss, reason = "a number of octets")]
             let figures = [
                 took.as_secs_f64(),
@@ -154,17 +157,4 @@ impl Mail {
         nix::unistd::sync();
         Ok(())
     }
-}
-
-/// Returns the total size of the files below a directory. Tolerates files that are deleted during the scan.
-fn octets_below(dir: &Path) -> anyhow::Result<u64> {
-    let mut octets = 0;
-    for entry in fs::read_dir(dir).with_context(|| format!("list {}", dir.display()))? {
-        let entry = entry?;
-        octets += match entry.metadata() {
-            Ok(metadata) if metadata.is_dir() => octets_below(&entry.path())?,
-            metadata => metadata.map_or(0, |metadata| metadata.len()),
-        };
-    }
-    Ok(octets)
 }

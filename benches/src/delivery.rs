@@ -9,7 +9,7 @@ use crate::limits::{CONNECTIONS, MESSAGE_BYTES};
 use crate::lmtp::{self, Recipients, Workload};
 use crate::message::MessageGenerator;
 use crate::report::{Results, SpeedFormat};
-use crate::turns::{self, Bench, Cell};
+use crate::turns::{self, Bench, Cell, Rounds};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -27,34 +27,41 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let (cells, workloads) = cells(options);
     ensure!(!cells.is_empty(), "nothing is left to measure");
     let bench = Bench::start(dir, &options.turns)?;
+    measure(&bench, "Delivery over LMTP", cells, &workloads, &options.turns.each)?;
+    bench.stop()
+}
+
+/// Gives all servers their turns at the workload of each cell, and prints the results.
+pub(crate) fn measure(
+    bench: &Bench,
+    title: &'static str,
+    cells: Vec<Cell>,
+    workloads: &[Workload],
+    rounds: &Rounds,
+) -> anyhow::Result<()> {
     let mut results = Results {
-        title: "Delivery over LMTP",
+        title,
         headings: vec!["size", "connections"],
         cells,
         unit: "msg",
         speed_format: SpeedFormat::Rate,
         turns: Vec::new(),
-        rounds: options.turns.each.rounds,
+        rounds: rounds.rounds,
     };
     let (numbers, mut acknowledged) = (Arc::default(), vec![0; bench.servers.len()]);
-    bench.run_all_turns(
-        &mut results,
-        options.turns.each.turn_duration(),
-        |turn_id, turn_duration| {
-            let workload = Workload {
-                duration: turn_duration,
-                ..workloads[turn_id.cell].clone()
-            };
-            let turn = bench.turn(turn_id, async |server| {
-                lmtp::deliver(&server.lmtp, &workload, &numbers).await
-            })?;
-            acknowledged[turn_id.server] += turn.operations;
-            Ok(Some(turn))
-        },
-    )?;
+    bench.run_all_turns(&mut results, rounds.turn_duration(), |turn_id, turn_duration| {
+        let workload = Workload {
+            duration: turn_duration,
+            ..workloads[turn_id.cell].clone()
+        };
+        let turn = bench.turn(turn_id, async |server| {
+            lmtp::deliver(&server.lmtp, &workload, &numbers).await
+        })?;
+        acknowledged[turn_id.server] += turn.operations;
+        Ok(Some(turn))
+    })?;
     results.print(&bench.servers)?;
-    bench.ensure_inboxes_hold(&acknowledged)?;
-    bench.stop()
+    bench.ensure_inboxes_hold(&acknowledged)
 }
 
 fn cells(options: &Options) -> (Vec<Cell>, Vec<Workload>) {
@@ -67,6 +74,7 @@ fn cells(options: &Options) -> (Vec<Cell>, Vec<Workload>) {
             if is_wanted {
                 let goal = match (size, connections) {
                     (4_096, 64) => "one node ≥ 5.5, 3 nodes ≥ 2.2",
+                    (65_536, 16) => "one node ≥ 3, 3 nodes ≥ 1.4",
                     _ => "",
                 };
                 let keys = [format!("{} kB", size >> 10), connections.to_string()];

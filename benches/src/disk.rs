@@ -109,3 +109,16 @@ fn ensure_on_disk(path: &Path) -> anyhow::Result<()> {
     );
     evict_file(&file)
 }
+
+/// Returns the total size of the files below a directory. Tolerates files that are deleted during the scan.
+pub(crate) fn octets_below(dir: &Path) -> anyhow::Result<u64> {
+    let mut octets = 0;
+    for entry in std::fs::read_dir(dir).with_context(|| format!("list {}", dir.display()))? {
+        let entry = entry?;
+        octets += match entry.metadata() {
+            Ok(metadata) if metadata.is_dir() => octets_below(&entry.path())?,
+            metadata => metadata.map_or(0, |metadata| metadata.len()),
+        };
+    }
+    Ok(octets)
+}

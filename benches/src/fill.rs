@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 
 use crate::imap::{Client, ConnectMode};
 use crate::limits::{FILL_BATCH, FILL_CLIENTS};
-use crate::message::{Kind, MessageGenerator};
+use crate::message::{Kind, MessageGenerator, MessageSource};
 use crate::server::Server;
 
 /// The desired contents of a mailbox: messages of one size, every other one with `\Seen`.
@@ -25,38 +25,51 @@ pub(crate) struct Mailbox {
 /// # Errors
 /// When the server rejects a message.
 pub(crate) async fn fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
-    let filling = try_fill(server, mailbox).await;
-    filling.with_context(|| format!("fill a mailbox of {} with {} messages", server.name, mailbox.messages))
+    let generator = Arc::new(MessageGenerator::with_kind(mailbox.kind, mailbox.size));
+    fill_from(server, mailbox.account, mailbox.messages, generator).await
 }
 
-async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
+/// Like [`fill`], with the first `messages` of `source`. A server with MULTIAPPEND stores them in their order.
+pub(crate) async fn fill_from(
+    server: &Server,
+    account: usize,
+    messages: usize,
+    source: Arc<dyn MessageSource>,
+) -> anyhow::Result<()> {
+    let filling = try_fill(server, account, messages, source).await;
+    filling.with_context(|| format!("fill a mailbox of {} with {messages} messages", server.name))
+}
+
+async fn try_fill(
+    server: &Server,
+    account: usize,
+    messages: usize,
+    source: Arc<dyn MessageSource>,
+) -> anyhow::Result<()> {
     let mut first = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
-    first.log_in(mailbox.account).await?;
+    first.log_in(account).await?;
     let is_multi = first.offers("MULTIAPPEND").await?;
     // Either take the mailbox lock once for many messages, or keep many messages in flight.
     let clients = if is_multi {
         1
     } else {
-        mailbox.messages.div_ceil(FILL_BATCH).min(FILL_CLIENTS)
+        messages.div_ceil(FILL_BATCH).min(FILL_CLIENTS)
     };
-    let (generator, next_message) = (
-        Arc::new(MessageGenerator::with_kind(mailbox.kind, mailbox.size)),
-        Arc::new(AtomicUsize::new(0)),
-    );
+    let next_message = Arc::new(AtomicUsize::new(0));
     let mut tasks = JoinSet::new();
     for client in 0..clients {
         let address = server.imap[client % server.imap.len()];
-        let (generator, next_message) = (generator.clone(), next_message.clone());
+        let (source, next_message) = (source.clone(), next_message.clone());
         tasks.spawn(async move {
             let mut client = Client::connect(address, &ConnectMode::Plain).await?;
-            client.log_in(mailbox.account).await?;
+            client.log_in(account).await?;
             loop {
                 let from = next_message.fetch_add(FILL_BATCH, Ordering::Relaxed);
-                let until = mailbox.messages.min(from + FILL_BATCH);
+                let until = messages.min(from + FILL_BATCH);
                 if from >= until {
                     return client.log_out().await;
                 }
-                client.append(&generator, from..until, is_multi).await?;
+                client.append(&*source, from..until, is_multi).await?;
             }
         });
     }
@@ -65,6 +78,6 @@ async fn try_fill(server: &Server, mailbox: Mailbox) -> anyhow::Result<()> {
     }
     let answer = first.run("SELECT INBOX").await?;
     let exists = answer.number("EXISTS").context("the SELECT response has no EXISTS")?;
-    ensure!(exists == mailbox.messages as u64, "the mailbox has {exists} messages");
+    ensure!(exists == messages as u64, "the mailbox has {exists} messages");
     first.log_out().await
 }

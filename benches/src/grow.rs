@@ -2,6 +2,8 @@
 //! series: the replica count and disk usage of each shelf, and client latency.
 //!
 //! The run fails if `holdfast status` exits non-zero once the new node is up, or if the shelves do not become balanced.
+//!
+//! The search index is off. The mail is random octets, whose index would take time and space that real mail does not.
 
 use std::fs;
 use std::path::Path;
@@ -108,6 +110,7 @@ impl Testbed {
             },
         );
         let mut server = Server::holdfast(&home, topology, &Build::under_test()?)?;
+        server.restart_without_index()?;
         server.halt(StopMode::Graceful)?;
         // A demo fills its disk further than a cluster does by default.
         let file = home.join("cluster.toml");

@@ -1,6 +1,9 @@
 //! `bench import`: a Maildir is imported into one node and into three, compared with `doveadm backup`. Then many mailboxes are merged.
 //!
 //! All read the Maildir from the page cache, and sync what they write. Clients deliver to other accounts meanwhile.
+//!
+//! The search index is on, and one server runs at a time. The times do not include the indexing that follows. The merge starts
+//! while the nodes still index the import before it, as in a real migration.
 
 use std::fs::{self, File};
 use std::io::{BufWriter, Write};
@@ -135,7 +138,7 @@ fn merge(server: &Server, dir: &Path, options: &Options) -> anyhow::Result<f64> 
     append(missing..options.mailbox_messages)?;
     server.run_tool(&["import", "merged*", &source])?;
     append(0..missing)?;
-    server.settle()?;
+    server.settle_cpu()?;
     let started = Instant::now();
     expect_added(
         &server.run_tool(&["mailbox", "merge", "merged*", "--from", &source])?,

@@ -1,5 +1,6 @@
 //! All limits of the benchmarks, with assertions on the relations between them.
 
+use std::ops::Range;
 use std::time::Duration;
 
 /// Size of the appends that probe the disk: that of a small message.
@@ -43,6 +44,32 @@ pub(crate) const SHORT_MESSAGE_BYTES: usize = 1 << 10;
 pub(crate) const MAILBOX_MESSAGES_MAX: u64 = 1_000_000;
 /// Days for which a client stays offline.
 pub(crate) const OFFLINE_DAYS: u64 = 31;
+
+/// The size range of most messages of `search`, in bytes. With the long ones, the mean is about 4,800, as in real mail.
+pub(crate) const LETTER_BYTES: Range<usize> = 1_300..10_000;
+/// One in so many of those messages is long.
+pub(crate) const LONG_LETTER_DIVISOR: u32 = 100;
+/// The size of a long message is multiplied by this.
+pub(crate) const LONG_LETTER_FACTOR: usize = 12;
+/// Longer lines of the source texts are left out.
+pub(crate) const TEXT_LINE_BYTES_MAX: usize = 200;
+/// A node refuses to thread more messages than this, and may refuse to sort them by subject.
+pub(crate) const THREAD_MESSAGES_MAX: usize = 500_000;
+/// Timeout for a command that may read a whole mailbox.
+pub(crate) const SCAN_TIMEOUT: Duration = Duration::from_mins(15);
+
+/// A node queues a change for indexing within 250 ms. This has a margin.
+pub(crate) const INDEX_QUEUE_DELAY: Duration = Duration::from_millis(300);
+/// A node has begun to rebuild its index this long after the command.
+pub(crate) const INDEX_REBUILD_DELAY: Duration = Duration::from_secs(2);
+/// Poll interval for a node that indexes. Each poll starts the tool.
+pub(crate) const INDEX_POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// Interval between progress lines while a node indexes.
+pub(crate) const INDEX_PROGRESS_INTERVAL: Duration = Duration::from_secs(30);
+/// Timeout for the nodes of a cluster to index all mail.
+pub(crate) const INDEX_TIMEOUT: Duration = Duration::from_hours(1);
+/// Shortest turn of `index-cost`. The indexer starts about a second after the first delivery.
+pub(crate) const INDEX_COST_TURN_MIN: Duration = Duration::from_secs(4);
 
 /// Messages in one pipelined batch or one MULTIAPPEND.
 pub(crate) const APPEND_BATCH: usize = 50;
@@ -184,6 +211,7 @@ pub(crate) const CACHE_BYTES: usize = 32 << 20;
 const _: () = assert!(HEAD_BYTES <= shelf::limits::HEAD_BYTES_MAX && BLOB_BYTES <= shelf::limits::BLOB_BYTES_MAX);
 const _: () = assert!(512 * (HEAD_BYTES + BLOB_BYTES) < shelf::limits::QUEUE_BYTES_MAX);
 const _: () = assert!(POLL_INTERVAL.as_millis() < SETTLE_TIMEOUT.as_millis());
+const _: () = assert!(POLL_INTERVAL.as_millis() <= INDEX_QUEUE_DELAY.as_millis());
 const _: () = assert!(IDLE_SESSIONS[1] as u64 <= IDLE_SESSIONS_MAX && IDLE_SESSIONS_MAX < DESCRIPTORS);
 const _: () = assert!(LDAP_SIZE_LIMIT < 128, "it is encoded in one octet");
 const _: () = assert!(IDLE_SOURCES < 255, "the last octet of an address");

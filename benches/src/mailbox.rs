@@ -7,17 +7,16 @@
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, ensure};
+use anyhow::ensure;
 use clap::ValueEnum;
 use clap::builder::RangedU64ValueParser;
 
 use crate::fill::{self, Mailbox};
-use crate::imap::{Client, ConnectMode, Response};
 use crate::limits::{MAILBOX_MESSAGES_MAX, MESSAGE_BYTES, SHORT_MESSAGE_BYTES};
 use crate::message::Kind;
+use crate::reading;
 use crate::report::{Results, SpeedFormat};
-use crate::server::Server;
-use crate::turns::{self, Bench, Cell, Load, TurnId};
+use crate::turns::{self, Bench, Cell, TurnId};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -119,40 +118,39 @@ const COMMANDS: [MeasuredCommand; 9] = [
         kind: CommandKind::Date,
         label: "FETCH 1:* HEADER.FIELDS (DATE)",
         command: "FETCH 1:* (BODY.PEEK[HEADER.FIELDS (DATE)])",
-        goals: ["", "", "≤ 1"],
+        goals: ["", "≤ 1", "≤ 1"],
         uses_small_mailbox: true,
         reports_first_run: true,
     },
     MeasuredCommand {
         kind: CommandKind::Fields,
         label: "FETCH 1:* HEADER.FIELDS, 14 names",
-        command: "FETCH 1:* (UID RFC822.SIZE FLAGS BODY.PEEK[HEADER.FIELDS (From To Cc Bcc Subject Date Message-ID \
-                  Priority X-Priority References Newsgroups In-Reply-To Content-Type Reply-To)])",
-        goals: ["", "", "≤ 1"],
+        command: reading::FETCH_FIELDS,
+        goals: ["", "≤ 1", "≤ 1"],
         uses_small_mailbox: true,
         reports_first_run: true,
     },
     MeasuredCommand {
         kind: CommandKind::SortDate,
         label: "SORT (DATE)",
-        command: "SORT (DATE) UTF-8 ALL",
-        goals: ["", "", ""],
+        command: reading::SORT_BY_DATE,
+        goals: ["", "≤ 1", "≤ 1"],
         uses_small_mailbox: false,
         reports_first_run: true,
     },
     MeasuredCommand {
         kind: CommandKind::SortSubject,
         label: "SORT (SUBJECT)",
-        command: "SORT (SUBJECT) UTF-8 ALL",
-        goals: ["", "", ""],
+        command: reading::SORT_BY_SUBJECT,
+        goals: ["", "≤ 1", "≤ 1"],
         uses_small_mailbox: false,
         reports_first_run: true,
     },
     MeasuredCommand {
         kind: CommandKind::Thread,
         label: "THREAD REFERENCES",
-        command: "THREAD REFERENCES UTF-8 ALL",
-        goals: ["", "", ""],
+        command: reading::THREAD,
+        goals: ["", "≤ 1", "≤ 1"],
         uses_small_mailbox: false,
         reports_first_run: true,
     },
@@ -280,7 +278,7 @@ impl MailboxBench {
     fn read(&self, results: &mut Results, server: usize, round: usize, mailbox: usize) -> anyhow::Result<()> {
         let Mailbox { account, messages, .. } = self.mailboxes[mailbox];
         let running = &self.bench.servers[server];
-        let mut client = self.bench.runtime.block_on(log_in(running, account))?;
+        let mut client = self.bench.runtime.block_on(reading::log_in(running.imap[0], account))?;
         for (command_index, measured) in COMMANDS.iter().enumerate() {
             let is_select = measured.kind == CommandKind::Select;
             if measured.uses_small_mailbox != (mailbox == 1) || !self.commands.contains(&measured.kind) {
@@ -301,44 +299,14 @@ impl MailboxBench {
                     round,
                 };
                 let expected = if is_select { 0 } else { messages };
-                let turn = self.bench.turn(turn_id, async |_| {
-                    repeat(&mut client, measured.command, expected, duration).await
-                })?;
-                results.add(turn, &self.bench.servers);
+                let answer =
+                    reading::take_turn(&self.bench, results, turn_id, &mut client, measured.command, duration)?;
+                let received = answer.count();
+                ensure!(received == expected, "{received} of {expected} messages came");
             }
         }
         self.bench.runtime.block_on(client.log_out())
     }
-}
-
-async fn log_in(server: &Server, account: usize) -> anyhow::Result<Client> {
-    let mut client = Client::connect(server.imap[0], &ConnectMode::Plain).await?;
-    client.log_in(account).await?;
-    Ok(client)
-}
-
-/// Repeats a command for `duration`, at least once.
-async fn repeat(client: &mut Client, command: &str, expected: usize, duration: Duration) -> anyhow::Result<Load> {
-    let (started, mut latencies) = (Instant::now(), Vec::new());
-    while latencies.is_empty() || started.elapsed() < duration {
-        let sent_at = Instant::now();
-        let answer = client.run(command).await.context("read a mailbox")?;
-        latencies.push(sent_at.elapsed().as_secs_f64());
-        let received = answer.fetched + count_messages(&answer);
-        ensure!(received == expected, "{received} of {expected} messages came");
-    }
-    Ok(Load {
-        elapsed: Duration::from_secs_f64(latencies.iter().sum()),
-        operations: latencies.len(),
-        latencies,
-    })
-}
-
-/// Counts the messages in a SORT or THREAD response.
-fn count_messages(answer: &Response) -> usize {
-    let message_list = answer.text_after("SORT").or_else(|| answer.text_after("THREAD"));
-    let words = message_list.unwrap_or_default().split([' ', '(', ')']);
-    words.filter(|word| !word.is_empty()).count()
 }
 
 #[cfg(test)]

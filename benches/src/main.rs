@@ -22,6 +22,7 @@ mod idle;
 mod idle_groups;
 mod imap;
 mod import;
+mod index_cost;
 mod ldap;
 mod limits;
 mod lmtp;
@@ -34,11 +35,13 @@ mod mixed;
 mod process_io;
 mod python;
 mod queue;
+mod reading;
 mod rebuild;
 mod report;
 mod resolver;
 mod restart;
 mod screening;
+mod search;
 mod senders;
 mod server;
 mod shelf_rates;
@@ -85,6 +88,10 @@ enum Benchmark {
     Mixed(mixed::Options),
     /// SELECT, FETCH, SORT and THREAD of large mailboxes, cold and warm
     Mailbox(mailbox::Options),
+    /// SEARCH, SORT and THREAD of a large mailbox of varied mail, cold and warm, and the size and speed of the index
+    Search(search::Options),
+    /// Delivery over LMTP to a node with the search index, compared with a node without it
+    IndexCost(index_cost::Options),
     /// Clients that resynchronize a large mailbox after a month
     Comeback(comeback::Options),
     /// Logins over TLS
@@ -138,6 +145,8 @@ fn main() -> ExitCode {
         Benchmark::Ldap(options) => ldap::run(&arguments.dir, options),
         Benchmark::Login(options) => login::run(&arguments.dir, options),
         Benchmark::Mailbox(options) => mailbox::run(&arguments.dir, options),
+        Benchmark::Search(options) => search::run(&arguments.dir, options),
+        Benchmark::IndexCost(options) => index_cost::run(&arguments.dir, options),
     };
     match outcome {
         Ok(()) => ExitCode::SUCCESS,

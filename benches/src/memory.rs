@@ -34,16 +34,25 @@ pub(crate) fn of_trees(roots: &[u32]) -> anyhow::Result<Memory> {
         .context("failed to read the memory usage of any process")
 }
 
+/// Returns the largest resident set size that a process has had, in octets (proc_pid_status(5)).
+pub(crate) fn peak_rss(pid: u32) -> anyhow::Result<u64> {
+    let file = format!("/proc/{pid}/status");
+    let text = fs::read_to_string(&file).with_context(|| format!("read {file}"))?;
+    octets(&text, "VmHWM:").with_context(|| format!("parse {file}"))
+}
+
 fn parse(text: &str) -> Option<Memory> {
-    let octets = |name: &str| {
-        let line = text.lines().find_map(|line| line.strip_prefix(name))?;
-        let kibibytes: u64 = line.trim().strip_suffix(" kB")?.parse().ok()?;
-        Some(kibibytes << 10)
-    };
     Some(Memory {
-        rss: octets("Rss:")?,
-        pss: octets("Pss:")?,
+        rss: octets(text, "Rss:")?,
+        pss: octets(text, "Pss:")?,
     })
+}
+
+/// Reads a line such as `Rss: 2048 kB`.
+fn octets(text: &str, name: &str) -> Option<u64> {
+    let line = text.lines().find_map(|line| line.strip_prefix(name))?;
+    let kibibytes: u64 = line.trim().strip_suffix(" kB")?.parse().ok()?;
+    Some(kibibytes << 10)
 }
 
 #[cfg(test)]
@@ -60,5 +69,6 @@ mod tests {
         assert_eq!(parse(text), Some(expected));
         assert_eq!(parse("Rss: many kB\n"), None);
         assert!(of_trees(&[std::process::id()]).unwrap().rss > 1 << 20);
+        assert!(peak_rss(std::process::id()).unwrap() > 1 << 20);
     }
 }

@@ -34,6 +34,12 @@ pub(crate) enum Kind {
     Incompressible,
 }
 
+/// Numbered messages. The same number always gives the same message.
+pub(crate) trait MessageSource: Send + Sync {
+    /// Clears `out` and writes message `number` into it.
+    fn write_message(&self, number: u64, out: &mut Vec<u8>);
+}
+
 /// Messages of one size.
 pub(crate) struct MessageGenerator {
     size: usize,
@@ -110,6 +116,12 @@ impl MessageGenerator {
         }
         out.extend_from_slice(&body[..self.size - out.len() - 2]);
         out.extend_from_slice(b"\r\n");
+    }
+}
+
+impl MessageSource for MessageGenerator {
+    fn write_message(&self, number: u64, out: &mut Vec<u8>) {
+        self.write(number, out);
     }
 }
 

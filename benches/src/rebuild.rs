@@ -3,6 +3,9 @@
 //!
 //! The shelf is destroyed twice: once while a few clients deliver at full speed, and once with more mail on an idle cluster.
 //! Timing runs from the command that replaces the shelf until every group has three running replicas.
+//!
+//! The search index is off. The mail is random octets, whose indexing says nothing about real mail, and an index is not copied.
+//! With it, a node also indexes the mail of its new replicas, at the rate that `bench search` measures.
 
 use std::path::Path;
 use std::thread::sleep;
@@ -35,7 +38,7 @@ pub(crate) struct Options {
 pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let (temp_dir, mut senders) = (turns::server_temp_dir(dir)?, Senders::new()?);
     let mut server = Kind::ThreeNodes.start(temp_dir.path(), options.base_port)?;
-    server.restart(false)?;
+    server.restart_without_index()?;
     let total_bytes = options.megabytes << 20;
     let loaded_bytes = total_bytes / REBUILD_LOADED_DIVISOR;
 

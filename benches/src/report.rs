@@ -186,7 +186,8 @@ impl Results {
                 });
                 let times = self.relative_speed(cell, server);
                 row.extend((server > 0).then(|| {
-                    if is_measured {
+                    // The first server may have skipped the cell.
+                    if times > 0.0 {
                         format!("{times:.2}")
                     } else {
                         "–".to_owned()

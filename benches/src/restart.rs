@@ -3,27 +3,26 @@
 //!
 //! The node counts as serving once a client has selected an INBOX and a message to every account is acknowledged. Every group
 //! then has a leader and accepts writes.
+//!
+//! The search index is on, but the run does not wait the minutes that indexing takes. The node starts with most of its mail still
+//! to be indexed, as after an import.
 
 use std::path::Path;
 use std::sync::Arc;
-use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, bail, ensure};
+use anyhow::{Context, ensure};
 use clap::builder::RangedU64ValueParser;
 use tokio::runtime::Runtime;
 
 use crate::imap::{self, Client, ConnectMode};
-use crate::limits::{
-    ACCOUNTS, FILL_CLIENTS, FILL_TIMEOUT, RESTART_MESSAGES_MAX, RESTART_POLL_INTERVAL, SHORT_MESSAGE_BYTES,
-    START_TIMEOUT,
-};
+use crate::limits::{ACCOUNTS, FILL_CLIENTS, FILL_TIMEOUT, RESTART_MESSAGES_MAX, SHORT_MESSAGE_BYTES, START_TIMEOUT};
 use crate::lmtp::{self, Recipients, Workload};
 use crate::memory;
 use crate::message::MessageGenerator;
 use crate::report::table;
 use crate::server::{Server, StopMode};
-use crate::turns::{self, Kind};
+use crate::turns::{self, Kind, retry_until_success};
 
 #[derive(clap::Args)]
 pub(crate) struct Options {
@@ -70,7 +69,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
         "{} messages were acknowledged, but the inboxes hold {stored}",
         load.operations
     );
-    server.settle()?;
+    server.settle_cpu()?;
     let mut starts = Vec::new();
     for (halt, after) in [
         (StopMode::Graceful, "a stop in order"),
@@ -111,20 +110,6 @@ fn start(runtime: &Runtime, server: &mut Server, after: &'static str) -> anyhow:
     };
     eprintln!("after {after}: served after {:.2} s", start.seconds_until_delivery);
     Ok(start)
-}
-
-fn retry_until_success(
-    runtime: &Runtime,
-    started: Instant,
-    attempt: impl AsyncFn() -> anyhow::Result<()>,
-) -> anyhow::Result<()> {
-    while let Err(error) = runtime.block_on(attempt()) {
-        if started.elapsed() > START_TIMEOUT {
-            bail!(error.context("timed out waiting for the node to serve"));
-        }
-        sleep(RESTART_POLL_INTERVAL);
-    }
-    Ok(())
 }
 
 async fn select(server: &Server) -> anyhow::Result<()> {

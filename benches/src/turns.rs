@@ -1,7 +1,8 @@
 //! Runs servers side by side and gives them the same work in turns.
 //!
 //! All servers run the whole time. A *cell* is one kind of work. In each round, the servers take consecutive turns at each cell.
-//! A different server goes first in each round.
+//! A different server goes first in each round. A turn ends when the server has indexed the mail that it received, so that no
+//! indexer runs during the turn of another server.
 
 use std::panic::resume_unwind;
 use std::path::Path;
@@ -14,7 +15,10 @@ use clap::builder::RangedU64ValueParser;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
 
-use crate::limits::{GROUPS, PORTS_PER_CLUSTER, ROUNDS_MAX, SECOND_BUILD_PORT_OFFSET, SECONDS_MAX, WARM_UP};
+use crate::limits::{
+    GROUPS, PORTS_PER_CLUSTER, RESTART_POLL_INTERVAL, ROUNDS_MAX, SECOND_BUILD_PORT_OFFSET, SECONDS_MAX, START_TIMEOUT,
+    WARM_UP,
+};
 use crate::report::Results;
 use crate::server::{Build, Server, Topology};
 use crate::statistics::{quantile, ratio};
@@ -146,7 +150,7 @@ pub(crate) struct Turn {
     /// Median and 99th percentile of the latency, in seconds.
     pub(crate) latency_p50: f64,
     pub(crate) latency_p99: f64,
-    /// Server CPU seconds per operation, counted until the server settled.
+    /// Server CPU seconds per operation, counted until the server settled. That includes indexing.
     pub(crate) server_cpu: f64,
     /// Load generator CPU seconds per operation.
     pub(crate) load_cpu: f64,
@@ -276,8 +280,12 @@ impl Bench {
         let load = self.runtime.block_on(workload(server));
         let load = load.with_context(|| format!("run the workload on {}", server.name))?;
         let generator_cpu = cpu::of_self()?.saturating_sub(load_cpu_before);
-        let server_cpu_time = server.settle()?.saturating_sub(server_before);
+        let server_cpu_time = server.settle_cpu()?.saturating_sub(server_before);
         let machine = cpu::of_machine()?.saturating_sub(machine_before);
+        // Computed before the wait for the indexer, which would dilute it.
+        let other_cores =
+            machine.saturating_sub(generator_cpu + server_cpu_time).as_secs_f64() / started.elapsed().as_secs_f64();
+        let indexing_cpu_time = server.finish_indexing()?;
         #[expect(clippy::cast_precision_loss, reason = "a number of operations")]
         let operations = load.operations.max(1) as f64;
         let mut latencies = load.latencies;
@@ -290,10 +298,9 @@ impl Bench {
             rate: ratio(operations, load.elapsed.as_secs_f64()),
             latency_p50: quantile(&latencies, 0.5),
             latency_p99: quantile(&latencies, 0.99),
-            server_cpu: server_cpu_time.as_secs_f64() / operations,
+            server_cpu: (server_cpu_time + indexing_cpu_time).as_secs_f64() / operations,
             load_cpu: generator_cpu.as_secs_f64() / operations,
-            other_cores: machine.saturating_sub(generator_cpu + server_cpu_time).as_secs_f64()
-                / started.elapsed().as_secs_f64(),
+            other_cores,
             disk_syncs_per_second: disk,
         })
     }
@@ -333,4 +340,21 @@ pub(crate) fn server_temp_dir(dir: &Path) -> anyhow::Result<TempDir> {
 pub(crate) fn runtime() -> anyhow::Result<Runtime> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     runtime.context("start the load generator")
+}
+
+/// Repeats `attempt` until it succeeds, for at most [`START_TIMEOUT`] after `started`.
+pub(crate) fn retry_until_success<T>(
+    runtime: &Runtime,
+    started: Instant,
+    attempt: impl AsyncFn() -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    loop {
+        match runtime.block_on(attempt()) {
+            Ok(value) => return Ok(value),
+            Err(error) if started.elapsed() > START_TIMEOUT => {
+                return Err(error.context("timed out waiting for the node to serve"));
+            }
+            Err(_) => thread::sleep(RESTART_POLL_INTERVAL),
+        }
+    }
 }

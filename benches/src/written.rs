@@ -3,6 +3,9 @@
 //! The messages are incompressible. The benchmark counts what the node's processes write (dirtied pages, as the kernel counts
 //! them), from the first message until all resulting work is done. At the end the node is restarted to flush its memory, and then
 //! given time for compaction.
+//!
+//! The search index is off, so its writes are not counted: an index of random octets says nothing about real mail. `bench search`
+//! measures its size.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -53,6 +56,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     let mut measurements = Vec::new();
     for (kind, replicas) in [(Kind::OneNode, 1), (Kind::ThreeShelves, 3)] {
         let mut server = kind.start(temp_dir.path(), options.base_port)?;
+        server.restart_without_index()?;
         for size in MESSAGE_BYTES.into_iter().rev() {
             let measurement = measure(&mut server, size, replicas, options.megabytes << 20)?;
             eprintln!(

@@ -297,6 +297,7 @@ mod tests {
             replicas: 0,
             leads: 0,
             needs_restart: false,
+            index_backlog: 0,
             alerts_since_ms: None,
             has_failing_routes: false,
         }

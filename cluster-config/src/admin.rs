@@ -50,6 +50,7 @@ mod dkim;
 mod dns;
 mod filters;
 mod formatting;
+mod index;
 mod ldap_source;
 mod lists;
 mod machines;
@@ -97,6 +98,7 @@ pub use dkim::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 pub use dns::{FloatingConnection, GetPublicAddresses, ListFloatingConnections, PublicAddressReport};
 pub use filters::FilterRow;
 pub use formatting::group_list;
+pub use index::{IndexReport, IndexShelfRow, IndexShelfState, RebuildIndex};
 pub use ldap_source::{
     GetSync, LastSync, PreviewSync, SourceReport, SourceServerRow, StartSync, StartedSync, SyncChange, SyncOutcome,
     SyncProgress, UnlinkAccount,
@@ -279,6 +281,9 @@ pub struct NodeReport {
     /// The directory server that accounts are copied from; absent without `[ldap_source]`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ldap_source: Option<Box<SourceReport>>,
+    /// The state of the node's search index; absent from an older node.
+    #[serde(default)]
+    pub index: Option<Box<IndexReport>>,
     /// The state of the node's cluster file; absent from an older node.
     #[serde(default)]
     pub config: Option<ConfigState>,
@@ -735,6 +740,7 @@ mod tests {
             CheckConfig::PATH,
             ListCertificates::PATH,
             RenewCertificates::PATH,
+            RebuildIndex::PATH,
         ];
         let distinct: std::collections::BTreeSet<_> = paths.iter().collect();
         assert_eq!(distinct.len(), paths.len());

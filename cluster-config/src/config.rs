@@ -65,6 +65,8 @@ pub struct ClusterConfig {
     pub refused_admins: Vec<Name>,
     /// Whether the tool and the account owners' page reject a weak password. If not, they only warn.
     pub refuse_weak_passwords: bool,
+    /// Whether nodes build the search index. If not, they delete its files.
+    pub search_index: bool,
     /// The client-facing settings.
     pub service: ServiceConfig,
     /// The CA from which the cluster orders its certificates, if ACME is configured.

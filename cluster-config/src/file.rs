@@ -47,6 +47,7 @@ pub(crate) struct ClusterTable {
     pub(crate) admin_dir: Option<Spanned<PathBuf>>,
     pub(crate) refused_admins: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) refuse_weak_passwords: Option<Spanned<bool>>,
+    pub(crate) search_index: Option<Spanned<bool>>,
 }
 
 #[derive(Deserialize)]

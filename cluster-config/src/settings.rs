@@ -129,6 +129,14 @@ fn cluster(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         span(&table.refuse_weak_passwords),
         DEFAULT,
     );
+    if let Some(value) = &table.search_index {
+        rows.add(
+            "cluster: search_index",
+            config.search_index,
+            Some(value.span()),
+            DEFAULT,
+        );
+    }
 }
 
 fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
@@ -748,6 +756,18 @@ mod tests {
     }
 
     #[test]
+    fn search_index_is_on_by_default_and_has_a_setting_only_if_set() {
+        let state = |text: &str| {
+            let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), text).unwrap();
+            let row = config.settings.iter().find(|row| row.key == "cluster: search_index");
+            (config.search_index, row.map(|row| row.value.clone()))
+        };
+        assert_eq!(state(FILE), (true, None));
+        let switched_off = FILE.replace("[cluster]", "[cluster]\nsearch_index = false");
+        assert_eq!(state(&switched_off), (false, Some("false".to_owned())));
+    }
+
+    #[test]
     fn every_documented_key_has_a_setting() {
         let sending = "[node.sender]\naddresses = ['192.0.2.7']\nhelo = 'out.example.org'\n\
                        [outbound]\ndkim = 'rsa'\ndkim_skip_name_servers = ['ns2.example.org']\n\
@@ -765,6 +785,7 @@ mod tests {
                        [ldap_source]\nkind = 'openldap'\nservers = ['ldaps://ldap.example.org']\nbind_dn = 'cn=mail'\n\
                        password_file = 'p'\npeople_base = 'o=a'\n";
         let file = FILE.replace("[service]", "[service]\nmanagesieve = true");
+        let file = file.replace("[cluster]", "[cluster]\nsearch_index = true");
         let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &format!("{file}{sending}")).unwrap();
         let page = include_str!("../../docs/admin/cluster-file.md");
         let (_, tables) = page.split_once("## `[cluster]`").unwrap();

@@ -246,6 +246,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             .refuse_weak_passwords
             .as_ref()
             .is_some_and(|value| *value.get_ref()),
+        search_index: cluster.search_index.as_ref().is_none_or(|value| *value.get_ref()),
         service,
         acme,
         oauth,

@@ -26,6 +26,8 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         outbound::limits::table(),
         imap_server::limits::table(),
         mailbox::limits::table(),
+        indexer::limits::table(),
+        mail_index::limits::table(),
         delivery::log::limits::table(),
         web::limits::table(),
         alerts::limits::table(),

@@ -193,6 +193,7 @@ impl Metrics {
         );
         describe_screening();
         describe_ldap();
+        describe_index();
         describe_deleted();
         describe_backup();
         Ok(Self { handle })
@@ -282,6 +283,23 @@ fn describe_ldap() {
     describe_gauge!("holdfast_ldap_entries", "LDAP entries that this node has, by kind");
 }
 
+fn describe_index() {
+    describe_counter!(
+        "holdfast_index_messages_total",
+        "messages that this node has added to its search index"
+    );
+    counter!("holdfast_index_messages_total").increment(0);
+    describe_counter!("holdfast_index_reads_total", "reads of search index files, by result");
+    for result in ["ok", "missing", "damaged", "outdated", "failed", "timeout"] {
+        counter!("holdfast_index_reads_total", "result" => result).increment(0);
+    }
+    describe_gauge!(
+        "holdfast_index_backlog_messages",
+        "messages that wait for this node's search index"
+    );
+    describe_gauge!("holdfast_index_bytes", "bytes of the search index on the shelf");
+}
+
 fn describe_deleted() {
     describe_counter!(
         "holdfast_deleted_dropped_total",
@@ -360,6 +378,7 @@ async fn serve_metrics(State(state): State<MetricsState>) -> impl IntoResponse {
     let is_current = |line: &&str| {
         let shelf = line
             .strip_prefix("holdfast_shelf_")
+            .or_else(|| line.strip_prefix("holdfast_index_bytes"))
             .and_then(|rest| rest.split_once("shelf=\"")?.1.split_once('"'));
         shelf.is_none_or(|(name, _)| shelf_names.iter().any(|shelf_names| shelf_names == name))
     };
@@ -397,6 +416,12 @@ fn update_gauges(status: &NodeStatus) {
     for shelf in status.node.shelves.iter() {
         let bytes = shelf.write_buffer_bytes() as f64;
         gauge!("holdfast_shelf_write_buffer_bytes", "shelf" => shelf.name.clone()).set(bytes);
+    }
+    if let Some(index) = &report.index {
+        gauge!("holdfast_index_backlog_messages").set(index.waiting_messages as f64);
+        for row in &index.shelves {
+            gauge!("holdfast_index_bytes", "shelf" => row.shelf.clone()).set(row.bytes as f64);
+        }
     }
     gauge!("holdfast_block_cache_bytes").set(status.node.pool.cache_used_bytes() as f64);
     let groups = report

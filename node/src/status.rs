@@ -8,6 +8,7 @@ use backup::BackupStatus;
 use cluster_config::admin::{NodeReport, NodeSettings, SeatsReport, UndeliverableMail};
 use directory_sync::SourceSync;
 use dkim::Dkim;
+use indexer::Indexer;
 use ingress::acme::{self, Acme};
 use membership::context::{NodeContext, ReportFn};
 use migration::{MigrationStatus, OldServerAccess};
@@ -48,6 +49,7 @@ pub(crate) struct NodeStatus {
     pub(crate) migration: MigrationStatus,
     /// `None` without the table `[ldap_source]`.
     pub(crate) ldap_source: Option<Arc<SourceSync>>,
+    pub(crate) indexer: Arc<Indexer>,
     pub(crate) workers: Supervisor,
 }
 
@@ -102,6 +104,7 @@ impl NodeStatus {
             failing_routes: self.routes.failures(),
             stuck_transfers: self.migration.borrow().clone(),
             ldap_source: self.ldap_source.as_ref().map(|source| Box::new(source.report())),
+            index: Some(Box::new(self.indexer.report())),
             config: Some(self.config_watch.state()),
             alerts_since_ms: node_context.config.alerts.as_ref().map(|_| self.started_ms),
             knows: Some(node_context.max_known_level.0),

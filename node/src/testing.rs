@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use imap_server::ImapContext;
-use mailbox::MailLayer;
+use mailbox::{Index, MailLayer};
 use managesieve_server::ManageSieveContext;
 use node_testing::TestServices;
 use pop3_server::Pop3Context;
@@ -21,6 +21,7 @@ pub(crate) fn mail_servers(services: &TestServices) -> MailServers {
                 zone: services.delivery.zone.clone(),
                 screening: services.screening.clone(),
                 budgets: services.budgets.clone(),
+                index: Index::default(),
             },
         }),
         pop3: Arc::new(Pop3Context {

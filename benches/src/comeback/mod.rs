@@ -126,6 +126,7 @@ impl Comeback<'_> {
             kind: Kind::Conversations,
         };
         fill::fill(server, mailbox).await?;
+        server.settle()?;
         for program in self.programs {
             let (dir, started) = (self.client_dir(*program, server_index), Instant::now());
             fs::create_dir(&dir).with_context(|| format!("make {}", dir.display()))?;

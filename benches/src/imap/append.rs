@@ -4,14 +4,14 @@
 use std::ops::Range;
 
 use super::Client;
-use crate::message::MessageGenerator;
+use crate::message::MessageSource;
 
 impl Client {
     /// Appends messages to INBOX: in one command if `is_multi`, otherwise with one pipelined command each. Every other message is
     /// `\Seen`. Returns once all are acknowledged.
     pub(crate) async fn append(
         &mut self,
-        generator: &MessageGenerator,
+        source: &dyn MessageSource,
         numbers: Range<usize>,
         is_multi: bool,
     ) -> anyhow::Result<()> {
@@ -23,7 +23,7 @@ impl Client {
                 tag = self.next_tag();
                 octets.extend_from_slice(format!("\r\n{tag} APPEND INBOX").as_bytes());
             }
-            generator.write(number as u64, &mut text);
+            source.write_message(number as u64, &mut text);
             let flags = if number % 2 == 0 { "()" } else { "(\\Seen)" };
             octets.extend_from_slice(format!(" {flags} {{{}+}}\r\n", text.len()).as_bytes());
             octets.extend_from_slice(&text);

@@ -12,6 +12,7 @@ mod stream;
 
 use std::net::SocketAddr;
 use std::path::Path;
+use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use bytes::{Buf, BytesMut};
@@ -38,6 +39,8 @@ pub(crate) struct Client {
     buffer: BytesMut,
     scanner: Scanner,
     last_tag_number: u32,
+    /// How long the server may be silent while a reply is due.
+    pub(crate) read_timeout: Duration,
 }
 
 /// The responses received up to a tagged reply.
@@ -88,6 +91,7 @@ impl Client {
             buffer: BytesMut::new(),
             scanner: Scanner::default(),
             last_tag_number: 0,
+            read_timeout: REPLY_TIMEOUT,
         };
         client.wait_for("* OK").await?;
         Ok(client)
@@ -172,7 +176,7 @@ impl Client {
         } else {
             CLIENT_READ_BYTES
         });
-        let read = timeout(REPLY_TIMEOUT, self.stream.read_buf(&mut self.buffer)).await;
+        let read = timeout(self.read_timeout, self.stream.read_buf(&mut self.buffer)).await;
         let read = read.with_context(|| format!("timed out reading from {}", self.address))?;
         let read = read.with_context(|| format!("read from {}", self.address))?;
         ensure!(read > 0, "{} ended the connection", self.address);

@@ -95,12 +95,6 @@ pub(super) const PATHS: &[Path] = &[
         run: store::read_structures,
     },
     Path {
-        name: "store-fields",
-        description: "kept header fields of 200 messages are found, and checked against their rows",
-        iterations: 50,
-        run: store::read_cached_fields,
-    },
-    Path {
         name: "groups-write",
         description: "16 groups on three nodes in memory take a command each",
         iterations: 30,

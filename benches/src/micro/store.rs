@@ -6,7 +6,6 @@ use std::sync::Arc;
 use anyhow::{Context, ensure};
 use mail_model::{AccountId, GroupId, InternalDate, MailboxName, Uid};
 use mailstore::front::{DeliverRecipient, Delivery, SelectMode};
-use mailstore::query::Summary;
 use mailstore::{DeliveryId, MailMachine, Mailstore};
 use replication::testing::{MemoryGroups, MemoryReplica};
 
@@ -67,41 +66,6 @@ pub(super) fn read_structures(times: usize) -> anyhow::Result<()> {
                 );
                 remaining = &remaining[black_box(summaries).len()..];
             }
-        }
-        Ok(())
-    })
-}
-
-/// Reads the data for a repeated FETCH of header fields of [`MICRO_MESSAGES`] messages.
-pub(super) fn read_cached_fields(times: usize) -> anyhow::Result<()> {
-    let store = empty_store();
-    crate::turns::runtime()?.block_on(async {
-        deliver_to_one(&store, MICRO_MESSAGES).await?;
-        let account = store.account(ACCOUNT, GROUP);
-        let mailbox = account.select(inbox()?, SelectMode::ReadOnly).await?.mailbox();
-        let rows = async || {
-            let page = account.hot_page(mailbox, 1, u32::try_from(MICRO_MESSAGES)?).await?;
-            let summary = |(uid, hot)| Summary {
-                uid,
-                expunged: false,
-                hot,
-                structure: None,
-            };
-            let rows: Result<Vec<_>, _> = page.messages().map(|row| row.map(summary)).collect();
-            anyhow::Ok(rows?)
-        };
-        let list = account.field_list(mailbox, b"Date");
-        for row in rows().await? {
-            list.insert(&row, b"Date: Wed, 25 Nov 2026 09:00:00 +0000\r\n\r\n");
-        }
-        for _ in 0..times {
-            let rows = rows().await?;
-            let cached = list.get_leading(rows.iter().map(|row| row.uid));
-            let checked = cached
-                .iter()
-                .zip(&rows)
-                .filter_map(|(fields, row)| fields.verified_bytes(row));
-            ensure!(checked.count() == MICRO_MESSAGES, "fields are missing");
         }
         Ok(())
     })

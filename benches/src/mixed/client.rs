@@ -146,7 +146,7 @@ impl MixedClient {
             Step::Append => {
                 let number = self.rng.random_range(0..1_000_000);
                 let started = Instant::now();
-                client.append(&self.generator, number..number + 1, false).await?;
+                client.append(&*self.generator, number..number + 1, false).await?;
                 self.latencies.by_operation[6].push(started.elapsed().as_secs_f64());
                 self.exists += 1;
             }

@@ -216,6 +216,22 @@ impl Launcher for Nodes {
         serde_json::from_slice(&stdout).context("parse the tool's output")
     }
 
+    fn is_holdfast(&self) -> bool {
+        true
+    }
+
+    fn index_status(&self) -> anyhow::Result<Option<Value>> {
+        let output = tool(&self.build, &self.dir, &["index", "status", "--json"])?;
+        let errors = String::from_utf8_lossy(&output.stderr);
+        if errors.contains("unrecognized subcommand 'index'") {
+            return Ok(None);
+        }
+        let status: serde_json::Result<Value> = serde_json::from_slice(&output.stdout);
+        status
+            .map(Some)
+            .with_context(|| format!("parse the output of holdfast index status: {errors}"))
+    }
+
     fn is_fully_replicated(&self) -> anyhow::Result<bool> {
         let output = tool(&self.build, &self.dir, &["status", "--json"])?;
         let status: Value = serde_json::from_slice(&output.stdout).context("parse the tool's output")?;
@@ -235,6 +251,16 @@ pub(super) fn add_to_cluster_file(dir: &Path, text: &str) -> anyhow::Result<()> 
     let file = OpenOptions::new().append(true).open(dir.join("cluster.toml"));
     file.and_then(|mut file| file.write_all(text.as_bytes()))
         .context("write the cluster file")
+}
+
+/// Adds a line to the table `[cluster]`.
+pub(super) fn add_cluster_setting(dir: &Path, line: &str) -> anyhow::Result<()> {
+    let file = dir.join("cluster.toml");
+    let text = fs::read_to_string(&file).context("read the cluster file")?;
+    let (before, after) = text
+        .split_once("[cluster]\n")
+        .context("the cluster file has no [cluster]")?;
+    fs::write(&file, format!("{before}[cluster]\n{line}\n{after}")).context("write the cluster file")
 }
 
 /// Removes the lines from the heading `table` to the next empty line.

@@ -6,9 +6,11 @@ mod build;
 mod clock;
 mod dovecot;
 mod holdfast;
+mod index;
 mod postfix;
 mod process;
 mod slapd;
+pub(crate) mod xapian;
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -98,6 +100,15 @@ trait Launcher: Send {
         Ok(trace.to_string().contains("fileinto"))
     }
 
+    fn is_holdfast(&self) -> bool {
+        false
+    }
+
+    /// Returns the output of `holdfast index status --json`, or `None` if there is no such command.
+    fn index_status(&self) -> anyhow::Result<Option<Value>> {
+        Ok(None)
+    }
+
     /// See [`Server::run_tool`].
     fn run_tool(&self, _: &[&str]) -> anyhow::Result<Value> {
         bail!("this server is not a cluster")
@@ -177,6 +188,10 @@ impl Server {
         self.launcher.has_run_scripts(user)
     }
 
+    pub(crate) fn is_holdfast(&self) -> bool {
+        self.launcher.is_holdfast()
+    }
+
     /// Returns the server's top-level processes, without their descendants.
     pub(crate) fn roots(&self) -> &[u32] {
         &self.roots
@@ -187,8 +202,16 @@ impl Server {
         cpu::of_trees(&self.roots)
     }
 
-    /// Waits until the server's background work ends, for at most [`SETTLE_TIMEOUT`]. Returns the server's CPU time.
+    /// Waits until the server's background work ends and its mail is indexed. Returns the server's CPU time.
     pub(crate) fn settle(&self) -> anyhow::Result<Duration> {
+        self.settle_cpu()?;
+        self.finish_indexing()?;
+        self.cpu()
+    }
+
+    /// Waits until the server uses little CPU, for at most [`SETTLE_TIMEOUT`]. Returns the server's CPU time. A node may start to
+    /// index afterwards.
+    pub(crate) fn settle_cpu(&self) -> anyhow::Result<Duration> {
         let deadline = Instant::now() + SETTLE_TIMEOUT;
         let mut before = self.cpu()?;
         loop {
@@ -235,6 +258,12 @@ impl Server {
         self.processes.clear();
         self.roots.clear();
         stopped.with_context(|| format!("stop {}", self.name))
+    }
+
+    /// Kills the first node of a cluster that has been restarted, and so runs without the demo.
+    pub(crate) fn kill_first_node(&mut self) -> anyhow::Result<()> {
+        let first = self.processes.first_mut().context("the cluster is not running")?;
+        process::stop_all(std::slice::from_mut(first), StopMode::Killed)
     }
 
     /// Evicts a stopped server's files from the page cache.

@@ -184,6 +184,7 @@ impl Cluster<'_> {
                 zone: Default::default(),
                 screening: Screening::new(None, None, shared.dir.path().to_owned()),
                 budgets: Arc::default(),
+                index: mailbox::Index::default(),
             },
         })
     }

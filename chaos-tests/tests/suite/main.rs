@@ -25,6 +25,7 @@ mod quickstart;
 mod released;
 mod restore;
 mod restore_point;
+mod search_index;
 mod senders;
 mod sending;
 mod service_page;

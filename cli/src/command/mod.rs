@@ -19,6 +19,7 @@ mod export;
 mod filter;
 mod group;
 mod import;
+mod index;
 mod init;
 mod ldap;
 pub(crate) mod level;
@@ -138,6 +139,8 @@ enum Command {
     Account(account::Account),
     #[command(subcommand)]
     Mailbox(mailbox::Mailbox),
+    #[command(subcommand)]
+    Index(index::Index),
     Import(Box<import::Import>),
     Export(export::Export),
     #[command(subcommand)]
@@ -335,6 +338,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::SignIn(sign_in) => sign_in::run(global, sign_in).map(|()| ExitCode::SUCCESS),
         Command::Account(account) => account::run(global, account),
         Command::Mailbox(mailbox) => mailbox::run(global, mailbox),
+        Command::Index(index) => index::run(global, index),
         Command::Import(import) => import::run(global, import),
         Command::Export(export) => export::run(global, export),
         Command::Migrate(migrate) => migrate::run(global, migrate),

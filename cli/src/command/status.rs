@@ -148,7 +148,8 @@ fn show(status: &ClusterStatus, is_brief: bool) -> std::io::Result<()> {
     summary.extend(
         restart_line(status)
             .into_iter()
-            .chain(undeliverable_line(status.undeliverable)),
+            .chain(undeliverable_line(status.undeliverable))
+            .chain(index_backlog_line(status)),
     );
     let lines = match is_brief {
         true => [problems, summary],
@@ -273,6 +274,12 @@ fn undeliverable_line(UndeliverableMail { messages, bytes }: UndeliverableMail) 
             output::bytes(bytes)
         )
     })
+}
+
+fn index_backlog_line(status: &ClusterStatus) -> Option<String> {
+    let behind = status.nodes.iter().filter(|node| node.index_backlog > 0);
+    let counts = Vec::from_iter(behind.map(|node| format!("{}: {}", node.name, node.index_backlog))).join(", ");
+    (!counts.is_empty()).then(|| format!("note: messages wait for the search index ({counts}): holdfast index status"))
 }
 
 /// Describes the failures that the cluster would survive.

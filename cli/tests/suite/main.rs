@@ -6,6 +6,7 @@ mod commands;
 mod daily;
 mod deleted;
 mod errors;
+mod index;
 mod input;
 mod node_restore;
 mod site;

@@ -29,6 +29,7 @@ use anyhow::{anyhow, bail};
 use cluster_config::{NodeConfig, certificate_file_expiry, tls};
 use cluster_directory::{Directory, Subject};
 use delivery::DeliveryContext;
+use indexer::Indexer;
 use ingress::acme::Acme;
 use ingress::dns::NameServer;
 use ingress::floating::{Floating, Kernel};
@@ -243,6 +244,12 @@ pub async fn run(
         old_server: Arc::new(OldServerAccess::new(node_context.clone(), directory.clone())),
         migration: watch::Sender::default(),
         ldap_source: wiring.ldap_source.clone(),
+        indexer: Arc::new(Indexer::new(
+            wiring.index.clone(),
+            delivery.store.clone(),
+            directory.clone(),
+            node_context.clone(),
+        )),
         workers: supervisor,
     });
     wiring.session.auth.set_old_server(status.old_server.clone());

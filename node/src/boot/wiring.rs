@@ -15,7 +15,7 @@ use dkim::Dkim;
 use imap_server::ImapContext;
 use ldap_server::LdapContext;
 use mail_session::SessionContext;
-use mailbox::MailLayer;
+use mailbox::{Index, MailLayer};
 use mailstore::Mailstore;
 use managesieve_server::ManageSieveContext;
 use net::budget::Budgets;
@@ -42,6 +42,8 @@ pub(super) struct Wiring {
     pub(super) session: Arc<SessionContext>,
     pub(super) delivery: Arc<DeliveryContext>,
     pub(super) budgets: Arc<Budgets>,
+    /// The search index: sessions read it, and the indexer writes it.
+    pub(super) index: Index,
     /// `None` without the table `[ldap]`.
     pub(super) ldap: Option<Arc<LdapContext>>,
     /// `None` without the table `[ldap_source]`.
@@ -113,6 +115,7 @@ impl Wiring {
             session,
             delivery: Arc::new(delivery),
             budgets: Arc::default(),
+            index: Index::default(),
             ldap,
             ldap_source,
         })
@@ -123,6 +126,7 @@ impl Wiring {
             session,
             delivery,
             budgets,
+            index,
             ldap,
             ..
         } = self;
@@ -135,6 +139,7 @@ impl Wiring {
                     zone: delivery.zone.clone(),
                     screening: delivery.screening.clone(),
                     budgets: budgets.clone(),
+                    index: index.clone(),
                 },
             }),
             pop3: Arc::new(Pop3Context {
@@ -172,6 +177,7 @@ impl Wiring {
             restores: Arc::new(restores),
             old_server: status.old_server.clone(),
             ldap_source: self.ldap_source.clone(),
+            indexer: status.indexer.clone(),
             transfer_audits: admin::TransferAudits::default(),
             report: status.report_fn(),
             node_settings: status.settings(),

@@ -131,6 +131,7 @@ pub(super) fn start(
             local.replicator.clone(),
         )),
         workers.start(SweepWorker(Sweeper::new(store.clone()))),
+        workers.start(status.indexer.clone()),
         workers.start(BackupWorker(local.clone(), directory.clone(), status.backup.clone())),
         workers.start(BackupScheduler {
             local: local.clone(),

@@ -12,6 +12,7 @@ use serde_json::Value;
 const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("mail-model", &[]),
     ("mail-message", &["mail-model"]),
+    ("mail-index", &["mail-message", "mail-model"]),
     ("line-wire", &["mail-model"]),
     ("imap-wire", &["mail-model"]),
     ("pop3-wire", &["line-wire", "mail-model"]),
@@ -67,6 +68,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("screening", &["dkim", "net", "node-base"]),
     ("delivery", &["dkim", "net", "node-base", "screening"]),
     ("mailbox", &["net", "node-base", "screening"]),
+    ("indexer", &["mailbox", "membership", "node-base"]),
     (
         "outbound",
         &["delivery", "dkim", "membership", "net", "node-base", "smtp-wire"],
@@ -115,6 +117,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "delivery",
             "directory-sync",
             "dkim",
+            "indexer",
             "ingress",
             "membership",
             "migration",
@@ -209,6 +212,7 @@ const MODULE_RESTRICTIONS: &[(&str, &[&str])] = &[
 const PURE_CRATES: &[&str] = &[
     "mail-model",
     "mail-message",
+    "mail-index",
     "line-wire",
     "imap-wire",
     "pop3-wire",
@@ -664,6 +668,14 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ),
     ("node/crates/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
     ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
+    ("node/crates/mail-index/src/dictionary.rs", &["WORD_OVERHEAD_BYTES"]),
+    ("node/crates/mail-index/src/format.rs", &["PREFIX_BYTES"]),
+    (
+        "node/crates/mail-index/src/front_coding.rs",
+        &["BLOCK_BYTES", "SHARED_BYTES_MAX"],
+    ),
+    ("node/crates/mail-index/src/gram_filter.rs", &["GRAM_BYTES"]),
+    ("node/crates/mail-index/src/postings.rs", &["LONG_LIST_MIN"]),
     ("node/crates/mail-message/src/reader.rs", &["DEFAULT_TYPE_BYTES"]),
     ("node/crates/mail-message/src/write/trace.rs", &["FOLD_BYTES"]),
     ("node/crates/mail-model/src/calendar.rs", &["SECONDS_PER_DAY"]),

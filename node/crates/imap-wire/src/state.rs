@@ -53,6 +53,8 @@ impl Command {
             | Self::GetMetadata(_)
             | Self::SetMetadata(_)
             | Self::Namespace => state.is_authenticated(),
+            Self::MultiSearch(command) if command.includes_selected => matches!(state, SessionState::Selected),
+            Self::MultiSearch(_) => state.is_authenticated(),
             Self::Check
             | Self::Close
             | Self::Unselect

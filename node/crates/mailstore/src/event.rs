@@ -10,6 +10,12 @@ use crate::codec::{self, CodecError};
 /// The topic under which `apply` announces each new summary of the outbound queue. No account has this id.
 pub(crate) const OUTBOUND_TOPIC: u64 = u64::MAX;
 
+/// The account whose events have this topic, if any.
+#[must_use]
+pub fn account_of_topic(topic: u64) -> Option<AccountId> {
+    (topic != OUTBOUND_TOPIC).then_some(AccountId(topic))
+}
+
 /// One command changed the account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct AccountEvent {

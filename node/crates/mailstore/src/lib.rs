@@ -30,7 +30,7 @@ pub mod testing;
 mod tests;
 mod uid_set;
 
-pub use event::AccountEvent;
+pub use event::{AccountEvent, account_of_topic};
 pub use front::{Account, Mailstore, StoreError};
 pub use id::{
     DeliveryId, DeliveryKey, IdSeed, LockId, RememberedId, RestoreStep, SenderToken, Snapshot, ThreadKey, UploadId,

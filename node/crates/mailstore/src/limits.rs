@@ -179,19 +179,13 @@ pub const DETAILS_PER_READ: usize = 32;
 /// Bytes of details after which a query ends its page early.
 pub const DETAILS_BYTES: usize = 1 << 20;
 
-/// Memory of a node's header field cache.
-pub const FIELD_CACHE_BYTES_MAX: usize = 64 << 20;
-/// Memory of one list, which is one set of fields in one mailbox: 240,000 dates, or the fields that a mail client shows for
-/// 50,000 messages.
-pub const FIELD_CACHE_LIST_BYTES_MAX: usize = FIELD_CACHE_BYTES_MAX / 2;
-/// Maximum number of lists in a node's header field cache.
-pub const FIELD_CACHE_LISTS_MAX: usize = 4_096;
-/// Maximum size of the cached header fields of one message. Longer fields are read from the body every time.
-pub const FIELD_CACHE_MESSAGE_BYTES_MAX: usize = 16 << 10;
-/// Memory overhead per message in a list of the header field cache.
-pub const FIELD_CACHE_OVERHEAD_BYTES: usize = 96;
-/// Lifetime of a list in the header field cache.
-pub const FIELD_CACHE_TTL: Duration = Duration::from_hours(20);
+// These are listed only because the names of limits are a stable interface.
+/// Unused: header fields are in the search index, and no longer cached in memory.
+pub const FIELD_CACHE_BYTES_MAX: usize = 0;
+/// Unused: header fields are in the search index, and no longer cached in memory.
+pub const FIELD_CACHE_LISTS_MAX: usize = 0;
+/// Unused: header fields are in the search index, and no longer cached in memory.
+pub const FIELD_CACHE_TTL: Duration = Duration::ZERO;
 
 /// Rows that one sweep processes.
 pub const SWEEP_ROWS: usize = 1_000;
@@ -415,10 +409,6 @@ const _: () = assert!(CLOSES_PER_COMMAND * 64 <= PAYLOAD_BYTES_MAX);
 const _: () = assert!(CLOSES_PER_COMMAND <= PENDING_CLOSES_MAX);
 const _: () = assert!(MESSAGES_PER_COPY as u64 <= MESSAGES_PER_MAILBOX && MESSAGES_PER_MAILBOX <= MESSAGES_PER_ACCOUNT);
 const _: () = assert!(MESSAGES_PER_COPY as u64 * CHARGED_BYTES_MIN <= RETENTION_BYTES_MIN);
-const _: () = assert!(FIELD_CACHE_MESSAGE_BYTES_MAX <= DETAILS_BYTES);
-// The fields of an expunged message are gone within a day.
-const _: () =
-    assert!(EXPUNGED_BODY_RETENTION_MS / 1_000 + FIELD_CACHE_TTL.as_secs() + 2 * SWEEP_INTERVAL.as_secs() < 24 * 3_600);
 // Every account retains enough tombstones for a whole page of expunges.
 const _: () = assert!(PAGE_ROWS as u64 <= RETENTION_BYTES_MIN / ALLOWANCE_PER_TOMBSTONE_BYTES);
 const _: () = assert!(DETAILS_PER_QUERY <= MESSAGES_PER_APPEND);
@@ -458,9 +448,9 @@ mail_model::limits_table!("mailstore":
     RESTORE_ATTEMPTS_MAX as "RESTORE_TRIES", RESTORE_RETRY_DELAY as "RESTORE_PAUSE", RESTORED_ROW_BYTES,
     ENQUEUE_GROUPS_MAX as "SOURCES_TRIED", LIST_CHUNK_MESSAGES, LIST_KEYWORD_LOOKBACK as "LIST_KEYWORDS_COMPARED",
     CATCH_UP_DIVISOR as "CATCH_UP_PART", FIELD_CACHE_BYTES_MAX as "KEPT_FIELDS_BYTES_MAX",
-    FIELD_CACHE_LIST_BYTES_MAX as "KEPT_FIELD_LIST_BYTES_MAX", FIELD_CACHE_LISTS_MAX as "KEPT_FIELD_LISTS_MAX",
-    FIELD_CACHE_MESSAGE_BYTES_MAX as "KEPT_FIELDS_MESSAGE_BYTES_MAX",
-    FIELD_CACHE_OVERHEAD_BYTES as "KEPT_FIELDS_OVERHEAD_BYTES", FIELD_CACHE_TTL as "KEPT_FIELDS_FOR",
+    FIELD_CACHE_BYTES_MAX as "KEPT_FIELD_LIST_BYTES_MAX", FIELD_CACHE_LISTS_MAX as "KEPT_FIELD_LISTS_MAX",
+    FIELD_CACHE_BYTES_MAX as "KEPT_FIELDS_MESSAGE_BYTES_MAX", FIELD_CACHE_BYTES_MAX as "KEPT_FIELDS_OVERHEAD_BYTES",
+    FIELD_CACHE_TTL as "KEPT_FIELDS_FOR",
     ALLOWANCE_PER_TOMBSTONE_BYTES, REPLY_SLOTS, SENT_ALLOWANCE_QUOTA_DIVISOR as "SENT_ROOM_QUOTA_PART",
     SENT_ALLOWANCE_BYTES_MIN as "SENT_ROOM_BYTES_MIN", DELETE_SWEEP_TIMEOUT as "DELETE_SWEEPS_WITHIN",
     OUTBOUND_RECIPIENTS_MAX, OUTBOUND_ROW_RECIPIENTS_MAX, OUTBOUND_ROWS_PER_COMMAND, OUTBOUND_PREFIX_BYTES_MAX,

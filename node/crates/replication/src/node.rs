@@ -18,6 +18,7 @@ use crate::api::{
 use crate::archiving::BackupReader;
 use crate::members::{Comparison, Groups, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
+use crate::raft::feed::Activity;
 use crate::replicas::{Plans, ReplicaSpec, ReplicaStatus, Replicas, StartError};
 use crate::requests::{RepairPieceError, Requests};
 use crate::runtimes::Runtime;
@@ -249,6 +250,16 @@ impl<C: Runtime> Replicator<C> {
     pub fn status(&self) -> Vec<ReplicaStatus> {
         let running_replicas = self.node.replicas.all();
         running_replicas.iter().map(|replica| replica.status()).collect()
+    }
+
+    /// Returns what each running local replica has emitted since the last call. The install of a snapshot emits nothing.
+    #[must_use]
+    pub fn take_activity(&self) -> Vec<(GroupId, Activity)> {
+        let running_replicas = self.node.replicas.all();
+        let activity = running_replicas
+            .iter()
+            .map(|replica| (replica.group(), replica.feeds().take_activity()));
+        activity.collect()
     }
 
     /// The group's highest applied index on this node, or `None` without a running local replica.

@@ -64,7 +64,8 @@ pub(crate) fn path(dir: &Path) -> PathBuf {
 }
 
 /// Whether `dir` looks like a shelf: a bare mount point does not.
-pub(crate) fn exists(dir: &Path) -> bool {
+#[must_use]
+pub fn exists(dir: &Path) -> bool {
     dir.join(FILE).is_file()
 }
 

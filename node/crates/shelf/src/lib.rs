@@ -98,7 +98,7 @@ pub use engine::{Batch, BatchOp, Column, Engine, EngineSnapshot, KeyRange, RowVi
 pub use error::{ErrorClass, ShelfError, ShelfLabel};
 #[cfg(feature = "rocksdb")]
 pub use examine::{Examination, Finding, examine, probe};
-pub use identity::{ShelfIdentity, check_reservable, is_reserved, read as read_identity, reserve};
+pub use identity::{ShelfIdentity, check_reservable, exists as is_shelf, is_reserved, read as read_identity, reserve};
 pub use incident::{Incident, Reread};
 pub use install::{StagedSnapshot, Staging};
 pub use level::read_level;

@@ -8,6 +8,7 @@ use cluster_config::admin::NodeSettings;
 use cluster_directory::Directory;
 use delivery::DeliveryContext;
 use directory_sync::SourceSync;
+use indexer::Indexer;
 use mailstore::Mailstore;
 use membership::context::{NodeContext, ReportFn};
 use migration::OldServerAccess;
@@ -37,6 +38,8 @@ pub struct AdminContext {
     pub old_server: Arc<OldServerAccess>,
     /// Copies accounts from another directory server; `None` without `[ldap_source]`.
     pub ldap_source: Option<Arc<SourceSync>>,
+    /// Builds this node's search index.
+    pub indexer: Arc<Indexer>,
     /// The imports and exports that the journal has recorded lately.
     pub transfer_audits: TransferAudits,
     /// Builds the status report of this node.

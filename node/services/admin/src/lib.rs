@@ -30,6 +30,7 @@ mod from_nodes;
 mod groups;
 mod grow;
 mod import;
+mod index;
 mod inventory;
 mod ldap_source;
 mod level;
@@ -219,6 +220,7 @@ impl AdminApi {
             .call(usage::get)
             .call(usage::mailboxes)
             .call(special_use::choose)
+            .call(index::rebuild)
             .call(resize::resize)
             .call(plan::get)
             .call(plan::control_rebalance)

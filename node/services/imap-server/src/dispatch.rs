@@ -228,6 +228,7 @@ impl Session {
             Command::Expunge => self.expunge(None).await,
             Command::UidExpunge(set) => self.expunge(Some(&set)).await,
             Command::Search(command) => self.search(tag, command).await,
+            Command::MultiSearch(command) => Box::pin(self.multisearch(tag, command)).await,
             Command::Sort(command) => Box::pin(self.sort(tag, command)).await,
             Command::Thread(command) => Box::pin(self.thread(command)).await,
             Command::Quota(command) => self.quota(command).await,

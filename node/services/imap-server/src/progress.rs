@@ -14,17 +14,22 @@ use crate::{ImapContext, unreadable};
 /// The [`Observer`] of one command.
 pub(super) struct ProgressLines<'a> {
     channel: &'a mut Channel,
-    view: &'a MailboxView,
+    /// The mailbox that is being read, if any.
+    view: Option<&'a MailboxView>,
     context: &'a ImapContext,
     /// How the session ends if the operation was cancelled.
     end: End,
 }
 
 impl<'a> ProgressLines<'a> {
-    pub(super) fn new(channel: &'a mut Channel, view: &'a MailboxView, context: &'a ImapContext) -> Self {
+    pub(super) fn new(
+        channel: &'a mut Channel,
+        view: impl Into<Option<&'a MailboxView>>,
+        context: &'a ImapContext,
+    ) -> Self {
         Self {
             channel,
-            view,
+            view: view.into(),
             context,
             end: End::Silent,
         }
@@ -62,7 +67,8 @@ impl Observer for ProgressLines<'_> {
                 Progress::Waiting => "waiting for other commands",
                 Progress::Searching => "still searching",
                 Progress::Unreadable(position, error) => {
-                    let sent = unreadable::report(self.channel, self.view, position, &error).await;
+                    let Some(view) = self.view else { return Ok(()) };
+                    let sent = unreadable::report(self.channel, view, position, &error).await;
                     return sent.map_err(|_| Cancelled);
                 }
             };

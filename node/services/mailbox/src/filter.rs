@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use mail_index::Scope;
 use mail_message::SearchScope;
 use mail_model::{CalendarDate, Keyword, ModSeq, NumberRanges, SystemFlags};
 
@@ -99,6 +100,17 @@ pub enum AddressField {
 }
 
 impl AddressField {
+    pub(crate) const ALL: [Self; 4] = [Self::From, Self::To, Self::Cc, Self::Bcc];
+
+    pub(crate) fn scope(self) -> Scope {
+        match self {
+            Self::From => Scope::From,
+            Self::To => Scope::To,
+            Self::Cc => Scope::Cc,
+            Self::Bcc => Scope::Bcc,
+        }
+    }
+
     pub(crate) fn name(self) -> &'static str {
         match self {
             Self::From => "From",

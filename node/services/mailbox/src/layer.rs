@@ -6,6 +6,8 @@ use net::budget::Budgets;
 use node_base::time_zone::ClusterZone;
 use screening::Screening;
 
+use crate::Index;
+
 /// A handle for searching, sorting, threading, copying and moving messages.
 #[derive(Clone)]
 pub struct MailLayer {
@@ -15,4 +17,6 @@ pub struct MailLayer {
     pub screening: Screening,
     /// Has the permits for heavy operations.
     pub budgets: Arc<Budgets>,
+    /// Speeds up searching, sorting, threading and listing.
+    pub index: Index,
 }

@@ -7,9 +7,12 @@
 //!
 //! Must not know: any protocol, consensus, databases.
 
+mod envelope;
 mod error;
-mod excerpts;
 mod filter;
+mod folders;
+pub mod index;
+mod keys;
 mod layer;
 pub mod limits;
 mod operation;
@@ -21,6 +24,8 @@ mod transfer;
 
 pub use self::error::{Error, LimitExceeded};
 pub use self::filter::{AddressField, DayRange, Filter};
+pub use self::folders::{FolderSearch, is_folder_deleted};
+pub use self::index::Index;
 pub use self::layer::MailLayer;
 pub use self::operation::{Cancelled, Observer, Progress};
 pub use self::transfer::{Transfer, TransferPermit};

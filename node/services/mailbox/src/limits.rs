@@ -4,8 +4,18 @@ use std::time::Duration;
 
 /// A page of rows is read as one range if it has at most this many messages per requested message.
 pub const ROWS_READ_PER_REQUESTED_MAX: usize = 8;
-/// Fewest messages that a command reads on a miss in the header field cache, so that small gaps share a query.
-pub const FIELDS_READ_MESSAGES_MIN: usize = 16;
+/// Fewest messages for which sorting, threading and fetching open the index.
+pub const INDEX_READ_MESSAGES_MIN: usize = 8;
+/// Messages of a mailbox that wait until they are indexed together. Each search reads the waiting ones.
+pub const INDEX_BATCH_MESSAGES: usize = 32;
+/// Messages whose headers and previews a command reads from the index at a time.
+pub const INDEX_PAGE_MESSAGES: usize = 512;
+/// Index files that one search reads concurrently.
+pub const INDEX_READS_PER_SEARCH: usize = 4;
+/// Threads that use the index files of one shelf.
+pub const INDEX_THREADS_PER_SHELF: usize = 8;
+/// How long a command waits for an index file before it reads the messages instead.
+pub const INDEX_READ_TIMEOUT: Duration = Duration::from_secs(5);
 /// Messages whose flags are processed before the task yields.
 pub const MESSAGES_PER_YIELD: usize = 4_096;
 /// Timeout of one search. A search can read a few gigabytes of text in that time.
@@ -41,7 +51,9 @@ const _: () = assert!(SEARCH_PROGRESS_INTERVAL.as_secs() < SEARCH_TIMEOUT.as_sec
 
 // `holdfast config show` lists these limits with the IMAP limits.
 mail_model::limits_table!("node: imap":
-    ROWS_READ_PER_REQUESTED_MAX as "ROWS_READ_PER_WANTED", FIELDS_READ_MESSAGES_MIN,
+    ROWS_READ_PER_REQUESTED_MAX as "ROWS_READ_PER_WANTED", INDEX_READ_MESSAGES_MIN as "FIELDS_READ_MESSAGES_MIN",
+    INDEX_BATCH_MESSAGES,
+    INDEX_PAGE_MESSAGES, INDEX_READS_PER_SEARCH, INDEX_THREADS_PER_SHELF, INDEX_READ_TIMEOUT,
     MESSAGES_PER_YIELD as "MESSAGES_PER_TURN", SEARCH_TIMEOUT as "SEARCH_WITHIN",
     SEARCH_PROGRESS_INTERVAL as "SEARCH_PROGRESS", SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX,
     SEARCH_BYTES_PER_YIELD as "SEARCH_BYTES_PER_TURN", SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX,

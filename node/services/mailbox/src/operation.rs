@@ -4,7 +4,9 @@ use std::pin::pin;
 
 use futures::future::BoxFuture;
 use mail_model::AccountId;
+use mailstore::StoreError;
 use net::budget::HeavyCommandPermit;
+use tokio::task::spawn_blocking;
 use tokio::time::{Instant, timeout};
 
 use crate::limits::{CANCEL_CHECK_INTERVAL, HEAVY_PERMIT_TIMEOUT, SEARCH_PROGRESS_INTERVAL, SEARCH_TIMEOUT};
@@ -27,7 +29,7 @@ pub enum Progress {
     /// The operation still runs.
     Searching,
     /// The message at this position cannot be read. The search skips it.
-    Unreadable(usize, mailstore::StoreError),
+    Unreadable(usize, StoreError),
 }
 
 /// The [`Observer`] has cancelled the operation.
@@ -43,8 +45,8 @@ impl From<Cancelled> for Error {
 pub(crate) struct Operation<'a> {
     pub(crate) layer: &'a MailLayer,
     pub(crate) observer: &'a mut dyn Observer,
-    deadline: Instant,
-    next_report: Instant,
+    pub(crate) deadline: Instant,
+    pub(crate) next_report: Instant,
 }
 
 impl<'a> Operation<'a> {
@@ -98,4 +100,10 @@ impl<'a> Operation<'a> {
         }
         Err(Error::Busy)
     }
+}
+
+/// Runs `work` on the blocking pool, so that it delays no other session.
+pub(crate) async fn run_blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T, Error> {
+    let result = spawn_blocking(work).await;
+    result.map_err(|error| StoreError::Inconsistent(format!("failed to sort or thread messages: {error}")).into())
 }

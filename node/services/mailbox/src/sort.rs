@@ -3,15 +3,12 @@
 //! Each message gets one byte key whose order equals that of all criteria combined. Messages with equal keys stay in mailbox
 //! order, even in a descending sort.
 
-use std::ops::Range;
-
-use mail_message::{Envelope, EnvelopeAddress, RawText, collation_key, decode_text};
-use mail_model::{SortCriterion, SortKey};
+use mail_model::SortCriterion;
 use mailstore::front::MailboxView;
 
-use crate::excerpts::{Excerpt, Message, run_blocking, visit_found};
-use crate::limits::{LIGHT_MESSAGES_MAX, SORT_BYTES_MAX, SORT_TEXT_BYTES_MAX};
-use crate::operation::Operation;
+use crate::keys::{Key, visit_keys};
+use crate::limits::{LIGHT_MESSAGES_MAX, SORT_BYTES_MAX};
+use crate::operation::{Operation, run_blocking};
 use crate::search::find;
 use crate::{Error, Filter, LimitExceeded, MailLayer, Observer};
 
@@ -32,101 +29,103 @@ impl MailLayer {
         let _permit = operation
             .permit_if(found.len() > LIGHT_MESSAGES_MAX, view.account().id())
             .await?;
-        let mut keys = Keys::default();
-        visit_found(view, &found, &order, operation, |position, key| keys.add(position, key)).await?;
-        run_blocking(|| keys.into_order()).await
+        // A repeated key breaks no tie.
+        let mut criteria: Vec<SortCriterion> = Vec::new();
+        for criterion in order {
+            if criteria.iter().all(|earlier| earlier.key != criterion.key) {
+                criteria.push(*criterion);
+            }
+        }
+        let (keys, mut sorter) = (
+            Vec::from_iter(criteria.iter().map(|by| Key::Sort(by.key))),
+            Sorter::default(),
+        );
+        visit_keys(view, &found, &keys, operation, |position, keys| {
+            sorter.add(position, &criteria, keys)
+        })
+        .await?;
+        run_blocking(|| sorter.into_order()).await
     }
 }
 
+/// A radix sort that compares eight bytes at a time, so that comparisons do not follow pointers.
 #[derive(Default)]
-struct Keys {
-    /// All keys, one after the other.
+struct Sorter {
+    /// All keys, one after the other. No key is the beginning of another one.
     bytes: Vec<u8>,
-    /// The position of each message, and the range of its key in `bytes`.
-    messages: Vec<(usize, Range<usize>)>,
+    entries: Vec<Entry>,
 }
 
-impl Keys {
-    fn add(&mut self, position: usize, key: &[u8]) -> Result<(), Error> {
+struct Entry {
+    /// The bytes of the key that are being compared.
+    digit: u64,
+    position: u32,
+    /// The range of the key's remaining bytes in [`Sorter::bytes`].
+    start: u32,
+    end: u32,
+}
+
+const _: () = assert!(SORT_BYTES_MAX < u32::MAX as usize / 2);
+
+impl Sorter {
+    fn add(&mut self, position: usize, criteria: &[SortCriterion], keys: &[&[u8]]) -> Result<(), Error> {
         let start = self.bytes.len();
-        self.bytes.extend_from_slice(key);
-        self.messages.push((position, start..self.bytes.len()));
-        if self.bytes.len() + size_of_val(&self.messages[..]) > SORT_BYTES_MAX {
+        for (criterion, key) in criteria.iter().zip(keys) {
+            let mask = if criterion.reverse { u8::MAX } else { 0 };
+            self.bytes.extend(key.iter().map(|byte| byte ^ mask));
+        }
+        self.entries.push(Entry {
+            digit: 0,
+            position: position as u32,
+            start: start as u32,
+            end: self.bytes.len() as u32,
+        });
+        if self.bytes.len() + size_of_val(&self.entries[..]) > SORT_BYTES_MAX {
             return Err(LimitExceeded::SortMemory.into());
         }
         Ok(())
     }
 
     fn into_order(mut self) -> Vec<usize> {
-        self.messages
-            .sort_unstable_by_key(|(position, key)| (&self.bytes[key.clone()], *position));
-        self.messages.into_iter().map(|(position, _)| position).collect()
-    }
-}
-
-/// The excerpt of a message is its key.
-impl Excerpt for &[SortCriterion] {
-    fn cache_key(&self) -> Option<Vec<u8>> {
-        let needs_structure = |criterion: &SortCriterion| !matches!(criterion.key, SortKey::Arrival | SortKey::Size);
-        self.iter()
-            .any(needs_structure)
-            .then(|| format!("SORT {self:?}").into_bytes())
-    }
-
-    fn write(&self, message: &Message<'_>, out: &mut Vec<u8>) {
-        for criterion in *self {
-            let field_start = out.len();
-            push_field(out, message, criterion.key);
-            if criterion.reverse {
-                out[field_start..].iter_mut().for_each(|byte| *byte = !*byte);
+        // Each slice has entries whose keys are equal so far.
+        let mut ties = vec![&mut self.entries[..]];
+        while let Some(entries) = ties.pop() {
+            for entry in entries.iter_mut() {
+                let (rest, mut digit) = (&self.bytes[entry.start as usize..entry.end as usize], [0; 8]);
+                let len = rest.len().min(digit.len());
+                digit[..len].copy_from_slice(&rest[..len]);
+                entry.digit = u64::from_be_bytes(digit);
+                entry.start += len as u32;
             }
+            entries.sort_unstable_by_key(|entry| (entry.digit, entry.position));
+            let runs = entries.chunk_by_mut(|one, next| one.digit == next.digit);
+            ties.extend(runs.filter(|run| run.len() > 1 && run[0].start < run[0].end));
         }
+        self.entries.iter().map(|entry| entry.position as usize).collect()
     }
 }
 
-fn push_field(out: &mut Vec<u8>, message: &Message<'_>, key: SortKey) {
-    let first_address = |list: fn(&Envelope) -> &[EnvelopeAddress], show: fn(&EnvelopeAddress) -> String| {
-        let address = message.envelope().and_then(|envelope| list(envelope).first());
-        address.map(show).unwrap_or_default()
-    };
-    match key {
-        SortKey::Arrival => push_number(out, message.hot.date.utc_seconds),
-        SortKey::Date => push_number(out, message.sent_seconds()),
-        SortKey::Size => push_number(out, message.hot.size.into()),
-        SortKey::Subject => push_text(out, message.base_subject()),
-        SortKey::From => push_text(out, &first_address(|envelope| &envelope.from, local_part)),
-        SortKey::To => push_text(out, &first_address(|envelope| &envelope.to, local_part)),
-        SortKey::Cc => push_text(out, &first_address(|envelope| &envelope.cc, local_part)),
-        SortKey::DisplayFrom => push_text(out, &first_address(|envelope| &envelope.from, display_name)),
-        SortKey::DisplayTo => push_text(out, &first_address(|envelope| &envelope.to, display_name)),
-    }
-}
+#[cfg(test)]
+mod tests {
+    use std::cmp::Reverse;
 
-/// Flips the sign bit, so that negative numbers sort first.
-fn push_number(out: &mut Vec<u8>, number: i64) {
-    out.extend((number ^ i64::MIN).to_be_bytes());
-}
+    use mail_model::SortKey;
+    use proptest::prelude::*;
 
-/// Appends a collation key and a zero terminator, so that a text sorts before every longer text that starts with it.
-fn push_text(out: &mut Vec<u8>, text: &str) {
-    let key = collation_key(text);
-    out.extend(key.bytes().filter(|byte| *byte != 0).take(SORT_TEXT_BYTES_MAX));
-    out.push(0);
-}
+    use super::*;
 
-fn text(part: Option<&RawText>) -> String {
-    part.map(|raw| decode_text(raw)).unwrap_or_default()
-}
-
-fn local_part(address: &EnvelopeAddress) -> String {
-    text(address.mailbox.as_ref())
-}
-
-/// RFC 5957, section 3.
-fn display_name(address: &EnvelopeAddress) -> String {
-    match (text(address.name.as_ref()), text(address.host.as_ref())) {
-        (name, _) if !name.is_empty() => name,
-        (_, host) if !host.is_empty() => format!("{}@{host}", local_part(address)),
-        _ => local_part(address),
+    proptest! {
+        #[test]
+        fn the_order_is_that_of_a_stable_sort(texts in prop::collection::vec(("a{0,18}[ab]{0,2}", "a{0,9}b?"), 0..60)) {
+            let (key, mut sorter) = (SortKey::Subject, Sorter::default());
+            let criteria = [true, false].map(|reverse| SortCriterion { key, reverse });
+            for (position, (first, second)) in texts.iter().enumerate() {
+                let keys = [format!("{first}\0"), format!("{second}\0")];
+                sorter.add(position, &criteria, &keys.each_ref().map(String::as_bytes)).unwrap();
+            }
+            let mut expected = Vec::from_iter(0..texts.len());
+            expected.sort_by_key(|position| (Reverse(&texts[*position].0), &texts[*position].1));
+            prop_assert_eq!(sorter.into_order(), expected);
+        }
     }
 }

@@ -82,6 +82,8 @@ pub const COMPARISON_RETRY_DELAY: Duration = Duration::from_secs(600);
 pub const REPLICA_RESTART_INTERVAL: Duration = Duration::from_secs(10);
 /// The free space that a shelf needs to keep working: for its log, for flushes and for compaction.
 pub const WORKING_SPACE_BYTES: u64 = 8 << 30;
+/// How far below the first watermark of a shelf the search index stops growing, in thousandths of the shelf.
+pub const DERIVED_DATA_MARGIN_PERMILLE: u32 = 20;
 /// Interval between lookups of the other nodes' addresses.
 pub const PEER_RESOLVE_INTERVAL: Duration = Duration::from_secs(60);
 /// Interval between checks of which nodes to watch, while the directory is unchanged. Each check lists the members of all groups.
@@ -140,6 +142,7 @@ mail_model::limits_table!("node":
     COMPARISON_CONCURRENCY as "COMPARED_AT_ONCE", COMPARISON_INTERVAL as "COMPARED_EVERY",
     FIRST_COMPARISON_DELAY as "COMPARED_FIRST_AFTER", COMPARISON_RETRY_DELAY as "COMPARED_AGAIN_AFTER",
     REPLICA_RESTART_INTERVAL as "RESTARTED_EVERY", WORKING_SPACE_BYTES as "WORKING_BYTES",
+    DERIVED_DATA_MARGIN_PERMILLE,
     PEER_RESOLVE_INTERVAL as "PEERS_EVERY", WATCHED_NODES_INTERVAL as "WATCHED_NODES_EVERY",
     INVENTORY_RETRY_INTERVAL as "INVENTORY_EVERY", KEY_RENEWAL_INTERVAL as "KEY_RENEWED_AFTER",
     KEY_CHECK_INTERVAL as "KEYS_EVERY", KEY_REGISTRATION_TIMEOUT as "KEY_ENTERED_WITHIN", SECRET_SEAL_TIMEOUT,

@@ -15,7 +15,9 @@ mod fetch;
 mod id;
 mod list;
 mod login;
+mod mailbox_filter;
 pub(crate) mod metadata;
+mod multisearch;
 mod notify;
 mod quota;
 mod rename;
@@ -42,7 +44,9 @@ pub use fetch::{Fetch, FetchItem, SectionForm, SectionItem};
 pub use id::IdPairs;
 pub use list::{ListCommand, ListOptions, ListTarget};
 pub use login::Login;
+pub use mailbox_filter::MailboxFacts;
 pub use metadata::{EntryRequest, GetMetadata, SetMetadata};
+pub use multisearch::MultiSearch;
 pub use notify::{Events, Notify, SelectedEvents};
 pub use quota::QuotaCommand;
 pub use rename::Rename;
@@ -155,16 +159,19 @@ pub enum Command {
     SetMetadata(SetMetadata),
     /// NOTIFY (RFC 5465)
     Notify(Box<Notify>),
+    /// ESEARCH (RFC 7377)
+    MultiSearch(MultiSearch),
 }
 
 impl Command {
-    /// Returns the search criteria of SEARCH, SORT or THREAD.
+    /// Returns the search criteria of SEARCH, ESEARCH, SORT or THREAD.
     #[must_use]
     pub fn search(&self) -> Option<&Search> {
         match self {
-            Self::Search(search) | Self::Sort(Sort { search, .. }) | Self::Thread(Thread { search, .. }) => {
-                Some(search)
-            }
+            Self::Search(search)
+            | Self::MultiSearch(MultiSearch { search, .. })
+            | Self::Sort(Sort { search, .. })
+            | Self::Thread(Thread { search, .. }) => Some(search),
             _ => None,
         }
     }
@@ -281,6 +288,7 @@ fn read_with_arguments(verb: &str, cursor: &mut Cursor<'_>) -> Parse<Command> {
         "GETMETADATA" => |cursor| metadata::read_get(cursor).map(Command::GetMetadata),
         metadata::SET_VERB => |cursor| metadata::read_set(cursor).map(Command::SetMetadata),
         "NOTIFY" => |cursor| notify::read(cursor).map(Box::new).map(Command::Notify),
+        "ESEARCH" => |cursor| multisearch::read(cursor).map(Command::MultiSearch),
         "UID" => read_uid,
         _ => return Err(Refusal::bad("unknown command")),
     };
@@ -300,6 +308,8 @@ fn read_uid(cursor: &mut Cursor<'_>) -> Parse<Command> {
         "SORT" => |cursor| sort::read(cursor, Numbering::Uid).map(Command::Sort),
         "THREAD" => |cursor| thread::read(cursor, Numbering::Uid).map(Command::Thread),
         "EXPUNGE" => |cursor| expunge::read_uid(cursor).map(Command::UidExpunge),
+        // The grammar of RFC 7377 lacks this form, but its section 2 uses it.
+        "ESEARCH" => |cursor| multisearch::read(cursor).map(Command::MultiSearch),
         _ => return Err(Refusal::bad("unknown command after UID")),
     };
     cursor.space()?;
@@ -336,6 +346,7 @@ mod tests {
             "UID FETCH 1 (PREVIEW (LAZY) UID) (CHANGEDSINCE 1 VANISHED PARTIAL -1:-2)",
             "SORT RETURN (MIN PARTIAL 1:2) (REVERSE DATE SIZE) UTF-8 MODSEQ \"/flags/a\" all 1",
             "THREAD REFS UTF-8 ALL",
+            "ESEARCH IN (selected subtree-one (a b) mailboxes c) RETURN (MIN) CHARSET UTF-8 ALL",
             "NOTIFY SET STATUS (selected (MessageNew (UID) MessageExpunge)) (subtree (a b) NONE)",
             "GETMETADATA (DEPTH 1 MAXSIZE 2) a (/shared /private/b)",
             "SETMETADATA \"\" (/shared/a NIL /shared/b \"c\")",

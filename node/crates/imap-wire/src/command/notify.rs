@@ -1,12 +1,11 @@
 //! NOTIFY (RFC 5465 3.1, 5, 6): the events that a client subscribes to, and for which mailboxes.
 
-use std::collections::BTreeMap;
-
 use mail_model::MailboxName;
 
 use super::fetch::{self, FetchItem};
-use crate::refusal::{Parse, Refusal, RefusalKind};
-use crate::syntax::{Cursor, NameUsage, read_mailbox};
+use super::mailbox_filter::{Filter, MailboxFacts, MailboxFilters};
+use crate::refusal::{Parse, Refusal};
+use crate::syntax::Cursor;
 
 /// The arguments of NOTIFY SET. The default is NOTIFY NONE.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,11 +22,7 @@ pub struct Notify {
     pub server_metadata: bool,
     /// Whether the command names an unsupported event, and so must be rejected with BADEVENT.
     pub has_unknown_event: bool,
-    mailboxes: BTreeMap<MailboxName, Events>,
-    subtrees: BTreeMap<MailboxName, Events>,
-    inboxes: Events,
-    subscribed: Events,
-    personal: Events,
+    groups: MailboxFilters<Events>,
 }
 
 /// Notification options for the selected mailbox, in addition to new and expunged messages.
@@ -70,30 +65,17 @@ impl Events {
 }
 
 impl Notify {
-    /// Returns the events of all event groups that cover `name`. NONE in a group excludes the name from all broader groups.
+    /// Returns the events of all event groups that cover `mailbox`. NONE in a group excludes it from all broader groups.
     #[must_use]
-    pub fn events_of(&self, name: &MailboxName, is_inbox: bool, is_subscribed: bool) -> Events {
-        let ancestors = std::iter::successors(Some(name.clone()), MailboxName::parent);
-        let narrowest_first = (self.mailboxes.get(name).into_iter())
-            .chain(ancestors.filter_map(|ancestor| self.subtrees.get(&ancestor)))
-            .chain(is_inbox.then_some(&self.inboxes))
-            .chain(is_subscribed.then_some(&self.subscribed))
-            .chain([&self.personal]);
+    pub fn events_of(&self, mailbox: MailboxFacts<'_>) -> Events {
         let mut events = Events::default();
-        for group in narrowest_first {
-            events.add(*group);
+        for group in self.groups.covering(mailbox) {
+            events.add(group);
             if events.has_none {
                 break;
             }
         }
         events
-    }
-
-    /// Whether an event group explicitly lists this name, or a subtree that contains it.
-    #[must_use]
-    pub fn lists_mailbox(&self, name: &MailboxName) -> bool {
-        let mut ancestors = std::iter::successors(Some(name.clone()), MailboxName::parent);
-        self.mailboxes.contains_key(name) || ancestors.any(|ancestor| self.subtrees.contains_key(&ancestor))
     }
 
     /// Whether the client asks for metadata changes.
@@ -111,27 +93,6 @@ impl Notify {
             || self.wants_metadata()
     }
 }
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Filter {
-    Selected,
-    SelectedDelayed,
-    Inboxes,
-    Personal,
-    Subscribed,
-    Subtree,
-    Mailboxes,
-}
-
-const FILTERS: [(&str, Filter); 7] = [
-    ("selected", Filter::Selected),
-    ("selected-delayed", Filter::SelectedDelayed),
-    ("inboxes", Filter::Inboxes),
-    ("personal", Filter::Personal),
-    ("subscribed", Filter::Subscribed),
-    ("subtree", Filter::Subtree),
-    ("mailboxes", Filter::Mailboxes),
-];
 
 /// The events of one group as parsed, before validation.
 #[derive(Default)]
@@ -170,16 +131,8 @@ pub(super) fn read(cursor: &mut Cursor<'_>) -> Parse<Notify> {
 
 fn read_group(cursor: &mut Cursor<'_>, notify: &mut Notify) -> Parse<Filter> {
     cursor.open()?;
-    let filter = cursor.one_of(&FILTERS)?;
+    let (filter, names) = Filter::read(cursor, ("selected-delayed", Filter::SelectedDelayed))?;
     cursor.space()?;
-    let mut names = Vec::new();
-    if matches!(filter, Filter::Subtree | Filter::Mailboxes) {
-        match cursor.peek() {
-            Some(b'(') => cursor.nonempty_list(|cursor| add_name(cursor, &mut names))?,
-            _ => add_name(cursor, &mut names)?,
-        }
-        cursor.space()?;
-    }
     let mut parsed = ParsedGroup::default();
     if cursor.eat_word("NONE") {
         parsed.events.has_none = true;
@@ -201,11 +154,6 @@ fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, parse
             "MessageNew and MessageExpunge come together, and FlagChange needs both",
         ));
     }
-    let add_to = |events_by_name: &mut BTreeMap<MailboxName, Events>| {
-        names
-            .into_iter()
-            .for_each(|name| events_by_name.entry(name).or_default().add(events));
-    };
     match filter {
         Filter::Selected | Filter::SelectedDelayed => {
             if events.names || events.subscriptions || events.metadata || parsed.server_metadata {
@@ -219,23 +167,10 @@ fn add_group(notify: &mut Notify, filter: Filter, names: Vec<MailboxName>, parse
             return Ok(());
         }
         _ if !items.is_empty() => return Err(Refusal::bad("only the selected mailbox has FETCH items")),
-        Filter::Inboxes => notify.inboxes.add(events),
-        Filter::Personal => notify.personal.add(events),
-        Filter::Subscribed => notify.subscribed.add(events),
-        Filter::Subtree => add_to(&mut notify.subtrees),
-        Filter::Mailboxes => add_to(&mut notify.mailboxes),
+        _ => notify.groups.add(filter, names, |group| group.add(events)),
     }
     notify.other_mailboxes.add(events);
     notify.server_metadata |= parsed.server_metadata;
-    Ok(())
-}
-
-/// Parses a mailbox name and adds it to `names`. Skips a string that is not a valid mailbox name, such as `*`.
-fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> {
-    match read_mailbox(cursor, NameUsage::Existing) {
-        Err(refusal) if refusal.kind == RefusalKind::No => {}
-        result => names.push(result?),
-    }
     Ok(())
 }
 

@@ -35,6 +35,16 @@ pub struct ReturnOptions {
 }
 
 impl ReturnOptions {
+    /// The default of a search that is always answered with ESEARCH.
+    pub const ALL: Self = Self {
+        min: false,
+        max: false,
+        all: true,
+        count: false,
+        partial: None,
+        save: false,
+    };
+
     /// Whether the client asks only for SAVE, and so gets no ESEARCH response.
     #[must_use]
     pub fn is_silent(self) -> bool {
@@ -56,6 +66,15 @@ impl ReturnOptions {
 
 pub(super) fn read(cursor: &mut Cursor<'_>, numbering: Numbering) -> Parse<Search> {
     let returns = read_returns(cursor)?;
+    read_program(cursor, numbering, returns)
+}
+
+/// Parses `search-program` (RFC 4466 3): an optional charset, and the keys.
+pub(super) fn read_program(
+    cursor: &mut Cursor<'_>,
+    numbering: Numbering,
+    returns: Option<ReturnOptions>,
+) -> Parse<Search> {
     if cursor.eat_word("CHARSET ") {
         cursor.skip_blanks();
         read_charset(cursor, returns)?;

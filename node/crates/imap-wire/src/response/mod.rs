@@ -38,6 +38,7 @@ pub use metadata::{write_changed_entries, write_metadata};
 pub use namespace::write_namespace;
 pub use object_id::MailboxObjectId;
 pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};
+pub use search::MailboxCorrelator;
 pub use search::SearchResults;
 pub use search::write_esearch;
 pub use search::write_search;

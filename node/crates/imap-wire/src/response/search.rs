@@ -1,11 +1,12 @@
-//! SEARCH (RFC 3501 7.2.5), ESEARCH (RFC 4731 3.1, RFC 9394 3.1), SORT and THREAD (RFC 5256 4).
+//! SEARCH (RFC 3501 7.2.5), ESEARCH (RFC 4731 3.1, RFC 7377 2.1, RFC 9394 3.1), SORT and THREAD (RFC 5256 4).
 
 use bytes::{BufMut as _, BytesMut};
-use mail_model::{ModSeq, ThreadToken};
+use mail_model::{MailboxName, ModSeq, ThreadToken, UidValidity};
 
-use super::string::write_string;
+use super::string::{write_mailbox, write_string};
 use super::{put, put_number, put_set};
 use crate::command::{Numbering, ReturnOptions};
+use crate::syntax::Encoding;
 use crate::tag::Tag;
 
 /// The result of SEARCH or SORT.
@@ -15,6 +16,17 @@ pub struct SearchResults<'a> {
     pub numbers: &'a [u32],
     /// The highest MODSEQ of the returned messages, if the search keys include MODSEQ (RFC 7162 3.1.6).
     pub modseq: Option<ModSeq>,
+}
+
+/// The mailbox that a response to the ESEARCH command is about.
+#[derive(Clone, Copy, Debug)]
+pub struct MailboxCorrelator<'a> {
+    /// MAILBOX
+    pub name: &'a MailboxName,
+    /// How the client expects the name.
+    pub encoding: Encoding,
+    /// UIDVALIDITY
+    pub uid_validity: UidValidity,
 }
 
 /// Appends SEARCH.
@@ -43,6 +55,7 @@ fn put_plain(out: &mut BytesMut, verb: &str, results: SearchResults<'_>) {
 pub fn write_esearch(
     out: &mut BytesMut,
     tag: &Tag,
+    mailbox: Option<MailboxCorrelator<'_>>,
     numbering: Numbering,
     returns: ReturnOptions,
     results: SearchResults<'_>,
@@ -50,6 +63,11 @@ pub fn write_esearch(
     let SearchResults { numbers, modseq } = results;
     out.put_slice(b"* ESEARCH (TAG ");
     write_string(out, tag.to_string().as_bytes());
+    if let Some(mailbox) = mailbox {
+        out.put_slice(b" MAILBOX ");
+        write_mailbox(out, mailbox.name, mailbox.encoding);
+        put(out, format_args!(" UIDVALIDITY {}", mailbox.uid_validity));
+    }
     out.put_u8(b')');
     if numbering == Numbering::Uid {
         out.put_slice(b" UID");

@@ -44,7 +44,7 @@ fn events_of(state: SessionState, packets: &[&[u8]]) -> Vec<Event> {
 }
 
 /// Commands of every kind, as a client may send them.
-const VALID: [&str; 36] = [
+const VALID: [&str; 37] = [
     "a CAPABILITY\r\n",
     "a LOGIN {3}\r\nann {6+}\r\nsecret\r\n",
     "a LOGIN \"a\\\"nn\" secret\r\n",
@@ -67,6 +67,7 @@ const VALID: [&str; 36] = [
     "a SEARCH CHARSET UTF-8 OR (SEEN NOT DRAFT) SUBJECT {2}\r\n\u{e9}\r\n",
     "a UID SEARCH 1:5 SINCE 1-Feb-1994 LARGER 5 HEADER x \"\"\r\n",
     "a SEARCH CHARSET KOI8-R ALL\r\n",
+    "a ESEARCH IN (selected subtree-one (a {1+}\r\nb) personal) RETURN (MIN) 1:5 SEEN\r\n",
     "a FETCH 1:* FULL\r\n",
     "a FETCH 1 (UID BODY.PEEK[1.2.HEADER.FIELDS (From {2+}\r\nTo)]<0.10> RFC822.TEXT)\r\n",
     "a UID FETCH 4294967295 BODY[]\r\n",

@@ -127,6 +127,8 @@ pub struct NodeStatus {
     pub workers: Vec<WorkerRow>,
     /// Whether the node's cluster file has changed since the node started.
     pub needs_restart: bool,
+    /// Messages that wait for the node's search index. They are not a problem, because searches scan them.
+    pub index_backlog: u64,
     /// See [`NodeReport::alerts_since_ms`].
     #[serde(skip)]
     pub alerts_since_ms: Option<u64>,
@@ -308,6 +310,7 @@ impl NodeStatus {
                 needs_restart: report
                     .config
                     .is_some_and(|state| state.on_disk.is_some_and(|on_disk| on_disk != state.running)),
+                index_backlog: report.index.map_or(0, |index| index.waiting_messages),
                 alerts_since_ms: report.alerts_since_ms,
                 has_failing_routes: !report.failing_routes.is_empty(),
             },
@@ -324,6 +327,7 @@ impl NodeStatus {
                 leads: 0,
                 workers: Vec::new(),
                 needs_restart: false,
+                index_backlog: 0,
                 alerts_since_ms: None,
                 has_failing_routes: false,
             },

@@ -22,7 +22,6 @@ mod deliver;
 mod downgrade;
 mod error;
 mod feed;
-mod field_cache;
 mod import;
 mod led_queues;
 mod list_cache;
@@ -67,7 +66,6 @@ pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, S
 pub use deliver::{Accepted, DeliverRecipient, Deliveries, Delivery, Queued, StoredDelivery};
 pub use error::{ErrorClass, StoreError};
 pub use feed::{AccountFeed, FeedNotification};
-pub use field_cache::{FieldList, Fields};
 pub use import::{ImportReceipt, ImportedMessage};
 pub use led_queues::LedQueues;
 pub use maildrop::Maildrop;
@@ -103,7 +101,6 @@ struct Inner {
     client: Arc<dyn GroupClient>,
     /// Accounts in use on this node. Sessions of one account share the newest token seen (DESIGN D6).
     accounts: Mutex<HashMap<AccountId, Weak<AccountState>>>,
-    field_cache: field_cache::FieldCache,
     pending_closes: closer::PendingCloses,
     /// Whether the policy retains deleted mail.
     retains_deleted: AtomicBool,
@@ -164,7 +161,6 @@ impl Mailstore {
         let inner = Inner {
             client,
             accounts: Mutex::default(),
-            field_cache: field_cache::FieldCache::default(),
             pending_closes: closer::PendingCloses::default(),
             retains_deleted: AtomicBool::new(true),
             list_cache: list_cache::ListCache::default(),

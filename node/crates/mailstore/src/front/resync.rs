@@ -126,6 +126,21 @@ impl Account {
 }
 
 impl MailboxView {
+    /// The messages that were expunged after the last sync, ascending. `None` if the group no longer knows them all.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn unsynced_expunges(&self) -> Result<Option<Vec<Uid>>, StoreError> {
+        let history = self
+            .account()
+            .history(self.mailbox(), self.synced_modseq(), |history| history.has_gap);
+        let History {
+            mut vanished, has_gap, ..
+        } = history.await?;
+        vanished.sort_unstable();
+        Ok((!has_gap).then_some(vanished))
+    }
+
     /// Returns the MODSEQ to report for a message whose row has the modseq `stored`.
     #[must_use]
     pub fn modseq(&self, stored: ModSeq) -> ModSeq {

@@ -1,5 +1,4 @@
-//! Background cleanup of the groups that this node leads: proposes `Sweep` commands for work that is due. Each round also expires
-//! old entries of this node's header field cache.
+//! Background cleanup of the groups that this node leads: proposes `Sweep` commands for work that is due.
 
 use mail_model::GroupId;
 use replication::Token;
@@ -27,7 +26,6 @@ impl Sweeper {
         ticker.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
         loop {
             ticker.tick().await;
-            self.store.inner.field_cache.expire(tokio::time::Instant::now());
             self.run_once(now_ms()).await;
         }
     }

@@ -6,7 +6,7 @@
 //! - Delivery never blocks.
 //! - When the source replica stops or its disk hangs, its subscribers move to another replica.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use bytes::Bytes;
@@ -20,6 +20,16 @@ use crate::api::{FeedEvent, Token};
 struct Subscriptions {
     topics: BTreeMap<u64, Vec<Sender<FeedEvent>>>,
     is_closed: bool,
+    activity: Activity,
+}
+
+/// A summary of the events of a replica, for background work that follows all topics.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Activity {
+    /// The topics that had an event.
+    pub topics: BTreeSet<u64>,
+    /// The number of events.
+    pub events: u64,
 }
 
 /// The subscribers of one group, by topic.
@@ -66,8 +76,10 @@ impl FeedHub {
         if events.is_empty() {
             return;
         }
-        let topics = &mut self.lock().topics;
+        let Subscriptions { topics, activity, .. } = &mut *self.lock();
+        activity.events += events.len() as u64;
         for event in events {
+            activity.topics.insert(event.topic);
             let Some(subscribers) = topics.get_mut(&event.topic) else {
                 continue;
             };
@@ -80,6 +92,11 @@ impl FeedHub {
                 topics.remove(&event.topic);
             }
         }
+    }
+
+    /// Returns the activity since the last call.
+    pub(crate) fn take_activity(&self) -> Activity {
+        std::mem::take(&mut self.lock().activity)
     }
 
     /// Sends `Lagged` to all subscribers, after a snapshot has replaced the state.

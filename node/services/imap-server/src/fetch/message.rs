@@ -11,7 +11,6 @@ use imap_wire::command::{FetchItem, SectionForm, SectionText};
 use imap_wire::response::FetchReply;
 use mail_message::{Structure, StructureReader, StructureRow, append_body, append_body_structure};
 use mail_session::channel::Channel;
-use mailstore::front::FieldList;
 use mailstore::query::Summary;
 use mailstore::record::{ColdRow, HotRow};
 use mailstore::{Account, StoreError};
@@ -72,11 +71,11 @@ impl RequiredData {
     }
 }
 
-/// Caches that a FETCH fills for later ones.
-pub(super) struct Caches<'a> {
-    /// The header field cache, if the only section is a list of header fields.
-    pub(super) fields: Option<&'a FieldList>,
-    pub(super) checkpoints: &'a mut Checkpoints,
+/// What the index has of a message. A record that the command does not need is empty.
+#[derive(Clone, Copy)]
+pub(super) struct Indexed<'a> {
+    pub(super) header: &'a [u8],
+    pub(super) preview: &'a str,
 }
 
 /// The data read for a message, except its body.
@@ -88,8 +87,8 @@ pub(super) struct MessageData<'a> {
     envelope: Vec<u8>,
     /// The MIME structure, if its parts are needed.
     structure: Option<Structure>,
-    /// The only section, if it is cached.
-    pub(super) fields: Option<&'a [u8]>,
+    /// Its records in the index, if they replace the body.
+    pub(super) indexed: Option<Indexed<'a>>,
 }
 
 impl<'a> MessageData<'a> {
@@ -114,7 +113,7 @@ impl<'a> MessageData<'a> {
             cold: None,
             envelope: Vec::new(),
             structure: None,
-            fields: None,
+            indexed: None,
         };
         if needs.needs_structure() {
             let row = account.structure(summary).await?;
@@ -188,10 +187,19 @@ fn write_item_without_body(
         (
             FetchItem::Section(item),
             Some(MessageData {
-                fields: Some(fields), ..
+                indexed: Some(indexed), ..
             }),
             _,
-        ) => section::write_cached(out, reply, item, fields),
+        ) => {
+            section::write_fields(out, reply, item, indexed.header);
+        }
+        (
+            FetchItem::Preview,
+            Some(MessageData {
+                indexed: Some(indexed), ..
+            }),
+            _,
+        ) => reply.preview(out, indexed.preview),
         _ => {}
     }
 }
@@ -204,13 +212,13 @@ pub(super) async fn write(
     items: &[FetchItem],
     needs: RequiredData,
     octets: &Octets,
-    caches: Caches<'_>,
+    checkpoints: &mut Checkpoints,
 ) -> Result<(), Failure> {
     let mut data = MessageData::read_for(selected, items, octets.summary(), needs).await?;
     data.cold = Some(octets.cold_row());
     binary::check_encodings(items, data.structure.as_ref())?;
     let (response_start, bytes_sent_before) = (channel.out.len(), channel.bytes_sent());
-    match write_items(channel, selected, position, items, &data, octets, caches).await {
+    match write_items(channel, selected, position, items, &data, octets, checkpoints).await {
         Ok(()) => Ok(()),
         Err(SectionError::Disconnected(disconnected)) => Err(disconnected.into()),
         Err(SectionError::BeforeLiteral(error)) => {
@@ -234,7 +242,7 @@ async fn write_items(
     items: &[FetchItem],
     data: &MessageData<'_>,
     octets: &Octets,
-    caches: Caches<'_>,
+    checkpoints: &mut Checkpoints,
 ) -> Result<(), SectionError> {
     let mut reply = FetchReply::begin(&mut channel.out, seq_at(position));
     let (structure, bytes_sent_before, mut failure) = (data.structure.as_ref(), channel.bytes_sent(), None);
@@ -242,20 +250,10 @@ async fn write_items(
         // Boxed, so that the decoders do not enlarge the future of an ordinary FETCH.
         let written = match item {
             FetchItem::Section(item) if item.form == SectionForm::Binary => {
-                Box::pin(binary::write(
-                    channel,
-                    &mut reply,
-                    item,
-                    structure,
-                    octets,
-                    caches.checkpoints,
-                ))
-                .await
+                Box::pin(binary::write(channel, &mut reply, item, structure, octets, checkpoints)).await
             }
-            FetchItem::Section(item) => {
-                section::write(channel, &mut reply, item, structure, octets, caches.fields).await
-            }
-            FetchItem::BinarySize(section) => Box::pin(binary::size(section, structure, octets, caches.checkpoints))
+            FetchItem::Section(item) => section::write(channel, &mut reply, item, structure, octets).await,
+            FetchItem::BinarySize(section) => Box::pin(binary::size(section, structure, octets, checkpoints))
                 .await
                 .map(|size| reply.binary_size(&mut channel.out, section, size))
                 .map_err(SectionError::BeforeLiteral),

@@ -6,8 +6,8 @@
 //! | INTERNALDATE, RFC822.SIZE, MODSEQ | hot rows |
 //! | EMAILID, THREADID, SAVEDATE | cold rows |
 //! | ENVELOPE, BODY, BODYSTRUCTURE | structure rows |
-//! | header fields that this node has cached | hot rows |
-//! | other octets, BINARY.SIZE, PREVIEW | structure rows where a part is named, and the message |
+//! | HEADER.FIELDS and PREVIEW of an indexed message | the index and hot rows |
+//! | other octets, BINARY.SIZE | structure rows where a part is named, and the message |
 //!
 //! `\Seen` is set on all messages at once after everything was sent, and is committed before OK (DESIGN M8). If the client
 //! disconnects before that, the messages stay unseen.
@@ -18,7 +18,7 @@
 //! messages and ends with `NO [EXPUNGEISSUED]` (DESIGN M11).
 
 mod binary;
-mod fields;
+mod indexed;
 mod message;
 mod preview;
 mod rev2;
@@ -36,14 +36,15 @@ use futures::stream::{self, StreamExt as _};
 use imap_wire::command::{Fetch, FetchItem};
 use imap_wire::response::Code;
 use imap_wire::{Encoding, Numbering};
+use indexed::IndexedFetch;
 use mail_model::{SystemFlags, Uid};
 use mail_session::channel::Channel;
 use mailstore::StoreError;
 use mailstore::command::StoreMode;
-use mailstore::front::{FieldList, Fields, MailboxView};
+use mailstore::front::MailboxView;
 use mailstore::query::{Details, Summary};
 use mailstore::record::ColdRow;
-use message::{Caches, MessageData, RequiredData};
+use message::{Indexed, MessageData, RequiredData};
 
 use super::error::Failure;
 use super::limits::BATCH_BYTES;
@@ -124,18 +125,19 @@ impl Session {
     ) -> Result<FetchOutcome, Failure> {
         let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
         let downgrades = self.machine.encoding() == Encoding::Ascii;
-        let field_list = fields::field_cache(&selected.view, items, downgrades);
         let mut writer = FetchWriter {
             channel: &mut self.channel,
             selected,
             items,
             needs: RequiredData::for_items(items),
-            field_list: field_list.as_ref(),
             checkpoints: &mut self.checkpoints,
             downgrades,
             outcome: FetchOutcome::default(),
         };
-        writer.write(positions).await?;
+        match IndexedFetch::of(items) {
+            Some(fetch) => Box::pin(writer.write_indexed(positions, &self.context.mail.index, &fetch)).await?,
+            None => writer.write(positions).await?,
+        }
         Ok(writer.outcome)
     }
 
@@ -161,8 +163,6 @@ struct FetchWriter<'a> {
     selected: &'a Selected,
     items: &'a [FetchItem],
     needs: RequiredData,
-    /// The cache for the only section, if that is a list of header fields.
-    field_list: Option<&'a FieldList>,
     checkpoints: &'a mut Checkpoints,
     /// Whether to send downgraded messages, because the client expects ASCII in headers.
     downgrades: bool,
@@ -171,14 +171,10 @@ struct FetchWriter<'a> {
 
 impl FetchWriter<'_> {
     async fn write(&mut self, positions: &[usize]) -> Result<(), Failure> {
-        if let Some(list) = self.field_list {
-            Box::pin(self.write_fields(positions, list)).await
-        } else if self.needs.octets {
+        if self.needs.octets {
             self.write_messages(positions).await
-        } else if self.needs.cold_row {
-            Box::pin(self.write_cold_rows(positions)).await
-        } else if self.needs.row || self.needs.needs_structure() {
-            self.write_rows(positions, self.needs, &[]).await
+        } else if self.needs.row || self.needs.cold_row || self.needs.needs_structure() {
+            self.write_without_bodies(positions, self.needs, &[]).await
         } else {
             self.write_from_view(positions).await
         }
@@ -198,16 +194,24 @@ impl FetchWriter<'_> {
         Ok(())
     }
 
-    /// `cached` has the header fields for each position, or is empty if the command has no section.
-    async fn write_rows(&mut self, positions: &[usize], needs: RequiredData, cached: &[Fields]) -> Result<(), Failure> {
-        let (structure, mut cached) = (needs.needs_structure(), cached.iter());
+    /// `indexed` has the records for each position, or is empty if the command needs none.
+    async fn write_without_bodies(
+        &mut self,
+        positions: &[usize],
+        needs: RequiredData,
+        indexed: &[Option<Indexed<'_>>],
+    ) -> Result<(), Failure> {
+        if needs.cold_row {
+            return Box::pin(self.write_cold_rows(positions, needs, indexed)).await;
+        }
+        let (structure, mut indexed) = (needs.needs_structure(), indexed.iter());
         let mut pages = Pages::new(&self.selected.view, positions);
         let mut page = pages.summaries(structure).await.map_err(Failure::from_selected_error)?;
         while !page.is_empty() {
             // Prefetch the next page while this one is sent. The read is polled first, so that it starts before a write blocks.
             let (next, written) = join!(
                 pages.summaries(structure),
-                self.write_page(page, needs, &mut cached, &[])
+                self.write_page(page, needs, &mut indexed, &[])
             );
             written?;
             page = next.map_err(Failure::from_selected_error)?;
@@ -215,11 +219,16 @@ impl FetchWriter<'_> {
         Ok(())
     }
 
-    async fn write_cold_rows(&mut self, positions: &[usize]) -> Result<(), Failure> {
-        let mut pages = Pages::new(&self.selected.view, positions);
+    async fn write_cold_rows(
+        &mut self,
+        positions: &[usize],
+        needs: RequiredData,
+        indexed: &[Option<Indexed<'_>>],
+    ) -> Result<(), Failure> {
+        let (mut pages, mut indexed) = (Pages::new(&self.selected.view, positions), indexed.iter());
         while !pages.is_done() {
             let page = pages
-                .details(self.needs.needs_structure())
+                .details(needs.needs_structure())
                 .await
                 .map_err(Failure::from_selected_error)?
                 .into_iter();
@@ -229,7 +238,7 @@ impl FetchWriter<'_> {
                     ((position, summary), cold)
                 })
                 .unzip();
-            self.write_page(page, self.needs, &mut [].iter(), &cold).await?;
+            self.write_page(page, needs, &mut indexed, &cold).await?;
         }
         Ok(())
     }
@@ -239,24 +248,23 @@ impl FetchWriter<'_> {
         &mut self,
         page: Page<Summary>,
         needs: RequiredData,
-        cached: &mut slice::Iter<'_, Fields>,
+        indexed: &mut slice::Iter<'_, Option<Indexed<'_>>>,
         cold: &[Option<ColdRow>],
     ) -> Result<(), Failure> {
         for (index, (position, summary)) in page.into_iter().enumerate() {
             // A slow client takes long to read a page.
             self.channel.check()?;
-            let cached = cached.next();
+            let indexed = indexed.next().copied().flatten();
             let Some(mut summary) = summary else {
                 self.outcome.has_expunged = true;
                 continue;
             };
-            let fields = cached.and_then(|cached| cached.verified_bytes(&summary));
-            if cached.is_some() && fields.is_none() {
-                tracing::warn!("cached header fields failed verification, reading them again");
-                Box::pin(self.write_messages(&[position])).await?;
-                continue;
-            }
             if self.downgrades && summary.hot.has_downgrade {
+                // The index has the original header.
+                if indexed.is_some() {
+                    Box::pin(self.write_messages(&[position])).await?;
+                    continue;
+                }
                 match read_downgraded(&self.selected.view, summary.uid).await {
                     Ok(details) => summary = details.summary,
                     Err(error) => {
@@ -268,11 +276,11 @@ impl FetchWriter<'_> {
             }
             match MessageData::read_for(self.selected, self.items, &summary, needs).await {
                 Ok(mut data) => {
-                    data.fields = fields;
+                    data.indexed = indexed;
                     data.cold = cold.get(index).and_then(Option::as_ref);
                     let items = self.items;
                     message::write_without_body(self.selected, &mut self.channel.out, position, items, Some(&data));
-                    if fields.is_some() {
+                    if indexed.is_some() {
                         self.record_sent(position);
                     }
                     self.channel.flush_if_full().await?;
@@ -310,10 +318,6 @@ impl FetchWriter<'_> {
                         self.outcome.downgraded.push(octets.summary().uid);
                     }
                     let items = self.items;
-                    let caches = Caches {
-                        fields: self.field_list,
-                        checkpoints: self.checkpoints,
-                    };
                     message::write(
                         self.channel,
                         self.selected,
@@ -321,7 +325,7 @@ impl FetchWriter<'_> {
                         items,
                         self.needs,
                         &octets,
-                        caches,
+                        self.checkpoints,
                     )
                     .await
                 }

@@ -1,4 +1,5 @@
-//! PREVIEW (RFC 8970). Each FETCH computes it from the start of one part, which is fast enough for LAZY too.
+//! PREVIEW (RFC 8970). For a message that is not indexed, it is computed from the start of one part, which is fast enough for
+//! LAZY too.
 
 use mail_message::{Preview, Structure};
 use mailstore::StoreError;

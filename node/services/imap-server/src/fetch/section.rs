@@ -12,7 +12,6 @@ use imap_wire::response::FetchReply;
 use mail_message::{HeaderFilter, Section, SectionBytes, SectionText as Text, Structure};
 use mail_session::channel::{Channel, Disconnected};
 use mailstore::StoreError;
-use mailstore::front::FieldList;
 
 use crate::limits::FILTERED_BUFFER_BYTES_MAX;
 use crate::octets::{Chunks, Octets, slice};
@@ -34,14 +33,13 @@ impl From<Disconnected> for SectionError {
     }
 }
 
-/// Writes one section: its literal, or NIL if the message has no such part. Selected header fields are also cached in `list`.
+/// Writes one section: its literal, or NIL if the message has no such part.
 pub(super) async fn write(
     channel: &mut Channel,
     reply: &mut FetchReply,
     item: &SectionItem,
     structure: Option<&Structure>,
     octets: &Octets,
-    list: Option<&FieldList>,
 ) -> Result<(), SectionError> {
     match locate(item, structure, octets) {
         None => {
@@ -62,9 +60,6 @@ pub(super) async fn write(
             let part = part.start.min(filtered.len)..part.end.min(filtered.len);
             reply.section(&mut channel.out, item, part.end - part.start);
             if let Some(buffered) = filtered.buffered {
-                if let Some(list) = list {
-                    list.insert(octets.summary(), &buffered);
-                }
                 return Ok(channel.send(slice(&buffered, 0, &part)).await?);
             }
             match locate(item, structure, octets) {
@@ -79,9 +74,16 @@ pub(super) async fn write(
     }
 }
 
-/// Writes a section from the `fields` that an earlier FETCH cached.
-pub(super) fn write_cached(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem, fields: &[u8]) {
-    let part = slice(fields, 0, &partial_range(&(0..fields.len() as u64), item.partial));
+/// Writes a HEADER.FIELDS section of a `header` that is in memory.
+pub(super) fn write_fields(out: &mut BytesMut, reply: &mut FetchReply, item: &SectionItem, header: &[u8]) {
+    let SectionText::HeaderFields(names) = &item.section.text else {
+        return;
+    };
+    let names = Vec::from_iter(names.iter().map(FieldName::as_str));
+    let (mut filter, mut fields) = (HeaderFilter::new(&names, false), Vec::with_capacity(header.len()));
+    filter.push(header, &mut |bytes| fields.extend_from_slice(bytes));
+    filter.finish(&mut |bytes| fields.extend_from_slice(bytes));
+    let part = slice(&fields, 0, &partial_range(&(0..fields.len() as u64), item.partial));
     reply.section(out, item, part.len() as u64);
     out.extend_from_slice(part);
 }

@@ -10,10 +10,11 @@
 
 mod watched;
 
-use imap_wire::command::{FetchItem, Notify};
+use imap_wire::command::{FetchItem, MailboxFacts, Notify};
 use imap_wire::response::{Code, Status, write_untagged};
-use mail_model::Uid;
+use mail_model::{MailboxName, SpecialUse, Uid};
 use mailstore::front::Freshness;
+use mailstore::query::MailboxList;
 
 use super::error::Failure;
 use super::limits::NOTIFIED_MESSAGES_MAX;
@@ -21,6 +22,17 @@ use super::outcome::{CommandResult, Done};
 use super::selected::{ChangeTracking, UpdateMode};
 use super::session::Session;
 use crate::subscription::{AccountWatchState, NotifyState};
+
+/// Describes a mailbox to the filters of NOTIFY and ESEARCH (section 6).
+pub(super) fn mailbox_facts<'a>(list: &MailboxList, name: &'a MailboxName) -> MailboxFacts<'a> {
+    let listing = list.listing(name.as_str());
+    MailboxFacts {
+        name,
+        is_inbox: name.is_inbox() || listing.uses.contains(&SpecialUse::Junk),
+        is_subscribed: listing.is_subscribed,
+        is_hidden: list.hidden_top(name.as_str()).is_some(),
+    }
+}
 
 impl Session {
     pub(super) async fn notify(&mut self, request: Notify) -> CommandResult {

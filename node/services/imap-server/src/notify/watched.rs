@@ -5,7 +5,7 @@
 use imap_wire::Command;
 use imap_wire::command::{Events, Notify, StatusItem};
 use imap_wire::response::write_changed_entries;
-use mail_model::{MailboxId, MailboxName, ModSeq, SpecialUse};
+use mail_model::{MailboxId, MailboxName, ModSeq};
 use mailstore::front::{AccountWatch, Change, Freshness};
 use mailstore::query::{MailboxInfo, MailboxList};
 
@@ -13,6 +13,7 @@ use super::super::error::Failure;
 use super::super::list::write_listing;
 use super::super::selected::ChangeTracking;
 use super::super::session::Session;
+use super::mailbox_facts;
 use crate::subscription::{AccountWatchState, OwnChange};
 
 impl OwnChange {
@@ -181,9 +182,13 @@ impl Session {
                     write_name(&to, Some(from.as_str()));
                 }
             }
-            // An event group for subscribed names applies if the name is subscribed before or after the change.
-            Change::Subscription(name) if request.events_of(&name, is_inbox(list, &name), true).subscriptions => {
-                write_name(&name, None);
+            Change::Subscription(name) => {
+                // An event group for subscribed names applies if the name is subscribed before or after the change.
+                let mut facts = mailbox_facts(list, &name);
+                facts.is_subscribed = true;
+                if request.events_of(facts).subscriptions {
+                    write_name(&name, None);
+                }
             }
             Change::Entries { mailbox, names } => {
                 let wants_entries = |name: &MailboxName| events_of(request, list, name).metadata;
@@ -203,23 +208,14 @@ impl Session {
                     self.report_status(&name, info, &items).await?;
                 }
             }
-            Change::Name(_) | Change::Renamed { .. } | Change::Subscription(_) => {}
+            Change::Name(_) | Change::Renamed { .. } => {}
         }
         Ok(())
     }
 }
 
 fn events_of(request: &Notify, list: &MailboxList, name: &MailboxName) -> Events {
-    let is_subscribed = list.is_subscribed(name.as_str());
-    if list.hidden_top(name.as_str()).is_some() && !is_subscribed && !request.lists_mailbox(name) {
-        return Events::default();
-    }
-    request.events_of(name, is_inbox(list, name), is_subscribed)
-}
-
-/// Whether mail is delivered to this mailbox (section 6.3).
-fn is_inbox(list: &MailboxList, name: &MailboxName) -> bool {
-    name.is_inbox() || list.listing(name.as_str()).uses.contains(&SpecialUse::Junk)
+    request.events_of(mailbox_facts(list, name))
 }
 
 /// The STATUS items for a change (sections 5.1 to 5.3). Empty if the client has not subscribed to such changes.

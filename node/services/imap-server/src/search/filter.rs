@@ -5,29 +5,42 @@
 use std::cell::OnceCell;
 use std::sync::Arc;
 
+use imap_wire::SequenceSet;
 use imap_wire::command::SearchKey;
-use imap_wire::{Numbering, SequenceSet};
 use mail_message::SearchScope;
-use mail_model::{NumberRanges, SystemFlags};
+use mail_model::{InternalDate, NumberRanges, SystemFlags};
 use mailbox::{AddressField, DayRange, Filter};
+use mailstore::front::MailboxView;
 
 use crate::selected::Selected;
 
-/// Returns the filter for `key`, with sets and relative times resolved.
+/// Returns the filter for `key` in the selected mailbox.
 pub(super) fn filter(key: &SearchKey, selected: &Selected) -> Filter {
-    let saved = OnceCell::new();
-    Translator { selected, saved }.filter(key)
+    filter_in(key, &selected.view, &selected.saved, selected.zone.now())
+}
+
+/// Returns the filter for `key`, with sets and relative times resolved. `saved` has the UIDs of `$`.
+pub(super) fn filter_in(key: &SearchKey, view: &MailboxView, saved: &NumberRanges, now: InternalDate) -> Filter {
+    let translator = Translator {
+        view,
+        saved,
+        saved_copy: OnceCell::new(),
+        now,
+    };
+    translator.filter(key)
 }
 
 struct Translator<'a> {
-    selected: &'a Selected,
-    /// The UIDs of `$`, copied once for all keys that name it.
-    saved: OnceCell<Arc<NumberRanges>>,
+    view: &'a MailboxView,
+    saved: &'a NumberRanges,
+    /// One copy of `saved` for all keys that name `$`.
+    saved_copy: OnceCell<Arc<NumberRanges>>,
+    now: InternalDate,
 }
 
 impl Translator<'_> {
     fn filter(&self, key: &SearchKey) -> Filter {
-        let seconds_ago = |seconds: &u32| self.selected.zone.now().utc_seconds - i64::from(*seconds);
+        let seconds_ago = |seconds: &u32| self.now.utc_seconds - i64::from(*seconds);
         match key {
             SearchKey::All => Filter::All,
             SearchKey::And(keys) => Filter::And(keys.iter().map(|key| self.filter(key)).collect()),
@@ -41,10 +54,13 @@ impl Translator<'_> {
             SearchKey::HasKeyword(keyword) => Filter::Keyword(keyword.clone()),
             SearchKey::LacksKeyword(keyword) => !Filter::Keyword(keyword.clone()),
             SearchKey::Sequence(set) | SearchKey::Uid(set) if set.is_saved() => {
-                Filter::Uid(self.saved.get_or_init(|| self.selected.saved.clone().into()).clone())
+                Filter::Uid(self.saved_copy.get_or_init(|| self.saved.clone().into()).clone())
             }
             SearchKey::Sequence(set) => Filter::Uid(self.uids_of_sequence_numbers(set).into()),
-            SearchKey::Uid(set) => Filter::Uid(self.selected.ranges(Numbering::Uid, set).into()),
+            SearchKey::Uid(set) => {
+                let highest = self.view.entries().last().map_or(0, |last| last.uid.get());
+                Filter::Uid(set.resolve(highest).into())
+            }
             SearchKey::Before(date) => Filter::Received(DayRange::Before(*date)),
             SearchKey::On(date) => Filter::Received(DayRange::On(*date)),
             SearchKey::Since(date) => Filter::Received(DayRange::Since(*date)),
@@ -74,7 +90,7 @@ impl Translator<'_> {
 
     /// UIDs ascend with sequence numbers, so only the ends of each range need a lookup.
     fn uids_of_sequence_numbers(&self, set: &SequenceSet) -> NumberRanges {
-        let view = &self.selected.view;
+        let view = self.view;
         let uid = |number: u32| Some(view.entries().get(number.checked_sub(1)? as usize)?.uid.get());
         let numbers = set.resolve(view.exists());
         let ranges = numbers.iter();

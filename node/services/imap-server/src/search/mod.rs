@@ -2,13 +2,15 @@
 //! plain, or as RETURN asks (ESEARCH, RFC 4731; ESORT, RFC 5267; SEARCHRES, RFC 5182; PARTIAL, RFC 9394).
 
 mod filter;
+mod multisearch;
 
 use bytes::BytesMut;
 use imap_wire::command::{ReturnOptions, Search, Sort, Thread};
 use imap_wire::response::{SearchResults, write_esearch, write_search, write_sort, write_thread};
 use imap_wire::{Numbering, Tag};
-use mail_model::{ModSeq, NumberRanges, ThreadToken};
+use mail_model::{ModSeq, ThreadToken};
 use mailbox::rows::modseqs;
+use mailstore::StoreError;
 use mailstore::front::MailboxView;
 
 use self::filter::filter;
@@ -22,10 +24,7 @@ impl Session {
     pub(super) async fn search(&mut self, tag: &Tag, mut command: Search) -> CommandResult {
         if self.is_rev2 {
             // RFC 9051, section 6.4.4.
-            command.returns.get_or_insert(ReturnOptions {
-                all: true,
-                ..ReturnOptions::default()
-            });
+            command.returns.get_or_insert(ReturnOptions::ALL);
         }
         let selected = self.selected.as_ref().ok_or(Failure::NOT_SELECTED)?;
         let (view, filter) = (&selected.view, filter(&command.key, selected));
@@ -68,41 +67,42 @@ impl Session {
         found: Result<Vec<usize>, Failure>,
         write_plain: fn(&mut BytesMut, SearchResults<'_>),
     ) -> CommandResult {
-        let selected = self.selected.as_mut().ok_or(Failure::NOT_SELECTED)?;
-        let save_options = search.returns.filter(|returns| returns.save);
-        if save_options.is_some() {
-            // The saved result stays empty after a NO (RFC 5182, section 2.1).
-            selected.saved = NumberRanges::default();
-        }
-        let (found, view) = (found?, &selected.view);
-        let mut modseq = None;
-        if search.key.has_modseq() {
-            let returned = search
-                .returns
-                .map_or_else(|| found.clone(), |returns| returns.selected_results(&found));
-            modseq = highest_modseq(view, returned).await?;
-        }
-        if let Some(returns) = save_options {
-            selected.saved = ranges_of(numbers(view, Numbering::Uid, &returns.selected_results(&found)));
-        }
+        // The saved result stays empty after a NO (RFC 5182, section 2.1).
+        self.save_result(search, &[]);
+        let (found, view) = (found?, &self.selected()?.view);
+        let modseq = highest_modseq(view, search, &found).await;
+        let modseq = modseq.map_err(Failure::from_selected_error)?;
         let numbers = &numbers(view, search.numbering, &found);
+        self.save_result(search, &found);
         let (out, found) = (&mut self.channel.out, SearchResults { numbers, modseq });
         match search.returns {
             None => write_plain(out, found),
             Some(returns) if returns.is_silent() => {}
-            Some(returns) => write_esearch(out, tag, search.numbering, returns, found),
+            Some(returns) => write_esearch(out, tag, None, search.numbering, returns, found),
         }
         Ok(Done::new("that is all"))
     }
+
+    /// Sets `$` if `search` has the option SAVE. `found` has positions in the selected mailbox.
+    fn save_result(&mut self, search: &Search, found: &[usize]) {
+        if let (Some(selected), Some(returns)) = (&mut self.selected, search.returns.filter(|returns| returns.save)) {
+            let positions = returns.selected_results(found);
+            selected.saved = ranges_of(numbers(&selected.view, Numbering::Uid, &positions));
+        }
+    }
 }
 
-async fn highest_modseq(view: &MailboxView, mut positions: Vec<usize>) -> Result<Option<ModSeq>, Failure> {
+/// The highest MODSEQ of the messages that `search` returns, if MODSEQ is among its keys.
+async fn highest_modseq(view: &MailboxView, search: &Search, found: &[usize]) -> Result<Option<ModSeq>, StoreError> {
+    if !search.key.has_modseq() {
+        return Ok(None);
+    }
+    let mut positions = match search.returns {
+        Some(returns) => returns.selected_results(found),
+        None => found.to_vec(),
+    };
     positions.sort_unstable();
     positions.dedup();
-    Ok(modseqs(view, &positions)
-        .await
-        .map_err(Failure::from_selected_error)?
-        .into_iter()
-        .map(|(_, modseq)| modseq)
-        .max())
+    let modseqs = modseqs(view, &positions).await?;
+    Ok(modseqs.into_iter().map(|(_, modseq)| modseq).max())
 }

@@ -290,6 +290,7 @@ pub(super) fn context(services: &TestServices) -> Arc<ImapContext> {
             zone: services.delivery.zone.clone(),
             screening: services.screening.clone(),
             budgets: services.budgets.clone(),
+            index: mailbox::Index::default(),
         },
     })
 }

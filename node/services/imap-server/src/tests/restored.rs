@@ -15,7 +15,7 @@ impl RestoreSpace for Unlimited {
 }
 
 impl Fixture {
-    async fn restore_inbox(&self, is_shown: bool) {
+    pub(super) async fn restore_inbox(&self, is_shown: bool) {
         let (top, retention_ms) = ("Restored".to_owned(), 1_000_000);
         let filter = RestoreFilter {
             folders: vec![name("INBOX")],

@@ -3,12 +3,14 @@
 use std::ops::Range;
 use std::sync::Arc;
 
+use mail_index::Scope;
 use mail_message::limits::SEARCH_KEY_BYTES_MAX;
 use mail_message::{SearchScope, TextMatch};
 use mail_model::{ModSeq, NumberRanges, SystemFlags};
 use mailstore::front::MailboxView;
 
 use super::facts::MessageData;
+use super::lookup::Lookup;
 use crate::limits::SEARCH_STRINGS_MAX;
 use crate::{AddressField, Filter, LimitExceeded};
 
@@ -22,6 +24,8 @@ pub(super) struct Criteria {
     pub(super) fields: Vec<(String, TextMatch)>,
     /// How many of `fields` are read only if the envelope is inconclusive.
     address_fields: usize,
+    /// The strings that are looked up in the index.
+    pub(super) lookups: Vec<Lookup>,
 }
 
 /// One predicate on a message.
@@ -31,6 +35,8 @@ pub(super) enum Predicate {
     And(Vec<Predicate>),
     Or(Box<Predicate>, Box<Predicate>),
     Not(Box<Predicate>),
+    /// The result of the lookup at this index in [`Criteria::lookups`], or else the predicate.
+    Indexed(usize, Box<Predicate>),
     Flag(SystemFlags),
     Recent,
     /// The message has the keyword with this number in the mailbox.
@@ -65,6 +71,7 @@ impl Criteria {
             strings: Vec::new(),
             fields: Vec::new(),
             address_fields: 0,
+            lookups: Vec::new(),
         };
         criteria.root = criteria.compile(filter, view)?;
         Ok(criteria)
@@ -77,7 +84,7 @@ impl Criteria {
 
     /// Whether the message matches. `None` if the data read so far is not sufficient.
     pub(super) fn evaluate(&self, data: &MessageData<'_>) -> Option<bool> {
-        data.evaluate(&self.root)
+        data.evaluate(&self.root, &self.lookups)
     }
 
     fn compile(&mut self, filter: &Filter, view: &MailboxView) -> Result<Predicate, LimitExceeded> {
@@ -109,15 +116,36 @@ impl Criteria {
             Filter::ThreadId(id) => Predicate::ThreadId(id.clone()),
             Filter::Larger(size) => self.needing_row(Predicate::Larger(*size)),
             Filter::Smaller(size) => self.needing_row(Predicate::Smaller(*size)),
-            Filter::Subject(text) => Predicate::Subject(self.text_match(text)?),
-            Filter::Address(field, text) => self.address(*field, text)?,
-            Filter::Header(name, text) => {
-                let text = self.text_match(text)?;
-                self.fields.push((name.clone(), text));
-                Predicate::Field(self.fields.len() - 1)
+            Filter::Subject(text) => {
+                let predicate = Predicate::Subject(self.text_match(text)?);
+                self.indexed(Lookup::new(&[Scope::Subject], text), predicate)
             }
-            Filter::Text(scope, text) => self.text(*scope, text)?,
+            Filter::Address(field, text) => {
+                let predicate = self.address(*field, text)?;
+                self.indexed(Lookup::new(&[field.scope()], text), predicate)
+            }
+            Filter::Header(name, text) => {
+                self.fields.push((name.clone(), self.text_match(text)?));
+                let lookup = Lookup::new(&[Scope::Header], text).map(Lookup::only_ruling_out);
+                self.indexed(lookup, Predicate::Field(self.fields.len() - 1))
+            }
+            Filter::Text(scope, text) => {
+                let predicate = self.text(*scope, text)?;
+                let scopes: &[Scope] = match scope {
+                    SearchScope::Body => &[Scope::Body],
+                    SearchScope::Text => &[Scope::Header, Scope::Body],
+                };
+                self.indexed(Lookup::new(scopes, text), predicate)
+            }
         })
+    }
+
+    fn indexed(&mut self, lookup: Option<Lookup>, predicate: Predicate) -> Predicate {
+        let Some(lookup) = lookup.filter(|_| self.lookups.len() < SEARCH_STRINGS_MAX) else {
+            return predicate;
+        };
+        self.lookups.push(lookup);
+        Predicate::Indexed(self.lookups.len() - 1, Box::new(predicate))
     }
 
     fn needing_row(&mut self, predicate: Predicate) -> Predicate {

@@ -1,17 +1,20 @@
 //! Three-valued evaluation of a filter on the data read so far: true, false or unknown.
 
-use mail_message::{EnvelopeAddress, Structure, TextMatch, decode_text};
+use mail_message::{Structure, TextMatch};
 use mail_model::CalendarDate;
 use mailstore::front::ViewEntry;
 use mailstore::record::{ColdRow, HotRow};
 use node_base::time_zone::ClusterZone;
 
 use super::criteria::Predicate;
+use super::lookup::Lookup;
 use crate::AddressField;
+use crate::envelope::{address_texts, subject_text};
 
 /// The data read so far for one message.
 #[derive(Clone, Copy)]
 pub(super) struct MessageData<'a> {
+    position: usize,
     entry: ViewEntry<'a>,
     is_recent: bool,
     hot: Option<&'a HotRow>,
@@ -30,8 +33,9 @@ pub(super) struct StringMatches {
 }
 
 impl<'a> MessageData<'a> {
-    pub(super) fn from_view(entry: ViewEntry<'a>, recent: bool) -> Self {
+    pub(super) fn from_view(position: usize, entry: ViewEntry<'a>, recent: bool) -> Self {
         Self {
+            position,
             entry,
             is_recent: recent,
             hot: None,
@@ -62,17 +66,20 @@ impl<'a> MessageData<'a> {
     }
 
     /// Evaluates `predicate`. Returns `None` if the result is not known yet.
-    pub(super) fn evaluate(&self, predicate: &Predicate) -> Option<bool> {
+    pub(super) fn evaluate(&self, predicate: &Predicate, lookups: &[Lookup]) -> Option<bool> {
         match predicate {
             Predicate::All => Some(true),
             Predicate::Nothing => Some(false),
-            Predicate::And(tests) => self.evaluate_all(tests),
-            Predicate::Or(one, other) => match (self.evaluate(one), self.evaluate(other)) {
+            Predicate::And(tests) => self.evaluate_all(tests, lookups),
+            Predicate::Or(one, other) => match (self.evaluate(one, lookups), self.evaluate(other, lookups)) {
                 (Some(true), _) | (_, Some(true)) => Some(true),
                 (Some(false), Some(false)) => Some(false),
                 _ => None,
             },
-            Predicate::Not(predicate) => self.evaluate(predicate).map(|holds| !holds),
+            Predicate::Not(predicate) => self.evaluate(predicate, lookups).map(|holds| !holds),
+            Predicate::Indexed(number, predicate) => lookups[*number]
+                .result(self.position)
+                .or_else(|| self.evaluate(predicate, lookups)),
             Predicate::Flag(flag) => Some(self.entry.flags.contains(*flag)),
             Predicate::Recent => Some(self.is_recent),
             Predicate::Keyword(number) => Some(self.entry.keywords.contains(*number)),
@@ -101,10 +108,10 @@ impl<'a> MessageData<'a> {
         }
     }
 
-    fn evaluate_all(&self, tests: &[Predicate]) -> Option<bool> {
+    fn evaluate_all(&self, tests: &[Predicate], lookups: &[Lookup]) -> Option<bool> {
         let mut result = Some(true);
         for test in tests {
-            match self.evaluate(test) {
+            match self.evaluate(test, lookups) {
                 Some(true) => {}
                 Some(false) => return Some(false),
                 None => result = None,
@@ -119,9 +126,8 @@ fn is_match_at(found: &[bool], number: usize) -> bool {
 }
 
 fn in_subject(structure: &Structure, text: &TextMatch) -> bool {
-    let subject = structure.envelope().and_then(|envelope| envelope.subject.as_ref());
     // An empty string matches if the field is present.
-    subject.is_some_and(|subject| text.clone().push(&decode_text(subject)))
+    subject_text(structure).is_some_and(|subject| text.clone().push(&subject))
 }
 
 /// Whether an address in the field contains the text. `None` if none does and the envelope may omit addresses.
@@ -129,60 +135,6 @@ fn in_addresses(structure: &Structure, field: AddressField, text: &TextMatch) ->
     let Some(envelope) = structure.envelope() else {
         return Some(false);
     };
-    let list = match field {
-        AddressField::From => &envelope.from,
-        AddressField::To => &envelope.to,
-        AddressField::Cc => &envelope.cc,
-        AddressField::Bcc => &envelope.bcc,
-    };
-    let is_found = list.iter().any(|address| text.clone().push(&display_address(address)));
+    let is_found = address_texts(envelope, field).any(|address| text.clone().push(&address));
     (is_found || envelope.has_all_addresses()).then_some(is_found)
-}
-
-/// An address as people write it: `name <mailbox@host>`.
-fn display_address(address: &EnvelopeAddress) -> String {
-    let text = |part: &Option<mail_message::RawText>| part.as_deref().map(decode_text).unwrap_or_default();
-    let (name, mailbox) = (text(&address.name), text(&address.mailbox));
-    match &address.host {
-        Some(_) => format!("{name} <{mailbox}@{}>", text(&address.host)),
-        None => format!("{name} {mailbox}"),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use mail_model::{SystemFlags, Uid};
-    use mailstore::record::KeywordBits;
-
-    use super::*;
-
-    #[test]
-    fn result_is_unknown_only_if_known_terms_do_not_decide_it() {
-        let entry = ViewEntry {
-            uid: Uid::MIN,
-            flags: SystemFlags::SEEN,
-            keywords: &KeywordBits::NONE,
-        };
-        let data = MessageData::from_view(entry, false);
-        let (yes, no) = (
-            || Predicate::Flag(SystemFlags::SEEN),
-            || Predicate::Flag(SystemFlags::DELETED),
-        );
-        let unknown = || Predicate::Text(0);
-        let or = |one, other| Predicate::Or(Box::new(one), Box::new(other));
-        assert_eq!(data.evaluate(&Predicate::And(vec![unknown(), no()])), Some(false));
-        assert_eq!(data.evaluate(&Predicate::And(vec![unknown(), yes()])), None);
-        assert_eq!(data.evaluate(&or(unknown(), yes())), Some(true));
-        assert_eq!(data.evaluate(&or(unknown(), no())), None);
-        assert_eq!(data.evaluate(&Predicate::Not(Box::new(unknown()))), None);
-        let strings = StringMatches {
-            texts: vec![true],
-            fields: Vec::new(),
-        };
-        assert_eq!(
-            data.with_strings(&strings)
-                .evaluate(&Predicate::Not(Box::new(unknown()))),
-            Some(false)
-        );
-    }
 }

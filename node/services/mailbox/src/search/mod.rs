@@ -1,10 +1,11 @@
-//! A search runs in passes. Each reads more data for fewer messages: the view, hot rows, structure rows, and finally the
-//! messages themselves, piece by piece.
+//! A search runs in passes. Each reads more data for fewer messages: the view, the index, hot rows, structure rows, and
+//! finally the messages themselves, piece by piece.
 //!
 //! A search has a timeout, bounds the memory of each pass, and yields to other tasks.
 
 mod criteria;
 mod facts;
+mod lookup;
 mod text;
 
 use mail_message::StructureRow;
@@ -15,6 +16,7 @@ use tokio::task::yield_now;
 
 use self::criteria::Criteria;
 use self::facts::MessageData;
+pub(crate) use self::text::part_in;
 use crate::limits::MESSAGES_PER_YIELD;
 use crate::operation::Operation;
 use crate::rows::Pages;
@@ -46,11 +48,22 @@ pub(crate) async fn find(
         criteria: Criteria::new(filter, view)?,
         matches: Vec::new(),
     };
-    let mut undecided = search.view_pass(operation).await?;
+    let mut undecided = search.view_pass(0..view.entries().len(), operation).await?;
+    let (uses_index, account) = (
+        !undecided.is_empty() && !search.criteria.lookups.is_empty(),
+        view.account().id(),
+    );
+    let _permit = operation.permit_if(uses_index, account).await?;
+    if uses_index {
+        lookup::look_up(&mut search.criteria.lookups, view, &undecided, operation).await?;
+        undecided = search.view_pass(undecided, operation).await?;
+    }
     if search.criteria.needs_rows() {
         undecided = search.row_pass(&undecided, operation).await?;
     }
-    let _permit = operation.permit_if(!undecided.is_empty(), view.account().id()).await?;
+    let _permit = operation
+        .permit_if(!uses_index && !undecided.is_empty(), account)
+        .await?;
     search.message_pass(&undecided, operation).await?;
     search.matches.sort_unstable();
     Ok(search.matches)
@@ -67,7 +80,7 @@ impl<'a> Search<'a> {
     /// The data that the view has about a message.
     fn view_data(&self, position: usize) -> Option<MessageData<'a>> {
         let entry = self.view.entries().get(position)?;
-        Some(MessageData::from_view(entry, self.view.is_recent(entry.uid)))
+        Some(MessageData::from_view(position, entry, self.view.is_recent(entry.uid)))
     }
 
     fn decide(&mut self, position: usize, data: &MessageData<'_>, undecided: &mut Vec<usize>) {
@@ -78,16 +91,19 @@ impl<'a> Search<'a> {
         }
     }
 
-    async fn view_pass(&mut self, operation: &mut Operation<'_>) -> Result<Vec<usize>, Error> {
-        let (count, mut undecided) = (self.view.entries().len(), Vec::new());
-        for start in (0..count).step_by(MESSAGES_PER_YIELD) {
+    async fn view_pass(
+        &mut self,
+        positions: impl IntoIterator<Item = usize, IntoIter: Send>,
+        operation: &mut Operation<'_>,
+    ) -> Result<Vec<usize>, Error> {
+        let (mut positions, mut undecided) = (positions.into_iter().peekable(), Vec::new());
+        while positions.peek().is_some() {
             operation.check().await?;
-            let end = count.min(start + MESSAGES_PER_YIELD);
-            for position in start..end {
+            for position in positions.by_ref().take(MESSAGES_PER_YIELD) {
                 let Some(data) = self.view_data(position) else { break };
                 self.decide(position, &data, &mut undecided);
             }
-            if end < count {
+            if positions.peek().is_some() {
                 yield_now().await;
             }
         }

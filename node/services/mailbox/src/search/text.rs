@@ -1,5 +1,7 @@
 //! The last pass, which reads a message once and looks for all strings at the same time.
 
+use std::ops::Range;
+
 use mail_message::{Field, FieldReader, Structure, TextSearch};
 use mailstore::Account;
 use mailstore::query::Details;
@@ -25,20 +27,22 @@ pub(super) async fn scan(
         .map(|(scope, text)| (*scope, text.as_str()))
         .collect();
     let names: Vec<_> = criteria.fields.iter().map(|(name, _)| name.as_str()).collect();
-    let range = if strings.is_empty() {
-        structure.header_range(0, prefix_len).unwrap_or_default()
-    } else {
-        0..u64::MAX
-    };
+    let header = structure.header_range(0, prefix_len).unwrap_or_default();
     let mut texts = TextSearch::new(structure, prefix_len, &strings);
+    let range = if strings.is_empty() {
+        header.clone()
+    } else {
+        texts.range()
+    };
     let mut fields = FieldReader::new(&names, SEARCH_FIELD_BYTES_MAX);
     let (mut texts_done, mut fields_done) = (strings.is_empty(), names.is_empty());
-    let mut reader = account.read(details, range);
+    let (mut reader, mut offset) = (account.read(details, range), 0);
     while !(texts_done && fields_done) {
         let Some(octets) = reader.next().await? else { break };
         for chunk in octets.chunks(SEARCH_BYTES_PER_YIELD) {
             texts_done = texts_done || texts.push(chunk);
-            fields_done = fields_done || fields.push(chunk);
+            fields_done = fields_done || fields.push(part_in(&header, chunk, offset));
+            offset += chunk.len() as u64;
             tokio::task::yield_now().await;
         }
         operation.check().await?;
@@ -58,4 +62,12 @@ fn in_fields(criteria: &Criteria, fields: &[Field]) -> Vec<bool> {
         matching_fields.any(|field| text.clone().push(&field.text()))
     });
     found.collect()
+}
+
+/// The part of `chunk` that lies in `range` of its message. `chunk` begins at `offset`.
+pub(crate) fn part_in<'c>(range: &Range<u64>, chunk: &'c [u8], offset: u64) -> &'c [u8] {
+    let index_of = |position: u64| position.saturating_sub(offset).min(chunk.len() as u64) as usize;
+    chunk
+        .get(index_of(range.start)..index_of(range.end))
+        .unwrap_or_default()
 }

@@ -4,8 +4,7 @@
 //! - A node without a message is a root, and has at least two children.
 //! - Between calls, the children of each node ascend by date.
 
-use std::collections::HashMap;
-
+use foldhash::HashMap;
 use mail_model::ThreadToken;
 use mailstore::ThreadKey;
 
@@ -80,7 +79,7 @@ impl Forest {
 
     /// ORDEREDSUBJECT, for messages without links: the first message of a subject gets all others as its children.
     pub(super) fn group_under_first_message(&mut self) {
-        let mut first_by_subject = HashMap::new();
+        let mut first_by_subject = HashMap::default();
         for node in std::mem::take(&mut self.roots) {
             match *first_by_subject.entry(self.first_mail(node).subject).or_insert(node) {
                 first if first == node => self.roots.push(node),
@@ -94,7 +93,7 @@ impl Forest {
         let subjects: Vec<_> = self.roots.iter().map(|root| self.first_mail(*root).subject).collect();
         // As the root of a merge, prefer a missing message, and choose a reply last.
         let root_rank = |index: usize| self.mails[self.roots[index]].map(|mail| mail.is_reply);
-        let mut merge_targets = HashMap::new();
+        let mut merge_targets = HashMap::default();
         for (index, subject) in subjects.iter().enumerate() {
             if let Some(subject) = subject {
                 let target = merge_targets.entry(*subject).or_insert(index);

@@ -2,8 +2,7 @@
 //!
 //! Invariant: parent links form no loop.
 
-use std::collections::HashMap;
-
+use foldhash::HashMap;
 use mailstore::ThreadKey;
 
 use super::forest::Mail;

@@ -4,7 +4,6 @@
 //! - Nothing recurses: a thread may be as deep as the mailbox is long.
 //! - A message takes the same memory whatever its header says: ids and subjects are held as hashes.
 
-mod excerpt;
 mod forest;
 mod links;
 #[cfg(test)]
@@ -12,12 +11,13 @@ mod tests;
 
 use mail_model::{ThreadToken, Threading};
 use mailstore::front::MailboxView;
+use mailstore::{StoreError, ThreadKey};
 
-use self::forest::Forest;
+use self::forest::{Forest, Mail};
 use self::links::Links;
-use crate::excerpts::{run_blocking, visit_found};
+use crate::keys::{Key, ThreadRecord, visit_keys};
 use crate::limits::{LIGHT_MESSAGES_MAX, THREAD_MESSAGES_MAX};
-use crate::operation::Operation;
+use crate::operation::{Operation, run_blocking};
 use crate::search::find;
 use crate::{Error, Filter, LimitExceeded, MailLayer, Observer};
 
@@ -42,10 +42,34 @@ impl MailLayer {
             .permit_if(found.len() > LIGHT_MESSAGES_MAX, view.account().id())
             .await?;
         let mut links = Links::default();
-        let add = |position, excerpt: &[u8]| excerpt::add(&mut links, position, excerpt);
-        visit_found(view, &found, &algorithm, operation, add).await?;
+        visit_keys(view, &found, &[Key::Thread], operation, |position, keys| {
+            add(&mut links, algorithm, position, keys[0])
+        })
+        .await?;
         run_blocking(move || arrange(links, algorithm)).await
     }
+}
+
+fn add(links: &mut Links, algorithm: Threading, position: usize, key: &[u8]) -> Result<(), Error> {
+    let too_short = || StoreError::Inconsistent("the thread key of a message is too short".to_owned());
+    let record = ThreadRecord::parse(key).ok_or_else(too_short)?;
+    let mail = Mail {
+        date: record.date,
+        received: record.received,
+        position: u32::try_from(position).unwrap_or(u32::MAX),
+        subject: record.subject,
+        is_reply: record.is_reply,
+    };
+    if algorithm == Threading::OrderedSubject {
+        links.add(mail, None, []);
+    } else {
+        links.add(
+            mail,
+            record.message_id,
+            record.references.iter().copied().map(ThreadKey),
+        );
+    }
+    Ok(())
 }
 
 fn arrange(links: Links, algorithm: Threading) -> Vec<ThreadToken> {

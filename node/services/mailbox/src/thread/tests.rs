@@ -2,10 +2,8 @@
 
 use std::ops::Range;
 
-use mailstore::ThreadKey;
 use proptest::prelude::*;
 
-use super::forest::Mail;
 use super::*;
 
 fn id(number: u32) -> ThreadKey {

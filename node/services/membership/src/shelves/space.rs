@@ -6,7 +6,7 @@ use std::path::Path;
 
 use replication::FreeSpaceClass;
 
-use crate::limits::WORKING_SPACE_BYTES;
+use crate::limits::{DERIVED_DATA_MARGIN_PERMILLE, WORKING_SPACE_BYTES};
 
 /// The size and usage of a shelf's file system, in bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,6 +54,36 @@ pub fn free_bytes(dir: &Path, full_percent: u32, watermark: FreeSpaceClass) -> O
 pub fn bytes_before_early_purge(free: u64, total: u64, full_percent: u32) -> u64 {
     let headroom_permille = 1_000 - u64::from(Watermarks::from_fill_limit(full_percent).low_space_permille);
     free.saturating_sub(total.div_ceil(1_000).saturating_mul(headroom_permille))
+}
+
+/// What the free space of a shelf allows for derived data, which gives way to mail (DESIGN D33).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DerivedSpace {
+    /// It may grow.
+    Grow,
+    /// It may stay. Growth ends below the first watermark, so that data that was deleted there is not rebuilt and deleted in turn.
+    Keep,
+    /// It must be deleted, because the shelf has reached the first watermark.
+    Delete,
+}
+
+impl DerivedSpace {
+    /// The value that follows this one. `level` is the shelf's current free space level.
+    #[must_use]
+    pub fn next(self, space: Option<Space>, level: FreeSpaceClass, full_percent: u32) -> Self {
+        let [.., (_, first_watermark)] = Watermarks::from_fill_limit(full_percent).thresholds;
+        let hysteresis = if self == Self::Grow {
+            0
+        } else {
+            DERIVED_DATA_MARGIN_PERMILLE / 2
+        };
+        let growth_limit = first_watermark.saturating_sub(DERIVED_DATA_MARGIN_PERMILLE + hysteresis);
+        match space {
+            _ if level > FreeSpaceClass::Enough => Self::Delete,
+            Some(space) if !space.usage_reaches(growth_limit) => Self::Grow,
+            _ => Self::Keep,
+        }
+    }
 }
 
 /// Widens a count whose integer type depends on the platform.
@@ -123,6 +153,22 @@ mod tests {
             used: permille,
             free: 1_000 - permille,
         }
+    }
+
+    #[test]
+    fn derived_data_stops_growing_before_it_is_deleted() {
+        use DerivedSpace::{Delete, Grow, Keep};
+        let mut allowed = Grow;
+        let step = |permille| {
+            let space = space_with_usage(permille);
+            let level = Watermarks::from_fill_limit(95).space_level(space, FreeSpaceClass::Enough);
+            allowed = allowed.next(Some(space), level, 95);
+            allowed
+        };
+        assert_eq!(
+            [829, 830, 820, 849, 850, 819].map(step),
+            [Grow, Keep, Keep, Keep, Delete, Grow]
+        );
     }
 
     #[test]

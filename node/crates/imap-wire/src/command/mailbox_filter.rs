@@ -1,0 +1,113 @@
+//! `filter-mailboxes` (RFC 5465 6, RFC 7377 2.2): how NOTIFY and ESEARCH choose mailboxes.
+
+use std::collections::BTreeMap;
+
+use mail_model::MailboxName;
+
+use crate::refusal::{Parse, RefusalKind};
+use crate::syntax::{Cursor, NameUsage, read_mailbox};
+
+/// What decides whether a filter covers a mailbox.
+#[derive(Clone, Copy, Debug)]
+pub struct MailboxFacts<'a> {
+    /// The name of the mailbox.
+    pub name: &'a MailboxName,
+    /// Whether mail is delivered to it.
+    pub is_inbox: bool,
+    /// Whether it is subscribed.
+    pub is_subscribed: bool,
+    /// Whether wildcards skip it. Filters skip it too, unless it is subscribed or one of them names it or its subtree.
+    pub is_hidden: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Filter {
+    Selected,
+    SelectedDelayed,
+    Inboxes,
+    Personal,
+    Subscribed,
+    Subtree,
+    SubtreeOne,
+    Mailboxes,
+}
+
+const COMMON_FILTERS: [(&str, Filter); 6] = [
+    ("selected", Filter::Selected),
+    ("inboxes", Filter::Inboxes),
+    ("personal", Filter::Personal),
+    ("subscribed", Filter::Subscribed),
+    ("subtree", Filter::Subtree),
+    ("mailboxes", Filter::Mailboxes),
+];
+
+impl Filter {
+    /// Parses a filter and its names. `extra` is the filter that only this command has.
+    pub(super) fn read(cursor: &mut Cursor<'_>, extra: (&'static str, Self)) -> Parse<(Self, Vec<MailboxName>)> {
+        let mut choices = COMMON_FILTERS.to_vec();
+        choices.push(extra);
+        let filter = cursor.one_of(&choices)?;
+        let mut names = Vec::new();
+        if filter.has_names() {
+            cursor.space()?;
+            match cursor.peek() {
+                Some(b'(') => cursor.nonempty_list(|cursor| add_name(cursor, &mut names))?,
+                _ => add_name(cursor, &mut names)?,
+            }
+        }
+        Ok((filter, names))
+    }
+
+    fn has_names(self) -> bool {
+        matches!(self, Self::Subtree | Self::SubtreeOne | Self::Mailboxes)
+    }
+}
+
+/// Parses a mailbox name and adds it to `names`. Skips a string that is not a valid mailbox name.
+fn add_name(cursor: &mut Cursor<'_>, names: &mut Vec<MailboxName>) -> Parse<()> {
+    match read_mailbox(cursor, NameUsage::Existing) {
+        Err(refusal) if refusal.kind == RefusalKind::No => {}
+        result => names.push(result?),
+    }
+    Ok(())
+}
+
+/// The filters of a command, other than those for the selected mailbox, each with a value.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct MailboxFilters<T>(BTreeMap<(Filter, Option<MailboxName>), T>);
+
+impl<T: Copy + Default> MailboxFilters<T> {
+    /// Adds a filter if it is new, and calls `update` on its value for each name.
+    pub(super) fn add(&mut self, filter: Filter, names: Vec<MailboxName>, update: impl Fn(&mut T)) {
+        if !filter.has_names() {
+            update(self.0.entry((filter, None)).or_default());
+        }
+        for name in names {
+            update(self.0.entry((filter, Some(name))).or_default());
+        }
+    }
+
+    /// Returns the values of the filters that cover `mailbox`, narrowest first.
+    pub(super) fn covering(&self, mailbox: MailboxFacts<'_>) -> Vec<T> {
+        let mut values: Vec<T> = Vec::new();
+        for (filter, levels) in [
+            (Filter::Mailboxes, 1),
+            (Filter::SubtreeOne, 2),
+            (Filter::Subtree, usize::MAX),
+        ] {
+            let names = std::iter::successors(Some(mailbox.name.clone()), MailboxName::parent).take(levels);
+            values.extend(names.filter_map(|name| self.0.get(&(filter, Some(name))).copied()));
+        }
+        if mailbox.is_hidden && !mailbox.is_subscribed && values.is_empty() {
+            return values;
+        }
+        let classes = [
+            mailbox.is_inbox.then_some(Filter::Inboxes),
+            mailbox.is_subscribed.then_some(Filter::Subscribed),
+            Some(Filter::Personal),
+        ];
+        let classes = classes.into_iter().flatten();
+        values.extend(classes.filter_map(|filter| self.0.get(&(filter, None)).copied()));
+        values
+    }
+}

@@ -1,0 +1,200 @@
+//! The accounts that wait for the indexer. An account is first examined. If it has a backlog, it is then built step by step, in
+//! turns with the others.
+
+use std::collections::{BTreeSet, HashMap, VecDeque};
+
+use mail_model::GroupId;
+use mailbox::index::AccountKey;
+
+use crate::Depth;
+
+/// Each account stays listed until its job has ended, so that the report counts it.
+#[derive(Default)]
+pub(crate) struct Jobs {
+    to_examine: VecDeque<AccountKey>,
+    depths: HashMap<AccountKey, Depth>,
+    to_build: VecDeque<AccountKey>,
+    backlogs: HashMap<AccountKey, u64>,
+    /// The job that is running.
+    running: Option<(AccountKey, Depth)>,
+    failed: HashMap<AccountKey, Depth>,
+    /// Groups whose accounts are not tried before the next retry, since each would wait for a timeout.
+    failed_groups: BTreeSet<GroupId>,
+    last_error: Option<String>,
+    /// Accounts in `depths` that wait for a purge.
+    purges: usize,
+}
+
+impl Jobs {
+    /// Queues an examination, or deepens the one that is queued.
+    pub(crate) fn add(&mut self, account: AccountKey, depth: Depth) {
+        if depth == Depth::Changes && self.backlogs.contains_key(&account) {
+            return;
+        }
+        let previous = self.depths.get(&account).copied();
+        self.depths
+            .insert(account, previous.map_or(depth, |previous| previous.max(depth)));
+        self.purges += usize::from(depth >= Depth::Purge && previous < Some(Depth::Purge));
+        match (previous, depth) {
+            // A client waits for it. The later place in the queue is skipped.
+            (None | Some(Depth::Changes), Depth::Gaps) => self.to_examine.push_front(account),
+            (None, _) => self.to_examine.push_back(account),
+            (Some(_), _) => {}
+        }
+    }
+
+    /// Takes the next examination. The caller must end it with [`Self::end_examination`] or [`Self::fail`].
+    pub(crate) fn next_examination(&mut self) -> Option<(AccountKey, Depth)> {
+        while let Some(account) = self.to_examine.pop_front() {
+            let Some(depth) = self.depths.remove(&account) else {
+                continue;
+            };
+            self.purges -= usize::from(depth >= Depth::Purge);
+            if !self.failed_groups.contains(&account.group) {
+                self.running = Some((account, depth));
+                return self.running;
+            }
+            self.postpone(account, depth);
+        }
+        None
+    }
+
+    /// Takes the account whose turn it is to be built. The caller must end the step with [`Self::end_build`] or [`Self::fail`].
+    pub(crate) fn next_build(&mut self) -> Option<AccountKey> {
+        while let Some(account) = self.to_build.pop_front() {
+            if !self.failed_groups.contains(&account.group) {
+                self.running = Some((account, Depth::Changes));
+                return Some(account);
+            }
+            self.backlogs.remove(&account);
+            self.postpone(account, Depth::Gaps);
+        }
+        None
+    }
+
+    /// Ends an examination.
+    pub(crate) fn end_examination(&mut self, account: AccountKey, backlog: u64) {
+        self.running = None;
+        if backlog > 0 && self.backlogs.insert(account, backlog).is_none() {
+            self.to_build.push_back(account);
+        }
+    }
+
+    /// Ends a step of building.
+    pub(crate) fn end_build(&mut self, account: AccountKey, backlog: u64) {
+        self.backlogs.remove(&account);
+        self.end_examination(account, backlog);
+        // Changes during the step were not queued.
+        self.add(account, Depth::Changes);
+    }
+
+    /// Ends a step of building that cannot be done.
+    pub(crate) fn drop_build(&mut self, account: AccountKey) {
+        self.backlogs.remove(&account);
+        self.running = None;
+    }
+
+    /// Ends the running job, which is repeated after [`Self::retry`].
+    pub(crate) fn fail(&mut self, error: String, affects_group: bool) {
+        let Some((account, depth)) = self.running.take() else {
+            return;
+        };
+        if self.backlogs.remove(&account).is_some() {
+            self.to_build.retain(|other| *other != account);
+        }
+        self.postpone(account, depth.max(Depth::Gaps));
+        self.failed_groups.extend(affects_group.then_some(account.group));
+        self.last_error = Some(error);
+    }
+
+    fn postpone(&mut self, account: AccountKey, depth: Depth) {
+        let postponed = self.failed.entry(account).or_insert(depth);
+        *postponed = depth.max(*postponed);
+    }
+
+    pub(crate) fn retry(&mut self) {
+        self.failed_groups.clear();
+        self.last_error = None;
+        for (account, depth) in std::mem::take(&mut self.failed) {
+            self.add(account, depth);
+        }
+    }
+
+    /// Whether a job is left that must not wait for further changes.
+    pub(crate) fn has_backlog(&self) -> bool {
+        !self.to_build.is_empty() || self.purges > 0
+    }
+
+    pub(crate) fn has_purges(&self) -> bool {
+        self.purges > 0 || self.running.is_some_and(|(_, depth)| depth >= Depth::Purge)
+    }
+
+    /// The number of waiting accounts, and of their messages as far as it is known.
+    pub(crate) fn waiting(&self) -> (u64, u64) {
+        let building = self
+            .backlogs
+            .keys()
+            .filter(|account| !self.depths.contains_key(account));
+        let running = self.running.filter(|(account, _)| !self.backlogs.contains_key(account));
+        let accounts = self.depths.len() + building.count() + self.failed.len() + usize::from(running.is_some());
+        (accounts as u64, self.backlogs.values().sum())
+    }
+
+    pub(crate) fn last_error(&self) -> Option<String> {
+        self.last_error.clone()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::AccountId;
+
+    use super::*;
+
+    fn key(group: u32, account: u64) -> AccountKey {
+        AccountKey {
+            group: GroupId(group),
+            account: AccountId(account),
+        }
+    }
+
+    #[test]
+    fn a_request_goes_first_and_an_account_waits_until_its_last_changes_are_examined() {
+        let (mut jobs, one, two) = (Jobs::default(), key(1, 1), key(1, 2));
+        for (account, depth) in [
+            (one, Depth::Purge),
+            (one, Depth::Changes),
+            (two, Depth::Changes),
+            (two, Depth::Gaps),
+        ] {
+            jobs.add(account, depth);
+        }
+        assert_eq!(jobs.next_examination(), Some((two, Depth::Gaps)));
+        jobs.end_examination(two, 50);
+        assert_eq!(jobs.next_examination(), Some((one, Depth::Purge)));
+        assert_eq!((jobs.waiting(), jobs.has_purges()), ((2, 50), true));
+        jobs.end_examination(one, 0);
+        assert_eq!((jobs.next_examination(), jobs.has_purges()), (None, false));
+        assert_eq!((jobs.next_build(), jobs.waiting()), (Some(two), (1, 50)));
+        jobs.end_build(two, 0);
+        assert_eq!(jobs.next_examination(), Some((two, Depth::Changes)));
+        jobs.end_examination(two, 0);
+        assert_eq!(jobs.waiting(), (0, 0));
+    }
+
+    #[test]
+    fn a_failed_purge_is_retried_and_its_group_does_not_delay_others() {
+        let mut jobs = Jobs::default();
+        [key(1, 1), key(1, 2), key(2, 3)]
+            .into_iter()
+            .for_each(|account| jobs.add(account, Depth::Purge));
+        jobs.next_examination();
+        jobs.fail("no leader".to_owned(), true);
+        assert_eq!(jobs.next_examination(), Some((key(2, 3), Depth::Purge)));
+        jobs.end_examination(key(2, 3), 0);
+        assert_eq!((jobs.waiting().0, jobs.last_error().as_deref()), (2, Some("no leader")));
+        jobs.retry();
+        let retried = BTreeSet::from_iter(std::iter::from_fn(|| jobs.next_examination()));
+        assert_eq!(retried, [1, 2].map(|account| (key(1, account), Depth::Purge)).into());
+    }
+}

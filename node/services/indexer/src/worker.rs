@@ -1,0 +1,344 @@
+//! The worker. Four loops run side by side, so that a long job or a hanging disk in one does not delay the others: they follow
+//! the changes, watch the shelves, begin the passes, and run the jobs.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex};
+
+use async_trait::async_trait;
+use cluster_config::admin::IndexReport;
+use cluster_directory::{Directory, Read, Unavailable};
+use futures::future::join_all;
+use mail_model::{AccountId, GroupId, ShelfId};
+use mailbox::Index;
+use mailbox::index::{AccountKey, FileError};
+use mailbox::limits::INDEX_READ_TIMEOUT;
+use mailstore::{Mailstore, StoreError};
+use membership::context::NodeContext;
+use membership::shelves::DerivedSpace;
+use node_base::lock;
+use node_base::worker::Worker;
+use tokio::time::{Instant, sleep};
+
+use crate::jobs::Jobs;
+use crate::limits::{
+    FILE_TIMEOUT, PASS_DELAY, PASS_INTERVAL, POLL_INTERVAL, REST, RETRY_DELAY, SHELF_CHECK_INTERVAL, TIME_SLICE,
+};
+use crate::shelves::{LocalShelf, LocalShelves};
+use crate::{Depth, UpdateError, Updater};
+
+/// The worker that keeps the index of this node up to date.
+pub struct Indexer {
+    index: Index,
+    updater: Updater,
+    directory: Directory,
+    local: Arc<NodeContext>,
+    shelves: Mutex<Arc<LocalShelves>>,
+    jobs: Mutex<Jobs>,
+    passes: Mutex<Passes>,
+}
+
+#[derive(Default)]
+struct Passes {
+    /// When the next pass begins early, and its depth.
+    requested: Option<(Instant, Depth)>,
+    /// Whether the accounts of a pass are being queued.
+    is_queueing: bool,
+    last_begun: Option<Instant>,
+    /// Since when there have been purges to do.
+    purging_since: Option<Instant>,
+}
+
+#[async_trait]
+impl Worker for Indexer {
+    const NAME: &'static str = "indexer";
+
+    async fn work(&self) {
+        lock(&self.jobs).fail("the indexer has panicked".to_owned(), false);
+        tokio::join!(
+            self.follow_changes(),
+            self.watch_shelves(),
+            self.begin_passes(),
+            self.run_jobs()
+        );
+    }
+}
+
+impl Indexer {
+    /// Creates the worker for `index`.
+    #[must_use]
+    pub fn new(index: Index, store: Mailstore, directory: Directory, local: Arc<NodeContext>) -> Self {
+        let indexer = Self {
+            index,
+            updater: Updater::new(store),
+            directory,
+            local,
+            shelves: Mutex::default(),
+            jobs: Mutex::default(),
+            passes: Mutex::default(),
+        };
+        indexer.request_pass(Instant::now() + PASS_DELAY, Depth::Purge);
+        indexer
+    }
+
+    /// The state of the index.
+    #[must_use]
+    pub fn report(&self) -> IndexReport {
+        let (shelves, passes, jobs) = (self.shelves().rows(), lock(&self.passes), lock(&self.jobs));
+        let (waiting_accounts, waiting_messages) = jobs.waiting();
+        IndexReport {
+            is_enabled: self.local.config.search_index,
+            is_checking: passes.requested.is_some() || passes.is_queueing || jobs.has_purges(),
+            waiting_accounts,
+            waiting_messages,
+            last_error: jobs.last_error(),
+            shelves,
+        }
+    }
+
+    /// Has the files of one account, or of all, deleted and built again.
+    pub fn rebuild(&self, account: Option<(AccountId, GroupId)>) {
+        match account {
+            Some((account, group)) => self.queue([AccountKey { group, account }], Depth::Rebuild),
+            None => self.request_pass(Instant::now(), Depth::Rebuild),
+        }
+    }
+
+    fn shelves(&self) -> Arc<LocalShelves> {
+        lock(&self.shelves).clone()
+    }
+
+    /// Queues those of `accounts` that have a replica or files on this node.
+    fn queue(&self, accounts: impl IntoIterator<Item = AccountKey>, depth: Depth) {
+        let shelves = self.shelves();
+        for account in accounts {
+            if shelves.has_replica(account.group) || self.index.shelf_of(account).is_some() {
+                lock(&self.jobs).add(account, depth);
+            }
+        }
+    }
+
+    fn request_pass(&self, at: Instant, depth: Depth) {
+        let requested = &mut lock(&self.passes).requested;
+        *requested = Some((at, requested.map_or(depth, |(_, earlier)| earlier.max(depth))));
+    }
+
+    /// Queues changed and requested accounts, and throttles the jobs by the rate of changes.
+    async fn follow_changes(&self) {
+        loop {
+            let since = Instant::now();
+            sleep(POLL_INTERVAL).await;
+            let (activity, requests) = (self.local.replicator.take_activity(), self.index.take_requests());
+            let changes: u64 = activity.iter().map(|(_, activity)| activity.events).sum();
+            let changes_per_second = (changes as f64 / since.elapsed().as_secs_f64()) as u64;
+            self.updater
+                .throttle
+                .set_load(if self.is_purge_overdue() { 0 } else { changes_per_second });
+            if !self.local.config.search_index {
+                continue;
+            }
+            for (group, activity) in activity {
+                let accounts = activity.topics.into_iter().filter_map(mailstore::account_of_topic);
+                self.queue(accounts.map(|account| AccountKey { group, account }), Depth::Changes);
+            }
+            requests
+                .into_iter()
+                .for_each(|account| lock(&self.jobs).add(account, Depth::Gaps));
+        }
+    }
+
+    fn is_purge_overdue(&self) -> bool {
+        let has_purges = lock(&self.jobs).has_purges();
+        let since = &mut lock(&self.passes).purging_since;
+        *since = has_purges.then(|| since.unwrap_or_else(Instant::now));
+        since.is_some_and(|since| since.elapsed() > PASS_INTERVAL)
+    }
+
+    /// Tells the readers which shelves are in use, and deletes the index of a shelf that fills up.
+    async fn watch_shelves(&self) {
+        let (mut placement, mut listed) = (Vec::new(), BTreeSet::<ShelfId>::new());
+        loop {
+            let shelves = Arc::new(self.shelves().refreshed(&self.local));
+            self.index
+                .set_shelves(shelves.in_use().map(|shelf| shelf.files.clone()).collect());
+            *lock(&self.shelves) = shelves.clone();
+            let current = Vec::from_iter(
+                shelves
+                    .in_use()
+                    .map(|shelf| (shelf.id, shelf.space == DerivedSpace::Grow, shelf.groups.clone())),
+            );
+            if placement != current {
+                placement = current;
+                self.request_pass(Instant::now() + PASS_DELAY, Depth::Purge);
+            }
+            let checks = Vec::from_iter(
+                shelves
+                    .accessible()
+                    .map(|shelf| check_shelf(shelf, listed.contains(&shelf.id))),
+            );
+            listed = join_all(checks).await.into_iter().flatten().collect();
+            sleep(SHELF_CHECK_INTERVAL).await;
+        }
+    }
+
+    async fn begin_passes(&self) {
+        loop {
+            sleep(POLL_INTERVAL).await;
+            let Some(depth) = self.take_due_pass() else { continue };
+            if let Err(error) = self.queue_pass(depth).await {
+                tracing::debug!(%error, "failed to list the accounts to index, will retry");
+                self.request_pass(Instant::now() + RETRY_DELAY, depth);
+            }
+            lock(&self.passes).is_queueing = false;
+        }
+    }
+
+    fn take_due_pass(&self) -> Option<Depth> {
+        let (mut passes, now) = (lock(&self.passes), Instant::now());
+        // Shelves that keep changing do not postpone the regular pass.
+        let is_regular_due = now >= *passes.last_begun.get_or_insert(now) + PASS_INTERVAL;
+        let requested = passes.requested.take_if(|(at, _)| is_regular_due || *at <= now);
+        let depth = requested
+            .map(|(_, depth)| depth)
+            .or(is_regular_due.then_some(Depth::Purge))?;
+        (passes.last_begun, passes.is_queueing) = (Some(now), true);
+        Some(depth)
+    }
+
+    /// Queues all accounts that have files or a replica on this node.
+    async fn queue_pass(&self, depth: Depth) -> Result<(), Unavailable> {
+        // A write may have recreated files while they were deleted.
+        let shelves = self.shelves();
+        join_all(Vec::from_iter(
+            shelves.accessible().map(|shelf| check_shelf(shelf, false)),
+        ))
+        .await;
+        if !self.local.config.search_index {
+            return Ok(());
+        }
+        let with_files = shelves
+            .in_use()
+            .flat_map(|shelf| shelf.files.accounts())
+            .collect::<BTreeSet<_>>();
+        with_files
+            .iter()
+            .for_each(|account| lock(&self.jobs).add(*account, depth));
+        let mut after = None;
+        loop {
+            let page = self.directory.accounts(after, Read::Local).await?;
+            let accounts = page.rows.iter().map(|row| AccountKey {
+                group: row.group,
+                account: row.account,
+            });
+            self.queue(accounts.filter(|account| !with_files.contains(account)), Depth::Purge);
+            after = page.rows.last().map(|row| row.account);
+            if !page.has_more {
+                return Ok(());
+            }
+        }
+    }
+
+    async fn run_jobs(&self) {
+        let mut next_retry = Instant::now() + RETRY_DELAY;
+        loop {
+            let slice_end = Instant::now() + TIME_SLICE;
+            while Instant::now() < slice_end && self.examine_next().await {}
+            let slice_end = Instant::now() + TIME_SLICE;
+            while Instant::now() < slice_end && self.build_next().await {}
+            if !lock(&self.jobs).has_backlog() {
+                sleep(REST).await;
+                self.updater.throttle.resume();
+            }
+            if Instant::now() >= next_retry {
+                next_retry = Instant::now() + RETRY_DELAY;
+                lock(&self.jobs).retry();
+            }
+        }
+    }
+
+    /// Returns false if no account waits.
+    async fn examine_next(&self) -> bool {
+        let Some((account, depth)) = lock(&self.jobs).next_examination() else {
+            return false;
+        };
+        match self.examine(account, depth).await {
+            Ok(backlog) => lock(&self.jobs).end_examination(account, backlog),
+            Err(error) => self.fail(account, &error),
+        }
+        true
+    }
+
+    async fn examine(&self, account: AccountKey, depth: Depth) -> Result<u64, UpdateError> {
+        let shelves = self.shelves();
+        let with_files = Vec::from_iter(shelves.in_use().filter(|shelf| shelf.files.account(account).is_some()));
+        for shelf in with_files {
+            if depth >= Depth::Purge && shelves.is_misplaced(shelf, account) {
+                shelf.files.remove_account(account, FILE_TIMEOUT).await?;
+                if !shelves.has_replica(account.group) && self.index.shelf_of(account).is_none() {
+                    return Ok(0);
+                }
+            }
+        }
+        let is_allowed = |shelf: &&LocalShelf| match shelf.space {
+            DerivedSpace::Grow => true,
+            DerivedSpace::Keep => depth >= Depth::Purge,
+            DerivedSpace::Delete => false,
+        };
+        let Some(shelf) = shelves.choose(account).filter(is_allowed) else {
+            return Ok(0);
+        };
+        self.updater.examine(&shelf.files, account, depth).await
+    }
+
+    /// Returns false if no account waits.
+    async fn build_next(&self) -> bool {
+        let Some(account) = lock(&self.jobs).next_build() else {
+            return false;
+        };
+        let shelves = self.shelves();
+        // Without space the job is dropped. A pass follows when the shelf has space again.
+        let Some(shelf) = shelves
+            .choose(account)
+            .filter(|shelf| shelf.space == DerivedSpace::Grow)
+        else {
+            lock(&self.jobs).drop_build(account);
+            return true;
+        };
+        match self.updater.build(&shelf.files, account).await {
+            Ok(backlog) => lock(&self.jobs).end_build(account, backlog),
+            Err(error) => self.fail(account, &error),
+        }
+        true
+    }
+
+    fn fail(&self, AccountKey { account, .. }: AccountKey, error: &UpdateError) {
+        tracing::debug!(%account, %error, "failed to update the search index, will retry");
+        let affects_group = matches!(error, UpdateError::Store(StoreError::Unavailable(_)));
+        lock(&self.jobs).fail(format!("account {account}: {error}"), affects_group);
+    }
+}
+
+/// Lists the accounts of a shelf unless that was done, and deletes them if they must go. Returns the shelf once it is listed.
+async fn check_shelf(shelf: &LocalShelf, is_listed: bool) -> Option<ShelfId> {
+    let log = |error: &FileError| tracing::debug!(%error, "failed to check the search index of a shelf, will retry");
+    if !is_listed {
+        shelf
+            .files
+            .list_accounts(INDEX_READ_TIMEOUT)
+            .await
+            .inspect_err(log)
+            .ok()?;
+    }
+    if shelf.space == DerivedSpace::Delete {
+        // The next check goes on, so that the other shelves are not kept waiting.
+        let deadline = Instant::now() + SHELF_CHECK_INTERVAL;
+        for account in shelf.files.accounts() {
+            if Instant::now() >= deadline {
+                break;
+            }
+            if let Err(error) = shelf.files.remove_account(account, INDEX_READ_TIMEOUT).await {
+                log(&error);
+            }
+        }
+    }
+    Some(shelf.id)
+}
