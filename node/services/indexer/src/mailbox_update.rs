@@ -8,7 +8,8 @@ use std::sync::Arc;
 use mail_index::limits::SEGMENT_MESSAGES_MAX;
 use mail_index::{Builder, Error};
 use mail_model::Uid;
-use mailbox::index::{FileError, Files, IndexShelf, MailboxKey, UidSpan, add_message};
+use mailbox::index::{FileError, Files, IndexShelf, MailboxKey, UidSpan};
+use mailbox::indexing::add_message;
 use mailstore::query::MailboxInfo;
 use mailstore::{Account, StoreError};
 

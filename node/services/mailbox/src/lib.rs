@@ -1,4 +1,4 @@
-//! The mail layer that all protocols share: search, sort, thread, copy and move (DESIGN D36).
+//! The mail layer that all protocols share: search, sort, thread, copy and move (DESIGN D36), and the search index (D33).
 //!
 //! Listing, flagging and appending need nothing beyond [`mailstore::Account`]. This crate adds the operations that take long or
 //! have side effects: it limits their time, memory and concurrency, reports their progress, and trains the spam filters.
@@ -12,6 +12,7 @@ mod error;
 mod filter;
 mod folders;
 pub mod index;
+pub mod indexing;
 mod keys;
 mod layer;
 pub mod limits;

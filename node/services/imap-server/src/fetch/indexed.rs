@@ -4,7 +4,8 @@
 
 use imap_wire::command::{FetchItem, SectionText};
 use mailbox::Index;
-use mailbox::index::{Column, RecordPage, RecordPages, has_header_field};
+use mailbox::index::{Column, RecordPage, RecordPages};
+use mailbox::indexing::has_header_field;
 use mailbox::limits::INDEX_PAGE_MESSAGES;
 
 use super::FetchWriter;

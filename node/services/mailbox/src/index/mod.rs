@@ -1,5 +1,5 @@
 //! This node's search index: files on its shelves with the words, sort keys, headers and previews of messages (DESIGN D33). This
-//! module reads them and defines their content. The crate `indexer` keeps them up to date.
+//! module reads them, and [`crate::indexing`] defines their content. The crate `indexer` keeps them up to date.
 //!
 //! Invariants
 //! - An answer is the same with and without the index. A message that the index lacks is read from the store.
@@ -8,7 +8,6 @@
 //!
 //! [`INDEX_READ_TIMEOUT`]: crate::limits::INDEX_READ_TIMEOUT
 
-mod content;
 mod files;
 mod names;
 mod pages;
@@ -22,7 +21,6 @@ use node_base::lock;
 
 pub use mail_index::Column;
 
-pub use self::content::{add_message, has_header_field};
 pub use self::files::{Files, SegmentFile};
 pub use self::names::{AccountKey, MailboxKey, UidSpan};
 pub use self::pages::{RecordPage, RecordPages};

@@ -7,7 +7,8 @@ use mail_model::{AccountId, GroupId, MailboxId};
 use mailstore::Account;
 use mailstore::query::MailboxInfo;
 
-use super::content::CONTENT_VERSION;
+/// Incremented whenever a message gets other records or texts than before.
+const CONTENT_VERSION: u32 = 1;
 
 /// Identifies the files of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

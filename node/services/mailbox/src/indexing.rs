@@ -1,4 +1,5 @@
-//! What the index holds of a message: its words, sort and thread keys, header and preview.
+//! What the index holds of a message: its words, sort and thread keys, header and preview. Any change of that needs a new
+//! `CONTENT_VERSION` in `index/names.rs`.
 
 use std::ops::Range;
 
@@ -14,9 +15,6 @@ use crate::envelope::{address_texts, subject_text};
 use crate::keys::{Key, Message};
 use crate::limits::SEARCH_BYTES_PER_YIELD;
 use crate::search::part_in;
-
-/// Incremented whenever a message gets other records or texts than before.
-pub(super) const CONTENT_VERSION: u32 = 1;
 
 /// Long fields that compress badly and that no message list shows.
 const OMITTED_FIELDS: [&str; 15] = [
