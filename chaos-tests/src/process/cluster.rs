@@ -170,7 +170,7 @@ impl Cluster {
         let exit_statuses = cluster.stop();
         assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
         // A short probation lets leaders return within the time of a test.
-        cluster.set_limit("shelf_probation_s = 2");
+        cluster.add_setting("limits", "shelf_probation_s = 2");
         for node in cluster.nodes() {
             for shelf in 1..=shape.shelves {
                 let mount_point = cluster.node_dir(node).join(format!("shelf{shelf}"));
@@ -187,15 +187,15 @@ impl Cluster {
         cluster
     }
 
-    /// Puts a line into `[limits]` of the cluster file, for nodes that start from now on.
+    /// Puts a line into a table of the cluster file, for nodes that start from now on.
     ///
     /// # Panics
-    /// When the file cannot be changed.
-    pub fn set_limit(&self, line: &str) {
-        let file = self.file();
+    /// When the file has no such table, or cannot be changed.
+    pub fn add_setting(&self, table: &str, line: &str) {
+        let (file, heading) = (self.file(), format!("[{table}]\n"));
         let text = fs::read_to_string(&file).expect("the demo wrote the cluster file");
-        let text = text.replace("[limits]\n", &format!("[limits]\n{line}\n"));
-        fs::write(&file, text).expect("the cluster file can be written");
+        let (before, after) = text.split_once(&heading).expect("the cluster file has the table");
+        fs::write(&file, format!("{before}{heading}{line}\n{after}")).expect("the cluster file can be written");
     }
 
     /// The mount that a shelf is on.

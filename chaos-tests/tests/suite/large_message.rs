@@ -8,6 +8,7 @@
 mod message;
 mod watch;
 
+use std::process::ExitStatus;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 
@@ -126,9 +127,19 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
     }
 }
 
+/// The indexer holds up to `BUILDER_BYTES_MAX` whatever the size of the messages, and at times of its own choice. That would hide
+/// the growth that this test looks for, or be mistaken for it.
+fn start_without_index() -> Cluster {
+    let mut cluster = Cluster::start(SHAPE);
+    assert!(cluster.stop().iter().all(ExitStatus::success));
+    cluster.add_setting("cluster", "search_index = false");
+    cluster.start_demo();
+    cluster
+}
+
 #[test]
 fn message_of_50_mb_is_streamed_at_every_node_in_bounded_memory() {
-    let cluster = Cluster::start(SHAPE);
+    let cluster = start_without_index();
     let mut sessions: Vec<_> = (1..=3).map(|account| Sessions::open(&cluster, account)).collect();
     let watch = Watch::start(&cluster);
     warm_up(&cluster, &watch, &mut sessions);

@@ -18,7 +18,7 @@ const USER: &str = "user1@demo.test";
 fn cluster() -> Cluster {
     let mut cluster = Cluster::start_on_mounts(Shape::SMALL, SEED);
     assert!(cluster.stop().iter().all(std::process::ExitStatus::success));
-    cluster.set_limit("replace_after_s = 3");
+    cluster.add_setting("limits", "replace_after_s = 3");
     cluster.start_demo();
     cluster.wait_for_leaders();
     cluster
