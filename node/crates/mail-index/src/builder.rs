@@ -1,6 +1,6 @@
 //! Builds a segment in memory, from messages or from other segments.
 
-use mail_message::{TextPlace, TextSink, fold};
+use mail_message::{TextPlace, TextSink};
 
 use crate::columns::{Column, ColumnWriter};
 use crate::dictionary::{DictionaryWriter, Scope};
@@ -146,6 +146,6 @@ impl TextSink for Builder {
         }
         let (message, dictionary) = (self.message(), &mut self.dictionaries[scope as usize]);
         self.splitter
-            .push(&fold(text), |word| dictionary.add(word.as_bytes(), &[message]));
+            .push(text, |word| dictionary.add(word.as_bytes(), &[message]));
     }
 }

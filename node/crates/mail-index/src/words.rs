@@ -1,9 +1,11 @@
-//! Splits folded text into the words of a dictionary.
+//! Folds text, and splits it into the words of a dictionary.
 //!
 //! A *run* is a longest sequence of characters of one [`Script`]. A long run is cut into overlapping pieces.
 //!
 //! Invariant: each sequence of up to [`Script::exact_len`] characters of a run lies inside one word. The first word of a run has
 //! its first such sequence, and the last word has its last.
+
+use mail_message::fold;
 
 use crate::limits::{EXACT_CHARACTERS_MAX, WORD_CHARACTERS_MAX};
 
@@ -60,7 +62,37 @@ pub(crate) struct WordSplitter {
 }
 
 impl WordSplitter {
-    pub(crate) fn push(&mut self, folded: &str, mut on_word: impl FnMut(&str)) {
+    /// Folds `text`, and calls `on_word` with each word that ends in it.
+    pub(crate) fn push(&mut self, mut text: &str, mut on_word: impl FnMut(&str)) {
+        while !text.is_empty() {
+            let (ascii, rest) = split_where(text, |byte| !byte.is_ascii());
+            self.push_ascii(ascii, &mut on_word);
+            // Spaces are included, so that text in another script is folded by the line and not by the word.
+            let other;
+            (other, text) = split_where(rest, |byte| byte.is_ascii_alphanumeric());
+            self.push_folded(&fold(other), &mut on_word);
+        }
+    }
+
+    /// The fast path: most words are ASCII and lie inside one chunk, so they need no work for each letter.
+    fn push_ascii(&mut self, text: &str, mut on_word: impl FnMut(&str)) {
+        let folded = text.to_ascii_lowercase();
+        let (run, mut rest) = split_where(&folded, |byte| !byte.is_ascii_alphanumeric());
+        self.push_folded(run, &mut on_word);
+        while !rest.is_empty() {
+            self.finish(&mut on_word);
+            let (_, from_run) = split_where(rest, |byte| byte.is_ascii_alphanumeric());
+            let run;
+            (run, rest) = split_where(from_run, |byte| !byte.is_ascii_alphanumeric());
+            if rest.is_empty() || run.len() > WORD_CHARACTERS_MAX {
+                self.push_folded(run, &mut on_word);
+            } else {
+                on_word(run);
+            }
+        }
+    }
+
+    fn push_folded(&mut self, folded: &str, mut on_word: impl FnMut(&str)) {
         for letter in folded.chars() {
             let script = Script::of(letter);
             if script != self.script {
@@ -87,4 +119,10 @@ impl WordSplitter {
         self.word.clear();
         self.characters = 0;
     }
+}
+
+/// Splits before the first byte that satisfies `is_end`. That byte must begin a character.
+#[inline]
+fn split_where(text: &str, is_end: impl Fn(u8) -> bool) -> (&str, &str) {
+    text.split_at(text.bytes().position(is_end).unwrap_or(text.len()))
 }
