@@ -13,3 +13,13 @@ pub enum UpdateError {
     #[error(transparent)]
     Files(#[from] FileError),
 }
+
+impl UpdateError {
+    /// Whether the account's other mailboxes may still be updated.
+    pub(crate) fn is_limited_to_mailbox(&self) -> bool {
+        match self {
+            Self::Store(error) => error.is_unreadable(),
+            Self::Files(_) => true,
+        }
+    }
+}

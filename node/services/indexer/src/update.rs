@@ -84,7 +84,7 @@ impl Updater {
             stored = retain_mailboxes(shelf, key, current.map(|info| MailboxKey::new(key, info)).collect()).await?;
         }
         let (updated_until, mut backlog, mut left) = (known.unwrap_or_default().updated_until, 0, budget);
-        let mut file_error = None;
+        let mut deferred_error = None;
         for info in &list.mailboxes {
             let update = MailboxUpdate {
                 account: &account,
@@ -97,12 +97,12 @@ impl Updater {
             match update_mailbox(&update, stored.contains(&update.key), may_have_backlog, &mut left).await {
                 Err(UpdateError::Store(error)) if error.rejection() == Some(Rejection::NoSuchMailbox) => {}
                 // The other mailboxes must still be purged.
-                Err(UpdateError::Files(error)) => file_error = Some(error),
+                Err(error) if error.is_limited_to_mailbox() => deferred_error = Some(error),
                 result => backlog += result?,
             }
         }
-        if let Some(error) = file_error {
-            return Err(error.into());
+        if let Some(error) = deferred_error {
+            return Err(error);
         }
         if shelf.account(key).is_some() {
             if purges || left < budget {

@@ -2,6 +2,7 @@
 
 use std::io::ErrorKind;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use mail_index::{Error, Segment};
 use mail_model::Uid;
@@ -22,6 +23,8 @@ pub(crate) struct MailboxIndex<'a> {
     spans: Vec<UidSpan>,
     /// Expunged messages that the view does not know of yet, ascending.
     expunged: Vec<Uid>,
+    /// After one timeout the command reads no further file. On a slow disk, each of them could take as long.
+    has_timed_out: AtomicBool,
 }
 
 impl<'a> MailboxIndex<'a> {
@@ -34,6 +37,7 @@ impl<'a> MailboxIndex<'a> {
             shelf: None,
             spans: Vec::new(),
             expunged: Vec::new(),
+            has_timed_out: AtomicBool::new(false),
         }
     }
 
@@ -93,6 +97,9 @@ impl<'a> MailboxIndex<'a> {
         positions: &[usize],
         read: impl FnOnce(&Segment<SegmentFile>, &[u32]) -> Result<T, Error> + Send + 'static,
     ) -> Option<T> {
+        if self.has_timed_out.load(Ordering::Relaxed) {
+            return None;
+        }
         let (shelf, key, uids) = (self.shelf.as_ref()?, self.key, self.live_uids(positions));
         let result = shelf
             .run(INDEX_READ_TIMEOUT, move |files| {
@@ -102,6 +109,8 @@ impl<'a> MailboxIndex<'a> {
         metrics::counter!("holdfast_index_reads_total", "result" => result_label(result.as_ref().err())).increment(1);
         if let Err(error) = &result {
             tracing::debug!(account = %key.account.account, %error, "failed to read an index file, reading its messages instead");
+            self.has_timed_out
+                .fetch_or(matches!(error, FileError::Timeout), Ordering::Relaxed);
             self.index.request(key.account);
         }
         result.ok()

@@ -6,7 +6,9 @@ use std::process::Command;
 use std::time::Duration;
 
 use indexer::Depth;
+use mailbox::index::{Column, RecordPages};
 use mailbox::limits::INDEX_READ_TIMEOUT;
+use mailstore::front::SelectMode;
 use tokio::time;
 
 use super::fixture::{Fixture, TIMEOUT, assert_found, response};
@@ -42,6 +44,12 @@ async fn wait_until(condition: impl Fn() -> bool) {
         .expect("the condition becomes true");
 }
 
+async fn skip_timeout() {
+    time::pause();
+    time::advance(INDEX_READ_TIMEOUT).await;
+    time::resume();
+}
+
 #[tokio::test]
 async fn p4_a_hanging_file_delays_one_command_and_not_the_next_ones() {
     let mut fixture = Fixture::with_messages(32).await;
@@ -55,13 +63,11 @@ async fn p4_a_hanging_file_delays_one_command_and_not_the_next_ones() {
     fs::write(&probe, "").unwrap();
 
     // A search reads its files concurrently, and starts the reads in order.
-    let skip_timeout = async {
+    let skip_after_probe = async {
         wait_until(|| !probe.exists()).await;
-        time::pause();
-        time::advance(INDEX_READ_TIMEOUT).await;
-        time::resume();
+        skip_timeout().await;
     };
-    let (delayed, ()) = tokio::join!(response(&mut fixture.indexed, SEARCH), skip_timeout);
+    let (delayed, ()) = tokio::join!(response(&mut fixture.indexed, SEARCH), skip_after_probe);
     assert_found(&delayed, "7");
     assert!(fixture.shelf.is_stalled());
 
@@ -76,4 +82,26 @@ async fn p4_a_hanging_file_delays_one_command_and_not_the_next_ones() {
     wait_until(|| !fixture.shelf.is_stalled()).await;
     assert_found(&fixture.compare(SEARCH).await, "7");
     assert!(!probe.exists());
+}
+
+#[tokio::test]
+async fn p4_a_command_reads_no_further_file_after_a_timeout() {
+    let mut fixture = Fixture::with_messages(32).await;
+    fixture.append_numbered("INBOX", 33..=64).await;
+    fixture.update(Depth::Changes).await;
+    let inbox = fixture.mailbox_key("INBOX").await.mailbox;
+    let view = fixture.account.select(inbox, SelectMode::ReadOnly).await.unwrap();
+    let positions = Vec::from_iter(0..64);
+    let open = |positions| RecordPages::open(&fixture.index, &view, positions, &[Column::Preview], 32);
+    let hanging = HangingFile::replace(fixture.folder_dir("INBOX").await.join("1-32"));
+
+    let mut pages = open(&positions[..]).await;
+    let (first_page, ()) = tokio::join!(pages.next(), skip_timeout());
+    assert!(!first_page.unwrap().is_complete(0));
+    drop(hanging);
+    wait_until(|| !fixture.shelf.is_stalled()).await;
+    assert!(!pages.next().await.unwrap().is_complete(0));
+
+    let mut next_command = open(&positions[32..]).await;
+    assert!(next_command.next().await.unwrap().is_complete(0));
 }
