@@ -48,7 +48,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     while started.elapsed() < REBUILD_BASELINE_DURATION {
         before.extend(senders.send(&server, u64::MAX)?);
     }
-    let loaded_duration = rebuild(&mut server, |server| {
+    let (loaded_duration, _) = rebuild(&mut server, |server| {
         during_rebuild.extend(senders.send(server, u64::MAX)?);
         Ok(())
     })?;
@@ -56,7 +56,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     senders.fill(&server, total_bytes - loaded_bytes)?;
     server.settle()?;
     let disk_rate = disk::written_per_second(temp_dir.path(), total_bytes)?;
-    let idle_duration = rebuild(&mut server, |_| {
+    let (idle_duration, idle_cpu) = rebuild(&mut server, |_| {
         sleep(REBUILD_IDLE_POLL_INTERVAL);
         Ok(())
     })?;
@@ -86,6 +86,11 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
     ];
     println!("### Rebuilding a lost shelf\n");
     println!("{}\n", table(HEADER.map(str::to_owned).to_vec(), rows.into_iter()));
+    let cpu_ms = ratio(1e3 * idle_cpu.as_secs_f64(), total_bytes as f64 / 1e6);
+    println!(
+        "Without clients, the nodes use {} ms of CPU for each megabyte (goal: 5).\n",
+        format_number(cpu_ms)
+    );
     Ok(())
 }
 
@@ -102,11 +107,15 @@ const HEADER: [&str; 10] = [
     "goal",
 ];
 
-/// Destroys a shelf and calls `on_poll` repeatedly until all its replicas are back. Returns the elapsed time.
-fn rebuild(server: &mut Server, mut on_poll: impl FnMut(&Server) -> anyhow::Result<()>) -> anyhow::Result<Duration> {
+/// Destroys a shelf and calls `on_poll` repeatedly until all its replicas are back. Returns the elapsed time, and the CPU time
+/// of all nodes.
+fn rebuild(
+    server: &mut Server,
+    mut on_poll: impl FnMut(&Server) -> anyhow::Result<()>,
+) -> anyhow::Result<(Duration, Duration)> {
     server.destroy_shelf()?;
     eprintln!("{}: a shelf is lost", server.name);
-    let started = Instant::now();
+    let (started, cpu_before) = (Instant::now(), server.cpu()?);
     while !server.is_fully_replicated()? {
         ensure!(
             started.elapsed() < REBUILD_TIMEOUT,
@@ -114,5 +123,5 @@ fn rebuild(server: &mut Server, mut on_poll: impl FnMut(&Server) -> anyhow::Resu
         );
         on_poll(server)?;
     }
-    Ok(started.elapsed())
+    Ok((started.elapsed(), server.cpu()?.saturating_sub(cpu_before)))
 }

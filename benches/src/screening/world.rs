@@ -75,6 +75,8 @@ fn lookup_record(key: &str, name: &str, kind: RecordType) -> Option<RData> {
     Some(match (kind, name) {
         (RecordType::PTR, _) => RData::PTR(PTR(Name::from_ascii(CLIENT_HOSTNAME).ok()?)),
         (RecordType::A, CLIENT_HOSTNAME) => RData::A(A(Ipv4Addr::LOCALHOST)),
+        // Without its test entry (RFC 5782 5), a node reports the block list as broken.
+        (RecordType::A, "2.0.0.127.list.test.") => RData::A(A::new(127, 0, 0, 2)),
         (RecordType::TXT, "sender.test." | CLIENT_HOSTNAME) => text("v=spf1 ip4:127.0.0.1 -all")?,
         (RecordType::TXT, "_dmarc.sender.test.") => text("v=DMARC1; p=reject")?,
         (RecordType::TXT, "bench._domainkey.sender.test.") => text(&format!("v=DKIM1; p={key}"))?,

@@ -148,21 +148,25 @@ impl Launcher for Nodes {
             .collect()
     }
 
-    /// Waits until every node listens and every group has a leader.
+    /// Waits until every node listens and `holdfast status` reports no problem.
     fn wait_ready(&self, processes: &mut [Process]) -> anyhow::Result<()> {
         for (node, process) in (1..).zip(processes) {
             let log = self.dir.join(format!("n{node}/log"));
             wait_listening(process, self.topology.address(node, IMAP), &log)?;
         }
         let deadline = Instant::now() + START_TIMEOUT;
-        while !tool(&self.build, &self.dir, &["status"])?.status.success() {
+        loop {
+            let output = tool(&self.build, &self.dir, &["status"])?;
+            if output.status.success() {
+                return Ok(());
+            }
+            let status = String::from_utf8_lossy(&output.stdout);
             ensure!(
                 Instant::now() < deadline,
-                "timed out waiting for all groups to have leaders"
+                "timed out waiting for a healthy status: {status}"
             );
             thread::sleep(POLL_INTERVAL);
         }
-        Ok(())
     }
 
     fn set_clock(&mut self, clock: Clock) -> anyhow::Result<()> {
