@@ -18,6 +18,8 @@ pub(super) struct SignatureResult {
     pub(super) signer: Option<(Domain, Domain)>,
     /// Whether `h=` names a field that a mailing list adds or removes. Exim, for one, signs the absence of `List-Id`.
     pub(super) covers_list_fields: bool,
+    /// Whether `h=` names To and Cc, as far as the message has them. Microsoft 365, for one, signs neither.
+    pub(super) covers_addressees: bool,
 }
 
 /// A signature that has been verified against the header, but not yet against the body.
@@ -25,6 +27,7 @@ pub(super) struct PendingSignature {
     claim: Result<BodyClaim, CheckResult>,
     signer: Option<(Domain, Domain)>,
     covers_list_fields: bool,
+    covers_addressees: bool,
 }
 
 /// Verifies the first [`SIGNATURES_MAX`] signatures against the header.
@@ -46,6 +49,7 @@ impl PendingSignature {
                 claim,
                 signer: None,
                 covers_list_fields: false,
+                covers_addressees: false,
             };
         };
         let claim = match has_subdomain_identity(&signature) {
@@ -53,10 +57,15 @@ impl PendingSignature {
             Err(failure) => Err(failure),
         };
         let names = signature.tag("h").unwrap_or_default();
+        let is_covered = |name: &str| {
+            names.split(':').any(|signed| signed.eq_ignore_ascii_case(name))
+                || !header.iter().any(|field| field.has_name(name))
+        };
         Self {
             claim,
             signer: Some((signature.domain, signature.selector)),
             covers_list_fields: names.split(':').any(|name| is_list_field(name.trim())),
+            covers_addressees: is_covered("To") && is_covered("Cc"),
         }
     }
 
@@ -71,6 +80,7 @@ impl PendingSignature {
             result,
             signer: self.signer,
             covers_list_fields: self.covers_list_fields,
+            covers_addressees: self.covers_addressees,
         }
     }
 }

@@ -34,6 +34,8 @@ pub(super) struct Dmarc {
     pub(super) is_dkim_relaxed: bool,
     /// Whether the domain is known to ask for neither quarantine nor rejection.
     pub(super) is_lenient: bool,
+    /// Whether the domain is confirmed by SPF, or by a signature that covers To and Cc.
+    pub(super) confirms_addressees: bool,
 }
 
 /// A domain that SPF or DKIM has confirmed, or could not check because of a temporary error.
@@ -42,6 +44,8 @@ pub(super) struct Identifier<'a> {
     pub(super) domain: &'a Domain,
     pub(super) method: Method,
     pub(super) is_confirmed: bool,
+    /// False for a signature that lets anybody change To or Cc.
+    pub(super) covers_addressees: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -53,19 +57,28 @@ pub(super) enum Method {
 pub(super) async fn check(lookups: Lookups<'_>, author: &Domain, identifiers: &[Identifier<'_>]) -> Dmarc {
     let cache = BTreeMap::new();
     let mut tree = RecordCache { lookups, cache };
-    match tree.policy_for(author.as_str()).await {
-        Ok(Some((record, policy))) => Dmarc {
-            result: tree.alignment(author, record, identifiers).await,
-            policy,
-            is_dkim_relaxed: !record.is_dkim_strict,
-            is_lenient: policy == Policy::None,
-        },
+    let covering = Vec::from_iter(identifiers.iter().copied().filter(|it| it.covers_addressees));
+    let mut dmarc = match tree.policy_for(author.as_str()).await {
+        Ok(Some((record, policy))) => {
+            let result = tree.alignment(author, record, identifiers).await;
+            Dmarc {
+                confirms_addressees: result.outcome == Outcome::Pass
+                    && tree.alignment(author, record, &covering).await.outcome == Outcome::Pass,
+                result,
+                policy: if record.is_test { policy.in_test_mode() } else { policy },
+                is_dkim_relaxed: !record.is_dkim_strict,
+                // A domain that tests a policy wants mailing lists to act on it (appendix A.6).
+                is_lenient: policy == Policy::None,
+            }
+        }
         Ok(None) => Dmarc {
             is_lenient: true,
             ..Dmarc::without_policy(Outcome::None.into())
         },
         Err(failure) => Dmarc::without_policy(failure.into()),
-    }
+    };
+    dmarc.confirms_addressees |= covering.iter().any(|it| it.is_confirmed && it.domain == author);
+    dmarc
 }
 
 impl Dmarc {
@@ -75,6 +88,7 @@ impl Dmarc {
             policy: Policy::None,
             is_dkim_relaxed: false,
             is_lenient: false,
+            confirms_addressees: false,
         }
     }
 }
@@ -108,6 +122,7 @@ struct Record {
     /// The policies for the domain itself, for its subdomains, and for its non-existent subdomains. `None` if DMARC does not
     /// apply.
     policies: Option<[Policy; 3]>,
+    is_test: bool,
     /// `None` unless the record has `psd=y` or `psd=n`.
     is_public_suffix: Option<bool>,
     is_spf_strict: bool,
@@ -127,18 +142,15 @@ impl Record {
         let subdomain_policy = policy("sp", domain_policy);
         let declared = domain_policy.zip(subdomain_policy).zip(policy("np", subdomain_policy));
         let has_reports = tag(&text, "rua").is_some_and(|uris| uris.contains("mailto:"));
-        // Under RFC 7489, `pct=0` was the way to test a policy.
-        let is_test = tag_equals("t", "y") || tag_equals("pct", "0");
         Some(Self {
             policies: match declared {
-                Some(((domain_policy, subdomain_policy), nonexistent_policy)) if is_test => {
-                    Some([domain_policy, subdomain_policy, nonexistent_policy].map(Policy::in_test_mode))
-                }
                 Some(((domain_policy, subdomain_policy), nonexistent_policy)) => {
                     Some([domain_policy, subdomain_policy, nonexistent_policy])
                 }
                 None => has_reports.then_some([Policy::None; 3]),
             },
+            // Under RFC 7489, `pct=0` was the way to test a policy.
+            is_test: tag_equals("t", "y") || tag_equals("pct", "0"),
             is_public_suffix: (tag_equals("psd", "y") || tag_equals("psd", "n")).then(|| tag_equals("psd", "y")),
             is_spf_strict: tag_equals("aspf", "s"),
             is_dkim_strict: tag_equals("adkim", "s"),

@@ -174,17 +174,27 @@ async fn dmarc(dns: &dyn Dns, author: &Author, client: Option<&ClientChecks>, si
         Author::Nobody => return Dmarc::without_policy(Outcome::None.with_reason("From has no domain")),
         Author::Unclear(reason) => return Dmarc::without_policy(Outcome::PermError.with_reason(reason)),
     };
-    let spf = client.and_then(|client| Some((client.spf_identity.domain()?, Method::Spf, client.spf.outcome)));
-    let dkim = signatures.iter();
-    let dkim =
-        dkim.filter_map(|signature| Some((&signature.signer.as_ref()?.0, Method::Dkim, signature.result.outcome)));
-    let identifiers = Vec::from_iter(dkim.chain(spf).filter_map(|(domain, method, outcome)| {
-        matches!(outcome, Outcome::Pass | Outcome::TempError).then_some(Identifier {
+    let spf = client.and_then(|client| Some((client.spf_identity.domain()?, Method::Spf, client.spf.outcome, true)));
+    let dkim = signatures.iter().filter_map(|signature| {
+        let (domain, _) = signature.signer.as_ref()?;
+        Some((
             domain,
-            method,
-            is_confirmed: outcome == Outcome::Pass,
-        })
-    }));
+            Method::Dkim,
+            signature.result.outcome,
+            signature.covers_addressees,
+        ))
+    });
+    let identifiers = Vec::from_iter(
+        dkim.chain(spf)
+            .filter_map(|(domain, method, outcome, covers_addressees)| {
+                matches!(outcome, Outcome::Pass | Outcome::TempError).then_some(Identifier {
+                    domain,
+                    method,
+                    is_confirmed: outcome == Outcome::Pass,
+                    covers_addressees,
+                })
+            }),
+    );
     let dmarc = dmarc::check(Lookups::new(dns, RECORD_LOOKUP_TIMEOUT), author, &identifiers).await;
     // Behind a relay no policy applies, because SPF might have passed for the original client.
     match (client, dmarc.result.outcome) {

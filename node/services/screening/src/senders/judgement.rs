@@ -42,6 +42,8 @@ pub(super) fn identity(evidence: &Evidence, sender: &ReversePath) -> Identity {
             || evidence.attesting_forwarder(Outcome::Pass).is_some()
             || evidence.author.domain().is_some_and(is_confirmed),
         is_sender_confirmed: sender.is_some_and(|domain| is_confirmed(domain) && !is_denied_by_spf(domain)),
+        are_addressees_confirmed: evidence.dmarc.confirms_addressees
+            || evidence.attesting_forwarder(Outcome::Pass).is_some(),
         has_lenient_policy: evidence.dmarc.is_lenient,
         has_lasting_signature: evidence
             .author

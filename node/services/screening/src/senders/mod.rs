@@ -89,6 +89,8 @@ pub struct Identity {
     pub(crate) is_author_confirmed: bool,
     /// Whether SPF or DKIM confirms the domain of the reverse path, and SPF does not contradict that.
     pub is_sender_confirmed: bool,
+    /// Whether that confirmation includes To and Cc. Without it, anybody who has the message can readdress it to a mailing list.
+    are_addressees_confirmed: bool,
     /// See [`ListFacts::has_lenient_policy`].
     has_lenient_policy: bool,
     /// See [`ListFacts::has_lasting_signature`].
@@ -99,7 +101,7 @@ impl Identity {
     /// What a mailing list needs to know about the author.
     pub(crate) fn list_facts(&self) -> ListFacts {
         ListFacts {
-            confirmed_author: self.author.clone().filter(|_| self.is_author_confirmed),
+            confirmed_author: self.author.clone().filter(|_| self.are_addressees_confirmed),
             has_lenient_policy: self.has_lenient_policy,
             has_lasting_signature: self.has_lasting_signature,
             ..ListFacts::default()

@@ -113,6 +113,26 @@ async fn extended_or_replayed_signed_message_is_not_trusted() {
 }
 
 #[tokio::test]
+async fn signed_message_with_an_added_addressee_proves_nothing_to_a_mailing_list() {
+    let signed = signature("DKIM-Signature:") + MESSAGE;
+    for policy in [REJECT_RECORD, ""] {
+        for (added, spf, expected) in [
+            ("", "?all", true),
+            ("To: news@here.test\r\n", "?all", false),
+            ("cc: news@here.test\r\n", "?all", false),
+            ("To: news@here.test\r\n", "+all", true),
+        ] {
+            let key = key_record("bank.test", "");
+            let zone = format!("{CLIENT_NAME_RECORDS}{policy}{key}bank.test TXT v=spf1 {spf}");
+            let checks = CheckedMessage::with_zone(&zone, "ann@bank.test", &format!("{added}{signed}")).await;
+            assert!(checks.identity.is_author_confirmed);
+            let author = checks.identity.list_facts().confirmed_author;
+            assert_eq!(author.is_some(), expected, "{policy} {added} {spf}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn unsigned_second_subject_is_treated_like_a_second_from_field() {
     let signed = signature("DKIM-Signature:") + MESSAGE;
     let zone = format!(
