@@ -14,7 +14,8 @@ pub(crate) fn failure(status: &str, text: &str) -> Bounce {
     // Servers use the codes and words of a bad recipient for a bad sender too, so the sender is checked regardless.
     let is_rejected = codes.iter().any(blames_message)
         || has_any(&words, phrases::BAD_SENDER)
-        || !is_bad_address && has_any(&words, phrases::POLICY);
+        || has_any(&words, phrases::OWN_FAILURE)
+        || !is_bad_address && (has_any(&words, phrases::POLICY) || codes.iter().any(blames_system));
     let reason = reason(status, text);
     match is_rejected {
         true => Bounce::Rejected { reason },
@@ -25,6 +26,11 @@ pub(crate) fn failure(status: &str, text: &str) -> Bounce {
 /// Policy, content, size, and the sender's address.
 fn blames_message(StatusCode(_, subject, detail): &StatusCode) -> bool {
     matches!((subject, detail), (6 | 7, _) | (2, 3) | (3, 4) | (1, 7 | 8))
+}
+
+/// A passing fault of a mail system, which says nothing about one address.
+fn blames_system(StatusCode(class, subject, _): &StatusCode) -> bool {
+    (*class, *subject) == (4, 3)
 }
 
 fn blames_address(StatusCode(_, subject, detail): &StatusCode) -> bool {

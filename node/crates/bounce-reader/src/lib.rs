@@ -41,7 +41,12 @@ pub enum Bounce {
 #[must_use]
 pub fn classify(head: &[u8]) -> Bounce {
     let notice = Notice::read(head.get(..limits::HEAD_BYTES).unwrap_or(head));
-    match notice.feedback_type.as_deref() {
+    // A comment may follow the type.
+    match notice
+        .feedback_type
+        .as_deref()
+        .and_then(|text| text.split([' ', '(']).next())
+    {
         Some("abuse") => Bounce::Complaint,
         Some(_) => Bounce::Other,
         // A person may attach a delivery-status part to an ordinary message.

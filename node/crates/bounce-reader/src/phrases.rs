@@ -52,6 +52,9 @@ pub(crate) const BAD_SENDER: &str = "sender address|sender rejected|sender verif
     pipelined mail from|after initial connection|after ehlo|after helo|refused to talk|my name was rejected|\
     sender was rejected|open relay|spamhaus";
 
+/// The reasons in our own DSNs that are not about the address.
+pub(crate) const OWN_FAILURE: &str = "an administrator removed it|its mailbox could not be reached";
+
 /// The server objects to the message or to us.
 pub(crate) const POLICY: &str = "spam|junk|unsolicited|bulk|policy|policies|dmarc|dkim|spf|blocked|block list|blocklist|\
     blacklist|black list|dnsbl|rbl|banned|reputation|virus|malware|infected|content rejected|message content|attachment|\

@@ -51,6 +51,13 @@ fn action_status_and_diagnostic_decide_a_dsn() {
         ("failed", "5.0.0", "550-5.7.26 no", "rejected"),
         ("failed", "5.0.0", "554 this looks\n like spam", "rejected"),
         ("failed", "5.1.1", "550 sender address: user unknown", "rejected"),
+        ("failed", "4.3.0", "451 local error", "rejected"),
+        (
+            "failed",
+            "5.0.0",
+            "an administrator removed it from the queue",
+            "rejected",
+        ),
         ("Delayed", "4.2.2", "452 mailbox full", "delayed"),
         ("delivered", "2.0.0", "250 ok", "delayed"),
     ] {
