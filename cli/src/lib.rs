@@ -8,6 +8,7 @@ pub mod command;
 mod demo;
 mod dns;
 pub mod exit;
+mod input_file;
 pub mod ldif;
 pub mod levels;
 pub mod limits;

@@ -1,7 +1,6 @@
 //! `holdfast mailing-list member`: adds, removes, lists and changes the members of a list.
 
-use std::fs::File;
-use std::io::{Read, stdin, stdout};
+use std::io::stdout;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
@@ -20,8 +19,8 @@ use super::{counted, find, member_file, member_table, report_change};
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::{Global, block_on, note};
 use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
-use crate::limits::{IMPORT_ERRORS_SHOWN_MAX, SHEET_BYTES_MAX};
-use crate::{output, sheet};
+use crate::limits::IMPORT_ERRORS_SHOWN_MAX;
+use crate::{input_file, output, sheet};
 
 /// Add, remove, list and change members
 #[derive(Subcommand)]
@@ -132,18 +131,7 @@ impl Given {
 }
 
 fn read_file(path: &Path, encoding: Option<&'static Encoding>) -> anyhow::Result<Vec<(usize, member_file::Parsed)>> {
-    let source: Box<dyn Read> = match path == Path::new("-") {
-        true => Box::new(stdin()),
-        false => Box::new(File::open(path)?),
-    };
-    let mut bytes = Vec::new();
-    source.take(SHEET_BYTES_MAX + 1).read_to_end(&mut bytes)?;
-    ensure!(
-        bytes.len() as u64 <= SHEET_BYTES_MAX,
-        "it has more than {}; split it",
-        output::bytes(SHEET_BYTES_MAX)
-    );
-    let lines = member_file::parse(&sheet::decode(&bytes, encoding)?)?;
+    let lines = member_file::parse(&input_file::read_text(path, encoding)?)?;
     ensure!(!lines.is_empty(), "it has no address");
     Ok(lines)
 }

@@ -10,9 +10,7 @@ mod generated;
 mod table;
 mod teams;
 
-use std::fs::File;
-use std::io::{Read, stdin};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
@@ -27,9 +25,9 @@ use crate::admin_client::AdminClient;
 use crate::command::date::DateOrder;
 use crate::command::{Global, block_on, domain, level, note};
 use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
-use crate::limits::{IMPORT_ERRORS_SHOWN_MAX, SHEET_BYTES_MAX};
+use crate::limits::IMPORT_ERRORS_SHOWN_MAX;
 use crate::output::{self, Rows};
-use crate::{ldif, sheet};
+use crate::{input_file, ldif, sheet};
 
 /// Create and update accounts and teams from a CSV or TSV file with headings, or from LDIF
 ///
@@ -173,18 +171,7 @@ fn planned_accounts(planned: &[Planned]) -> Vec<AccountRow> {
 }
 
 fn read_table(global: &Global, client: &AdminClient, import: &Import) -> anyhow::Result<Table> {
-    let source: Box<dyn Read> = match import.file == Path::new("-") {
-        true => Box::new(stdin()),
-        false => Box::new(File::open(&import.file)?),
-    };
-    let mut bytes = Vec::new();
-    source.take(SHEET_BYTES_MAX + 1).read_to_end(&mut bytes)?;
-    ensure!(
-        bytes.len() as u64 <= SHEET_BYTES_MAX,
-        "it has more than {}; split it",
-        output::bytes(SHEET_BYTES_MAX)
-    );
-    let text = sheet::decode(&bytes, import.encoding)?;
+    let text = input_file::read_text(&import.file, import.encoding)?;
     if ldif::is_ldif(&text) {
         let domains = global.block_on(domain::fetch_all(client))??.into_iter();
         let domains = Vec::from_iter(domains.filter(|row| row.alias_of.is_none()).map(|row| row.domain));
