@@ -5,7 +5,7 @@ use libfuzzer_sys::fuzz_target;
 use mailman::pipermail::{Page, PostHeader};
 
 fuzz_target!(|input: &[u8]| {
-    _ = mailman::v2::read_config(input);
+    _ = mailman::v2::read_config("lab", input);
     _ = mailman::v2::read_requests(input);
     _ = Page::parse("2005/000001.html", input);
     _ = PostHeader::parse(input);

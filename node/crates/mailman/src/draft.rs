@@ -234,6 +234,8 @@ impl<'a> Draft<'a> {
             && refuses
             && posting.nonmembers != Action::Accept
             && posters().count() <= ANNOUNCERS_MAX;
+        let moderated = self.list.members.iter().filter(|member| member.is_moderated);
+        let moderated = HashSet::from_iter(moderated.map(|member| member.address.to_lowercase()));
         let mut accepted = BTreeSet::new();
         let (who, others) = if is_announcement {
             accepted.extend(posters().map(|member| member.address.clone()));
@@ -276,10 +278,10 @@ impl<'a> Draft<'a> {
             "moderate-new-members",
             posting.are_new_members_moderated && !is_announcement,
         );
-        self.set_patterns(posting, accepted);
+        self.set_patterns(posting, accepted, &moderated);
     }
 
-    fn set_patterns(&mut self, posting: Posting, mut accepted: BTreeSet<String>) {
+    fn set_patterns(&mut self, posting: Posting, mut accepted: BTreeSet<String>, moderated: &HashSet<String>) {
         // Mailman applies its sender patterns to nonmembers only, and accepts first. A ban here would silence these people.
         let staff = ["owners", "moderators"]
             .into_iter()
@@ -290,13 +292,32 @@ impl<'a> Draft<'a> {
             .iter()
             .filter(|sender| sender.1 == Action::Accept)
             .map(|sender| sender.2.as_str());
+        let expressions = allowed.clone().filter(|pattern| pattern.starts_with('^'));
+        let expressions = Vec::from_iter(expressions.map(str::to_owned));
+        let is_accepted = |address: &str| {
+            let address = HashSet::from([address.to_lowercase()]);
+            expressions
+                .iter()
+                .any(|pattern| matches_any(pattern, &address) == Ok(true))
+        };
         let members = self.list.members.iter().map(|member| member.address.as_str());
         let posters: HashSet<_> = members.chain(staff).chain(allowed).map(str::to_lowercase).collect();
         let (mut banned, mut widened) = (BTreeSet::new(), Vec::new());
         for (setting, action, pattern) in posting.senders {
             match (action, matches_any(&pattern, &posters)) {
+                (Action::Accept, Ok(_)) if matches_any(&pattern, moderated) == Ok(true) => {
+                    self.report(setting, &pattern, "check: not accepted: it matches a moderated member");
+                }
                 (Action::Accept, Ok(_)) => _ = accepted.insert(pattern),
                 (Action::Accept, Err(problem)) => self.report(setting, &pattern, problem),
+                // In Mailman 3, the action for one nonmember comes before the patterns.
+                (Action::Hold, _) if setting == "nonmembers" && is_accepted(&pattern) => {
+                    self.report(
+                        setting,
+                        &pattern,
+                        "check: not held: a pattern in accept-from matches it",
+                    );
+                }
                 (Action::Hold, _) if posting.nonmembers == Action::Hold => {}
                 (Action::Hold, _) => self.report(
                     setting,
@@ -306,7 +327,10 @@ impl<'a> Draft<'a> {
                 (_, Err(problem)) => self.report(setting, &pattern, &format!("check: not banned: {problem}")),
                 (_, Ok(true)) => self.report(setting, &pattern, "check: not banned: it matches somebody who may post"),
                 (_, Ok(false)) => {
-                    widened.push(setting);
+                    match !expressions.is_empty() && (pattern.starts_with('^') || is_accepted(&pattern)) {
+                        true => self.report(setting, &pattern, "check: now banned, even if accept-from matches too"),
+                        false => widened.push(setting),
+                    }
                     banned.insert(pattern);
                 }
             }

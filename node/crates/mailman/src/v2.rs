@@ -17,16 +17,15 @@ const MODERATE: u64 = 128;
 /// The `delivery_status` after too many bounces. 0 is enabled, and the others are pauses.
 const BY_BOUNCE: u64 = 4;
 
-/// Translates `lists/NAME/config.pck`.
+/// Translates `lists/NAME/config.pck`. The list's name is that of the directory: `real_name` stays behind when a list is copied.
 ///
 /// # Errors
 /// Fails if the file is damaged or is not the configuration of a list.
-pub fn read_config(pickle: &[u8]) -> Result<List, Error> {
+pub fn read_config(name: &str, pickle: &[u8]) -> Result<List, Error> {
     let config = pickle::read(pickle)?;
-    let text = |name| config[name].as_str().ok_or(Error::Invalid(name));
-    // The file lacks the list's name, but `real_name` may differ from it only in case.
-    let address = Address::new(&format!("{}@{}", text("real_name")?, text("host_name")?));
-    let mut draft = Draft::new(address.map_err(|_| Error::Invalid("real_name or host_name"))?, &config);
+    let host = config["host_name"].as_str().ok_or(Error::Invalid("host_name"))?;
+    let address = Address::new(&format!("{name}@{host}"));
+    let mut draft = Draft::new(address.map_err(|_| Error::Invalid("the name or host_name"))?, &config);
     add_members(&mut draft)?;
     draft.set_addresses("owners", strings(&config["owner"]));
     draft.set_addresses("moderators", strings(&config["moderator"]));
@@ -158,14 +157,12 @@ fn set_footer(draft: &mut Draft<'_>) {
 }
 
 fn set_rewriting(draft: &mut Draft<'_>) {
-    draft.set(
-        "rewrite-from",
-        if draft.is_on("from_is_list") {
-            "always"
-        } else {
-            "needed"
-        },
-    );
+    let rule = match () {
+        () if draft.is_on("from_is_list") => "always",
+        () if draft.is_on("dmarc_moderation_action") && draft.is_on("dmarc_none_moderation_action") => "unaligned",
+        () => "needed",
+    };
+    draft.set("rewrite-from", rule);
     for name in ["from_is_list", "dmarc_moderation_action"] {
         if draft.number(name) > Some(1) {
             draft.report_setting(name, "From is rewritten; posts are not wrapped or refused for DMARC");

@@ -49,7 +49,7 @@ pub(super) fn names(var_dir: &Path, wanted: &[String]) -> anyhow::Result<Vec<Str
 
 pub(super) fn read(var_dir: &Path, name: &str) -> anyhow::Result<OldList> {
     let dir = var_dir.join("lists").join(name);
-    let mut list = read_pickle(&dir.join("config.pck"), mailman::v2::read_config)?;
+    let mut list = read_pickle(&dir.join("config.pck"), |bytes| mailman::v2::read_config(name, bytes))?;
     let requests = dir.join("request.pck");
     if requests.exists() {
         match read_pickle(&requests, mailman::v2::read_requests) {
@@ -72,7 +72,7 @@ pub(super) fn read(var_dir: &Path, name: &str) -> anyhow::Result<OldList> {
     })
 }
 
-fn read_pickle<T>(path: &Path, parse: fn(&[u8]) -> Result<T, mailman::Error>) -> anyhow::Result<T> {
+fn read_pickle<T>(path: &Path, parse: impl Fn(&[u8]) -> Result<T, mailman::Error>) -> anyhow::Result<T> {
     let (mut bytes, context) = (Vec::new(), || format!("read {}", path.display()));
     let mut file = File::open(path)
         .with_context(context)?

@@ -6,7 +6,7 @@ use crate::testing::{Python, config, config_pck};
 fn changed(changes: Vec<(&str, Python)>) -> List {
     let mut items = config("lab", "example.org");
     items.extend(changes);
-    read_config(&Python::dict(items).pickle(1)).unwrap()
+    read_config("lab", &Python::dict(items).pickle(1)).unwrap()
 }
 
 fn is_reported(list: &List, setting: &str, remark: &str) -> bool {
@@ -17,7 +17,8 @@ fn is_reported(list: &List, setting: &str, remark: &str) -> bool {
 
 #[test]
 fn each_protocol_gives_the_same_list() {
-    let [zero, list, two] = [0, 1, 2].map(|protocol| read_config(&config_pck("lab", "example.org", protocol)).unwrap());
+    let [zero, list, two] =
+        [0, 1, 2].map(|protocol| read_config("lab", &config_pck("lab", "example.org", protocol)).unwrap());
     assert_eq!((&zero, &two), (&list, &list));
     assert_eq!(list.address.to_string(), "lab@example.org");
     for (key, value) in [
@@ -75,6 +76,21 @@ fn a_pattern_for_nonmembers_never_bans_a_member() {
     for remark in ["may post", "look-around", "another list", "now banned"] {
         assert!(is_reported(&list, "discard_these_nonmembers", remark), "{remark}");
     }
+}
+
+#[test]
+fn a_pattern_for_nonmembers_never_frees_a_moderated_member() {
+    let accepted = Python::texts(&["^.*@example\\.net$", "bob@example.net", "^.*@partner\\.org$"]);
+    let list = changed(vec![("accept_these_nonmembers", accepted)]);
+    assert_eq!(list.setting("accept-from"), Some("^.*@partner\\.org$"));
+    assert!(is_reported(&list, "accept_these_nonmembers", "check: not accepted"));
+    assert!(is_reported(&list, "ban_list", "check: now banned, even if"));
+}
+
+#[test]
+fn a_copied_list_has_the_name_of_its_directory() {
+    let list = changed(vec![("real_name", Python::text("Staff"))]);
+    assert_eq!(list.address.to_string(), "lab@example.org");
 }
 
 #[test]
