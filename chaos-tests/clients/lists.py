@@ -72,11 +72,23 @@ def post(programs, work):
         assert EVE not in until("trace shows the members", lambda: BOB in (rows := trace()) and CID in rows and rows)
 
 
+def repeat_number_and_message_id(private):
+    """Adds a post with the Message-ID of the first one, and a page with the same number. Returns its line of URLS."""
+    later = lambda text: text.replace(b"2005", b"2011").replace(b"results 0.", b"results 99.").replace(b"post 0.", b"post 99.")
+    mbox, page = private / "physics.mbox/physics.mbox", private / "physics/2011-March/000000.html"
+    mbox.write_bytes(mbox.read_bytes() + later(mbox.read_bytes().split(b"\n\nFrom ")[0]) + b"\n\n")
+    page.parent.mkdir()
+    page.write_bytes(later((private / "physics/2005-March/000000.html").read_bytes()))
+    return "/pipermail/physics/2011-March/000000.html\t99."
+
+
 def mailman2(programs, work, var_dir, urls):
     with Site(programs, work, nodes=1).running() as site:
         site.lists("import", "--mailman2", var_dir)
+        added = repeat_number_and_message_id(pathlib.Path(var_dir, "archives/private"))
+        site.lists("import", "--mailman2", var_dir)
         browser = Browser(site, 1)
-        for line in pathlib.Path(urls).read_text().splitlines():
+        for line in [*pathlib.Path(urls).read_text().splitlines(), added]:
             path, subject = line.split("\t")
             until(f"{path} leads to a page", lambda: browser.open(path) == 200)
             with browser.opener.open(f"https://localhost:{site.port(1, 443)}{path}") as response:

@@ -40,6 +40,7 @@ SETTINGS = {
     "prefix": ["subject-prefix=[lab]"],
     "footer": ["footer=The list of the laboratory"],
     "reply": ["reply-to=list"],
+    "unaligned": ["rewrite-from=unaligned", "footer=The list of the laboratory"],
     "always": ["rewrite-from=always"],
 }
 
@@ -109,7 +110,7 @@ def judge(site, records, case, data):
         return f"WRONG: the list's signatures that pass cover {ours}"
     is_strict, survives = policy in ["quarantine", "reject"], proof == "local" or (proof, setting) == ("signed", "default")
     is_rewritten = email.utils.parseaddr(copy["From"])[1] != f"author@{domain_of(policy, proof)}"
-    if is_rewritten != (setting == "always" or is_strict and not survives):
+    if is_rewritten != (setting == "always" or (is_strict or setting == "unaligned") and not survives):
         return f"WRONG: From is {copy['From']!r}"
     if dmarc == "pass":
         return f"DMARC passes, From is {'rewritten' if is_rewritten else 'kept'}"

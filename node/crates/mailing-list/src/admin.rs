@@ -251,6 +251,7 @@ pub enum PostName {
 pub enum OldPath {
     /// The page `NNNNNN.html`.
     Page(u64),
-    /// An attachment, by its path from `attachments/` on.
-    Attachment(String),
+    /// An attachment, or a page whose number is not unique, by its path below the archive.
+    #[serde(rename = "attachment")]
+    File(String),
 }

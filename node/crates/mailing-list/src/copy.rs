@@ -5,7 +5,7 @@
 //! - From is rewritten if the copy might otherwise be refused under DMARC, or if our signature would vouch for a forgery.
 
 use mail_message::HeaderFilter;
-use mail_model::{ListRole, is_list_field};
+use mail_model::ListRole;
 
 use crate::field::{phrase, text_part, unstructured};
 use crate::{Links, PostHeader, Settings};
@@ -21,6 +21,8 @@ pub struct Authentication {
     pub has_lasting_signature: bool,
     /// Whether this cluster is going to sign the copies for the author's domain.
     pub is_signed_here: bool,
+    /// Whether another list of this cluster has passed the post on.
+    pub is_from_parent_list: bool,
 }
 
 /// What surrounds the body of a post in its copies.
@@ -62,8 +64,7 @@ impl CopyFrame {
         }
         let footer = settings.get("footer");
         let is_changed = !draft.added.is_empty() || !footer.is_empty();
-        let is_from_rewritten =
-            settings.get("rewrite-from") == "always" || draft.needs_new_from(links, known, is_changed);
+        let is_from_rewritten = draft.needs_new_from((links, settings.get("rewrite-from")), known, is_changed);
         if is_from_rewritten {
             draft.rewrite_from(links, ListRole::Post);
         }
@@ -71,7 +72,12 @@ impl CopyFrame {
             "" => (Vec::new(), Vec::new()),
             footer => draft.wrap(footer, boundary),
         };
-        let fields = links.shared_fields(settings, Some(post_id));
+        let post_id = Some(post_id).filter(|_| !draft.header.refuses_archive());
+        let mut fields = links.shared_fields(settings, post_id);
+        if known.is_from_parent_list {
+            draft.keep_fields_of_parent(&mut fields);
+        }
+        let fields = fields.concat();
         Self {
             head: [draft.finish(&fields), inner_head].concat(),
             tail,
@@ -84,7 +90,7 @@ impl CopyFrame {
     #[must_use]
     pub fn for_owners(links: &Links, raw: &[u8], known: Authentication) -> Self {
         let mut draft = Draft::new(raw);
-        let is_from_rewritten = draft.needs_new_from(links, known, false);
+        let is_from_rewritten = draft.needs_new_from((links, "needed"), known, false);
         if is_from_rewritten {
             draft.rewrite_from(links, ListRole::Owner);
         }
@@ -101,11 +107,7 @@ impl CopyFrame {
 impl<'a> Draft<'a> {
     fn new(raw: &'a [u8]) -> Self {
         let header = PostHeader::read(raw);
-        let removed = header
-            .names()
-            .filter(|name| is_list_field(name))
-            .map(str::to_ascii_lowercase)
-            .collect();
+        let removed = header.list_field_names();
         Self {
             raw,
             header,
@@ -126,8 +128,36 @@ impl<'a> Draft<'a> {
         }
     }
 
-    fn needs_new_from(&self, links: &Links, known: Authentication, is_changed: bool) -> bool {
-        let Some(author) = &self.header.author else { return true };
+    /// The first value of a field, with its folds.
+    fn folded_value(&self, name: &str) -> Vec<u8> {
+        let mut fields = Vec::new();
+        HeaderFilter::new(&[name], false).push(self.raw, &mut |kept| fields.extend_from_slice(kept));
+        let mut lines = fields.split_inclusive(|byte| *byte == b'\n');
+        let start = lines
+            .next()
+            .and_then(|line| line.splitn(2, |byte| *byte == b':').nth(1));
+        let folds = lines.take_while(|line| line.starts_with(b" ") || line.starts_with(b"\t"));
+        Vec::from_iter(start.into_iter().chain(folds))
+            .concat()
+            .trim_ascii()
+            .to_vec()
+    }
+
+    /// A sublist keeps the id of its parent (RFC 2919 section 7), and its archive if it has none (RFC 2369 section 4).
+    fn keep_fields_of_parent(&mut self, own_fields: &mut Vec<String>) {
+        if self.header.values("List-Id").next().is_some() {
+            own_fields.retain(|field| !field.starts_with("List-Id:"));
+        }
+        let has_archive = own_fields.iter().any(|field| field.starts_with("List-Archive:"));
+        self.removed
+            .retain(|name| name != "list-id" && (has_archive || name != "list-archive"));
+    }
+
+    /// `rule` is a value of the setting `rewrite-from`.
+    fn needs_new_from(&self, (links, rule): (&Links, &str), known: Authentication, is_changed: bool) -> bool {
+        let Some(author) = self.header.author.as_ref().filter(|_| rule != "always") else {
+            return true;
+        };
         let (domain, ours) = (author.domain().as_str(), links.list.domain().as_str());
         // Under relaxed alignment, the list's signature speaks for its whole organisation. Two labels never name less than that.
         let is_related = domain.rsplit('.').take(2).eq(ours.rsplit('.').take(2));
@@ -135,7 +165,7 @@ impl<'a> Draft<'a> {
             return true;
         }
         let passes = domain == ours || known.is_signed_here || known.has_lasting_signature && !is_changed;
-        !passes && !known.has_lenient_policy
+        !passes && (rule == "unaligned" || !known.has_lenient_policy)
     }
 
     fn rewrite_from(&mut self, links: &Links, role: ListRole) {
@@ -151,17 +181,30 @@ impl<'a> Draft<'a> {
             "From",
             format!("{shown}\r\n <{}>", links.address(role, None).quoted()).as_bytes(),
         );
+        // Every signature covers From, so none of them can pass any more.
+        self.removed.push("dkim-signature".to_owned());
+        let from = self.folded_value("From");
+        if !from.is_empty() {
+            self.replace("X-Original-From", &from);
+        }
         let Some(author) = author else { return };
-        let original = match name.is_empty() {
+        let mut original = match name.is_empty() {
             true => format!("<{}>", author.quoted()),
             false => format!("{}\r\n <{}>", phrase(&name), author.quoted()),
-        };
-        let has_reply_to =
-            self.removed.iter().any(|name| name == "reply-to") || self.header.values("Reply-To").next().is_some();
-        if !has_reply_to {
-            self.replace("Reply-To", original.as_bytes());
         }
-        self.replace("X-Original-From", original.as_bytes());
+        .into_bytes();
+        if self.removed.iter().any(|name| name == "reply-to") {
+            // The list has taken Reply-To, so only a reply to all reaches the author.
+            let others = self.folded_value("Cc");
+            if !others.is_empty() {
+                original.extend([b",\r\n ", &others[..]].concat());
+            }
+            if !self.header.addressees().contains(&author) {
+                self.replace("Cc", &original);
+            }
+        } else if self.header.values("Reply-To").next().is_none() {
+            self.replace("Reply-To", &original);
+        }
     }
 
     /// Makes the post the first part of a multipart, and the footer the second. That works for any charset, encoding and
@@ -214,7 +257,7 @@ mod tests {
 
     const POST: &str = "From: Ann <ann@a.org>\r\nSubject: Hi\r\nContent-Type: text/html\r\n";
 
-    /// `known` has a word for each of proven, lenient, lasting and here that holds.
+    /// `known` has a word for each of proven, lenient, lasting, here and parent that holds.
     fn frame(header: &str, settings: &[(&str, &str)], known: &str) -> CopyFrame {
         let links = Links {
             list: Address::new("news@lists.b.org").unwrap(),
@@ -225,6 +268,7 @@ mod tests {
             has_lenient_policy: known.contains("lenient"),
             has_lasting_signature: known.contains("lasting"),
             is_signed_here: known.contains("here"),
+            is_from_parent_list: known.contains("parent"),
         };
         CopyFrame::for_members(
             (&links, &Settings::of(settings)),
@@ -271,6 +315,48 @@ mod tests {
         );
         assert!(!frame(POST, &[("subject-prefix", "Hi")], "proven lasting").is_from_rewritten);
         assert!(frame(POST, &[("rewrite-from", "always")], "proven lasting").is_from_rewritten);
+        let unaligned = |known| frame(POST, &[("rewrite-from", "unaligned")], known).is_from_rewritten;
+        assert!(unaligned("proven lenient") && !unaligned("proven lenient lasting"));
+    }
+
+    #[test]
+    fn the_author_goes_to_cc_if_the_list_takes_reply_to() {
+        let head = frame(
+            &format!("Cc: b@a.org,\r\n c@a.org\r\n{POST}"),
+            &[("reply-to", "list")],
+            "proven",
+        )
+        .head;
+        let header = PostHeader::read(&head);
+        let addressees = Vec::from_iter(header.addressees().iter().map(Address::to_string));
+        assert_eq!(addressees, ["ann@a.org", "b@a.org", "c@a.org"]);
+        assert_eq!(header.text("Reply-To"), "news@lists.b.org");
+    }
+
+    #[test]
+    fn a_post_with_two_from_fields_leaves_with_one() {
+        let header = PostHeader::read(&frame(&format!("{POST}From: bob@a.org\r\n"), &[], "").head);
+        assert_eq!(header.author, Address::new("news@lists.b.org").ok());
+        assert_eq!(header.text("X-Original-From"), "Ann <ann@a.org>");
+    }
+
+    #[test]
+    fn the_authors_signature_stays_unless_from_is_rewritten() {
+        for (known, expected) in [("proven lasting", 1), ("proven", 0)] {
+            let head = frame(&format!("DKIM-Signature: v=1\r\n{POST}"), &[], known).head;
+            assert_eq!(PostHeader::read(&head).values("DKIM-Signature").count(), expected);
+        }
+    }
+
+    #[test]
+    fn a_sublist_keeps_the_id_of_its_parent_and_its_archive_if_it_has_none() {
+        let post = format!("{POST}List-Id: <all.b.org>\r\nList-Archive: <https://all>\r\n");
+        for (archive, expected) in [("off", "https://all"), ("public", "/news@lists.b.org/archive")] {
+            let header = PostHeader::read(&frame(&post, &[("archive", archive)], "proven lasting parent").head);
+            assert_eq!(Vec::from_iter(header.values("List-Id")), [b"<all.b.org>"]);
+            assert_eq!(header.values("List-Archive").count(), 1);
+            assert!(header.text("List-Archive").contains(expected), "{archive}");
+        }
     }
 
     #[test]

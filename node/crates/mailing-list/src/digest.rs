@@ -61,7 +61,7 @@ impl DigestFrame {
             request = links.address(ListRole::Request, None).quoted(),
             subject = unstructured(&subject),
             date = rfc5322_date(date),
-            fields = links.shared_fields(settings, None),
+            fields = links.shared_fields(settings, None).concat(),
             contents = text_part(contents.trim_end()),
         );
         Self {

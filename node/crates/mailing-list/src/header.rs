@@ -1,7 +1,8 @@
 //! Reads what a list needs from the header of a message.
 
+use cluster_config::sending::tag;
 use mail_message::{Author, EnvelopeAddress, Field, FieldReader, addresses, authors, decode_text};
-use mail_model::Address;
+use mail_model::{Address, is_list_field};
 
 use crate::field::one_line;
 use crate::limits::{HEADER_BYTES_MAX, LINE_BYTES_MAX, SUBJECT_BYTES_MAX};
@@ -135,13 +136,53 @@ impl PostHeader {
         let has_old_mark = ["X-Autoreply", "X-Autorespond"]
             .iter()
             .any(|name| self.values(name).next().is_some());
-        if submitted.starts_with("auto-replied") || precedence == "auto_reply" || has_old_mark {
+        // The keyword may have comments around it.
+        let has_word = |word| submitted.split([' ', '\t', '(', ')', ';']).any(|found| found == word);
+        if has_word("auto-replied") || precedence == "auto_reply" || has_old_mark {
             Automation::Reply
-        } else if submitted.starts_with("auto-") {
-            Automation::Generated
-        } else {
+        } else if submitted.is_empty() || has_word("no") && !submitted.contains("auto-") {
             Automation::None
+        } else {
+            Automation::Generated
         }
+    }
+
+    /// Whether a person seems to have written the message to this address. Other mail gets no reply (RFC 3834 section 2).
+    #[must_use]
+    pub fn is_personal(&self) -> bool {
+        self.automation() == Automation::None
+            && !matches!(&*self.text("Precedence").to_ascii_lowercase(), "bulk" | "junk" | "list")
+            && self.values("List-Id").next().is_none()
+    }
+
+    /// Whether the author asks that the post stay out of archives.
+    #[must_use]
+    pub fn refuses_archive(&self) -> bool {
+        let is_no = |name| self.text(name).eq_ignore_ascii_case("no");
+        is_no("X-Archive") || self.values("X-No-Archive").next().is_some() && !is_no("X-No-Archive")
+    }
+
+    /// Whether a DKIM signature of the author's domain, or of one above or below it, expires before this time.
+    #[must_use]
+    pub fn has_signature_expiring_before(&self, time_s: u64) -> bool {
+        let Some(author) = &self.author else { return false };
+        let author = format!(".{}", author.domain());
+        self.values("DKIM-Signature").any(|value| {
+            let tags = String::from_utf8_lossy(value).to_ascii_lowercase();
+            let signer = format!(".{}", tag(&tags, "d").unwrap_or_default());
+            let expires_s = tag(&tags, "x").and_then(|time| time.parse::<u64>().ok());
+            (signer.ends_with(&author) || author.ends_with(&signer)) && expires_s.is_some_and(|it| it < time_s)
+        })
+    }
+
+    /// The names of the fields that a list does not pass on, in lower case.
+    #[must_use]
+    pub fn list_field_names(&self) -> Vec<String> {
+        let names = self.names().filter(|name| is_list_field(name));
+        let mut names = Vec::from_iter(names.map(str::to_ascii_lowercase));
+        names.sort_unstable();
+        names.dedup();
+        names
     }
 
     /// Whether the message has been through `address` of a list before.
@@ -174,4 +215,49 @@ fn bracketed(text: &str) -> Vec<String> {
         .skip(1)
         .filter_map(|rest| Some(rest.split_once('>')?.0.trim()));
     ids.filter(|id| !id.is_empty()).map(str::to_owned).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn header(fields: &str) -> PostHeader {
+        PostHeader::read(format!("From: ann@mail.a.org\r\n{fields}\r\n\r\n").as_bytes())
+    }
+
+    #[test]
+    fn mail_of_programs_and_lists_is_not_personal() {
+        for (field, automation, is_personal) in [
+            ("Auto-Submitted: No (really)", Automation::None, true),
+            ("Auto-Submitted: (vacation) auto-replied", Automation::Reply, false),
+            ("Auto-Submitted: x-ticket", Automation::Generated, false),
+            (
+                "Auto-Submitted: auto-generated (no reply)",
+                Automation::Generated,
+                false,
+            ),
+            ("Precedence: Bulk", Automation::None, false),
+            ("List-Id: <other.a.org>", Automation::None, false),
+        ] {
+            let header = header(field);
+            assert_eq!(
+                (header.automation(), header.is_personal()),
+                (automation, is_personal),
+                "{field}"
+            );
+        }
+    }
+
+    #[test]
+    fn only_the_expiry_of_the_authors_signature_counts() {
+        for (tags, expected) in [
+            ("d=A.org; x=99", true),
+            ("d=a.org; x=100", false),
+            ("d=a.org", false),
+            ("d=il.a.org; x=9", false),
+        ] {
+            let header = header(&format!("DKIM-Signature: v=1; {tags}"));
+            assert_eq!(header.has_signature_expiring_before(100), expected, "{tags}");
+        }
+    }
 }

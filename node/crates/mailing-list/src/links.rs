@@ -37,9 +37,9 @@ impl Links {
             .map(|origin| format!("{origin}{}", self.path(rest)))
     }
 
-    /// The fields that all copies of a post have. `post_id` is its name in the archive.
+    /// The fields that all copies of a post have, each with its CRLF. `post_id` is its name in the archive.
     #[must_use]
-    pub fn shared_fields(&self, settings: &Settings, post_id: Option<&str>) -> String {
+    pub fn shared_fields(&self, settings: &Settings, post_id: Option<&str>) -> Vec<String> {
         let name = match settings.get("description") {
             "" => String::new(),
             description => phrase(description) + "\r\n ",
@@ -66,7 +66,7 @@ impl Links {
             "Precedence: list".to_owned(),
             format!("X-BeenThere: {}", self.list.quoted()),
         ]);
-        fields.join("\r\n") + "\r\n"
+        fields.into_iter().map(|field| field + "\r\n").collect()
     }
 
     /// The fields of one member's copy. `token` lets that member leave.
@@ -81,7 +81,9 @@ impl Links {
         }
     }
 
-    fn mailto(&self, role: ListRole, token: Option<&str>) -> String {
+    /// One of the list's addresses, as a URL (RFC 6068).
+    #[must_use]
+    pub fn mailto(&self, role: ListRole, token: Option<&str>) -> String {
         format!("mailto:{}", path_segment(&self.address(role, token).quoted()))
     }
 }

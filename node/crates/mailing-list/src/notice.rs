@@ -6,6 +6,7 @@ use mail_model::{Address, InternalDate, ListRole, Mailbox};
 use minicbor::{Decode, Encode};
 
 use crate::field::phrase;
+use crate::links::list_id;
 use crate::{JoinPolicy, Links, Member, Settings};
 
 /// A notice, before it has a recipient.
@@ -32,7 +33,8 @@ impl Notice {
             id,
             body: &self.text,
         };
-        notice.message_from(&phrase(list.local()))
+        let list_id = format!("List-Id: <{}>\r\n", list_id(list));
+        [list_id.into_bytes(), notice.message_from(&phrase(list.local()))].concat()
     }
 }
 
@@ -148,6 +150,17 @@ impl Notices<'_> {
              The address is still a member. You or the member can resume its mail."
         );
         self.notice(format!("{address} is disabled on {list}"), text)
+    }
+
+    /// Tells the postmaster that an owner or a moderator gets no mail.
+    #[must_use]
+    pub fn unreachable_owner(self, owner: &Address, reason: &str) -> Notice {
+        let list = &self.links.list;
+        let text = format!(
+            "{owner} is an owner or a moderator of the mailing list {list}, and mail to that address has failed.\n\n\
+             The reason: {reason}\n\nThis command shows them all: holdfast mailing-list show {list}"
+        );
+        self.notice(format!("An owner of {list} gets no mail"), text)
     }
 
     fn usage(self) -> String {

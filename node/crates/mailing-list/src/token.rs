@@ -21,6 +21,8 @@ pub struct ListSecret(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 32]);
 pub enum Purpose {
     /// The bounce address of a member's copies.
     Bounce,
+    /// The bounce address of an owner's copies of mail to the owners.
+    OwnerBounce,
     /// The bounce address of the probe that was sent at this time.
     Probe(u64),
     /// The link and the address by which a member leaves.
@@ -72,6 +74,7 @@ impl ListSecret {
     fn signature(&self, purpose: Purpose, member: &MemberKey) -> String {
         let (name, number) = match purpose {
             Purpose::Bounce => ("bounce", 0),
+            Purpose::OwnerBounce => ("owner-bounce", 0),
             Purpose::Probe(number) => ("probe", number),
             Purpose::Unsubscribe => ("unsubscribe", 0),
             Purpose::Confirm(number) => ("confirm", number),

@@ -41,15 +41,15 @@ pub struct ThreadSummary {
 pub enum OldUrl {
     /// The page `NNNNNN.html`, in whichever volume.
     Page(u64),
-    /// An attachment, by its path from `attachments/` on.
-    Attachment(String),
+    /// An attachment, or a page whose number is not unique, by its path below the archive.
+    File(String),
 }
 
 impl OldUrl {
     fn record(&self) -> String {
         match self {
             Self::Page(number) => format!("{OLD_URL_RECORDS}page/{number}"),
-            Self::Attachment(path) => format!("{OLD_URL_RECORDS}file/{}", mailing_list::archive::post_id(path)),
+            Self::File(path) => format!("{OLD_URL_RECORDS}file/{}", mailing_list::archive::post_id(path)),
         }
     }
 }

@@ -15,6 +15,7 @@ pub mod limits;
 mod lists;
 mod members;
 mod moderation;
+mod post_reader;
 mod records;
 mod sign_in;
 #[cfg(feature = "testing")]
@@ -30,5 +31,6 @@ pub use joining::{JoinOutcome, JoinRequest};
 pub use lists::{Health, List, ListStatus, Lists};
 pub use members::AddOutcome;
 pub use moderation::{Decision, HeldPost};
+pub use post_reader::PostReader;
 pub use sign_in::Role;
 pub use worker::ListWorker;

@@ -38,6 +38,8 @@ pub const BACKLOG_WAIT_MAX: Duration = Duration::from_secs(1);
 pub const DEFERRED_MEMBERS_MAX: usize = 10_000;
 /// The interval between those attempts.
 pub const DEFERRED_RETRY_MS: u64 = MINUTE_MS;
+/// An author's signature that expires within this time may not pass when the last copy arrives.
+pub const SIGNATURE_TTL_MIN_MS: u64 = 15 * MINUTE_MS;
 /// Posts that one entry adds to the archive's index.
 pub const POSTS_PER_ENTRY: usize = 200;
 /// Bytes of a post that the index reads.
@@ -55,6 +57,8 @@ pub const DELAYED_AFTER_MS: u64 = 5 * MINUTE_MS;
 pub const HELD_POSTS_MAX: usize = 2_000;
 /// A held post is dropped after this time.
 pub const HELD_POST_TTL_MS: u64 = 30 * DAY_MS;
+/// How long a list knows the Message-ID of a post that is not in its archive.
+pub const MESSAGE_ID_TTL_MS: u64 = 30 * DAY_MS;
 /// The moderators get at most one mail in this time.
 pub const MODERATOR_NOTICE_INTERVAL_MS: u64 = 15 * MINUTE_MS;
 /// Requests to join that wait for a moderator.
@@ -83,5 +87,5 @@ mail_model::limits_table!("node: mailing lists":
     DEFERRED_MEMBERS_MAX, DEFERRED_RETRY_MS, POSTS_PER_ENTRY, INDEXED_HEADER_BYTES, DIGEST_POSTS_MAX, DIGEST_BYTES_MAX,
     TEAM_CHECK_INTERVAL_MS, DELAYED_AFTER_MS, HELD_POSTS_MAX, HELD_POST_TTL_MS, MODERATOR_NOTICE_INTERVAL_MS,
     JOIN_REQUESTS_MAX, CONFIRMATION_TTL_MS, NOTICES_PER_ADDRESS_MAX, CONFIRMATIONS_PER_DAY_MAX, SIGN_IN_LINK_TTL_MS,
-    COOKIE_TTL_MS,
+    COOKIE_TTL_MS, SIGNATURE_TTL_MIN_MS, MESSAGE_ID_TTL_MS,
 );

@@ -81,7 +81,7 @@ pub(crate) struct Pending {
     pub(crate) member: Member,
 }
 
-/// Counts the notices of one time window.
+/// Counts the notices, or the posts with one Message-ID, of one time window.
 #[derive(Encode, Decode)]
 pub(crate) struct Mailed {
     #[n(0)]

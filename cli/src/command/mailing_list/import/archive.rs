@@ -2,7 +2,7 @@
 //!
 //! The files are read twice: first for the ids of the posts, then for those posts that no import has brought yet.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, HashMap};
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
@@ -23,7 +23,7 @@ use tempfile::NamedTempFile;
 use tokio::task::spawn_blocking;
 
 use super::apply::Target;
-use super::plan::post_time_s;
+use super::plan::{DroppedRow, post_time_s};
 use super::report::ListReport;
 use crate::command::transfer::endpoint::RemoteEndpoint;
 use crate::limits::PROGRESS_REDRAW_INTERVAL;
@@ -99,13 +99,17 @@ async fn scan(files: &mut FileSource, report: &mut ListReport) -> anyhow::Result
     ensure!(count == 1, "it has {count} folders; name one mbox file, or one Maildir");
     catalog.problems.into_iter().for_each(&mut record);
     files.open(0, Selection::From(Uid::MIN)).await?;
-    let mut posts = Posts::default();
+    let (mut posts, mut first_header_ids) = (Posts::default(), HashMap::new());
     loop {
         match files.next().await? {
             Item::Message(message) => {
                 let bytes = &message.bytes;
                 let message_id = PostHeader::read(bytes).message_id();
-                let id = message_id.map_or_else(|| post_id_without_message_id(bytes), |id| post_id(&id));
+                let header_id = post_id_without_message_id(bytes);
+                // As in the archive's index, another post with the same Message-ID is named after its header.
+                let is_first =
+                    |id: &String| *first_header_ids.entry(id.clone()).or_insert_with(|| header_id.clone()) == header_id;
+                let id = message_id.map(|id| post_id(&id)).filter(is_first).unwrap_or(header_id);
                 posts.uids.push(message.entry.uid);
                 posts.ids.push(id);
                 posts.headers.push(pipermail::PostHeader::parse(bytes));
@@ -154,12 +158,27 @@ async fn import_old_urls(
             links.unmatched.len()
         ));
     }
-    let pages = links
-        .pages
-        .into_iter()
-        .map(|page| (OldPath::Page(page.number.into()), page.post));
+    let shown = BTreeSet::from_iter(links.pages.iter().map(|page| &ids[page.post]));
+    let without_page = ids.iter().filter(|id| !shown.contains(id)).count();
+    if without_page > 0 {
+        let row = DroppedRow {
+            setting: "the absence of pages".to_owned(),
+            value: without_page.to_string(),
+            remark: "check: these posts of the mbox have no page in pipermail, perhaps on purpose, and get one here"
+                .to_owned(),
+            needs_check: true,
+        };
+        report.dropped.insert(0, row);
+    }
+    let same_numbers = links.pages.chunk_by(|one, other| one.number == other.number);
+    let pages = same_numbers.flat_map(|pages| {
+        pages.iter().map(|page| match pages.len() {
+            1 => (OldPath::Page(page.number.into()), page.post),
+            _ => (OldPath::File(page.path.clone()), page.post),
+        })
+    });
     let attachments = links.attachments.into_iter();
-    let all = pages.chain(attachments.map(|(path, post)| (OldPath::Attachment(path), post)));
+    let all = pages.chain(attachments.map(|(path, post)| (OldPath::File(path), post)));
     let urls = Vec::from_iter(all.map(|(path, post)| (path, ids[post].clone())));
     if !target.run.is_dry_run {
         for batch in urls.chunks(OLD_URLS_PER_CALL) {

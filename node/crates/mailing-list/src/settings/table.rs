@@ -198,9 +198,9 @@ pub const SETTINGS: &[Setting] = &[
     Setting {
         key: "rewrite-from",
         title: "Rewrite From",
-        kind: Choice(&["needed", "always"]),
+        kind: Choice(&["needed", "unaligned", "always"]),
         default: "needed",
-        help: "needed: only if the copy would otherwise be refused under the DMARC policy of the author's domain.",
+        help: "needed: only if the DMARC policy of the author's domain would refuse the copy. unaligned: whenever the copy would not pass DMARC.",
     },
     Setting {
         key: "digest",

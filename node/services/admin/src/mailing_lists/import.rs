@@ -54,7 +54,7 @@ pub(crate) async fn set_old_urls(node: CallContext, call: SetOldUrls) -> Result<
     let list = find(&node, &call.list).await?;
     let urls = Vec::from_iter(call.old_urls.into_iter().map(|(path, id)| match path {
         OldPath::Page(number) => (OldUrl::Page(number), id),
-        OldPath::Attachment(path) => (OldUrl::Attachment(path), id),
+        OldPath::File(path) => (OldUrl::File(path), id),
     }));
     Box::pin(list.set_old_urls(&urls)).await?;
     Ok(Done {})

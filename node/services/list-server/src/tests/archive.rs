@@ -21,6 +21,7 @@ async fn replies_form_a_thread_and_a_removed_post_leaves_it() {
         "Subject: c\nMessage-ID: <c@x>\nReferences: <a@x> <b@x> <private@x>",
         "Subject: same id\nMessage-ID: <a@x>",
         "Subject: no id",
+        "Subject: not kept\nX-No-Archive: yes",
     ] {
         world.send("user1@demo.test", LIST, fields).await;
     }

@@ -77,3 +77,16 @@ async fn a_member_here_who_does_not_exist_is_disabled() {
     assert_eq!(recipients(&copies), [ANN, "user1@demo.test"]);
     assert!(copies[1].text.contains("nobody@demo.test is disabled"), "{copies:?}");
 }
+
+#[tokio::test]
+async fn the_postmaster_learns_that_mail_to_an_owner_has_bounced() {
+    let world = World::new(&[("owners", ANN)], &[]).await;
+    world
+        .send("user2@demo.test", "news-owner@demo.test", "Subject: Hello")
+        .await;
+    let copy = world.copies().await.remove(0);
+    world.bounce(&copy.sender, "failed", "5.1.1").await;
+    let copies = world.copies().await;
+    assert_eq!(recipients(&copies), ["postmaster@demo.test"]);
+    assert!(copies[0].text.contains("ann@lax.example is an owner"), "{copies:?}");
+}

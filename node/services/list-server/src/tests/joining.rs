@@ -23,7 +23,9 @@ async fn a_reply_confirms_a_request_and_a_vacation_reply_does_not() {
         "news-confirm+{}@demo.test",
         world.copies().await[0].token_after("news-confirm+")
     );
-    world.send(ANN, &confirm, "Auto-Submitted: auto-replied").await;
+    for field in ["Auto-Submitted: auto-replied", "Precedence: bulk"] {
+        world.send(ANN, &confirm, field).await;
+    }
     assert!(world.copies().await.is_empty());
     world.send(ANN, &confirm, "Subject: Re: Confirm").await;
     assert!(world.copies().await[0].text.contains("Welcome to"));
@@ -91,8 +93,9 @@ async fn a_forged_command_does_nothing_and_a_token_needs_no_proof() {
     assert!(world.copies().await.is_empty());
     assert_eq!(world.list().await.member_count, 1);
 
+    let from_apple_mail = "From: x@other.example\nAuto-Submitted: auto-replied\n\n";
     world
-        .offer("203.0.113.9", "x@other.example", &[&leave], "From: x@other.example\n\n")
+        .offer("203.0.113.9", "x@other.example", &[&leave], from_apple_mail)
         .await;
     assert_eq!(recipients(&world.copies().await), [ANN]);
     assert_eq!(world.list().await.member_count, 0);

@@ -45,7 +45,19 @@ async fn from_is_rewritten_for_a_strict_domain_without_a_signature() {
     world.send("bob@strict.example", LIST, "Subject: Hello").await;
     let text = &world.copies().await[0].text;
     assert!(
-        text.contains("From: \"bob via news\"\r\n <news@demo.test>\r\nReply-To: <bob@strict.example>"),
+        text.contains("From: \"bob via news\"\r\n <news@demo.test>\r\nX-Original-From: bob@strict.example\r\nReply-To: <bob@strict.example>"),
+        "{text}"
+    );
+}
+
+#[tokio::test]
+async fn a_long_line_is_encoded_before_the_list_signs() {
+    let world = World::new(&[], &[ANN]).await;
+    let text = format!("From: {ANN}\nTo: {LIST}\n\n{}\n", "long ".repeat(400));
+    world.offer(HONEST_HOST, ANN, &[LIST], &text).await;
+    let text = &world.copies().await[0].text;
+    assert!(
+        text.contains("quoted-printable") && text.lines().all(|line| line.len() <= 998),
         "{text}"
     );
 }
@@ -130,7 +142,7 @@ async fn a_copy_that_comes_back_is_dropped() {
 
 #[tokio::test]
 async fn a_confirmed_message_that_is_sent_again_neither_posts_nor_leaves() {
-    let world = World::new(&[], &[ANN]).await;
+    let world = World::new(&[("archive", "off")], &[ANN]).await;
     world.send(ANN, LIST, "Message-ID: <a@x>").await;
     world.copies().await;
     world.send(ANN, LIST, "Message-ID: <a@x>").await;
@@ -179,7 +191,10 @@ async fn a_digest_has_each_post_once() {
     list.change_member(&address(ANN), |member| member.is_digest = true)
         .await
         .unwrap();
-    for subject in ["Subject: One", "Subject: Two"] {
+    for subject in [
+        "Subject: One\nApproved: secret",
+        "List-Unsubscribe: <https://secret>\nSubject: Two",
+    ] {
         world.send(ANN, LIST, subject).await;
     }
     assert!(world.copies().await.is_empty());
@@ -197,6 +212,7 @@ async fn a_digest_has_each_post_once() {
         "{copies:?}"
     );
     assert_eq!(copies[0].text.matches("message/rfc822").count(), 2);
+    assert!(copies[0].text.contains("Subject: Two\r\n\r\nText ") && !copies[0].text.contains("secret"));
 }
 
 #[tokio::test]

@@ -17,11 +17,17 @@ impl List {
         message: &Message,
         token: &str,
     ) -> Result<Handled, ListError> {
-        let member = match MemberKey::in_token(token) {
-            Some(key) => txn.member(&key).await?,
-            None => None,
+        let Some(key) = MemberKey::in_token(token) else {
+            return Ok(("discarded", "it has no token".to_owned()));
         };
-        let Some(mut member) = member else {
+        let bounce = bounce_reader::classify(&message.head);
+        if let Bounce::Failed { reason } = &bounce
+            && self.secret.accepts(Purpose::OwnerBounce, token)
+        {
+            self.report_owner(txn, &key, reason).await?;
+            return Ok(("bounce", format!("mail to an owner has failed: {reason}")));
+        }
+        let Some(mut member) = txn.member(&key).await? else {
             return Ok(("discarded", "it is the bounce of no member".to_owned()));
         };
         let is_probe = member
@@ -30,8 +36,7 @@ impl List {
         if !is_probe && !self.secret.accepts(Purpose::Bounce, token) {
             return Ok(("discarded", "its token is not valid".to_owned()));
         }
-        let head = &message.head[..message.head.len().min(bounce_reader::limits::HEAD_BYTES)];
-        let effect = match (bounce_reader::classify(head), self.settings.number("bounce-days")) {
+        let effect = match (bounce, self.settings.number("bounce-days")) {
             (Bounce::Failed { reason }, Some(_)) if is_probe => {
                 self.disable(txn, &mut member, &reason).await?;
                 format!("is disabled: {reason}")
@@ -79,15 +84,30 @@ impl List {
                 LoggedOutcome::Refused { code, enhanced, text },
             )
         });
-        let days_max = self
-            .settings
-            .number("bounce-days")
-            .filter(|_| job.audience != Audience::Owners);
+        if job.audience == Audience::Owners {
+            return self.report_owner(txn, &member.key(), reason).await;
+        }
+        let days_max = self.settings.number("bounce-days");
         if let Some((days_max, mut member)) = days_max.zip(txn.member(&member.key()).await?) {
             if member.count_bounce(reason, days_max, txn.now_ms) {
                 self.disable(txn, &mut member, reason).await?;
             }
             txn.put(records::member(&member.key()), &member);
+        }
+        Ok(())
+    }
+
+    /// Tells the postmaster that mail to an owner or a moderator has failed. Nobody else would notice.
+    async fn report_owner(&self, txn: &mut Txn, key: &MemberKey, reason: &str) -> Result<(), ListError> {
+        let mut owners = self
+            .settings
+            .moderators()
+            .into_iter()
+            .filter_map(|owner| owner.address());
+        let owner = owners.find(|owner| MemberKey::of(owner) == *key);
+        if let Some((owner, postmaster)) = owner.zip(self.postmaster().and_then(|mailbox| mailbox.address())) {
+            let notice = self.notices().unreachable_owner(&owner, reason);
+            txn.notify_sparingly(("owner", DAY_MS), &postmaster, notice).await?;
         }
         Ok(())
     }

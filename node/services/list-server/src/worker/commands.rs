@@ -3,7 +3,7 @@
 //! Invariant: a reply goes only to an address that is proven, or that a valid token names. Automatic mail gets none.
 
 use mail_model::{Address, ListRole, Mailbox};
-use mailing_list::{Automation, MemberKey};
+use mailing_list::MemberKey;
 
 use super::incoming::Handled;
 use crate::lists::Arrival;
@@ -22,10 +22,9 @@ impl List {
         role: ListRole,
         token: Option<String>,
     ) -> Result<Handled, ListError> {
-        let automation = arrival.header.automation();
-        // A mail client may mark its mail to the address in `List-Unsubscribe` as generated.
-        let is_unsubscribe = role == ListRole::Leave && token.is_some() && automation == Automation::Generated;
-        if (arrival.has_null_sender || automation != Automation::None) && !is_unsubscribe {
+        // Apple Mail marks its mail to the address in `List-Unsubscribe` as an automatic reply. No other reply can go there.
+        let is_unsubscribe = role == ListRole::Leave && token.is_some();
+        if (arrival.has_null_sender || !arrival.header.is_personal()) && !is_unsubscribe {
             return Ok(("discarded", "it is a bounce or automatic mail".to_owned()));
         }
         if arrival.facts.parent_list.is_some() {

@@ -57,7 +57,10 @@ impl List {
             writer.push(frame.head.as_bytes()).await?;
             for details in &messages {
                 writer.push(frame.separator.as_bytes()).await?;
-                writer.copy(self.account.read(details, 0..u64::MAX)).await?;
+                let mut post = self.post_reader(details).await?;
+                while let Some(bytes) = post.next().await? {
+                    writer.push(&bytes).await?;
+                }
             }
             writer.push(frame.tail.as_bytes()).await?;
             let mut job = writer.finish(&mut txn, Audience::Digests, delivery).await?;

@@ -209,22 +209,23 @@ impl List {
     pub(super) fn moderators_or_postmaster(&self) -> Vec<Mailbox> {
         let mut mailboxes = self.settings.moderators();
         if mailboxes.is_empty() {
-            mailboxes.extend(Mailbox::parse(&format!("postmaster@{}", self.address().domain())));
+            mailboxes.extend(self.postmaster());
         }
         mailboxes
     }
 
+    pub(super) fn postmaster(&self) -> Option<Mailbox> {
+        Mailbox::parse(&format!("postmaster@{}", self.address().domain()))
+    }
+
     /// The bounce address of a member's copy, and its own fields.
     fn envelope_of(&self, job: &Job, member: &Member) -> (Address, String) {
-        if job.audience == Audience::Owners {
-            return (self.links.address(ListRole::Bounces, None), String::new());
-        }
-        let [bounce, unsubscribe] =
-            [Purpose::Bounce, Purpose::Unsubscribe].map(|purpose| self.secret.token(purpose, &member.key()));
-        (
-            self.links.address(ListRole::Bounces, Some(&bounce)),
-            self.links.member_fields(&unsubscribe),
-        )
+        let token = |purpose| self.secret.token(purpose, &member.key());
+        let (purpose, fields) = match job.audience {
+            Audience::Owners => (Purpose::OwnerBounce, String::new()),
+            _ => (Purpose::Bounce, self.links.member_fields(&token(Purpose::Unsubscribe))),
+        };
+        (self.links.address(ListRole::Bounces, Some(&token(purpose))), fields)
     }
 
     async fn sign_batch(&self, job: &Job, details: &Details, batch: Batch) -> Result<ListCopies, ListError> {

@@ -21,6 +21,8 @@ struct NewPost {
     post: Post,
     /// The ids of its ancestors, the nearest first.
     ancestors: Vec<String>,
+    /// Its name by From, Date and Subject.
+    header_id: String,
     root: [u8; 32],
 }
 
@@ -77,9 +79,8 @@ impl List {
             head => head?,
         };
         let header = PostHeader::read(&head);
-        let id = header
-            .message_id()
-            .map_or_else(|| post_id_without_message_id(&head), |id| post_id(&id));
+        let header_id = post_id_without_message_id(&head);
+        let id = header.message_id().map_or_else(|| header_id.clone(), |id| post_id(&id));
         let mut ancestors = header.ancestors();
         // The nearest ones, and the one that began the thread.
         ancestors.drain((ANCESTORS_MAX - 1).min(ancestors.len().saturating_sub(1))..ancestors.len().saturating_sub(1));
@@ -95,6 +96,7 @@ impl List {
                 author: header.author,
             },
             ancestors: ancestors.iter().map(|id| post_id(id)).collect(),
+            header_id,
             root: details.body.facts.root,
         })
     }
@@ -103,10 +105,11 @@ impl List {
         let NewPost {
             mut post,
             ancestors,
+            header_id,
             root,
         } = new;
-        // Another post may have the same Message-ID. The later one is then named after its content.
-        for id in [post.id.clone(), post_id(&format!("{root:02x?}"))] {
+        // Another post may have the same Message-ID. The later one is then named after its header, or else its content.
+        for id in [post.id.clone(), header_id, post_id(&format!("{root:02x?}"))] {
             let Some(mut known) = txn.get::<Post>(&post_record(&id)).await? else {
                 (post.thread, post.id) = (id.clone(), id);
                 for ancestor in &ancestors {

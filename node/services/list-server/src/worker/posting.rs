@@ -4,7 +4,7 @@
 //! queue.
 
 use dkim::Signing;
-use mail_message::HeaderFilter;
+use mail_message::{HeaderFilter, MessageRewriter};
 use mail_model::{Address, InternalDate, ListFacts, ListRole};
 use mailing_list::archive::{post_id, post_id_without_message_id};
 use mailing_list::digest::DigestItem;
@@ -14,9 +14,10 @@ use mailstore::command::ListMessage;
 use mailstore::front::{BodyReader, BodyWriter};
 use mailstore::limits::PATH_BYTES_MAX;
 use mailstore::record::{ListFolder, ObjectValue, TaskQueue};
+use node_base::clock::now_ms;
 
 use super::incoming::{Handled, Message};
-use crate::limits::HELD_POSTS_MAX;
+use crate::limits::{HELD_POSTS_MAX, MESSAGE_ID_TTL_MS, SIGNATURE_TTL_MIN_MS};
 use crate::lists::Arrival;
 use crate::records::{Audience, DAY_MS, Held, Job, encode};
 use crate::txn::Txn;
@@ -41,11 +42,18 @@ impl OutgoingWriter {
         Ok(self.body.push(bytes).await?)
     }
 
-    pub(super) async fn copy(&mut self, mut reader: BodyReader) -> Result<(), ListError> {
-        while let Some(bytes) = reader.next().await? {
-            self.push(&bytes).await?;
+    /// Writes a post between `head` and `tail`. Its long lines are encoded, since the next server would break our signature by folding them.
+    async fn push_post(&mut self, head: &[u8], mut post: BodyReader, tail: &[u8]) -> Result<(), ListError> {
+        let (mut rewriter, mut out) = (MessageRewriter::for_short_lines(), Vec::new());
+        rewriter.push(head, &mut out);
+        while let Some(bytes) = post.next().await? {
+            rewriter.push(&bytes, &mut out);
+            self.push(&std::mem::take(&mut out)).await?;
         }
-        Ok(())
+        rewriter.push(tail, &mut out);
+        let finished = rewriter.finish(&mut out);
+        finished.map_err(|error| ListError::Refused(error.to_string()))?;
+        self.push(&out).await
     }
 
     /// Makes the message the new body of `txn`, and returns its job.
@@ -102,9 +110,10 @@ impl List {
     pub(super) async fn handle_post(&self, txn: &mut Txn, message: &Message) -> Result<Handled, ListError> {
         let (arrival, subject) = (&message.arrival, message.arrival.header.subject());
         let (treatment, reason) = match self.verdict(arrival).await? {
-            Verdict::Accept if self.is_repeat(arrival).await? => {
-                (Treatment::Hold, "the archive has a post with its Message-ID".to_owned())
-            }
+            Verdict::Accept if self.is_repeat(txn, arrival).await? => (
+                Treatment::Hold,
+                "a post with its Message-ID has been sent before".to_owned(),
+            ),
             Verdict::Accept => {
                 return self
                     .accept_or_hold(txn, message, Audience::All, "the author may post")
@@ -117,7 +126,7 @@ impl List {
             Treatment::Reject => self.notices().rejected(&subject, &reason),
             Treatment::Discard => return Ok(("discarded", reason)),
         };
-        let is_person = !arrival.is_junk && arrival.header.automation() == Automation::None;
+        let is_person = !arrival.is_junk && arrival.header.is_personal();
         if let Some(author) = arrival
             .proven
             .as_ref()
@@ -131,16 +140,13 @@ impl List {
         }
     }
 
-    /// Whether somebody may have sent a signed post again.
-    async fn is_repeat(&self, arrival: &Arrival) -> Result<bool, ListError> {
-        let id = arrival
-            .header
-            .message_id()
-            .filter(|_| arrival.facts.submitter.is_none());
-        Ok(!self
-            .posts(&Vec::from_iter(id.as_deref().map(post_id)))
-            .await?
-            .is_empty())
+    /// Whether somebody may have sent a signed post again. Remembers its Message-ID for a while, since it may not be archived.
+    async fn is_repeat(&self, txn: &mut Txn, arrival: &Arrival) -> Result<bool, ListError> {
+        let Some(id) = arrival.header.message_id().as_deref().map(post_id) else {
+            return Ok(false);
+        };
+        let is_recent = !txn.count(&format!("message-id/{id}"), 1, MESSAGE_ID_TTL_MS).await?;
+        Ok(arrival.facts.submitter.is_none() && (is_recent || !self.posts(&[id]).await?.is_empty()))
     }
 
     pub(super) async fn handle_mail_to_owners(&self, txn: &mut Txn, message: &Message) -> Result<Handled, ListError> {
@@ -220,19 +226,16 @@ impl List {
             let boundary = format!("list{:032x}", rand::random::<u128>());
             CopyFrame::for_members((&self.links, &self.settings), raw, known, (&id, &boundary))
         };
-        let mut writer = OutgoingWriter::new(self);
-        writer.push(&own_trace(&message.trace)).await?;
-        writer.push(&frame.head).await?;
+        let mut head = [own_trace(&message.trace), frame.head.clone()].concat();
         if header_len as u64 == arrival.bytes {
-            writer.push(b"\r\n").await?;
+            head.extend(b"\r\n");
         }
-        writer
-            .copy(
-                self.account
-                    .read(details, (details.cold.prefix.len() + header_len) as u64..u64::MAX),
-            )
-            .await?;
-        writer.push(&frame.tail).await?;
+        let body_start = (details.cold.prefix.len() + header_len) as u64;
+        let (mut writer, body) = (
+            OutgoingWriter::new(self),
+            self.account.read(details, body_start..u64::MAX),
+        );
+        writer.push_post(&head, body, &frame.tail).await?;
         let has_digests = self.settings.digest() != DigestInterval::Off;
         let own_audience = if audience == Audience::All && has_digests {
             Audience::SinglePosts
@@ -261,7 +264,7 @@ impl List {
 
     /// Adds an accepted post to the archive and the next digest.
     fn keep(&self, txn: &mut Txn, message: &Message) {
-        if self.settings.archive() != ArchiveAccess::Off {
+        if self.settings.archive() != ArchiveAccess::Off && !message.arrival.header.refuses_archive() {
             file(txn, message, ListFolder::Archive, None);
         }
         if self.settings.digest() != DigestInterval::Off {
@@ -286,10 +289,17 @@ impl List {
 
     async fn authentication(&self, message: &Message) -> Result<Authentication, ListError> {
         let (facts, proven) = (&message.arrival.facts, &message.arrival.proven);
+        // A post may have been held for days, and nobody knows when a pause ends.
+        let arrival_s = match self.settings.is_on("paused") {
+            true => u64::MAX,
+            false => (now_ms() + SIGNATURE_TTL_MIN_MS) / 1_000,
+        };
         Ok(Authentication {
             is_proven: proven.is_some(),
             has_lenient_policy: facts.has_lenient_policy,
-            has_lasting_signature: facts.has_lasting_signature,
+            has_lasting_signature: facts.has_lasting_signature
+                && !message.arrival.header.has_signature_expiring_before(arrival_s),
+            is_from_parent_list: facts.parent_list.is_some(),
             is_signed_here: match proven.as_ref().filter(|_| facts.submitter.is_some()) {
                 Some(author) => self.context().dkim.signs_for(author.domain().clone()).await?,
                 None => false,
@@ -305,7 +315,10 @@ impl List {
         };
         let original = &message.arrival.facts;
         match frame.is_from_rewritten {
-            true => own,
+            true => ListFacts {
+                confirmed_author: own.parent_list.clone(),
+                ..own
+            },
             false => ListFacts {
                 submitter: original.submitter,
                 confirmed_author: original.confirmed_author.clone(),

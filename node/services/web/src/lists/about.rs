@@ -25,7 +25,9 @@ struct Page<'a> {
     archive: &'static str,
     /// `None` if only owners add members.
     joining: Option<&'static str>,
+    posting_url: String,
     owners_address: String,
+    owners_url: String,
     /// `daily` or `weekly`.
     digest: Option<&'a str>,
     memberships: Vec<Membership>,
@@ -142,6 +144,8 @@ async fn page(visit: &Visit, notice: Option<Notice>, typed: &Fields) -> Result {
             JoinPolicy::Approve => Some("Once you have confirmed your address, a moderator decides on your request."),
             JoinPolicy::Closed => None,
         },
+        posting_url: list.links.mailto(ListRole::Post, None),
+        owners_url: list.links.mailto(ListRole::Owner, None),
         owners_address: list.links.address(ListRole::Owner, None).to_string(),
         digest: (settings.digest() != DigestInterval::Off).then_some(settings.get("digest")),
         memberships,

@@ -2,9 +2,8 @@
 
 use axum::body::Body;
 use futures::stream;
-use list_server::{List, ListError};
+use list_server::{List, ListError, PostReader};
 use mailing_list::archive::Post;
-use mailstore::front::BodyReader;
 use node_base::time_zone::ClusterZone;
 
 use super::failure::Result;
@@ -46,7 +45,7 @@ struct Export {
     zone: ClusterZone,
     /// The posts that are left, newest first.
     ids: Vec<String>,
-    current: Option<(BodyReader, Quoter)>,
+    current: Option<(PostReader, Quoter)>,
 }
 
 impl Export {
@@ -69,9 +68,7 @@ impl Export {
             let (Some(post), Some(details)) = (found.first(), messages.first()) else {
                 continue;
             };
-            // The prefix has the fields that our delivery has added, which are not for members.
-            let start = details.cold.prefix.len() as u64;
-            let reader = self.list.account.read(details, start..start + details.body.facts.size);
+            let reader = Box::pin(self.list.post_reader(details)).await?;
             self.current = Some((reader, Quoter::new()));
             return Ok(Some((separator_line(post, &self.zone).into_bytes(), self)));
         }

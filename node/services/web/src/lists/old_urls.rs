@@ -58,8 +58,8 @@ async fn redirect(State(state): State<ListsState>, visitor: Visitor, uri: Uri, P
     let segments = segments_of(&path);
     let (name, page) = match segments.as_slice() {
         ["pipermail", name, rest @ ..] | ["mailman", "private", name, rest @ ..] => {
-            let list = find_by_name(&state, &visitor, name).await?;
-            if old_url(rest).is_some() && !list.may_read_archive(Role::Stranger) {
+            let list = find_by_name(&state, &visitor, name.strip_suffix(".mbox").unwrap_or(name)).await?;
+            if !old_urls(rest).is_empty() && !list.may_read_archive(Role::Stranger) {
                 let encoded = Vec::from_iter(rest.iter().copied().map(path_segment));
                 return Ok(moved(list.links.path(&format!("/old/{}", encoded.join("/")))));
             }
@@ -106,28 +106,32 @@ async fn find_by_name(state: &ListsState, visitor: &Visitor, name: &str) -> Resu
     state.find(&address).await
 }
 
-fn old_url(segments: &[&str]) -> Option<OldUrl> {
+/// The names under which an import may have stored a post for this path, the most exact first.
+fn old_urls(segments: &[&str]) -> Vec<OldUrl> {
+    let file = OldUrl::File(segments.join("/"));
     match segments {
-        ["attachments", _, ..] => Some(OldUrl::Attachment(segments.join("/"))),
-        [_, page] => page.strip_suffix(".html")?.parse().ok().map(OldUrl::Page),
-        _ => None,
+        ["attachments", _, ..] => vec![file],
+        [_, page] => match page.strip_suffix(".html").and_then(|number| number.parse().ok()) {
+            Some(number) => vec![file, OldUrl::Page(number)],
+            None => Vec::new(),
+        },
+        _ => Vec::new(),
     }
 }
 
 /// The caller has checked the right to read the archive, if `segments` name a post.
 async fn pipermail(list: &List, segments: &[&str]) -> Result {
-    let page = match old_url(segments) {
-        Some(url) => {
-            let id = Box::pin(list.old_url(&url)).await?;
-            format!("/post/{}", path_segment(&id.ok_or_else(|| Failure::not_found("post"))?))
+    let urls = old_urls(segments);
+    if urls.is_empty() {
+        let month = segments.first().copied().and_then(month_page);
+        return Ok(moved(list.links.path(month.as_deref().unwrap_or("/archive"))));
+    }
+    for url in &urls {
+        if let Some(id) = Box::pin(list.old_url(url)).await? {
+            return Ok(moved(list.links.path(&format!("/post/{}", path_segment(&id)))));
         }
-        None => segments
-            .first()
-            .copied()
-            .and_then(month_page)
-            .unwrap_or_else(|| "/archive".to_owned()),
-    };
-    Ok(moved(list.links.path(&page)))
+    }
+    Err(Failure::not_found("post"))
 }
 
 /// The page for a monthly volume, such as `2026-March` or `2026-March.txt.gz`.

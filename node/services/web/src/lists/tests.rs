@@ -97,8 +97,9 @@ async fn site(archive: &str) -> Site {
     Box::pin(list.account.append(mailbox, message)).await.unwrap();
     Box::pin(context.lists.settle()).await;
     let id = post_id("1@far.example");
-    let attachment = OldUrl::Attachment("attachments/1/a.html".to_owned());
-    Box::pin(list.set_old_urls(&[(OldUrl::Page(7), id.clone()), (attachment, id.clone())]))
+    let attachment = OldUrl::File("attachments/1/a.html".to_owned());
+    let same_number = (OldUrl::File("2005-May/000007.html".to_owned()), "OTHER".to_owned());
+    Box::pin(list.set_old_urls(&[(OldUrl::Page(7), id.clone()), same_number, (attachment, id.clone())]))
         .await
         .unwrap();
     let site = cluster_config::SiteConfig {

@@ -87,6 +87,8 @@ async fn old_urls_lead_to_their_pages() {
         ("/pipermail/news/2026-March/000007.html", "/post/ID"),
         ("/cgi-bin/mailman/private/news/attachments/1/a.html", "/post/ID"),
         ("/pipermail/news/2026-March/thread.html", "/archive/2026-03"),
+        ("/pipermail/news/2005-May/000007.html", "/post/OTHER"),
+        ("/pipermail/news.mbox/news.mbox", "/archive"),
         ("/pipermail/news/", "/archive"),
         ("/mailman/listinfo/news", ""),
         ("/mailman3/hyperkitty/list/news@demo.test/message/ID/", "/post/ID"),
