@@ -1,6 +1,7 @@
 """Scenarios in which mail moves in and out, for `tests/suite/migration.rs`. They need root and a network namespace of their own.
 
-migration.py PROGRAMS SCENARIO
+migration.py PROGRAMS imports PEOPLE
+migration.py PROGRAMS migration
 """
 
 import collections
@@ -69,11 +70,11 @@ def total(report, count):
     return sum(folder[count] for account in report["accounts"] for folder in account["folders"])
 
 
-def imports(demo, work):
+def imports(demo, work, people):
     with demo.running():
         for sample in sorted(SAMPLES.glob("*/expected.json")):
             i11_sample_is_served_as_its_old_server_did(demo, work, sample)
-        i09_two_stores_of_500_people_are_merged(demo, work)
+        i09_two_stores_are_merged(demo, work, int(people))
         with OldServer(work / "old", PASSWORDS).running() as old:
             copies_of_import_mail_are_not_doubled(demo, old)
         tool(demo, "check")
@@ -117,17 +118,17 @@ def write_store(directory, folders):
                 file.write(b"From zoe Thu Jun  4 12:00:00 2009\n" + numbers.encode() + text.replace(b"\r\n", b"\n") + b"\n")
 
 
-def i09_two_stores_of_500_people_are_merged(demo, work):
+def i09_two_stores_are_merged(demo, work, people):
     """The cluster went on from a backup that is ten days old. The second store has the days between, under the same UIDs."""
     old, unwanted, filed, between = (message(subject) for subject in ("old", "unwanted", "filed", "between"))
     drafts = [message("draft", text, message_id="draft") for text in ("first version", "second version")]
-    users = [f"p{number}@demo.test" for number in range(500)]
+    users = [f"p{number}@demo.test" for number in range(people)]
     add_accounts(demo, "address,password", [f"{users[0]},secret of p0", *(f"{user}," for user in users[1:])])
     for user in users:
         write_store(work / "backup" / user, {"INBOX": [old, unwanted, filed], "Drafts": drafts[1:]})
         second = {"INBOX": [old, unwanted, filed, between], "postponed-messages": drafts, "Grant report 2009": [message("grant")]}
         write_store(work / "second" / user, second)
-    assert total(tool(demo, "import", "p*@demo.test", work / "backup" / "{address}", "--jobs", "16"), "added") == 4 * 500
+    assert total(tool(demo, "import", "p*@demo.test", work / "backup" / "{address}", "--jobs", "16"), "added") == 4 * people
     with log_in(demo.port(1, 143), users[0], "secret of p0") as server:
         ok(server.append("INBOX", None, None, message("since")))
         ok(server.select("INBOX"))
@@ -137,7 +138,7 @@ def i09_two_stores_of_500_people_are_merged(demo, work):
 
         merge = ["mailbox", "merge", "p*@demo.test", "--from", work / "second" / "{address}", "--map", "postponed-messages=Drafts"]
         first, second = (tool(demo, *merge, "--jobs", "16") for _ in range(2))
-        assert [total(first, "added"), total(first, "moved"), total(first, "deleted"), total(second, "added")] == [3 * 500, 1, 1, 0]
+        assert [total(first, "added"), total(first, "moved"), total(first, "deleted"), total(second, "added")] == [3 * people, 1, 1, 0]
         folders = [subjects_in(server, name) for name in ("INBOX", "Archive", "Drafts", "Grant report 2009")]
         assert folders == [["old", "since", "between"], ["filed"], ["draft", "draft"], ["grant"]], folders
         assert {body for _, body in messages_in(server, "Drafts")} == set(drafts)
@@ -302,4 +303,5 @@ if __name__ == "__main__":
     with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
         os.chmod(directory, 0o755)
         work = pathlib.Path(directory)
-        {"imports": imports, "migration": migration}[sys.argv[2]](Demo(pathlib.Path(sys.argv[1]), work / "demo", 20_000), work)
+        scenario = {"imports": imports, "migration": migration}[sys.argv[2]]
+        scenario(Demo(pathlib.Path(sys.argv[1]), work / "demo", 20_000), work, *sys.argv[3:])

@@ -4,7 +4,12 @@ use chaos_tests::process::run_python_scenario;
 
 #[test]
 fn i09_i11_old_mailboxes_are_imported_and_merged() {
-    run_python_scenario("migration.py", &["imports"]);
+    run_python_scenario("migration.py", &["imports", "20"]);
+}
+
+#[test]
+fn i09_mailboxes_of_500_people_are_merged() {
+    run_python_scenario("migration.py", &["imports", "500"]);
 }
 
 #[test]
