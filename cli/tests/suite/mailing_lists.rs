@@ -32,6 +32,7 @@ fn members_are_added_in_batches_and_bad_lines_are_named() {
     let expected = format!("lab@a.org: {MEMBERS_PER_CALL} members added, 2 refused\n");
     assert_eq!((status, stdout), (3, expected), "{stderr}");
     assert!(stderr.contains("line 1: ") && stderr.contains("is banned"), "{stderr}");
+    assert!(stderr.contains("has no [outbound]"), "{stderr}");
 }
 
 #[test]

@@ -22,6 +22,8 @@ use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
 use crate::limits::IMPORT_ERRORS_SHOWN_MAX;
 use crate::{input_file, output, sheet};
 
+const ADDED: &str = "added";
+
 /// Add, remove, list and change members
 #[derive(Subcommand)]
 #[command(after_help = "Example:\n  holdfast mailing-list member add lab@example.org ann@example.org")]
@@ -143,7 +145,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &Member) -> an
             digest,
             moderated,
             welcome,
-        } => change_many(global, client, given, "added", async |mut members: Vec<NewMember>| {
+        } => change_many(global, client, given, ADDED, async |mut members: Vec<NewMember>| {
             for member in &mut members {
                 member.is_digest |= *digest;
                 member.is_moderated |= *moderated;
@@ -241,6 +243,11 @@ fn change_many(
         errors.extend(refusal(&member.address, *outcome).map(|error| Refused { line: *line, error }));
     }
     note_errors(&errors);
+    let domain = |address: &str| Some(address.rsplit_once('@')?.1.to_lowercase());
+    let is_elsewhere = |(_, member): &(_, NewMember)| domain(&member.address) != domain(&list);
+    if done == ADDED && client.config().outbound.is_none() && entries.iter().any(is_elsewhere) {
+        note("members at other sites get no mail, because the cluster file has no [outbound]");
+    }
     let count = |wanted: MemberOutcome| outcomes.iter().filter(|outcome| **outcome == wanted).count();
     let [changed, existing, paused] = [MemberOutcome::Done, MemberOutcome::Existing, MemberOutcome::Paused].map(count);
     let mut parts = vec![format!("{list}: {} {done}", counted(changed, "member"))];
