@@ -156,6 +156,20 @@ async fn a_confirmed_message_that_is_sent_again_neither_posts_nor_leaves() {
 }
 
 #[tokio::test]
+async fn a_post_that_only_the_archive_knows_is_held_when_it_is_sent_again() {
+    let world = World::new(&[], &["user2@demo.test"]).await;
+    world.send(ANN, LIST, "Message-ID: <a@x>").await;
+    world.copies().await;
+    let list = world.list().await;
+    let held = list.held().await.unwrap();
+    list.moderate(&held[0], &Decision::ApproveAuthor).await.unwrap();
+    assert_eq!(recipients(&world.copies().await), ["user2@demo.test"]);
+    world.send(ANN, LIST, "Message-ID: <a@x>").await;
+    world.copies().await;
+    assert!(matches!(&list.held().await.unwrap()[..], [post] if post.reason.contains("Message-ID")));
+}
+
+#[tokio::test]
 async fn one_message_reaches_the_members_and_the_owners() {
     let world = World::new(&[], &[ANN]).await;
     let to = [LIST, "news+again@demo.test", "news-owner@demo.test"];
