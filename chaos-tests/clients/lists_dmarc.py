@@ -108,15 +108,15 @@ def judge(site, records, case, data):
     copy, fields = email.message_from_bytes(data), {"list-unsubscribe", "list-unsubscribe-post"}
     if len(ours) != 2 or not all(fields <= signed for signed in ours.values()) or not all(name in copy for name in fields):
         return f"WRONG: the list's signatures that pass cover {ours}"
-    is_strict, survives = policy in ["quarantine", "reject"], proof == "local" or (proof, setting) == ("signed", "default")
+    has_record, survives = policy != "norecord", proof == "local" or (proof, setting) == ("signed", "default")
     is_rewritten = email.utils.parseaddr(copy["From"])[1] != f"author@{domain_of(policy, proof)}"
-    if is_rewritten != (setting == "always" or (is_strict or setting == "unaligned") and not survives):
+    if is_rewritten != (setting == "always" or (has_record or setting == "unaligned") and not survives):
         return f"WRONG: From is {copy['From']!r}"
     if dmarc == "pass":
         return f"DMARC passes, From is {'rewritten' if is_rewritten else 'kept'}"
-    if is_strict or is_rewritten or survives and policy == "none":
+    if has_record or is_rewritten or dmarc == "fail":
         return f"WRONG: the result of DMARC is {dmarc}"
-    return f"the author asks for nothing ({policy}), DMARC says {dmarc}, From is kept"
+    return f"the author's domain has no record, DMARC says {dmarc}, From is kept"
 
 
 def add_local_authors(site):

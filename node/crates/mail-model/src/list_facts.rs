@@ -19,7 +19,7 @@ pub struct ListFacts {
     pub confirmed_author: Option<Address>,
     /// The list of this cluster that has passed the message on.
     pub parent_list: Option<Address>,
-    /// Whether the author's domain is known to have no DMARC policy of quarantine or reject.
+    /// Whether the author's domain is known to have no DMARC record.
     pub has_lenient_policy: bool,
     /// Whether an aligned DKIM signature passes, and covers no field that a list adds or removes.
     pub has_lasting_signature: bool,

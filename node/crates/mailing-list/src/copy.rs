@@ -15,7 +15,7 @@ use crate::{Links, PostHeader, Settings};
 pub struct Authentication {
     /// Whether the author's address is proven.
     pub is_proven: bool,
-    /// Whether the domain is known to ask for neither quarantine nor rejection.
+    /// Whether the domain is known to have no DMARC record.
     pub has_lenient_policy: bool,
     /// Whether an aligned signature passes after the list has added its fields.
     pub has_lasting_signature: bool,

@@ -200,7 +200,7 @@ pub const SETTINGS: &[Setting] = &[
         title: "Rewrite From",
         kind: Choice(&["needed", "unaligned", "always"]),
         default: "needed",
-        help: "needed: only if the DMARC policy of the author's domain would refuse the copy. unaligned: whenever the copy would not pass DMARC.",
+        help: "needed: only if the copy would fail DMARC. unaligned: also if the author's domain has no DMARC record, and no signature for it survives.",
     },
     Setting {
         key: "digest",

@@ -32,7 +32,7 @@ pub(super) struct Dmarc {
     pub(super) policy: Policy,
     /// Whether the domain has a record that lets a related domain sign for it.
     pub(super) is_dkim_relaxed: bool,
-    /// Whether the domain is known to ask for neither quarantine nor rejection.
+    /// Whether the domain is known to have no record.
     pub(super) is_lenient: bool,
     /// Whether the domain is confirmed by SPF, or by a signature that covers To and Cc.
     pub(super) confirms_addressees: bool,
@@ -67,8 +67,7 @@ pub(super) async fn check(lookups: Lookups<'_>, author: &Domain, identifiers: &[
                 result,
                 policy: if record.is_test { policy.in_test_mode() } else { policy },
                 is_dkim_relaxed: !record.is_dkim_strict,
-                // A domain that tests a policy wants mailing lists to act on it (appendix A.6).
-                is_lenient: policy == Policy::None,
+                is_lenient: false,
             }
         }
         Ok(None) => Dmarc {

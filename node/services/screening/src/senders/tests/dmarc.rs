@@ -238,13 +238,13 @@ async fn slow_name_servers_are_waited_for() {
 }
 
 #[tokio::test]
-async fn mailing_lists_act_on_a_policy_in_test_mode() {
+async fn mailing_lists_act_on_every_record() {
     for (tags, expected) in [
-        ("p=none; t=y", true),
-        ("p=quarantine; t=y", false),
-        ("p=quarantine; pct=0", false),
+        ("other text", true),
+        ("v=DMARC1; p=none", false),
+        ("v=DMARC1; p=quarantine; t=y", false),
     ] {
-        let zone = format!("{CLIENT_NAME_RECORDS}_dmarc.bank.test TXT v=DMARC1; {tags}");
+        let zone = format!("{CLIENT_NAME_RECORDS}_dmarc.bank.test TXT {tags}");
         let checks = CheckedMessage::with_zone(&zone, "ann@bank.test", MESSAGE).await;
         assert_eq!(checks.identity.list_facts().has_lenient_policy, expected, "{tags}");
     }
