@@ -15,6 +15,8 @@ pub const MEMBER_RECORDS: &str = "member/";
 pub const NOTICE_RECORDS: &str = "notice/";
 /// The names of the records for an imported archive's old URLs begin with this.
 pub const OLD_URL_RECORDS: &str = "old-url/";
+/// The records of what an import has brought.
+pub const IMPORTED_RECORDS: &str = "imported/";
 /// The name of the record with the settings.
 pub const SETTINGS_RECORD: &str = "settings";
 /// After a restore of the cluster, this precedes the name of each task that the former cluster may have carried out.

@@ -44,7 +44,7 @@ pub use due::Due;
 pub use erased::ErasedRow;
 pub use imported::Imported;
 pub use list::{
-    ListFolder, ListSchedule, ListTotals, MEMBER_RECORDS, NOTICE_RECORDS, OLD_URL_RECORDS, RESTORED_RECORDS,
+    IMPORTED_RECORDS, ListFolder, ListSchedule, ListTotals, MEMBER_RECORDS, NOTICE_RECORDS, OLD_URL_RECORDS, RESTORED_RECORDS,
     SETTINGS_RECORD, TaskQueue,
 };
 pub use mailbox::{KeywordsRow, MailboxRow};

@@ -4,7 +4,7 @@
 use super::{RestoreSelection, with_retries};
 use crate::command::ListStep;
 use crate::front::{Account, Freshness, StoreError};
-use crate::record::{MEMBER_RECORDS, OLD_URL_RECORDS, ObjectValue, SETTINGS_RECORD};
+use crate::record::{IMPORTED_RECORDS, MEMBER_RECORDS, OLD_URL_RECORDS, ObjectValue, SETTINGS_RECORD};
 use crate::state::TOP;
 
 /// The name of a record that exists while members are being restored, so that an interrupted restore can be repeated.
@@ -32,7 +32,7 @@ impl Account {
         }
         self.put_records(vec![(UNFINISHED.to_owned(), Some(ObjectValue(Vec::new())))])
             .await?;
-        for prefix in [SETTINGS_RECORD, OLD_URL_RECORDS, MEMBER_RECORDS] {
+        for prefix in [SETTINGS_RECORD, OLD_URL_RECORDS, IMPORTED_RECORDS, MEMBER_RECORDS] {
             let mut after = None;
             loop {
                 let page = backup.scan_list_records(prefix, after.as_deref(), STEP_RECORDS).await?;
