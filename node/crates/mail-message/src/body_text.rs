@@ -87,16 +87,28 @@ impl BodyText {
         self.source.clear();
     }
 
+    /// Whether the charset is unknown, or the text decoded so far was malformed in it.
+    #[must_use]
+    pub fn has_charset_problem(&self) -> bool {
+        self.charset.has_problem()
+    }
+
     /// Flushes the remaining text.
-    pub fn finish(mut self, out: &mut String) {
+    pub fn finish(self, out: &mut String) {
+        self.finish_checked(out);
+    }
+
+    /// Flushes the remaining text. Returns [`Self::has_charset_problem`] for the whole text.
+    pub fn finish_checked(mut self, out: &mut String) -> bool {
         self.transfer.finish(&mut self.decoded);
         self.charset.push(&self.decoded, &mut self.source);
-        self.charset.finish(&mut self.source);
+        let has_problem = self.charset.finish_checked(&mut self.source);
         self.markup.push(&self.source, out);
         match &mut self.markup {
             Markup::Plain => {}
             Markup::Flowed(flowed) => flowed.finish(out),
             Markup::Html(html) => html.finish(out),
         }
+        has_problem
     }
 }

@@ -15,8 +15,13 @@ pub fn decode_charset(charset: &[u8], bytes: &[u8]) -> String {
     match Coding::of(charset) {
         Coding::Incremental(encoding) => encoding.decode_without_bom_handling(bytes).0.into_owned(),
         Coding::LineByLine(decode) => decode(bytes),
-        Coding::Guess => decode_utf8_or_windows_1252(bytes),
+        Coding::Guess | Coding::Unknown => decode_utf8_or_windows_1252(bytes),
     }
+}
+
+/// Whether text with this label is decoded without a guess. ASCII and the empty label count as known.
+pub(crate) fn is_known_charset(label: &[u8]) -> bool {
+    !matches!(Coding::of(label), Coding::Unknown)
 }
 
 fn decode_utf8_or_windows_1252(bytes: &[u8]) -> String {
@@ -33,6 +38,8 @@ enum Coding {
     LineByLine(DecoderFnc),
     /// UTF-8 if valid, otherwise windows-1252.
     Guess,
+    /// Like `Guess`, for a label that has no decoder.
+    Unknown,
 }
 
 impl Coding {
@@ -55,9 +62,9 @@ impl Coding {
         };
         match Encoding::for_label(label) {
             // This decoder would discard every byte, although much of such text is ASCII.
-            Some(encoding) if encoding == REPLACEMENT => Self::Guess,
+            Some(encoding) if encoding == REPLACEMENT => Self::Unknown,
             Some(encoding) => Self::Incremental(encoding),
-            None => charset_decoder(label).map_or(Self::Guess, Self::LineByLine),
+            None => charset_decoder(label).map_or(Self::Unknown, Self::LineByLine),
         }
     }
 }
@@ -66,6 +73,8 @@ impl Coding {
 pub struct CharsetReader {
     coding: StreamDecoder,
     line: Vec<u8>,
+    is_guessing: bool,
+    has_problem: bool,
 }
 
 enum StreamDecoder {
@@ -77,21 +86,31 @@ impl CharsetReader {
     /// A reader of text labelled `charset`, which may be empty.
     #[must_use]
     pub fn new(charset: &[u8]) -> Self {
-        let coding = match Coding::of(charset) {
+        let coding = Coding::of(charset);
+        let has_problem = matches!(coding, Coding::Unknown);
+        let is_guessing = has_problem || matches!(coding, Coding::Guess);
+        let coding = match coding {
             Coding::Incremental(encoding) => StreamDecoder::Known(Box::new(encoding.new_decoder())),
             Coding::LineByLine(decode) => StreamDecoder::Lines(decode),
-            Coding::Guess => StreamDecoder::Lines(decode_utf8_or_windows_1252),
+            Coding::Guess | Coding::Unknown => StreamDecoder::Lines(decode_utf8_or_windows_1252),
         };
         Self {
             coding,
             line: Vec::new(),
+            is_guessing,
+            has_problem,
         }
+    }
+
+    /// Whether the charset is unknown, or the text decoded so far was malformed in it.
+    pub(crate) fn has_problem(&self) -> bool {
+        self.has_problem
     }
 
     /// Decodes `bytes` and appends the completed text to `out`.
     pub fn push(&mut self, bytes: &[u8], out: &mut String) {
         match &mut self.coding {
-            StreamDecoder::Known(decoder) => decode_piece(decoder, bytes, false, out),
+            StreamDecoder::Known(decoder) => self.has_problem |= decode_piece(decoder, bytes, false, out),
             StreamDecoder::Lines(decode) => {
                 for piece in bytes.split_inclusive(|byte| *byte == b'\n') {
                     let mut rest = piece;
@@ -102,7 +121,7 @@ impl CharsetReader {
                         rest = tail;
                         if self.line.len() >= CHARSET_LINE_BYTES_MAX || self.line.last() == Some(&b'\n') {
                             let complete_len = complete_prefix_len(&self.line);
-                            out.push_str(&decode(&self.line[..complete_len]));
+                            self.has_problem |= decode_line(*decode, self.is_guessing, &self.line[..complete_len], out);
                             self.line.drain(..complete_len);
                         }
                     }
@@ -112,11 +131,28 @@ impl CharsetReader {
     }
 
     /// Flushes the remaining text.
-    pub fn finish(mut self, out: &mut String) {
-        match &mut self.coding {
+    pub fn finish(self, out: &mut String) {
+        self.finish_checked(out);
+    }
+
+    /// Flushes the remaining text. Returns [`Self::has_problem`] for the whole text.
+    pub(crate) fn finish_checked(mut self, out: &mut String) -> bool {
+        let is_malformed = match &mut self.coding {
             StreamDecoder::Known(decoder) => decode_piece(decoder, b"", true, out),
-            StreamDecoder::Lines(decode) => out.push_str(&decode(&self.line)),
-        }
+            StreamDecoder::Lines(decode) => decode_line(*decode, self.is_guessing, &self.line, out),
+        };
+        self.has_problem || is_malformed
+    }
+}
+
+/// Appends the text of `line` to `out`. Returns whether it was malformed.
+fn decode_line(decode: DecoderFnc, is_guessing: bool, line: &[u8], out: &mut String) -> bool {
+    let text = decode(line);
+    out.push_str(&text);
+    if is_guessing {
+        text.as_bytes() != line
+    } else {
+        text.contains(char::REPLACEMENT_CHARACTER)
     }
 }
 
@@ -131,11 +167,13 @@ fn complete_prefix_len(line: &[u8]) -> usize {
     }
 }
 
-fn decode_piece(decoder: &mut Decoder, bytes: &[u8], is_last: bool, out: &mut String) {
+/// Appends the text of `bytes` to `out`. Returns whether they were malformed.
+fn decode_piece(decoder: &mut Decoder, bytes: &[u8], is_last: bool, out: &mut String) -> bool {
     let capacity = decoder.max_utf8_buffer_length(bytes.len()).unwrap_or(bytes.len());
     out.reserve(capacity);
     // With that capacity the decoder consumes all of the input.
-    let _ = decoder.decode_to_string(bytes, out, is_last);
+    let (_, _, is_malformed) = decoder.decode_to_string(bytes, out, is_last);
+    is_malformed
 }
 
 #[cfg(test)]

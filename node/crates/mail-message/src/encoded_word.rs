@@ -1,8 +1,8 @@
 //! Unfolding (RFC 5322 2.2.3) and lenient decoding of encoded words (RFC 2047). Words may appear anywhere, even inside quotes.
 //! Adjacent words with the same charset and encoding are joined before decoding, because many senders split a character across
-//! words.
+//! words. [`decode_text_strictly`] decodes only the words that RFC 2047 allows.
 
-use crate::charset::decode_charset;
+use crate::charset::{decode_charset, is_known_charset};
 use crate::limits::ENCODED_WORD_BYTES_MAX;
 use crate::transfer::{TransferEncoding, TransferReader};
 
@@ -51,6 +51,55 @@ pub fn decode_text(value: &[u8]) -> String {
     flush(&mut pending, &mut out);
     out.push_str(&decode_charset(b"", rest));
     out
+}
+
+/// Decodes an unfolded value as RFC 8621 4.1.2.2 demands. An encoded word counts only if whitespace delimits it and its charset
+/// is known. Encoded control characters other than tab are dropped. Nothing is trimmed.
+#[must_use]
+pub fn decode_text_strictly(value: &[u8]) -> String {
+    let is_blank = |byte: &u8| matches!(byte, b' ' | b'\t');
+    let flush_printable = |pending: &mut Option<PendingWord<'_>>, out: &mut String| {
+        let mut text = String::new();
+        flush(pending, &mut text);
+        out.extend(text.chars().filter(|letter| *letter == '\t' || !letter.is_control()));
+    };
+    let mut out = String::with_capacity(value.len());
+    let mut pending: Option<PendingWord<'_>> = None;
+    // The bytes from `plain_start` to `position` follow the last encoded word.
+    let (mut plain_start, mut position) = (0, 0);
+    for token in value.split(is_blank) {
+        if let Some(word) = whole_word(token) {
+            let before = value.get(plain_start..position).unwrap_or_default();
+            if pending.is_none() || !before.iter().all(is_blank) {
+                flush_printable(&mut pending, &mut out);
+                out.push_str(&decode_charset(b"", before));
+            }
+            // Each word of ISO-2022-JP ends with an escape sequence, and two of those in a row are an error.
+            let is_continued = |open: &PendingWord<'_>| {
+                open.charset.eq_ignore_ascii_case(word.charset) && !open.bytes.ends_with(b"\x1b(B")
+            };
+            if !pending.as_ref().is_some_and(is_continued) {
+                flush_printable(&mut pending, &mut out);
+            }
+            let open = pending.get_or_insert(PendingWord {
+                charset: word.charset,
+                bytes: Vec::new(),
+            });
+            word.decode_into(&mut open.bytes);
+            plain_start = position + token.len();
+        }
+        position += token.len() + 1;
+    }
+    flush_printable(&mut pending, &mut out);
+    out.push_str(&decode_charset(b"", value.get(plain_start..).unwrap_or_default()));
+    out
+}
+
+/// Parses `token` if it is exactly one encoded word in a known charset.
+fn whole_word(token: &[u8]) -> Option<EncodedWord<'_>> {
+    let inside = token.strip_prefix(b"=?")?;
+    let (word, len) = word_at(inside)?;
+    (len == inside.len() && !word.text.contains(&b'?') && is_known_charset(word.charset)).then_some(word)
 }
 
 struct PendingWord<'a> {

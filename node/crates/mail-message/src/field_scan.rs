@@ -2,7 +2,7 @@
 //!
 //! Invariants: at most one field is buffered, with name and value within `limits`. A piece never spans a line ending. A line that
 //! is not a field is skipped, along with its continuation lines. Values are unfolded by omitting their line endings (RFC 5322
-//! 2.2.3).
+//! 2.2.3), unless `keeps_folds` is set.
 
 use crate::limits::{FIELD_BYTES_MAX, FIELD_NAME_BYTES_MAX};
 
@@ -29,6 +29,9 @@ pub(crate) struct FieldScan {
     value: Vec<u8>,
     /// Whether the caller wants the current field.
     is_wanted: bool,
+    /// Whether values keep the line endings before their continuation lines.
+    pub(crate) keeps_folds: bool,
+    last_line_had_cr: bool,
 }
 
 impl FieldScan {
@@ -41,6 +44,10 @@ impl FieldScan {
         if self.state == State::LineStart {
             if matches!(first, b' ' | b'\t') {
                 self.state = State::Value;
+                if self.keeps_folds && self.is_wanted && self.value.len() + 2 < FIELD_BYTES_MAX {
+                    self.value.extend(self.last_line_had_cr.then_some(b'\r'));
+                    self.value.push(b'\n');
+                }
             } else {
                 completed_field = self.end();
                 self.state = State::Name;
@@ -69,6 +76,7 @@ impl FieldScan {
 
     /// Ends the current line. `had_cr` is true if the last byte fed was the CR of the line ending.
     pub(crate) fn line_end(&mut self, had_cr: bool) {
+        self.last_line_had_cr = had_cr;
         if had_cr
             && self.state == State::Value
             && self.value.len() < FIELD_BYTES_MAX

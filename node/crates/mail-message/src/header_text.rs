@@ -11,7 +11,7 @@ use crate::limits::VALUE_OVERHEAD;
 pub struct Field {
     /// Name as written.
     pub name: Vec<u8>,
-    /// Unfolded value as written, at most `FIELD_BYTES_MAX` bytes.
+    /// Value as written, at most `FIELD_BYTES_MAX` bytes. It is unfolded, except by [`FieldReader::raw`].
     pub value: Vec<u8>,
 }
 
@@ -74,11 +74,29 @@ impl HeaderLines {
     }
 }
 
+/// The names of the fields to keep.
+#[derive(Debug)]
+enum Names<'a> {
+    All,
+    Fixed(&'a [&'a str]),
+    Requested(&'a [String]),
+}
+
+impl Names<'_> {
+    fn contains(&self, name: &[u8]) -> bool {
+        let is_same = |wanted: &str| name.eq_ignore_ascii_case(wanted.as_bytes());
+        match self {
+            Self::All => true,
+            Self::Fixed(names) => names.iter().any(|wanted| is_same(wanted)),
+            Self::Requested(names) => names.iter().any(|wanted| is_same(wanted)),
+        }
+    }
+}
+
 /// Collects the header fields with the given names from a streamed message.
 #[derive(Debug)]
 pub struct FieldReader<'a> {
-    /// `None` for all fields.
-    names: Option<&'a [&'a str]>,
+    names: Names<'a>,
     lines: HeaderLines,
     fields: Vec<Field>,
     bytes_left: usize,
@@ -90,16 +108,25 @@ impl<'a> FieldReader<'a> {
     #[must_use]
     pub fn new(names: &'a [&'a str], bytes_max: usize) -> Self {
         Self {
-            names: Some(names),
+            names: Names::Fixed(names),
             ..Self::all(bytes_max)
         }
+    }
+
+    /// Creates a reader that leaves values folded (RFC 8621 4.1.2.1), for the fields in `names` or for all fields.
+    #[must_use]
+    pub fn raw(names: Option<&'a [String]>, bytes_max: usize) -> Self {
+        let mut reader = Self::all(bytes_max);
+        reader.names = names.map_or(Names::All, Names::Requested);
+        reader.lines.scan.keeps_folds = true;
+        reader
     }
 
     /// Creates a reader for all fields.
     #[must_use]
     pub fn all(bytes_max: usize) -> Self {
         Self {
-            names: None,
+            names: Names::All,
             lines: HeaderLines::default(),
             fields: Vec::new(),
             bytes_left: bytes_max,
@@ -114,9 +141,7 @@ impl<'a> FieldReader<'a> {
             fields,
             bytes_left: left,
         } = self;
-        let wants = |name: &[u8]| {
-            names.is_none_or(|names| names.iter().any(|wanted| name.eq_ignore_ascii_case(wanted.as_bytes())))
-        };
+        let wants = |name: &[u8]| names.contains(name);
         lines.push(chunk, wants, |field| push_if_fits(fields, left, field));
         lines.is_done()
     }

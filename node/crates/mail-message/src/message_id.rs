@@ -7,7 +7,7 @@ use crate::part::RawText;
 /// Returns the id in a Message-ID field, or the first word if the field has no brackets.
 pub(crate) fn message_id(value: &[u8]) -> Option<RawText> {
     let mut first = None;
-    for_each_id(value, |id| {
+    for_each_id(value, Quotes::Removed, |id| {
         first.get_or_insert_with(|| RawText::from(id));
     });
     first.or_else(|| {
@@ -20,7 +20,7 @@ pub(crate) fn message_id(value: &[u8]) -> Option<RawText> {
 /// The ids in In-Reply-To. Skips the phrases that old clients put there.
 pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
-    for_each_id(value, |id| {
+    for_each_id(value, Quotes::Removed, |id| {
         if ids.list.len() < IN_REPLY_TO_MAX {
             ids.push(id);
         }
@@ -31,8 +31,23 @@ pub(crate) fn in_reply_to(value: &[u8]) -> Vec<RawText> {
 /// The ids in References: the first, which identifies the thread, and the last ones, which give the position in it.
 pub(crate) fn references(value: &[u8]) -> Vec<RawText> {
     let mut ids = Ids::default();
-    for_each_id(value, |id| ids.push(id));
+    for_each_id(value, Quotes::Removed, |id| ids.push(id));
     ids.list
+}
+
+/// All ids in a field, without brackets, whitespace and comments, but otherwise as written (RFC 8621 4.1.2.5).
+#[must_use]
+pub fn message_ids(value: &[u8]) -> Vec<RawText> {
+    let mut ids = Vec::new();
+    for_each_id(value, Quotes::Kept, |id| ids.push(RawText::from(id)));
+    ids
+}
+
+/// What happens to the quoting within an id.
+#[derive(Clone, Copy)]
+enum Quotes {
+    Kept,
+    Removed,
 }
 
 #[derive(Default)]
@@ -54,14 +69,14 @@ impl Ids {
     }
 }
 
-fn for_each_id(value: &[u8], mut on_id: impl FnMut(&[u8])) {
+fn for_each_id(value: &[u8], quotes: Quotes, mut on_id: impl FnMut(&[u8])) {
     let mut rest = value;
     while let Some((byte, after)) = rest.split_first() {
         rest = match byte {
             b'(' => rest.get(comment_len(rest)..).unwrap_or_default(),
             b'"' => after.get(unquote(after).1..).unwrap_or_default(),
             b'<' => {
-                let (id, len) = parse_bracketed_id(after);
+                let (id, len) = parse_bracketed_id(after, quotes);
                 if (1..=MESSAGE_ID_BYTES_MAX).contains(&id.len()) {
                     on_id(&id);
                 }
@@ -72,8 +87,8 @@ fn for_each_id(value: &[u8], mut on_id: impl FnMut(&[u8])) {
     }
 }
 
-/// Parses the id after `<`, removing whitespace, comments and quotes. Also returns the consumed length, including `>`.
-fn parse_bracketed_id(bytes: &[u8]) -> (Vec<u8>, usize) {
+/// Parses the id after `<`, removing whitespace and comments. Also returns the consumed length, including `>`.
+fn parse_bracketed_id(bytes: &[u8], quotes: Quotes) -> (Vec<u8>, usize) {
     let mut id = Vec::new();
     let mut pos = 0;
     while let Some(byte) = bytes.get(pos) {
@@ -85,7 +100,10 @@ fn parse_bracketed_id(bytes: &[u8]) -> (Vec<u8>, usize) {
             b'(' => pos += comment_len(bytes.get(pos..).unwrap_or_default()) - 1,
             b'"' => {
                 let (inside, len) = unquote(bytes.get(pos + 1..).unwrap_or_default());
-                id.extend_from_slice(&inside);
+                id.extend_from_slice(match quotes {
+                    Quotes::Kept => bytes.get(pos..=pos + len).unwrap_or_default(),
+                    Quotes::Removed => &inside,
+                });
                 pos += len;
             }
             _ => id.push(*byte),

@@ -232,7 +232,8 @@ fn is_separator(byte: u8) -> bool {
 }
 
 /// Length of the comment at the start of `bytes` (RFC 5322 3.2.2), through its closing parenthesis or the end of the input.
-pub(crate) fn comment_len(bytes: &[u8]) -> usize {
+#[must_use]
+pub fn comment_len(bytes: &[u8]) -> usize {
     let mut depth = 0_usize;
     let mut escaped = false;
     for (pos, byte) in bytes.iter().enumerate() {

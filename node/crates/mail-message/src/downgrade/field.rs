@@ -130,7 +130,9 @@ fn phrase(raw_name: &[u8]) -> String {
     }
 }
 
-fn quoted(text: &str) -> String {
+/// `text` as a quoted string (RFC 5322 3.2.4).
+#[must_use]
+pub fn quoted(text: &str) -> String {
     format!("\"{}\"", text.replace('\\', "\\\\").replace('"', "\\\""))
 }
 
@@ -173,7 +175,9 @@ fn params(all_params: &[Param]) -> String {
     out
 }
 
-fn encoded_words(text: &str) -> String {
+/// `text` as encoded words (RFC 2047), one on each line.
+#[must_use]
+pub fn encoded_words(text: &str) -> String {
     format!("=?utf-8?q?{}?=", pieces(text, '=', "-").join("?=\r\n =?utf-8?q?"))
 }
 

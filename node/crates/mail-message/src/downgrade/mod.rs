@@ -14,6 +14,7 @@ mod field;
 pub use edits::Edits;
 use field::to_ascii;
 pub(crate) use field::to_ascii_for_sending;
+pub use field::{encoded_words, quoted};
 
 use crate::limits::{EDITS_BYTES_MAX, FIELD_BYTES_MAX, VALUE_OVERHEAD};
 use crate::part::Structure;
