@@ -112,12 +112,12 @@ fn is_media(mime: &MimeFields) -> bool {
         .any(|kind| mime.media_type.eq_ignore_ascii_case(kind.as_bytes()))
 }
 
-/// Whether a member of `attachments` is a file for the user. Images that HTML embeds are not. A named document is one even if it is
-/// marked as inline, as Apple Mail marks PDF files.
+/// Whether a member of `attachments` is a file for the user. Images that HTML embeds are not. A document or a message is one even
+/// if it is marked as inline, because neither body shows it.
 fn is_download(structure: &Structure, part: &Part) -> bool {
     let mime = &part.mime;
     if has_disposition(mime, "inline") {
-        return !is_media(mime) && name(mime).is_some();
+        return !is_media(mime);
     }
     let is_embedded = is_media(mime) && mime.id.is_some() && is_child_of(structure, part, "related");
     has_disposition(mime, "attachment") || !is_embedded

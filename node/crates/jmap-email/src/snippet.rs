@@ -24,7 +24,7 @@ pub fn highlight(text: &str, terms: &[String], bytes_max: Option<usize>) -> Opti
     let line = letters()
         .skip_while(|(offset, ..)| *offset < start)
         .filter_map(|(_, letter, is_marked)| {
-            let is_space = letter.is_whitespace() || letter.is_control();
+            let is_space = letter.is_whitespace();
             let is_repeated = std::mem::replace(&mut is_after_space, is_space) && is_space;
             (!is_repeated).then_some((if is_space { ' ' } else { letter }, is_marked))
         });

@@ -1,6 +1,7 @@
 //! Chooses and applies the transfer encoding of a part (RFC 2045 6).
 //!
-//! Invariant: the result has only CRLF as line end, no NUL, and no line over 998 octets. Only an attached message keeps 8-bit bytes.
+//! Invariant: the result has only CRLF as line end, no NUL, and no line over 998 octets. Only an attached message keeps 8-bit
+//! bytes.
 
 use std::borrow::Cow;
 

@@ -8,6 +8,7 @@
 //! - Line ends become CRLF in body values and attached messages.
 //! - `header:Content-Type` gains the boundary or charset that it lacks.
 //! - A member of `attachments` without a disposition gets `attachment`. Those that the HTML embeds move to the front.
+//! - The reader omits names and other MIME values beyond `MIME_TEXT_BYTES_MAX` of `mail-message`.
 
 mod address;
 mod content;

@@ -101,6 +101,8 @@ impl<'a> PartParser<'a> {
                 _ => "unknown property",
             };
             self.problems.add(format!("bodyValues/{id}/{name}"), reason);
+            // Each path repeats `id`, so reporting all members would take quadratic memory.
+            break;
         }
         let text = object.get("value").and_then(Value::as_str);
         if text.is_none() {
