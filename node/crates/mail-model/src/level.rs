@@ -106,6 +106,10 @@ const LEVELS: &[LevelInfo] = &[
         release: "0.18.0",
         summary: "mailing lists",
     },
+    LevelInfo {
+        release: "0.19.0",
+        summary: "JMAP",
+    },
 ];
 
 impl Level {
@@ -178,6 +182,9 @@ impl Level {
     pub const SIGN_IN: Self = Self(16);
     /// From this level on, an account can be a mailing list. Its group stores members, settings and the state of each post.
     pub const MAILING_LISTS: Self = Self(17);
+
+    /// From this level on, an account can have a change log, uploaded blobs, identities and scheduled submissions.
+    pub const JMAP: Self = Self(18);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

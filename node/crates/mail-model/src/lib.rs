@@ -36,7 +36,9 @@ pub use limits::{
 pub use list_address::{ListAddress, ListRole};
 pub use list_facts::{ListFacts, is_list_field};
 pub use mailbox_name::{InvalidName, MailboxName, SEPARATOR, SpecialUse};
-pub use message::{EmailId, InternalDate, ModSeq, SeqNum, ThreadId, Uid, UidValidity};
+pub use message::{
+    EmailId, InternalDate, MailboxObjectId, ModSeq, SeqNum, SubmissionId, ThreadId, Uid, UidValidity, UploadedBlobId,
+};
 pub use order::{SortCriterion, SortKey, ThreadToken, Threading};
 pub use position::{EntryId, LogPosition};
 pub use quorum::{Votes, is_majority};

@@ -7,6 +7,8 @@ use std::num::NonZeroU32;
 
 use minicbor::{Decode, Encode};
 
+use crate::{AccountId, MailboxId};
+
 macro_rules! nonzero_number {
     ($(#[$doc:meta])* $name:ident) => {
         $(#[$doc])*
@@ -86,6 +88,14 @@ macro_rules! object_id {
         #[cbor(transparent)]
         pub struct $name(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
+        impl $name {
+            /// The inverse of `Display`.
+            #[must_use]
+            pub fn parse(text: &str) -> Option<Self> {
+                parse_hex_id($letter, text).map(Self)
+            }
+        }
+
         /// As an object id of RFC 8474: a letter and 32 hexadecimal digits.
         impl fmt::Display for $name {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -109,6 +119,42 @@ object_id! {
 object_id! {
     /// THREADID: set at arrival and never merged (DESIGN M7).
     ThreadId, "T"
+}
+
+object_id! {
+    /// A file that the owner of an account has uploaded.
+    UploadedBlobId, "U"
+}
+object_id! {
+    /// A message that the owner of an account has asked to send.
+    SubmissionId, "S"
+}
+
+fn parse_hex_id(letter: &str, text: &str) -> Option<[u8; 16]> {
+    let digits = text.strip_prefix(letter)?;
+    let is_canonical = digits.len() == 32 && digits.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'));
+    let number = u128::from_str_radix(digits, 16).ok().filter(|_| is_canonical)?;
+    Some(number.to_be_bytes())
+}
+
+/// MAILBOXID (RFC 8474 4): identifies a mailbox across the cluster for its whole lifetime.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MailboxObjectId(pub AccountId, pub MailboxId);
+
+impl MailboxObjectId {
+    /// The mailbox that `text` names, if it is one of `account`.
+    #[must_use]
+    pub fn parse(account: AccountId, text: &str) -> Option<MailboxId> {
+        let mailbox = MailboxId(u64::from_str_radix(text.split_once('-')?.1, 16).ok()?);
+        (mailbox.0 != 0 && Self(account, mailbox).to_string() == text).then_some(mailbox)
+    }
+}
+
+impl fmt::Display for MailboxObjectId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self(account, mailbox) = self;
+        write!(f, "F{:x}-{:x}", account.0, mailbox.0)
+    }
 }
 
 /// When a message was received, as INTERNALDATE shows it. May be before 1970.

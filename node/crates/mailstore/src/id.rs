@@ -116,3 +116,8 @@ pub fn derive_id(parts: &[&[u8]]) -> [u8; 16] {
     hasher.finalize_xof().fill(&mut id);
     id
 }
+
+/// Like [`derive_id`], for an id that is unique among a few objects.
+pub(crate) fn derive_number(parts: &[&[u8]]) -> u64 {
+    u128::from_be_bytes(derive_id(parts)) as u64
+}

@@ -8,11 +8,11 @@
 use crate::tables::{self, AccountTable};
 use std::ops::Range;
 
-use mail_model::{AccountId, EntryName, LogIndex, MailboxId, ModSeq, Uid};
+use mail_model::{AccountId, EmailId, EntryName, LogIndex, MailboxId, ModSeq, SubmissionId, Uid, UploadedBlobId};
 use replication::KeyRange;
 
 use crate::id::{DeliveryId, DeliveryKey, RememberedId, SenderToken, ThreadKey, UploadId};
-use crate::record::{ObjectKind, OutboundRowId, PendingReplyId, SubQueue};
+use crate::record::{CopyId, ObjectKind, OutboundRowId, PendingReplyId, SubQueue};
 
 /// Builds a key from its table and parts.
 struct Key(Vec<u8>);
@@ -620,6 +620,10 @@ pub(crate) fn objects(account: AccountId, kind: ObjectKind) -> KeyRange {
     Key::object(AccountTable::Object, account, kind).range()
 }
 
+pub(crate) fn object_values(account: AccountId, kind: ObjectKind) -> KeyRange {
+    Key::object(AccountTable::ObjectValue, account, kind).range()
+}
+
 /// The name in the key of an object.
 pub(crate) fn object_name_of(key: &[u8]) -> Option<&str> {
     std::str::from_utf8(key.get(10..)?).ok()
@@ -634,6 +638,64 @@ pub(crate) fn table_of_account(table: AccountTable, account: AccountId) -> KeyRa
     Key::account(table, account).range()
 }
 
+/// The rows of all accounts in one table.
+pub(crate) fn whole_table(table: AccountTable) -> KeyRange {
+    Key::table(table.prefix()).range()
+}
+
+/// The part of `range` after the key `last`.
+pub(crate) fn after(range: KeyRange, last: Option<Vec<u8>>) -> KeyRange {
+    let from = last.map_or(range.from, |last| [last, vec![0]].concat());
+    KeyRange { from, to: range.to }
+}
+
+pub(crate) fn email_copy(account: AccountId, id: CopyId) -> Vec<u8> {
+    let email = Key::account(AccountTable::EmailCopy, account).bytes(&id.email.0);
+    email.number(id.mailbox.0).uid(id.uid.get()).0
+}
+
+pub(crate) fn email_copies(account: AccountId, email: EmailId) -> KeyRange {
+    Key::account(AccountTable::EmailCopy, account).bytes(&email.0).range()
+}
+
+pub(crate) fn email_copy_of(key: &[u8]) -> Option<CopyId> {
+    Some(CopyId {
+        email: EmailId(key.get(9..25)?.try_into().ok()?),
+        mailbox: MailboxId(number_at(key, 25)?),
+        uid: Uid::new(u32::from_be_bytes(key.get(33..37)?.try_into().ok()?))?,
+    })
+}
+
+pub(crate) fn log_entry(account: AccountId, position: u64) -> Vec<u8> {
+    Key::account(AccountTable::ChangeLog, account).number(position).0
+}
+
+pub(crate) fn blob(account: AccountId, blob: UploadedBlobId) -> Vec<u8> {
+    Key::account(AccountTable::Blob, account).bytes(&blob.0).0
+}
+
+pub(crate) fn submission(account: AccountId, id: SubmissionId) -> Vec<u8> {
+    Key::account(AccountTable::Submission, account).bytes(&id.0).0
+}
+
+/// The submissions whose ids begin with `start`.
+pub(crate) fn submissions_starting_with(account: AccountId, start: &[u8]) -> KeyRange {
+    Key::account(AccountTable::Submission, account).bytes(start).range()
+}
+
+pub(crate) fn submission_due(account: AccountId, id: SubmissionId) -> Vec<u8> {
+    Key::account(AccountTable::SubmissionDue, account).bytes(&id.0).0
+}
+
+/// The id in the key of a blob or a submission.
+pub(crate) fn id_of(key: &[u8]) -> Option<[u8; 16]> {
+    after_account(key).try_into().ok()
+}
+
+pub(crate) fn is_in(table: AccountTable, key: &[u8]) -> bool {
+    key.first() == Some(&table.prefix())
+}
+
 pub(crate) fn pending_reply(id: PendingReplyId) -> Vec<u8> {
     Key::table(tables::PENDING_REPLY)
         .number(id.queued_ms)
@@ -643,9 +705,7 @@ pub(crate) fn pending_reply(id: PendingReplyId) -> Vec<u8> {
 
 /// The pending replies after `after`, oldest first.
 pub(crate) fn pending_replies(after: Option<PendingReplyId>) -> KeyRange {
-    let mut range = Key::table(tables::PENDING_REPLY).range();
-    range.from = after.map_or(range.from, |after| [pending_reply(after), vec![0]].concat());
-    range
+    self::after(Key::table(tables::PENDING_REPLY).range(), after.map(pending_reply))
 }
 
 pub(crate) fn entry_values(account: AccountId) -> KeyRange {

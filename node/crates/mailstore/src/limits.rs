@@ -372,6 +372,38 @@ pub const FILTER_ACTIONS_BYTES_PER_COMMAND: usize = 128 << 10;
 /// Groups that are tried for queueing a failed delivery.
 pub const ENQUEUE_GROUPS_MAX: usize = 2;
 
+/// Entries that the change log of an account keeps. A client that has missed more reads everything again.
+pub const CHANGE_LOG_ENTRIES: u64 = 1 << 16;
+/// The most messages of a deleted mailbox that the change log lists. After more, clients read everything again.
+pub const LOGGED_MAILBOX_MESSAGES_MAX: u32 = 1_000;
+/// Operations in one change of objects.
+pub const OPERATIONS_PER_COMMAND: usize = 1_000;
+/// Mailboxes that one operation puts an email into.
+pub const MAILBOXES_PER_EMAIL: usize = 100;
+/// How long an uploaded file is kept.
+pub const BLOB_TTL_MS: u64 = 24 * HOUR_MS;
+/// Uploaded files of an account. Beyond this, the oldest ones are deleted.
+pub const BLOBS_PER_ACCOUNT: usize = 2_000;
+/// Their size, with the same effect. It does not count against the quota.
+pub const BLOB_BYTES_PER_ACCOUNT: u64 = 1 << 30;
+/// Identities whose settings an account stores.
+pub const IDENTITIES_PER_ACCOUNT: usize = 100;
+/// The settings of one identity, with its signatures.
+pub const IDENTITY_BYTES_MAX: usize = 128 << 10;
+/// Submissions that an account has scheduled or recently sent.
+pub const SUBMISSIONS_PER_ACCOUNT: u32 = 5_000;
+/// The size of the messages that an account has scheduled.
+pub const SUBMISSION_HELD_BYTES_MAX: u64 = 1 << 30;
+/// How long a node has to send a submission before another node may try.
+pub const SUBMISSION_LEASE_MS: u64 = 20_000;
+/// How long a finished submission stays in its account's list.
+pub const SUBMISSION_TTL_MS: u64 = 3 * 24 * HOUR_MS;
+/// An equal submission within this time is a retry of the first, and sends nothing.
+pub const SUBMISSION_RETRY_WINDOW_MS: u64 = HOUR_MS;
+
+const _: () = assert!(MESSAGE_BYTES_MAX <= BLOB_BYTES_PER_ACCOUNT && MESSAGE_BYTES_MAX <= SUBMISSION_HELD_BYTES_MAX);
+// A MOVE has two entries for each message.
+const _: () = assert!(2 * MESSAGES_PER_COPY as u64 <= CHANGE_LOG_ENTRIES);
 const _: () = assert!(2 * MAILDROP_RENEW_INTERVAL.as_millis() < MAILDROP_LEASE_MS as u128);
 const _: () = assert!(COMMAND_TIMEOUT.as_secs() < 30);
 const _: () = assert!(PIECE_BYTES + PIECE_OVERHEAD_MAX <= BLOB_BYTES_MAX);
@@ -469,4 +501,7 @@ mail_model::limits_table!("mailstore":
     WEB_SESSIONS_MAX, PENDING_WEB_SESSIONS_MAX, WEB_SESSION_TEXT_BYTES_MAX,
     SCRIPTS_PER_ACCOUNT, SCRIPT_BYTES_PER_ACCOUNT, REMEMBERED_PER_ACCOUNT, FAILURE_NOTE_INTERVAL_MS,
     FILTER_ACTIONS_BYTES_MAX, FILTER_ACTIONS_BYTES_PER_COMMAND,
+    CHANGE_LOG_ENTRIES, LOGGED_MAILBOX_MESSAGES_MAX, OPERATIONS_PER_COMMAND, MAILBOXES_PER_EMAIL, BLOB_TTL_MS,
+    BLOBS_PER_ACCOUNT, BLOB_BYTES_PER_ACCOUNT, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, SUBMISSIONS_PER_ACCOUNT,
+    SUBMISSION_HELD_BYTES_MAX, SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS, SUBMISSION_RETRY_WINDOW_MS,
 );

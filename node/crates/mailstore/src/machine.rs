@@ -10,6 +10,7 @@ use crate::key;
 use crate::query::AnyQuery;
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer};
+use crate::state::logged_step;
 
 /// Applies the log of a mail group. Has no state of its own.
 #[derive(Clone, Copy, Debug, Default)]
@@ -19,19 +20,16 @@ impl StateMachine for MailMachine {
     fn apply(&self, txn: &mut StateTxn<'_>, applied_at: &AppliedAt, payload: &[u8]) -> Result<Vec<u8>, ShelfError> {
         let mut buffer = WriteBuffer::new(txn, *applied_at);
         let outcome = match codec::decode::<AnyCommand>("command", payload) {
-            Ok(command) if command.level() <= applied_at.level => command.apply(&mut buffer),
+            Ok(command) if command.level() <= applied_at.level => {
+                logged_step(&mut buffer, |buffer| command.apply(buffer))
+            }
             // No leader accepts a command above its group's level.
             Ok(_) | Err(_) => Err(Rejection::Malformed.into()),
         };
+        buffer.finish();
         match outcome {
-            Ok(reply) => {
-                buffer.commit();
-                Ok(reply)
-            }
-            Err(Failure::Rejected(rejection)) => {
-                buffer.discard();
-                Ok(rejected(rejection))
-            }
+            Ok(reply) => Ok(reply),
+            Err(Failure::Rejected(rejection)) => Ok(rejected(rejection)),
             Err(Failure::Shelf(error)) => Err(error),
         }
     }

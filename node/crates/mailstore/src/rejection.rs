@@ -175,4 +175,36 @@ pub enum Rejection {
     #[n(110)]
     #[error("the mailing list has changed meanwhile")]
     ListChanged,
+    /// The data is not in the state that the command names. From level 18 on, like the following.
+    #[n(120)]
+    #[error("the data has changed meanwhile")]
+    StateMismatch,
+    /// No email, blob or submission has this id.
+    #[n(121)]
+    #[error("there is no such object")]
+    NoSuchObject,
+    /// The change log is not complete, or does not reach back so far.
+    #[n(122)]
+    #[error("these changes are no longer known")]
+    ChangesUnknown,
+    /// An email has to be in a mailbox.
+    #[n(123)]
+    #[error("an email needs at least one mailbox")]
+    NoMailboxLeft,
+    /// The mailbox was to be deleted only if it is empty.
+    #[n(124)]
+    #[error("the mailbox is not empty")]
+    MailboxNotEmpty,
+    /// Another mailbox has this special use.
+    #[n(125)]
+    #[error("another mailbox has this role")]
+    UseTaken,
+    /// The submission is not in a stage that allows this step.
+    #[n(126)]
+    #[error("the message is being sent, or has been sent")]
+    WrongStage,
+    /// The limit for identities or submissions.
+    #[n(127)]
+    #[error("the account has too many objects of this kind")]
+    TooManyObjects,
 }

@@ -1,7 +1,7 @@
 //! Row access shared by views and running commands, and the write buffer of one command.
 //!
 //! Invariants
-//! - A command's changes reach the transaction together when it succeeds, and not at all when it is rejected.
+//! - The changes of a step reach the transaction together when it succeeds, and not at all when it is rejected.
 //! - An undecodable row stops the replica, because guessing would make it diverge from the other replicas.
 
 use std::collections::BTreeMap;
@@ -220,28 +220,68 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
         self.events.push((topic, event));
     }
 
-    /// Commits all changes to the transaction.
-    pub(crate) fn commit(self) {
-        for (key, value) in self.changed_rows {
+    /// Whether the current step publishes an event under `topic`.
+    pub(crate) fn has_event(&self, topic: u64) -> bool {
+        self.events.iter().any(|(other, _)| *other == topic)
+    }
+
+    /// The rows of a range that the current step has written or deleted.
+    pub(crate) fn changed(&self, range: KeyRange) -> impl Iterator<Item = (&Vec<u8>, &Option<Bytes>)> {
+        let rows = self.changed_rows.range(range.from..);
+        rows.take_while(move |(key, _)| range.to.as_ref().is_none_or(|to| *key < to))
+    }
+
+    /// The rows as they were before the current step.
+    pub(crate) fn before(&self) -> &StateTxn<'v> {
+        self.txn
+    }
+
+    /// Runs one step of a command, and commits its changes to the transaction unless it fails. Most commands are one step.
+    pub(crate) fn step<T>(&mut self, apply: impl FnOnce(&mut Self) -> Result<T, Failure>) -> Result<T, Failure> {
+        let was_blob_adopted = self.blob_adopted;
+        let outcome = apply(self);
+        let rows = std::mem::take(&mut self.changed_rows);
+        let (freed_blobs, events) = (std::mem::take(&mut self.freed_blobs), std::mem::take(&mut self.events));
+        if outcome.is_err() {
+            self.blob_adopted = was_blob_adopted;
+            return outcome;
+        }
+        for (key, value) in rows {
             match value {
                 Some(value) => self.txn.put(key, value),
                 None => self.txn.delete(key),
             }
         }
-        self.freed_blobs.into_iter().for_each(|blob| self.txn.free_blob(blob));
-        for (topic, event) in self.events {
+        freed_blobs.into_iter().for_each(|blob| self.txn.free_blob(blob));
+        for (topic, event) in events {
             self.txn.emit(topic, event);
         }
+        outcome
+    }
+
+    /// Ends the command. Frees the blob that came with it, unless a step has adopted that.
+    pub(crate) fn finish(self) {
         if self.applied_at.blob_len.is_some() && !self.blob_adopted {
             self.txn.free_blob(self.applied_at.index);
         }
     }
+}
 
-    /// Discards all changes, and frees the blob that came with the command.
-    pub(crate) fn discard(self) {
-        if self.applied_at.blob_len.is_some() {
-            self.txn.free_blob(self.applied_at.index);
+impl Rows for StateTxn<'_> {
+    fn bytes(&self, key: &[u8]) -> Result<Option<Bytes>, ShelfError> {
+        self.get(key)
+    }
+
+    fn rows(&self, range: &KeyRange, limit: usize) -> Result<Vec<Row>, ShelfError> {
+        let mut rows = Vec::new();
+        if limit > 0 {
+            self.scan(range, &mut |key, value| collect(&mut rows, limit, key, value))?;
         }
+        Ok(rows)
+    }
+
+    fn visit(&self, range: &KeyRange, visit: &mut RowVisitor<'_>) -> Result<(), ShelfError> {
+        self.scan(range, visit)
     }
 }
 
@@ -257,15 +297,9 @@ impl Rows for WriteBuffer<'_, '_> {
         if limit == 0 || range.to.as_ref().is_some_and(|to| *to <= range.from) {
             return Ok(Vec::new());
         }
-        let buffered_rows = self.changed_rows.range(range.from.clone()..);
-        let buffered_rows = buffered_rows.take_while(|(key, _)| range.to.as_ref().is_none_or(|to| *key < to));
-        let buffered_rows: BTreeMap<_, _> = buffered_rows.collect();
+        let buffered_rows: BTreeMap<_, _> = self.changed(range.clone()).collect();
         let deleted_count = buffered_rows.values().filter(|value| value.is_none()).count();
-        let mut stored_rows = Vec::new();
-        let scan_limit = limit.saturating_add(deleted_count);
-        self.txn.scan(range, &mut |key, value| {
-            collect(&mut stored_rows, scan_limit, key, value)
-        })?;
+        let stored_rows = self.before().rows(range, limit.saturating_add(deleted_count))?;
         if buffered_rows.is_empty() {
             return Ok(stored_rows);
         }

@@ -80,6 +80,16 @@ account_tables! {
     Remembered = 0x32,
     /// When a mailing list needs its worker.
     ListSchedule = 0x33,
+    /// Messages by EMAILID, for an account with a change log.
+    EmailCopy = 0x34,
+    /// The latest changes of such an account.
+    ChangeLog = 0x35,
+    /// Uploaded files.
+    Blob = 0x36,
+    /// Messages that the owner has asked to send.
+    Submission = 0x37,
+    /// When each unfinished submission needs a node.
+    SubmissionDue = 0x38,
 }
 
 impl AccountTable {

@@ -15,7 +15,6 @@ mod list;
 mod mailbox;
 mod metadata;
 mod namespace;
-mod object_id;
 mod quota;
 mod search;
 mod status;
@@ -33,10 +32,10 @@ pub use id::write_id;
 pub use list::{
     ListAttribute, write_list, write_list_with_childinfo, write_list_with_old_name, write_lsub, write_separator,
 };
+pub use mail_model::MailboxObjectId;
 pub use mailbox::{StatusValue, write_exists, write_expunge, write_flags, write_recent, write_status, write_vanished};
 pub use metadata::{write_changed_entries, write_metadata};
 pub use namespace::write_namespace;
-pub use object_id::MailboxObjectId;
 pub use quota::{QUOTA_ROOT, Storage, write_quota, write_quota_root};
 pub use search::MailboxCorrelator;
 pub use search::SearchResults;

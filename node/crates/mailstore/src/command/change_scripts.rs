@@ -9,10 +9,12 @@ use mail_model::{AccountId, Level, ScriptName};
 use minicbor::{Decode, Encode};
 
 use crate::command::GroupCommand;
+use crate::id::derive_number;
+use crate::key;
 use crate::limits::{SCRIPT_BYTES_PER_ACCOUNT, SCRIPTS_PER_ACCOUNT};
-use crate::record::{ObjectKind, ObjectValue};
+use crate::record::{ObjectKind, ObjectRow, ObjectValue};
 use crate::rejection::Rejection;
-use crate::rows::{Failure, WriteBuffer};
+use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{AccountTxn, active_script, object_value, objects};
 
 /// Changes the scripts of an account.
@@ -93,8 +95,9 @@ impl ScriptChange {
                 if script(account, to)?.is_some() {
                     return Err(Rejection::ScriptExists.into());
                 }
+                let id = script_id(account, from)?;
                 account.set_object(ObjectKind::Script, from.as_str(), None);
-                put(account, to, &source)?;
+                put_as(account, to, &source, id)?;
                 if is_active(from) {
                     Self::Activate(Some(to.clone())).apply(account)?;
                 }
@@ -120,12 +123,37 @@ fn script(account: &AccountTxn<'_, '_, '_>, name: &ScriptName) -> Result<Option<
 }
 
 fn put(account: &mut AccountTxn<'_, '_, '_>, name: &ScriptName, source: &ObjectValue) -> Result<(), Failure> {
+    let id = script_id(account, name)?;
+    put_as(account, name, source, id)
+}
+
+/// The id of the script with this name, or else a new one.
+fn script_id(account: &AccountTxn<'_, '_, '_>, name: &ScriptName) -> Result<u64, Failure> {
+    let (name, version) = (name.as_str(), account.row.scripts_version.unwrap_or(0));
+    let row_key = key::object(account.account, ObjectKind::Script, name);
+    Ok(match account.buffer.row::<ObjectRow>("object row", &row_key)? {
+        Some(row) => row.script_id(name),
+        None => derive_number(&[name.as_bytes(), &version.to_be_bytes()]),
+    })
+}
+
+fn put_as(
+    account: &mut AccountTxn<'_, '_, '_>,
+    name: &ScriptName,
+    source: &ObjectValue,
+    id: u64,
+) -> Result<(), Failure> {
     // Decoding does not validate a name.
     ScriptName::new(name.as_str()).map_err(|_| Rejection::Malformed)?;
     let scripts = objects(account.buffer, account.account, ObjectKind::Script)?;
     let others = scripts.iter().filter(|(other, _)| other != name.as_str());
     check_room(others.map(|(_, row)| row.bytes), source.0.len() as u64)?;
     account.set_object(ObjectKind::Script, name.as_str(), Some(source));
+    if account.buffer.level() >= Level::JMAP {
+        let (bytes, id) = (source.0.len() as u64, Some(id));
+        let row_key = key::object(account.account, ObjectKind::Script, name.as_str());
+        account.buffer.put(row_key, &ObjectRow { bytes, id });
+    }
     Ok(())
 }
 

@@ -29,6 +29,7 @@ mod import;
 mod list_copies;
 mod maildrop_lock;
 mod move_messages;
+mod objects;
 mod pop3_quit;
 mod prepare_import;
 mod purge_deleted;
@@ -42,6 +43,7 @@ mod set_metadata;
 mod set_quota;
 mod settle_outbound;
 mod special_use;
+mod start_change_log;
 mod store_flags;
 mod store_unchanged;
 mod subscribe;
@@ -80,6 +82,10 @@ pub use import::{FinishImport, ImportMessages, UpdateImported};
 pub use list_copies::{ListCopies, ListCopy};
 pub use maildrop_lock::{LockMaildrop, UnlockMaildrop};
 pub use move_messages::MoveMessages;
+pub use objects::{
+    ChangeObjects, EmailUpdate, MailboxSettings, NewEmail, NewSubmission, ObjectsChanged, Operation, Outcome,
+    SubmissionStep,
+};
 pub use pop3_quit::Pop3Quit;
 pub use prepare_import::{ImportTarget, PrepareImport, SourceNumbers};
 pub use purge_deleted::{PurgeDeleted, PurgeOutcome};
@@ -95,6 +101,7 @@ pub use set_metadata::SetMetadata;
 pub use set_quota::SetQuota;
 pub use settle_outbound::{RecipientResult, SettleOutbound, Settlement, Verdict};
 pub use special_use::{AssignSpecialUse, CreateWithUses};
+pub use start_change_log::StartChangeLog;
 pub use store_flags::{StoreFlags, StoreMode, Stored};
 pub use store_unchanged::StoreUnchanged;
 pub use subscribe::SetSubscription;
@@ -196,7 +203,9 @@ impl AnyCommand {
             | Self::RestoreMessages(_)
             | Self::PrepareImport(_)
             | Self::ImportMessages(_)
+            | Self::StartChangeLog(_)
             | Self::Enqueue(_) => true,
+            Self::ChangeObjects(command) => command.adds_data(),
             // A DSN replaces the message that it reports on.
             Self::EnqueueOutbound(command) => command.envelope.originator != Originator::Cluster,
             Self::ChangeList(command) => command.step.adds_mail(),
@@ -307,4 +316,6 @@ commands! {
     110 ChangeWebSessions
     120 ChangeList
     121 ScheduleList
+    130 StartChangeLog
+    131 ChangeObjects
 }

@@ -11,7 +11,7 @@ use super::resume_after_recovery::{SkipVisibility, advance_counters};
 use crate::command::{Answer, AnyCommand, EnsureAccount, GroupCommand};
 use crate::record::{Hold, OutboundRow, QueuedRow};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{AccountTxn, OutboundTxn};
+use crate::state::{AccountTxn, OutboundTxn, cancel_overdue_submissions};
 use crate::{codec, key};
 
 /// Prepares a group for service after a restore from backup.
@@ -80,6 +80,7 @@ impl GroupCommand for Reopen {
             }
         }
         advance_counters(buffer, self.skip_count, SkipVisibility::WithNextMessage)?;
+        cancel_overdue_submissions(buffer)?;
         for (row_key, bytes) in buffer.rows(&key::all_queued(), usize::MAX)? {
             let mut row: QueuedRow = codec::decode("queued row", &bytes)?;
             // Time spent in the backup does not count toward the queue lifetime.

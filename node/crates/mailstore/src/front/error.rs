@@ -60,6 +60,8 @@ impl StoreError {
                 | Rejection::ImportConflict
                 | Rejection::FiltersChanged
                 | Rejection::ListChanged
+                | Rejection::StateMismatch
+                | Rejection::ChangesUnknown
                 | Rejection::MaildropInUse
                 | Rejection::MaildropLockLost => ErrorClass::Temporary,
                 Rejection::Malformed => ErrorClass::Server,
@@ -83,6 +85,12 @@ impl StoreError {
                 | Rejection::ScriptIsActive
                 | Rejection::TooManyScripts
                 | Rejection::ScriptTooLarge
+                | Rejection::NoSuchObject
+                | Rejection::NoMailboxLeft
+                | Rejection::MailboxNotEmpty
+                | Rejection::UseTaken
+                | Rejection::WrongStage
+                | Rejection::TooManyObjects
                 | Rejection::BadUidl => ErrorClass::User,
             },
             Self::Expunged | Self::WildcardsNotEnabled => ErrorClass::User,

@@ -9,6 +9,7 @@ use minicbor::{Decode, Encode};
 
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
+use crate::query::check_log::{blob_bodies, check_log, check_submissions};
 use crate::record::{
     AccountRow, Amount, BareTombstoneRow, BodyRow, ColdRow, HotRow, MEMBER_RECORDS, MailboxRow, MetadataRow,
     ObjectKind, RetainedRow, TombstoneRow,
@@ -47,7 +48,7 @@ pub struct CheckReport {
 }
 
 impl CheckReport {
-    fn expect(&mut self, condition: bool, finding: impl FnOnce() -> String) {
+    pub(super) fn expect(&mut self, condition: bool, finding: impl FnOnce() -> String) {
         if !condition && self.findings.len() < FINDINGS_MAX {
             self.findings.push(finding());
         }
@@ -100,8 +101,16 @@ impl<R: Rows> Check<'_, R> {
             T::Deletion => self.deleted(mailboxes)?,
             T::Object => self.objects(account)?,
             T::Remembered => self.remembered(account)?,
+            T::ChangeLog => check_log(self.rows, (self.account, account), &mut self.report)?,
+            T::Blob => self.count_references(blob_bodies(self.rows, self.account)?),
+            T::Submission => {
+                let bodies = check_submissions(self.rows, (self.account, account), &mut self.report)?;
+                self.count_references(bodies);
+            }
             // Checked together with one of the tables above.
             T::Subscription
+            | T::EmailCopy
+            | T::SubmissionDue
             | T::Hot
             | T::Cold
             | T::Change
@@ -118,6 +127,12 @@ impl<R: Rows> Check<'_, R> {
             T::Thread | T::Reply | T::Maildrop | T::Delivery | T::ListSchedule => {}
         }
         Ok(())
+    }
+
+    fn count_references(&mut self, bodies: Vec<LogIndex>) {
+        for body in bodies {
+            *self.references.entry(body).or_default() += 1;
+        }
     }
 
     fn totals(&mut self, account: &AccountRow, mailboxes: &BTreeMap<MailboxId, MailboxRow>) {

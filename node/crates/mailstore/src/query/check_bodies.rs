@@ -12,11 +12,12 @@ use replication::KeyRange;
 use crate::limits::{CHECK_BATCH_ROWS, FINDINGS_MAX};
 use crate::query::GroupQuery;
 use crate::record::{
-    Amount, BodyRow, Due, ErasedRow, HotRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, StoredSenderRow,
-    TombstoneRow, Undeliverable, UploadPieceRow,
+    Amount, BlobRow, BodyRow, Due, ErasedRow, HotRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow,
+    StoredSenderRow, SubmissionRow, TombstoneRow, Undeliverable, UploadPieceRow,
 };
 use crate::rows::{Failure, Row, Rows, missing};
 use crate::state::{deleted_hot_row, due_row, outbound_summary, undeliverable_total};
+use crate::tables::AccountTable;
 use crate::{codec, key};
 
 /// Checks the consistency of all bodies of a group.
@@ -46,6 +47,7 @@ impl GroupQuery for CheckBodies {
         add_messages(rows, &mut references, &mut report)?;
         add_tombstones(rows, &mut references)?;
         add_deleted(rows, &mut references, &mut report)?;
+        add_blobs_and_submissions(rows, &mut references)?;
         add_queued(rows, &mut references, &mut report)?;
         add_outbound(rows, &mut references, &mut report)?;
         add_undeliverable(rows, &mut references, &mut report)?;
@@ -95,6 +97,19 @@ fn account_exists(rows: &impl Rows, account: AccountId) -> Result<bool, Failure>
 fn is_being_erased(rows: &impl Rows, account: AccountId) -> Result<bool, Failure> {
     let marker: Option<ErasedRow> = rows.row("mark of an erased account", &key::erased(account))?;
     Ok(marker.is_some_and(|marker| marker.last_removed_key.is_some()))
+}
+
+fn add_blobs_and_submissions(rows: &impl Rows, references: &mut BodyReferences) -> Result<(), Failure> {
+    for_each_row(rows, key::whole_table(AccountTable::Blob), |_, row| {
+        references.add(codec::decode::<BlobRow>("blob row", row)?.body);
+        Ok(())
+    })?;
+    for_each_row(rows, key::whole_table(AccountTable::Submission), |_, row| {
+        references
+            .0
+            .extend(codec::decode::<SubmissionRow>("submission row", row)?.body());
+        Ok(())
+    })
 }
 
 /// A tombstone holds its body as long as it keeps the rows of its message.

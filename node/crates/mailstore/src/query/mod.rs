@@ -1,9 +1,11 @@
 //! The queries of a mail group: one file each. They read one consistent view and answer in bounded pages.
 
 mod account;
+mod change_log;
 mod changes;
 mod check;
 mod check_bodies;
+mod check_log;
 mod deleted;
 mod details;
 mod due;
@@ -14,6 +16,7 @@ mod listing;
 mod maildrop;
 mod mailing_list;
 mod metadata;
+mod objects;
 mod outbound;
 mod queue;
 mod restore;
@@ -27,6 +30,7 @@ use mail_model::Level;
 use minicbor::{Decode, Encode};
 
 pub use account::{GetAccount, Quota};
+pub use change_log::{AccountStates, GetCopies, GetLogEntries, GetLogHead, MailboxProperties};
 pub use changes::{Changes, GetChanges, Position};
 pub use check::{CheckAccount, CheckReport};
 pub use check_bodies::{BodiesReport, CheckBodies};
@@ -42,6 +46,7 @@ pub use listing::{GetListing, Listing};
 pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
 pub use mailing_list::{CountBacklog, GetListRecords, GetListSchedules, GetListState, ScanListRecords};
 pub use metadata::{GetEntries, ListEntries};
+pub use objects::{GetBlob, GetDueSubmissions, ListIdentities, ListSubmissions};
 pub use outbound::{GetOutbound, GetOutboundSummary, GetStoredSender, ListOutbound, OutboundEntry};
 pub use queue::{CountQueue, GetBody, GetQueue, QueuePage};
 pub use restore::{GetRestores, HasBodies};
@@ -131,4 +136,11 @@ queries! {
     92 GetListState
     93 GetListSchedules
     94 CountBacklog
+    100 GetLogHead
+    101 GetLogEntries
+    102 GetCopies
+    103 GetBlob
+    104 ListIdentities
+    105 ListSubmissions
+    106 GetDueSubmissions
 }

@@ -36,6 +36,9 @@ pub struct ScriptList {
     /// The settings of the account page.
     #[n(3)]
     pub settings: Option<ObjectValue>,
+    /// The id of each script, in the same order. From level 18 on.
+    #[n(4)]
+    pub ids: Option<Vec<u64>>,
 }
 
 impl ScriptList {
@@ -58,9 +61,11 @@ impl ScriptList {
 impl GroupQuery for ListScripts {
     type Reply = ScriptList;
 
-    fn run(&self, rows: &impl Rows, _: Level) -> Result<ScriptList, Failure> {
+    fn run(&self, rows: &impl Rows, level: Level) -> Result<ScriptList, Failure> {
         let scripts = objects(rows, self.account, ObjectKind::Script)?.into_iter();
+        let ids = scripts.as_slice().iter().map(|(name, row)| row.script_id(name));
         Ok(ScriptList {
+            ids: (level >= Level::JMAP).then(|| ids.collect()),
             version: account_row(rows, self.account)?.scripts_version.unwrap_or(0),
             scripts: scripts.map(|(name, row)| (name, row.bytes)).collect(),
             active: active_script(rows, self.account)?,

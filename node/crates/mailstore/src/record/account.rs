@@ -11,7 +11,7 @@ use crate::limits::{
     CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, MESSAGES_PER_ACCOUNT, RETENTION_BYTES_MIN,
     RETENTION_BYTES_WITHOUT_QUOTA, UNDELETE_QUOTA_FACTOR,
 };
-use crate::record::{Amount, ListTotals, Restores, RetainedTotal};
+use crate::record::{Amount, ListTotals, LogHead, Restores, RetainedTotal, SubmissionTotals};
 
 /// An account's counters and settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -70,6 +70,12 @@ pub struct AccountRow {
     /// Set if the account is a mailing list. From level 17 on.
     #[n(17)]
     pub list: Option<ListTotals>,
+    /// Set once the account has a change log. From level 18 on.
+    #[n(18)]
+    pub change_log: Option<LogHead>,
+    /// Set by the first submission. From level 18 on.
+    #[n(19)]
+    pub submissions: Option<SubmissionTotals>,
 }
 
 impl AccountRow {

@@ -2,7 +2,7 @@
 //!
 //! Invariant: variant numbers are never reused. A row of an unknown kind stops the replica, because a newer release wrote it.
 
-use mail_model::{AccountId, MailboxId, Uid};
+use mail_model::{AccountId, MailboxId, SubmissionId, Uid, UploadedBlobId};
 use minicbor::{Decode, Encode};
 
 use super::Originator;
@@ -44,4 +44,10 @@ pub enum Due {
     /// From level 14: a filter forgets this id.
     #[n(10)]
     Remembered(#[n(0)] AccountId, #[n(1)] RememberedId),
+    /// From level 18: this uploaded file expires.
+    #[n(11)]
+    Blob(#[n(0)] AccountId, #[n(1)] UploadedBlobId),
+    /// From level 18: this finished submission expires.
+    #[n(12)]
+    Submission(#[n(0)] AccountId, #[n(1)] SubmissionId),
 }

@@ -78,6 +78,9 @@ pub struct MailboxRow {
     /// Set if the mailbox has the numbers of another server. From level 13 on.
     #[n(19)]
     pub imported: Option<Imported>,
+    /// Where mail clients list it among its siblings. From level 18 on.
+    #[n(20)]
+    pub sort_order: Option<u32>,
 }
 
 impl MailboxRow {

@@ -5,7 +5,9 @@
 mod account;
 mod allowance;
 mod amount;
+mod blob;
 mod body;
+mod change_log;
 mod deleted;
 mod deletion_counters;
 mod delivery;
@@ -28,6 +30,7 @@ mod reply;
 mod restored;
 mod retained;
 mod stored_sender;
+mod submission;
 mod tombstone;
 mod undeliverable;
 mod upload;
@@ -36,7 +39,9 @@ mod web_session;
 pub use account::AccountRow;
 pub use allowance::{AllowanceRow, Period};
 pub use amount::Amount;
+pub use blob::BlobRow;
 pub use body::{BodyFacts, BodyRow, Piece, StructureRow};
+pub use change_log::{ChangeKind, CopyId, CopyRow, DataKind, LogEntry, LogHead, LogState};
 pub use deleted::{DeletedItemId, DeletedTotal, DeletionRow, MailboxLocation};
 pub use deletion_counters::{BareTombstoneRow, DeletionCountersRow, UnsweptRow};
 pub use delivery::{DeliveryRow, Placement};
@@ -44,8 +49,8 @@ pub use due::Due;
 pub use erased::ErasedRow;
 pub use imported::Imported;
 pub use list::{
-    IMPORTED_RECORDS, ListFolder, ListSchedule, ListTotals, MEMBER_RECORDS, NOTICE_RECORDS, OLD_URL_RECORDS, RESTORED_RECORDS,
-    SETTINGS_RECORD, TaskQueue,
+    IMPORTED_RECORDS, ListFolder, ListSchedule, ListTotals, MEMBER_RECORDS, NOTICE_RECORDS, OLD_URL_RECORDS,
+    RESTORED_RECORDS, SETTINGS_RECORD, TaskQueue,
 };
 pub use mailbox::{KeywordsRow, MailboxRow};
 pub use maildrop::MaildropRow;
@@ -65,6 +70,7 @@ pub use reply::ReplyRow;
 pub use restored::{Restored, Restores};
 pub use retained::{ExpungeReason, RetainedRow, RetainedTotal};
 pub use stored_sender::{StoredSender, StoredSenderRow};
+pub use submission::{SubmissionRequest, SubmissionResult, SubmissionRow, SubmissionStage, SubmissionTotals};
 pub use tombstone::{RetainedMessage, TombstoneRow};
 pub use undeliverable::{Undeliverable, UndeliverableRecipient};
 pub use upload::{UploadPieceRow, UploadRow};

@@ -19,15 +19,18 @@ pub enum ObjectKind {
     WebSession = 4,
     /// A [record](super::list) of a mailing list. From level 17 on.
     ListRecord = 5,
+    /// The name, signatures and other settings of an address that the owner sends as, under its id. From level 18 on.
+    Identity = 6,
 }
 
 impl ObjectKind {
-    pub(crate) const ALL: [Self; 5] = [
+    pub(crate) const ALL: [Self; 6] = [
         Self::Script,
         Self::ActiveScript,
         Self::FilterSettings,
         Self::WebSession,
         Self::ListRecord,
+        Self::Identity,
     ];
 }
 
@@ -37,6 +40,16 @@ pub struct ObjectRow {
     /// The size of the value.
     #[n(0)]
     pub bytes: u64,
+    /// Identifies a script across renames. From level 18 on.
+    #[n(1)]
+    pub id: Option<u64>,
+}
+
+impl ObjectRow {
+    /// The id of the script with this row and name.
+    pub(crate) fn script_id(self, name: &str) -> u64 {
+        self.id.unwrap_or_else(|| crate::id::derive_number(&[name.as_bytes()]))
+    }
 }
 
 /// The value of an object.

@@ -134,6 +134,7 @@ impl<'w, 't, 'v> AccountTxn<'w, 't, 'v> {
             restored: None,
             uid_floor: None,
             imported: None,
+            sort_order: None,
         };
         self.buffer.put(key::name(self.account, parent, leaf), &id);
         self.mailboxes.insert(id, row);

@@ -325,7 +325,7 @@ fn update_flag_counts(row: &mut MailboxRow, after: SystemFlags, before: SystemFl
     row.deleted = adjust_count(row.deleted, deleted_before, after.contains(SystemFlags::DELETED));
 }
 
-pub(super) fn cold_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
+pub(crate) fn cold_row(rows: &impl Rows, account: AccountId, mailbox: MailboxId, uid: Uid) -> Result<ColdRow, Failure> {
     let row = rows.row("cold row", &key::cold(account, mailbox, uid))?;
     row.ok_or_else(|| missing("cold row"))
 }

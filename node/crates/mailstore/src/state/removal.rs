@@ -4,9 +4,10 @@ use mail_model::{AccountId, LogIndex};
 
 use crate::codec;
 use crate::key;
-use crate::record::{DeletionRow, Due, HotRow, TombstoneRow};
+use crate::record::{BlobRow, DeletionRow, Due, HotRow, SubmissionRow, TombstoneRow};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{deleted_hot_row, release};
+use crate::tables::AccountTable;
 
 /// The key of a due row.
 pub(crate) fn due_row(due_ms: u64, due: &Due) -> Vec<u8> {
@@ -52,6 +53,12 @@ fn body_of(key: &[u8], row: &[u8]) -> Result<Option<LogIndex>, Failure> {
     }
     if key::is_deleted_message(key) {
         return Ok(Some(deleted_hot_row(row)?.body));
+    }
+    if key::is_in(AccountTable::Blob, key) {
+        return Ok(Some(codec::decode::<BlobRow>("blob row", row)?.body));
+    }
+    if key::is_in(AccountTable::Submission, key) {
+        return Ok(codec::decode::<SubmissionRow>("submission row", row)?.body());
     }
     if key::is_tombstone(key) {
         let tombstone: TombstoneRow = codec::decode("tombstone", row)?;

@@ -1,0 +1,233 @@
+//! Operations on an email, which is all visible copies of one EMAILID. It is seen if every copy is, and has each other flag and
+//! keyword that some copy has. Hidden copies never change.
+
+use std::collections::BTreeSet;
+
+use mail_model::{AccountId, EmailId, FlagSet, MailboxId, SystemFlags, Uid};
+use minicbor::{Decode, Encode};
+
+use super::Outcome;
+use crate::command::{AppendItem, AppendMessages, GroupCommand};
+use crate::id::IdSeed;
+use crate::limits::MAILBOXES_PER_EMAIL;
+use crate::record::{Amount, CopyId, ExpungeReason, HotRow};
+use crate::rejection::{LimitKind, Rejection};
+use crate::rows::{Failure, WriteBuffer, missing};
+use crate::state::{
+    AccountTxn, DeletedMailFate, cold_row, hot_row, is_visible_mailbox, keyword_bits, keywords_row, visible_copies,
+};
+
+/// A message for one or more mailboxes.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct NewEmail {
+    /// The message.
+    #[n(0)]
+    pub item: AppendItem,
+    /// Its mailboxes.
+    #[n(1)]
+    pub mailboxes: BTreeSet<MailboxId>,
+    /// Seed for its ids.
+    #[n(2)]
+    pub seed: IdSeed,
+}
+
+/// A patch of the keywords and mailboxes of an email. What it does not name stays as it is when the entry is applied.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct EmailUpdate {
+    /// The email.
+    #[n(0)]
+    pub email: EmailId,
+    /// Flags and keywords to set.
+    #[n(1)]
+    pub added_flags: FlagSet,
+    /// Flags and keywords to clear.
+    #[n(2)]
+    pub removed_flags: FlagSet,
+    /// Whether all that are not added are cleared.
+    #[n(3)]
+    pub replaces_flags: bool,
+    /// Mailboxes to put it into.
+    #[n(4)]
+    pub added_mailboxes: BTreeSet<MailboxId>,
+    /// Mailboxes to take it out of.
+    #[n(5)]
+    pub removed_mailboxes: BTreeSet<MailboxId>,
+    /// Whether it leaves all that are not added.
+    #[n(6)]
+    pub replaces_mailboxes: bool,
+}
+
+impl NewEmail {
+    pub(super) fn create(&self, buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<Outcome, Failure> {
+        check_targets(buffer, account, &self.mailboxes)?;
+        let mailbox = *self.mailboxes.first().ok_or(Rejection::NoMailboxLeft)?;
+        let append = AppendMessages {
+            account,
+            mailbox,
+            seed: self.seed,
+            messages: vec![self.item.clone()],
+        };
+        let uid = append.apply(buffer)?.uids.first;
+        let hot = hot_row(buffer, account, mailbox, uid)?.ok_or_else(|| missing("hot row"))?;
+        let cold = cold_row(buffer, account, mailbox, uid)?;
+        if self.mailboxes.len() > 1 {
+            let mut txn = AccountTxn::begin(buffer, account)?;
+            for to in self.mailboxes.iter().skip(1) {
+                admit_copy(&mut txn, *to)?;
+                txn.copy(mailbox, uid, &hot, *to)?;
+            }
+            txn.finish();
+        }
+        Ok(Outcome::Email(cold.email, cold.thread, hot.size))
+    }
+}
+
+impl EmailUpdate {
+    pub(super) fn apply(&self, buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<Outcome, Failure> {
+        let copies = visible_copies(buffer, account, self.email)?;
+        check_targets(buffer, account, &self.added_mailboxes)?;
+        let (leaving, staying): (Vec<_>, Vec<_>) = copies.iter().partition(|(id, _)| self.leaves(id.mailbox));
+        let is_new = |mailbox: &&MailboxId| copies.iter().all(|(id, _)| id.mailbox != **mailbox);
+        let targets = Vec::from_iter(self.added_mailboxes.iter().filter(is_new).copied());
+        if staying.is_empty() && targets.is_empty() {
+            return Err(Rejection::NoMailboxLeft.into());
+        }
+        let mut txn = AccountTxn::begin(buffer, account)?;
+        let merged = self.patched(merged_flags(&txn, &copies)?);
+        let mut is_changed = !leaving.is_empty() || !targets.is_empty();
+        for (id, hot) in staying {
+            // The email must not lose a keyword together with the only copy that has it.
+            let flags = match leaving.is_empty() {
+                true => self.patched(flags_of(&txn, *id, hot)?),
+                false => merged.clone(),
+            };
+            is_changed |= set_flags(&mut txn, (id.mailbox, id.uid), hot, &flags)?;
+        }
+        let (mut leaving, mut outcome) = (leaving.into_iter(), Outcome::Done);
+        let mut source = (copies[0].0.mailbox, copies[0].0.uid);
+        for to in targets {
+            let moved = leaving.next();
+            match moved {
+                Some(_) => txn.check_move(to, 1)?,
+                None => admit_copy(&mut txn, to)?,
+            }
+            source = add_copy(&mut txn, source, to, &merged)?;
+            if let Some((id, hot)) = moved {
+                txn.expunge(id.mailbox, &[(id.uid, hot.clone())], ExpungeReason::Moved)?;
+                outcome = Outcome::Moved((id.mailbox, id.uid), source);
+            }
+        }
+        for (id, hot) in leaving {
+            txn.expunge(id.mailbox, &[(id.uid, hot.clone())], ExpungeReason::Deleted)?;
+        }
+        if is_changed {
+            txn.finish();
+        }
+        Ok(outcome)
+    }
+
+    fn leaves(&self, mailbox: MailboxId) -> bool {
+        !self.added_mailboxes.contains(&mailbox)
+            && (self.replaces_mailboxes || self.removed_mailboxes.contains(&mailbox))
+    }
+
+    fn patched(&self, flags: FlagSet) -> FlagSet {
+        let mut flags = if self.replaces_flags { FlagSet::default() } else { flags };
+        flags.system = flags.system.without(self.removed_flags.system) | self.added_flags.system;
+        (flags.keywords).retain(|keyword| !self.removed_flags.keywords.contains(keyword));
+        for keyword in &self.added_flags.keywords {
+            flags.add_keyword(keyword.clone());
+        }
+        flags
+    }
+}
+
+pub(super) fn destroy(
+    buffer: &mut WriteBuffer<'_, '_>,
+    account: AccountId,
+    email: EmailId,
+    fate: DeletedMailFate,
+) -> Result<Outcome, Failure> {
+    let copies = visible_copies(buffer, account, email)?;
+    // A deletion is of one mailbox, and has a modseq of its own.
+    for in_mailbox in copies.chunk_by(|(one, _), (next, _)| one.mailbox == next.mailbox) {
+        let messages = Vec::from_iter(in_mailbox.iter().map(|(id, hot)| (id.uid, hot.clone())));
+        let mut txn = AccountTxn::begin(buffer, account)?;
+        txn.delete(in_mailbox[0].0.mailbox, &messages, fate)?;
+        txn.finish();
+    }
+    Ok(Outcome::Done)
+}
+
+fn check_targets(
+    buffer: &WriteBuffer<'_, '_>,
+    account: AccountId,
+    targets: &BTreeSet<MailboxId>,
+) -> Result<(), Failure> {
+    if targets.len() > MAILBOXES_PER_EMAIL {
+        return Err(Rejection::Limit(LimitKind::Mailboxes).into());
+    }
+    for id in targets {
+        if !is_visible_mailbox(buffer, account, *id)? {
+            return Err(Rejection::NoSuchMailbox.into());
+        }
+        if crate::state::mailbox_row(buffer, account, *id)?.no_select {
+            return Err(Rejection::NotSelectable.into());
+        }
+    }
+    Ok(())
+}
+
+fn admit_copy(txn: &mut AccountTxn<'_, '_, '_>, to: MailboxId) -> Result<(), Failure> {
+    let rejection = txn.rejection_reason(to, Amount::default())?;
+    rejection.map_or(Ok(()), |rejection| Err(rejection.into()))
+}
+
+/// Copies a message, and gives the copy `flags`. Returns where it is.
+fn add_copy(
+    txn: &mut AccountTxn<'_, '_, '_>,
+    (from, uid): (MailboxId, Uid),
+    to: MailboxId,
+    flags: &FlagSet,
+) -> Result<(MailboxId, Uid), Failure> {
+    let account = txn.account;
+    let hot = hot_row(txn.buffer, account, from, uid)?.ok_or_else(|| missing("hot row"))?;
+    let uid = txn.copy(from, uid, &hot, to)?;
+    let hot = hot_row(txn.buffer, account, to, uid)?.ok_or_else(|| missing("hot row"))?;
+    set_flags(txn, (to, uid), &hot, flags)?;
+    Ok((to, uid))
+}
+
+fn set_flags(
+    txn: &mut AccountTxn<'_, '_, '_>,
+    (mailbox, uid): (MailboxId, Uid),
+    hot: &HotRow,
+    flags: &FlagSet,
+) -> Result<bool, Failure> {
+    let keywords = keyword_bits(txn.buffer, txn.account, mailbox, &flags.keywords)?;
+    // Decoding does not validate the bits.
+    txn.set_flags(mailbox, uid, hot, SystemFlags::from_bits(flags.system.bits()), keywords)
+}
+
+fn flags_of(txn: &AccountTxn<'_, '_, '_>, id: CopyId, hot: &HotRow) -> Result<FlagSet, Failure> {
+    Ok(match hot.keywords.is_empty() {
+        true => hot.flags.into(),
+        false => hot.flag_set(&keywords_row(txn.buffer, txn.account, id.mailbox)?.keywords),
+    })
+}
+
+fn merged_flags(txn: &AccountTxn<'_, '_, '_>, copies: &[(CopyId, HotRow)]) -> Result<FlagSet, Failure> {
+    let mut merged = FlagSet::default();
+    for (id, hot) in copies {
+        let flags = flags_of(txn, *id, hot)?;
+        merged.system |= flags.system;
+        flags
+            .keywords
+            .into_iter()
+            .for_each(|keyword| merged.add_keyword(keyword));
+    }
+    if copies.iter().any(|(_, hot)| !hot.flags.contains(SystemFlags::SEEN)) {
+        merged.system = merged.system.without(SystemFlags::SEEN);
+    }
+    Ok(merged)
+}

@@ -1,0 +1,118 @@
+//! Operations on a [submission](crate::record::SubmissionRow).
+
+use mail_model::{AccountId, SubmissionId};
+use minicbor::{Decode, Encode};
+
+use super::Outcome;
+use crate::limits::{SUBMISSION_HELD_BYTES_MAX, SUBMISSION_RETRY_WINDOW_MS, SUBMISSIONS_PER_ACCOUNT};
+use crate::record::{SubmissionRequest, SubmissionResult, SubmissionRow, SubmissionStage};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::{account_row, cold_row, replace_submission, submission_row, visible_copies};
+use crate::{codec, key};
+
+/// A request to send an email.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct NewSubmission {
+    /// Its first half is equal for a request and its retries. The second half is random.
+    #[n(0)]
+    pub id: SubmissionId,
+    /// What to send.
+    #[n(1)]
+    pub request: SubmissionRequest,
+    /// When to send it. Without a time in the future, the proposer holds the lease and sends it now.
+    #[n(2)]
+    pub hold_until_ms: Option<u64>,
+}
+
+/// A change of a submission.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum SubmissionStep {
+    /// The owner cancels it.
+    #[n(0)]
+    Cancel,
+    /// The owner removes it from the list.
+    #[n(1)]
+    Hide,
+    /// A node takes the lease, if the submission is due.
+    #[n(2)]
+    Claim,
+    /// A node has sent it, or has given up.
+    #[n(3)]
+    Finish(#[n(0)] SubmissionResult),
+    /// The first attempt was refused, and its client learns that. Nothing was sent.
+    #[n(4)]
+    Withdraw,
+}
+
+impl NewSubmission {
+    pub(super) fn create(&self, buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<Outcome, Failure> {
+        if let Some(earlier) = self.earlier_attempt(buffer, account)? {
+            return Ok(earlier);
+        }
+        let (copy, hot) = visible_copies(buffer, account, self.request.email)?.swap_remove(0);
+        let (totals, now_ms) = (
+            account_row(buffer, account)?.submissions.unwrap_or_default(),
+            buffer.now_ms(),
+        );
+        let bytes = u64::from(hot.size);
+        if totals.count >= SUBMISSIONS_PER_ACCOUNT || totals.held_bytes + bytes > SUBMISSION_HELD_BYTES_MAX {
+            return Err(Rejection::TooManyObjects.into());
+        }
+        let send_at_ms = self.hold_until_ms.unwrap_or(0).max(now_ms);
+        let row = SubmissionRow {
+            request: self.request.clone(),
+            thread: cold_row(buffer, account, copy.mailbox, copy.uid)?.thread,
+            bytes,
+            created_ms: now_ms,
+            send_at_ms,
+            stage: match send_at_ms > now_ms {
+                true => SubmissionStage::Scheduled(hot.body),
+                false => SubmissionStage::Sending(hot.body),
+            },
+            is_hidden: false,
+        };
+        replace_submission(buffer, account, self.id, Some(&row))?;
+        Ok(Outcome::Submission(self.id, Box::new(row)))
+    }
+
+    /// The submission that this request repeats, if any.
+    fn earlier_attempt(&self, buffer: &WriteBuffer<'_, '_>, account: AccountId) -> Result<Option<Outcome>, Failure> {
+        for (row_key, bytes) in buffer.rows(&key::submissions_starting_with(account, &self.id.0[..8]), usize::MAX)? {
+            let row: SubmissionRow = codec::decode("submission row", &bytes)?;
+            let is_recent = buffer.now_ms() < row.created_ms + SUBMISSION_RETRY_WINDOW_MS;
+            if is_recent && !row.is_hidden && row.stage != SubmissionStage::Cancelled {
+                let id = SubmissionId(key::id_of(&row_key).ok_or_else(|| missing("id of a submission"))?);
+                return Ok(Some(Outcome::Submission(id, Box::new(row))));
+            }
+        }
+        Ok(None)
+    }
+}
+
+impl SubmissionStep {
+    pub(super) fn apply(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        account: AccountId,
+        id: SubmissionId,
+    ) -> Result<Outcome, Failure> {
+        use SubmissionStage as Stage;
+        let mut row = submission_row(buffer, account, id)?.ok_or(Rejection::NoSuchObject)?;
+        let due_ms: Option<u64> = buffer.row("due time of a submission", &key::submission_due(account, id))?;
+        let is_due = due_ms.is_some_and(|due_ms| due_ms <= buffer.now_ms());
+        match (self, &row.stage) {
+            (Self::Cancel | Self::Hide, _) if row.is_hidden => return Err(Rejection::NoSuchObject.into()),
+            (Self::Cancel, Stage::Cancelled) => return Ok(Outcome::Submission(id, Box::new(row))),
+            (Self::Cancel, Stage::Scheduled(_)) => row.stage = Stage::Cancelled,
+            (Self::Hide, _) => row.is_hidden = true,
+            (Self::Claim, Stage::Scheduled(body) | Stage::Sending(body)) if is_due => row.stage = Stage::Sending(*body),
+            (Self::Finish(result), Stage::Sending(_)) => row.stage = Stage::Finished(result.clone()),
+            (Self::Withdraw, Stage::Sending(_)) => (row.stage, row.is_hidden) = (Stage::Cancelled, true),
+            _ => return Err(Rejection::WrongStage.into()),
+        }
+        let is_needed = !row.is_hidden || row.body().is_some();
+        replace_submission(buffer, account, id, is_needed.then_some(&row))?;
+        Ok(Outcome::Submission(id, Box::new(row)))
+    }
+}

@@ -1,0 +1,89 @@
+//! Starts and reads the change log of an account.
+
+use mail_model::{GroupId, Level};
+
+use super::{Account, Freshness, Mailstore, StoreError};
+use crate::command::StartChangeLog;
+use crate::query::{AccountStates, GetCopies, GetLogEntries, GetLogHead};
+use crate::record::{CopyId, CopyRow, LogEntry, LogState};
+use crate::rejection::Rejection;
+
+impl Mailstore {
+    /// Whether a group is known to have the level of JMAP. The methods of this module need it.
+    #[must_use]
+    pub fn supports_change_log(&self, group: GroupId) -> bool {
+        self.client().level(group) >= Level::JMAP
+    }
+}
+
+impl Account {
+    /// Reads the head of the log. The first call for an account starts the log, which takes a step for each thousand messages.
+    /// Cancel safe: the next call continues.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn states(&self, freshness: Freshness) -> Result<AccountStates, StoreError> {
+        self.read_log_head(freshness, false, None).await
+    }
+
+    /// Like [`Self::states`], with the mailboxes unless their properties are in the state `known`.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn states_and_mailboxes(
+        &self,
+        freshness: Freshness,
+        known: Option<LogState>,
+    ) -> Result<AccountStates, StoreError> {
+        self.read_log_head(freshness, true, known).await
+    }
+
+    async fn read_log_head(
+        &self,
+        freshness: Freshness,
+        with_mailboxes: bool,
+        known_mailboxes: Option<LogState>,
+    ) -> Result<AccountStates, StoreError> {
+        let account = self.id();
+        let query = GetLogHead {
+            account,
+            with_mailboxes,
+            known_mailboxes,
+        };
+        match self.query(freshness, query.clone()).await {
+            Err(StoreError::Rejected(Rejection::ChangesUnknown)) => {}
+            states => return states,
+        }
+        while !self
+            .run(StartChangeLog { account }, None)
+            .await
+            .map_err(StoreError::into_upload_error)?
+        {}
+        self.query(Freshness::Seen, query).await
+    }
+
+    /// The entries after `since`, up to the position `until`, which this handle has seen.
+    ///
+    /// # Errors
+    /// `ChangesUnknown` if the log does not have them; see [`StoreError`].
+    pub async fn log_entries(&self, mut since: LogState, until: u64) -> Result<Vec<LogEntry>, StoreError> {
+        let (account, mut entries) = (self.id(), Vec::new());
+        while since.position != until {
+            let page = self
+                .query(Freshness::Seen, GetLogEntries { account, since, until })
+                .await?;
+            since.position += page.len() as u64;
+            entries.extend(page);
+        }
+        Ok(entries)
+    }
+
+    /// A page of the copies without `\Deleted`, in the order of their ids, and the argument for the next page, if there is one.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn copies(&self, after: Option<CopyId>) -> Result<(Vec<(CopyId, CopyRow)>, Option<CopyId>), StoreError> {
+        let account = self.id();
+        self.query(Freshness::Seen, GetCopies { account, after }).await
+    }
+}

@@ -1,0 +1,175 @@
+//! Emails, mailboxes, uploaded files, identities and submissions by their ids. The account needs a change log.
+
+use std::collections::BTreeSet;
+
+use bytes::Bytes;
+use mail_model::{AccountId, GroupId, MailboxId, SubmissionId, UploadedBlobId};
+
+use super::{Account, Body, BodyWriter, Freshness, Mailstore, NewMessage, StoreError};
+use crate::codec;
+use crate::command::{ChangeObjects, NewEmail, ObjectsChanged, Operation, Outcome};
+use crate::id::IdSeed;
+use crate::limits::{APPEND_BYTES_MAX, OPERATIONS_PER_COMMAND};
+use crate::query::{GetBlob, GetDueSubmissions, ListIdentities, ListSubmissions};
+use crate::record::{BlobRow, DataKind, LogState, ObjectValue, SubmissionRow};
+
+/// The state that a kind of data has to be in for a change to take effect.
+pub type Condition = Option<(DataKind, LogState)>;
+
+impl Operation {
+    /// How many of `operations`, from the first on, fit into one command. At least one, if there is one.
+    #[must_use]
+    pub fn count_for_one_command(operations: &[Self]) -> usize {
+        let mut bytes = 0;
+        let fitting = operations.iter().take(OPERATIONS_PER_COMMAND).take_while(|operation| {
+            bytes += codec::encode(operation).len();
+            bytes <= APPEND_BYTES_MAX
+        });
+        fitting.count().max(1).min(operations.len())
+    }
+}
+
+impl ObjectsChanged {
+    /// The outcome of a command with one operation.
+    ///
+    /// # Errors
+    /// Its rejection.
+    pub fn into_outcome(mut self) -> Result<Outcome, StoreError> {
+        match self.outcomes.pop() {
+            Some(Outcome::Rejected(rejection)) => Err(rejection.into()),
+            Some(outcome) => Ok(outcome),
+            None => Err(StoreError::Inconsistent("an operation has no outcome".to_owned())),
+        }
+    }
+}
+
+impl Account {
+    /// Runs operations without bodies in one entry.
+    ///
+    /// # Errors
+    /// `StateMismatch` if the condition does not hold; see [`StoreError`].
+    pub async fn change_objects(
+        &self,
+        condition: Condition,
+        operations: Vec<Operation>,
+    ) -> Result<ObjectsChanged, StoreError> {
+        self.run_operations(condition, operations, None).await
+    }
+
+    /// Returns a writer for a new email or an uploaded file.
+    #[must_use]
+    pub fn body_writer(&self) -> BodyWriter {
+        self.store().body_writer([self.group()])
+    }
+
+    /// Adds an email to `mailboxes`.
+    ///
+    /// # Errors
+    /// As [`Self::change_objects`].
+    pub async fn create_email(
+        &self,
+        condition: Condition,
+        message: NewMessage,
+        mailboxes: BTreeSet<MailboxId>,
+    ) -> Result<ObjectsChanged, StoreError> {
+        let ((item, blob), seed) = (message.item(self.group())?, IdSeed::random());
+        let operation = Operation::CreateEmail(Box::new(NewEmail { item, mailboxes, seed }));
+        self.run_with_body(condition, operation, (message.body, blob)).await
+    }
+
+    /// Stores an uploaded file for a day.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn store_blob(&self, body: Body) -> Result<UploadedBlobId, StoreError> {
+        let (source, blob) = body.source(self.group())?;
+        let changed = self
+            .run_with_body(None, Operation::StoreBlob(source), (body, blob))
+            .await?;
+        match changed.into_outcome()? {
+            Outcome::Blob(id) => Ok(id),
+            other => Err(StoreError::Inconsistent(format!("an upload has the outcome {other:?}"))),
+        }
+    }
+
+    async fn run_with_body(
+        &self,
+        condition: Condition,
+        operation: Operation,
+        (body, blob): (Body, Option<Bytes>),
+    ) -> Result<ObjectsChanged, StoreError> {
+        let changed = self.run_operations(condition, vec![operation], blob).await;
+        let is_rejected = match &changed {
+            Ok(changed) => matches!(changed.outcomes[..], [Outcome::Rejected(_)]),
+            Err(error) => error.rejection().is_some(),
+        };
+        if is_rejected {
+            body.discard().await;
+        }
+        changed
+    }
+
+    async fn run_operations(
+        &self,
+        condition: Condition,
+        operations: Vec<Operation>,
+        blob: Option<Bytes>,
+    ) -> Result<ObjectsChanged, StoreError> {
+        let command = ChangeObjects {
+            account: self.id(),
+            condition,
+            retains_deleted: self.store().retains_deleted(),
+            operations,
+        };
+        self.run(command, blob).await
+    }
+
+    /// The row of an uploaded file.
+    ///
+    /// # Errors
+    /// `NoSuchObject`; see [`StoreError`].
+    pub async fn blob(&self, id: UploadedBlobId) -> Result<BlobRow, StoreError> {
+        let account = self.id();
+        self.query(Freshness::Seen, GetBlob { account, id }).await
+    }
+
+    /// The stored identities, by id.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn identities(&self) -> Result<Vec<(String, ObjectValue)>, StoreError> {
+        let (account, mut all) = (self.id(), Vec::<(String, ObjectValue)>::new());
+        loop {
+            let after = all.last().map(|(id, _)| id.clone());
+            match self.query(Freshness::Seen, ListIdentities { account, after }).await? {
+                page if page.is_empty() => return Ok(all),
+                page => all.extend(page),
+            }
+        }
+    }
+
+    /// The submissions that the owner has not removed, by id.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn submissions(&self) -> Result<Vec<(SubmissionId, SubmissionRow)>, StoreError> {
+        let (account, mut all, mut after) = (self.id(), Vec::new(), None);
+        loop {
+            let page = self.query(Freshness::Seen, ListSubmissions { account, after }).await?;
+            let Some((last, _)) = page.last() else { return Ok(all) };
+            after = Some(*last);
+            all.extend(page.into_iter().filter(|(_, row)| !row.is_hidden));
+        }
+    }
+}
+
+impl Mailstore {
+    /// The unfinished submissions of a group that are due first, each with that time.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn due_submissions(&self, group: GroupId) -> Result<Vec<(u64, AccountId, SubmissionId)>, StoreError> {
+        let token = self.applied_token(group).unwrap_or_default();
+        Ok(self.query(group, token, GetDueSubmissions {}).await?.0)
+    }
+}

@@ -1,0 +1,113 @@
+//! A message that the owner has asked to send, now or later. From level 18 on.
+//!
+//! | stage | holds the body | a node takes it | can be cancelled | next stages |
+//! |---|---|---|---|---|
+//! | `Scheduled` | yes | at its time | yes | `Sending`, `Cancelled` |
+//! | `Sending` | yes | when the lease ends | no | `Sending`, `Finished` |
+//! | `Finished`, `Cancelled` | no | never | no | deleted after some days |
+//!
+//! Invariant: every attempt delivers under the id of the submission, so a repeated attempt duplicates nothing (DESIGN M14).
+
+use std::collections::BTreeMap;
+
+use mail_model::{EmailId, LogIndex, ThreadId};
+use minicbor::{Decode, Encode};
+
+/// What the owner has asked for.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SubmissionRequest {
+    /// The message. The submission does not depend on it afterwards.
+    #[n(0)]
+    pub email: EmailId,
+    /// The id of the identity.
+    #[n(1)]
+    pub identity: String,
+    /// The envelope sender; empty for `<>`.
+    #[n(2)]
+    pub sender: String,
+    /// The parameters of MAIL.
+    #[n(3)]
+    pub parameters: BTreeMap<String, Option<String>>,
+    /// The envelope recipients.
+    #[n(4)]
+    pub recipients: Vec<String>,
+    /// The IP address of the client.
+    #[n(5)]
+    pub client: String,
+}
+
+/// How the last attempt has ended.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct SubmissionResult {
+    /// Whether the message is in the mailboxes of all recipients that were accepted, and in no queue.
+    #[n(0)]
+    pub is_delivered: bool,
+    /// The SMTP reply for each refused recipient.
+    #[n(1)]
+    pub refusals: BTreeMap<String, String>,
+}
+
+/// See the table above.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub enum SubmissionStage {
+    /// Waits for its time, with this body.
+    #[n(0)]
+    Scheduled(#[n(0)] LogIndex),
+    /// A node has begun to send this body.
+    #[n(1)]
+    Sending(#[n(0)] LogIndex),
+    /// Accepted or refused for each recipient.
+    #[n(2)]
+    Finished(#[n(0)] SubmissionResult),
+    /// Never sent.
+    #[n(3)]
+    Cancelled,
+}
+
+/// A stored submission.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct SubmissionRow {
+    /// What was asked for.
+    #[n(0)]
+    pub request: SubmissionRequest,
+    /// The thread of the message.
+    #[n(1)]
+    pub thread: ThreadId,
+    /// The size of the message.
+    #[n(2)]
+    pub bytes: u64,
+    /// When it was made, in log time.
+    #[n(3)]
+    pub created_ms: u64,
+    /// When it is or was due.
+    #[n(4)]
+    pub send_at_ms: u64,
+    /// How far it has got.
+    #[n(5)]
+    pub stage: SubmissionStage,
+    /// The owner has removed it from the list. That does not cancel it (RFC 8621 7.5).
+    #[n(6)]
+    pub is_hidden: bool,
+}
+
+impl SubmissionRow {
+    /// The body, while it is still needed.
+    #[must_use]
+    pub fn body(&self) -> Option<LogIndex> {
+        match self.stage {
+            SubmissionStage::Scheduled(body) | SubmissionStage::Sending(body) => Some(body),
+            SubmissionStage::Finished(_) | SubmissionStage::Cancelled => None,
+        }
+    }
+}
+
+/// The sums over the submissions of an account.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct SubmissionTotals {
+    /// All rows.
+    #[n(0)]
+    pub count: u32,
+    /// The size of the bodies that they hold.
+    #[n(1)]
+    pub held_bytes: u64,
+}

@@ -1,0 +1,305 @@
+//! Writes the [change log](crate::record::LogHead) and the rows of the copies. It compares the rows before and after each step,
+//! so no command has to know about either.
+//!
+//! Invariants
+//! - Within a step, what appears is logged before what disappears. So at no position does a moved email seem destroyed, or an
+//!   email lack its mailbox.
+//! - An account without a log gets no row.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use bytes::Bytes;
+use mail_model::{AccountId, Level, MailboxId, MailboxName, SpecialUse, SubmissionId};
+
+use crate::event::AccountEvent;
+use crate::limits::{CHANGE_LOG_ENTRIES, LOGGED_MAILBOX_MESSAGES_MAX};
+use crate::record::{
+    AccountRow, ChangeKind, CopyId, CopyRow, DataKind, LogEntry, LogHead, MailboxRow, ObjectKind, SubmissionRow,
+};
+use crate::rejection::Rejection;
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::{account_row, all_mailboxes, copy_row_of, find, is_visible_mailbox, special_use_holders};
+use crate::tables::AccountTable;
+use crate::{codec, key};
+
+/// Runs one step of a command, and logs what it changes.
+pub(crate) fn logged_step<T>(
+    buffer: &mut WriteBuffer<'_, '_>,
+    apply: impl FnOnce(&mut WriteBuffer<'_, '_>) -> Result<T, Failure>,
+) -> Result<T, Failure> {
+    buffer.step(|buffer| {
+        let reply = apply(buffer)?;
+        if buffer.level() >= Level::JMAP {
+            log_step(buffer)?;
+        }
+        Ok(reply)
+    })
+}
+
+/// The head of a log that has all its copies.
+pub(crate) fn complete_log(rows: &impl Rows, account: AccountId) -> Result<LogHead, Failure> {
+    let head = account_row(rows, account)?.change_log.filter(LogHead::is_complete);
+    Ok(head.ok_or(Rejection::ChangesUnknown)?)
+}
+
+fn log_step(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    // Only the removal of a deleted mailbox's messages leaves the account row as it is.
+    let tables = [AccountTable::Account, AccountTable::Hot].map(key::whole_table);
+    let changed = tables.into_iter().flat_map(|table| buffer.changed(table));
+    for account in BTreeSet::from_iter(changed.filter_map(|(key, _)| key::account_of(key))) {
+        // An account that is being erased has no row.
+        let Some(mut row) = buffer.row::<AccountRow>("account row", &key::account(account))? else {
+            continue;
+        };
+        let Some(head) = row.change_log.take() else { continue };
+        let first_state = head.last;
+        let mut log = StepLog { buffer, account, head };
+        log.compare_rows()?;
+        let has_entries = log.head.last != first_state;
+        row.change_log = Some(log.head);
+        if has_entries {
+            buffer.put(key::account(account), &row);
+        }
+        // Clients that wait for a push also want to know about what advances no modseq.
+        if !buffer.has_event(account.0) && (has_entries || has_changed_settings(buffer, account, &row)?) {
+            let event = AccountEvent {
+                account,
+                modseq: row.modseq,
+                mailboxes: Vec::new(),
+                metadata: None,
+            };
+            buffer.emit(account.0, event.to_bytes());
+        }
+    }
+    Ok(())
+}
+
+fn has_changed_settings(buffer: &WriteBuffer<'_, '_>, account: AccountId, row: &AccountRow) -> Result<bool, Failure> {
+    let before = account_row(buffer.before(), account)?;
+    Ok((before.scripts_version, before.quota_bytes) != (row.scripts_version, row.quota_bytes))
+}
+
+/// A row that the step has written or deleted.
+struct ChangedRow {
+    key: Vec<u8>,
+    before: Option<Bytes>,
+    after: Option<Bytes>,
+}
+
+/// The log of one account during one step.
+struct StepLog<'w, 't, 'v> {
+    buffer: &'w mut WriteBuffer<'t, 'v>,
+    account: AccountId,
+    head: LogHead,
+}
+
+impl StepLog<'_, '_, '_> {
+    fn compare_rows(&mut self) -> Result<(), Failure> {
+        let (mailboxes, has_gap) = self.changed_mailboxes()?;
+        let (destroyed, others): (Vec<_>, Vec<_>) =
+            (mailboxes.into_iter()).partition(|(_, kind)| *kind == ChangeKind::Destroyed);
+        for (id, kind) in others {
+            self.append(&LogEntry::Mailbox(id, kind));
+        }
+        self.log_copies()?;
+        for (id, kind) in destroyed {
+            self.log_messages_of_deleted(id)?;
+            self.append(&LogEntry::Mailbox(id, kind));
+        }
+        self.log_objects()?;
+        if has_gap {
+            self.append(&LogEntry::Gap);
+        }
+        Ok(())
+    }
+
+    fn changed_rows(&self, range: replication::KeyRange) -> Result<Vec<ChangedRow>, Failure> {
+        let mut rows = Vec::new();
+        for (key, after) in self.buffer.changed(range) {
+            let (key, before, after) = (key.clone(), self.buffer.before().bytes(key)?, after.clone());
+            rows.extend((before != after).then_some(ChangedRow { key, before, after }));
+        }
+        Ok(rows)
+    }
+
+    fn changed_in(&self, table: AccountTable) -> Result<Vec<ChangedRow>, Failure> {
+        self.changed_rows(key::table_of_account(table, self.account))
+    }
+
+    /// The visible mailboxes whose properties have changed, and whether the step changes more than the log can list.
+    fn changed_mailboxes(&mut self) -> Result<(BTreeMap<MailboxId, ChangeKind>, bool), Failure> {
+        let (mut changes, mut has_gap) = (BTreeMap::new(), false);
+        for row in self.changed_in(AccountTable::Mailbox)? {
+            let id = key::mailbox_of(&row.key).ok_or_else(|| missing("id of a mailbox"))?;
+            let Some(kind) = ChangeKind::between(properties(row.before)?, properties(row.after)?) else {
+                continue;
+            };
+            let was_visible = is_visible_mailbox(self.buffer.before(), self.account, id)?;
+            let is_visible = is_visible_mailbox(self.buffer, self.account, id)?;
+            // A restored mailbox was renamed, which makes all its messages and children visible.
+            has_gap |= kind == ChangeKind::Updated && was_visible != is_visible;
+            changes.extend((was_visible || is_visible).then_some((id, kind)));
+        }
+        let mut updated = self.changed_subscriptions()?;
+        if !changes.is_empty() {
+            let mailboxes = all_mailboxes(self.buffer, self.account)?;
+            let uses = special_use_holders(&mailboxes);
+            let old_uses = std::mem::replace(&mut self.head.special_uses, uses.clone());
+            for special in SpecialUse::ALL.iter().filter(|it| old_uses.get(it) != uses.get(it)) {
+                updated.extend(old_uses.get(special).into_iter().chain(uses.get(special)));
+                // Every count of unread threads depends on which mailbox is Trash.
+                updated.extend(mailboxes.keys().filter(|_| *special == SpecialUse::Trash));
+            }
+        }
+        for id in updated {
+            if is_visible_mailbox(self.buffer, self.account, id)? {
+                changes.entry(id).or_insert(ChangeKind::Updated);
+            }
+        }
+        Ok((changes, has_gap))
+    }
+
+    /// The mailboxes whose names were subscribed or unsubscribed.
+    fn changed_subscriptions(&self) -> Result<Vec<MailboxId>, Failure> {
+        let mut mailboxes = Vec::new();
+        for row in self.changed_in(AccountTable::Subscription)? {
+            let name = std::str::from_utf8(key::after_account(&row.key)).ok();
+            let name = name.and_then(|name| MailboxName::new(name).ok());
+            match name.map(|name| find(self.buffer, self.account, &name)) {
+                Some(Ok(id)) => mailboxes.push(id),
+                Some(Err(Failure::Rejected(_))) | None => {}
+                Some(Err(failure)) => return Err(failure),
+            }
+        }
+        Ok(mailboxes)
+    }
+
+    fn log_copies(&mut self) -> Result<(), Failure> {
+        let (account, mut visible_mailboxes, mut removals) = (self.account, BTreeMap::new(), Vec::new());
+        for row in self.changed_in(AccountTable::Hot)? {
+            let place = key::mailbox_of(&row.key).zip(key::uid_of(&row.key));
+            let place = place.ok_or_else(|| missing("uid of a hot row"))?;
+            let before = row
+                .before
+                .map(|hot| copy_row_of(self.buffer.before(), account, place, &hot));
+            let after = row.after.map(|hot| copy_row_of(self.buffer, account, place, &hot));
+            let (before, after) = (before.transpose()?, after.transpose()?);
+            let Some(&(id, _)) = after.as_ref().or(before.as_ref()) else {
+                continue;
+            };
+            match &after {
+                Some((_, copy)) => self.buffer.put(key::email_copy(account, id), copy),
+                None => self.buffer.delete(key::email_copy(account, id)),
+            }
+            let is_visible = match visible_mailboxes.get(&id.mailbox) {
+                Some(is_visible) => *is_visible,
+                None => is_visible_mailbox(self.buffer, account, id.mailbox)?,
+            };
+            visible_mailboxes.insert(id.mailbox, is_visible);
+            let [before, after] =
+                [before, after].map(|copy| copy.map(|(_, row)| row).filter(|row| is_visible && row.is_visible()));
+            match after {
+                _ if before == after => {}
+                None => removals.push(LogEntry::Copy(id, before, None)),
+                Some(after) => self.log_present_copy(id, before, after)?,
+            }
+        }
+        removals.iter().for_each(|entry| self.append(entry));
+        Ok(())
+    }
+
+    fn log_present_copy(&mut self, id: CopyId, before: Option<CopyRow>, after: CopyRow) -> Result<(), Failure> {
+        let is_new = before.is_none()
+            && self
+                .buffer
+                .before()
+                .is_empty(&key::email_copies(self.account, id.email))?;
+        self.append(&LogEntry::Copy(id, before, Some(after)));
+        if is_new {
+            self.head.positions.insert(DataKind::Delivery, self.head.last.position);
+        }
+        Ok(())
+    }
+
+    /// The rows of a deleted mailbox are removed later, but its messages disappear now.
+    fn log_messages_of_deleted(&mut self, mailbox: MailboxId) -> Result<(), Failure> {
+        let (range, limit) = (
+            key::hot_rows_from(self.account, mailbox, 0),
+            LOGGED_MAILBOX_MESSAGES_MAX as usize,
+        );
+        let messages = self.buffer.before().rows(&range, limit + 1)?;
+        if messages.len() > limit {
+            self.append(&LogEntry::Gap);
+            return Ok(());
+        }
+        for (row_key, hot) in messages {
+            let uid = key::uid_of(&row_key).ok_or_else(|| missing("uid of a hot row"))?;
+            let (id, row) = copy_row_of(self.buffer.before(), self.account, (mailbox, uid), &hot)?;
+            if row.is_visible() {
+                self.append(&LogEntry::Copy(id, Some(row), None));
+            }
+        }
+        Ok(())
+    }
+
+    fn log_objects(&mut self) -> Result<(), Failure> {
+        for row in self.changed_rows(key::object_values(self.account, ObjectKind::Identity))? {
+            let id = key::object_name_of(&row.key).ok_or_else(|| missing("name of an object"))?;
+            if let Some(kind) = ChangeKind::between(row.before, row.after) {
+                self.append(&LogEntry::Object(DataKind::Identity, id.to_owned(), kind));
+            }
+        }
+        for row in self.changed_in(AccountTable::Submission)? {
+            let id = SubmissionId(key::id_of(&row.key).ok_or_else(|| missing("id of a submission"))?);
+            if let Some(kind) = ChangeKind::between(listed_submission(row.before)?, listed_submission(row.after)?) {
+                self.append(&LogEntry::Object(DataKind::Submission, id.to_string(), kind));
+            }
+        }
+        Ok(())
+    }
+
+    fn append(&mut self, entry: &LogEntry) {
+        let head = &mut self.head;
+        head.last.position += 1;
+        let position = head.last.position;
+        self.buffer.put(key::log_entry(self.account, position), entry);
+        if let Some(expired) = position.checked_sub(CHANGE_LOG_ENTRIES) {
+            self.buffer.delete(key::log_entry(self.account, expired));
+            head.floor = head.floor.max(expired);
+        }
+        let kinds: &[DataKind] = match entry {
+            LogEntry::Copy(_, Some(before), Some(after)) if before.counts_like(after) => &[DataKind::Email],
+            LogEntry::Copy(_, Some(_), Some(_)) => &[DataKind::Email, DataKind::Mailbox],
+            LogEntry::Copy(..) => &[DataKind::Email, DataKind::Mailbox, DataKind::Thread],
+            LogEntry::Mailbox(..) => &[DataKind::Mailbox, DataKind::MailboxProperties],
+            LogEntry::Object(kind, ..) => std::slice::from_ref(kind),
+            LogEntry::Gap => {
+                (head.floor, head.last_gap) = (position, position);
+                (head.positions).retain(|kind, _| matches!(kind, DataKind::Identity | DataKind::Submission));
+                &[]
+            }
+        };
+        head.positions.extend(kinds.iter().map(|kind| (*kind, position)));
+    }
+}
+
+/// The fields of a mailbox row that decide its properties.
+fn properties(row: Option<Bytes>) -> Result<Option<impl PartialEq>, Failure> {
+    let row = row.map(|row| codec::decode::<MailboxRow>("mailbox row", &row));
+    Ok(row.transpose()?.map(|row| {
+        let uses = (row.special_use, row.chosen_uses);
+        (
+            row.parent,
+            row.leaf,
+            row.no_select,
+            row.sort_order,
+            uses,
+            row.restored.is_some(),
+        )
+    }))
+}
+
+fn listed_submission(row: Option<Bytes>) -> Result<Option<SubmissionRow>, Failure> {
+    let row = row.map(|row| codec::decode::<SubmissionRow>("submission row", &row));
+    Ok(row.transpose()?.filter(|row| !row.is_hidden))
+}

@@ -1,0 +1,61 @@
+//! Finds the messages that share an EMAILID. A copy is *visible* unless it has `\Deleted`, or its mailbox is deleted or
+//! [restored](super::restored).
+
+use mail_model::{AccountId, DEPTH_MAX, EmailId, MailboxId, Uid};
+
+use crate::limits::MESSAGES_PER_COMMAND;
+use crate::record::{CopyId, CopyRow, HotRow, MailboxRow};
+use crate::rejection::{LimitKind, Rejection};
+use crate::rows::{Failure, Rows, missing};
+use crate::state::{TOP, cold_row, hot_row};
+use crate::{codec, key};
+
+/// Whether a mailbox exists and is not restored.
+pub(crate) fn is_visible_mailbox(rows: &impl Rows, account: AccountId, mut id: MailboxId) -> Result<bool, Failure> {
+    for _ in 0..=DEPTH_MAX {
+        match rows.row::<MailboxRow>("mailbox row", &key::mailbox(account, id))? {
+            Some(row) if row.parent == TOP => return Ok(row.restored.is_none()),
+            Some(row) => id = row.parent,
+            None => break,
+        }
+    }
+    Ok(false)
+}
+
+/// The key and value that a message has among the copies.
+pub(crate) fn copy_row_of(
+    rows: &impl Rows,
+    account: AccountId,
+    (mailbox, uid): (MailboxId, Uid),
+    hot: &[u8],
+) -> Result<(CopyId, CopyRow), Failure> {
+    let cold = cold_row(rows, account, mailbox, uid)?;
+    let email = cold.email;
+    let row = CopyRow::new(&HotRow::from_bytes(hot)?, cold.thread);
+    Ok((CopyId { email, mailbox, uid }, row))
+}
+
+/// The visible copies of an email, by mailbox and UID. Rejects an email that has none.
+pub(crate) fn visible_copies(
+    rows: &impl Rows,
+    account: AccountId,
+    email: EmailId,
+) -> Result<Vec<(CopyId, HotRow)>, Failure> {
+    let stored = rows.rows(&key::email_copies(account, email), MESSAGES_PER_COMMAND + 1)?;
+    if stored.len() > MESSAGES_PER_COMMAND {
+        return Err(Rejection::Limit(LimitKind::Messages).into());
+    }
+    let mut copies = Vec::new();
+    for (row_key, bytes) in stored {
+        let id = key::email_copy_of(&row_key).ok_or_else(|| missing("id of a copy"))?;
+        let row: CopyRow = codec::decode("copy row", &bytes)?;
+        if row.is_visible() && is_visible_mailbox(rows, account, id.mailbox)? {
+            let hot = hot_row(rows, account, id.mailbox, id.uid)?;
+            copies.push((id, hot.ok_or_else(|| missing("hot row of a copy"))?));
+        }
+    }
+    match copies.is_empty() {
+        true => Err(Rejection::NoSuchObject.into()),
+        false => Ok(copies),
+    }
+}

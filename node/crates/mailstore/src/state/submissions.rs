@@ -1,0 +1,80 @@
+//! Writes [submissions](crate::record::SubmissionRow), together with their body references, due rows and totals.
+
+use mail_model::{AccountId, SubmissionId};
+
+use crate::key;
+use crate::limits::{SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS};
+use crate::record::{AccountRow, Due, SubmissionRow, SubmissionStage};
+use crate::rows::{Failure, Rows, WriteBuffer, missing};
+use crate::state::{add_body_reference, due_row, release};
+use crate::tables::AccountTable;
+
+pub(crate) fn submission_row(
+    rows: &impl Rows,
+    account: AccountId,
+    id: SubmissionId,
+) -> Result<Option<SubmissionRow>, Failure> {
+    rows.row("submission row", &key::submission(account, id))
+}
+
+/// Adds, changes or removes a submission. One that is being sent gets a new lease.
+pub(crate) fn replace_submission(
+    buffer: &mut WriteBuffer<'_, '_>,
+    account: AccountId,
+    id: SubmissionId,
+    new: Option<&SubmissionRow>,
+) -> Result<(), Failure> {
+    // An account that is being erased has no row, and the erasure releases the bodies.
+    let Some(mut account_row) = buffer.row::<AccountRow>("account row", &key::account(account))? else {
+        return Ok(());
+    };
+    let (old, totals) = (
+        submission_row(buffer, account, id)?,
+        account_row.submissions.get_or_insert_default(),
+    );
+    buffer.delete(key::submission(account, id));
+    buffer.delete(key::submission_due(account, id));
+    if let Some(row) = new {
+        totals.count += 1;
+        buffer.put(key::submission(account, id), row);
+        schedule(buffer, account, id, row);
+        if let Some(body) = row.body() {
+            totals.held_bytes += row.bytes;
+            add_body_reference(buffer, body)?;
+        }
+    }
+    if let Some(row) = old {
+        totals.count = totals.count.saturating_sub(1);
+        if let Some(body) = row.body() {
+            totals.held_bytes = totals.held_bytes.saturating_sub(row.bytes);
+            release(buffer, body)?;
+        }
+    }
+    buffer.put(key::account(account), &account_row);
+    Ok(())
+}
+
+fn schedule(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, id: SubmissionId, row: &SubmissionRow) {
+    let now_ms = buffer.now_ms();
+    match row.stage {
+        SubmissionStage::Scheduled(_) => buffer.put(key::submission_due(account, id), &row.send_at_ms),
+        SubmissionStage::Sending(_) => buffer.put(key::submission_due(account, id), &(now_ms + SUBMISSION_LEASE_MS)),
+        SubmissionStage::Finished(_) | SubmissionStage::Cancelled => {
+            let expiry = due_row(now_ms + SUBMISSION_TTL_MS, &Due::Submission(account, id));
+            buffer.put_bytes(expiry, Vec::new());
+        }
+    }
+}
+
+/// Cancels the overdue submissions of a group that was restored from a backup. The former cluster has probably sent them.
+pub(crate) fn cancel_overdue_submissions(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
+    for (row_key, _) in buffer.rows(&key::whole_table(AccountTable::SubmissionDue), usize::MAX)? {
+        let ids = key::account_of(&row_key).zip(key::id_of(&row_key).map(SubmissionId));
+        let (account, id) = ids.ok_or_else(|| missing("id of a submission"))?;
+        if let Some(mut row) = submission_row(buffer, account, id)?.filter(|row| row.send_at_ms <= buffer.now_ms()) {
+            row.stage = SubmissionStage::Cancelled;
+            replace_submission(buffer, account, id, Some(&row))?;
+        }
+    }
+    Ok(())
+}
