@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use mail_index::Scope;
-use mail_message::SearchScope;
+use mail_message::{SearchScope, Structure};
 use mail_model::{CalendarDate, Keyword, ModSeq, NumberRanges, SystemFlags};
 
 /// A condition on a message. Strings match as case-insensitive substrings.
@@ -54,6 +54,8 @@ pub enum Filter {
     Header(String, String),
     /// The message's decoded text contains the string.
     Text(SearchScope, String),
+    /// The function accepts the message's MIME structure.
+    Structure(fn(&Structure) -> bool),
 }
 
 impl std::ops::Not for Filter {

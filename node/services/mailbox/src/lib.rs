@@ -3,10 +3,11 @@
 //! Listing, flagging and appending need nothing beyond [`mailstore::Account`]. This crate adds the operations that take long or
 //! have side effects: it limits their time, memory and concurrency, reports their progress, and trains the spam filters.
 //!
-//! Messages are identified by their position in a [`mailstore::front::MailboxView`].
+//! Messages are identified by their position in a [`mailstore::front::MailboxView`], except in [`emails`].
 //!
 //! Must not know: any protocol, consensus, databases.
 
+pub mod emails;
 mod envelope;
 mod error;
 mod filter;
@@ -28,5 +29,5 @@ pub use self::filter::{AddressField, DayRange, Filter};
 pub use self::folders::{FolderSearch, is_folder_deleted};
 pub use self::index::Index;
 pub use self::layer::MailLayer;
-pub use self::operation::{Cancelled, Observer, Progress};
+pub use self::operation::{Cancelled, Observer, Progress, Unobserved};
 pub use self::transfer::{Transfer, TransferPermit};

@@ -41,6 +41,12 @@ pub const THREAD_MISSING_MAX: usize = 250_000;
 pub const THREAD_STEPS_MAX: usize = 20_000_000;
 /// Sorting, threading, copying or moving more messages than this is a heavy operation.
 pub const LIGHT_MESSAGES_MAX: usize = 1_000;
+/// Emails whose catalogs a node caches. Each takes about 300 bytes. The catalog that was used last stays, whatever its size.
+pub const CATALOG_CACHE_EMAILS_MAX: usize = 1 << 20;
+/// What a small catalog counts as.
+pub const CATALOG_EMAILS_MIN: usize = 64;
+/// Attempts to read a catalog while its account changes faster than the change log can tell.
+pub const CATALOG_LOAD_ATTEMPTS_MAX: usize = 3;
 /// How long a heavy operation waits for a permit.
 pub const HEAVY_PERMIT_TIMEOUT: Duration = Duration::from_mins(5);
 /// How often a waiting operation checks whether it was cancelled.
@@ -58,5 +64,6 @@ mail_model::limits_table!("node: imap":
     SEARCH_PROGRESS_INTERVAL as "SEARCH_PROGRESS", SEARCH_STRINGS_MAX, SEARCH_FIELD_BYTES_MAX,
     SEARCH_BYTES_PER_YIELD as "SEARCH_BYTES_PER_TURN", SORT_TEXT_BYTES_MAX, SORT_BYTES_MAX, THREAD_MESSAGES_MAX,
     THREAD_MISSING_MAX, THREAD_STEPS_MAX, LIGHT_MESSAGES_MAX, HEAVY_PERMIT_TIMEOUT as "TURN_WITHIN",
-    CANCEL_CHECK_INTERVAL as "TURN_CHECKED_EVERY",
+    CANCEL_CHECK_INTERVAL as "TURN_CHECKED_EVERY", CATALOG_CACHE_EMAILS_MAX, CATALOG_EMAILS_MIN,
+    CATALOG_LOAD_ATTEMPTS_MAX,
 );

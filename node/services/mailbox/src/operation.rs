@@ -21,6 +21,19 @@ pub trait Observer: Send {
     fn report(&mut self, progress: Progress) -> BoxFuture<'_, Result<(), Cancelled>>;
 }
 
+/// The observer of a caller that needs no reports, and cancels an operation by dropping it.
+pub struct Unobserved;
+
+impl Observer for Unobserved {
+    fn check(&mut self) -> Result<(), Cancelled> {
+        Ok(())
+    }
+
+    fn report(&mut self, _: Progress) -> BoxFuture<'_, Result<(), Cancelled>> {
+        Box::pin(std::future::ready(Ok(())))
+    }
+}
+
 /// A progress report.
 #[derive(Debug)]
 pub enum Progress {

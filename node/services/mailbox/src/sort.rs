@@ -41,7 +41,7 @@ impl MailLayer {
             Sorter::default(),
         );
         visit_keys(view, &found, &keys, operation, |position, keys| {
-            sorter.add(position, &criteria, keys)
+            sorter.add(position, criteria.iter().map(|by| by.reverse).zip(keys.iter().copied()))
         })
         .await?;
         run_blocking(|| sorter.into_order()).await
@@ -50,7 +50,7 @@ impl MailLayer {
 
 /// A radix sort that compares eight bytes at a time, so that comparisons do not follow pointers.
 #[derive(Default)]
-struct Sorter {
+pub(crate) struct Sorter {
     /// All keys, one after the other. No key is the beginning of another one.
     bytes: Vec<u8>,
     entries: Vec<Entry>,
@@ -68,10 +68,15 @@ struct Entry {
 const _: () = assert!(SORT_BYTES_MAX < u32::MAX as usize / 2);
 
 impl Sorter {
-    fn add(&mut self, position: usize, criteria: &[SortCriterion], keys: &[&[u8]]) -> Result<(), Error> {
+    /// Each key comes with whether it sorts in reverse.
+    pub(crate) fn add<'k>(
+        &mut self,
+        position: usize,
+        keys: impl Iterator<Item = (bool, &'k [u8])>,
+    ) -> Result<(), Error> {
         let start = self.bytes.len();
-        for (criterion, key) in criteria.iter().zip(keys) {
-            let mask = if criterion.reverse { u8::MAX } else { 0 };
+        for (reverse, key) in keys {
+            let mask = if reverse { u8::MAX } else { 0 };
             self.bytes.extend(key.iter().map(|byte| byte ^ mask));
         }
         self.entries.push(Entry {
@@ -86,7 +91,7 @@ impl Sorter {
         Ok(())
     }
 
-    fn into_order(mut self) -> Vec<usize> {
+    pub(crate) fn into_order(mut self) -> Vec<usize> {
         // Each slice has entries whose keys are equal so far.
         let mut ties = vec![&mut self.entries[..]];
         while let Some(entries) = ties.pop() {
@@ -109,7 +114,6 @@ impl Sorter {
 mod tests {
     use std::cmp::Reverse;
 
-    use mail_model::SortKey;
     use proptest::prelude::*;
 
     use super::*;
@@ -117,11 +121,10 @@ mod tests {
     proptest! {
         #[test]
         fn the_order_is_that_of_a_stable_sort(texts in prop::collection::vec(("a{0,18}[ab]{0,2}", "a{0,9}b?"), 0..60)) {
-            let (key, mut sorter) = (SortKey::Subject, Sorter::default());
-            let criteria = [true, false].map(|reverse| SortCriterion { key, reverse });
+            let mut sorter = Sorter::default();
             for (position, (first, second)) in texts.iter().enumerate() {
                 let keys = [format!("{first}\0"), format!("{second}\0")];
-                sorter.add(position, &criteria, &keys.each_ref().map(String::as_bytes)).unwrap();
+                sorter.add(position, [true, false].into_iter().zip(keys.iter().map(String::as_bytes))).unwrap();
             }
             let mut expected = Vec::from_iter(0..texts.len());
             expected.sort_by_key(|position| (Reverse(&texts[*position].0), &texts[*position].1));

@@ -57,7 +57,8 @@ impl MailLayer {
             ..
         } = transfer;
         let copied = account.copy(source, transfer.uids, target).await?;
-        self.screening.record_move(account, source, target, &copied);
+        self.screening
+            .record_move(account, source, target, copied.iter().rev().flat_map(newest_first));
         Ok(copied)
     }
 
@@ -73,7 +74,19 @@ impl MailLayer {
             Ok(moved) => (moved, None),
             Err((moved, error)) => (moved, Some(error)),
         };
-        self.screening.record_move(account, source, target, &moved);
+        self.screening
+            .record_move(account, source, target, moved.iter().rev().flat_map(newest_first));
         (moved, error)
     }
+}
+
+/// Returns the UIDs of each original and of its copy, newest first.
+fn newest_first(step: &Copied) -> impl Iterator<Item = (Uid, Uid)> {
+    let descending = |range: &mailstore::UidRange| (range.first.get()..=range.last.get()).rev().filter_map(Uid::new);
+    step.source
+        .ranges()
+        .iter()
+        .rev()
+        .flat_map(descending)
+        .zip(step.target.iter().flat_map(descending))
 }

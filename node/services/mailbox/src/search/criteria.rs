@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use mail_index::Scope;
 use mail_message::limits::SEARCH_KEY_BYTES_MAX;
-use mail_message::{SearchScope, TextMatch};
+use mail_message::{SearchScope, Structure, TextMatch};
 use mail_model::{ModSeq, NumberRanges, SystemFlags};
 use mailstore::front::MailboxView;
 
@@ -61,6 +61,7 @@ pub(super) enum Predicate {
     Field(usize),
     /// The string at this index in [`Criteria::strings`] is found.
     Text(usize),
+    Structure(fn(&Structure) -> bool),
 }
 
 impl Criteria {
@@ -104,6 +105,7 @@ impl Criteria {
                 index.map_or(Predicate::Nothing, Predicate::Keyword)
             }
             Filter::Recent => Predicate::Recent,
+            Filter::Structure(test) => Predicate::Structure(*test),
             Filter::Uid(uids) => Predicate::Uid(uids.clone()),
             Filter::Received(days) => self.needing_row(Predicate::Received(days.epoch_days())),
             Filter::ReceivedUntil(second) => self.needing_row(Predicate::ReceivedBy(*second)),

@@ -100,6 +100,7 @@ impl<'a> MessageData<'a> {
                 let sent = structure.sent_date();
                 sent.is_some_and(|sent| days.contains(&sent.day()))
             }),
+            Predicate::Structure(test) => self.structure.map(test),
             Predicate::Subject(text) => self.structure.map(|structure| in_subject(structure, text)),
             Predicate::Address(field, text, number) => in_addresses(self.structure?, *field, text)
                 .or_else(|| self.strings.map(|strings| is_match_at(&strings.fields, *number))),

@@ -21,7 +21,6 @@ use anyhow::Context;
 use async_trait::async_trait;
 use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, MailboxId, SpecialUse, SystemFlags, Uid};
-use mailstore::command::Copied;
 use mailstore::front::Freshness;
 use mailstore::query::MailboxList;
 use mailstore::{Account, StoreError};
@@ -58,34 +57,24 @@ struct Move {
 }
 
 impl Screening {
-    /// Records that a user has moved or copied messages.
-    pub fn record_move(&self, account: &Account, from: MailboxId, to: MailboxId, steps: &[Copied]) {
+    /// Records that a user has moved or copied messages. `uids` are those of each original and of its copy, the newest first.
+    pub fn record_move(
+        &self,
+        account: &Account,
+        from: MailboxId,
+        to: MailboxId,
+        uids: impl Iterator<Item = (Uid, Uid)>,
+    ) {
         if self.filters().can_learn() {
             self.0.moves.push(Move {
                 due_at: Instant::now() + TRAINING_DELAY,
                 account: account.clone(),
                 from,
                 to,
-                uids: steps
-                    .iter()
-                    .rev()
-                    .flat_map(newest_first)
-                    .take(TRAINING_MESSAGES_PER_MOVE_MAX)
-                    .collect(),
+                uids: uids.take(TRAINING_MESSAGES_PER_MOVE_MAX).collect(),
             });
         }
     }
-}
-
-/// Returns the UIDs of each original and of its copy, newest first.
-fn newest_first(step: &Copied) -> impl Iterator<Item = (Uid, Uid)> {
-    let descending = |range: &mailstore::UidRange| (range.first.get()..=range.last.get()).rev().filter_map(Uid::new);
-    step.source
-        .ranges()
-        .iter()
-        .rev()
-        .flat_map(descending)
-        .zip(step.target.iter().flat_map(descending))
 }
 
 impl Moves {

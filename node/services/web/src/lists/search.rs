@@ -5,11 +5,10 @@
 use std::cmp::Reverse;
 
 use askama::Template;
-use futures::future::BoxFuture;
 use list_server::ListError;
 use mail_message::SearchScope;
 use mail_model::Uid;
-use mailbox::{Cancelled, Filter, Observer, Progress};
+use mailbox::{Filter, Unobserved};
 use mailing_list::archive::Post;
 use mailstore::front::SelectMode;
 use tokio::time::timeout;
@@ -31,19 +30,6 @@ struct Page<'a> {
     has_searched: bool,
     rows: Vec<PostRow>,
     results_max: usize,
-}
-
-/// A search ends when its future is dropped, so there is nothing to observe.
-struct Unobserved;
-
-impl Observer for Unobserved {
-    fn check(&mut self) -> std::result::Result<(), Cancelled> {
-        Ok(())
-    }
-
-    fn report(&mut self, _: Progress) -> BoxFuture<'_, std::result::Result<(), Cancelled>> {
-        Box::pin(std::future::ready(Ok(())))
-    }
 }
 
 pub(super) async fn show(visit: Visit) -> Result {

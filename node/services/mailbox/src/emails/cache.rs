@@ -1,0 +1,170 @@
+//! This node's cache of catalogs. A catalog is loaded once, and then follows the change log whenever it is used.
+//!
+//! Invariants
+//! - A cached catalog is never assumed to be current: each use reads the head of the log.
+//! - A catalog that was handed out never changes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex};
+
+use foldhash::HashMap;
+use mail_model::{AccountId, Keyword, MailboxId};
+use mailstore::front::Freshness;
+use mailstore::query::AccountStates;
+use mailstore::record::{CopyId, CopyRow, DataKind, LogEntry, LogState};
+use mailstore::{Account, Rejection, StoreError};
+use node_base::lock;
+
+use super::Catalog;
+use crate::limits::{CATALOG_CACHE_EMAILS_MAX, CATALOG_EMAILS_MIN, CATALOG_LOAD_ATTEMPTS_MAX, LIGHT_MESSAGES_MAX};
+use crate::operation::run_blocking;
+use crate::{Error, is_folder_deleted};
+
+/// One account's catalog. Concurrent requests wait for this lock, so that only one of them loads it.
+type Slot = Arc<tokio::sync::Mutex<Option<Arc<Catalog>>>>;
+
+/// An LRU cache of catalogs. Cheap to clone.
+#[derive(Clone, Default)]
+pub struct Catalogs(Arc<Mutex<Slots>>);
+
+#[derive(Default)]
+struct Slots {
+    /// Each slot with its last use and its size.
+    by_account: HashMap<AccountId, (Slot, u64, usize)>,
+    by_last_use: BTreeMap<u64, AccountId>,
+    emails: usize,
+}
+
+impl Slots {
+    /// Records a use of an account's slot, and its size if that is known.
+    fn touch(&mut self, account: AccountId, emails: Option<usize>) -> Slot {
+        let now = self.by_last_use.last_key_value().map_or(1, |(last, _)| last + 1);
+        let (slot, last_use, size) = self.by_account.entry(account).or_default();
+        let (slot, new_size) = (slot.clone(), emails.unwrap_or(*size).max(CATALOG_EMAILS_MIN));
+        self.by_last_use.remove(&std::mem::replace(last_use, now));
+        self.by_last_use.insert(now, account);
+        self.emails = self.emails + new_size - std::mem::replace(size, new_size);
+        while self.emails > CATALOG_CACHE_EMAILS_MAX && self.by_last_use.len() > 1 {
+            let oldest = self
+                .by_last_use
+                .pop_first()
+                .and_then(|(_, id)| self.by_account.remove(&id));
+            self.emails -= oldest.map_or(0, |(_, _, size)| size);
+        }
+        slot
+    }
+}
+
+/// What takes a catalog to a newer state.
+struct Update {
+    states: AccountStates,
+    copies: Vec<(CopyId, Option<CopyRow>)>,
+    keywords: Vec<(MailboxId, Vec<Keyword>)>,
+}
+
+impl Catalogs {
+    /// The catalog of an account, at least as new as all that `account` has seen. Cancel safe.
+    ///
+    /// # Errors
+    /// When the account's group does not answer.
+    pub async fn get(&self, account: &Account) -> Result<Arc<Catalog>, Error> {
+        let slot = lock(&self.0).touch(account.id(), None);
+        let mut slot = slot.lock().await;
+        let catalog = refresh(account, &mut slot).await?;
+        *slot = Some(catalog.clone());
+        lock(&self.0).touch(account.id(), Some(catalog.emails().len() + catalog.mailboxes.len()));
+        Ok(catalog)
+    }
+}
+
+async fn refresh(account: &Account, slot: &mut Option<Arc<Catalog>>) -> Result<Arc<Catalog>, Error> {
+    for _ in 0..=CATALOG_LOAD_ATTEMPTS_MAX {
+        let update = match slot.as_deref() {
+            Some(catalog) => read_update(account, catalog, catalog.log.last, Vec::new()).await,
+            None => read_all(account).await,
+        };
+        let update = match update {
+            Err(StoreError::Rejected(Rejection::ChangesUnknown)) => {
+                *slot = None;
+                continue;
+            }
+            update => update?,
+        };
+        let mut catalog = slot.take().unwrap_or_default();
+        if update.states.log == catalog.log {
+            return Ok(catalog);
+        }
+        let is_light = update.copies.len() <= LIGHT_MESSAGES_MAX
+            && (Arc::strong_count(&catalog) == 1 || catalog.emails().len() <= LIGHT_MESSAGES_MAX);
+        let apply = move || {
+            update.apply_to(Arc::make_mut(&mut catalog));
+            catalog
+        };
+        return if is_light {
+            Ok(apply())
+        } else {
+            run_blocking(apply).await
+        };
+    }
+    Err(Error::Busy)
+}
+
+/// The pages are read at different states. Replaying the log from before the first one makes them agree.
+async fn read_all(account: &Account) -> Result<Update, StoreError> {
+    let since = account.states(Freshness::Seen).await?.log.last;
+    let (mut copies, mut after) = (Vec::new(), None);
+    loop {
+        let (page, end) = account.copies(after).await?;
+        copies.extend(page.into_iter().map(|(id, row)| (id, Some(row))));
+        after = end;
+        if after.is_none() {
+            return read_update(account, &Catalog::default(), since, copies).await;
+        }
+    }
+}
+
+async fn read_update(
+    account: &Account,
+    catalog: &Catalog,
+    since: LogState,
+    mut copies: Vec<(CopyId, Option<CopyRow>)>,
+) -> Result<Update, StoreError> {
+    let known_mailboxes = Some(catalog.log.state(DataKind::MailboxProperties));
+    let states = account.states_and_mailboxes(Freshness::Seen, known_mailboxes).await?;
+    if states.log.last.epoch != since.epoch {
+        return Err(Rejection::ChangesUnknown.into());
+    }
+    for entry in account.log_entries(since, states.log.last.position).await? {
+        if let LogEntry::Copy(id, _, after) = entry {
+            copies.push((id, after));
+        }
+    }
+    let has_unknown_keyword = |(id, row): &&(CopyId, Option<CopyRow>)| {
+        let highest = row.as_ref().and_then(|row| row.keywords.iter().last());
+        highest.is_some_and(|highest| highest >= catalog.keywords.get(&id.mailbox).map_or(0, Vec::len))
+    };
+    let mut keywords = Vec::new();
+    for id in BTreeSet::from_iter(copies.iter().filter(has_unknown_keyword).map(|(id, _)| id.mailbox)) {
+        match account.mailbox(id, Freshness::Seen).await {
+            Ok(selected) => keywords.push((id, selected.keywords)),
+            Err(error) if is_folder_deleted(&error) => {}
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(Update {
+        states,
+        copies,
+        keywords,
+    })
+}
+
+impl Update {
+    fn apply_to(self, catalog: &mut Catalog) {
+        catalog.log = self.states.log;
+        catalog.keywords.extend(self.keywords);
+        if let Some(mailboxes) = self.states.mailboxes {
+            catalog.set_mailboxes(mailboxes);
+        }
+        catalog.set_copies(self.copies);
+    }
+}
