@@ -1,14 +1,18 @@
 //! A vacation reply and a forwarding address, for people who write no scripts. They become a script of their own, so they never
 //! touch the scripts of other programs.
 
+use jiff::Timestamp;
 use jiff::civil::Date;
 use minicbor::{Decode, Encode};
 
-use crate::limits::{SETTINGS_SUBJECT_CHARACTERS_MAX, SETTINGS_TEXT_BYTES_MAX};
+use crate::limits::{SETTINGS_HTML_BYTES_MAX, SETTINGS_SUBJECT_CHARACTERS_MAX, SETTINGS_TEXT_BYTES_MAX};
 use crate::run::values;
 
 /// The name of the generated script in traces.
 pub const SETTINGS_SCRIPT: &str = "account page";
+
+/// The text of a reply that a mail client has switched on without one.
+const DEFAULT_TEXT: &str = "I am away, and will read your message when I am back.";
 
 /// The settings of one account. They are stored, so field numbers are never reused.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -39,6 +43,15 @@ pub struct AutoReply {
     /// The last day. Empty for no limit.
     #[n(4)]
     pub last_day: String,
+    /// When it begins, in seconds since 1970, if that is not the start of the first day. From level 18 on, like the following.
+    #[n(5)]
+    pub start: Option<i64>,
+    /// When it ends, if that is not the end of the last day.
+    #[n(6)]
+    pub end: Option<i64>,
+    /// The text as HTML.
+    #[n(7)]
+    pub html: Option<String>,
 }
 
 /// A forwarding address.
@@ -70,6 +83,12 @@ impl AutoReply {
             "the reply needs a text".to_owned()
         } else if self.text.len() > SETTINGS_TEXT_BYTES_MAX {
             format!("the text is longer than {SETTINGS_TEXT_BYTES_MAX} bytes")
+        } else if self
+            .html
+            .as_ref()
+            .is_some_and(|html| html.len() > SETTINGS_HTML_BYTES_MAX || html.contains('\0'))
+        {
+            format!("the HTML is longer than {SETTINGS_HTML_BYTES_MAX} bytes, or has a control character")
         } else if self.subject.chars().count() > SETTINGS_SUBJECT_CHARACTERS_MAX {
             format!("the subject is longer than {SETTINGS_SUBJECT_CHARACTERS_MAX} characters")
         } else if self.subject.contains(char::is_control) || self.text.contains('\0') {
@@ -94,15 +113,43 @@ impl AutoReply {
 
     fn commands(&self) -> String {
         let mut tests = vec!["true".to_owned()];
-        for (relation, day) in [("ge", &self.first_day), ("le", &self.last_day)] {
-            tests.extend(
-                (!day.is_empty()).then(|| format!("currentdate :value \"{relation}\" \"date\" {}", string(day))),
-            );
+        for (time, time_relation, day, day_relation) in [
+            (self.start, "ge", &self.first_day, "ge"),
+            (self.end, "lt", &self.last_day, "le"),
+        ] {
+            tests.extend(match time.and_then(|time| Timestamp::from_second(time).ok()) {
+                Some(time) => {
+                    let time = string(&time.strftime("%Y-%m-%dT%H:%M:%S").to_string());
+                    Some(format!(
+                        "currentdate :zone \"+0000\" :value \"{time_relation}\" \"iso8601\" {time}"
+                    ))
+                }
+                None if day.is_empty() => None,
+                None => Some(format!(
+                    "currentdate :value \"{day_relation}\" \"date\" {}",
+                    string(day)
+                )),
+            });
         }
-        let (tests, subject, text) = (tests.join(", "), string(&self.subject), string(&self.text));
+        let (tests, subject) = (tests.join(", "), string(&self.subject));
         // A new absence is a new reply, even with the old text.
-        let handle = string(&[self.first_day.as_str(), &self.last_day, &self.subject, &self.text].join(" "));
-        format!("if allof ({tests}) {{\n    vacation :subject {subject} :handle {handle} {text};\n}}\n")
+        let mut handle = [self.first_day.as_str(), &self.last_day, &self.subject, &self.text].join(" ");
+        handle.extend(self.html.as_deref());
+        let (handle, reason) = (string(&handle), self.reason());
+        format!("if allof ({tests}) {{\n    vacation :subject {subject} :handle {handle} {reason};\n}}\n")
+    }
+
+    /// The last arguments of `vacation`.
+    fn reason(&self) -> String {
+        let text = if self.text.trim().is_empty() {
+            DEFAULT_TEXT
+        } else {
+            &self.text
+        };
+        match &self.html {
+            Some(html) => format!(":mime {}", string(&mail_message::AutoReply::alternatives(text, html))),
+            None => string(text),
+        }
     }
 }
 

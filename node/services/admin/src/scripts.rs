@@ -118,6 +118,7 @@ pub(super) async fn set_vacation(
         text: vacation.text,
         first_day: vacation.first_day,
         last_day: vacation.last_day,
+        ..AutoReply::default()
     };
     change_settings(&node, &account, Change::AutoReply(reply)).await
 }

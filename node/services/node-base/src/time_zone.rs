@@ -46,6 +46,11 @@ impl ClusterZone {
         u64::try_from(start.timestamp().as_millisecond()).ok()
     }
 
+    /// The start of the day `date`, like [`Self::end_of_day_ms`].
+    pub fn start_of_day_ms(&self, date: &str) -> Option<u64> {
+        self.end_of_day_ms(&date.parse::<jiff::civil::Date>().ok()?.yesterday().ok()?.to_string())
+    }
+
     /// The inverse of [`Self::end_of_day_ms`]. It uses the day's noon, so that a later change of the zone does not shift the date.
     pub fn day_ending_at(&self, end_ms: u64) -> String {
         self.zoned_datetime(end_ms.saturating_sub(12 * 3_600_000))

@@ -38,6 +38,21 @@ pub struct Rejection<'a> {
 }
 
 impl AutoReply<'_> {
+    /// A MIME entity with a text and its HTML form, for [`Self::with_entity`].
+    #[must_use]
+    pub fn alternatives(text: &str, html: &str) -> String {
+        let mut boundaries = (0_u32..).map(|number| format!("=_reply{number}."));
+        let boundary = boundaries
+            .find(|it| !text.contains(it) && !html.contains(it))
+            .unwrap_or_default();
+        let mut entity = format!("Content-Type: multipart/alternative; boundary=\"{boundary}\"\r\n");
+        for (media_type, content) in [("text/plain", text), ("text/html", html)] {
+            let part = text_part(media_type, content.lines().map(str::as_bytes));
+            entity += &format!("\r\n--{boundary}\r\n{}", String::from_utf8_lossy(&part));
+        }
+        entity + &format!("\r\n--{boundary}--\r\n")
+    }
+
     /// Builds a reply with a plain text.
     #[must_use]
     pub fn with_text(&self, body: &str) -> Vec<u8> {

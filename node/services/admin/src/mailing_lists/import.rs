@@ -24,7 +24,10 @@ fn record_names(keys: &[String]) -> Result<Vec<String>, ApiError> {
         key.len() <= IMPORT_KEY_BYTES_MAX && key.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'/')
     };
     match keys.len() <= IMPORT_KEYS_PER_CALL && keys.iter().all(is_valid) {
-        true => Ok(keys.iter().map(|key| format!("{}{key}", mailstore::record::IMPORTED_RECORDS)).collect()),
+        true => Ok(keys
+            .iter()
+            .map(|key| format!("{}{key}", mailstore::record::IMPORTED_RECORDS))
+            .collect()),
         false => Err(ApiError::refused("the call has too many keys, or an invalid one")),
     }
 }

@@ -82,6 +82,13 @@ impl Message {
         self.store(completed.as_deref().unwrap_or(bytes)).await;
     }
 
+    /// Makes a submitted message a duplicate only of those with the same `key` (DESIGN M14).
+    pub fn set_idempotency_key(&mut self, key: &[u8]) {
+        if let Some(submission) = &mut self.submission {
+            submission.add_to_key(key);
+        }
+    }
+
     /// Whether this is a submitted message that still needs [`Self::end_submission`].
     pub(super) fn is_submitted(&self) -> bool {
         self.submission.is_some()

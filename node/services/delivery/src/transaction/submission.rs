@@ -53,6 +53,10 @@ impl Submission {
         ready
     }
 
+    pub(super) fn add_to_key(&mut self, bytes: &[u8]) {
+        self.sent_hasher.update(bytes);
+    }
+
     pub(super) fn held_bytes(&self) -> u64 {
         self.rewriter.buffered_bytes() as u64
     }

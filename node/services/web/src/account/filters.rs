@@ -32,6 +32,7 @@ impl Fields {
             text: self.text.trim().replace("\r\n", "\n"),
             first_day: trimmed(&self.first_day).to_owned(),
             last_day: trimmed(&self.last_day).to_owned(),
+            ..AutoReply::default()
         }
     }
 

@@ -1,0 +1,35 @@
+//! The core of JMAP (RFC 8620): requests, result references, errors, and the arguments and responses of the standard methods.
+//!
+//! Invariants
+//! - No input causes a panic. What a request makes a node allocate stays within [`limits`].
+//! - No I/O and no clock.
+//!
+//! Must not know: mail, or any other data type.
+
+mod arguments;
+mod date;
+mod error;
+mod get;
+mod json;
+pub mod limits;
+mod patch;
+mod query;
+mod reference;
+mod request;
+mod set;
+mod window;
+
+pub use arguments::{Arguments, UnsignedInt};
+pub use date::UtcDate;
+pub use error::{MethodError, Problem, SetError};
+pub use get::{GetArguments, GetResponse};
+pub use json::{JsonBudget, into_object};
+pub use patch::{changed_properties, patch_paths};
+pub use query::{COLLATION, Comparator, FilterTree, Operator};
+pub use reference::resolve_references;
+pub use request::{Invocation, Request};
+pub use set::{SetArguments, SetResponse};
+pub use window::{QueryChangesArguments, Window};
+
+/// A JSON object.
+pub type Object = serde_json::Map<String, serde_json::Value>;

@@ -1,0 +1,86 @@
+//! `/changes` (RFC 8620 5.2) of the types that the change log covers.
+
+use std::collections::BTreeSet;
+
+use jmap_wire::limits::JMAP_RESULT_IDS_MAX;
+use jmap_wire::{Arguments, MethodError, UnsignedInt};
+use mailbox::emails::{Changes, History};
+use mailstore::record::{ChangeKind, DataKind, LogHead};
+use serde_json::{Value, json};
+
+use crate::call::Call;
+use crate::error::{Failure, Result};
+use crate::state;
+
+/// The standard arguments.
+pub(crate) struct ChangesArguments {
+    pub(crate) since: String,
+    pub(crate) max: usize,
+}
+
+impl ChangesArguments {
+    pub(crate) fn take(mut arguments: Arguments) -> Result<Self> {
+        let since = arguments.required("sinceState")?;
+        let max = arguments.optional("maxChanges")?.map_or(usize::MAX, UnsignedInt::count);
+        arguments.finish()?;
+        match max.min(JMAP_RESULT_IDS_MAX) {
+            0 => Err(MethodError::invalid("maxChanges has to be positive").into()),
+            max => Ok(Self { since, max }),
+        }
+    }
+
+    /// The arguments of the response. `changes` is `None` if no intermediate state has few enough of them.
+    pub(crate) fn respond<Id>(&self, changes: Option<Changes<Id>>, show: impl Fn(&Id) -> String) -> Result {
+        let changes = changes.ok_or_else(Failure::cannot_calculate_changes)?;
+        let ids = |kind| Value::from_iter(changes.objects.iter().filter(|it| it.1 == kind).map(|(id, _)| show(id)));
+        Ok(json!({
+            "oldState": self.since,
+            "newState": state::format(changes.state),
+            "hasMoreChanges": changes.has_more,
+            "created": ids(ChangeKind::Created),
+            "updated": ids(ChangeKind::Updated),
+            "destroyed": ids(ChangeKind::Destroyed),
+        }))
+    }
+}
+
+/// The log between the state string `since` and `head`.
+pub(crate) async fn history(call: &Call<'_>, head: &LogHead, kind: DataKind, since: &str) -> Result<History> {
+    let since = state::parse(since).ok_or_else(Failure::cannot_calculate_changes)?;
+    Ok(History::read(&call.account, head, kind, since).await?)
+}
+
+/// For `/queryChanges`: the objects that may have left the results, and all that have changed.
+pub(crate) fn removed_and_affected(objects: Vec<(String, ChangeKind)>) -> (BTreeSet<String>, BTreeSet<String>) {
+    let existed = objects.iter().filter(|(_, kind)| *kind != ChangeKind::Created);
+    let removed = existed.map(|(id, _)| id.clone()).collect();
+    (removed, objects.into_iter().map(|(id, _)| id).collect())
+}
+
+pub(crate) async fn of_emails(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let (arguments, catalog) = (ChangesArguments::take(arguments)?, call.catalog().await?);
+    let history = history(call, &catalog.log, DataKind::Email, &arguments.since).await?;
+    arguments.respond(history.emails(&catalog, arguments.max), ToString::to_string)
+}
+
+pub(crate) async fn of_threads(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let (arguments, catalog) = (ChangesArguments::take(arguments)?, call.catalog().await?);
+    let history = history(call, &catalog.log, DataKind::Thread, &arguments.since).await?;
+    arguments.respond(history.threads(&catalog, arguments.max), ToString::to_string)
+}
+
+pub(crate) async fn of_mailboxes(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let (arguments, catalog) = (ChangesArguments::take(arguments)?, call.catalog().await?);
+    let history = history(call, &catalog.log, DataKind::Mailbox, &arguments.since).await?;
+    let (changes, only_counts) = history.mailboxes(&catalog, arguments.max).unzip();
+    let has_updates = changes.as_ref().is_some_and(|changes| !changes.objects.is_empty());
+    let mut response = arguments.respond(changes, |id| call.mailbox_id(*id))?;
+    response["updatedProperties"] = json!((has_updates && only_counts == Some(true)).then_some(crate::mailbox::COUNTS));
+    Ok(response)
+}
+
+pub(crate) async fn of_submissions(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let (arguments, head) = (ChangesArguments::take(arguments)?, call.states().await?.log);
+    let history = history(call, &head, DataKind::Submission, &arguments.since).await?;
+    arguments.respond(history.objects(arguments.max), String::clone)
+}

@@ -1,0 +1,169 @@
+//! `Email/get` (RFC 8621 4.2).
+
+use bytes::Bytes;
+use jmap_email::{EmailReader, Projection, ProjectionArgs};
+use jmap_wire::{Arguments, GetArguments, GetResponse, MethodError, Object, UnsignedInt, UtcDate};
+use mail_model::EmailId;
+use mailbox::emails::{Catalog, Email};
+use mailstore::StoreError;
+use mailstore::query::Details;
+use mailstore::record::DataKind;
+use serde_json::Value;
+
+use super::keywords;
+use crate::blob::message_blob_id;
+use crate::call::Call;
+use crate::error::Result;
+use crate::limits::JMAP_READ_BATCH_MESSAGES;
+use crate::state;
+
+pub(crate) async fn get(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    let mut get = GetArguments::take(&mut arguments, |id| call.resolve(id))?;
+    let projection = projection(get.properties.take(), arguments, false)?;
+    let (catalog, mut response, mut budget) = (call.catalog().await?, GetResponse::default(), call.budget);
+    for ids in get
+        .ids_or(catalog.emails().map(|email| email.id))?
+        .chunks(JMAP_READ_BATCH_MESSAGES)
+    {
+        let emails = Vec::from_iter(ids.iter().filter_map(|id| catalog.email(EmailId::parse(id)?)));
+        let mut objects = read_emails(call, &catalog, &emails, &projection)
+            .await?
+            .into_iter()
+            .peekable();
+        for id in ids {
+            match objects.next_if(|object| object["id"] == **id).map(Value::Object) {
+                Some(object) => response.list.push(budget.charge(&object).map(|()| object)?),
+                None => response.not_found.push(id.clone()),
+            }
+        }
+        tokio::task::yield_now().await;
+    }
+    Ok(response.into_json(&state::format(catalog.log.state(DataKind::Email))))
+}
+
+/// Takes the remaining arguments of `Email/get` or `Email/parse`.
+pub(super) fn projection(
+    properties: Option<Vec<String>>,
+    mut arguments: Arguments,
+    for_parse: bool,
+) -> Result<Projection> {
+    let projection = ProjectionArgs {
+        properties,
+        body_properties: arguments.optional("bodyProperties")?,
+        fetch_text_body_values: arguments.or_default("fetchTextBodyValues")?,
+        fetch_html_body_values: arguments.or_default("fetchHTMLBodyValues")?,
+        fetch_all_body_values: arguments.or_default("fetchAllBodyValues")?,
+        max_body_value_bytes: arguments.or_default::<UnsignedInt>("maxBodyValueBytes")?.0,
+    };
+    arguments.finish()?;
+    Ok(Projection::new(&projection, for_parse).map_err(MethodError::invalid)?)
+}
+
+/// Some properties of one email. `Err` in the result says why they are not valid, and `None` that there is no such email.
+pub(crate) async fn read_email(
+    call: &Call<'_>,
+    id: EmailId,
+    properties: Vec<String>,
+) -> Result<Result<Option<Object>, String>> {
+    let arguments = ProjectionArgs {
+        properties: Some(properties),
+        ..ProjectionArgs::default()
+    };
+    let projection = match Projection::new(&arguments, false) {
+        Ok(projection) => projection,
+        Err(cause) => return Ok(Err(cause)),
+    };
+    let catalog = call.catalog().await?;
+    Ok(Ok(read_emails(
+        call,
+        &catalog,
+        catalog.email(id).as_slice(),
+        &projection,
+    )
+    .await?
+    .pop()))
+}
+
+/// The objects of `emails`, in order. One whose message is gone or damaged is left out, so that it does not hide the others.
+async fn read_emails(
+    call: &Call<'_>,
+    catalog: &Catalog,
+    emails: &[&Email],
+    projection: &Projection,
+) -> Result<Vec<Object>> {
+    let metadata = |email: &&Email| metadata(call, catalog, email, projection);
+    if !projection.needs_message() {
+        return Ok(emails.iter().map(metadata).collect());
+    }
+    let details = call.details(emails).await?;
+    let bodies = call
+        .account
+        .read_bodies(&Vec::from_iter(details.iter().flatten()))
+        .await;
+    let stored = emails
+        .iter()
+        .zip(&details)
+        .filter_map(|(email, details)| Some((email, details.as_ref()?)));
+    let mut objects = Vec::with_capacity(emails.len());
+    for ((email, details), body) in stored.zip(bodies) {
+        match read_message(call, details, body, projection, &message_blob_id(email.id)).await {
+            Ok(object) => objects.push(metadata(email).into_iter().chain(object).collect()),
+            Err(StoreError::Expunged) => {}
+            Err(error) if error.is_unreadable() => {
+                tracing::warn!(email = %email.id, %error, "failed to read a message")
+            }
+            Err(error) => return Err(error.into()),
+        }
+    }
+    Ok(objects)
+}
+
+fn metadata(call: &Call<'_>, catalog: &Catalog, email: &Email, projection: &Projection) -> Object {
+    let row = &email.first().row;
+    let values: [(&str, &dyn Fn() -> Value); 7] = [
+        ("id", &|| email.id.to_string().into()),
+        ("blobId", &|| message_blob_id(email.id).into()),
+        ("threadId", &|| row.thread.to_string().into()),
+        ("mailboxIds", &|| {
+            email.mailboxes().map(|id| (call.mailbox_id(id), true)).collect()
+        }),
+        ("keywords", &|| keywords::to_json(&catalog.flags(email))),
+        ("size", &|| row.size.into()),
+        ("receivedAt", &|| UtcDate(row.received).into()),
+    ];
+    let wanted = values
+        .into_iter()
+        .filter(|(name, _)| *name == "id" || projection.has(name));
+    wanted.map(|(name, value)| (name.to_owned(), value())).collect()
+}
+
+/// The properties that come from a stored message. `body` is all of it but the prefix, if that was read already.
+pub(super) async fn read_message(
+    call: &Call<'_>,
+    details: &Details,
+    body: Option<Bytes>,
+    projection: &Projection,
+    blob_id: &str,
+) -> Result<Object, StoreError> {
+    let (structure, prefix) = (call.stored_structure(details).await?, &details.cold.prefix);
+    let mut reader = EmailReader::new(projection, &structure, prefix.len() as u64, blob_id);
+    if let Some(body) = body {
+        return Ok(read_from_memory(reader, &[prefix, &body[..]].concat()));
+    }
+    while let Some(range) = reader.next_range() {
+        let mut pieces = call.account.read(details, range);
+        while pieces.next().await?.is_some_and(|bytes| reader.push(&bytes)) {}
+    }
+    Ok(reader.finish())
+}
+
+pub(super) fn read_from_memory(mut reader: EmailReader<'_>, message: &[u8]) -> Object {
+    while let Some(range) = reader.next_range() {
+        reader.push(
+            message
+                .get(range.start as usize..range.end as usize)
+                .unwrap_or_default(),
+        );
+    }
+    reader.finish()
+}

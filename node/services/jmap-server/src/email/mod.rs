@@ -1,0 +1,45 @@
+//! The Email type (RFC 8621 4), and search snippets (5). `jmap-email` reads and writes the messages.
+
+mod create;
+mod filter;
+mod get;
+mod import;
+mod keywords;
+mod parse;
+mod query;
+mod set;
+mod snippet;
+mod update;
+
+use jmap_wire::{Arguments, MethodError, SetError};
+use mailstore::{LimitKind, Rejection};
+
+pub(crate) use self::get::{get, read_email};
+pub(crate) use self::import::{has_utf8_header, import};
+pub(crate) use self::parse::parse;
+pub(crate) use self::query::{SORT_OPTIONS, query, query_changes};
+pub(crate) use self::set::{set, set_with};
+pub(crate) use self::snippet::snippets;
+use crate::call::Call;
+use crate::error::{Failure, Result, set_error};
+
+/// `Email/copy` (4.7). It needs two accounts, and a session has one.
+pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    match arguments.required::<String>("fromAccountId")? == call.user.account_id() {
+        true => Err(MethodError::invalid("the accounts have to differ; change mailboxIds to copy within one").into()),
+        false => Err(Failure::new("fromAccountNotFound", "the session has no such account")),
+    }
+}
+
+/// Words the store's rejection of a change of an email.
+fn rejected(rejection: Rejection) -> SetError {
+    let description = rejection.to_string();
+    match rejection {
+        Rejection::NoSuchMailbox | Rejection::NoMailboxLeft => SetError::invalid(["mailboxIds"], description),
+        Rejection::Limit(LimitKind::Mailboxes) => SetError::new("tooManyMailboxes", description),
+        Rejection::Limit(LimitKind::KeywordsOfMessage | LimitKind::KeywordsOfMailbox) => {
+            SetError::new("tooManyKeywords", description)
+        }
+        other => set_error(other),
+    }
+}

@@ -1,0 +1,100 @@
+//! `Email/query` and `Email/queryChanges` (RFC 8621 4.4, 4.5).
+
+use jmap_wire::{Arguments, Comparator, FilterTree, MethodError, QueryChangesArguments, Window};
+use mail_model::{EmailId, SortKey};
+use mailbox::emails::{EmailFilter, EmailOrder, EmailQuery};
+use mailstore::record::DataKind;
+
+use super::filter::{keyword, translate};
+use crate::call::Call;
+use crate::changes::history;
+use crate::error::Result;
+use crate::state;
+
+/// `emailQuerySortOptions`.
+pub(crate) const SORT_OPTIONS: [&str; 9] = [
+    "receivedAt",
+    "size",
+    "from",
+    "to",
+    "subject",
+    "sentAt",
+    "hasKeyword",
+    "allInThreadHaveKeyword",
+    "someInThreadHaveKeyword",
+];
+
+pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    let query = take_query(call, &mut arguments)?;
+    let window = Window::take(&mut arguments, |id| call.resolve(id))?;
+    arguments.finish()?;
+    let catalog = call.catalog().await?;
+    let total = query.known_total(&catalog);
+    let count = window.results_needed(total.is_some());
+    let results = call
+        .jmap
+        .mail
+        .query_emails((&call.account, &catalog), &query, count)
+        .await?;
+    let state = state::format(catalog.log.state(DataKind::Email));
+    Ok(window.respond((&results, total), EmailId::parse, (&state, true))?)
+}
+
+pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    let query = take_query(call, &mut arguments)?;
+    let request = QueryChangesArguments::take(&mut arguments)?;
+    arguments.finish()?;
+    let catalog = call.catalog().await?;
+    let changes = query.changes(
+        &catalog,
+        &history(call, &catalog.log, DataKind::Email, &request.since).await?,
+    );
+    let count = if changes.affected.is_empty() && !request.wants_total {
+        0
+    } else {
+        usize::MAX
+    };
+    let results = call
+        .jmap
+        .mail
+        .query_emails((&call.account, &catalog), &query, count)
+        .await?;
+    let up_to = request
+        .up_to_id
+        .as_deref()
+        .and_then(EmailId::parse)
+        .filter(|_| query.is_immutable());
+    let state = state::format(catalog.log.state(DataKind::Email));
+    Ok(request.respond((&results, up_to), (&changes.removed, &changes.affected), &state)?)
+}
+
+fn take_query(call: &Call<'_>, arguments: &mut Arguments) -> Result<EmailQuery, MethodError> {
+    Ok(EmailQuery {
+        filter: translate(call, FilterTree::take(arguments)?)?,
+        order: Comparator::take_all(arguments)?
+            .into_iter()
+            .map(order)
+            .collect::<Result<_, _>>()?,
+        collapses_threads: arguments.or_default("collapseThreads")?,
+    })
+}
+
+fn order(mut comparator: Comparator) -> Result<(EmailOrder, bool), MethodError> {
+    let mut label = || keyword(&mut comparator.others, "keyword");
+    let order = match comparator.property.as_str() {
+        "receivedAt" => EmailOrder::Received,
+        "size" => EmailOrder::Size,
+        "from" => EmailOrder::Header(SortKey::DisplayFrom),
+        "to" => EmailOrder::Header(SortKey::DisplayTo),
+        "subject" => EmailOrder::Header(SortKey::Subject),
+        "sentAt" => EmailOrder::Header(SortKey::Date),
+        "hasKeyword" => EmailOrder::Matches(EmailFilter::Has(label()?)),
+        "allInThreadHaveKeyword" => EmailOrder::Matches(EmailFilter::AllInThread(label()?)),
+        "someInThreadHaveKeyword" => EmailOrder::Matches(EmailFilter::SomeInThread(label()?)),
+        _ => return Err(comparator.unsupported()),
+    };
+    if matches!(order, EmailOrder::Header(key) if key != SortKey::Date) {
+        comparator.check_collation()?;
+    }
+    Ok((order, comparator.is_descending))
+}

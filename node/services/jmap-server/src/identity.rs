@@ -1,0 +1,282 @@
+//! The Identity type (RFC 8621 6).
+//!
+//! Each address that the directory lets the account send as is an identity, whose id begins with `I`. The owner can add more for
+//! the same addresses, with `J`. The account's group stores what the owner has set.
+
+use cluster_directory::Read;
+use jmap_wire::{Arguments, Object, SetArguments, SetError, changed_properties, into_object, patch_paths};
+use mail_model::{Address, Mailbox, ReversePath};
+use mailstore::command::Operation;
+use mailstore::record::{DataKind, LogState, ObjectValue};
+use mailstore::{DeliveryId, Rejection};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use crate::call::{Call, unknown_to_client};
+use crate::changes::{ChangesArguments, history};
+use crate::error::{Failure, Refused, Result, for_object, set_error};
+use crate::list_query::respond_to_get;
+use crate::set_call::SetCall;
+use crate::state;
+
+const PROPERTIES: [&str; 8] = [
+    "id",
+    "name",
+    "email",
+    "replyTo",
+    "bcc",
+    "textSignature",
+    "htmlSignature",
+    "mayDelete",
+];
+
+/// What is stored of an identity, as JSON. The names of its fields never change.
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub(crate) struct Settings {
+    pub(crate) email: String,
+    name: String,
+    reply_to: Option<Vec<EmailAddress>>,
+    bcc: Option<Vec<EmailAddress>>,
+    text_signature: String,
+    html_signature: String,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct EmailAddress {
+    name: Option<String>,
+    email: String,
+}
+
+pub(crate) struct Identity {
+    pub(crate) id: String,
+    pub(crate) settings: Settings,
+    /// That of the stored value, if there is one.
+    fingerprint: Option<[u8; 16]>,
+}
+
+/// The identities that come from the directory.
+pub(crate) struct Defaults {
+    name: String,
+    addresses: Vec<Address>,
+}
+
+impl Defaults {
+    pub(crate) async fn read(call: &Call<'_>, read: Read) -> Result<Self> {
+        let (directory, account) = (&call.jmap.delivery.directory, call.user.account);
+        let addresses = directory.identities(account, read).await?;
+        let person = directory
+            .account_summary(account, Read::Local)
+            .await?
+            .and_then(|summary| summary.person);
+        let name = person.map(|person| person.name).unwrap_or_default();
+        Ok(Self { name, addresses })
+    }
+
+    /// The change log does not cover the directory, so a state has a digest of its part too.
+    pub(crate) fn state(&self, log: LogState) -> String {
+        let addresses = Vec::from_iter(self.addresses.iter().map(Address::quoted));
+        format!(
+            "{}.{:.8}",
+            state::format(log),
+            state::digest(json!([self.name, addresses]).to_string())
+        )
+    }
+
+    /// The part of a state that the log covers, if the rest is current.
+    fn log_part<'s>(&self, text: &'s str) -> Option<&'s str> {
+        let (log, _) = text.split_once('.')?;
+        (self.state(state::parse(log)?) == text).then_some(log)
+    }
+
+    /// All identities of the account.
+    pub(crate) async fn with_stored(&self, call: &Call<'_>) -> Result<Vec<Identity>> {
+        let default = |address: &Address| Identity {
+            id: format!("I{}", state::digest(address.quoted())),
+            settings: Settings {
+                email: address.quoted(),
+                name: self.name.clone(),
+                ..Settings::default()
+            },
+            fingerprint: None,
+        };
+        let mut identities = Vec::from_iter(self.addresses.iter().map(default));
+        for (id, value) in call.account.identities().await? {
+            let (settings, fingerprint) = (
+                serde_json::from_slice(&value.0).unwrap_or_default(),
+                Some(value.fingerprint()),
+            );
+            match identities.iter_mut().find(|identity| identity.id == id) {
+                Some(identity) => (identity.settings, identity.fingerprint) = (settings, fingerprint),
+                None if id.starts_with('J') => identities.push(Identity {
+                    id,
+                    settings,
+                    fingerprint,
+                }),
+                // The account no longer has the address.
+                None => {}
+            }
+        }
+        Ok(identities)
+    }
+}
+
+impl Identity {
+    fn may_delete(&self) -> bool {
+        self.id.starts_with('J')
+    }
+
+    fn object(&self) -> Object {
+        let mut object = json!(self.settings);
+        (object["id"], object["mayDelete"]) = (self.id.as_str().into(), self.may_delete().into());
+        into_object(object)
+    }
+
+    /// Sets the properties that can change, and refuses any other.
+    fn set(&mut self, mut properties: Arguments) -> Result<(), SetError> {
+        let Settings {
+            name,
+            reply_to,
+            bcc,
+            text_signature,
+            html_signature,
+            ..
+        } = &mut self.settings;
+        for (property, field) in [
+            ("name", name),
+            ("textSignature", text_signature),
+            ("htmlSignature", html_signature),
+        ] {
+            if properties.has(property) {
+                *field = properties.property(property)?.unwrap_or_default();
+            }
+        }
+        for (property, field) in [("replyTo", reply_to), ("bcc", bcc)] {
+            if properties.has(property) {
+                *field = properties.property(property)?;
+            }
+        }
+        properties.finish_properties()
+    }
+
+    async fn store(&self, call: &mut Call<'_>, run: &mut SetCall, is_kept: bool) -> Result<(), Refused> {
+        let value = is_kept.then(|| ObjectValue(json!(self.settings).to_string().into_bytes()));
+        if value
+            .as_ref()
+            .is_some_and(|value| value.0.len() > mailstore::limits::IDENTITY_BYTES_MAX)
+        {
+            return Err(set_error(Rejection::Limit(mailstore::LimitKind::Size)).into());
+        }
+        match run
+            .run_one(call, Operation::SetIdentity(self.id.clone(), value, self.fingerprint))
+            .await?
+        {
+            Ok(_) => Ok(()),
+            Err(Rejection::StateMismatch) => {
+                Err(Failure::new("serverUnavailable", "another client is changing it").into())
+            }
+            Err(rejection) => Err(set_error(rejection).into()),
+        }
+    }
+}
+
+pub(crate) async fn get(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let (get, defaults) = (call.get_arguments(arguments)?, Defaults::read(call, Read::Fresh).await?);
+    // The state is read first, so that it is never newer than the objects.
+    let state = defaults.state(call.states().await?.log.state(DataKind::Identity));
+    let objects = defaults.with_stored(call).await?.iter().map(Identity::object).collect();
+    Ok(respond_to_get(get, &PROPERTIES, objects)?.into_json(&state))
+}
+
+pub(crate) async fn changes(call: &mut Call<'_>, arguments: Arguments) -> Result {
+    let (arguments, defaults) = (
+        ChangesArguments::take(arguments)?,
+        Defaults::read(call, Read::Fresh).await?,
+    );
+    let since = defaults
+        .log_part(&arguments.since)
+        .ok_or_else(Failure::cannot_calculate_changes)?;
+    let history = history(call, &call.states().await?.log, DataKind::Identity, since).await?;
+    let mut changes = history
+        .objects(arguments.max)
+        .ok_or_else(Failure::cannot_calculate_changes)?;
+    // An identity from the directory exists before its settings are stored.
+    for (_, kind) in changes.objects.iter_mut().filter(|(id, _)| id.starts_with('I')) {
+        *kind = mailstore::record::ChangeKind::Updated;
+    }
+    let new_state = defaults.state(changes.state);
+    let mut response = arguments.respond(Some(changes), String::clone)?;
+    response["newState"] = new_state.into();
+    Ok(response)
+}
+
+pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    let (set, defaults) = (
+        SetArguments::take(&mut arguments)?,
+        Defaults::read(call, Read::Fresh).await?,
+    );
+    arguments.finish()?;
+    let expected = set
+        .if_in_state
+        .as_deref()
+        .map(|text| defaults.log_part(text).ok_or_else(Failure::state_mismatch));
+    let mut run = SetCall::begin(call, DataKind::Identity, expected.transpose()?).await?;
+    for (creation_id, properties) in set.create {
+        let created = for_object(create(call, &mut run, properties).await)?;
+        call.record_creation(&mut run.response, creation_id, created);
+    }
+    let updates = set.update.into_iter().map(|(id, patch)| (id, Some(patch)));
+    for (id, patch) in updates.chain(set.destroy.into_iter().map(|id| (id, None))) {
+        let (id, is_update) = (call.resolve(id), patch.is_some());
+        let identity = defaults
+            .with_stored(call)
+            .await?
+            .into_iter()
+            .find(|identity| identity.id == id);
+        match for_object(change(call, &mut run, identity, patch).await)? {
+            result if is_update => run.response.update(id, result.map(|()| Value::Null)),
+            result => run.response.destroy(id, result),
+        }
+    }
+    Ok(run.finish_as(|log| defaults.state(log)))
+}
+
+async fn create(call: &mut Call<'_>, run: &mut SetCall, sent: Object) -> Result<Value, Refused> {
+    let mut properties = Arguments::new(sent.clone());
+    let email: String = properties.required_property("email")?;
+    let mailbox = Mailbox::parse(&email).ok_or_else(|| SetError::invalid(["email"], "it is not an address"))?;
+    let mut identity = Identity {
+        id: format!("J{}", DeliveryId::random()),
+        settings: Settings {
+            email,
+            ..Settings::default()
+        },
+        fingerprint: None,
+    };
+    identity.set(properties)?;
+    if !call.may_send_from(&ReversePath::Mailbox(mailbox)).await? {
+        return Err(SetError::new("forbiddenFrom", "the account may not send as this address").into());
+    }
+    identity.store(call, run, true).await?;
+    Ok(unknown_to_client(identity.object(), &sent))
+}
+
+/// Without a patch, destroys the identity.
+async fn change(
+    call: &mut Call<'_>,
+    run: &mut SetCall,
+    identity: Option<Identity>,
+    patch: Option<Object>,
+) -> Result<(), Refused> {
+    let (mut identity, is_kept) = (identity.ok_or_else(SetError::not_found)?, patch.is_some());
+    match patch {
+        Some(patch) => identity.set(Arguments::new(changed_properties(
+            &identity.object(),
+            patch_paths(patch)?,
+        )?))?,
+        None if identity.may_delete() => {}
+        None => return Err(SetError::new("forbidden", "only an administrator can remove an address").into()),
+    }
+    identity.store(call, run, is_kept).await
+}

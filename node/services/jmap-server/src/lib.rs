@@ -1,0 +1,108 @@
+//! JMAP: its core (RFC 8620), mail (RFC 8621), quotas (RFC 9425) and Sieve scripts (RFC 9661). `docs/developer/jmap.md` has the design.
+//!
+//! `methods` lists the methods, and each data type has a module.
+//!
+//! Invariants
+//! - Every id is looked up within the account of the user. No id or blob id leads to another account.
+//! - A request sees everything that any node has acknowledged before it (DESIGN D6).
+//! - A method that fails has changed nothing, unless its error is `serverPartialFail`.
+//!
+//! Must not know: HTTP, and how a user logs in.
+
+mod blob;
+mod call;
+mod changes;
+mod concurrency;
+mod email;
+mod error;
+mod identity;
+pub mod limits;
+mod list_query;
+mod mailbox;
+mod methods;
+mod push;
+mod quota;
+mod session;
+mod set_call;
+mod sieve_script;
+mod state;
+mod submission;
+mod thread;
+mod vacation;
+
+use std::net::IpAddr;
+use std::sync::Arc;
+
+use ::mailbox::MailLayer;
+use ::mailbox::emails::Catalogs;
+use delivery::DeliveryContext;
+pub use jmap_wire::{Problem, Request};
+use mail_model::{AccountId, Address, GroupId};
+use mailstore::Account;
+
+pub use self::blob::{Download, Upload};
+pub use self::concurrency::{Activity, Permit};
+pub use self::push::{EventSource, PushOptions};
+pub use self::session::Urls;
+pub use self::submission::SubmissionWorker;
+
+/// The JMAP service of a node. Cheap to clone.
+#[derive(Clone)]
+pub struct Jmap {
+    delivery: Arc<DeliveryContext>,
+    mail: MailLayer,
+    catalogs: Catalogs,
+    activities: concurrency::Activities,
+}
+
+/// Somebody who has logged in.
+#[derive(Clone, Debug)]
+pub struct User {
+    /// Their account, which is the only one that they can use.
+    pub account: AccountId,
+    /// Its group.
+    pub group: GroupId,
+    /// Its primary address.
+    pub address: Address,
+    /// The address of their client.
+    pub client: IpAddr,
+}
+
+impl User {
+    /// The `accountId`.
+    #[must_use]
+    pub fn account_id(&self) -> String {
+        format!("A{:x}", self.account.0)
+    }
+}
+
+impl Jmap {
+    /// Creates the service.
+    #[must_use]
+    pub fn new(delivery: Arc<DeliveryContext>, mail: MailLayer) -> Self {
+        Self {
+            delivery,
+            mail,
+            catalogs: Catalogs::default(),
+            activities: concurrency::Activities::default(),
+        }
+    }
+
+    fn account_of(&self, user: &User) -> Result<Account, Problem> {
+        match self.delivery.store.supports_change_log(user.group) {
+            true => Ok(self.delivery.store.account(user.account, user.group)),
+            false => Err(Problem::status(
+                503,
+                "JMAP works once the administrator has finished the upgrade",
+            )),
+        }
+    }
+
+    /// The account that a URL names.
+    fn named_account(&self, user: &User, account_id: &str) -> Result<Account, Problem> {
+        match account_id == user.account_id() {
+            true => self.account_of(user),
+            false => Err(Problem::status(404, "there is no such account")),
+        }
+    }
+}

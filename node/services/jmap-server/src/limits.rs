@@ -1,0 +1,56 @@
+//! The limits of the JMAP service. Those of one request are in `jmap-wire`, and those of what is stored in `mailstore`.
+
+use std::time::Duration;
+
+use jmap_wire::limits::{JMAP_GET_OBJECTS_MAX, JMAP_SET_OBJECTS_MAX};
+use mailstore::limits::{
+    DEDUP_WINDOW_MS, MAILBOXES_MAX, OPERATIONS_PER_COMMAND, SUBMISSION_LEASE_MS, SUBMISSIONS_PER_ACCOUNT,
+};
+
+/// Concurrent API requests of an account at one node: `maxConcurrentRequests`.
+pub const JMAP_CONCURRENT_REQUESTS_MAX: usize = 16;
+/// Its concurrent uploads: `maxConcurrentUpload`.
+pub const JMAP_CONCURRENT_UPLOADS_MAX: usize = 8;
+/// Its concurrent downloads. A message may have many inline images.
+pub const JMAP_CONCURRENT_DOWNLOADS_MAX: usize = 64;
+/// Its open event sources.
+pub const JMAP_CONCURRENT_PUSHES_MAX: usize = 64;
+/// Timeout of an upload.
+pub const JMAP_UPLOAD_TIMEOUT: Duration = Duration::from_mins(15);
+/// Bytes of the name of a mailbox: `maxSizeMailboxName`. The whole path has a limit too.
+pub const JMAP_MAILBOX_NAME_BYTES_MAX: usize = 255;
+/// Rounds in which one `Mailbox/set` retries operations that depend on others.
+pub const JMAP_MAILBOX_ROUNDS_MAX: usize = mail_model::DEPTH_MAX + 2;
+/// Attached messages within each other whose parts have blob ids.
+pub const JMAP_BLOB_DEPTH_MAX: usize = 16;
+/// Bytes at the start of an imported message that are searched for its time of arrival.
+pub const JMAP_IMPORT_HEADER_BYTES: usize = 64 << 10;
+/// Messages whose rows and bodies are read together.
+pub const JMAP_READ_BATCH_MESSAGES: usize = 32;
+/// Bytes of a message that are searched for a snippet.
+pub const JMAP_SNIPPET_SOURCE_BYTES_MAX: u64 = 1 << 20;
+/// Bytes of the preview in a snippet (RFC 8621 5).
+pub const JMAP_SNIPPET_BYTES_MAX: usize = 255;
+/// The longest interval between two pings of an event source, in seconds.
+pub const JMAP_PING_SECONDS_MAX: u64 = 600;
+/// How far ahead a submission can be scheduled: `maxDelayedSend`.
+pub const JMAP_SEND_DELAY_MAX: Duration = Duration::from_hours(366 * 24);
+/// How often the leader of a group looks for submissions that are due.
+pub const JMAP_SUBMISSION_POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// Submissions of one group that a node sends concurrently.
+pub const JMAP_SUBMISSION_CONCURRENCY: usize = 8;
+/// How long after its time a submission is retried. Then its owner gets a notice.
+pub const JMAP_SUBMISSION_RETRY_PERIOD: Duration = Duration::from_hours(1);
+
+const _: () =
+    assert!(MAILBOXES_MAX <= JMAP_GET_OBJECTS_MAX && SUBMISSIONS_PER_ACCOUNT as usize <= JMAP_GET_OBJECTS_MAX);
+const _: () = assert!(JMAP_SET_OBJECTS_MAX <= OPERATIONS_PER_COMMAND);
+const _: () = assert!(JMAP_SUBMISSION_RETRY_PERIOD.as_millis() < DEDUP_WINDOW_MS as u128);
+const _: () = assert!(JMAP_SUBMISSION_POLL_INTERVAL.as_millis() < SUBMISSION_LEASE_MS as u128);
+
+mail_model::limits_table!("node: jmap":
+    JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX,
+    JMAP_UPLOAD_TIMEOUT, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_MAILBOX_ROUNDS_MAX, JMAP_BLOB_DEPTH_MAX, JMAP_IMPORT_HEADER_BYTES,
+    JMAP_READ_BATCH_MESSAGES, JMAP_SNIPPET_SOURCE_BYTES_MAX, JMAP_SNIPPET_BYTES_MAX, JMAP_PING_SECONDS_MAX,
+    JMAP_SEND_DELAY_MAX, JMAP_SUBMISSION_POLL_INTERVAL, JMAP_SUBMISSION_CONCURRENCY, JMAP_SUBMISSION_RETRY_PERIOD,
+);

@@ -1,0 +1,152 @@
+//! Processes a request (RFC 8620 3): the table of methods, and what all of them have in common.
+
+use futures::future::BoxFuture;
+use jmap_wire::{Arguments, Invocation, MethodError, Object, Problem, Request, into_object, resolve_references};
+use serde_json::{Value, json};
+
+use crate::call::Call;
+use crate::error::{Failure, Result};
+use crate::session::{CAPABILITIES, CORE, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
+use crate::{Jmap, User, blob, changes, email, identity, mailbox, quota, sieve_script, submission, thread, vacation};
+
+type Handler = for<'c, 'a> fn(&'c mut Call<'a>, Arguments) -> BoxFuture<'c, Result>;
+
+macro_rules! methods {
+    ($($capability:ident $name:literal $handler:path;)*) => {
+        /// Each method that works on an account, with the capability that defines it.
+        const METHODS: &[(&str, &str, Handler)] =
+            &[$(($name, $capability, |call, arguments| Box::pin($handler(call, arguments))),)*];
+    };
+}
+
+methods! {
+    CORE "Blob/copy" blob::copy;
+    MAIL "Mailbox/get" mailbox::get;
+    MAIL "Mailbox/changes" changes::of_mailboxes;
+    MAIL "Mailbox/query" mailbox::query;
+    MAIL "Mailbox/queryChanges" mailbox::query_changes;
+    MAIL "Mailbox/set" mailbox::set;
+    MAIL "Thread/get" thread::get;
+    MAIL "Thread/changes" changes::of_threads;
+    MAIL "Email/get" email::get;
+    MAIL "Email/changes" changes::of_emails;
+    MAIL "Email/query" email::query;
+    MAIL "Email/queryChanges" email::query_changes;
+    MAIL "Email/set" email::set;
+    MAIL "Email/copy" email::copy;
+    MAIL "Email/import" email::import;
+    MAIL "Email/parse" email::parse;
+    MAIL "SearchSnippet/get" email::snippets;
+    SUBMISSION "Identity/get" identity::get;
+    SUBMISSION "Identity/changes" identity::changes;
+    SUBMISSION "Identity/set" identity::set;
+    SUBMISSION "EmailSubmission/get" submission::get;
+    SUBMISSION "EmailSubmission/changes" changes::of_submissions;
+    SUBMISSION "EmailSubmission/query" submission::query;
+    SUBMISSION "EmailSubmission/queryChanges" submission::query_changes;
+    SUBMISSION "EmailSubmission/set" submission::set;
+    VACATION "VacationResponse/get" vacation::get;
+    VACATION "VacationResponse/set" vacation::set;
+    QUOTA "Quota/get" quota::get;
+    QUOTA "Quota/changes" quota::changes;
+    QUOTA "Quota/query" quota::query;
+    QUOTA "Quota/queryChanges" quota::query_changes;
+    SIEVE "SieveScript/get" sieve_script::get;
+    SIEVE "SieveScript/query" sieve_script::query;
+    SIEVE "SieveScript/set" sieve_script::set;
+    SIEVE "SieveScript/validate" sieve_script::validate;
+}
+
+const ECHO: &str = "Core/echo";
+
+impl Jmap {
+    /// Runs the calls of a request in order, and returns the Response object. If it is dropped, the calls up to some point have
+    /// taken effect.
+    ///
+    /// # Errors
+    /// When the request as a whole is refused.
+    pub async fn process(&self, user: &User, body: &[u8]) -> Result<Value, Problem> {
+        let request = Request::parse(body, &CAPABILITIES)?;
+        let mut call = Call::new(self, user, self.account_of(user)?);
+        let wants_created_ids = request.created_ids.is_some();
+        (call.using, call.created_ids) = (request.using, request.created_ids.unwrap_or_default());
+        let mut responses = Vec::new();
+        for Invocation {
+            name,
+            arguments,
+            call_id,
+        } in request.calls
+        {
+            let result = call.run(&name, into_object(arguments), &responses).await;
+            responses.push(call.response(name, result, &call_id));
+            if let Some(arguments) = call.implicit_set.take() {
+                let result = email::set_with(&mut call, arguments).await;
+                responses.push(call.response("Email/set".to_owned(), result, &call_id));
+            }
+        }
+        let mut response = json!({"sessionState": self.session_state(user)});
+        response["methodResponses"] = responses.into();
+        if wants_created_ids {
+            response["createdIds"] = json!(call.created_ids);
+        }
+        Ok(response)
+    }
+}
+
+impl Call<'_> {
+    async fn run(&mut self, name: &str, arguments: Object, responses: &[Invocation]) -> Result {
+        let method = METHODS.iter().find(|(other, ..)| *other == name);
+        let capability = method
+            .map(|(_, capability, _)| *capability)
+            .or((name == ECHO).then_some(CORE));
+        match capability {
+            Some(capability) if self.using.contains(capability) => {}
+            Some(capability) => return Err(Failure::new("unknownMethod", format!("add {capability} to using"))),
+            None => return Err(Failure::new("unknownMethod", format!("there is no method {name:.200}"))),
+        }
+        let mut arguments = resolve_references(arguments, responses, &mut self.budget)?;
+        let Some((_, _, handler)) = method else {
+            return Ok(arguments.into_rest().into());
+        };
+        if arguments.required::<String>("accountId")? != self.user.account_id() {
+            return Err(Failure::new("accountNotFound", "the session has no such account"));
+        }
+        self.catch_up().await?;
+        let response = handler(self, arguments).await?;
+        // The response to a change is small, and must not get lost.
+        if !self.has_changed {
+            self.budget.charge(&response)?;
+        }
+        Ok(response)
+    }
+
+    fn response(&mut self, name: String, result: Result, call_id: &str) -> Invocation {
+        let has_changed = std::mem::take(&mut self.has_changed);
+        let known_name = METHODS
+            .iter()
+            .map(|(name, ..)| *name)
+            .chain([ECHO])
+            .find(|known| *known == name);
+        let outcome = result.as_ref().map_or_else(|Failure(error)| error.kind, |_| "ok");
+        metrics::counter!("holdfast_jmap_calls_total", "method" => known_name.unwrap_or("unknown"), "result" => outcome)
+            .increment(1);
+        let (name, arguments) = match result {
+            Ok(arguments) if name == ECHO => (name, arguments),
+            Ok(mut arguments) => {
+                arguments["accountId"] = self.user.account_id().into();
+                (name, arguments)
+            }
+            Err(Failure(error)) if has_changed => (
+                "error".to_owned(),
+                MethodError::new("serverPartialFail", error.description).to_json(),
+            ),
+            Err(Failure(error)) => ("error".to_owned(), error.to_json()),
+        };
+        let call_id = call_id.to_owned();
+        Invocation {
+            name,
+            arguments,
+            call_id,
+        }
+    }
+}

@@ -1,0 +1,106 @@
+//! One `/set` of a type that the change log covers. It may take several log entries of the group.
+//!
+//! Invariants
+//! - Each entry carries `ifInState` until one has changed the state. So of two calls with the same state, at most one has an effect.
+//! - `oldState` is null if somebody else has changed the type between two entries, since the client must not skip that change.
+
+use jmap_wire::SetResponse;
+use mailstore::command::{ObjectsChanged, Operation, Outcome};
+use mailstore::front::Condition;
+use mailstore::record::{DataKind, LogState};
+use mailstore::{Rejection, StoreError};
+use serde_json::Value;
+
+use crate::call::Call;
+use crate::error::{Failure, Result};
+use crate::state;
+
+/// The states and results of a `/set` so far.
+pub(crate) struct SetCall {
+    pub(crate) response: SetResponse,
+    kind: DataKind,
+    is_conditional: bool,
+    has_changed: bool,
+    old_state: Option<LogState>,
+    new_state: LogState,
+}
+
+impl SetCall {
+    pub(crate) async fn begin(call: &Call<'_>, kind: DataKind, if_in_state: Option<&str>) -> Result<Self> {
+        let current = call.states().await?.log.state(kind);
+        if if_in_state.is_some_and(|expected| state::parse(expected) != Some(current)) {
+            return Err(Failure::state_mismatch());
+        }
+        Ok(Self {
+            response: SetResponse::default(),
+            kind,
+            is_conditional: if_in_state.is_some(),
+            has_changed: false,
+            old_state: Some(current),
+            new_state: current,
+        })
+    }
+
+    /// The condition for the next entry.
+    pub(crate) fn condition(&self) -> Condition {
+        (self.is_conditional && !self.has_changed).then_some((self.kind, self.new_state))
+    }
+
+    /// Notes the reply to an entry, and returns its outcomes.
+    pub(crate) fn record(&mut self, call: &mut Call<'_>, changed: ObjectsChanged) -> Vec<Result<Outcome, Rejection>> {
+        let (before, after) = (changed.before.state(self.kind), changed.after.state(self.kind));
+        if !self.has_changed {
+            self.old_state = Some(before);
+        } else if before != self.new_state {
+            self.old_state = None;
+        }
+        self.new_state = after;
+        self.has_changed |= before != after;
+        call.has_changed |= changed.before != changed.after;
+        let outcomes = changed.outcomes.into_iter().map(|outcome| match outcome {
+            Outcome::Rejected(rejection) => Err(rejection),
+            outcome => Ok(outcome),
+        });
+        outcomes.collect()
+    }
+
+    /// Runs operations in as few entries as they fit in. Returns one result for each.
+    pub(crate) async fn run(
+        &mut self,
+        call: &mut Call<'_>,
+        mut operations: Vec<Operation>,
+    ) -> Result<Vec<Result<Outcome, Rejection>>> {
+        let mut outcomes = Vec::with_capacity(operations.len());
+        while !operations.is_empty() {
+            let batch = operations
+                .drain(..Operation::count_for_one_command(&operations))
+                .collect();
+            let changed = call.account.change_objects(self.condition(), batch).await?;
+            outcomes.extend(self.record(call, changed));
+        }
+        Ok(outcomes)
+    }
+
+    pub(crate) async fn run_one(
+        &mut self,
+        call: &mut Call<'_>,
+        operation: Operation,
+    ) -> Result<Result<Outcome, Rejection>> {
+        let outcome = self.run(call, vec![operation]).await?.pop();
+        outcome.ok_or_else(|| unexpected(None))
+    }
+
+    pub(crate) fn finish(self) -> Value {
+        self.finish_as(state::format)
+    }
+
+    /// Like [`Self::finish`], for a type with states of its own form.
+    pub(crate) fn finish_as(self, format: impl Fn(LogState) -> String) -> Value {
+        (self.response).into_json(self.old_state.map(&format).as_deref(), &format(self.new_state))
+    }
+}
+
+/// The failure for an outcome that does not belong to its operation.
+pub(crate) fn unexpected(outcome: Option<Outcome>) -> Failure {
+    StoreError::Inconsistent(format!("an operation has the outcome {outcome:?}")).into()
+}

@@ -1,0 +1,93 @@
+//! Words a refusal of the delivery pipeline, for the owner of a submission and for the delivery log.
+
+use std::fmt;
+
+use delivery::Refusal;
+use delivery::log::LoggedOutcome;
+use jmap_wire::SetError;
+
+/// A refusal in the form of an SMTP reply (RFC 8621 7, `smtpReply`).
+pub(super) struct Reply {
+    code: u16,
+    enhanced: &'static str,
+    pub(super) text: String,
+    /// The type of its `SetError`.
+    kind: &'static str,
+}
+
+impl From<&Refusal> for Reply {
+    fn from(refusal: &Refusal) -> Self {
+        let moved;
+        let (code, enhanced, text) = match refusal {
+            Refusal::SenderNotOwned => (553, "5.7.1", "the account may not send from this address"),
+            Refusal::FromNotOwned => (550, "5.7.1", "the account may not use this From address"),
+            Refusal::HeaderTooLarge => (552, "5.3.4", "the header is too large"),
+            Refusal::NoSuchRecipient | Refusal::OnlyBounces => (550, "5.1.1", "there is no such address"),
+            Refusal::NotOurDomain | Refusal::OutboundDisabled => {
+                (550, "5.7.1", "this site sends no mail to other sites")
+            }
+            Refusal::NoSuchSite => (550, "5.1.2", "there is no such domain"),
+            Refusal::Loop => (554, "5.4.6", "the message has been delivered to this address before"),
+            Refusal::Screened(_) => (550, "5.7.1", "the site's filters reject the message"),
+            Refusal::Filtered(text) => (550, "5.7.1", text.as_str()),
+            Refusal::RecipientDisabled => (550, "5.2.1", "the mailbox is disabled"),
+            Refusal::RecipientMoved(address) => {
+                moved = format!("the recipient now has the address {address}");
+                (551, "5.1.6", moved.as_str())
+            }
+            Refusal::TooLarge => (552, "5.2.3", "the message is larger than the recipient's quota"),
+            Refusal::TooManyRecipients => (452, "4.5.3", "the message has too many recipients"),
+            Refusal::TooMuchHeld => (451, "4.7.1", "the account has sent too much mail"),
+            Refusal::Full => (452, "4.2.2", "the mailbox is full"),
+            Refusal::NoSpace => (452, "4.3.1", "the server has no space left"),
+            Refusal::Unscreened | Refusal::TryLater => (451, "4.3.0", "the server is not available"),
+        };
+        let kind = match refusal {
+            Refusal::SenderNotOwned => "forbiddenMailFrom",
+            Refusal::FromNotOwned => "forbiddenFrom",
+            Refusal::HeaderTooLarge => "invalidEmail",
+            _ => "forbiddenToSend",
+        };
+        let text = text.replace(char::is_control, " ");
+        Self {
+            code,
+            enhanced,
+            text,
+            kind,
+        }
+    }
+}
+
+impl Reply {
+    pub(super) fn is_permanent(&self) -> bool {
+        self.code >= 500
+    }
+
+    pub(super) fn set_error(self) -> SetError {
+        SetError::new(self.kind, self.text)
+    }
+}
+
+impl fmt::Display for Reply {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} {} {:.200}", self.code, self.enhanced, self.text)
+    }
+}
+
+impl From<Reply> for LoggedOutcome {
+    fn from(reply: Reply) -> Self {
+        let (is_permanent, code, enhanced) = (reply.is_permanent(), reply.code, Some(reply.enhanced.to_owned()));
+        match is_permanent {
+            true => Self::Refused {
+                code,
+                enhanced,
+                text: reply.text,
+            },
+            false => Self::Deferred {
+                code,
+                enhanced,
+                text: reply.text,
+            },
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! `EmailSubmission/set` (RFC 8621 7.5).
+
+use std::collections::BTreeMap;
+
+use jmap_wire::limits::JMAP_SET_OBJECTS_MAX;
+use jmap_wire::{Arguments, MethodError, Object, SetArguments, SetError, changed_properties, patch_paths};
+use mail_model::{EmailId, SubmissionId};
+use mailstore::Rejection;
+use mailstore::command::{Operation, Outcome, SubmissionStep};
+use mailstore::record::{DataKind, SubmissionRow};
+use serde_json::Value;
+
+use super::create::create;
+use crate::call::Call;
+use crate::error::{Refused, Result, for_object, set_error};
+use crate::set_call::{SetCall, unexpected};
+
+pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    let set = SetArguments::take(&mut arguments)?;
+    let patches: BTreeMap<String, Object> = arguments.or_default("onSuccessUpdateEmail")?;
+    let destroyed: Vec<String> = arguments.or_default("onSuccessDestroyEmail")?;
+    arguments.finish()?;
+    MethodError::check_count(patches.len() + destroyed.len(), JMAP_SET_OBJECTS_MAX)?;
+    let mut run = SetCall::begin(call, DataKind::Submission, set.if_in_state.as_deref()).await?;
+    // The email of each submission that this call has changed.
+    let mut emails = BTreeMap::<String, EmailId>::new();
+    for (creation_id, properties) in set.create {
+        let created = for_object(create(call, &mut run, (&creation_id, properties)).await)?;
+        emails.extend(
+            created
+                .iter()
+                .filter_map(|(object, email)| Some((object["id"].as_str()?.to_owned(), *email))),
+        );
+        call.record_creation(&mut run.response, creation_id, created.map(|(object, _)| object));
+    }
+    let rows = if set.update.is_empty() {
+        Vec::new()
+    } else {
+        call.account.submissions().await?
+    };
+    for (id, patch) in set.update {
+        let id = call.resolve(id);
+        let row = rows.iter().find(|(other, _)| Some(*other) == SubmissionId::parse(&id));
+        let updated = for_object(update(call, &mut run, row, patch).await)?;
+        emails.extend(updated.iter().map(|email| (id.clone(), *email)));
+        run.response.update(id, updated.map(|_| Value::Null));
+    }
+    for id in set.destroy {
+        let id = call.resolve(id);
+        let hidden = for_object(advance(call, &mut run, SubmissionId::parse(&id), SubmissionStep::Hide).await)?;
+        emails.extend(hidden.iter().map(|email| (id.clone(), *email)));
+        run.response.destroy(id, hidden.map(drop));
+    }
+    let email_of = |id: String| emails.get(&call.resolve(id)).map(EmailId::to_string);
+    let mut implicit = SetArguments {
+        update: patches
+            .into_iter()
+            .filter_map(|(id, patch)| Some((email_of(id)?, patch)))
+            .collect(),
+        destroy: destroyed.into_iter().filter_map(email_of).collect(),
+        ..SetArguments::default()
+    };
+    implicit.destroy.sort_unstable();
+    implicit.destroy.dedup();
+    call.implicit_set = (!implicit.update.is_empty() || !implicit.destroy.is_empty()).then_some(implicit);
+    Ok(run.finish())
+}
+
+async fn update(
+    call: &mut Call<'_>,
+    run: &mut SetCall,
+    submission: Option<&(SubmissionId, SubmissionRow)>,
+    patch: Object,
+) -> Result<EmailId, Refused> {
+    let (id, row) = submission.ok_or_else(SetError::not_found)?;
+    let mut changed = Arguments::new(changed_properties(&super::object(*id, row), patch_paths(patch)?)?);
+    let status = changed
+        .has("undoStatus")
+        .then(|| changed.required_property::<String>("undoStatus"))
+        .transpose()?;
+    changed.finish_properties()?;
+    match status.as_deref() {
+        None => Ok(row.request.email),
+        Some("canceled") => advance(call, run, Some(*id), SubmissionStep::Cancel).await,
+        Some(_) => Err(SetError::invalid(["undoStatus"], "it can only be changed to canceled").into()),
+    }
+}
+
+/// Returns the email of the submission.
+async fn advance(
+    call: &mut Call<'_>,
+    run: &mut SetCall,
+    id: Option<SubmissionId>,
+    step: SubmissionStep,
+) -> Result<EmailId, Refused> {
+    let id = id.ok_or_else(SetError::not_found)?;
+    match run.run_one(call, Operation::AdvanceSubmission(id, step)).await? {
+        Ok(Outcome::Submission(_, row)) => Ok(row.request.email),
+        Ok(other) => Err(unexpected(Some(other)).into()),
+        Err(rejection @ Rejection::WrongStage) => Err(SetError::new("cannotUnsend", rejection.to_string()).into()),
+        Err(rejection) => Err(set_error(rejection).into()),
+    }
+}
