@@ -114,6 +114,8 @@ pub struct ServiceConfig {
     pub web: bool,
     /// Whether nodes serve ManageSieve.
     pub managesieve: bool,
+    /// Whether the nodes that have the listener `https` serve JMAP on it.
+    pub jmap: bool,
     /// The MTA-STS policy of the site's own domains, if configured.
     pub mta_sts: Option<crate::mta_sts::Policy>,
     /// Clients that may send a password without TLS.

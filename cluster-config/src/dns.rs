@@ -31,6 +31,9 @@ pub const SRV_SERVICES: [(&str, Listener, u16); 7] = [
     ("_autodiscover._tcp", Listener::Https, 0),
 ];
 
+/// The SRV record of JMAP (RFC 8620 section 2.2).
+const JMAP_SRV_SERVICE: (&str, Listener, u16) = ("_jmap._tcp", Listener::Https, 0);
+
 /// A node as clients reach it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PublicNode {
@@ -129,6 +132,11 @@ impl ServiceConfig {
             MailRole::for_listener(*listener).is_some_and(|role| is_general && role.is_mail() || has_role(&role))
         };
         Listener::ALL.into_iter().filter(is_served).collect()
+    }
+
+    /// [`SRV_SERVICES`], and the record of JMAP if that is on.
+    pub fn srv_services(&self) -> impl Iterator<Item = (&'static str, Listener, u16)> + use<> {
+        SRV_SERVICES.into_iter().chain(self.jmap.then_some(JMAP_SRV_SERVICE))
     }
 
     /// The target in the SRV record of a listener. Names inside the zone are preferred, because a name outside the zone is an

@@ -65,6 +65,7 @@ pub(crate) struct ServiceTable {
     pub(crate) key: Option<Spanned<PathBuf>>,
     pub(crate) web: Option<Spanned<bool>>,
     pub(crate) managesieve: Option<Spanned<bool>>,
+    pub(crate) jmap: Option<Spanned<bool>>,
     pub(crate) plaintext_passwords_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) lmtp_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) proxy_from: Option<Spanned<Vec<Spanned<String>>>>,

@@ -19,6 +19,7 @@ mod file;
 mod id_text;
 mod inbound;
 mod inventory;
+mod jmap;
 pub mod keys;
 mod ldap_config;
 mod ldap_source;
@@ -59,6 +60,7 @@ pub use inbound::{
     Subscription, WhenAbsent,
 };
 pub use inventory::{INVENTORY_FILE, Inventory, InventoryError, NodeEndpoint, NodeEntry, RemovedNodeEntry, ShelfEntry};
+pub use jmap::JMAP_SESSION_PATH;
 pub use ldap_config::LdapConfig;
 pub use ldap_source::{LdapSourceConfig, SourceKind, SourceServer, SourceTls};
 pub use listener::{Listener, ListenerBinding, Transport, https_origin};

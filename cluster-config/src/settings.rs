@@ -176,9 +176,12 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let key = or_empty(files.map(|files| files.key.display()));
     rows.add("service: key", key, span(&table.key), GENERATED);
     rows.add("service: web", service.web, span(&table.web), DEFAULT);
-    // Nodes of an older release do not have this setting, and their files must not seem to differ.
+    // Nodes of an older release do not have these settings, and their files must not seem to differ.
     if service.managesieve {
         rows.add("service: managesieve", true, span(&table.managesieve), DEFAULT);
+    }
+    if service.jmap {
+        rows.add("service: jmap", true, span(&table.jmap), DEFAULT);
     }
     let loopback = "default: loopback";
     let from = span(&table.plaintext_passwords_from);

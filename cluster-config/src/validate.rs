@@ -38,6 +38,7 @@ use crate::limits::{
     REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT,
     SHELF_FULL_PERCENT_MAX, SHELF_FULL_PERCENT_MIN, SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
 };
+use crate::listener::Listener;
 use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::{InvalidNetwork, Networks};
@@ -211,6 +212,11 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             format!("write one [[node]] table for each, 1 to {NODES_MAX} of them"),
         );
     }
+    if service.jmap && !nodes.iter().any(|node| node.listeners.contains_key(&Listener::Https)) {
+        let span = file.service.jmap.as_ref().map(Spanned::span);
+        let what = "JMAP is served over HTTPS, and no node has the listener https";
+        report.add(span, "service: jmap", what, "write web = true into [service]");
+    }
     service.mta_sts = mta_sts
         .as_ref()
         .map(|table| mta_sts::check(report, table, &service, &nodes));
@@ -338,6 +344,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         certificate: certificate(report, table),
         web: table.web.as_ref().is_some_and(|value| *value.get_ref()),
         managesieve: table.managesieve.as_ref().is_some_and(|value| *value.get_ref()),
+        jmap: table.jmap.as_ref().is_some_and(|value| *value.get_ref()),
         mta_sts: None,
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",

@@ -197,6 +197,7 @@ impl Metrics {
         );
         describe_screening();
         describe_ldap();
+        describe_jmap();
         describe_index();
         describe_deleted();
         describe_backup();
@@ -285,6 +286,19 @@ fn describe_ldap() {
     );
     describe_counter!("holdfast_ldap_loads_total", "loads of the LDAP entries, by result");
     describe_gauge!("holdfast_ldap_entries", "LDAP entries that this node has, by kind");
+}
+
+fn describe_jmap() {
+    describe_counter!(
+        "holdfast_jmap_requests_total",
+        "JMAP requests, by endpoint and HTTP status"
+    );
+    describe_counter!("holdfast_jmap_calls_total", "JMAP method calls, by method and result");
+    describe_counter!(
+        "holdfast_jmap_submissions_total",
+        "attempts to send a JMAP submission, by result"
+    );
+    describe_gauge!("holdfast_jmap_event_sources", "open JMAP event sources");
 }
 
 fn describe_index() {

@@ -17,7 +17,7 @@ use crate::output::{self, Cell, Rows};
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast session list\n  holdfast session end ann@example.org")]
 pub(super) enum Session {
-    /// List the IMAP, POP3 and SMTP sessions that are logged in, on all nodes
+    /// List the sessions of mail clients that are logged in, on all nodes
     #[command(
         after_help = "Examples:\n  holdfast session list\n  holdfast session list ann@example.org --json\n\n\
         It exits with status 3 if only some nodes answered."

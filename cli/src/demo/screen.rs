@@ -122,6 +122,7 @@ pub(crate) fn example_commands(
             .page_origin()
             .map(|origin| format!("mailing lists: {origin}/lists")),
     );
+    lines.extend(config.jmap_url(first).map(|url| format!("JMAP session: {url}")));
     lines.extend(policy_line(config));
     lines.extend(address_book_line(config));
     lines.push("Ctrl-C stops it; started again on the same directory, it finds all mail".to_owned());

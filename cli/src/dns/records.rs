@@ -7,7 +7,7 @@
 use std::fmt;
 
 use cluster_config::Listener;
-use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SRV_SERVICES};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode};
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
 use cluster_config::sending::{DMARC, dkim_name};
 use mail_model::Domain;
@@ -104,7 +104,7 @@ fn domain_section(site: &Site, domain: &Domain) -> Section {
     }
     let exchangers = exchangers.into_iter().map(|host| Data::Mx(MX_PREFERENCE, host));
     let mut records = Vec::from_iter(exchangers.map(|data| (domain.to_string(), data)));
-    for (label, listener, priority) in SRV_SERVICES {
+    for (label, listener, priority) in service.srv_services() {
         let srv = |port, target: &str| {
             let target = target.to_owned();
             Data::Srv { priority, port, target }

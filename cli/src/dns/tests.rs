@@ -5,7 +5,7 @@ mod sending;
 
 use std::path::Path;
 
-use cluster_config::dns::{AUTOCONFIG_HOSTS, PublicNode, SRV_SERVICES};
+use cluster_config::dns::{AUTOCONFIG_HOSTS, PublicNode};
 use cluster_config::{ClusterConfig, Listener, Transport};
 use futures::executor::block_on;
 use hickory_resolver::proto::rr::RecordType;
@@ -82,7 +82,8 @@ impl Table {
             let policy = site.service.mta_sts.as_ref();
             records.extend(policy.map(|policy| (format!("_mta-sts.{ZONE}"), Data::Txt(policy.record_for_day(20_000)))));
             records.extend(
-                SRV_SERVICES
+                site.service
+                    .srv_services()
                     .map(|(label, listener, _)| (format!("{label}.{ZONE}"), srv(listener.standard_port(), ZONE))),
             );
         }
@@ -152,6 +153,16 @@ fn shown_records_pass_the_check_and_plain_records_get_a_note() {
             .to_string()
             .contains("\n; Plain records do not follow the health of the nodes.\n")
     );
+}
+
+#[test]
+fn jmap_record_is_shown_and_checked_only_if_jmap_is_on() {
+    for line in [DELEGATED_ZONE_LINE, FLOATING_ADDRESS_LINE] {
+        let (without, with) = (site(line), site(&format!("{line}\nweb = true\njmap = true")));
+        assert_eq!(Table::for_site(&with).problems(&with), [""; 0], "{line}");
+        let missing = ["net", "org"].map(|end| format!("Wrong srv _jmap._tcp.example.{end}: there is no SRV record"));
+        assert_eq!(Table::for_site(&without).problems(&with), missing);
+    }
 }
 
 #[test]

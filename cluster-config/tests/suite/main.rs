@@ -2,6 +2,7 @@
 
 mod bootstrap_plan;
 mod cluster_file;
+mod jmap;
 mod ldap;
 mod ldap_source;
 mod mta_sts;

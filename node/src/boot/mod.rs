@@ -289,7 +289,7 @@ pub async fn run(
     let admin = AdminApi::new(wiring.admin(&setup, &status, restores, restart.clone()));
     let admission = Admission::new(AdmissionLimits::from_config(&setup.config));
     let web = web::server(
-        &wiring.web(),
+        &wiring.web(&setup, &admission, &sessions),
         reports,
         (&status.acme, status.certificate.clone()),
         (&setup.node, &setup.credentials),

@@ -20,6 +20,7 @@ use mail_session::SessionContext;
 use mailbox::{Index, MailLayer};
 use mailstore::Mailstore;
 use managesieve_server::ManageSieveContext;
+use net::admission::Admission;
 use net::budget::Budgets;
 use node_base::replicator::NodeReplicator;
 use node_base::settings::Settings;
@@ -30,7 +31,8 @@ use screening::Screening;
 use screening::senders::Senders;
 use smtp_server::SmtpContext;
 use tokio::sync::{Notify, watch};
-use web::WebContext;
+use tokio_util::task::TaskTracker;
+use web::{JmapContext, WebContext};
 
 use super::setup::Setup;
 use crate::listener::MailServers;
@@ -201,7 +203,7 @@ impl Wiring {
         }
     }
 
-    pub(super) fn web(&self) -> Arc<WebContext> {
+    pub(super) fn web(&self, setup: &Setup, admission: &Admission, sessions: &TaskTracker) -> Arc<WebContext> {
         let Self { session, delivery, .. } = self;
         Arc::new(WebContext {
             store: delivery.store.clone(),
@@ -214,6 +216,12 @@ impl Wiring {
             settings: delivery.settings.clone(),
             lists: self.lists.clone(),
             mail: self.mail_layer(),
+            jmap: setup.config.service.jmap.then(|| JmapContext {
+                access: session.access.clone(),
+                admission: admission.clone(),
+                sessions: sessions.clone(),
+                stopping: session.stopping.clone(),
+            }),
         })
     }
 }

@@ -18,6 +18,7 @@ use delivery::{CloseWorker, DeliveryContext, QueueWorker};
 use dkim::{DkimFollower, DkimRotator};
 use ingress::acme::{CertificateFollower, Orderer};
 use ingress::dns::Publisher;
+use jmap_server::SubmissionWorker;
 use ldap_server::LdapFollower;
 use list_server::ListWorker;
 use mailstore::front::Sweeper;
@@ -108,6 +109,7 @@ pub(super) fn start(
         workers.start(ScramWatch(auth.clone(), directory.clone())),
         workers.start(QueueWorker::new(delivery)),
         workers.start(ReplyWorker::new(delivery.clone())),
+        workers.start(SubmissionWorker(delivery.clone())),
         workers.start(ListWorker(wiring.lists.clone())),
         workers.start(HeldMailMonitor {
             context: delivery.clone(),

@@ -48,7 +48,7 @@ impl WebPorts {
         }
         count("holdfast_connections_total", listener);
         let is_secure = listener == Listener::Https;
-        self.server.serve(ticket.guard(stream), client, is_secure).await;
+        self.server.serve(stream, client, ticket, is_secure).await;
     }
 }
 

@@ -25,7 +25,8 @@ pub(super) fn generate(options: &Quickstart, targets: &[Target]) -> anyhow::Resu
          [cluster]\nname = \"{name}\"\nrefuse_weak_passwords = true\n\n\
          [service]\n# The name for mail clients and the MX record.\nnames = [\"{}\"]\n\
          # The service page, and automatic configuration of mail clients.\nweb = true\n\
-         # Mail clients can edit filters and vacation replies.\nmanagesieve = true\n",
+         # Mail clients can edit filters and vacation replies.\nmanagesieve = true\n\
+         # Mail clients can use JMAP on the port of the service page.\njmap = true\n",
         options.service_name()
     );
     if !options.no_acme {

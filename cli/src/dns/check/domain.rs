@@ -1,7 +1,7 @@
 //! Checks a mail domain: its MX records, and the records by which mail clients find their settings.
 
 use cluster_config::Listener;
-use cluster_config::dns::{self, AUTOCONFIG_HOSTS, SRV_SERVICES};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;
 use mail_model::Domain;
@@ -11,7 +11,7 @@ use crate::dns::Data;
 use crate::dns::resolver::Dns;
 
 pub(super) async fn check_domain(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Vec<Finding> {
-    let services = SRV_SERVICES.map(async |(label, listener, _)| {
+    let services = checker.site.service.srv_services().map(async |(label, listener, _)| {
         let name = format!("{label}.{domain}");
         Finding::new("srv", &name, check_srv(checker, &name, listener).await)
     });

@@ -12,6 +12,8 @@ use node_base::settings::Settings;
 use node_base::time_zone::ClusterZone;
 use screening::Screening;
 
+use crate::JmapContext;
+
 /// The services that the web pages read and change.
 pub struct WebContext {
     /// Mailboxes and messages.
@@ -32,8 +34,10 @@ pub struct WebContext {
     pub settings: Settings,
     /// The mailing lists.
     pub lists: Lists,
-    /// Searches their archives.
+    /// Searches their archives, and the mail of JMAP clients.
     pub mail: MailLayer,
+    /// `None` if JMAP is off.
+    pub jmap: Option<JmapContext>,
 }
 
 #[cfg(test)]
@@ -55,6 +59,7 @@ impl WebContext {
                 budgets: services.budgets.clone(),
                 index: mailbox::Index::default(),
             },
+            jmap: None,
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The HTTP server of a node (DESIGN D34), for browsers and mail clients.
 //!
 //! `server` implements HTTP, with the limits of `route_kind`. `service_page` is the service page, `admin` its part for administrators, and `account` the page for
-//! account owners. `lists` has the pages of mailing lists.
+//! account owners. `lists` has the pages of mailing lists, and `jmap` the routes of JMAP.
 //! `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
 //! `node/services/web/templates`.
 //!
@@ -15,9 +15,12 @@ mod account;
 mod admin;
 mod authority;
 mod branding;
+mod connection;
 mod context;
 mod cookie;
+mod download;
 mod history;
+mod jmap;
 mod latest;
 pub mod limits;
 mod lists;
@@ -51,6 +54,7 @@ use rustls::ServerConfig;
 use self::authority::Authority;
 use self::branding::Branding;
 pub use self::context::WebContext;
+pub use self::jmap::JmapContext;
 use self::latest::MeasurementCache;
 use self::redirect::Origin;
 pub use self::route_kind::{RequestLimits, RouteKind, TooManyRequests};
@@ -68,6 +72,8 @@ struct Site {
     servers: Vec<Server>,
     filter_server: Option<Server>,
     address_book: Option<settings::AddressBook>,
+    /// The URL of the JMAP session, if this node serves it.
+    jmap_url: Option<String>,
     authority: Authority,
     selftest: Selftest,
     measurement_cache: MeasurementCache<service_page::Measurements>,
@@ -120,6 +126,7 @@ impl Site {
             servers: settings::servers(&node_context.config.service, node),
             filter_server: settings::filter_server(&node_context.config.service, node),
             address_book: settings::address_book(&node_context.config, node),
+            jmap_url: node_context.config.jmap_url(node),
             authority: Authority::load(&node.authority())?,
             selftest: Selftest::new(&node.authority())?,
             measurement_cache: MeasurementCache::default(),
@@ -146,6 +153,7 @@ impl Site {
                 self.node.config.refuse_weak_passwords,
             ))
             .merge(lists::routes(self.context.clone(), self.branding.clone()))
+            .merge(jmap::routes(&self.context))
             .merge(settings::routes())
             .merge(mta_sts::routes(self.node.config.service.mta_sts.as_ref()))
             .fallback(async || ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))

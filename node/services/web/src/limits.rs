@@ -4,7 +4,8 @@ use std::time::Duration;
 
 use inspect::limits::{PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
-/// Maximum concurrent connections to the HTTP and HTTPS ports. They do not count against the limit for mail clients.
+/// Maximum concurrent connections to the HTTP and HTTPS ports. A connection of a JMAP client counts here until it has
+/// logged in, and then against the limit for mail clients.
 pub const WEB_CONNECTIONS_MAX: usize = 1_024;
 /// Maximum concurrent web connections per client. A browser opens up to six, and many people can share one address.
 pub const WEB_CONNECTIONS_PER_CLIENT_MAX: usize = 64;
@@ -20,8 +21,9 @@ pub const WEB_STREAMS_MAX: u32 = 16;
 pub const WEB_HEADER_BYTES_MAX: u32 = 16 << 10;
 /// Maximum size of the body of a request.
 pub const WEB_BODY_BYTES_MAX: usize = 16 << 10;
-/// HTTP/2 flow control window: body bytes that a client may send before the node reads them.
-pub const WEB_WINDOW_BYTES: u32 = 64 << 10;
+/// HTTP/2 flow control window: body bytes that a client may send before the node reads them. It allows an upload 5 MB/s at a
+/// round trip time of 50 ms.
+pub const WEB_WINDOW_BYTES: u32 = 256 << 10;
 /// Timeout for an HTTP/1.1 client to send the headers of a request.
 pub const WEB_HEADER_TIMEOUT: Duration = Duration::from_secs(10);
 /// Timeout for receiving the body of a request and producing its response.
@@ -35,6 +37,10 @@ pub const WEB_PUSH_TTL: Duration = Duration::from_secs(3_600);
 /// How long a connection accepts new requests. The connection closes after the responses to these requests, whatever the client
 /// does.
 pub const WEB_CONNECTION_TTL: Duration = Duration::from_secs(45);
+/// Burst size of the rate limit for the JMAP requests of an account. An import takes one request for each message.
+pub const JMAP_REQUEST_BURST_MAX: u64 = 10_000;
+/// How long a JMAP event source stays open. Its client then connects and logs in again.
+pub const JMAP_EVENT_SOURCE_TTL: Duration = Duration::from_mins(59);
 
 /// Minimum interval between two measurements of the services. A node measures only when its page is requested.
 pub const MEASUREMENT_INTERVAL: Duration = Duration::from_secs(10);
@@ -138,6 +144,8 @@ const _: () = assert!(
         < WEB_RESPONSE_TIMEOUT.as_secs()
 );
 const _: () = assert!(WEB_CONNECTIONS_PER_CLIENT_MAX < WEB_CONNECTIONS_MAX);
+const _: () = assert!(JMAP_EVENT_SOURCE_TTL.as_secs() < WEB_PUSH_TTL.as_secs());
+const _: () = assert!(WEB_HEADER_TIMEOUT.as_secs() < WEB_CONNECTION_TTL.as_secs());
 const _: () = assert!(WEB_BODY_BYTES_MAX <= WEB_WINDOW_BYTES as usize);
 
 mail_model::limits_table!("node: web":
@@ -157,5 +165,5 @@ mail_model::limits_table!("node: web":
     LIST_SOURCE_BYTES_PER_TEXT_BYTE, LIST_POST_PARTS_MAX, LIST_QUOTE_LINES_MAX, LIST_RECORDS_PER_READ,
     LIST_SEARCH_CONCURRENCY, LIST_SEARCH_TIMEOUT, LIST_SEARCH_WORDS_MAX, LIST_SEARCH_BYTES_MAX, LIST_SEARCH_RESULTS_MAX,
     LIST_MAIL_FORM_BURST_MAX, LIST_MAIL_FORM_REFILL_PERIOD, LIST_OWNER_FORM_BYTES_MAX, LIST_MEMBERS_PER_FORM,
-    LIST_NOTICE_ITEMS_MAX, LIST_FILE_NAME_CHARS_MAX,
+    LIST_NOTICE_ITEMS_MAX, LIST_FILE_NAME_CHARS_MAX, JMAP_REQUEST_BURST_MAX, JMAP_EVENT_SOURCE_TTL,
 );

@@ -3,6 +3,7 @@
 //! Invariant: every request starts with the limits of a stranger, and counts against its client's network. It gets more only from
 //! [`RequestLimits::admit`], once its handler knows the account.
 
+use std::fmt;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -145,10 +146,32 @@ impl RequestLimits {
             return Err(TooManyRequests("account"));
         }
         buckets.move_charge(self.client, account);
+        self.extend(kind);
+        Ok(())
+    }
+
+    /// Like [`Self::admit`], for routes that have a rate limit of their own for accounts.
+    pub(crate) fn admit_within(
+        &self,
+        limiter: &Mutex<RateLimiter>,
+        account: AccountId,
+        kind: RouteKind,
+    ) -> Result<(), TooManyRequests> {
+        // Refund even a refused request: a client that keeps retrying must not use up the rate of its neighbours.
+        lock(&self.limiter).move_charge(self.client, Client::Trusted);
+        let (mut buckets, account) = (lock(limiter), Client::Account(account));
+        if !buckets.wait_time(account).is_zero() {
+            return Err(TooManyRequests("account"));
+        }
+        buckets.charge(account, 1);
+        self.extend(kind);
+        Ok(())
+    }
+
+    fn extend(&self, kind: RouteKind) {
         let end = Instant::now() + kind.timeout();
         self.deadline.postpone_to(end);
         self.connection_deadline.postpone_to(end);
-        Ok(())
     }
 }
 
@@ -156,12 +179,18 @@ impl RequestLimits {
 #[derive(Clone, Copy, Debug)]
 pub struct TooManyRequests(&'static str);
 
+impl fmt::Display for TooManyRequests {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(
+            formatter,
+            "Your {} has sent too many requests. Try again in a few seconds.",
+            self.0
+        )
+    }
+}
+
 impl IntoResponse for TooManyRequests {
     fn into_response(self) -> Response {
-        let text = format!(
-            "Your {} has sent too many requests. Try again in a few seconds.\n",
-            self.0
-        );
-        (StatusCode::TOO_MANY_REQUESTS, text).into_response()
+        (StatusCode::TOO_MANY_REQUESTS, format!("{self}\n")).into_response()
     }
 }

@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex};
 
 use axum::Router;
 use axum::extract::DefaultBodyLimit;
-use axum::http::{Request, StatusCode};
+use axum::http::{HeaderValue, Request, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use cluster_config::Networks;
 use hyper::body::Incoming;
@@ -19,13 +19,16 @@ use hyper::service::{Service, service_fn};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
 use hyper_util::service::TowerToHyperService;
+use net::admission::Ticket;
 use net::budget::{Client, RateLimiter};
 use net::limits::HANDSHAKE_TIMEOUT;
 use rustls::ServerConfig;
 use tokio::io::{AsyncRead, AsyncWrite};
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsAcceptor;
 
+use super::connection::WebConnection;
+use super::jmap;
 use super::limits::{
     WEB_BODY_BYTES_MAX, WEB_CONNECTION_TTL, WEB_HEADER_BYTES_MAX, WEB_HEADER_TIMEOUT, WEB_REQUEST_BURST_MAX,
     WEB_REQUEST_REFILL_PERIOD, WEB_RESPONSE_TIMEOUT, WEB_STREAMS_MAX, WEB_WINDOW_BYTES,
@@ -44,6 +47,8 @@ pub struct WebServer {
     http_routes: Router,
     https_routes: Router,
     tls: TlsAcceptor,
+    http_1: Builder<TokioExecutor>,
+    http_2: Builder<TokioExecutor>,
     trusted: Arc<Networks>,
     request_limiter: Arc<Mutex<RateLimiter>>,
 }
@@ -59,44 +64,49 @@ impl WebServer {
             http_routes,
             https_routes,
             tls: Arc::new(tls).into(),
+            http_1: builder().http1_only(),
+            http_2: builder().http2_only(),
             trusted: Arc::new(trusted),
             request_limiter: Arc::new(Mutex::new(requests)),
         }
     }
 
     /// Serves a connection from `client` until it closes.
-    pub async fn serve<S>(&self, stream: S, client: IpAddr, is_secure: bool)
+    pub async fn serve<S>(&self, stream: S, client: IpAddr, ticket: Ticket, is_secure: bool)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
+        // Each stage is boxed, so that a connection that waits for events holds the memory of its last stage only.
+        let stream = ticket.guard(stream);
         if !is_secure {
-            return self
-                .serve_http(builder().http1_only(), stream, &self.http_routes, client)
-                .await;
+            return Box::pin(self.serve_http(stream, false, &self.http_routes, client, ticket)).await;
         }
-        let stream = match timeout(HANDSHAKE_TIMEOUT, Box::pin(self.tls.accept(stream))).await {
+        let handshake = Box::pin(async { self.tls.accept(stream).await.map(Box::new) });
+        let stream = match timeout(HANDSHAKE_TIMEOUT, handshake).await {
             Ok(Ok(stream)) => stream,
             Ok(Err(error)) => return tracing::debug!(%error, "a browser's TLS handshake failed"),
             Err(_) => return tracing::debug!("a browser's TLS handshake timed out"),
         };
-        let builder = match stream.get_ref().1.alpn_protocol() {
-            Some(HTTP_2) => builder().http2_only(),
-            _ => builder().http1_only(),
-        };
-        Box::pin(self.serve_http(builder, stream, &self.https_routes, client)).await;
+        let is_http_2 = stream.get_ref().1.alpn_protocol() == Some(HTTP_2);
+        Box::pin(self.serve_http(stream, is_http_2, &self.https_routes, client, ticket)).await;
     }
 
-    async fn serve_http<S>(&self, builder: Builder<TokioExecutor>, stream: S, routes: &Router, address: IpAddr)
+    async fn serve_http<S>(&self, stream: S, is_http_2: bool, routes: &Router, address: IpAddr, ticket: Ticket)
     where
         S: AsyncRead + AsyncWrite + Unpin + Send + 'static,
     {
         let client = Client::from_address(address, &self.trusted);
         let deadline = Deadline::after(WEB_CONNECTION_TTL + WEB_RESPONSE_TIMEOUT);
+        let shared = Arc::new(WebConnection::new(ticket));
+        // A connection that is idle from this time on would be closed at its TTL, perhaps with a request on its way.
+        let keep_alive_end = (!is_http_2).then(|| Instant::now() + WEB_CONNECTION_TTL - WEB_HEADER_TIMEOUT);
         let service = service_fn(|mut request: Request<Incoming>| {
             request.extensions_mut().insert(ClientAddress(address.to_canonical()));
+            request.extensions_mut().insert(shared.clone());
             let limits = RequestLimits::charge(&self.request_limiter, client, &deadline);
-            handle_request(routes.clone(), request, limits)
+            Box::pin(handle_request(routes.clone(), request, limits, keep_alive_end))
         });
+        let builder = if is_http_2 { &self.http_2 } else { &self.http_1 };
         let mut connection = pin!(builder.serve_connection(TokioIo::new(stream), service));
         if timeout(WEB_CONNECTION_TTL, connection.as_mut()).await.is_err() {
             connection.as_mut().graceful_shutdown();
@@ -130,21 +140,29 @@ async fn handle_request(
     routes: Router,
     mut request: Request<Incoming>,
     limits: Result<RequestLimits, TooManyRequests>,
+    keep_alive_end: Option<Instant>,
 ) -> Result<Response, Infallible> {
-    let response = match limits {
+    let is_jmap = jmap::has_path(request.uri().path());
+    let refuse = |status: StatusCode, text: &str| match is_jmap {
+        true => jmap::refuse(status, text),
+        false => (status, format!("{text}\n")).into_response(),
+    };
+    let mut response = match limits {
         Ok(limits) => {
             request.extensions_mut().insert(limits.clone());
             let handling = TowerToHyperService::new(routes).call(request);
             tokio::select! {
                 biased;
                 response = handling => response?,
-                () = limits.deadline.passed() => {
-                    (StatusCode::REQUEST_TIMEOUT, "This took too long. Try again.\n").into_response()
-                }
+                () = limits.deadline.passed() => refuse(StatusCode::REQUEST_TIMEOUT, "This took too long. Try again."),
             }
         }
-        Err(refusal) => refusal.into_response(),
+        Err(refusal) => refuse(StatusCode::TOO_MANY_REQUESTS, &refusal.to_string()),
     };
+    if keep_alive_end.is_some_and(|end| end <= Instant::now()) {
+        let headers = response.headers_mut();
+        headers.insert(header::CONNECTION, HeaderValue::from_static("close"));
+    }
     Ok(RouteKind::Page.with_headers(response))
 }
 
@@ -153,9 +171,9 @@ mod tests {
     use axum::Extension;
     use axum::routing::post;
     use mail_model::AccountId;
+    use net::admission::{Admission, AdmissionLimits};
     use rustls::server::ResolvesServerCertUsingSni;
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
-    use tokio::time::Instant;
 
     use super::*;
 
@@ -181,7 +199,8 @@ mod tests {
     async fn response_to(server: &WebServer, request: &str) -> String {
         let (mut client_side, server_side) = tokio::io::duplex(1 << 20);
         client_side.write_all(request.as_bytes()).await.unwrap();
-        server.serve(server_side, [192, 0, 2, 1].into(), false).await;
+        let ticket = Admission::new(AdmissionLimits::total(1)).admit_unassigned().unwrap();
+        server.serve(server_side, [192, 0, 2, 1].into(), ticket, false).await;
         let mut text = String::new();
         client_side.read_to_string(&mut text).await.unwrap();
         text
@@ -221,6 +240,22 @@ mod tests {
         assert_eq!(&response_to(&server, &long).await[9..12], "431");
         let response = response_to(&server, &post_request(0, 0).repeat(WEB_REQUEST_BURST_MAX as usize + 5)).await;
         assert_eq!(response.matches("HTTP/1.1 429").count(), 5);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn last_response_of_a_connection_announces_its_end() {
+        let (mut client_side, server_side) = tokio::io::duplex(1 << 20);
+        let ticket = Admission::new(AdmissionLimits::total(1)).admit_unassigned().unwrap();
+        tokio::spawn(async move { server().serve(server_side, [192, 0, 2, 1].into(), ticket, false).await });
+        loop {
+            client_side.write_all(post_request(0, 0).as_bytes()).await.unwrap();
+            let mut response = vec![0; 1 << 10];
+            assert_ne!(client_side.read(&mut response).await.unwrap(), 0);
+            if String::from_utf8_lossy(&response).contains("connection: close\r\n") {
+                break;
+            }
+            tokio::time::sleep(WEB_HEADER_TIMEOUT / 5).await;
+        }
     }
 
     fn upload_request(query: &str, bytes: usize) -> String {

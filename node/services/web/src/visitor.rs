@@ -23,9 +23,7 @@ impl<S: Sync> FromRequestParts<S> for Visitor {
     type Rejection = ErrorPage;
 
     async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ErrorPage> {
-        let host = parts.headers.get(header::HOST).and_then(|host| host.to_str().ok());
-        let authority = parts.uri.authority().map(|authority| authority.as_str()).or(host);
-        let authority = authority.unwrap_or_default().to_owned();
+        let authority = requested_authority(parts).to_owned();
         if parts.method == Method::POST && is_from_another_site(&parts.headers, &authority) {
             let text = "This form came from another site. Nothing was changed.";
             return Err(ErrorPage::new(StatusCode::FORBIDDEN, text));
@@ -48,8 +46,15 @@ impl Visitor {
     }
 }
 
+/// The host and port that a request names, as the client has sent them.
+pub(super) fn requested_authority(parts: &Parts) -> &str {
+    let host = parts.headers.get(header::HOST).and_then(|host| host.to_str().ok());
+    let authority = parts.uri.authority().map(|authority| authority.as_str()).or(host);
+    authority.unwrap_or_default()
+}
+
 /// Browsers that send no `Sec-Fetch-Site` send `Origin`. A request with neither header is not from a browser.
-fn is_from_another_site(headers: &HeaderMap, authority: &str) -> bool {
+pub(super) fn is_from_another_site(headers: &HeaderMap, authority: &str) -> bool {
     if let Some(site) = headers.get("sec-fetch-site") {
         return site != "same-origin" && site != "none";
     }

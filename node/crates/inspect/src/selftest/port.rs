@@ -20,6 +20,8 @@ pub enum Service {
     Submission,
     /// SMTP from other servers.
     Smtp,
+    /// JMAP.
+    Jmap,
     /// ManageSieve.
     ManageSieve,
     /// LDAP.
@@ -33,11 +35,12 @@ pub enum Service {
 
 impl Service {
     /// All, in the order of the table.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Imap,
         Self::Pop3,
         Self::Submission,
         Self::Smtp,
+        Self::Jmap,
         Self::ManageSieve,
         Self::Ldap,
         Self::Web,
@@ -52,6 +55,7 @@ impl Service {
             Self::Pop3 => "Fetching (POP3)",
             Self::Submission => "Sending (SMTP)",
             Self::Smtp => "Mail from other sites",
+            Self::Jmap => "Mail apps (JMAP)",
             Self::ManageSieve => "Filters (ManageSieve)",
             Self::Ldap => "Address book (LDAP)",
             Self::Web => "Service page",
@@ -69,7 +73,7 @@ impl Service {
             Self::Smtp => (Listener::Smtp, None),
             Self::ManageSieve => (Listener::ManageSieve, None),
             Self::Ldap => (Listener::Ldap, Some(Listener::Ldaps)),
-            Self::Web => (Listener::Http, Some(Listener::Https)),
+            Self::Web | Self::Jmap => (Listener::Http, Some(Listener::Https)),
             Self::MtaSts => (Listener::Smtp, Some(Listener::Https)),
         }
     }
@@ -126,6 +130,12 @@ impl Port {
             let modes: &[Mode] = match service {
                 Service::MtaSts => {
                     ports.extend(Self::for_mta_sts(config, node));
+                    continue;
+                }
+                Service::Jmap => {
+                    let https = secure.filter(|_| config.service.jmap);
+                    ports
+                        .extend(https.and_then(|https| Self::for_listener(config, node, service, https, &[Mode::Tls])));
                     continue;
                 }
                 // Without the page, these ports may belong to a web server.

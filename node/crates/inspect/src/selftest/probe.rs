@@ -2,7 +2,7 @@
 
 use std::io;
 
-use cluster_config::{ServiceConfig, mta_sts};
+use cluster_config::{JMAP_SESSION_PATH, ServiceConfig, mta_sts};
 use rustls::CertificateError;
 use rustls::pki_types::ServerName;
 use tokio::io::{AsyncBufReadExt, AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader};
@@ -151,6 +151,10 @@ async fn run_session(
             return Ok(());
         }
         Service::Submission | Service::Smtp | Service::MtaSts => SMTP,
+        Service::Jmap => {
+            results.push((probe_jmap(stream, port, tls).await?, None));
+            return Ok(());
+        }
         Service::Web => {
             results.push((probe_web(stream, port, tls).await?, None));
             return Ok(());
@@ -199,6 +203,17 @@ async fn probe_web(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result
         true => Ok(State::Redirects),
         false => Err("the server does not redirect to HTTPS"),
     }
+}
+
+/// Requests the session without credentials, and expects to be asked for them.
+async fn probe_jmap(stream: TcpStream, port: &Port, tls: &TlsConnector) -> Result<State, Reason> {
+    let request = format!(
+        "HEAD {JMAP_SESSION_PATH} HTTP/1.1\r\nhost: {}\r\nconnection: close\r\n\r\n",
+        port.name
+    );
+    let mut lines = Lines::new(tls_handshake(stream, port, tls).await?);
+    let head = lines.exchange((&request, "HTTP/1.1 401"), |line| line == "\r\n").await;
+    head.map(|_| State::Ok).map_err(|_| "the server does not serve JMAP")
 }
 
 /// Fetches the MTA-STS policy as another server does.

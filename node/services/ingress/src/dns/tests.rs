@@ -455,6 +455,15 @@ fn the_zone_announces_an_mta_sts_policy_only_if_the_cluster_file_has_one() {
     assert_eq!(fixture.code(&format!("_mta-sts.b.{ZONE}"), TXT), ResponseCode::NXDomain);
 }
 
+#[test]
+fn the_zone_announces_jmap_only_if_it_is_on() {
+    let (mut fixture, name) = (Fixture::new(), format!("_jmap._tcp.{ZONE}"));
+    assert_eq!(fixture.code(&name, SRV), ResponseCode::NXDomain);
+    let file = format!("{FILE}web = true\njmap = true");
+    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    assert_eq!(fixture.dig(&name, SRV), format!("0 1 443 {ZONE}."));
+}
+
 /// The name of an IPv6 address in the block list, without the zone.
 fn ipv6_entry(address: &str) -> String {
     let digits = format!("{:032x}", address.parse::<std::net::Ipv6Addr>().unwrap().to_bits());

@@ -6,7 +6,7 @@
 
 use std::collections::HashMap;
 
-use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode, SRV_SERVICES};
+use cluster_config::dns::{self, AUTOCONFIG_HOSTS, MX_PREFERENCE, PublicNode};
 use cluster_config::limits::ZONE_TTL_S;
 use cluster_config::mta_sts::{HOST_LABEL, RECORD_LABEL};
 use cluster_config::sending::{OutboundRoutes, dkim_name};
@@ -121,7 +121,7 @@ impl Zone {
         if self.records(&exchanger).is_some() {
             self.add(domain.as_str(), RData::MX(MX::new(MX_PREFERENCE, exchanger)));
         }
-        for (label, listener, priority) in SRV_SERVICES {
+        for (label, listener, priority) in inputs.service.srv_services() {
             let (owner, target) = (format!("{label}.{domain}"), inputs.service.srv_target(listener));
             let ports = dns::ports(&dns::advertised_nodes(inputs.nodes, &[listener]), listener);
             if ports.is_empty() {

@@ -1,8 +1,6 @@
 //! Streams an attachment. Whatever type its sender has claimed, a browser gets it as a file to save.
 
 use axum::body::Body;
-use axum::http::header;
-use axum::response::{IntoResponse, Response};
 use futures::stream;
 use mail_message::{TransferEncoding, TransferReader};
 use mailstore::StoreError;
@@ -12,7 +10,7 @@ use super::content::{Layout, file_name, structure_of};
 use super::failure::{Failure, Result};
 use super::posts;
 use super::visit::Visit;
-use crate::RouteKind;
+use crate::download::file;
 
 pub(super) async fn download(visit: Visit) -> Result {
     visit.require_archive()?;
@@ -57,19 +55,4 @@ async fn next_piece(source: Source) -> std::result::Result<Option<(Vec<u8>, Sour
     };
     decoder.push(&bytes, &mut piece);
     Ok(Some((piece, Some((reader, decoder)))))
-}
-
-/// A download, with its name in ASCII and in UTF-8 (RFC 6266 section 4.3).
-pub(super) fn file(media_type: &str, name: &str, body: Body) -> Response {
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || ".-_ ".contains(letter);
-    let ascii = name.replace(|letter: char| !is_plain(letter), "_");
-    let encoded = mailing_list::path_segment(name).replace('@', "%40");
-    let headers = [
-        (header::CONTENT_TYPE, media_type.to_owned()),
-        (
-            header::CONTENT_DISPOSITION,
-            format!("attachment; filename=\"{ascii}\"; filename*=UTF-8''{encoded}"),
-        ),
-    ];
-    RouteKind::Transfer.with_headers((headers, body).into_response())
 }

@@ -7,8 +7,9 @@ use mailing_list::archive::Post;
 use node_base::time_zone::ClusterZone;
 
 use super::failure::Result;
+use super::posts;
 use super::visit::Visit;
-use super::{attachment, posts};
+use crate::download::file;
 use crate::limits::LIST_RECORDS_PER_READ;
 
 const SEPARATOR: &[u8] = b"From ";
@@ -33,7 +34,7 @@ pub(super) async fn download(visit: Visit) -> Result {
         current: None,
     };
     let body = Body::from_stream(stream::try_unfold(export, Export::next_piece));
-    Ok(attachment::file(
+    Ok(file(
         "application/mbox",
         &format!("{}-{month}.mbox", list.address().local()),
         body,

@@ -1,0 +1,101 @@
+//! Streams uploads and downloads (RFC 8620 6.1, 6.2).
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::body::{Body, Bytes, HttpBody};
+use axum::extract::rejection::PathRejection;
+use axum::extract::{Path, Query, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::response::IntoResponse;
+use futures::stream;
+use jmap_server::Download;
+use mailstore::StoreError;
+use serde::Deserialize;
+
+use super::api::next_chunk;
+use super::{Endpoint, Refusal, Result, Service};
+use crate::download::file;
+
+const UNKNOWN_TYPE: &str = "application/octet-stream";
+
+/// The variables in the path.
+#[derive(Deserialize)]
+pub(super) struct Variables {
+    account: String,
+    #[serde(default)]
+    blob: String,
+    #[serde(default)]
+    name: String,
+}
+
+#[derive(Deserialize)]
+struct DownloadQuery {
+    #[serde(default, rename = "type")]
+    media_type: String,
+}
+
+type ParsedPath = std::result::Result<Path<Variables>, PathRejection>;
+
+pub(super) async fn upload(
+    State(service): State<Arc<Service>>,
+    path: ParsedPath,
+    request: Parts,
+    body: Body,
+) -> Result {
+    let user = service.admit(&request, Endpoint::Upload).await?.user;
+    let Path(variables) = path.map_err(invalid_url)?;
+    let media_type = request.headers.get(header::CONTENT_TYPE);
+    let media_type = media_type.and_then(|value| value.to_str().ok());
+    let declared_bytes = body.size_hint().exact();
+    let mut upload = service.jmap.begin_upload(&user, &variables.account, declared_bytes)?;
+    let mut chunks = body.into_data_stream();
+    while let Some(chunk) = next_chunk(&mut chunks, upload.deadline()).await? {
+        upload.push(&chunk).await?;
+    }
+    let media_type = media_type.filter(|text| !text.is_empty()).unwrap_or(UNKNOWN_TYPE);
+    let blob = Box::pin(upload.finish(media_type)).await?;
+    Ok((StatusCode::CREATED, Json(blob)).into_response())
+}
+
+pub(super) async fn download(State(service): State<Arc<Service>>, path: ParsedPath, request: Parts) -> Result {
+    let user = service.admit(&request, Endpoint::Download).await?.user;
+    let Path(Variables { account, blob, name }) = path.map_err(invalid_url)?;
+    let Query(DownloadQuery { media_type }) = Query::try_from_uri(&request.uri).map_err(invalid_url)?;
+    let media_type = parse_media_type(&media_type).ok_or_else(|| Refusal::new(400, "type is not a media type"))?;
+    let download = Box::pin(service.jmap.download(&user, &account, &blob)).await?;
+    let (size, name) = (download.size, name.replace(char::is_control, "_"));
+    let body = Body::from_stream(stream::try_unfold(download, next_piece));
+    let mut response = file(&media_type, if name.is_empty() { &blob } else { &name }, body);
+    let headers = response.headers_mut();
+    headers.extend(size.map(|size| (header::CONTENT_LENGTH, HeaderValue::from(size))));
+    let immutable = HeaderValue::from_static("private, immutable, max-age=31536000");
+    headers.insert(header::CACHE_CONTROL, immutable);
+    // Without it, the browser's cache would give the file to a page that has no credentials.
+    headers.insert(header::VARY, HeaderValue::from_static("Authorization, Cookie"));
+    Ok(response)
+}
+
+async fn next_piece(mut download: Download) -> std::result::Result<Option<(Bytes, Download)>, StoreError> {
+    Ok(download.next().await?.map(|piece| (piece, download)))
+}
+
+fn invalid_url(_: impl std::error::Error) -> Refusal {
+    Refusal::new(400, "the URL does not fit its template")
+}
+
+/// The value for `Content-Type`, if `text` is empty or a media type with optional parameters (RFC 9110 8.3.1).
+fn parse_media_type(text: &str) -> Option<String> {
+    if text.is_empty() {
+        return Some(UNKNOWN_TYPE.to_owned());
+    }
+    let (essence, parameters) = text.split_at(text.find(';').unwrap_or(text.len()));
+    // A `+` that the client has not escaped was decoded as a space.
+    let essence = essence.trim().replace(' ', "+");
+    let is_token_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"!#$%&'*+-.^_`|~".contains(&byte);
+    let is_token = |token: &str| !token.is_empty() && token.bytes().all(is_token_byte);
+    let (kind, subtype) = essence.split_once('/')?;
+    let is_printable = parameters.bytes().all(|byte| matches!(byte, b' '..=b'~'));
+    (is_token(kind) && is_token(subtype) && is_printable).then(|| format!("{essence}{parameters}"))
+}

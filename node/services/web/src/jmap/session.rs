@@ -1,0 +1,36 @@
+//! The Session resource (RFC 8620 2). Its URLs have the host and port that the client has asked for.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::State;
+use axum::http::request::Parts;
+use axum::http::uri::Authority;
+use axum::response::IntoResponse;
+use jmap_server::Urls;
+
+use super::{Endpoint, Refusal, Result, Service};
+use crate::visitor::requested_authority;
+
+pub(super) async fn handle(State(service): State<Arc<Service>>, request: Parts) -> Result {
+    let caller = service.admit(&request, Endpoint::Session).await?;
+    let authority = requested_authority(&request);
+    if !is_host_and_port(authority) {
+        return Err(Refusal::new(400, "the Host header is not valid"));
+    }
+    let base = format!("https://{authority}/jmap");
+    let urls = Urls {
+        api: format!("{base}/api"),
+        download: format!("{base}/download/{{accountId}}/{{blobId}}/{{name}}?type={{type}}"),
+        upload: format!("{base}/upload/{{accountId}}"),
+        event_source: format!("{base}/events?types={{types}}&closeafter={{closeafter}}&ping={{ping}}"),
+    };
+    Ok(Json(service.jmap.session(&caller.user, &urls)?).into_response())
+}
+
+/// Whether `text` has a host, perhaps a port, and nothing that is special in a URL template.
+fn is_host_and_port(text: &str) -> bool {
+    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b".-_:[]".contains(&byte);
+    let is_whole = |parsed: Authority| !parsed.host().is_empty() && (parsed.host() == text || parsed.port().is_some());
+    text.bytes().all(is_plain) && Authority::try_from(text).is_ok_and(is_whole)
+}
