@@ -125,6 +125,9 @@ pub struct RestoredAccount {
     /// Sieve scripts restored.
     #[serde(default)]
     pub scripts: u64,
+    /// JMAP identities restored.
+    #[serde(default)]
+    pub identities: u64,
     /// Metadata entries skipped because of the account's limits.
     #[serde(default)]
     pub metadata_left_out: u64,

@@ -340,6 +340,9 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
     if account.scripts > 0 && (!global.quiet || restore.dry_run) {
         output::line(&format!("Sieve scripts: {}", account.scripts))?;
     }
+    if account.identities > 0 && (!global.quiet || restore.dry_run) {
+        output::line(&format!("identities: {}", account.identities))?;
+    }
     if let Some(needed) = account.needed_bytes.filter(|_| restore.dry_run).map(output::bytes) {
         let free_space = account.room_bytes.map(output::bytes);
         let free_space = free_space.map_or_else(String::new, |free_space| {

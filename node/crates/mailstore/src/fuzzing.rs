@@ -6,15 +6,16 @@ use minicbor::{Decode, Encode};
 pub use replication::fuzzing as replication;
 
 use crate::codec;
-use crate::command::{AnyCommand, Appended, Copied, Delivered, Expunged, Stored, Swept};
+use crate::command::{AnyCommand, Appended, Copied, Delivered, Expunged, ObjectsChanged, Stored, Swept};
 use crate::event::AccountEvent;
 use crate::key;
 use crate::query::AnyQuery;
 use crate::record::{
-    AccountRow, AllowanceRow, BareTombstoneRow, BodyRow, ColdRow, DeletedTotal, DeletionCountersRow, DeletionRow,
-    DeliveryRow, Due, EntryRow, EntryValue, ErasedRow, HotRow, KeywordsRow, MailboxRow, MaildropRow, MetadataRow,
-    OutboundDedupRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow, ReplyRow, RetainedMessage, RetainedRow,
-    StoredSenderRow, StructureRow, TombstoneRow, Undeliverable, UnsweptRow, UploadPieceRow, UploadRow,
+    AccountRow, AllowanceRow, BareTombstoneRow, BlobRow, BodyRow, ColdRow, CopyRow, DeletedTotal, DeletionCountersRow,
+    DeletionRow, DeliveryRow, Due, EntryRow, EntryValue, ErasedRow, HotRow, KeywordsRow, LogEntry, MailboxRow,
+    MaildropRow, MetadataRow, ObjectRow, OutboundDedupRow, OutboundMessage, OutboundRow, OutboundSummary, QueuedRow,
+    ReplyRow, RetainedMessage, RetainedRow, StoredSenderRow, StructureRow, SubmissionRow, TombstoneRow, Undeliverable,
+    UnsweptRow, UploadPieceRow, UploadRow,
 };
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
@@ -30,7 +31,8 @@ kinds! {
     StructureRow, TombstoneRow, UploadPieceRow, UploadRow, AnyCommand, AnyQuery, AccountEvent, Rejection, UidSet,
     Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, RetainedRow, BareTombstoneRow, DeletionCountersRow, ReplyRow, UnsweptRow,
     OutboundMessage, OutboundRow, OutboundSummary, OutboundDedupRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
-    DeletionRow, DeletedTotal, Undeliverable, StoredSenderRow,
+    DeletionRow, DeletedTotal, Undeliverable, StoredSenderRow, ObjectRow, CopyRow, LogEntry, BlobRow, SubmissionRow,
+    ObjectsChanged,
 }
 
 /// Decodes `bytes` as the record type that `kind` selects, modulo the number of types.
@@ -70,4 +72,5 @@ fn keys(bytes: &[u8]) {
     );
     let _ = (key::deletion_of(bytes), key::deletion_age_of(bytes));
     let _ = (key::due_of(bytes), key::after_account(bytes), key::retained_of(bytes));
+    let _ = (key::email_copy_of(bytes), key::id_of(bytes), key::object_name_of(bytes));
 }

@@ -376,8 +376,12 @@ pub const ENQUEUE_GROUPS_MAX: usize = 2;
 pub const CHANGE_LOG_ENTRIES: u64 = 1 << 16;
 /// The most messages of a deleted mailbox that the change log lists. After more, clients read everything again.
 pub const LOGGED_MAILBOX_MESSAGES_MAX: u32 = 1_000;
-/// Operations in one change of objects.
+/// The total weight of the operations in one change of objects. Most operations on emails weigh 1.
 pub const OPERATIONS_PER_COMMAND: usize = 1_000;
+/// The weight of an operation that may read all mailboxes, files, identities or submissions of its account.
+pub const SCANNING_OPERATION_WEIGHT: usize = 50;
+/// The copies of emails that one change of objects reads. Operations on further emails are rejected.
+pub const COPIES_READ_PER_COMMAND: usize = 10_000;
 /// Mailboxes that one operation puts an email into.
 pub const MAILBOXES_PER_EMAIL: usize = 100;
 /// How long an uploaded file is kept.
@@ -402,6 +406,8 @@ pub const SUBMISSION_TTL_MS: u64 = 3 * 24 * HOUR_MS;
 pub const SUBMISSION_RETRY_WINDOW_MS: u64 = HOUR_MS;
 
 const _: () = assert!(MESSAGE_BYTES_MAX <= BLOB_BYTES_PER_ACCOUNT && MESSAGE_BYTES_MAX <= SUBMISSION_HELD_BYTES_MAX);
+const _: () = assert!(SCANNING_OPERATION_WEIGHT <= MAILBOXES_PER_EMAIL);
+const _: () = assert!(MAILBOXES_PER_EMAIL <= OPERATIONS_PER_COMMAND && MESSAGES_PER_COMMAND < COPIES_READ_PER_COMMAND);
 // A MOVE has two entries for each message.
 const _: () = assert!(2 * MESSAGES_PER_COPY as u64 <= CHANGE_LOG_ENTRIES);
 const _: () = assert!(2 * MAILDROP_RENEW_INTERVAL.as_millis() < MAILDROP_LEASE_MS as u128);
@@ -504,4 +510,5 @@ mail_model::limits_table!("mailstore":
     CHANGE_LOG_ENTRIES, LOGGED_MAILBOX_MESSAGES_MAX, OPERATIONS_PER_COMMAND, MAILBOXES_PER_EMAIL, BLOB_TTL_MS,
     BLOBS_PER_ACCOUNT, BLOB_BYTES_PER_ACCOUNT, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, SUBMISSIONS_PER_ACCOUNT,
     SUBMISSION_HELD_BYTES_MAX, SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS, SUBMISSION_RETRY_WINDOW_MS,
+    SCANNING_OPERATION_WEIGHT, COPIES_READ_PER_COMMAND,
 );

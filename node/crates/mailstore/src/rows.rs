@@ -231,6 +231,11 @@ impl<'t, 'v> WriteBuffer<'t, 'v> {
         rows.take_while(move |(key, _)| range.to.as_ref().is_none_or(|to| *key < to))
     }
 
+    /// Whether the current step has written this row.
+    pub(crate) fn has_written(&self, key: &[u8]) -> bool {
+        self.changed_rows.get(key).is_some_and(Option::is_some)
+    }
+
     /// The rows as they were before the current step.
     pub(crate) fn before(&self) -> &StateTxn<'v> {
         self.txn

@@ -1,6 +1,6 @@
 //! Sweep: cleans up what is due by log time: idle uploads, retained bodies, tombstones, open deliveries, rate limit counters,
-//! stored senders, blobs, submissions, rows of deleted mailboxes, deleted mail over its limit, and restored mailboxes. The group's leader proposes
-//! it. Each entry handles a bounded number of rows.
+//! stored senders, blobs, submissions, rows of deleted mailboxes, deleted mail over its limit, and restored mailboxes. The group's
+//! leader proposes it. Each entry handles a bounded number of rows.
 
 use std::collections::BTreeMap;
 
@@ -16,8 +16,8 @@ use crate::limits::{SWEEP_ROWS, UPLOAD_IDLE_TIMEOUT_MS};
 use crate::record::{Due, UploadRow};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
-    AccountTxn, credit_retention, discard_upload, drop_tombstone, due_row, forget, release_retained_body, remove_blob,
-    replace_submission, reset_allowance, sweep_mailbox, trim_deleted,
+    AccountTxn, credit_retention, discard_upload, drop_tombstone, due_row, expire_submission, forget,
+    release_retained_body, remove_blob, reset_allowance, sweep_mailbox, trim_deleted,
 };
 
 /// Runs one batch of cleanup.
@@ -70,7 +70,7 @@ impl GroupCommand for Sweep {
                 Due::StoredSender(token) => buffer.delete(key::stored_sender(token)),
                 Due::Remembered(account, id) => forget(buffer, account, id)?,
                 Due::Blob(account, blob) => remove_blob(buffer, account, blob)?,
-                Due::Submission(account, id) => replace_submission(buffer, account, id, None)?,
+                Due::Submission(account, id) => expire_submission(buffer, account, id)?,
                 Due::DeletedMailbox(..) => {}
                 Due::Restored(account, top) => {
                     expire(buffer, account, top)?;

@@ -20,10 +20,11 @@ impl Operation {
     /// How many of `operations`, from the first on, fit into one command. At least one, if there is one.
     #[must_use]
     pub fn count_for_one_command(operations: &[Self]) -> usize {
-        let mut bytes = 0;
-        let fitting = operations.iter().take(OPERATIONS_PER_COMMAND).take_while(|operation| {
+        let (mut bytes, mut weight) = (0, 0);
+        let fitting = operations.iter().take_while(|operation| {
             bytes += codec::encode(operation).len();
-            bytes <= APPEND_BYTES_MAX
+            weight += operation.weight();
+            bytes <= APPEND_BYTES_MAX && weight <= OPERATIONS_PER_COMMAND
         });
         fitting.count().max(1).min(operations.len())
     }

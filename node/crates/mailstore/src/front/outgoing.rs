@@ -33,6 +33,8 @@ pub struct Outgoing {
     /// Whether some of the recipients are members of an alias that also has accounts. The message is then queued for full
     /// accounts even if no other account has free quota.
     pub has_alias_members: bool,
+    /// Whether another group may queue the message if `group` does not answer. That group cannot detect a retry.
+    pub may_fail_over: bool,
 }
 
 /// The remote recipients of a message that the cluster generates.
@@ -108,6 +110,7 @@ impl Mailstore {
             Err(error @ (StoreError::Unavailable(_) | StoreError::Uncertain(_) | StoreError::NoSpace(_))) => {
                 let failover = self
                     .failover_group(outgoing, body, attempts)
+                    .filter(|_| outgoing.may_fail_over)
                     .ok_or_else(|| error.clone())?;
                 (failover, enqueue(failover, ENQUEUE_TIMEOUT).await.map_err(|_| error)?)
             }

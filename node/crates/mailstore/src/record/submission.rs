@@ -91,6 +91,15 @@ pub struct SubmissionRow {
 }
 
 impl SubmissionRow {
+    /// False once it was cancelled, or was refused for all recipients.
+    pub(crate) fn may_reach_a_recipient(&self) -> bool {
+        match &self.stage {
+            SubmissionStage::Scheduled(_) | SubmissionStage::Sending(_) => true,
+            SubmissionStage::Finished(result) => result.refusals.len() < self.request.recipients.len(),
+            SubmissionStage::Cancelled => false,
+        }
+    }
+
     /// The body, while it is still needed.
     #[must_use]
     pub fn body(&self) -> Option<LogIndex> {

@@ -6,19 +6,19 @@
 //!   email lack its mailbox.
 //! - An account without a log gets no row.
 
+mod copies;
+
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use mail_model::{AccountId, Level, MailboxId, MailboxName, SpecialUse, SubmissionId};
+use mail_model::{AccountId, DEPTH_MAX, Level, MailboxId, MailboxName, SpecialUse, SubmissionId};
 
 use crate::event::AccountEvent;
-use crate::limits::{CHANGE_LOG_ENTRIES, LOGGED_MAILBOX_MESSAGES_MAX};
-use crate::record::{
-    AccountRow, ChangeKind, CopyId, CopyRow, DataKind, LogEntry, LogHead, MailboxRow, ObjectKind, SubmissionRow,
-};
+use crate::limits::CHANGE_LOG_ENTRIES;
+use crate::record::{AccountRow, ChangeKind, DataKind, LogEntry, LogHead, MailboxRow, ObjectKind, SubmissionRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{account_row, all_mailboxes, copy_row_of, find, is_visible_mailbox, special_use_holders};
+use crate::state::{account_row, all_mailboxes, find, full_names, is_visible_mailbox, special_use_holders};
 use crate::tables::AccountTable;
 use crate::{codec, key};
 
@@ -128,12 +128,17 @@ impl StepLog<'_, '_, '_> {
 
     /// The visible mailboxes whose properties have changed, and whether the step changes more than the log can list.
     fn changed_mailboxes(&mut self) -> Result<(BTreeMap<MailboxId, ChangeKind>, bool), Failure> {
-        let (mut changes, mut has_gap) = (BTreeMap::new(), false);
+        let (mut changes, mut has_gap, mut renamed) = (BTreeMap::new(), false, BTreeSet::new());
         for row in self.changed_in(AccountTable::Mailbox)? {
             let id = key::mailbox_of(&row.key).ok_or_else(|| missing("id of a mailbox"))?;
-            let Some(kind) = ChangeKind::between(properties(row.before)?, properties(row.after)?) else {
+            let (before, after) = (mailbox_of(row.before)?, mailbox_of(row.after)?);
+            let Some(kind) = ChangeKind::between(before.as_ref().map(properties), after.as_ref().map(properties))
+            else {
                 continue;
             };
+            let is_renamed =
+                (before.zip(after)).is_some_and(|(old, new)| (old.parent, old.leaf) != (new.parent, new.leaf));
+            renamed.extend(is_renamed.then_some(id));
             let was_visible = is_visible_mailbox(self.buffer.before(), self.account, id)?;
             let is_visible = is_visible_mailbox(self.buffer, self.account, id)?;
             // A restored mailbox was renamed, which makes all its messages and children visible.
@@ -143,6 +148,9 @@ impl StepLog<'_, '_, '_> {
         let mut updated = self.changed_subscriptions()?;
         if !changes.is_empty() {
             let mailboxes = all_mailboxes(self.buffer, self.account)?;
+            if !renamed.is_empty() {
+                updated.extend(self.subscribed_below(&mailboxes, &renamed)?);
+            }
             let uses = special_use_holders(&mailboxes);
             let old_uses = std::mem::replace(&mut self.head.special_uses, uses.clone());
             for special in SpecialUse::ALL.iter().filter(|it| old_uses.get(it) != uses.get(it)) {
@@ -174,72 +182,21 @@ impl StepLog<'_, '_, '_> {
         Ok(mailboxes)
     }
 
-    fn log_copies(&mut self) -> Result<(), Failure> {
-        let (account, mut visible_mailboxes, mut removals) = (self.account, BTreeMap::new(), Vec::new());
-        for row in self.changed_in(AccountTable::Hot)? {
-            let place = key::mailbox_of(&row.key).zip(key::uid_of(&row.key));
-            let place = place.ok_or_else(|| missing("uid of a hot row"))?;
-            let before = row
-                .before
-                .map(|hot| copy_row_of(self.buffer.before(), account, place, &hot));
-            let after = row.after.map(|hot| copy_row_of(self.buffer, account, place, &hot));
-            let (before, after) = (before.transpose()?, after.transpose()?);
-            let Some(&(id, _)) = after.as_ref().or(before.as_ref()) else {
-                continue;
-            };
-            match &after {
-                Some((_, copy)) => self.buffer.put(key::email_copy(account, id), copy),
-                None => self.buffer.delete(key::email_copy(account, id)),
-            }
-            let is_visible = match visible_mailboxes.get(&id.mailbox) {
-                Some(is_visible) => *is_visible,
-                None => is_visible_mailbox(self.buffer, account, id.mailbox)?,
-            };
-            visible_mailboxes.insert(id.mailbox, is_visible);
-            let [before, after] =
-                [before, after].map(|copy| copy.map(|(_, row)| row).filter(|row| is_visible && row.is_visible()));
-            match after {
-                _ if before == after => {}
-                None => removals.push(LogEntry::Copy(id, before, None)),
-                Some(after) => self.log_present_copy(id, before, after)?,
+    /// The subscribed mailboxes below `renamed`. Their new names may have been subscribed while no mailbox had them.
+    fn subscribed_below(
+        &self,
+        mailboxes: &BTreeMap<MailboxId, MailboxRow>,
+        renamed: &BTreeSet<MailboxId>,
+    ) -> Result<Vec<MailboxId>, Failure> {
+        let mut subscribed = Vec::new();
+        for (id, name) in full_names(mailboxes) {
+            let ancestors = std::iter::successors(mailboxes.get(&id), |row| mailboxes.get(&row.parent));
+            let has_new_name = ancestors.take(DEPTH_MAX).any(|row| renamed.contains(&row.parent));
+            if has_new_name && self.buffer.bytes(&key::subscription(self.account, &name))?.is_some() {
+                subscribed.push(id);
             }
         }
-        removals.iter().for_each(|entry| self.append(entry));
-        Ok(())
-    }
-
-    fn log_present_copy(&mut self, id: CopyId, before: Option<CopyRow>, after: CopyRow) -> Result<(), Failure> {
-        let is_new = before.is_none()
-            && self
-                .buffer
-                .before()
-                .is_empty(&key::email_copies(self.account, id.email))?;
-        self.append(&LogEntry::Copy(id, before, Some(after)));
-        if is_new {
-            self.head.positions.insert(DataKind::Delivery, self.head.last.position);
-        }
-        Ok(())
-    }
-
-    /// The rows of a deleted mailbox are removed later, but its messages disappear now.
-    fn log_messages_of_deleted(&mut self, mailbox: MailboxId) -> Result<(), Failure> {
-        let (range, limit) = (
-            key::hot_rows_from(self.account, mailbox, 0),
-            LOGGED_MAILBOX_MESSAGES_MAX as usize,
-        );
-        let messages = self.buffer.before().rows(&range, limit + 1)?;
-        if messages.len() > limit {
-            self.append(&LogEntry::Gap);
-            return Ok(());
-        }
-        for (row_key, hot) in messages {
-            let uid = key::uid_of(&row_key).ok_or_else(|| missing("uid of a hot row"))?;
-            let (id, row) = copy_row_of(self.buffer.before(), self.account, (mailbox, uid), &hot)?;
-            if row.is_visible() {
-                self.append(&LogEntry::Copy(id, Some(row), None));
-            }
-        }
-        Ok(())
+        Ok(subscribed)
     }
 
     fn log_objects(&mut self) -> Result<(), Failure> {
@@ -283,20 +240,14 @@ impl StepLog<'_, '_, '_> {
     }
 }
 
+fn mailbox_of(row: Option<Bytes>) -> Result<Option<MailboxRow>, Failure> {
+    Ok(row.map(|row| codec::decode("mailbox row", &row)).transpose()?)
+}
+
 /// The fields of a mailbox row that decide its properties.
-fn properties(row: Option<Bytes>) -> Result<Option<impl PartialEq>, Failure> {
-    let row = row.map(|row| codec::decode::<MailboxRow>("mailbox row", &row));
-    Ok(row.transpose()?.map(|row| {
-        let uses = (row.special_use, row.chosen_uses);
-        (
-            row.parent,
-            row.leaf,
-            row.no_select,
-            row.sort_order,
-            uses,
-            row.restored.is_some(),
-        )
-    }))
+fn properties(row: &MailboxRow) -> impl PartialEq {
+    let (name, uses) = ((row.parent, &row.leaf), (row.special_use, &row.chosen_uses));
+    (name, uses, row.no_select, row.sort_order, row.restored.is_some())
 }
 
 fn listed_submission(row: Option<Bytes>) -> Result<Option<SubmissionRow>, Failure> {

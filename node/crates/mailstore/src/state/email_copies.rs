@@ -35,14 +35,18 @@ pub(crate) fn copy_row_of(
     Ok((CopyId { email, mailbox, uid }, row))
 }
 
-/// The visible copies of an email, by mailbox and UID. Rejects an email that has none.
+/// The visible copies of an email, by mailbox and UID. Rejects an email that has none. The rows that it reads, hidden
+/// ones included, are taken from `row_budget`.
 pub(crate) fn visible_copies(
     rows: &impl Rows,
     account: AccountId,
     email: EmailId,
+    row_budget: &mut usize,
 ) -> Result<Vec<(CopyId, HotRow)>, Failure> {
-    let stored = rows.rows(&key::email_copies(account, email), MESSAGES_PER_COMMAND + 1)?;
-    if stored.len() > MESSAGES_PER_COMMAND {
+    let limit = MESSAGES_PER_COMMAND.min(*row_budget);
+    let stored = rows.rows(&key::email_copies(account, email), limit + 1)?;
+    *row_budget = row_budget.saturating_sub(stored.len());
+    if stored.len() > limit {
         return Err(Rejection::Limit(LimitKind::Messages).into());
     }
     let mut copies = Vec::new();

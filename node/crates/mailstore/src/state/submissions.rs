@@ -54,6 +54,18 @@ pub(crate) fn replace_submission(
     Ok(())
 }
 
+/// Removes a submission whose lifetime has ended. The due row may be that of an earlier submission with the same id.
+pub(crate) fn expire_submission(
+    buffer: &mut WriteBuffer<'_, '_>,
+    account: AccountId,
+    id: SubmissionId,
+) -> Result<(), Failure> {
+    match submission_row(buffer, account, id)? {
+        Some(row) if row.body().is_none() => replace_submission(buffer, account, id, None),
+        _ => Ok(()),
+    }
+}
+
 fn schedule(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, id: SubmissionId, row: &SubmissionRow) {
     let now_ms = buffer.now_ms();
     match row.stage {

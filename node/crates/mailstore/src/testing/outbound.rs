@@ -48,6 +48,7 @@ pub fn outgoing(recipients: &[&str]) -> Outgoing {
         allowance: None,
         stored_sender: None,
         has_alias_members: false,
+        may_fail_over: true,
     }
 }
 

@@ -14,6 +14,7 @@ mod mailboxes;
 mod maildrops;
 mod messages;
 mod metadata;
+mod objects;
 mod outbound;
 mod restore;
 mod shared_lists;

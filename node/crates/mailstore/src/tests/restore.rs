@@ -8,6 +8,7 @@ use mail_model::{EntryName, GroupId, MailboxId, SystemFlags};
 use replication::PIECE_BYTES;
 
 use super::full_accounts::expunge;
+use super::objects::builders::set_identity;
 use crate::command::ScriptChange;
 use crate::front::{
     Account, DeletedFilter, Freshness, NewMessage, RestoreError, RestoreFilter, RestoreMode, RestoreSelection,
@@ -460,6 +461,40 @@ async fn restored_metadata_leaves_capacity_for_ordinary_entries() {
         .await;
     assert!(announced == count && done + skipped == count && done > count / 2 && skipped > count / 10);
     scene.set(None, "own", Some(&value)).await;
+}
+
+#[tokio::test]
+async fn identities_return_with_the_whole_account_and_later_changes_win() {
+    let mut scene = Fixture::new().await;
+    let set = async |account: &Account, id, from, to| {
+        account.states(Freshness::Latest).await.unwrap();
+        let changed = account
+            .change_objects(None, vec![set_identity(id, from, Some(to))])
+            .await;
+        changed.unwrap().into_outcome().unwrap();
+    };
+    for id in ["I1", "J2", "J3"] {
+        set(&scene.ann, id, None, "then").await;
+    }
+    scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
+    set(&scene.ann, "I1", Some("then"), "today").await;
+    let whole = RestoreFilter::default();
+    assert_eq!(scene.select(&whole, &IN_PLACE).await.identities(), 0);
+
+    for has_log in [false, true] {
+        (scene.cluster, scene.ann) = Cluster::with_account(ANN).await;
+        assert_eq!(scene.select(&folder_filter("Work"), &IN_PLACE).await.identities(), 0);
+        let selection = scene.select(&whole, &IN_PLACE).await;
+        if has_log {
+            set(&scene.ann, "J2", None, "today").await;
+        }
+        let restored = scene.ann.restore_identities(&selection).await.unwrap();
+        assert_eq!((selection.identities(), restored), (3, 3 - u64::from(has_log)));
+        let values = scene.ann.identities().await.unwrap().into_iter();
+        let values = Vec::from_iter(values.map(|(_, value)| String::from_utf8(value.0).unwrap()));
+        assert_eq!(values, ["then", if has_log { "today" } else { "then" }, "then"]);
+        scene.cluster.check(ONE, &[ANN]);
+    }
 }
 
 /// Whether a restore of one account restores the rows of this table.

@@ -293,6 +293,11 @@ impl Job {
                 .context("restore the Sieve scripts")?;
             row.scripts = selection.scripts();
         }
+        if selection.identities() > 0 {
+            row.has_changed = true;
+            let restored = account.restore_identities(&selection).await;
+            row.identities = restored.context("restore the identities")?;
+        }
         let restored_list = account.restore_list(past, &selection).await;
         row.has_changed |= restored_list.context("restore the members of the mailing list")?;
         Ok(())
@@ -361,6 +366,7 @@ fn fill_report_row(selection: &RestoreSelection, is_dry_run: bool, row: &mut Res
     row.folders = folders.collect();
     row.metadata_entries = if is_dry_run { selection.entries } else { 0 };
     row.scripts = if is_dry_run { selection.scripts() } else { 0 };
+    row.identities = if is_dry_run { selection.identities() } else { 0 };
     let moved = selection.moved.iter().map(|(folder, messages)| RemainingCopiesRow {
         folder: folder.clone(),
         messages: *messages,

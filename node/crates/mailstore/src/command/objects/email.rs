@@ -14,7 +14,8 @@ use crate::record::{Amount, CopyId, ExpungeReason, HotRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer, missing};
 use crate::state::{
-    AccountTxn, DeletedMailFate, cold_row, hot_row, is_visible_mailbox, keyword_bits, keywords_row, visible_copies,
+    AccountTxn, DeletedMailFate, cold_row, hot_row, is_visible_mailbox, keyword_bits, keywords_row, mailbox_row,
+    visible_copies,
 };
 
 /// A message for one or more mailboxes.
@@ -83,14 +84,23 @@ impl NewEmail {
 }
 
 impl EmailUpdate {
-    pub(super) fn apply(&self, buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<Outcome, Failure> {
-        let copies = visible_copies(buffer, account, self.email)?;
+    pub(super) fn apply(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        account: AccountId,
+        row_budget: &mut usize,
+    ) -> Result<Outcome, Failure> {
+        let copies = visible_copies(buffer, account, self.email, row_budget)?;
         check_targets(buffer, account, &self.added_mailboxes)?;
-        let (leaving, staying): (Vec<_>, Vec<_>) = copies.iter().partition(|(id, _)| self.leaves(id.mailbox));
+        let (leaving, staying): (Vec<&(CopyId, HotRow)>, Vec<_>) = copies.iter().partition(|(id, _)| self.leaves(id.mailbox));
         let is_new = |mailbox: &&MailboxId| copies.iter().all(|(id, _)| id.mailbox != **mailbox);
         let targets = Vec::from_iter(self.added_mailboxes.iter().filter(is_new).copied());
         if staying.is_empty() && targets.is_empty() {
             return Err(Rejection::NoMailboxLeft.into());
+        }
+        let kept_mailboxes = staying.chunk_by(|one, next| one.0.mailbox == next.0.mailbox).count();
+        if !targets.is_empty() && kept_mailboxes + targets.len() > MAILBOXES_PER_EMAIL {
+            return Err(Rejection::Limit(LimitKind::Mailboxes).into());
         }
         let mut txn = AccountTxn::begin(buffer, account)?;
         let merged = self.patched(merged_flags(&txn, &copies)?);
@@ -147,8 +157,9 @@ pub(super) fn destroy(
     account: AccountId,
     email: EmailId,
     fate: DeletedMailFate,
+    row_budget: &mut usize,
 ) -> Result<Outcome, Failure> {
-    let copies = visible_copies(buffer, account, email)?;
+    let copies = visible_copies(buffer, account, email, row_budget)?;
     // A deletion is of one mailbox, and has a modseq of its own.
     for in_mailbox in copies.chunk_by(|(one, _), (next, _)| one.mailbox == next.mailbox) {
         let messages = Vec::from_iter(in_mailbox.iter().map(|(id, hot)| (id.uid, hot.clone())));
@@ -171,7 +182,7 @@ fn check_targets(
         if !is_visible_mailbox(buffer, account, *id)? {
             return Err(Rejection::NoSuchMailbox.into());
         }
-        if crate::state::mailbox_row(buffer, account, *id)?.no_select {
+        if mailbox_row(buffer, account, *id)?.no_select {
             return Err(Rejection::NotSelectable.into());
         }
     }

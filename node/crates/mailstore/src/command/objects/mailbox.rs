@@ -13,8 +13,8 @@ use crate::key;
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{
-    AccountTxn, DeletedMailFate, INBOX, TOP, all_mailboxes, child, is_visible_mailbox, mailbox_row, name_of,
-    special_use_holders,
+    AccountTxn, DeletedMailFate, INBOX, TOP, all_mailboxes, child, is_in_trash, is_visible_mailbox, mailbox_row,
+    name_of, special_use_holders, uses_of,
 };
 
 /// The properties to set. `None` leaves one as it is, or at its default.
@@ -79,9 +79,8 @@ impl MailboxSettings {
                 to: to.clone(),
             }
             .apply(buffer)?;
-            let is_in_trash =
-                crate::state::is_in_trash(&all_mailboxes(buffer, account)?, self.parent.unwrap_or(row.parent));
-            settings.uses = settings.uses.or((!uses.is_empty() && !is_in_trash).then_some(uses));
+            let is_deleted = is_in_trash(&all_mailboxes(buffer, account)?, self.parent.unwrap_or(row.parent));
+            settings.uses = settings.uses.or((!uses.is_empty() && !is_deleted).then_some(uses));
         }
         settings.set_others(buffer, account, id, to)?;
         Ok(Outcome::Done)
@@ -162,11 +161,8 @@ fn check_exists(rows: &impl Rows, account: AccountId, id: MailboxId) -> Result<(
 }
 
 fn uses_held_by(rows: &impl Rows, account: AccountId, id: MailboxId) -> Result<BTreeSet<SpecialUse>, Failure> {
-    Ok(BTreeSet::from_iter(crate::state::uses_of(
-        rows,
-        account,
-        &mailbox_row(rows, account, id)?,
-    )?))
+    let row = mailbox_row(rows, account, id)?;
+    Ok(BTreeSet::from_iter(uses_of(rows, account, &row)?))
 }
 
 fn full_name(rows: &impl Rows, account: AccountId, parent: MailboxId, leaf: &str) -> Result<MailboxName, Failure> {

@@ -3,6 +3,7 @@
 //! Invariants
 //! - If the state differs from the command's condition, nothing changes.
 //! - Each operation is a step of its own: it takes full effect or none, and a rejected one does not stop the others.
+//! - The work of an entry is bounded by the weight of its operations, and by the copies of emails that they read.
 
 mod email;
 mod mailbox;
@@ -15,7 +16,10 @@ pub use self::email::{EmailUpdate, NewEmail};
 pub use self::mailbox::MailboxSettings;
 pub use self::submission::{NewSubmission, SubmissionStep};
 use crate::command::GroupCommand;
-use crate::limits::{IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, OPERATIONS_PER_COMMAND};
+use crate::limits::{
+    COPIES_READ_PER_COMMAND, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, MAILBOXES_PER_EMAIL, OPERATIONS_PER_COMMAND,
+    SCANNING_OPERATION_WEIGHT,
+};
 use crate::record::{DataKind, LogHead, LogState, ObjectKind, ObjectValue, SubmissionRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer};
@@ -35,7 +39,7 @@ pub struct ChangeObjects {
     /// Whether destroyed mail is retained for undelete.
     #[n(2)]
     pub retains_deleted: bool,
-    /// At most [`OPERATIONS_PER_COMMAND`], of which one may have an inline body.
+    /// They weigh at most [`OPERATIONS_PER_COMMAND`]. One of them may have an inline body.
     #[n(3)]
     pub operations: Vec<Operation>,
 }
@@ -73,6 +77,26 @@ pub enum Operation {
     /// Takes a submission to its next stage.
     #[n(9)]
     AdvanceSubmission(#[n(0)] SubmissionId, #[n(1)] SubmissionStep),
+}
+
+impl Operation {
+    /// Its share of [`OPERATIONS_PER_COMMAND`]. Each operation fits into a command of its own.
+    pub(crate) fn weight(&self) -> usize {
+        match self {
+            Self::UpdateEmail(update) => update.added_mailboxes.len().clamp(1, MAILBOXES_PER_EMAIL),
+            Self::DestroyEmail(_) | Self::AdvanceSubmission(..) => 1,
+            Self::CreateEmail(new) => new
+                .mailboxes
+                .len()
+                .clamp(SCANNING_OPERATION_WEIGHT, MAILBOXES_PER_EMAIL),
+            Self::CreateMailbox(_)
+            | Self::UpdateMailbox(..)
+            | Self::DestroyMailbox(..)
+            | Self::StoreBlob(_)
+            | Self::SetIdentity(..)
+            | Self::Submit(_) => SCANNING_OPERATION_WEIGHT,
+        }
+    }
 }
 
 /// The result of one operation.
@@ -123,7 +147,7 @@ impl GroupCommand for ChangeObjects {
     }
 
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<ObjectsChanged, Failure> {
-        if self.operations.len() > OPERATIONS_PER_COMMAND {
+        if self.operations.iter().map(Operation::weight).sum::<usize>() > OPERATIONS_PER_COMMAND {
             return Err(Rejection::Malformed.into());
         }
         let before = complete_log(buffer, self.account)?;
@@ -131,8 +155,10 @@ impl GroupCommand for ChangeObjects {
             return Err(Rejection::StateMismatch.into());
         }
         let mut outcomes = Vec::with_capacity(self.operations.len());
+        let mut row_budget = COPIES_READ_PER_COMMAND;
         for operation in &self.operations {
-            outcomes.push(match logged_step(buffer, |buffer| self.run(buffer, operation)) {
+            let outcome = logged_step(buffer, |buffer| self.run(buffer, operation, &mut row_budget));
+            outcomes.push(match outcome {
                 Err(Failure::Rejected(rejection)) => Outcome::Rejected(rejection),
                 outcome => outcome?,
             });
@@ -160,7 +186,12 @@ impl ChangeObjects {
         })
     }
 
-    fn run(&self, buffer: &mut WriteBuffer<'_, '_>, operation: &Operation) -> Result<Outcome, Failure> {
+    fn run(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        operation: &Operation,
+        row_budget: &mut usize,
+    ) -> Result<Outcome, Failure> {
         let account = self.account;
         let fate = match self.retains_deleted {
             true => DeletedMailFate::Retained,
@@ -168,8 +199,8 @@ impl ChangeObjects {
         };
         match operation {
             Operation::CreateEmail(new) => new.create(buffer, account),
-            Operation::UpdateEmail(update) => update.apply(buffer, account),
-            Operation::DestroyEmail(id) => email::destroy(buffer, account, *id, fate),
+            Operation::UpdateEmail(update) => update.apply(buffer, account, row_budget),
+            Operation::DestroyEmail(id) => email::destroy(buffer, account, *id, fate, row_budget),
             Operation::CreateMailbox(settings) => settings.create(buffer, account),
             Operation::UpdateMailbox(id, settings) => settings.update(buffer, account, *id),
             Operation::DestroyMailbox(id, with_mail) => mailbox::destroy(buffer, account, *id, fate, *with_mail),
@@ -178,7 +209,7 @@ impl ChangeObjects {
                 store_blob(buffer, account, body).map(Outcome::Blob)
             }
             Operation::SetIdentity(id, value, expected) => set_identity(buffer, account, id, value.as_ref(), *expected),
-            Operation::Submit(new) => new.create(buffer, account),
+            Operation::Submit(new) => new.create(buffer, account, row_budget),
             Operation::AdvanceSubmission(id, step) => step.apply(buffer, account, *id),
         }
     }
@@ -198,7 +229,8 @@ fn set_identity(
     if value.is_some_and(|value| id.len() + value.0.len() > IDENTITY_BYTES_MAX) {
         return Err(Rejection::Limit(LimitKind::Size).into());
     }
-    if old.is_none() && objects(buffer, account, ObjectKind::Identity)?.len() >= IDENTITIES_PER_ACCOUNT {
+    let is_new = old.is_none() && value.is_some();
+    if is_new && objects(buffer, account, ObjectKind::Identity)?.len() >= IDENTITIES_PER_ACCOUNT {
         return Err(Rejection::TooManyObjects.into());
     }
     let mut account = AccountTxn::begin(buffer, account)?;

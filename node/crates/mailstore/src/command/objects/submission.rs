@@ -46,11 +46,16 @@ pub enum SubmissionStep {
 }
 
 impl NewSubmission {
-    pub(super) fn create(&self, buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<Outcome, Failure> {
+    pub(super) fn create(
+        &self,
+        buffer: &mut WriteBuffer<'_, '_>,
+        account: AccountId,
+        row_budget: &mut usize,
+    ) -> Result<Outcome, Failure> {
         if let Some(earlier) = self.earlier_attempt(buffer, account)? {
             return Ok(earlier);
         }
-        let (copy, hot) = visible_copies(buffer, account, self.request.email)?.swap_remove(0);
+        let (copy, hot) = visible_copies(buffer, account, self.request.email, row_budget)?.swap_remove(0);
         let (totals, now_ms) = (
             account_row(buffer, account)?.submissions.unwrap_or_default(),
             buffer.now_ms(),
@@ -81,8 +86,8 @@ impl NewSubmission {
         for (row_key, bytes) in buffer.rows(&key::submissions_starting_with(account, &self.id.0[..8]), usize::MAX)? {
             let row: SubmissionRow = codec::decode("submission row", &bytes)?;
             let is_recent = buffer.now_ms() < row.created_ms + SUBMISSION_RETRY_WINDOW_MS;
-            if is_recent && !row.is_hidden && row.stage != SubmissionStage::Cancelled {
-                let id = SubmissionId(key::id_of(&row_key).ok_or_else(|| missing("id of a submission"))?);
+            let id = SubmissionId(key::id_of(&row_key).ok_or_else(|| missing("id of a submission"))?);
+            if id == self.id || is_recent && !row.is_hidden && row.may_reach_a_recipient() {
                 return Ok(Some(Outcome::Submission(id, Box::new(row))));
             }
         }

@@ -15,7 +15,7 @@ use crate::limits::{
     COPY_SCAN_PASSES_MAX, DETAILS_PER_QUERY, MAILBOXES_MAX, MESSAGES_PER_ACCOUNT, RESTORED_PERCENT_MAX,
 };
 use crate::query::{GetRestores, MailboxInfo, MailboxList};
-use crate::record::Amount;
+use crate::record::{Amount, ObjectValue};
 use crate::rejection::Rejection;
 use crate::state::TOP;
 
@@ -80,6 +80,7 @@ pub struct RestoreSelection {
     pub entries: u64,
     /// What restores the Sieve scripts and the settings of the account page.
     pub(super) script_changes: Vec<crate::command::ScriptChange>,
+    pub(super) identities: Vec<(String, ObjectValue)>,
     pub(super) targets: Targets,
     pub(super) restored_folder: Option<RestoredFolderOptions>,
     pub(super) previous_step: Option<RestoreStep>,
@@ -213,12 +214,17 @@ impl Account {
         }
         let (mut folders, moved) = match_moved_messages(unmatched_folders, copies, &live_list);
         folders.retain(|folder| !filter.reads_headers() || folder.present + folder.missing.messages > 0);
+        // Like the metadata of the server, scripts and identities come back only with the whole account.
+        let (script_changes, identities) = match targets.contains_key(&TOP) {
+            true => (
+                self.missing_scripts(backup).await?,
+                self.missing_identities(backup).await?,
+            ),
+            false => (Vec::new(), Vec::new()),
+        };
         let selection = RestoreSelection {
-            // Like the metadata of the server, scripts come back only with the whole account.
-            script_changes: match targets.contains_key(&TOP) {
-                true => self.missing_scripts(backup).await?,
-                false => Vec::new(),
-            },
+            script_changes,
+            identities,
             folders,
             moved,
             entries: self.missing_entries(backup, &targets).await?.len() as u64,

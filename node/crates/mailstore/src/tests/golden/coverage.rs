@@ -9,7 +9,8 @@ use cluster_directory::{DirectoryCommand, Rejection as DirectoryRejection};
 use minicbor::{Decode, Decoder};
 
 use super::log::{Log, Machine};
-use crate::command::AnyCommand;
+use crate::codec;
+use crate::command::{Answer, AnyCommand, ObjectsChanged, Outcome};
 use crate::rejection::{LimitKind, Rejection};
 
 /// Cases that cannot occur, each with the reason.
@@ -125,7 +126,11 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
     let mut found = BTreeSet::new();
     for (entry, effects) in log.steps.iter().flat_map(|step| step.entries.iter().zip(&step.effects)) {
         let rejection = rejection(machine, &effects.reply);
-        if let Some((rejection, kind)) = rejection {
+        for (rejection, kind) in
+            rejection
+                .into_iter()
+                .chain(rejected_operations(machine, &entry.payload, &effects.reply))
+        {
             found.insert(Occurrence::Rejection { machine, rejection });
             found.extend(kind.map(|kind| Occurrence::Limit { kind }));
         }
@@ -138,6 +143,21 @@ fn occurrences(log: &Log) -> BTreeSet<Occurrence> {
         }
     }
     found
+}
+
+/// The rejections of single operations in the reply to a `ChangeObjects`, like [`rejection`].
+fn rejected_operations(machine: Machine, payload: &[u8], reply: &[u8]) -> Vec<(u32, Option<u32>)> {
+    let (Machine::Mail, Ok(AnyCommand::ChangeObjects(_))) = (machine, codec::decode("command", payload)) else {
+        return Vec::new();
+    };
+    let Ok(Answer::Done(ObjectsChanged { outcomes, .. })) = codec::decode("reply", reply) else {
+        return Vec::new();
+    };
+    let numbers = |outcome| match outcome {
+        Outcome::Rejected(reason) => rejection(machine, &codec::encode(&Answer::<()>::Rejected(reason))),
+        _ => None,
+    };
+    outcomes.into_iter().filter_map(numbers).collect()
 }
 
 /// The command number of a payload, if this release can decode the payload.

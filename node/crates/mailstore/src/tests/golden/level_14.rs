@@ -38,7 +38,7 @@ fn put(name: &str, source: &str) -> ChangeScripts {
     change(ScriptChange::Put(script(name), ObjectValue(source.into())))
 }
 
-fn scripts(log: &mut Recorder) {
+pub(super) fn scripts(log: &mut Recorder) {
     use ScriptChange::{Activate, Delete, Rename, SetSettings};
     log.expect_rejected(Rejection::NoSuchAccount, put("a", "keep;"));
     log.expect_ok(ensure(ANN, None));

@@ -30,6 +30,7 @@ mod level_14;
 mod level_15;
 mod level_16;
 mod level_17;
+mod level_18;
 mod level_2;
 mod level_3;
 mod level_4;
@@ -154,6 +155,11 @@ const LOGS: &[(&str, &str)] = &[
     ("level-16/directory-random", "a2a3aefb44a2e410"),
     ("level-17/mail-lists", "d8dd9d67f0a576fd"),
     ("level-17/directory-lists", "3f61e23f751c3e95"),
+    ("level-18/mail-change-log", "029d65395d3c408d"),
+    ("level-18/mail-indexing", "20f8092d59f7c891"),
+    ("level-18/mail-objects", "5c2ebfb9b52dccbb"),
+    ("level-18/mail-submissions", "d788199fe52dd6c4"),
+    ("level-18/mail-scripts", "aa6960056b4d668d"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -183,6 +189,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-12/directory-persons", Level(14)),
     ("level-0/directory-accounts", Level(15)),
     ("level-0/directory-random", Level(15)),
+    ("level-14/mail-scripts", Level(17)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.
@@ -335,6 +342,7 @@ fn every_script_has_its_log() {
         .chain(level_15::SCRIPTS)
         .chain(level_16::SCRIPTS)
         .chain(level_17::SCRIPTS)
+        .chain(level_18::SCRIPTS)
         .chain(level_0::AT_LEVEL_16)
     {
         if log::path(name).exists() {

@@ -1,0 +1,201 @@
+//! The stages of a submission, its retries, and the body that it holds.
+
+use mail_model::{EmailId, SubmissionId};
+
+use super::Group;
+use super::builders::{change, submission_id, submit};
+use crate::command::SubmissionStep::{self, Cancel, Claim, Hide, Withdraw};
+use crate::command::{ChangeObjects, EraseAccount, Operation, Outcome, Reopen};
+use crate::limits::{
+    SUBMISSION_HELD_BYTES_MAX, SUBMISSION_LEASE_MS, SUBMISSION_RETRY_WINDOW_MS, SUBMISSION_TTL_MS,
+    SUBMISSIONS_PER_ACCOUNT, TOMBSTONE_TTL_MS,
+};
+use crate::query::GetDueSubmissions;
+use crate::record::{SubmissionResult, SubmissionStage as Stage, SubmissionTotals};
+use crate::rejection::Rejection;
+use crate::state::submission_row;
+use crate::tables::AccountTable;
+use crate::testing::{ANN, DRAFTS, MailReplica};
+use crate::tests::golden::builders::{ensure, inline};
+
+const DELAY_MS: u64 = 10 * TOMBSTONE_TTL_MS;
+
+fn finish() -> SubmissionStep {
+    SubmissionStep::Finish(SubmissionResult::default())
+}
+
+impl Group {
+    fn with_draft() -> (Self, EmailId) {
+        let mut group = Self::new();
+        let email = group.email(DRAFTS);
+        (group, email)
+    }
+
+    /// Returns the id of the submission that stands for the request.
+    fn submit(&mut self, id: SubmissionId, email: EmailId, delay_ms: u64) -> SubmissionId {
+        match self.operate(submit(id, email, Some(self.replica.now_ms + delay_ms))) {
+            Outcome::Submission(id, _) => id,
+            other => panic!("{other:?}"),
+        }
+    }
+
+    #[track_caller]
+    fn advance(&mut self, id: SubmissionId, step: SubmissionStep) {
+        let outcome = self.operate(Operation::AdvanceSubmission(id, step));
+        assert!(matches!(outcome, Outcome::Submission(..)), "{outcome:?}");
+        self.check();
+    }
+
+    #[track_caller]
+    fn assert_wrong_stage<const N: usize>(&mut self, id: SubmissionId, steps: [SubmissionStep; N]) {
+        for step in steps {
+            self.assert_rejected(Rejection::WrongStage, Operation::AdvanceSubmission(id, step));
+        }
+    }
+
+    fn stage(&self, id: SubmissionId) -> Option<Stage> {
+        submission_row(&self.replica.view(), ANN, id)
+            .unwrap()
+            .map(|row| row.stage)
+    }
+
+    /// How long it is until each unfinished submission is due.
+    fn due_in_ms(&self) -> Vec<u64> {
+        let due = self.replica.run_query(GetDueSubmissions {}).unwrap();
+        Vec::from_iter(
+            due.iter()
+                .map(|(due_ms, ..)| due_ms.saturating_sub(self.replica.now_ms)),
+        )
+    }
+}
+
+#[test]
+fn a_scheduled_submission_outlives_its_email_and_passes_through_each_stage() {
+    let (mut group, email) = Group::with_draft();
+    let (body, id) = (
+        group.replica.live_blobs()[0],
+        group.submit(submission_id(1, 0), email, DELAY_MS),
+    );
+    group.run(ChangeObjects {
+        retains_deleted: false,
+        ..change([Operation::DestroyEmail(email)])
+    });
+    group.sweep_after(DELAY_MS - 1);
+    assert_eq!(
+        (group.stage(id), group.due_in_ms()),
+        (Some(Stage::Scheduled(body)), vec![1])
+    );
+    group.assert_wrong_stage(id, [Claim, finish(), Withdraw]);
+    for wait_ms in [1, SUBMISSION_LEASE_MS] {
+        group.sweep_after(wait_ms);
+        group.advance(id, Claim);
+        assert_eq!(
+            (group.stage(id), group.due_in_ms()),
+            (Some(Stage::Sending(body)), vec![SUBMISSION_LEASE_MS])
+        );
+        group.assert_wrong_stage(id, [Claim, Cancel]);
+    }
+    assert_eq!(group.replica.live_blobs(), [body]);
+    group.advance(id, finish());
+    assert_eq!((group.replica.live_blobs(), group.due_in_ms()), (vec![], vec![]));
+    group.assert_wrong_stage(id, [Claim, Cancel, finish(), Withdraw]);
+    group.sweep_after(SUBMISSION_TTL_MS - 1);
+    assert!(matches!(group.stage(id), Some(Stage::Finished(_))));
+    group.sweep_after(1);
+    assert_eq!(group.stage(id), None);
+    group.check();
+}
+
+#[test]
+fn a_cancelled_submission_is_never_due() {
+    let (mut group, email) = Group::with_draft();
+    let id = group.submit(submission_id(1, 0), email, 1);
+    group.advance(id, Cancel);
+    group.advance(id, Cancel);
+    group.sweep_after(1);
+    assert_eq!((group.stage(id), group.due_in_ms()), (Some(Stage::Cancelled), vec![]));
+    group.assert_wrong_stage(id, [Claim, finish(), Withdraw]);
+}
+
+#[test]
+fn a_hidden_submission_is_still_sent_and_then_leaves_no_row() {
+    let (mut group, email) = Group::with_draft();
+    let id = group.submit(submission_id(1, 0), email, 1);
+    group.advance(id, Hide);
+    group.assert_rejected(Rejection::NoSuchObject, Operation::AdvanceSubmission(id, Cancel));
+    group.sweep_after(1);
+    group.advance(id, Claim);
+    group.advance(id, finish());
+    assert_eq!(group.count(AccountTable::Submission), 0);
+}
+
+#[test]
+fn a_retry_finds_the_first_attempt_unless_that_was_withdrawn_or_is_old() {
+    let (mut group, email) = Group::with_draft();
+    let attempt = |group: &mut Group, number| group.submit(submission_id(1, number), email, 0);
+    let withdrawn = attempt(&mut group, 0);
+    group.advance(withdrawn, Withdraw);
+    let sent = attempt(&mut group, 1);
+    assert_eq!((sent, attempt(&mut group, 2)), (submission_id(1, 1), sent));
+    group.advance(sent, finish());
+    group.sweep_after(SUBMISSION_RETRY_WINDOW_MS - 1);
+    assert_eq!(attempt(&mut group, 3), sent);
+    assert_eq!(group.submit(submission_id(2, 0), email, 0), submission_id(2, 0));
+    group.sweep_after(1);
+    assert_eq!(attempt(&mut group, 4), submission_id(1, 4));
+    group.check();
+}
+
+#[test]
+fn the_expiry_of_an_earlier_submission_spares_a_scheduled_one_with_its_id() {
+    let (mut group, email) = Group::with_draft();
+    let id = group.submit(submission_id(1, 0), email, 1);
+    group.advance(id, Cancel);
+    group.advance(id, Hide);
+    group.submit(id, email, DELAY_MS);
+    group.sweep_after(SUBMISSION_TTL_MS);
+    assert!(matches!(group.stage(id), Some(Stage::Scheduled(_))));
+}
+
+#[test]
+fn an_account_has_a_limited_number_and_size_of_submissions() {
+    let (mut group, email) = Group::with_draft();
+    for (count, held_bytes) in [(SUBMISSIONS_PER_ACCOUNT, 0), (1, SUBMISSION_HELD_BYTES_MAX)] {
+        group.forge_account_row(|row| row.submissions = Some(SubmissionTotals { count, held_bytes }));
+        group.assert_rejected(Rejection::TooManyObjects, submit(submission_id(1, 0), email, None));
+    }
+}
+
+#[test]
+fn a_restored_cluster_cancels_only_what_was_due() {
+    let (mut group, email) = Group::with_draft();
+    let ids = [0, 1, 2].map(|delay_ms| group.submit(submission_id(delay_ms, 0), email, delay_ms));
+    group.replica.now_ms += 1;
+    group.run(Reopen {
+        skip_count: 10,
+        accounts: vec![ensure(ANN, None)],
+    });
+    assert_eq!(
+        ids.map(|id| group.stage(id) == Some(Stage::Cancelled)),
+        [true, true, false]
+    );
+    group.check();
+}
+
+#[test]
+fn erasing_leaves_no_row_or_body_even_if_some_expire_meanwhile() {
+    for wait_ms in [0, SUBMISSION_TTL_MS] {
+        let (mut group, email) = Group::with_draft();
+        let [cancelled, _] = [1, 2].map(|request| group.submit(submission_id(request, 0), email, DELAY_MS));
+        group.advance(cancelled, Cancel);
+        group.operate(Operation::StoreBlob(inline("file")));
+        group.operate(super::builders::set_identity("J1", None, Some("Ann")));
+        while !group.run(EraseAccount { account: ANN, rows: 2 }) {
+            group.sweep_after(wait_ms);
+        }
+        assert_eq!(group.replica.live_blobs(), []);
+        group.sweep_after(SUBMISSION_TTL_MS);
+        let keys = Vec::from_iter(group.replica.rows().into_iter().map(|(key, _)| key));
+        assert_eq!(keys, [crate::key::erased(ANN)]);
+    }
+}
