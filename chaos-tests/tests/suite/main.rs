@@ -8,6 +8,7 @@ mod demo;
 mod faults;
 mod foreign_clients;
 mod imap_model;
+mod jmap_nodes;
 mod large_message;
 mod ldap;
 mod lists;
