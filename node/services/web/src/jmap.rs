@@ -10,6 +10,7 @@ mod blobs;
 mod events;
 mod headers;
 mod login;
+mod request_body;
 mod session;
 
 use std::sync::{Arc, Mutex};

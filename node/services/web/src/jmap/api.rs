@@ -2,19 +2,18 @@
 
 use std::sync::Arc;
 
-use axum::body::{Body, BodyDataStream, Bytes, HttpBody};
+use axum::body::{Body, Bytes};
 use axum::extract::State;
 use axum::http::header;
 use axum::http::request::Parts;
 use axum::response::IntoResponse;
-use futures::StreamExt;
 use jmap_server::{Activity, Permit, Problem, Request};
 use jmap_wire::limits::JMAP_REQUEST_BYTES_MAX;
 use mailstore::front::Footprint;
 use net::budget::{Client, ReachedLimit, Upload};
-use tokio::time::{Instant, timeout_at};
 use tokio_util::task::task_tracker::TaskTrackerToken;
 
+use super::request_body::RequestBody;
 use super::{Endpoint, Refusal, Result, Service};
 use crate::limits::WEB_TRANSFER_TIMEOUT;
 
@@ -34,10 +33,11 @@ impl AsRef<[u8]> for Unsent {
 
 pub(super) async fn handle(State(service): State<Arc<Service>>, request: Parts, body: Body) -> Result {
     let user = service.admit(&request, Endpoint::Api).await?.user;
+    let body = RequestBody::new(body);
     if !has_json(&request) {
         return Err(Problem::of_kind("notJSON", "the Content-Type is not application/json").into());
     }
-    if body.size_hint().lower() > JMAP_REQUEST_BYTES_MAX as u64 {
+    if body.declared_bytes.unwrap_or(0) > JMAP_REQUEST_BYTES_MAX as u64 {
         return Err(Request::too_large().into());
     }
     let _permit = service.jmap.admit(&user, Activity::Request)?;
@@ -78,9 +78,9 @@ fn has_json(request: &Parts) -> bool {
     media_type.is_some_and(|media_type| media_type.trim().eq_ignore_ascii_case("application/json"))
 }
 
-async fn read(body: Body, charge: &mut Upload, refuse: impl Fn(ReachedLimit) -> Refusal) -> Result<Vec<u8>> {
-    let (mut chunks, mut bytes) = (body.into_data_stream(), Vec::new());
-    while let Some(chunk) = next_chunk(&mut chunks, charge.deadline()).await? {
+async fn read(mut body: RequestBody, charge: &mut Upload, refuse: impl Fn(ReachedLimit) -> Refusal) -> Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    while let Some(chunk) = body.next(charge.deadline()).await? {
         if bytes.len() + chunk.len() > JMAP_REQUEST_BYTES_MAX {
             return Err(Request::too_large().into());
         }
@@ -96,13 +96,4 @@ fn in_memory(bytes: usize) -> Footprint {
         memory_bytes: bytes as u64,
         disk_bytes: 0,
     }
-}
-
-/// The next bytes of a request's body; `None` at its end.
-pub(super) async fn next_chunk(chunks: &mut BodyDataStream, deadline: Instant) -> Result<Option<Bytes>> {
-    let chunk = timeout_at(deadline, chunks.next()).await;
-    let chunk = chunk.map_err(|_| Refusal::new(408, "the body arrives too slowly"))?;
-    chunk
-        .transpose()
-        .map_err(|_| Refusal::new(400, "the body is incomplete"))
 }

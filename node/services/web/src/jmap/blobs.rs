@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use axum::Json;
-use axum::body::{Body, Bytes, HttpBody};
+use axum::body::{Body, Bytes};
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, Query, State};
 use axum::http::request::Parts;
@@ -14,7 +14,7 @@ use jmap_server::Download;
 use mailstore::StoreError;
 use serde::Deserialize;
 
-use super::api::next_chunk;
+use super::request_body::RequestBody;
 use super::{Endpoint, Refusal, Result, Service};
 use crate::download::file;
 
@@ -45,13 +45,14 @@ pub(super) async fn upload(
     body: Body,
 ) -> Result {
     let user = service.admit(&request, Endpoint::Upload).await?.user;
+    let mut body = RequestBody::new(body);
     let Path(variables) = path.map_err(invalid_url)?;
     let media_type = request.headers.get(header::CONTENT_TYPE);
     let media_type = media_type.and_then(|value| value.to_str().ok());
-    let declared_bytes = body.size_hint().exact();
-    let mut upload = service.jmap.begin_upload(&user, &variables.account, declared_bytes)?;
-    let mut chunks = body.into_data_stream();
-    while let Some(chunk) = next_chunk(&mut chunks, upload.deadline()).await? {
+    let mut upload = service
+        .jmap
+        .begin_upload(&user, &variables.account, body.declared_bytes)?;
+    while let Some(chunk) = body.next(upload.deadline()).await? {
         upload.push(&chunk).await?;
     }
     let media_type = media_type.filter(|text| !text.is_empty()).unwrap_or(UNKNOWN_TYPE);

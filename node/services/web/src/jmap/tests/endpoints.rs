@@ -1,7 +1,7 @@
 //! What each endpoint answers to a client that has logged in.
 
 use jmap_wire::limits::JMAP_REQUEST_BYTES_MAX;
-use tokio::io::AsyncWriteExt;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
 use super::*;
 
@@ -85,6 +85,27 @@ async fn s3_6_1_refusals_do_not_wait_for_the_body() {
     answer.assert_problem(400, "maxSizeRequest");
 }
 
+/// Sends a whole API request, and reads nothing.
+async fn write_request(site: &Site, body: &str) -> tokio::io::DuplexStream {
+    let request = format!(
+        "POST /jmap/api HTTP/1.1\r\nauthorization: Basic {}\r\ncontent-type: application/json\r\n\
+         connection: close\r\ncontent-length: {}\r\n\r\n{body}",
+        encoded("user1", PASSWORD),
+        body.len()
+    );
+    let mut stream = site.open().unwrap();
+    stream.write_all(request.as_bytes()).await.unwrap();
+    stream
+}
+
+#[tokio::test]
+async fn s3_6_1_client_that_reads_only_after_sending_gets_its_refusal() {
+    let (site, mut response) = (Site::start().await, String::new());
+    let mut stream = write_request(&site, &" ".repeat(JMAP_REQUEST_BYTES_MAX + 1)).await;
+    stream.read_to_string(&mut response).await.unwrap();
+    assert!(response.contains("maxSizeRequest"), "{response}");
+}
+
 #[tokio::test]
 async fn s3_10_request_finishes_after_its_client_has_hung_up() {
     let site = Site::start().await;
@@ -92,13 +113,7 @@ async fn s3_10_request_finishes_after_its_client_has_hung_up() {
     let body = batch(&Value::from_iter(
         (0..40).map(|number| create_mailbox(&format!("m{number}"))),
     ));
-    let head = format!(
-        "POST /jmap/api HTTP/1.1\r\nauthorization: Basic {}\r\ncontent-type: application/json\r\ncontent-length: {}\r\n\r\n",
-        encoded("user1", PASSWORD),
-        body.len()
-    );
-    let mut stream = site.open().unwrap();
-    stream.write_all((head + &body).as_bytes()).await.unwrap();
+    let stream = write_request(&site, &body).await;
     events.next().await.unwrap();
     drop((stream, events));
     let sessions = &site.web.jmap.as_ref().unwrap().sessions;
