@@ -84,6 +84,8 @@ pub struct Transaction {
     pub(crate) recipients: Vec<AcceptedRecipient>,
     /// The group that queues the message for other sites. Set when the message data starts.
     pub(crate) outbound_group: Option<GroupId>,
+    /// See [`Self::forbid_failover`].
+    may_fail_over: bool,
     /// The checks of an unauthenticated client, which run while the message arrives.
     pub(crate) checks: Pending,
     /// The client's host name, if the screening checks have confirmed it.
@@ -159,6 +161,7 @@ impl Transaction {
             declared_bytes,
             recipients: Vec::new(),
             outbound_group: None,
+            may_fail_over: true,
             checks: Pending::default(),
             client_name: None,
             is_sender_confirmed: false,
@@ -170,6 +173,12 @@ impl Transaction {
             scripts: AccountScripts::default(),
             summaries: Vec::new(),
         }
+    }
+
+    /// Lets only the originator's group queue the message for other sites, since no other group can detect a retry. For a caller
+    /// that has stored the message, and retries by itself.
+    pub fn forbid_failover(&mut self) {
+        self.may_fail_over = false;
     }
 
     /// Adds a recipient.

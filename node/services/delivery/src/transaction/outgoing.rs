@@ -97,7 +97,7 @@ impl Transaction {
             Some(Relayer::Account(_, group)) => group,
             _ => *groups.iter().max_by_key(|group| weight(&originator, **group))?,
         };
-        if self.declared_bytes.is_some_and(|bytes| bytes < PIECE_BYTES as u64 / 2) {
+        if !self.may_fail_over || self.declared_bytes.is_some_and(|bytes| bytes < PIECE_BYTES as u64 / 2) {
             return Some(preferred_group);
         }
         let mut others: Vec<_> = groups.into_iter().filter(|group| *group != preferred_group).collect();
@@ -144,6 +144,7 @@ impl Transaction {
             },
             stored_sender,
             has_alias_members: self.has_alias_members(),
+            may_fail_over: self.may_fail_over,
         }))
     }
 
