@@ -3,6 +3,7 @@
 
 use jiff::Timestamp;
 use jiff::civil::Date;
+use mail_message::{BodyText, MimeFields, Param, RawText};
 use minicbor::{Decode, Encode};
 
 use crate::limits::{SETTINGS_HTML_BYTES_MAX, SETTINGS_SUBJECT_CHARACTERS_MAX, SETTINGS_TEXT_BYTES_MAX};
@@ -98,6 +99,14 @@ impl AutoReply {
         })
     }
 
+    /// Takes over the HTML form of `old` if the text is the same. The account page does not show that form.
+    #[must_use]
+    pub fn with_html_of(self, old: Self) -> Self {
+        let has_same_text = self.text.trim().lines().eq(old.text.trim().lines());
+        let html = old.html.filter(|_| has_same_text);
+        Self { html, ..self }
+    }
+
     /// Describes its state on the day `today`, such as `on until 2027-03-31`.
     #[must_use]
     pub fn state(&self, today: &str) -> String {
@@ -141,16 +150,35 @@ impl AutoReply {
 
     /// The last arguments of `vacation`.
     fn reason(&self) -> String {
-        let text = if self.text.trim().is_empty() {
-            DEFAULT_TEXT
-        } else {
-            &self.text
+        let html = self.html.as_deref().filter(|html| !html.trim().is_empty());
+        let text = match html {
+            Some(html) if self.text.trim().is_empty() => text_of_html(html),
+            _ => self.text.clone(),
         };
-        match &self.html {
+        let text = if text.trim().is_empty() { DEFAULT_TEXT } else { &text };
+        match html {
             Some(html) => format!(":mime {}", string(&mail_message::AutoReply::alternatives(text, html))),
             None => string(text),
         }
     }
+}
+
+/// The text that a reader sees in `html`, as far as a reply has room for it (RFC 8621 8).
+fn text_of_html(html: &str) -> String {
+    let raw = |text: &str| RawText::from(text.as_bytes());
+    let mime = MimeFields {
+        subtype: raw("html"),
+        params: vec![Param {
+            name: raw("charset"),
+            value: raw("utf-8"),
+        }],
+        ..MimeFields::default()
+    };
+    let (mut decoder, mut text) = (BodyText::readable(&mime), String::new());
+    decoder.push(html.as_bytes(), &mut text);
+    decoder.finish(&mut text);
+    let text = text.trim();
+    text[..text.floor_char_boundary(SETTINGS_TEXT_BYTES_MAX)].to_owned()
 }
 
 impl Forward {

@@ -191,6 +191,7 @@ fn invalid_settings_are_refused() {
             text,
             first_day,
             last_day,
+            ..AutoReply::default()
         };
         reply.check("2027-03-02").unwrap_err()
     });

@@ -46,7 +46,7 @@ pub async fn change(context: &DeliveryContext, account: &Account, change: Change
     match change {
         Change::AutoReply(reply) => {
             reply.check(&today(context)).map_err(ChangeError::Invalid)?;
-            settings.auto_reply = reply;
+            settings.auto_reply = reply.with_html_of(settings.auto_reply);
         }
         Change::Forward(forward) => {
             if let Some(forward) = &forward {
