@@ -7,7 +7,26 @@ use serde_json::Value;
 use crate::{MethodError, Object, SetError};
 
 /// The largest `Int` (RFC 8620 1.3).
-const INT_MAX: u64 = (1 << 53) - 1;
+pub(crate) const INT_MAX: u64 = (1 << 53) - 1;
+
+/// Whether a string has the syntax of an `Id` (1.2).
+pub(crate) fn is_id(text: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_');
+    (1..=255).contains(&text.len()) && text.bytes().all(is_allowed)
+}
+
+/// An integer from -2^53 + 1 to 2^53 - 1.
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(try_from = "i64")]
+pub(crate) struct Int(pub(crate) i64);
+
+impl TryFrom<i64> for Int {
+    type Error = &'static str;
+
+    fn try_from(number: i64) -> Result<Self, Self::Error> {
+        UnsignedInt::try_from(number.unsigned_abs()).map(|_| Self(number))
+    }
+}
 
 /// An integer from 0 to 2^53 - 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
@@ -54,8 +73,7 @@ impl Arguments {
     /// # Errors
     /// If it has another type.
     pub fn optional<T: DeserializeOwned>(&mut self, name: &str) -> Result<Option<T>, MethodError> {
-        let value = self.0.remove(name).unwrap_or(Value::Null);
-        serde_json::from_value(value)
+        serde_json::from_value(self.value(name))
             .map_err(|error| MethodError::invalid(format!("{name}: {:.200}", error.to_string())))
     }
 
@@ -74,6 +92,11 @@ impl Arguments {
     pub fn required<T: DeserializeOwned>(&mut self, name: &str) -> Result<T, MethodError> {
         self.optional(name)?
             .ok_or_else(|| MethodError::invalid(format!("{name} is missing")))
+    }
+
+    /// Takes a value as it is. Deserializing would rebuild it, once for each level of a nested filter.
+    pub(crate) fn value(&mut self, name: &str) -> Value {
+        self.0.remove(name).unwrap_or_default()
     }
 
     /// Checks that nothing is left, so that a misspelled argument is not silently ignored.

@@ -1,6 +1,7 @@
 //! `UTCDate` (RFC 8620 1.4).
 
 use jiff::Timestamp;
+use jiff::civil::DateTime;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -38,7 +39,14 @@ impl TryFrom<String> for UtcDate {
     type Error = &'static str;
 
     fn try_from(text: String) -> Result<Self, Self::Error> {
-        let date = Self::parse(&text).filter(|_| text.ends_with('Z'));
+        // Clients write the last day of 9999 for "never". `Timestamp` ends some hours earlier.
+        let is_last_days = |civil: &str| {
+            (civil.starts_with("9999-12-30T") || civil.starts_with("9999-12-31T")) && civil.parse::<DateTime>().is_ok()
+        };
+        let last = |civil| is_last_days(civil).then(|| Self(Timestamp::MAX.as_second()));
+        let date = text
+            .strip_suffix('Z')
+            .and_then(|civil| Self::parse(&text).or_else(|| last(civil)));
         date.ok_or("expected a time in UTC, such as 2014-10-30T06:12:00Z")
     }
 }

@@ -1,4 +1,4 @@
-//! Reads I-JSON (RFC 7493), and bounds the memory of JSON values. `serde_json` limits the depth to 128.
+//! Reads I-JSON (RFC 7493) within a bound on memory. `serde_json` limits the depth to 128.
 
 use std::cell::Cell;
 use std::fmt;
@@ -6,15 +6,28 @@ use std::fmt;
 use serde::de::{self, DeserializeSeed, Deserializer, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 
-use crate::limits::{JMAP_REQUEST_VALUES_MAX, JMAP_RESPONSE_BYTES_MAX};
-use crate::{MethodError, Object, Problem};
+use crate::arguments::INT_MAX;
+use crate::budget::OBJECT_NODE_BYTES;
+use crate::limits::JMAP_REQUEST_VALUES_MAX;
+use crate::{Object, Problem};
 
-/// Like `serde_json::from_slice`, but refuses duplicate names, and stops after too many values.
-pub(crate) fn parse(bytes: &[u8]) -> Result<Value, Problem> {
+/// The memory of a value, with its name and its share of the array or object around it.
+const VALUE_BYTES: usize = 128;
+
+/// Wherever `serde_json` deserializes an object with such a member, it parses the member's string as JSON, beyond all our limits.
+/// A key of a patch can hide the name in a path.
+const RESERVED_NAME: &str = "$serde_json::private::";
+
+/// Like `serde_json::from_slice`, but refuses duplicate names, and stops after too many values. Also estimates the memory.
+pub(crate) fn parse(bytes: &[u8]) -> Result<(Value, usize), Problem> {
     let (count, mut deserializer) = (Cell::new(0), serde_json::Deserializer::from_slice(bytes));
     let value = Counted(&count).deserialize(&mut deserializer);
     value
-        .and_then(|value| deserializer.end().map(|()| value))
+        .and_then(|value| {
+            deserializer
+                .end()
+                .map(|()| (value, bytes.len() + count.get() * VALUE_BYTES))
+        })
         .map_err(|error| match count.get() {
             ..=JMAP_REQUEST_VALUES_MAX => Problem::of_kind("notJSON", format!("the request is not I-JSON: {error}")),
             _ => Problem::limit("maxSizeRequest", error.to_string()),
@@ -53,7 +66,15 @@ impl<'de> Visitor<'de> for Counted<'_> {
         f.write_str("a JSON value")
     }
 
-    visit_scalars!(visit_bool bool visit_i64 i64 visit_u64 u64 visit_f64 f64 visit_str &str);
+    visit_scalars!(visit_bool bool visit_i64 i64 visit_u64 u64 visit_str &str);
+
+    /// JSON has one type of number, so `10.0` and `1e1` are the integer 10.
+    fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
+        Ok(match number.fract() == 0.0 && number.abs() <= INT_MAX as f64 {
+            true => (number as i64).into(),
+            false => number.into(),
+        })
+    }
 
     fn visit_unit<E>(self) -> Result<Value, E> {
         Ok(Value::Null)
@@ -66,6 +87,12 @@ impl<'de> Visitor<'de> for Counted<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut members: A) -> Result<Value, A::Error> {
         let mut object = Object::new();
         while let Some(name) = members.next_key::<String>()? {
+            if name.contains(RESERVED_NAME) {
+                return Err(de::Error::custom(format!("a name cannot contain {RESERVED_NAME}")));
+            }
+            if object.is_empty() {
+                self.0.set(self.0.get() + OBJECT_NODE_BYTES / VALUE_BYTES - 1);
+            }
             if object.insert(name, members.next_value_seed(self)?).is_some() {
                 return Err(de::Error::custom("an object has two members of one name"));
             }
@@ -81,42 +108,4 @@ pub fn into_object(value: Value) -> Object {
         Value::Object(object) => object,
         _ => Object::new(),
     }
-}
-
-/// The memory that the responses to one request may still take. Without it, references could double a response with each call.
-#[derive(Clone, Copy)]
-pub struct JsonBudget(usize);
-
-impl Default for JsonBudget {
-    fn default() -> Self {
-        Self(JMAP_RESPONSE_BYTES_MAX)
-    }
-}
-
-impl JsonBudget {
-    /// Takes the size of `value` from the budget.
-    ///
-    /// # Errors
-    /// `requestTooLarge` if it does not fit.
-    pub fn charge(&mut self, value: &Value) -> Result<(), MethodError> {
-        let too_large = || {
-            MethodError::new(
-                "requestTooLarge",
-                "the response would be too large, ask for less at a time",
-            )
-        };
-        self.0 = self.0.checked_sub(memory_of(value)).ok_or_else(too_large)?;
-        Ok(())
-    }
-}
-
-fn memory_of(value: &Value) -> usize {
-    let member = |(name, value): (&String, _)| size_of::<String>() + name.len() + memory_of(value);
-    size_of::<Value>()
-        + match value {
-            Value::String(text) => text.len(),
-            Value::Array(items) => items.iter().map(memory_of).sum(),
-            Value::Object(members) => members.iter().map(member).sum(),
-            Value::Null | Value::Bool(_) | Value::Number(_) => 0,
-        }
 }

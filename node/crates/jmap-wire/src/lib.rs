@@ -7,6 +7,7 @@
 //! Must not know: mail, or any other data type.
 
 mod arguments;
+mod budget;
 mod date;
 mod error;
 mod get;
@@ -20,10 +21,11 @@ mod set;
 mod window;
 
 pub use arguments::{Arguments, UnsignedInt};
+pub use budget::{JsonBudget, Meter};
 pub use date::UtcDate;
 pub use error::{MethodError, Problem, SetError};
 pub use get::{GetArguments, GetResponse};
-pub use json::{JsonBudget, into_object};
+pub use json::into_object;
 pub use patch::{changed_properties, patch_paths};
 pub use query::{COLLATION, Comparator, FilterTree, Operator};
 pub use reference::resolve_references;

@@ -2,6 +2,7 @@
 
 use serde_json::Value;
 
+use crate::limits::JMAP_PATCH_PARTS_MAX;
 use crate::reference::pointer_tokens;
 use crate::{Object, SetError};
 
@@ -12,8 +13,8 @@ use crate::{Object, SetError};
 pub fn patch_paths(patch: Object) -> Result<Vec<(Vec<String>, Value)>, SetError> {
     let mut paths = Vec::new();
     for (key, value) in patch {
-        let path =
-            pointer_tokens(&key).ok_or_else(|| SetError::invalid_patch(format!("{key:.200} is not a pointer")))?;
+        let invalid = || SetError::invalid_patch(format!("{key:.200} is not the path of a property"));
+        let path = pointer_tokens(&key, JMAP_PATCH_PARTS_MAX).ok_or_else(invalid)?;
         paths.push((path, value));
     }
     paths.sort_by(|(one, _), (other, _)| one.cmp(other));
@@ -50,6 +51,6 @@ pub fn changed_properties(current: &Object, patch: Vec<(Vec<String>, Value)>) ->
             value => parent.insert(last.clone(), value),
         };
     }
-    changed.retain(|name, value| current.get(name) != Some(value));
+    changed.retain(|name, value| current.get(name).unwrap_or(&Value::Null) != &*value);
     Ok(changed)
 }

@@ -36,10 +36,16 @@ impl FilterTree {
     /// # Errors
     /// `invalidArguments`, or `unsupportedFilter` if it is too large.
     pub fn take(arguments: &mut Arguments) -> Result<Self, MethodError> {
-        Self::parse(arguments.or_default("filter")?, &mut 0)
+        match arguments.value("filter") {
+            Value::Null => Ok(Self::Operator(Operator::And, Vec::new())),
+            filter => Self::parse(filter, &mut 0),
+        }
     }
 
-    fn parse(object: Object, nodes: &mut usize) -> Result<Self, MethodError> {
+    fn parse(filter: Value, nodes: &mut usize) -> Result<Self, MethodError> {
+        let Value::Object(object) = filter else {
+            return Err(MethodError::invalid("a filter has to be an object"));
+        };
         let is_operator = object.contains_key("operator");
         *nodes += if is_operator { 1 } else { object.len().max(1) };
         if *nodes > JMAP_FILTER_NODES_MAX {
@@ -51,8 +57,10 @@ impl FilterTree {
             return Ok(Self::Operator(Operator::And, properties.collect()));
         }
         let mut properties = Arguments::new(object);
-        let (operator, conditions): (_, Vec<Object>) =
-            (properties.required("operator")?, properties.required("conditions")?);
+        let operator = properties.required("operator")?;
+        let Value::Array(conditions) = properties.value("conditions") else {
+            return Err(MethodError::invalid("conditions has to be a list"));
+        };
         properties.finish()?;
         let conditions = conditions.into_iter().map(|condition| Self::parse(condition, nodes));
         Ok(Self::Operator(operator, conditions.collect::<Result<_, _>>()?))

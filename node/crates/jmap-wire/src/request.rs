@@ -2,10 +2,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use serde_json::{Value, json};
+use serde_json::Value;
 
+use crate::arguments::is_id;
 use crate::limits::{JMAP_CALLS_MAX, JMAP_REQUEST_BYTES_MAX};
 use crate::{Arguments, Object, Problem, json};
+
+/// The library `jmap-client` names these in every request, whatever the server has. Together they are ignored. One of them
+/// alone is refused, as any unknown capability is.
+const ALWAYS_NAMED: [&str; 5] = [
+    "urn:ietf:params:jmap:blob",
+    "urn:ietf:params:jmap:calendars",
+    "urn:ietf:params:jmap:contacts",
+    "urn:ietf:params:jmap:principals",
+    "urn:ietf:params:jmap:websocket",
+];
 
 /// A method call or its response (3.2).
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -18,12 +29,30 @@ pub struct Invocation {
     pub call_id: String,
 }
 
+impl Invocation {
+    fn parse(call: Value) -> Option<Self> {
+        let Value::Array(items) = call else { return None };
+        match <[Value; 3]>::try_from(items).ok()? {
+            [
+                Value::String(name),
+                arguments @ Value::Object(_),
+                Value::String(call_id),
+            ] => Some(Self {
+                name,
+                arguments,
+                call_id,
+            }),
+            _ => None,
+        }
+    }
+}
+
 impl From<Invocation> for Value {
     fn from(invocation: Invocation) -> Self {
         Self::Array(vec![
-            json!(invocation.name),
+            invocation.name.into(),
             invocation.arguments,
-            json!(invocation.call_id),
+            invocation.call_id.into(),
         ])
     }
 }
@@ -37,6 +66,8 @@ pub struct Request {
     pub calls: Vec<Invocation>,
     /// The ids of creation ids from earlier requests. If given, the response has them too.
     pub created_ids: Option<BTreeMap<String, String>>,
+    /// The memory that all this takes, roughly.
+    pub memory_bytes: usize,
 }
 
 impl Request {
@@ -49,11 +80,13 @@ impl Request {
             return Err(Self::too_large());
         }
         let not_request = |cause: String| Problem::of_kind("notRequest", cause);
-        let Value::Object(object) = json::parse(bytes)? else {
+        let (Value::Object(object), memory_bytes) = json::parse(bytes)? else {
             return Err(not_request("the request is not an object".to_owned()));
         };
-        let request = Self::from_object(object).map_err(not_request)?;
-        if let Some(unknown) = request.using.iter().find(|name| !capabilities.contains(&name.as_str())) {
+        let request = Self::from_object(object, memory_bytes).map_err(not_request)?;
+        let names_all = ALWAYS_NAMED.iter().all(|name| request.using.contains(*name));
+        let is_accepted = |name: &str| capabilities.contains(&name) || names_all && ALWAYS_NAMED.contains(&name);
+        if let Some(unknown) = request.using.iter().find(|name| !is_accepted(name)) {
             let detail = format!("this server does not have the capability {unknown:.200}");
             return Err(Problem::of_kind("unknownCapability", detail));
         }
@@ -74,18 +107,44 @@ impl Request {
     }
 
     /// Later versions of JMAP may add properties, so unknown ones are ignored.
-    fn from_object(object: Object) -> Result<Self, String> {
+    fn from_object(object: Object, memory_bytes: usize) -> Result<Self, String> {
         let mut properties = Arguments::new(object);
-        let calls: Vec<(String, Object, String)> = properties.required("methodCalls").map_err(|it| it.description)?;
-        let invocation = |(name, arguments, call_id)| Invocation {
-            name,
-            arguments: Value::Object(arguments),
-            call_id,
+        let calls = match properties.value("methodCalls") {
+            Value::Array(calls) => calls.into_iter().map(Invocation::parse).collect(),
+            _ => None,
         };
+        let created_ids: Option<BTreeMap<String, String>> =
+            properties.optional("createdIds").map_err(|it| it.description)?;
+        // Each use of a creation id copies its id, which therefore has to be short.
+        if !created_ids.iter().flatten().all(|(_, id)| is_id(id)) {
+            return Err("a value of createdIds is not an id".to_owned());
+        }
         Ok(Self {
             using: properties.required("using").map_err(|it| it.description)?,
-            calls: calls.into_iter().map(invocation).collect(),
-            created_ids: properties.optional("createdIds").map_err(|it| it.description)?,
+            calls: calls.ok_or("methodCalls has to be a list of [name, arguments, call id]")?,
+            created_ids,
+            memory_bytes,
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_fixed_capabilities_of_a_library_are_ignored_only_together() {
+        let parse = |using: &[&str]| {
+            let request = json!({"using": using, "methodCalls": []}).to_string();
+            Request::parse(request.as_bytes(), &[])
+                .err()
+                .and_then(|problem| problem.kind)
+        };
+        assert_eq!(parse(&ALWAYS_NAMED), None);
+        assert_eq!(parse(&ALWAYS_NAMED[1..]), Some("unknownCapability"));
+        assert_eq!(
+            parse(&[&ALWAYS_NAMED[..], &["urn:example"]].concat()),
+            Some("unknownCapability")
+        );
     }
 }

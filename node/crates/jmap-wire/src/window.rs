@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
+use crate::arguments::{INT_MAX, Int};
 use crate::limits::JMAP_RESULT_IDS_MAX;
 use crate::{Arguments, MethodError, UnsignedInt};
 
@@ -24,9 +25,9 @@ impl Window {
     /// `invalidArguments`.
     pub fn take(arguments: &mut Arguments, resolve: impl Fn(String) -> String) -> Result<Self, MethodError> {
         Ok(Self {
-            position: arguments.or_default("position")?,
+            position: arguments.or_default::<Int>("position")?.0,
             anchor: arguments.optional("anchor")?.map(resolve),
-            anchor_offset: arguments.or_default("anchorOffset")?,
+            anchor_offset: arguments.or_default::<Int>("anchorOffset")?.0,
             limit: arguments.optional("limit")?.map(UnsignedInt::count),
             wants_total: arguments.or_default("calculateTotal")?,
         })
@@ -62,7 +63,7 @@ impl Window {
                 let index = parse(anchor).and_then(|anchor| results.iter().position(|id| *id == anchor));
                 let index =
                     index.ok_or_else(|| MethodError::new("anchorNotFound", "the anchor is not among the results"))?;
-                (index as u64).saturating_add_signed(self.anchor_offset)
+                (index as u64).saturating_add_signed(self.anchor_offset).min(INT_MAX)
             }
             None if self.position < 0 => (results.len() as u64).saturating_add_signed(self.position),
             None => self.position.cast_unsigned(),

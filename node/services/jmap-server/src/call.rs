@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use bytes::Bytes;
 use jmap_wire::{Arguments, GetArguments, JsonBudget, Object, SetArguments, SetError, SetResponse};
 use mail_model::{MailboxId, MailboxObjectId};
 use mailbox::emails::Catalog;
@@ -10,6 +11,7 @@ use mailstore::Account;
 use mailstore::front::Freshness;
 use mailstore::query::AccountStates;
 use serde_json::Value;
+use tokio::sync::OnceCell;
 
 use crate::error::Result;
 use crate::{Jmap, User};
@@ -23,7 +25,9 @@ pub(crate) struct Call<'a> {
     pub(crate) using: BTreeSet<String>,
     /// The id of each object that was created, by its creation id.
     pub(crate) created_ids: BTreeMap<String, String>,
-    pub(crate) budget: JsonBudget,
+    pub(crate) budget: JsonBudget<'a>,
+    /// The sources of the scripts by blob id, as they were when the current method first needed one.
+    pub(crate) script_blobs: OnceCell<BTreeMap<String, Bytes>>,
     /// Whether the current method has changed something.
     pub(crate) has_changed: bool,
     /// The `Email/set` that has to follow the current method.
@@ -41,6 +45,7 @@ impl<'a> Call<'a> {
             using: BTreeSet::new(),
             created_ids: BTreeMap::new(),
             budget: JsonBudget::default(),
+            script_blobs: OnceCell::new(),
             has_changed: false,
             implicit_set: None,
             is_current: false,

@@ -3,13 +3,15 @@
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
-use jmap_wire::Problem;
+use jmap_wire::{Meter, Problem};
 use mail_model::AccountId;
+use mailstore::front::Footprint;
+use net::budget::{Client, Upload, Uploads};
 use node_base::lock;
 
 use crate::limits::{
     JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX, JMAP_CONCURRENT_REQUESTS_MAX,
-    JMAP_CONCURRENT_UPLOADS_MAX,
+    JMAP_CONCURRENT_UPLOADS_MAX, JMAP_MEMORY_UNIT_BYTES, JMAP_UPLOAD_TIMEOUT,
 };
 use crate::{Jmap, User};
 
@@ -63,5 +65,43 @@ impl Drop for Permit {
             Some(count @ 2..) => *count -= 1,
             _ => drop(counts.remove(&self.1)),
         }
+    }
+}
+
+/// Counts the memory of a request against its account's share of the node's memory for messages, until it is dropped.
+pub(crate) struct RequestMemory {
+    uploads: Uploads,
+    client: Client,
+    /// The charge with its bytes, once the request has reached a unit.
+    charge: Mutex<Option<(Upload, usize)>>,
+}
+
+impl RequestMemory {
+    pub(crate) fn new(jmap: &Jmap, user: &User) -> Self {
+        Self {
+            uploads: jmap.mail.budgets.uploads.clone(),
+            client: Client::Account(user.account),
+            charge: Mutex::default(),
+        }
+    }
+}
+
+impl Meter for RequestMemory {
+    fn allows(&self, bytes: usize) -> bool {
+        let (bytes, mut charge) = (bytes - bytes % JMAP_MEMORY_UNIT_BYTES, lock(&self.charge));
+        if bytes <= charge.as_ref().map_or(0, |(_, charged)| *charged) {
+            return true;
+        }
+        if charge.is_none() {
+            *charge = self.uploads.begin(self.client, JMAP_UPLOAD_TIMEOUT).ok().zip(Some(0));
+        }
+        let footprint = Footprint {
+            memory_bytes: bytes as u64,
+            disk_bytes: 0,
+        };
+        let Some((upload, charged)) = charge.as_mut() else {
+            return false;
+        };
+        upload.charge(footprint).map(|()| *charged = bytes).is_ok()
     }
 }

@@ -36,6 +36,7 @@ impl From<StoreError> for Failure {
         match (error.rejection(), error.class()) {
             (Some(Rejection::StateMismatch), _) => Self::state_mismatch(),
             (Some(Rejection::ChangesUnknown), _) => Self::cannot_calculate_changes(),
+            (Some(Rejection::NoSuchAccount), _) => Self::new("accountNotFound", error.to_string()),
             (_, ErrorClass::Temporary) => Self::new("serverUnavailable", error.to_string()),
             (_, ErrorClass::Uncertain) => Self::new("serverPartialFail", error.to_string()),
             (_, ErrorClass::User) => Self::new("serverFail", error.to_string()),
@@ -66,7 +67,12 @@ impl From<cluster_directory::Unavailable> for Failure {
 
 impl From<Failure> for Problem {
     fn from(Failure(error): Failure) -> Self {
-        Self::status(if error.kind == "serverFail" { 500 } else { 503 }, error.description)
+        let status = match error.kind {
+            "accountNotFound" => 404,
+            "serverFail" => 500,
+            _ => 503,
+        };
+        Self::status(status, error.description)
     }
 }
 

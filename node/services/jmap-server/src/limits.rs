@@ -15,6 +15,10 @@ pub const JMAP_CONCURRENT_UPLOADS_MAX: usize = 8;
 pub const JMAP_CONCURRENT_DOWNLOADS_MAX: usize = 64;
 /// Its open event sources.
 pub const JMAP_CONCURRENT_PUSHES_MAX: usize = 64;
+/// The unit in which a request and its responses count against the account's share of the node's memory for messages. Less is free.
+pub const JMAP_MEMORY_UNIT_BYTES: usize = 1 << 20;
+/// Attempts to read a message that another client moves, or to change scripts that another client changes.
+pub const JMAP_ATTEMPTS_MAX: usize = 8;
 /// Timeout of an upload.
 pub const JMAP_UPLOAD_TIMEOUT: Duration = Duration::from_mins(15);
 /// Bytes of the name of a mailbox: `maxSizeMailboxName`. The whole path has a limit too.
@@ -33,6 +37,8 @@ pub const JMAP_SNIPPET_SOURCE_BYTES_MAX: u64 = 1 << 20;
 pub const JMAP_SNIPPET_BYTES_MAX: usize = 255;
 /// The longest interval between two pings of an event source, in seconds.
 pub const JMAP_PING_SECONDS_MAX: u64 = 600;
+/// Bytes of the value of a parameter in an envelope.
+pub const JMAP_PARAMETER_BYTES_MAX: usize = 64;
 /// How far ahead a submission can be scheduled: `maxDelayedSend`.
 pub const JMAP_SEND_DELAY_MAX: Duration = Duration::from_hours(366 * 24);
 /// How often the leader of a group looks for submissions that are due.
@@ -49,8 +55,10 @@ const _: () = assert!(JMAP_SUBMISSION_RETRY_PERIOD.as_millis() < DEDUP_WINDOW_MS
 const _: () = assert!(JMAP_SUBMISSION_POLL_INTERVAL.as_millis() < SUBMISSION_LEASE_MS as u128);
 
 mail_model::limits_table!("node: jmap":
+    JMAP_MEMORY_UNIT_BYTES, JMAP_ATTEMPTS_MAX,
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX,
     JMAP_UPLOAD_TIMEOUT, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_MAILBOX_ROUNDS_MAX, JMAP_BLOB_DEPTH_MAX, JMAP_IMPORT_HEADER_BYTES,
     JMAP_READ_BATCH_MESSAGES, JMAP_SNIPPET_SOURCE_BYTES_MAX, JMAP_SNIPPET_BYTES_MAX, JMAP_PING_SECONDS_MAX,
     JMAP_SEND_DELAY_MAX, JMAP_SUBMISSION_POLL_INTERVAL, JMAP_SUBMISSION_CONCURRENCY, JMAP_SUBMISSION_RETRY_PERIOD,
+    JMAP_PARAMETER_BYTES_MAX,
 );

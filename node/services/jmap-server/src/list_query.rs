@@ -63,7 +63,7 @@ impl Queryable {
         for mut comparator in Comparator::take_all(arguments)? {
             let key = self.sort_keys.iter().find(|(name, _)| *name == comparator.property);
             let (_, property) = key.ok_or_else(|| comparator.unsupported())?;
-            if *property == "name" {
+            if *property == "name" || property.ends_with("Id") {
                 comparator.check_collation()?;
             }
             order.push((*property, comparator.is_descending));

@@ -1,10 +1,13 @@
 //! Processes a request (RFC 8620 3): the table of methods, and what all of them have in common.
 
 use futures::future::BoxFuture;
-use jmap_wire::{Arguments, Invocation, MethodError, Object, Problem, Request, into_object, resolve_references};
+use jmap_wire::{
+    Arguments, Invocation, JsonBudget, MethodError, Object, Problem, Request, into_object, resolve_references,
+};
 use serde_json::{Value, json};
 
 use crate::call::Call;
+use crate::concurrency::RequestMemory;
 use crate::error::{Failure, Result};
 use crate::session::{CAPABILITIES, CORE, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::{Jmap, User, blob, changes, email, identity, mailbox, quota, sieve_script, submission, thread, vacation};
@@ -67,7 +70,10 @@ impl Jmap {
     /// When the request as a whole is refused.
     pub async fn process(&self, user: &User, body: &[u8]) -> Result<Value, Problem> {
         let request = Request::parse(body, &CAPABILITIES)?;
+        let memory = RequestMemory::new(self, user);
         let mut call = Call::new(self, user, self.account_of(user)?);
+        call.budget = JsonBudget::metered(&memory);
+        call.budget.charge_bytes(request.memory_bytes).map_err(Failure)?;
         let wants_created_ids = request.created_ids.is_some();
         (call.using, call.created_ids) = (request.using, request.created_ids.unwrap_or_default());
         let mut responses = Vec::new();
@@ -77,9 +83,14 @@ impl Jmap {
             call_id,
         } in request.calls
         {
+            // A call that finds all its data in memory never waits, and must not keep the thread for a whole batch.
+            if !responses.is_empty() {
+                tokio::task::yield_now().await;
+            }
             let result = call.run(&name, into_object(arguments), &responses).await;
+            let implicit_set = call.implicit_set.take().filter(|_| result.is_ok());
             responses.push(call.response(name, result, &call_id));
-            if let Some(arguments) = call.implicit_set.take() {
+            if let Some(arguments) = implicit_set {
                 let result = email::set_with(&mut call, arguments).await;
                 responses.push(call.response("Email/set".to_owned(), result, &call_id));
             }
@@ -122,6 +133,7 @@ impl Call<'_> {
 
     fn response(&mut self, name: String, result: Result, call_id: &str) -> Invocation {
         let has_changed = std::mem::take(&mut self.has_changed);
+        self.script_blobs.take();
         let known_name = METHODS
             .iter()
             .map(|(name, ..)| *name)

@@ -1,6 +1,6 @@
 //! Push by an event source (RFC 8620 7.1, 7.3). An event has the newest states, so a slow client skips changes and needs no queue.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use cluster_directory::Read;
@@ -19,8 +19,8 @@ use crate::{Activity, Jmap, Permit, User, quota, state};
 /// The variables of `eventSourceUrl`.
 #[derive(Debug, Default)]
 pub struct PushOptions {
-    /// `None` for all types.
-    types: Option<BTreeSet<String>>,
+    /// Whether the client has left out each of [`TYPES`].
+    ignores: [bool; TYPES.len()],
     closes_after_state: bool,
     ping_seconds: Option<u64>,
 }
@@ -35,7 +35,7 @@ impl PushOptions {
         let seconds = if ping.is_empty() { Ok(0) } else { ping.parse::<u64>() };
         let seconds = seconds.map_err(|_| invalid("ping is a number of seconds"))?;
         Ok(Self {
-            types: (!matches!(types, "" | "*")).then(|| types.split(',').map(|name| name.trim().to_owned()).collect()),
+            ignores: TYPES.map(|name| !matches!(types, "" | "*") && types.split(',').all(|it| it.trim() != name)),
             closes_after_state: match close_after {
                 "" | "no" => false,
                 "state" => true,
@@ -43,10 +43,6 @@ impl PushOptions {
             },
             ping_seconds: (seconds > 0).then_some(seconds.min(JMAP_PING_SECONDS_MAX)),
         })
-    }
-
-    fn wants(&self, name: &str) -> bool {
-        self.types.as_ref().is_none_or(|types| types.contains(name))
     }
 }
 
@@ -148,8 +144,7 @@ impl EventSource {
 
     /// The states of the types that the client wants.
     fn read_states(&self, freshness: Freshness) -> impl Future<Output = Result<States>> + Send + use<> {
-        let (jmap, user) = (self.jmap.clone(), self.user.clone());
-        let wanted = TYPES.map(|name| self.options.wants(name));
+        let (jmap, user, ignores) = (self.jmap.clone(), self.user.clone(), self.options.ignores);
         async move {
             let call = Call::new(&jmap, &user, jmap.delivery.store.account(user.account, user.group));
             let (states, identities) = (
@@ -171,9 +166,9 @@ impl EventSource {
                 scripts,
                 quota::state_of(&states.quota),
             ];
-            let all = TYPES.into_iter().zip(texts).zip(wanted);
+            let all = TYPES.into_iter().zip(texts).zip(ignores);
             Ok(all
-                .filter_map(|(state, is_wanted)| is_wanted.then_some(state))
+                .filter_map(|(state, is_ignored)| (!is_ignored).then_some(state))
                 .collect())
         }
     }

@@ -12,6 +12,8 @@ use crate::list_query::{Queryable, Test, any_id, respond_to_get};
 use crate::session::MAIL;
 
 const ID: &str = "storage";
+/// A constant, because the state does not cover it.
+const NAME: &str = "Mail storage";
 const PROPERTIES: [&str; 10] = [
     "id",
     "resourceType",
@@ -63,7 +65,7 @@ fn objects(call: &Call<'_>, quota: &Quota) -> Vec<Object> {
             "used": used,
             "hardLimit": limit,
             "scope": "account",
-            "name": call.user.address.to_string(),
+            "name": NAME,
             "types": ["Email"],
             "warnLimit": null,
             "softLimit": null,

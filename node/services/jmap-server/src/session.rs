@@ -84,7 +84,7 @@ impl Jmap {
             "maxObjectsInSet": JMAP_SET_OBJECTS_MAX,
             "collationAlgorithms": [COLLATION],
         });
-        let sieve = json!({"implementation": "Holdfast"});
+        let sieve = json!({"implementation": concat!("Holdfast ", env!("CARGO_PKG_VERSION"))});
         json!({
             "capabilities": {CORE: core, MAIL: {}, SUBMISSION: {}, VACATION: {}, QUOTA: {}, SIEVE: sieve},
             "accounts": {&id: {

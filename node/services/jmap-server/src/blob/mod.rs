@@ -8,21 +8,21 @@
 //! | any of these, `-` and a number | that part of it, decoded. Repeated for a message within a message |
 
 mod download;
+mod rows;
 mod upload;
 
 use std::ops::Range;
 
 use bytes::Bytes;
-use jmap_wire::{Arguments, MethodError, SetError};
-use mail_message::{Structure, StructureReader, StructureRow, TransferEncoding};
+use jmap_wire::{Arguments, MethodError};
+use mail_message::{Structure, StructureReader, TransferEncoding, TransferReader};
 use mail_model::{EmailId, UploadedBlobId};
-use mailbox::emails::Email;
-use mailstore::front::{Footprint, Freshness};
+use mailstore::front::Footprint;
 use mailstore::query::Details;
 use mailstore::record::BlobRow;
 use mailstore::{Rejection, StoreError};
 use net::budget::Client;
-use serde_json::{Value, json};
+use tokio::task::spawn_blocking;
 
 pub use self::download::Download;
 pub use self::upload::Upload;
@@ -101,20 +101,11 @@ impl Call<'_> {
                 row => Ok(Some(Blob::Upload(row?))),
             };
         }
-        if id.starts_with('V') {
-            for (name, _) in self.account.scripts(Freshness::Seen).await?.scripts {
-                let source = self
-                    .script_source(&name)
-                    .await?
-                    .filter(|source| script_blob_id(source) == id);
-                if let Some(source) = source {
-                    let _charge = self.charge_memory(source.len() as u64)?;
-                    return Ok(Some(Blob::Loaded(Loaded {
-                        bytes: source.into(),
-                        _charge,
-                    })));
-                }
-            }
+        if id.starts_with('V')
+            && let Some(bytes) = self.read_script_blobs().await?.get(id).cloned()
+        {
+            let _charge = self.charge_memory(bytes.len() as u64)?;
+            return Ok(Some(Blob::Loaded(Loaded { bytes, _charge })));
         }
         Ok(None)
     }
@@ -125,17 +116,10 @@ impl Call<'_> {
             let content = jmap_email::part_content(&structure, prefix_len, part);
             return Ok(content.map(|(range, encoding)| Blob::Part(details, range, encoding)));
         }
-        let Loaded { bytes, _charge } = self.load(whole).await?;
-        let Some((range, encoding)) = jmap_email::part_content(&structure_of(&bytes), 0, part) else {
-            return Ok(None);
-        };
-        let (mut decoder, mut decoded) = (mail_message::TransferReader::new(encoding), Vec::new());
-        decoder.push(&bytes[range.start as usize..range.end as usize], &mut decoded);
-        decoder.finish(&mut decoded);
-        Ok(Some(Blob::Loaded(Loaded {
-            bytes: decoded.into(),
-            _charge,
-        })))
+        let whole = self.load(whole).await?;
+        let decoded = spawn_blocking(move || whole.into_part(part)).await;
+        let decoded = decoded.map_err(|error| StoreError::Inconsistent(format!("failed to decode a part: {error}")))?;
+        Ok(decoded.map(Blob::Loaded))
     }
 
     /// Reads a whole blob into memory.
@@ -144,7 +128,8 @@ impl Call<'_> {
             return Ok(loaded);
         }
         let _charge = self.charge_memory(blob.stored_bytes())?;
-        let (mut reader, mut bytes) = (blob.reader(&self.account).await?, Vec::new());
+        let mut bytes = Vec::with_capacity(blob.stored_bytes() as usize);
+        let mut reader = blob.reader(&self.account).await?;
         while let Some(chunk) = reader.next().await? {
             bytes.extend_from_slice(&chunk);
         }
@@ -170,34 +155,19 @@ impl Call<'_> {
             )
         })
     }
+}
 
-    /// The rows of each email's message; `None` for one that is gone since the catalog was read.
-    pub(crate) async fn details(&self, emails: &[&Email]) -> Result<Vec<Option<Details>>> {
-        let mut order = Vec::from_iter(
-            (emails.iter().map(|email| email.first()).zip(0_usize..)).map(|(it, n)| (it.mailbox, it.uid, n)),
-        );
-        order.sort_unstable();
-        let mut found = vec![None; emails.len()];
-        for mut wanted in order.chunk_by(|one, next| one.0 == next.0) {
-            while let Some((mailbox, ..)) = wanted.first() {
-                let uids = Vec::from_iter(wanted.iter().map(|(_, uid, _)| *uid));
-                let (page, has_more) = match self.account.details(*mailbox, &uids, true).await {
-                    Err(error) if mailbox::is_folder_deleted(&error) => break,
-                    page => page?,
-                };
-                let mut read = 0;
-                for details in page {
-                    let index = uids.partition_point(|uid| *uid < details.summary.uid);
-                    (found[wanted[index].2], read) = (Some(details), index + 1);
-                }
-                wanted = if has_more { &wanted[read.max(1)..] } else { &[] };
-            }
-        }
-        Ok(found)
-    }
-
-    pub(crate) async fn stored_structure(&self, details: &Details) -> Result<Structure, StoreError> {
-        Ok(StructureRow::decode(&self.account.structure(&details.summary).await?)?.structure)
+impl Loaded {
+    /// The decoded body of a part of this message.
+    fn into_part(self, part: u32) -> Option<Self> {
+        let (range, encoding) = jmap_email::part_content(&structure_of(&self.bytes), 0, part)?;
+        let (mut decoder, mut decoded) = (TransferReader::new(encoding), Vec::new());
+        decoder.push(self.bytes.get(range.start as usize..range.end as usize)?, &mut decoded);
+        decoder.finish(&mut decoded);
+        Some(Self {
+            bytes: decoded.into(),
+            ..self
+        })
     }
 }
 
@@ -213,20 +183,12 @@ impl Blob {
     }
 }
 
-/// `Blob/copy` (6.3). A session has one account, so a blob is its own copy.
+/// `Blob/copy` (6.3). It needs two accounts, and a session has one.
 pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
-    let (from, ids): (String, Vec<String>) = (arguments.required("fromAccountId")?, arguments.required("blobIds")?);
+    let (from, _): (String, Vec<String>) = (arguments.required("fromAccountId")?, arguments.required("blobIds")?);
     arguments.finish()?;
-    MethodError::check_count(ids.len(), jmap_wire::limits::JMAP_SET_OBJECTS_MAX)?;
-    if from != call.user.account_id() {
-        return Err(Failure::new("fromAccountNotFound", "the session has no such account"));
+    match from == call.user.account_id() {
+        true => Err(MethodError::invalid("the accounts have to differ").into()),
+        false => Err(Failure::new("fromAccountNotFound", "the session has no such account")),
     }
-    let mut response = json!({"fromAccountId": from, "copied": null, "notCopied": null});
-    for id in ids {
-        match call.blob(&id).await? {
-            Some(_) => response["copied"][&id] = Value::from(id.as_str()),
-            None => response["notCopied"][&id] = SetError::not_found().into(),
-        }
-    }
-    Ok(response)
 }

@@ -1,7 +1,12 @@
 //! The SieveScript type (RFC 9661): the same scripts as those of ManageSieve.
 
+mod order;
+mod scripts_call;
 mod set;
 
+use std::collections::BTreeMap;
+
+use bytes::Bytes;
 use jmap_wire::{Arguments, Object, SetError, Window, into_object};
 use mail_model::limits::SCRIPT_BYTES_MAX;
 use mailstore::front::Freshness;
@@ -11,10 +16,12 @@ use serde_json::{Value, json};
 use sieve::Script;
 use tokio::task::spawn_blocking;
 
-pub(crate) use self::set::{ScriptsCall, set};
+pub(crate) use self::scripts_call::ScriptsCall;
+pub(crate) use self::set::set;
 use crate::blob::script_blob_id;
 use crate::call::Call;
-use crate::error::{Refused, Result, for_object, set_error};
+use crate::error::{Failure, Refused, Result, for_object, set_error};
+use crate::limits::JMAP_ATTEMPTS_MAX;
 use crate::list_query::{Queryable, Test, any_id, respond_to_get};
 use crate::state;
 
@@ -24,40 +31,67 @@ const SCRIPTS: Queryable = Queryable {
     sort_keys: &[("name", "name"), ("isActive", "isActive")],
 };
 
-/// The id and the name of each script.
-fn ids_and_names(scripts: &ScriptList) -> impl Iterator<Item = (String, &str)> {
-    let ids = scripts.ids.iter().flatten().map(|id| format!("R{id:016x}"));
-    ids.zip(scripts.scripts.iter().map(|(name, _)| name.as_str()))
+/// The number and the name of each script.
+fn numbers_and_names(scripts: &ScriptList) -> impl Iterator<Item = (u64, &str)> {
+    let numbers = scripts.ids.iter().flatten().copied();
+    numbers.zip(scripts.scripts.iter().map(|(name, _)| name.as_str()))
+}
+
+fn script_id(number: u64) -> String {
+    format!("R{number:016x}")
 }
 
 impl Call<'_> {
     /// `None` if the script was deleted or renamed after its list was read.
-    pub(crate) async fn script_source(&self, name: &str) -> Result<Option<Vec<u8>>> {
+    async fn script_source(&self, name: &str) -> Result<Option<Vec<u8>>> {
         match self.account.script(name).await {
             Err(StoreError::Rejected(Rejection::NoSuchScript)) => Ok(None),
             source => Ok(Some(source?)),
         }
     }
-}
 
-async fn object(call: &Call<'_>, scripts: &ScriptList, (id, name): (String, &str)) -> Result<Option<Object>> {
-    let is_active = scripts.active.as_deref() == Some(name);
-    let blob_id = call.script_source(name).await?.map(|source| script_blob_id(&source));
-    Ok(blob_id.map(|blob_id| into_object(json!({"id": id, "name": name, "blobId": blob_id, "isActive": is_active}))))
-}
-
-/// All scripts, and their state.
-async fn objects(call: &Call<'_>) -> Result<(Vec<Object>, String)> {
-    let (scripts, mut objects) = (call.account.scripts(Freshness::Seen).await?, Vec::new());
-    for script in Vec::from_iter(ids_and_names(&scripts)) {
-        objects.extend(object(call, &scripts, script).await?);
+    /// The list, and the source of each script in it. It starts over if one is renamed or deleted meanwhile.
+    async fn scripts_with_sources(&self) -> Result<(ScriptList, Vec<Vec<u8>>)> {
+        for _ in 0..JMAP_ATTEMPTS_MAX {
+            let (scripts, mut sources) = (self.account.scripts(Freshness::Seen).await?, Vec::new());
+            for (name, _) in &scripts.scripts {
+                sources.extend(self.script_source(name).await?);
+            }
+            if sources.len() == scripts.scripts.len() {
+                return Ok((scripts, sources));
+            }
+            self.account.states(Freshness::Latest).await?;
+        }
+        Err(Failure::new(
+            "serverUnavailable",
+            "another client is changing the scripts",
+        ))
     }
-    Ok((objects, state::of_scripts(scripts.version)))
+
+    /// The sources by blob id. They are read once for a method, so a blob outlasts the change that drops it (RFC 8620 6).
+    pub(crate) async fn read_script_blobs(&self) -> Result<&BTreeMap<String, Bytes>> {
+        if let Some(blobs) = self.script_blobs.get() {
+            return Ok(blobs);
+        }
+        let sources = self.scripts_with_sources().await?.1.into_iter();
+        let blobs = BTreeMap::from_iter(sources.map(|source| (script_blob_id(&source), Bytes::from(source))));
+        Ok(self.script_blobs.get_or_init(|| std::future::ready(blobs)).await)
+    }
+}
+
+/// Without the source, it lacks `blobId`.
+fn object(scripts: &ScriptList, id: &str, name: &str, source: Option<Vec<u8>>) -> Object {
+    let mut object = into_object(json!({"id": id, "name": name, "isActive": scripts.active.as_deref() == Some(name)}));
+    object.extend(source.map(|source| ("blobId".to_owned(), script_blob_id(&source).into())));
+    object
 }
 
 pub(crate) async fn get(call: &mut Call<'_>, arguments: Arguments) -> Result {
-    let (get, (objects, state)) = (call.get_arguments(arguments)?, objects(call).await?);
-    Ok(respond_to_get(get, &PROPERTIES, objects)?.into_json(&state))
+    let (get, (scripts, sources)) = (call.get_arguments(arguments)?, call.scripts_with_sources().await?);
+    let objects = (numbers_and_names(&scripts).zip(sources))
+        .map(|((number, name), source)| object(&scripts, &script_id(number), name, Some(source)))
+        .collect();
+    Ok(respond_to_get(get, &PROPERTIES, objects)?.into_json(&state::of_scripts(scripts.version)))
 }
 
 pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
@@ -66,7 +100,9 @@ pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Resu
         Window::take(&mut arguments, |id| call.resolve(id))?,
     );
     arguments.finish()?;
-    let (objects, state) = objects(call).await?;
+    let scripts = call.account.scripts(Freshness::Seen).await?;
+    let objects = numbers_and_names(&scripts).map(|(number, name)| object(&scripts, &script_id(number), name, None));
+    let state = state::of_scripts(scripts.version);
     Ok(window.respond((&query.results(objects), None), any_id, (&state, false))?)
 }
 
@@ -84,7 +120,12 @@ async fn valid_source(call: &Call<'_>, blob_id: &str) -> Result<Vec<u8>, Refused
     if blob.stored_bytes() > SCRIPT_BYTES_MAX as u64 {
         return Err(set_error(Rejection::ScriptTooLarge).into());
     }
-    checked(call.load(blob).await?.bytes.into()).await
+    let source = Vec::from(call.load(blob).await?.bytes);
+    // The compiler accepts both, for the sake of ManageSieve.
+    if source.is_empty() || std::str::from_utf8(&source).is_err() {
+        return Err(SetError::new("invalidSieve", "a script has to be UTF-8, and cannot be empty").into());
+    }
+    checked(source).await
 }
 
 async fn checked(source: Vec<u8>) -> Result<Vec<u8>, Refused> {
