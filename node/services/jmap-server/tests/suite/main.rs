@@ -1,6 +1,10 @@
 //! JMAP on the node in memory. A test's name begins with the section of the RFC that its module is named after.
 
+mod any_request;
 mod client;
+mod isolation;
+mod mutation;
+mod raw;
 mod rfc8620;
 mod rfc8621;
 mod rfc9425;
