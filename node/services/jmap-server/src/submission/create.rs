@@ -2,6 +2,7 @@
 
 use cluster_directory::Read;
 use delivery::{Refusal, check_sender};
+use jmap_email::ProjectionArgs;
 use jmap_wire::{Arguments, Object, SetError};
 use mail_model::{EmailId, ReversePath, SubmissionId};
 use mailstore::command::{NewSubmission, Operation, Outcome, SubmissionStep};
@@ -11,13 +12,13 @@ use net::budget::Client;
 use node_base::clock::now_ms;
 use serde_json::{Value, json};
 
-use super::envelope::{Envelope, addresses, reverse_path, too_many_recipients};
+use super::envelope::{Envelope, addresses, recipient_properties, reverse_path, too_many_recipients};
 use super::reply::Reply;
 use super::send::{Attempt, Sender};
 use crate::call::{Call, unknown_to_client};
 use crate::email::read_email;
 use crate::error::{Failure, Refused, Result, set_error};
-use crate::identity::Defaults;
+use crate::identity::Identity;
 use crate::set_call::{SetCall, unexpected};
 
 impl Call<'_> {
@@ -45,9 +46,10 @@ fn try_later() -> Failure {
 pub(super) async fn create(
     call: &mut Call<'_>,
     run: &mut SetCall,
+    identities: &[Identity],
     (creation_id, sent): (&str, Object),
 ) -> Result<(Value, EmailId), Refused> {
-    let new = parse(call, creation_id, Arguments::new(sent.clone())).await?;
+    let new = parse(call, identities, creation_id, Arguments::new(sent.clone())).await?;
     let (proposed_id, email) = (new.id, new.request.email);
     let (id, mut row) = match run.run_one(call, Operation::Submit(new)).await? {
         Ok(Outcome::Submission(id, row)) => (id, *row),
@@ -68,25 +70,22 @@ fn no_such_email() -> SetError {
     SetError::invalid(["emailId"], "there is no such email")
 }
 
-async fn parse(call: &Call<'_>, creation_id: &str, mut properties: Arguments) -> Result<NewSubmission, Refused> {
+async fn parse(
+    call: &Call<'_>,
+    identities: &[Identity],
+    creation_id: &str,
+    mut properties: Arguments,
+) -> Result<NewSubmission, Refused> {
     let identity = call.resolve(properties.required_property("identityId")?);
     let email = EmailId::parse(&call.resolve(properties.required_property("emailId")?)).ok_or_else(no_such_email)?;
     let envelope: Option<Envelope> = properties.property("envelope")?;
     properties.finish_properties()?;
-    let identities = Defaults::read(call, Read::Fresh).await?.with_stored(call).await?;
-    let found = identities.into_iter().find(|other| other.id == identity);
-    let address = found
-        .ok_or_else(|| SetError::invalid(["identityId"], "there is no such identity"))?
-        .settings
-        .email;
-    let names = ["size", "messageId", "sender", "from", "to", "cc", "bcc"].map(str::to_owned);
-    let header = read_email(call, email, names.into())
-        .await?
-        .ok()
-        .flatten()
-        .ok_or_else(no_such_email)?;
-    check_message(call, &header).await?;
-    let envelope = envelope.unwrap_or_else(|| Envelope::from_header(&header, &address));
+    let found = identities.iter().find(|other| other.id == identity);
+    let found = found.ok_or_else(|| SetError::invalid(["identityId"], "there is no such identity"))?;
+    let read = read_email(call, email, &wanted_properties()).await?;
+    let message = read.ok().flatten().ok_or_else(no_such_email)?;
+    check_message(call, &message).await?;
+    let envelope = envelope.map_or_else(|| Envelope::from_header(&message, &found.settings.email), Ok)?;
     let (recipients, hold_until_ms) = (envelope.recipients()?, envelope.hold_until_ms(now_ms())?);
     let request = SubmissionRequest {
         email,
@@ -96,8 +95,8 @@ async fn parse(call: &Call<'_>, creation_id: &str, mut properties: Arguments) ->
         recipients,
         client: call.user.client.to_string(),
     };
-    check_envelope(call, &request, header["size"].as_u64().unwrap_or(0)).await?;
-    let id = submission_id(creation_id, &header, &request);
+    check_envelope(call, &request, message["size"].as_u64().unwrap_or(0)).await?;
+    let id = submission_id(creation_id, message, &request);
     Ok(NewSubmission {
         id,
         request,
@@ -105,17 +104,36 @@ async fn parse(call: &Call<'_>, creation_id: &str, mut properties: Arguments) ->
     })
 }
 
-/// A client that repeats a whole request creates its draft again, under a new id. So the header identifies the message.
-fn submission_id(creation_id: &str, header: &Object, request: &SubmissionRequest) -> SubmissionId {
-    let message = if header["messageId"].is_null() {
-        &header["id"]
-    } else {
-        &header["messageId"]
-    };
+/// What is checked of an email, and what tells it from an edited one.
+fn wanted_properties() -> ProjectionArgs {
+    let names = [
+        "size",
+        "messageId",
+        "sender",
+        "from",
+        "subject",
+        "bodyValues",
+        "attachments",
+    ]
+    .map(str::to_owned);
+    ProjectionArgs {
+        properties: Some(names.into_iter().chain(recipient_properties()).collect()),
+        body_properties: Some(vec!["name".to_owned(), "type".to_owned()]),
+        fetch_text_body_values: true,
+        fetch_html_body_values: true,
+        ..ProjectionArgs::default()
+    }
+}
+
+/// A client that repeats a whole request creates its draft again, with a new id, date and boundaries. So the Message-ID and the
+/// content identify the message.
+fn submission_id(creation_id: &str, mut message: Object, request: &SubmissionRequest) -> SubmissionId {
+    if !message["messageId"].is_null() {
+        message.remove("id");
+    }
     let content = json!([
         creation_id,
         message,
-        header["size"],
         request.sender,
         request.parameters,
         request.recipients
@@ -132,7 +150,7 @@ async fn check_message(call: &Call<'_>, header: &Object) -> Result<(), Refused> 
             .with("maxSize", bytes_max)
             .into());
     }
-    let authors = Vec::from_iter(addresses(header, "from").map(reverse_path));
+    let authors = Vec::from_iter(addresses(&header["from"]).map(reverse_path));
     if authors.is_empty()
         || authors
             .iter()

@@ -3,14 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jmap_wire::{Object, SetError, UtcDate};
+use mail_message::limits::FIELD_BYTES_MAX;
 use mail_model::{Mailbox, ReversePath};
 use mailstore::limits::OUTBOUND_RECIPIENTS_MAX;
 use serde::Deserialize;
+use serde_json::Value;
 
-use crate::limits::JMAP_SEND_DELAY_MAX;
+use crate::limits::{JMAP_PARAMETER_BYTES_MAX, JMAP_SEND_DELAY_MAX};
 
-/// The longest value of a parameter that is accepted.
-const PARAMETER_BYTES_MAX: usize = 64;
+/// The header fields that name recipients. Their properties have the same names.
+const RECIPIENT_FIELDS: [&str; 3] = ["to", "cc", "bcc"];
 
 type Parameters = BTreeMap<String, Option<String>>;
 
@@ -28,14 +30,33 @@ pub(super) struct EnvelopeAddress {
     pub(super) parameters: Option<Parameters>,
 }
 
-/// The addresses in a property of an Email object.
-pub(super) fn addresses<'a>(email: &'a Object, property: &str) -> impl Iterator<Item = &'a str> + use<'a> {
-    let list = email
-        .get(property)
-        .and_then(|list| list.as_array())
-        .into_iter()
-        .flatten();
-    list.filter_map(|address| address["email"].as_str())
+/// The properties of an Email that [`Envelope::from_header`] reads its recipients from.
+pub(super) fn recipient_properties() -> impl Iterator<Item = String> {
+    RECIPIENT_FIELDS.into_iter().flat_map(properties_of)
+}
+
+/// All instances of a field, in raw form and as addresses. The property `to` would have only the last one.
+fn properties_of(field: &str) -> [String; 2] {
+    [format!("header:{field}:all"), format!("header:{field}:asAddresses:all")]
+}
+
+/// The addresses in a list of `EmailAddress` objects.
+pub(super) fn addresses(list: &Value) -> impl Iterator<Item = &str> {
+    items(list).filter_map(|address| address["email"].as_str())
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// Whether an identity covers an address. `*@example.org` covers its whole domain (RFC 8621 6).
+fn allows(identity: &str, address: &str) -> bool {
+    match identity.strip_prefix("*@") {
+        Some(domain) => address
+            .rsplit_once('@')
+            .is_some_and(|(_, other)| other.eq_ignore_ascii_case(domain)),
+        None => address.eq_ignore_ascii_case(identity),
+    }
 }
 
 /// Reads an envelope sender.
@@ -52,23 +73,27 @@ fn invalid(cause: impl Into<String>) -> SetError {
 
 impl Envelope {
     /// The envelope for an email that is sent as `identity`.
-    pub(super) fn from_header(email: &Object, identity: &str) -> Self {
+    pub(super) fn from_header(email: &Object, identity: &str) -> Result<Self, SetError> {
         let address = |email: &str| EnvelopeAddress {
             email: email.to_owned(),
             parameters: None,
         };
-        let author = addresses(email, "sender").chain(addresses(email, "from")).next();
-        let recipients = ["to", "cc", "bcc"]
-            .into_iter()
-            .flat_map(|property| addresses(email, property));
-        Self {
-            mail_from: address(
-                author
-                    .filter(|author| author.eq_ignore_ascii_case(identity))
-                    .unwrap_or(identity),
-            ),
-            rcpt_to: recipients.map(address).collect(),
+        let mut rcpt_to = Vec::new();
+        for field in RECIPIENT_FIELDS {
+            let [raw, parsed] = properties_of(field);
+            // The reader has cut such a field, so its last recipients would get nothing.
+            if items(&email[&raw])
+                .filter_map(Value::as_str)
+                .any(|value| value.len() + 2 >= FIELD_BYTES_MAX)
+            {
+                let error = SetError::new("invalidEmail", "the field is too long to read; give an envelope");
+                return Err(error.with("properties", [field]));
+            }
+            rcpt_to.extend(items(&email[&parsed]).flat_map(addresses).map(address));
         }
+        let author = addresses(&email["sender"]).chain(addresses(&email["from"])).next();
+        let mail_from = address(author.filter(|author| allows(identity, author)).unwrap_or(identity));
+        Ok(Self { mail_from, rcpt_to })
     }
 
     /// The recipients without repetitions.
@@ -95,7 +120,7 @@ impl Envelope {
         for (name, value) in self.mail_from.parameters.iter().flatten() {
             let (name, value) = (name.to_ascii_uppercase(), value.as_deref().unwrap_or_default());
             let time_ms = match name.as_str() {
-                _ if value.len() > PARAMETER_BYTES_MAX || !names.insert(name.clone()) => None,
+                _ if value.len() > JMAP_PARAMETER_BYTES_MAX || !names.insert(name.clone()) => None,
                 // The server finds these out by itself.
                 "SIZE" | "BODY" | "SMTPUTF8" => continue,
                 "HOLDFOR" => value

@@ -7,6 +7,8 @@ mod send;
 mod set;
 mod worker;
 
+use std::collections::BTreeSet;
+
 use jmap_wire::{Arguments, Object, QueryChangesArguments, UtcDate, Window, into_object};
 use mail_model::SubmissionId;
 use mailstore::record::{DataKind, LogHead, SubmissionRow, SubmissionStage};
@@ -102,9 +104,15 @@ fn delivery_status(row: &SubmissionRow) -> Value {
     row.request.recipients.iter().map(entry).collect()
 }
 
-/// All submissions, the oldest first, and a head of the log that is not newer.
-async fn objects(call: &Call<'_>) -> Result<(Vec<Object>, LogHead)> {
-    let (head, mut rows) = (call.states().await?.log, call.account.submissions().await?);
+/// The submissions with these ids, or else all, the oldest first. Also a head of the log that is not newer.
+async fn objects(call: &Call<'_>, ids: Option<&[String]>) -> Result<(Vec<Object>, LogHead)> {
+    let wanted = ids.map(|ids| BTreeSet::from_iter(ids.iter().filter_map(|id| SubmissionId::parse(id))));
+    let head = call.states().await?.log;
+    if wanted.as_ref().is_some_and(BTreeSet::is_empty) {
+        return Ok((Vec::new(), head));
+    }
+    let mut rows = call.account.submissions().await?;
+    rows.retain(|(id, _)| wanted.as_ref().is_none_or(|wanted| wanted.contains(id)));
     rows.sort_by_key(|(_, row)| row.created_ms);
     Ok((rows.iter().map(|(id, row)| object(*id, row)).collect(), head))
 }
@@ -114,7 +122,8 @@ fn state_of(head: &LogHead) -> String {
 }
 
 pub(crate) async fn get(call: &mut Call<'_>, arguments: Arguments) -> Result {
-    let (get, (objects, head)) = (call.get_arguments(arguments)?, objects(call).await?);
+    let get = call.get_arguments(arguments)?;
+    let (objects, head) = objects(call, get.ids.as_deref()).await?;
     Ok(respond_to_get(get, &PROPERTIES, objects)?.into_json(&state_of(&head)))
 }
 
@@ -124,7 +133,7 @@ pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Resu
         Window::take(&mut arguments, |id| call.resolve(id))?,
     );
     arguments.finish()?;
-    let (objects, head) = objects(call).await?;
+    let (objects, head) = objects(call, None).await?;
     Ok(window.respond((&query.results(objects), None), any_id, (&state_of(&head), true))?)
 }
 
@@ -134,7 +143,7 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
         QueryChangesArguments::take(&mut arguments)?,
     );
     arguments.finish()?;
-    let (objects, head) = objects(call).await?;
+    let (objects, head) = objects(call, None).await?;
     let changes = history(call, &head, DataKind::Submission, &request.since)
         .await?
         .objects(usize::MAX);

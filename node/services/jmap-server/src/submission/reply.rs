@@ -58,7 +58,22 @@ impl From<&Refusal> for Reply {
     }
 }
 
+impl From<Refusal> for Reply {
+    fn from(refusal: Refusal) -> Self {
+        Self::from(&refusal)
+    }
+}
+
 impl Reply {
+    pub(super) fn account_is_locked() -> Self {
+        Self {
+            code: 550,
+            enhanced: "5.7.13",
+            text: "the sender's account is locked or disabled".to_owned(),
+            kind: "forbiddenToSend",
+        }
+    }
+
     pub(super) fn is_permanent(&self) -> bool {
         self.code >= 500
     }

@@ -1,6 +1,7 @@
 //! One attempt to hand a submission to the delivery pipeline, which checks, signs, stores and queues it like mail from SMTP.
 //!
-//! Invariant: the deliveries are never closed, so their duplicate detection covers every later attempt (DESIGN M14).
+//! Invariant: duplicate detection covers every later attempt (DESIGN M14). The deliveries are never closed, and only the account's
+//! own group queues the message for other sites.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -73,6 +74,7 @@ impl Sender {
         };
         let mut transaction =
             Transaction::new(self.context.clone(), origin, sender, MessageDsn::default(), Some(bytes));
+        transaction.forbid_failover();
         let mut refusals = Vec::new();
         for address in &request.recipients {
             let added = match Mailbox::parse(address).map(ForwardPath::Mailbox) {
@@ -85,10 +87,7 @@ impl Sender {
     }
 
     pub(super) async fn attempt(self, id: SubmissionId, row: SubmissionRow) -> Attempt {
-        let attempt = match Box::pin(self.deliver(id, &row))
-            .await
-            .map_err(|refusal| Reply::from(&refusal))
-        {
+        let attempt = match Box::pin(self.deliver(id, &row)).await {
             Ok(result) => Attempt::Sent(result),
             Err(reply) if reply.is_permanent() => Attempt::Refused(reply),
             Err(reply) => Attempt::Deferred(reply),
@@ -102,7 +101,7 @@ impl Sender {
         attempt
     }
 
-    async fn deliver(&self, id: SubmissionId, row: &SubmissionRow) -> Result<SubmissionResult, Refusal> {
+    async fn deliver(&self, id: SubmissionId, row: &SubmissionRow) -> Result<SubmissionResult, Reply> {
         let (request, body) = (&row.request, row.body().ok_or(Refusal::TryLater)?);
         let sender = self.checked_sender(request).await?;
         let mut reader = self.account.read_by_id(body).await.map_err(try_later)?;
@@ -114,7 +113,7 @@ impl Sender {
             .iter()
             .find(|(_, it)| matches!(it, Refusal::TryLater | Refusal::NoSpace))
         {
-            return Err(refusal.clone());
+            return Err(refusal.into());
         }
         let refusals = BTreeMap::from_iter(
             refusals
@@ -135,32 +134,32 @@ impl Sender {
                 Ok(piece) => piece,
                 Err(error) => {
                     message.abort();
-                    return Err(try_later(error));
+                    return Err(try_later(error).into());
                 }
             };
         }
         match transaction.deliver(message, row.bytes).await.answers.pop() {
-            Some(Answer::Refused(refusal)) => Err(refusal),
+            Some(Answer::Refused(refusal)) => Err(refusal.into()),
             Some(answer) => Ok(SubmissionResult {
                 is_delivered: matches!(answer, Answer::Delivered(_)),
                 refusals,
             }),
-            None => Err(Refusal::TryLater),
+            None => Err(Refusal::TryLater.into()),
         }
     }
 
     /// The account may have been locked, or may have lost the address, since it has scheduled the message.
-    async fn checked_sender(&self, request: &SubmissionRequest) -> Result<ReversePath, Refusal> {
+    async fn checked_sender(&self, request: &SubmissionRequest) -> Result<ReversePath, Reply> {
         let (directory, id) = (&self.context.directory, self.account.id());
         let account = directory.account(id, Read::Fresh).await.map_err(try_later)?;
         let may_send =
             account.is_some_and(|it| it.state == AccountState::Active && !it.login_rules.blocks_login(now_ms()));
-        let sender = reverse_path(&request.sender)
-            .filter(|_| may_send)
-            .ok_or(Refusal::SenderNotOwned)?;
-        check_sender(directory, id, client_of(request), &sender)
-            .await
-            .map(|()| sender)
+        if !may_send {
+            return Err(Reply::account_is_locked());
+        }
+        let sender = reverse_path(&request.sender).ok_or(Refusal::SenderNotOwned)?;
+        check_sender(directory, id, client_of(request), &sender).await?;
+        Ok(sender)
     }
 
     /// The step that follows an attempt; `None` if there will be another one. The owner gets a notice of any failure first.

@@ -1,7 +1,8 @@
 //! `EmailSubmission/set` (RFC 8621 7.5).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use cluster_directory::Read;
 use jmap_wire::limits::JMAP_SET_OBJECTS_MAX;
 use jmap_wire::{Arguments, MethodError, Object, SetArguments, SetError, changed_properties, patch_paths};
 use mail_model::{EmailId, SubmissionId};
@@ -13,6 +14,7 @@ use serde_json::Value;
 use super::create::create;
 use crate::call::Call;
 use crate::error::{Refused, Result, for_object, set_error};
+use crate::identity::Defaults;
 use crate::set_call::{SetCall, unexpected};
 
 pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
@@ -24,8 +26,12 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     let mut run = SetCall::begin(call, DataKind::Submission, set.if_in_state.as_deref()).await?;
     // The email of each submission that this call has changed.
     let mut emails = BTreeMap::<String, EmailId>::new();
+    let identities = match set.create.is_empty() {
+        true => Vec::new(),
+        false => Defaults::read(call, Read::Fresh).await?.with_stored(call).await?,
+    };
     for (creation_id, properties) in set.create {
-        let created = for_object(create(call, &mut run, (&creation_id, properties)).await)?;
+        let created = for_object(create(call, &mut run, &identities, (&creation_id, properties)).await)?;
         emails.extend(
             created
                 .iter()
@@ -33,14 +39,13 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         );
         call.record_creation(&mut run.response, creation_id, created.map(|(object, _)| object));
     }
-    let rows = if set.update.is_empty() {
-        Vec::new()
-    } else {
-        call.account.submissions().await?
+    let rows = match set.update.is_empty() {
+        true => BTreeMap::new(),
+        false => BTreeMap::from_iter(call.account.submissions().await?),
     };
     for (id, patch) in set.update {
         let id = call.resolve(id);
-        let row = rows.iter().find(|(other, _)| Some(*other) == SubmissionId::parse(&id));
+        let row = SubmissionId::parse(&id).and_then(|id| rows.get_key_value(&id));
         let updated = for_object(update(call, &mut run, row, patch).await)?;
         emails.extend(updated.iter().map(|email| (id.clone(), *email)));
         run.response.update(id, updated.map(|_| Value::Null));
@@ -52,24 +57,32 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         run.response.destroy(id, hidden.map(drop));
     }
     let email_of = |id: String| emails.get(&call.resolve(id)).map(EmailId::to_string);
-    let mut implicit = SetArguments {
-        update: patches
-            .into_iter()
-            .filter_map(|(id, patch)| Some((email_of(id)?, patch)))
-            .collect(),
-        destroy: destroyed.into_iter().filter_map(email_of).collect(),
-        ..SetArguments::default()
-    };
-    implicit.destroy.sort_unstable();
-    implicit.destroy.dedup();
+    let implicit = implicit_set(patches, destroyed, email_of);
     call.implicit_set = (!implicit.update.is_empty() || !implicit.destroy.is_empty()).then_some(implicit);
     Ok(run.finish())
+}
+
+/// The arguments of the `Email/set` that follows. Several submissions may have the same email.
+fn implicit_set(
+    patches: BTreeMap<String, Object>,
+    destroyed: Vec<String>,
+    email_of: impl Fn(String) -> Option<String>,
+) -> SetArguments {
+    let mut set = SetArguments::default();
+    for (id, patch) in patches {
+        if let Some(email) = email_of(id) {
+            set.update.entry(email).or_default().extend(patch);
+        }
+    }
+    set.destroy
+        .extend(BTreeSet::from_iter(destroyed.into_iter().filter_map(email_of)));
+    set
 }
 
 async fn update(
     call: &mut Call<'_>,
     run: &mut SetCall,
-    submission: Option<&(SubmissionId, SubmissionRow)>,
+    submission: Option<(&SubmissionId, &SubmissionRow)>,
     patch: Object,
 ) -> Result<EmailId, Refused> {
     let (id, row) = submission.ok_or_else(SetError::not_found)?;
