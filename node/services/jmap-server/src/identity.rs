@@ -49,6 +49,7 @@ struct EmailAddress {
     email: String,
 }
 
+#[derive(Clone)]
 pub(crate) struct Identity {
     pub(crate) id: String,
     pub(crate) settings: Settings,
@@ -160,7 +161,7 @@ impl Identity {
         properties.finish_properties()
     }
 
-    async fn store(&self, call: &mut Call<'_>, run: &mut SetCall, is_kept: bool) -> Result<(), Refused> {
+    async fn store(&mut self, call: &mut Call<'_>, run: &mut SetCall, is_kept: bool) -> Result<(), Refused> {
         let value = is_kept.then(|| ObjectValue(json!(self.settings).to_string().into_bytes()));
         if value
             .as_ref()
@@ -168,11 +169,15 @@ impl Identity {
         {
             return Err(set_error(Rejection::Limit(mailstore::LimitKind::Size)).into());
         }
+        let fingerprint = value.as_ref().map(ObjectValue::fingerprint);
         match run
             .run_one(call, Operation::SetIdentity(self.id.clone(), value, self.fingerprint))
             .await?
         {
-            Ok(_) => Ok(()),
+            Ok(_) => {
+                self.fingerprint = fingerprint;
+                Ok(())
+            }
             Err(Rejection::StateMismatch) => {
                 Err(Failure::new("serverUnavailable", "another client is changing it").into())
             }
@@ -226,14 +231,11 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
         let created = for_object(create(call, &mut run, properties).await)?;
         call.record_creation(&mut run.response, creation_id, created);
     }
+    let mut identities = defaults.with_stored(call).await?;
     let updates = set.update.into_iter().map(|(id, patch)| (id, Some(patch)));
     for (id, patch) in updates.chain(set.destroy.into_iter().map(|id| (id, None))) {
         let (id, is_update) = (call.resolve(id), patch.is_some());
-        let identity = defaults
-            .with_stored(call)
-            .await?
-            .into_iter()
-            .find(|identity| identity.id == id);
+        let identity = identities.iter_mut().find(|identity| identity.id == id);
         match for_object(change(call, &mut run, identity, patch).await)? {
             result if is_update => run.response.update(id, result.map(|()| Value::Null)),
             result => run.response.destroy(id, result),
@@ -243,7 +245,10 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
 }
 
 async fn create(call: &mut Call<'_>, run: &mut SetCall, sent: Object) -> Result<Value, Refused> {
-    let mut properties = Arguments::new(sent.clone());
+    let mut properties = sent.clone();
+    // Some client libraries send whole objects.
+    properties.retain(|name, value| name != "mayDelete" || *value != true);
+    let mut properties = Arguments::new(properties);
     let email: String = properties.required_property("email")?;
     let mailbox = Mailbox::parse(&email).ok_or_else(|| SetError::invalid(["email"], "it is not an address"))?;
     let mut identity = Identity {
@@ -266,17 +271,22 @@ async fn create(call: &mut Call<'_>, run: &mut SetCall, sent: Object) -> Result<
 async fn change(
     call: &mut Call<'_>,
     run: &mut SetCall,
-    identity: Option<Identity>,
+    identity: Option<&mut Identity>,
     patch: Option<Object>,
 ) -> Result<(), Refused> {
-    let (mut identity, is_kept) = (identity.ok_or_else(SetError::not_found)?, patch.is_some());
-    match patch {
-        Some(patch) => identity.set(Arguments::new(changed_properties(
-            &identity.object(),
-            patch_paths(patch)?,
-        )?))?,
-        None if identity.may_delete() => {}
-        None => return Err(SetError::new("forbidden", "only an administrator can remove an address").into()),
+    let identity = identity.ok_or_else(SetError::not_found)?;
+    let Some(patch) = patch else {
+        return match identity.may_delete() {
+            true => identity.store(call, run, false).await,
+            false => Err(SetError::new("forbidden", "only an administrator can remove an address").into()),
+        };
+    };
+    let changed = changed_properties(&identity.object(), patch_paths(patch)?)?;
+    if !changed.is_empty() {
+        let mut patched = identity.clone();
+        patched.set(Arguments::new(changed))?;
+        patched.store(call, run, true).await?;
+        *identity = patched;
     }
-    identity.store(call, run, is_kept).await
+    Ok(())
 }

@@ -53,7 +53,7 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
             true => for_object(update(call, &mut run, patch).await)?,
             false => Err(SetError::not_found()),
         };
-        response.update(id, result.map(|()| Value::Null));
+        response.update(id, result);
     }
     for id in set.destroy {
         let error = if id == ID { singleton() } else { SetError::not_found() };
@@ -83,14 +83,15 @@ fn object(reply: &AutoReply, zone: &ClusterZone) -> Object {
     }))
 }
 
-async fn update(call: &mut Call<'_>, run: &mut ScriptsCall, patch: Object) -> Result<(), Refused> {
+/// Returns the properties that read back differently from the patch, such as an empty subject.
+async fn update(call: &mut Call<'_>, run: &mut ScriptsCall, patch: Object) -> Result<Value, Refused> {
     let (mut settings, zone) = (decode(&run.scripts)?, &call.jmap.delivery.zone);
     let changed = changed_properties(&object(&settings.auto_reply, zone), patch_paths(patch)?)?;
     let names = Vec::from_iter(changed.keys().cloned());
     if names.is_empty() {
-        return Ok(());
+        return Ok(Value::Null);
     }
-    apply(&mut settings.auto_reply, Arguments::new(changed), zone)?;
+    apply(&mut settings.auto_reply, Arguments::new(changed.clone()), zone)?;
     // JMAP allows what the account page refuses in a reply that is on: no text, and a period that is over.
     let switched_off = AutoReply {
         is_on: false,
@@ -99,8 +100,15 @@ async fn update(call: &mut Call<'_>, run: &mut ScriptsCall, patch: Object) -> Re
     switched_off
         .check(&today(&call.jmap.delivery))
         .map_err(|cause| SetError::invalid(names, cause))?;
-    run.change(call, ScriptChange::SetSettings(settings.to_bytes().map(ObjectValue)))
-        .await
+    let mut adjusted = object(&settings.auto_reply, zone);
+    adjusted.retain(|name, value| changed.get(name).is_some_and(|sent| sent != value));
+    let change = ScriptChange::SetSettings(settings.to_bytes().map(ObjectValue));
+    run.change(call, change).await?;
+    Ok(if adjusted.is_empty() {
+        Value::Null
+    } else {
+        adjusted.into()
+    })
 }
 
 /// The days are for the account page. The exact times decide.

@@ -10,6 +10,7 @@ use mailstore::front::{BodyWriter, NewMessage};
 use mailstore::{DeliveryId, Rejection, StoreError};
 use serde_json::{Value, json};
 
+use super::both;
 use super::keywords::{flag_set, mailbox_set, members};
 use crate::blob::message_blob_id;
 use crate::call::Call;
@@ -27,11 +28,12 @@ pub(super) struct Placement {
 impl Placement {
     pub(super) fn take(call: &Call<'_>, properties: &mut Arguments) -> Result<Self, SetError> {
         let mut set = |name| members(name, properties.property(name)?.unwrap_or_default());
-        let (mailboxes, flags) = (mailbox_set(call, &set("mailboxIds")?)?, flag_set(&set("keywords")?)?);
-        if mailboxes.is_empty() {
-            return Err(super::rejected(Rejection::NoMailboxLeft));
-        }
-        let received = properties.property("receivedAt")?;
+        let mailboxes = set("mailboxIds").and_then(|ids| match ids.is_empty() {
+            true => Err(super::rejected(Rejection::NoMailboxLeft)),
+            false => mailbox_set(call, &ids),
+        });
+        let flags = set("keywords").and_then(|keywords| flag_set(&keywords));
+        let ((mailboxes, flags), received) = both(both(mailboxes, flags), properties.property("receivedAt"))?;
         Ok(Self {
             mailboxes,
             flags,
@@ -93,8 +95,9 @@ pub(super) fn too_large(bytes_max: u64) -> SetError {
 
 pub(super) async fn create(call: &mut Call<'_>, run: &mut SetCall, properties: Object) -> Result<Value, Refused> {
     let mut properties = Arguments::new(properties);
-    let placement = Placement::take(call, &mut properties)?;
-    let draft = Draft::parse(&properties.into_rest()).map_err(|it| SetError::invalid(it.properties, it.description))?;
+    let placement = Placement::take(call, &mut properties);
+    let draft = Draft::parse(&properties.into_rest()).map_err(|it| SetError::invalid(it.properties, it.description));
+    let (placement, draft) = both(placement, draft)?;
     let (blobs, _charge) = load_blobs(call, &draft).await?;
     let message_id = format!("{}@{}", DeliveryId::random(), call.user.address.domain());
     let now = jiff::Timestamp::from_second(call.jmap.delivery.zone.now().utc_seconds).unwrap_or_default();

@@ -63,13 +63,9 @@ pub(super) fn projection(
 pub(crate) async fn read_email(
     call: &Call<'_>,
     id: EmailId,
-    properties: Vec<String>,
+    arguments: &ProjectionArgs,
 ) -> Result<Result<Option<Object>, String>> {
-    let arguments = ProjectionArgs {
-        properties: Some(properties),
-        ..ProjectionArgs::default()
-    };
-    let projection = match Projection::new(&arguments, false) {
+    let projection = match Projection::new(arguments, false) {
         Ok(projection) => projection,
         Err(cause) => return Ok(Err(cause)),
     };

@@ -7,6 +7,7 @@ use jmap_wire::{Arguments, MethodError, Object, SetError, UtcDate, into_object};
 use mailstore::record::DataKind;
 use serde_json::Value;
 
+use super::both;
 use super::create::{Placement, write};
 use crate::call::Call;
 use crate::error::{Refused, Result, for_object};
@@ -29,9 +30,9 @@ pub(crate) async fn import(call: &mut Call<'_>, mut arguments: Arguments) -> Res
 }
 
 async fn import_one(call: &mut Call<'_>, run: &mut SetCall, mut properties: Arguments) -> Result<Value, Refused> {
-    let blob_id: String = properties.required_property("blobId")?;
-    let mut placement = Placement::take(call, &mut properties)?;
-    properties.finish_properties()?;
+    let blob_id = properties.required_property::<String>("blobId");
+    let known = both(blob_id, Placement::take(call, &mut properties));
+    let ((blob_id, mut placement), ()) = both(known, properties.finish_properties())?;
     let blob = call
         .blob(&blob_id)
         .await?

@@ -13,6 +13,7 @@ mod update;
 
 use jmap_wire::{Arguments, MethodError, SetError};
 use mailstore::{LimitKind, Rejection};
+use serde_json::Value;
 
 pub(crate) use self::get::{get, read_email};
 pub(crate) use self::import::{has_utf8_header, import};
@@ -29,6 +30,24 @@ pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Resul
         true => Err(MethodError::invalid("the accounts have to differ; change mailboxIds to copy within one").into()),
         false => Err(Failure::new("fromAccountNotFound", "the session has no such account")),
     }
+}
+
+/// Both results. If both are `invalidProperties`, the error lists the properties of both (RFC 8620 5.3).
+fn both<A, B>(one: Result<A, SetError>, other: Result<B, SetError>) -> Result<(A, B), SetError> {
+    let (one, other) = match (one, other) {
+        (Err(one), Err(other)) => (one, other),
+        (one, other) => return Ok((one?, other?)),
+    };
+    let errors = [one.clone(), other].map(Value::from);
+    if errors.iter().any(|error| error["type"] != "invalidProperties") {
+        return Err(one);
+    }
+    let properties = errors.iter().filter_map(|error| error["properties"].as_array());
+    let descriptions = Vec::from_iter(errors.iter().filter_map(|error| error["description"].as_str()));
+    Err(SetError::invalid(
+        properties.flatten().cloned(),
+        descriptions.join("; "),
+    ))
 }
 
 /// Words the store's rejection of a change of an email.

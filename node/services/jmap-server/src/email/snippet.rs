@@ -1,10 +1,13 @@
 //! `SearchSnippet/get` (RFC 8621 5.1).
 
+use std::collections::BTreeSet;
+
 use jmap_email::{highlight, part_content};
 use jmap_wire::limits::JMAP_GET_OBJECTS_MAX;
 use jmap_wire::{Arguments, FilterTree, MethodError, Operator};
 use mail_message::{BodyText, PartKind, Structure, decode_text};
 use mail_model::EmailId;
+use mailbox::limits::SEARCH_STRINGS_MAX;
 use mailstore::StoreError;
 use mailstore::query::Details;
 use serde_json::{Value, json};
@@ -29,7 +32,15 @@ pub(crate) async fn snippets(call: &mut Call<'_>, mut arguments: Arguments) -> R
     let (catalog, mut terms, mut list, mut not_found) =
         (call.catalog().await?, Terms::default(), Vec::new(), Vec::new());
     terms.add(&filter, true);
-    for id in ids.into_iter().map(|id| call.resolve(id)) {
+    if terms.subject.len().max(terms.body.len()) > SEARCH_STRINGS_MAX {
+        return Err(MethodError::new("unsupportedFilter", "the filter has too many words").into());
+    }
+    let mut seen = BTreeSet::new();
+    for id in ids {
+        let id = call.resolve(id);
+        if !seen.insert(id.clone()) {
+            continue;
+        }
         let email = EmailId::parse(&id).and_then(|id| catalog.email(id));
         let Some(details) = call.details(email.as_slice()).await?.pop().flatten() else {
             not_found.push(id);
@@ -40,6 +51,7 @@ pub(crate) async fn snippets(call: &mut Call<'_>, mut arguments: Arguments) -> R
             snippet => snippet?,
         };
         list.push(json!({"emailId": id, "subject": subject, "preview": preview}));
+        tokio::task::yield_now().await;
     }
     Ok(json!({"list": Value::from(list), "notFound": (!not_found.is_empty()).then_some(not_found)}))
 }

@@ -1,5 +1,6 @@
 //! Reads the patch of an email (RFC 8621 4.6). Only its keywords and its mailboxes can change.
 
+use jmap_email::ProjectionArgs;
 use jmap_wire::{Object, SetError, changed_properties, patch_paths};
 use mail_model::EmailId;
 use mailstore::command::EmailUpdate;
@@ -69,7 +70,11 @@ pub(super) async fn parse(call: &Call<'_>, id: &str, patch: Object) -> Result<Em
 async fn check_unchanged(call: &Call<'_>, email: EmailId, patch: Vec<(Vec<String>, Value)>) -> Result<(), Refused> {
     let mut names = Vec::from_iter(patch.iter().map(|(path, _)| path[0].clone()));
     names.dedup();
-    let current = read_email(call, email, names.clone())
+    let arguments = ProjectionArgs {
+        properties: Some(names.clone()),
+        ..ProjectionArgs::default()
+    };
+    let current = read_email(call, email, &arguments)
         .await?
         .map_err(|cause| SetError::invalid(names, cause))?;
     let changed = changed_properties(&current.ok_or_else(SetError::not_found)?, patch)?;

@@ -1,5 +1,6 @@
 //! The Mailbox type (RFC 8621 2), and `Mailbox/get`.
 
+mod name_conflicts;
 mod query;
 mod set;
 mod settings;
@@ -9,7 +10,7 @@ use jmap_wire::{Arguments, Object, into_object};
 use mail_model::{MailboxObjectId, SpecialUse};
 use mailstore::query::MailboxProperties;
 use mailstore::record::DataKind;
-use serde_json::json;
+use serde_json::{Value, json};
 
 pub(crate) use self::query::{query, query_changes};
 pub(crate) use self::set::set;
@@ -53,7 +54,7 @@ fn role_name(special: SpecialUse) -> String {
 }
 
 fn object(call: &Call<'_>, catalog: &Catalog, mailbox: &MailboxProperties) -> Object {
-    let (counts, is_inbox, holds_mail) = (catalog.counts(mailbox.id), is_inbox(mailbox), !mailbox.no_select);
+    let (counts, is_inbox) = (catalog.counts(mailbox.id), is_inbox(mailbox));
     into_object(json!({
         "id": call.mailbox_id(mailbox.id),
         "name": if is_inbox { "Inbox" } else { &mailbox.leaf },
@@ -64,17 +65,21 @@ fn object(call: &Call<'_>, catalog: &Catalog, mailbox: &MailboxProperties) -> Ob
         "unreadEmails": counts.unread_emails,
         "totalThreads": counts.threads,
         "unreadThreads": counts.unread_threads,
-        "myRights": {
-            "mayReadItems": holds_mail,
-            "mayAddItems": holds_mail,
-            "mayRemoveItems": holds_mail,
-            "maySetSeen": holds_mail,
-            "maySetKeywords": holds_mail,
-            "mayCreateChild": true,
-            "mayRename": !is_inbox,
-            "mayDelete": !is_inbox,
-            "maySubmit": false,
-        },
+        "myRights": rights(is_inbox, !mailbox.no_select),
         "isSubscribed": mailbox.is_subscribed,
     }))
+}
+
+fn rights(is_inbox: bool, holds_mail: bool) -> Value {
+    json!({
+        "mayReadItems": holds_mail,
+        "mayAddItems": holds_mail,
+        "mayRemoveItems": holds_mail,
+        "maySetSeen": holds_mail,
+        "maySetKeywords": holds_mail,
+        "mayCreateChild": true,
+        "mayRename": !is_inbox,
+        "mayDelete": !is_inbox,
+        "maySubmit": false,
+    })
 }

@@ -3,7 +3,7 @@
 //! The changes of one call may depend on each other in any order (RFC 8620 5.3). So it runs in rounds, and retries what has failed
 //! as long as something else succeeds. Mailboxes that take each other's names then change them together.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use ::mailbox::emails::Catalog;
 use jmap_wire::{Arguments, Object, SetArguments, SetError, changed_properties, patch_paths};
@@ -13,7 +13,8 @@ use mailstore::command::{MailboxSettings, Operation, Outcome};
 use mailstore::record::DataKind;
 use serde_json::Value;
 
-use super::settings::{self, TOP};
+use super::name_conflicts::{Place, in_cycles};
+use super::settings;
 use crate::call::{Call, unknown_to_client};
 use crate::error::Result;
 use crate::limits::JMAP_MAILBOX_ROUNDS_MAX;
@@ -39,6 +40,10 @@ impl Item {
     fn is_done(&self) -> bool {
         matches!(self.result, Some(Ok(_)))
     }
+
+    fn has_name_conflict(&self) -> bool {
+        matches!(&self.result, Some(Err(error)) if *error == settings::rejected(Rejection::MailboxExists))
+    }
 }
 
 pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
@@ -49,7 +54,7 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     arguments.finish()?;
     let mut run = SetCall::begin(call, DataKind::Mailbox, set.if_in_state.as_deref()).await?;
     // An earlier object under the same creation id must not stand in for one of this call.
-    call.created_ids.retain(|id, _| !set.create.contains_key(id));
+    let earlier = Vec::from_iter(set.create.keys().filter_map(|id| call.created_ids.remove_entry(id)));
     let creates = set.create.into_iter().map(|(id, object)| (id, Change::Create(object)));
     let updates = set.update.into_iter().map(|(id, patch)| (id, Change::Update(patch)));
     let changes = creates
@@ -71,6 +76,9 @@ pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result
     items
         .into_iter()
         .for_each(|item| report(call, &catalog, &mut run, item));
+    for (creation_id, id) in earlier {
+        call.created_ids.entry(creation_id).or_insert(id);
+    }
     Ok(run.finish())
 }
 
@@ -137,59 +145,63 @@ fn allow_handover_of_roles(catalog: &Catalog, operations: &mut [Operation]) {
     }
 }
 
-/// Carries out the updates that have failed only because they take each other's names. One entry moves all of them out of the way,
-/// then to their new names, and puts back any that still fails.
+/// Carries out the updates that have failed only because they take each other's names. It moves all of them out of the way, then
+/// to their new names, and puts back any that still fails.
 async fn exchange_names(call: &mut Call<'_>, run: &mut SetCall, items: &mut [Item]) -> Result<()> {
-    let (catalog, name_taken) = (call.catalog().await?, settings::rejected(Rejection::MailboxExists));
-    let (mut cycle, mut places) = (Vec::new(), BTreeMap::new());
-    for item in items
-        .iter_mut()
-        .filter(|item| matches!(&item.result, Some(Err(error)) if *error == name_taken))
-    {
+    let (catalog, mut cycles) = (call.catalog().await?, Vec::new());
+    for item in items.iter_mut().filter(|item| item.has_name_conflict()) {
         if let Ok(Operation::UpdateMailbox(id, mut new)) = operation(call, &catalog, item, false) {
-            let old = &catalog.mailboxes[&id];
-            let (parent, leaf) = (old.parent.unwrap_or(TOP), old.leaf.clone());
-            let target = (
-                *new.parent.get_or_insert(parent),
-                new.leaf.get_or_insert(leaf.clone()).clone(),
-            );
-            places.insert((parent, leaf.clone()), target);
-            cycle.push((item, id, new, place(parent, leaf)));
+            let old = Place::of(&catalog.mailboxes[&id]);
+            // It has to come back from its temporary name even if only its parent changes.
+            new.leaf.get_or_insert_with(|| old.leaf.clone());
+            let holder = old.changed_by(&new).holder(&catalog);
+            cycles.extend(holder.map(|holder| (item, id, holder, new, old)));
         }
     }
-    if cycle.is_empty() || !places.keys().eq(BTreeSet::from_iter(places.values())) {
-        return Ok(());
-    }
-    let aside = |id: MailboxId, parent: Option<_>| place(parent.unwrap_or(TOP), state::digest(call.mailbox_id(id)));
+    let members = in_cycles(&cycles.iter().map(|(_, id, holder, ..)| (*id, *holder)).collect());
+    cycles.retain(|(_, id, ..)| members.contains(id));
+    let rename = |id: MailboxId, leaf: String| {
+        let settings = MailboxSettings {
+            leaf: Some(leaf),
+            ..MailboxSettings::default()
+        };
+        Operation::UpdateMailbox(id, settings)
+    };
     let mut operations = Vec::from_iter(
-        cycle
+        members
             .iter()
-            .map(|(_, id, _, old)| Operation::UpdateMailbox(*id, aside(*id, old.parent))),
+            .map(|id| rename(*id, state::digest(call.mailbox_id(*id)))),
     );
     operations.extend(
-        cycle
+        cycles
             .iter()
-            .map(|(_, id, new, _)| Operation::UpdateMailbox(*id, new.clone())),
+            .map(|(_, id, _, new, _)| Operation::UpdateMailbox(*id, new.clone())),
     );
-    let outcomes = run.run(call, operations).await?.split_off(cycle.len());
-    for ((item, id, _, old), outcome) in cycle.into_iter().zip(outcomes) {
+    let outcomes = run.run(call, operations).await?.split_off(members.len());
+    for ((item, id, .., old), outcome) in cycles.into_iter().zip(outcomes) {
         if outcome.is_err() {
-            run.run(call, vec![Operation::UpdateMailbox(id, old)]).await?;
+            run.run(call, vec![rename(id, old.leaf)]).await?;
         }
         item.result = Some(outcome.map_err(settings::rejected));
     }
     Ok(())
 }
 
-fn place(parent: MailboxId, leaf: String) -> MailboxSettings {
-    MailboxSettings {
-        parent: Some(parent),
-        leaf: Some(leaf),
-        ..MailboxSettings::default()
-    }
+/// The error that names the mailbox which has the name that `item` wants.
+fn already_exists(call: &Call<'_>, catalog: &Catalog, item: &Item) -> Option<SetError> {
+    let wanted = match operation(call, catalog, item, false).ok()? {
+        Operation::CreateMailbox(new) => Place::default().changed_by(&new),
+        Operation::UpdateMailbox(id, new) => Place::of(&catalog.mailboxes[&id]).changed_by(&new),
+        _ => return None,
+    };
+    let error = SetError::new("alreadyExists", "a mailbox with this name and parent exists");
+    Some(error.with("existingId", call.mailbox_id(wanted.holder(catalog)?)))
 }
 
-fn report(call: &mut Call<'_>, catalog: &Catalog, run: &mut SetCall, Item { id, change, result }: Item) {
+fn report(call: &mut Call<'_>, catalog: &Catalog, run: &mut SetCall, item: Item) {
+    let conflict = item.has_name_conflict().then(|| already_exists(call, catalog, &item));
+    let Item { id, change, result } = item;
+    let result = conflict.flatten().map(Err).or(result);
     let result = result.unwrap_or_else(|| Err(SetError::not_found()));
     let object = |id| {
         catalog

@@ -7,7 +7,7 @@ use mail_model::{MailboxId, SEPARATOR, SpecialUse};
 use mailstore::command::MailboxSettings;
 use mailstore::{LimitKind, Rejection};
 
-use super::role_name;
+use super::{COUNTS, rights, role_name};
 use crate::call::Call;
 use crate::error::set_error;
 use crate::limits::JMAP_MAILBOX_NAME_BYTES_MAX;
@@ -16,7 +16,14 @@ use crate::limits::JMAP_MAILBOX_NAME_BYTES_MAX;
 pub(super) const TOP: MailboxId = MailboxId(0);
 
 /// Reads the properties of a new mailbox, or the changed ones of an existing one. `null` stands for the default.
-pub(super) fn parse(call: &Call<'_>, properties: Object, is_new: bool) -> Result<MailboxSettings, SetError> {
+pub(super) fn parse(call: &Call<'_>, mut properties: Object, is_new: bool) -> Result<MailboxSettings, SetError> {
+    if is_new {
+        // Some client libraries send whole objects.
+        properties.retain(|name, value| match name.as_str() {
+            "myRights" => *value != rights(false, true),
+            name => !COUNTS.contains(&name) || *value != 0,
+        });
+    }
     let (mut properties, mut settings) = (Arguments::new(properties), MailboxSettings::default());
     if is_new || properties.has("name") {
         settings.leaf = Some(checked_name(properties.required_property("name")?)?);
