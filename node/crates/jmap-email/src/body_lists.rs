@@ -5,7 +5,7 @@ use mail_message::{MimeFields, Part, PartKind, Structure};
 
 use crate::body_part::{has_disposition, has_type, is_child_of, name};
 
-/// The three lists, as indexes of parts.
+/// The three lists, as ascending indexes of parts.
 #[derive(Debug, Default)]
 pub(crate) struct BodyLists {
     pub(crate) text: Vec<usize>,

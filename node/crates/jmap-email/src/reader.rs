@@ -193,13 +193,13 @@ impl<'a> EmailReader<'a> {
         self.projection.has("bodyStructure")
             || lists
                 .iter()
-                .any(|(name, list)| self.projection.has(name) && list.contains(&index))
+                .any(|(name, list)| self.projection.has(name) && list.binary_search(&index).is_ok())
     }
 
     fn needs_value(&self, index: usize, part: &Part) -> bool {
         let is_selected = self.projection.fetches_all_values
-            || (self.projection.fetches_text_values && self.lists.text.contains(&index))
-            || (self.projection.fetches_html_values && self.lists.html.contains(&index));
+            || (self.projection.fetches_text_values && self.lists.text.binary_search(&index).is_ok())
+            || (self.projection.fetches_html_values && self.lists.html.binary_search(&index).is_ok());
         is_selected && part.kind == PartKind::Text && self.projection.has("bodyValues")
     }
 }

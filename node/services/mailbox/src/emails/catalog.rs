@@ -180,20 +180,25 @@ impl Catalog {
 
     /// Sets or removes copies, in order. A copy in a mailbox that the catalog lacks is removed.
     pub(super) fn set_copies(&mut self, copies: Vec<(CopyId, Option<CopyRow>)>) {
-        let mut threads = BTreeSet::new();
-        for (id, row) in &copies {
-            let old_copies = self.email(id.email).into_iter().flat_map(|email| &email.copies);
-            threads.extend(old_copies.map(|copy| &copy.row).chain(row).map(|row| row.thread));
-        }
-        self.count(&threads, -1);
+        let mut changed = HashMap::<EmailId, Option<Email>>::default();
         for (id, row) in copies {
-            let (old, row) = (
-                self.remove(id.email),
-                row.filter(|_| self.mailboxes.contains_key(&id.mailbox)),
-            );
-            if let Some(email) = Email::with_copy(old, id, row) {
-                self.insert(email);
-            }
+            let email = changed.entry(id.email).or_insert_with(|| self.email(id.email).cloned());
+            let row = row.filter(|_| self.mailboxes.contains_key(&id.mailbox));
+            *email = Email::with_copy(email.take(), id, row);
+        }
+        let old = changed.keys().filter_map(|id| self.email(*id));
+        let mut old = Vec::from_iter(old.map(|email| (email.date_key(), email.thread())));
+        let mut new = Vec::from_iter(changed.into_values().flatten());
+        let threads = BTreeSet::from_iter(old.iter().map(|it| it.1).chain(new.iter().map(Email::thread)));
+        // In this order the members of a long thread change at its end, so they are not shifted again and again.
+        old.sort_unstable();
+        new.sort_by_cached_key(Email::date_key);
+        self.count(&threads, -1);
+        for ((_, id), _) in old.into_iter().rev() {
+            self.remove(id);
+        }
+        for email in new {
+            self.insert(email);
         }
         self.count(&threads, 1);
     }
