@@ -36,7 +36,12 @@ impl FaultyNode {
 
 /// Starts a test node with this many accounts and no faults set.
 pub async fn faulty_node(accounts: usize) -> FaultyNode {
-    let node = node_with_accounts(accounts).await;
+    with_faults(node_with_accounts(accounts).await)
+}
+
+/// Wraps a test node, with no faults set.
+#[must_use]
+pub fn with_faults(node: TestNode) -> FaultyNode {
     let groups = Arc::new(FaultyGroups::new(node.replicator.clone()));
     let faulty = OtherNode::with_group_client(&node, groups.clone());
     FaultyNode {

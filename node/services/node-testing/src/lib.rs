@@ -4,6 +4,7 @@ pub mod faults;
 pub mod transcript;
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use auth::{Access, Authenticator};
@@ -21,7 +22,7 @@ use net::refusals::Refusals;
 use node_base::testing::{settings, spawn};
 use node_base::time_zone::ClusterZone;
 use replication::{
-    GroupClient, GroupPlan, Incarnation, ReplicaPlace, Replicator, ReplicatorConfig, StateMachine, SystemClock,
+    Clock, GroupClient, GroupPlan, Incarnation, ReplicaPlace, Replicator, ReplicatorConfig, StateMachine, SystemClock,
     TokioTypes,
 };
 use screening::Screening;
@@ -45,8 +46,29 @@ pub struct TestNode {
     pub replicator: Replicator<TokioTypes>,
     /// Sets `services.session.stopping` to true.
     pub stop: watch::Sender<bool>,
+    /// The clock of the groups.
+    pub log_clock: Arc<LogClock>,
     _access_task: AbortOnDrop,
     _dir: tempfile::TempDir,
+}
+
+/// The system clock, which a test can put forward. Only log time follows it.
+#[derive(Default)]
+pub struct LogClock {
+    ahead_ms: AtomicU64,
+}
+
+impl LogClock {
+    /// Puts the clock forward. Log time ignores a jump of more than an hour.
+    pub fn advance_ms(&self, step_ms: u64) {
+        self.ahead_ms.fetch_add(step_ms, Ordering::Relaxed);
+    }
+}
+
+impl Clock for LogClock {
+    fn now_ms(&self) -> u64 {
+        SystemClock.now_ms() + self.ahead_ms.load(Ordering::Relaxed)
+    }
 }
 
 /// The services of a test node. Each test builds the context of its own service from them.
@@ -256,6 +278,7 @@ fn node_at_level(
             .as_ref()
             .map(|(config, zone)| Senders::with_zone(zone, config, settings().host));
         let groups = || group_plans(level.level);
+        let log_clock = Arc::new(LogClock::default());
         let replicator = Replicator::<TokioTypes>::new(ReplicatorConfig {
             node: NODE,
             incarnation: Incarnation {
@@ -264,7 +287,7 @@ fn node_at_level(
             },
             groups: groups(),
             shelves: std::collections::BTreeSet::new(),
-            clock: Arc::new(SystemClock),
+            clock: log_clock.clone(),
             max_level: Level::MAX_SUPPORTED,
         });
         let engine = MemDisk::new("test").open();
@@ -363,6 +386,7 @@ fn node_at_level(
             services: Arc::new(services),
             replicator,
             stop,
+            log_clock,
             _access_task: AbortOnDrop(access_task),
             _dir: dir,
         }

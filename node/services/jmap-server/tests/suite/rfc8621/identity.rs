@@ -1,0 +1,94 @@
+//! Identities (6).
+
+use cluster_directory::AddAddress;
+use mail_model::Address;
+
+use super::*;
+use crate::client::start;
+
+#[tokio::test]
+async fn s6_own_address_is_an_identity_that_can_be_changed_but_not_destroyed() {
+    let (node, client) = start().await;
+    let (id, state) = (client.own_identity().await, client.state("Identity").await);
+    let mut identity = json!({
+        "id": id, "name": "", "email": "user1@demo.test", "replyTo": null, "bcc": null,
+        "textSignature": "", "htmlSignature": "", "mayDelete": false,
+    });
+    assert_eq!(
+        client.call("Identity/get", json!({"ids": null})).await["list"],
+        json!([identity])
+    );
+    client.update("Identity", &id, identity.clone()).await;
+    assert_eq!(client.state("Identity").await, state);
+
+    identity["name"] = "Ann".into();
+    identity["bcc"] = json!([{"name": null, "email": "copy@a.test"}]);
+    client.update("Identity", &id, identity.clone()).await;
+    assert_eq!(
+        Client::new(&node.services, 1).await.get("Identity", &id).await,
+        identity
+    );
+    assert_has(
+        &client.changes_since("Identity", &state).await,
+        json!({"created": [], "updated": [id]}),
+    );
+    assert_invalid(
+        &client
+            .update_error("Identity", &id, json!({"email": "user2@demo.test"}))
+            .await,
+        &["email"],
+    );
+    assert_eq!(client.try_destroy("Identity", &id).await, "forbidden");
+}
+
+#[tokio::test]
+async fn s6_3_more_identities_can_be_made_only_for_own_addresses() {
+    let (_node, client) = start().await;
+    for email in ["user2@demo.test", "ann@a.test", "*@demo.test"] {
+        assert_eq!(
+            client.creation_error("Identity", json!({"email": email})).await["type"],
+            "forbiddenFrom"
+        );
+    }
+    assert_invalid(
+        &client.creation_error("Identity", json!({"name": "Ann"})).await,
+        &["email"],
+    );
+    let state = client.state("Identity").await;
+    let id = client
+        .create(
+            "Identity",
+            json!({"email": "user1@demo.test", "name": "Ann", "mayDelete": true}),
+        )
+        .await;
+    assert_has(
+        &client.get("Identity", &id).await,
+        json!({"name": "Ann", "mayDelete": true, "textSignature": ""}),
+    );
+    assert_eq!(client.changes_since("Identity", &state).await["created"], json!([id]));
+
+    let state = client.state("Identity").await;
+    let arguments = json!({"ifInState": state, "update": {&id: {"name": "Bo"}}, "destroy": [id]});
+    assert_eq!(client.call("Identity/set", arguments).await["destroyed"], json!([id]));
+    assert_eq!(client.changes_since("Identity", &state).await["destroyed"], json!([id]));
+}
+
+#[tokio::test]
+async fn s6_2_new_address_of_the_account_changes_the_state() {
+    let (node, client) = start().await;
+    let (state, account) = (client.state("Identity").await, client.user.account);
+    let address = Address::new("ann@demo.test").unwrap();
+    node.services
+        .directory
+        .change(AddAddress { account, address })
+        .await
+        .unwrap();
+    assert_eq!(
+        client.error("Identity/changes", json!({"sinceState": state})).await,
+        "cannotCalculateChanges"
+    );
+    assert_eq!(
+        client.call("Identity/get", json!({})).await["list"][1]["email"],
+        "ann@demo.test"
+    );
+}
