@@ -92,7 +92,8 @@ impl EmailUpdate {
     ) -> Result<Outcome, Failure> {
         let copies = visible_copies(buffer, account, self.email, row_budget)?;
         check_targets(buffer, account, &self.added_mailboxes)?;
-        let (leaving, staying): (Vec<&(CopyId, HotRow)>, Vec<_>) = copies.iter().partition(|(id, _)| self.leaves(id.mailbox));
+        let (leaving, staying): (Vec<&(CopyId, HotRow)>, Vec<_>) =
+            copies.iter().partition(|(id, _)| self.leaves(id.mailbox));
         let is_new = |mailbox: &&MailboxId| copies.iter().all(|(id, _)| id.mailbox != **mailbox);
         let targets = Vec::from_iter(self.added_mailboxes.iter().filter(is_new).copied());
         if staying.is_empty() && targets.is_empty() {
