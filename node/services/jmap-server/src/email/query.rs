@@ -8,7 +8,8 @@ use mailstore::record::DataKind;
 use super::filter::{keyword, translate};
 use crate::call::Call;
 use crate::changes::history;
-use crate::error::Result;
+use crate::error::{Failure, Result};
+use crate::limits::JMAP_ATTEMPTS_MAX;
 use crate::state;
 
 /// `emailQuerySortOptions`.
@@ -24,17 +25,36 @@ pub(crate) const SORT_OPTIONS: [&str; 9] = [
     "someInThreadHaveKeyword",
 ];
 
+/// Repeats a query with a newer catalog, if another client has moved a message that it had to read.
+async fn with_retries<F: Future<Output = Result>>(mut attempt: impl FnMut() -> F) -> Result {
+    for _ in 0..JMAP_ATTEMPTS_MAX {
+        match attempt().await {
+            Err(Failure(error)) if error.kind == Failure::state_mismatch().0.kind => {}
+            outcome => return outcome,
+        }
+    }
+    Err(Failure::new(
+        "serverUnavailable",
+        "other clients keep moving the messages",
+    ))
+}
+
 pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
     let query = take_query(call, &mut arguments)?;
     let window = Window::take(&mut arguments, |id| call.resolve(id))?;
     arguments.finish()?;
+    let call = &*call;
+    with_retries(|| run_query(call, &query, &window)).await
+}
+
+async fn run_query(call: &Call<'_>, query: &EmailQuery, window: &Window) -> Result {
     let catalog = call.catalog().await?;
     let total = query.known_total(&catalog);
     let count = window.results_needed(total.is_some());
     let results = call
         .jmap
         .mail
-        .query_emails((&call.account, &catalog), &query, count)
+        .query_emails((&call.account, &catalog), query, count)
         .await?;
     let state = state::format(catalog.log.state(DataKind::Email));
     Ok(window.respond((&results, total), EmailId::parse, (&state, true))?)
@@ -44,6 +64,11 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
     let query = take_query(call, &mut arguments)?;
     let request = QueryChangesArguments::take(&mut arguments)?;
     arguments.finish()?;
+    let call = &*call;
+    with_retries(|| run_query_changes(call, &query, &request)).await
+}
+
+async fn run_query_changes(call: &Call<'_>, query: &EmailQuery, request: &QueryChangesArguments) -> Result {
     let catalog = call.catalog().await?;
     let changes = query.changes(
         &catalog,
@@ -57,7 +82,7 @@ pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments)
     let results = call
         .jmap
         .mail
-        .query_emails((&call.account, &catalog), &query, count)
+        .query_emails((&call.account, &catalog), query, count)
         .await?;
     let up_to = request
         .up_to_id

@@ -1,14 +1,16 @@
 //! Filters and sorts the emails of a catalog (RFC 8621 4.4).
 //!
-//! Invariant: emails with equal sort keys keep one order at every node.
+//! Invariants
+//! - Emails with equal sort keys keep one order at every node.
+//! - The results are those of the catalog's state. A missing email would shift the indexes that `queryChanges` reports.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use foldhash::HashSet;
 use mail_model::{EmailId, MailboxId, SortKey};
-use mailstore::Account;
-use mailstore::front::{MailboxView, SelectMode};
+use mailstore::front::{Freshness, MailboxView, SelectMode};
+use mailstore::{Account, Rejection};
 use tokio::task::yield_now;
 
 use super::filter::Matches;
@@ -82,7 +84,7 @@ impl MailLayer {
     /// The first `count` results of a query. Cancel safe.
     ///
     /// # Errors
-    /// As [`Self::search`].
+    /// `StateMismatch` if a message that it has to read is no longer where the catalog has it. Otherwise as [`Self::search`].
     pub async fn query_emails(
         &self,
         (account, catalog): (&Account, &Catalog),
@@ -182,20 +184,19 @@ impl<'a> QueryRun<'a> {
     async fn search(&mut self, emails: &[&Email], filter: &Filter) -> Result<HashSet<EmailId>, Error> {
         let mut found = HashSet::default();
         for (mailbox, indexes) in by_mailbox(emails) {
-            let Some(view) = self.open(mailbox).await? else {
-                continue;
-            };
+            let (view, _) = self.open(mailbox, &indexes).await?;
             let uids = indexes.keys().map(|uid| *uid..=*uid).collect();
             let filter = Filter::And(vec![Filter::Uid(Arc::new(uids)), filter.clone()]);
-            let positions = unless_deleted(find(&view, &filter, &mut self.operation).await)?;
-            for position in positions.into_iter().flatten() {
+            let positions = outdated_if_deleted(find(&view, &filter, &mut self.operation).await)?;
+            self.check_exists(mailbox).await?;
+            for position in positions {
                 found.extend(index_at(&view, position, &indexes).map(|index| emails[index].id));
             }
         }
         Ok(found)
     }
 
-    /// The indexes of `emails` in the order of the query. An email whose header is no longer where the catalog has it is left out.
+    /// The indexes of `emails` in the order of the query.
     async fn sort(&mut self, emails: &[&Email]) -> Result<Vec<usize>, Error> {
         let is_heavy = emails.len() > LIGHT_MESSAGES_MAX;
         let _permit = self.operation.permit_if(is_heavy, self.account.id()).await?;
@@ -213,11 +214,7 @@ impl<'a> QueryRun<'a> {
             return run_blocking(|| sorter.into_order()).await;
         }
         for (mailbox, indexes) in by_mailbox(emails) {
-            let Some(view) = self.open(mailbox).await? else {
-                continue;
-            };
-            let uids = indexes.keys().filter_map(|uid| mail_model::Uid::new(*uid));
-            let positions = Vec::from_iter(uids.filter_map(|uid| view.entries().position(uid)));
+            let (view, positions) = self.open(mailbox, &indexes).await?;
             let context = (self.query, self.catalog, &self.known);
             let visiting = visit_keys(
                 &view,
@@ -231,15 +228,30 @@ impl<'a> QueryRun<'a> {
                     })
                 },
             );
-            unless_deleted(visiting.await)?;
+            outdated_if_deleted(visiting.await)?;
+            self.check_exists(mailbox).await?;
         }
         run_blocking(|| sorter.into_order()).await
     }
 
-    async fn open(&mut self, mailbox: MailboxId) -> Result<Option<MailboxView>, Error> {
+    /// Reading skips the messages of a mailbox that is deleted meanwhile.
+    async fn check_exists(&mut self, mailbox: MailboxId) -> Result<(), Error> {
+        let found = self.account.mailbox(mailbox, Freshness::Seen).await;
+        outdated_if_deleted(found.map(drop).map_err(Error::from))
+    }
+
+    /// Opens a mailbox, and returns the position of each UID in `indexes`.
+    async fn open(
+        &mut self,
+        mailbox: MailboxId,
+        indexes: &BTreeMap<u32, usize>,
+    ) -> Result<(MailboxView, Vec<usize>), Error> {
         self.operation.check().await?;
         let view = self.account.select_without_recent(mailbox, SelectMode::ReadOnly).await;
-        unless_deleted(view.map_err(Error::from))
+        let view = outdated_if_deleted(view.map_err(Error::from))?;
+        let position = |uid: &u32| view.entries().position(mail_model::Uid::new(*uid)?);
+        let positions = indexes.keys().map(position).collect::<Option<_>>();
+        Ok((view, positions.ok_or_else(outdated)?))
     }
 }
 
@@ -277,10 +289,14 @@ fn index_at(view: &MailboxView, position: usize, indexes: &BTreeMap<u32, usize>)
     indexes.get(&view.entries().get(position)?.uid.get()).copied()
 }
 
-/// `None` if the mailbox was deleted after the state of the catalog.
-fn unless_deleted<T>(outcome: Result<T, Error>) -> Result<Option<T>, Error> {
+fn outdated() -> Error {
+    Error::Store(Rejection::StateMismatch.into())
+}
+
+/// A mailbox may have been deleted after the state of the catalog.
+fn outdated_if_deleted<T>(outcome: Result<T, Error>) -> Result<T, Error> {
     match outcome {
-        Err(Error::Store(error)) if is_folder_deleted(&error) => Ok(None),
-        outcome => outcome.map(Some),
+        Err(Error::Store(error)) if is_folder_deleted(&error) => Err(outdated()),
+        outcome => outcome,
     }
 }

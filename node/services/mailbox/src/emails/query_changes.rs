@@ -75,10 +75,8 @@ impl EmailQuery {
         use EmailFilter as F;
         let has = |test: fn(&F) -> bool| self.leaves().any(test);
         let on_thread = has(|leaf| matches!(leaf, F::SomeInThread(_) | F::AllInThread(_)));
-        // A search or a sort misses a message that is moved while it runs.
-        let reads_messages = has(|leaf| matches!(leaf, F::Content(_))) || !self.header_keys().is_empty();
         Dependencies {
-            places: reads_messages || has(|leaf| matches!(leaf, F::InMailbox(_) | F::OutsideOf(_))),
+            places: has(|leaf| matches!(leaf, F::InMailbox(_) | F::OutsideOf(_))),
             flags: on_thread || has(|leaf| matches!(leaf, F::Has(_))),
             thread: on_thread || self.collapses_threads,
         }
