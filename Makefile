@@ -24,7 +24,7 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
-.PHONY: help deps deps-test deps-micro deps-bench build build-all build-tests release install tarball deb demo test test-long bench bench-micro profile chaos openings simulate imap-model outages strict-receiver upgrade-test fuzz
+.PHONY: help deps deps-test deps-micro deps-bench build build-all build-tests release install tarball deb demo test test-long bench bench-micro profile chaos openings simulate imap-model jmap-model outages strict-receiver upgrade-test fuzz
 
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
@@ -42,10 +42,12 @@ help:
 	@echo "make beside-postfix  compare how Holdfast and Postfix handle unusual mail, inbound and outbound; needs root, and installs Postfix"
 	@echo "make sign-in-test  sign in with Chromium, by a second factor and by OpenID Connect; needs root, and installs glewlwyd"
 	@echo "make lists-test   post to a mailing list while 20 nodes are killed, and verify DMARC for each kind of copy; needs root, and installs Postfix"
+	@echo "make jmap-clients use JMAP with jmapc, jmap-jam and jmap-client; CORPUS=DIR also compares with Cyrus; needs root, and installs them"
 	@echo "make mailman-test import a list from Mailman 3 and use it in Chromium: SCREENSHOTS=DIR; needs root, and installs Mailman"
 	@echo "make active-directory  copy accounts from a Samba domain controller, through changes and an outage; needs root, and installs Samba"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20"
 	@echo "make imap-model   check IMAP sessions against a model, in the simulator: SEED=1 RUNS=1000; ARGS=--real kills real nodes instead"
+	@echo "make jmap-model   the same with JMAP clients beside them, some of which follow changes: SEED=1 RUNS=1000; ARGS=--real"
 	@echo "make outages      measure how long writes stall when a leader fails: HARM=link-cut TIMES=20; or kill, hang"
 	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
 	@echo "make strict-receiver  break each DNS record for sending, and test with a receiver as strict as large providers; needs root"
@@ -200,6 +202,18 @@ lists-test: build
 	/usr/bin/python3 -B chaos-tests/clients/lists_dmarc.py $(CARGO_TARGET_DIR)/debug
 	python3 -B chaos-tests/clients/lists.py $(CARGO_TARGET_DIR)/debug dnsbl
 
+JMAP_LIBRARIES = $(CARGO_TARGET_DIR)/jmap-clients
+
+.PHONY: jmap-clients
+jmap-clients: build
+	@.ci/packages jmap
+	python3 -m pip install --quiet --upgrade --target $(JMAP_LIBRARIES)/python jmapc==0.4.0
+	npm install --silent --prefix $(JMAP_LIBRARIES) jmap-jam@0.13.1 eventsource@3
+	cp chaos-tests/clients/jmap/with_jam.mjs $(JMAP_LIBRARIES)
+	cargo build --locked --manifest-path chaos-tests/clients/jmap/with-crate/Cargo.toml --target-dir $(JMAP_LIBRARIES)
+	$(if $(CORPUS),python3 -B chaos-tests/clients/cyrus.py)
+	python3 -B chaos-tests/clients/jmap_clients.py $(CARGO_TARGET_DIR)/debug $(JMAP_LIBRARIES) $(CORPUS)
+
 .PHONY: mailman-test
 mailman-test: build
 	@.ci/packages lists
@@ -218,6 +232,10 @@ simulate: build-all
 imap-model: RUNS ?= 1000
 imap-model: build-all
 	$(CARGO_TARGET_DIR)/debug/chaos imap-model --seed $(SEED) --runs $(RUNS) $(ARGS)
+
+jmap-model: RUNS ?= 1000
+jmap-model: build-all
+	$(CARGO_TARGET_DIR)/debug/chaos imap-model --jmap --seed $(SEED) --runs $(RUNS) $(ARGS)
 
 outages: HARM ?= link-cut
 outages: build-all

@@ -1,7 +1,7 @@
 //! Fault-injection tests: a deterministic simulator of the groups, clusters of real processes that get killed, failing disks
 //! below them, machines that run the commands of a guide, and the invariants that must hold throughout.
 //!
-//! Must not know: openraft, RocksDB. Of a node's internals it uses only IMAP and SMTP sessions and delivery, to run them in the simulator.
+//! Must not know: openraft, RocksDB. Of a node's internals it uses only IMAP, JMAP, SMTP and delivery, to run them in the simulator.
 
 pub mod campaign;
 pub mod clients;

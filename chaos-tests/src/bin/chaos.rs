@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use chaos_tests::campaign::{self, FaultKind};
-use chaos_tests::imap_model::{self, Groups, Simulator};
+use chaos_tests::imap_model::{self, Groups, Protocols, Simulator};
 use chaos_tests::machines;
 use chaos_tests::openings::{self, Sample};
 use chaos_tests::outage;
@@ -59,6 +59,9 @@ enum Command {
         /// How many seeds
         #[arg(long, default_value_t = 1000)]
         runs: u64,
+        /// Let some of the clients speak JMAP, and follow its changes
+        #[arg(long)]
+        jmap: bool,
         /// Run real processes and kill them, instead of the simulator
         #[arg(long)]
         real: bool,
@@ -164,9 +167,10 @@ fn main() -> ExitCode {
         Command::ImapModel {
             seed,
             runs,
+            jmap,
             real,
             raft_every,
-        } => imap_model(seed, runs, real, raft_every),
+        } => imap_model(seed, runs, jmap, real, raft_every),
         Command::Outages { harm, times } => outages(harm, times),
         Command::Sending { harms, times } => sending(&harms, times),
         Command::Filters => {
@@ -308,7 +312,11 @@ fn campaign(first_seed: u64, runs: u64, rounds: u32, faults: &[FaultKind]) -> Ex
     }
 }
 
-fn imap_model(first_seed: u64, runs: u64, is_real: bool, raft_every: u64) -> ExitCode {
+fn imap_model(first_seed: u64, runs: u64, has_jmap: bool, is_real: bool, raft_every: u64) -> ExitCode {
+    let (protocols, target) = match has_jmap {
+        true => (Protocols::ImapAndJmap, "jmap-model"),
+        false => (Protocols::Imap, "imap-model"),
+    };
     let seeds = first_seed..first_seed.saturating_add(runs);
     let (mut total, mut failed) = (imap_model::Report::default(), 0);
     let mut record_outcome = |seed, outcome: Result<imap_model::Report, imap_model::Violation>| match outcome {
@@ -321,13 +329,13 @@ fn imap_model(first_seed: u64, runs: u64, is_real: bool, raft_every: u64) -> Exi
                 format!("--raft-every {raft_every}")
             };
             println!("seed {seed}:\n{violation}");
-            println!("run it again: make imap-model SEED={seed} RUNS=1 ARGS=\"{rerun_args}\"");
+            println!("run it again: make {target} SEED={seed} RUNS=1 ARGS=\"{rerun_args}\"");
         }
     };
     if is_real {
-        imap_model::real::run(seeds, record_outcome);
+        imap_model::real::run(seeds, protocols, record_outcome);
     } else {
-        let simulator = Simulator::default();
+        let simulator = Simulator::new(protocols);
         for seed in seeds {
             let groups = if seed.is_multiple_of(raft_every) {
                 Groups::Replicated

@@ -3,10 +3,13 @@
 //!
 //! Must not know: connections, and the order in which claims arrive.
 
+pub(super) mod jmap;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::rc::Rc;
 
+use self::jmap::JmapClaim;
 use super::command::{Change, Content, Flags};
 
 /// A line of the transcript, as a point in time.
@@ -112,15 +115,16 @@ pub(super) enum Claim {
     Create(String),
     Delete(String),
     Rename(String, String),
+    Jmap(JmapClaim),
 }
 
 impl Claim {
-    /// Whether the claim is read-only. Such a claim may still reveal a UIDVALIDITY to the model.
-    pub(super) fn is_read(&self) -> bool {
-        matches!(
+    /// Whether the claim can change the model: by a change of the account, or by revealing a UIDVALIDITY or an id.
+    pub(super) fn has_successors(&self) -> bool {
+        !matches!(
             self,
             Self::Name(..)
-                | Self::Mailbox { .. }
+                | Self::Jmap(JmapClaim::Emails(_) | JmapClaim::Refused(..))
                 | Self::List(_)
                 | Self::Deleted(_)
                 | Self::Gone(..)
@@ -175,6 +179,8 @@ struct Mailbox {
     former_names: BTreeSet<String>,
     /// Unknown until a response shows it.
     validity: Option<u32>,
+    /// The MAILBOXID, also unknown until then.
+    id: Option<String>,
     /// The highest UIDVALIDITY known when the mailbox was created (DESIGN M5).
     validity_floor: u32,
     last_uid: u32,
@@ -245,6 +251,8 @@ pub(super) struct Account {
     mailboxes: BTreeMap<Rc<str>, Rc<Mailbox>>,
     /// Every UIDVALIDITY seen, including those of deleted mailboxes.
     validities: Rc<BTreeSet<u32>>,
+    /// The same for the ids.
+    ids: Rc<BTreeSet<String>>,
 }
 
 fn is_below(name: &str, parent: &str) -> bool {
@@ -265,6 +273,7 @@ impl Account {
         Self {
             mailboxes: BTreeMap::from([("INBOX".into(), Rc::default())]),
             validities: Rc::default(),
+            ids: Rc::default(),
         }
     }
 
@@ -342,6 +351,7 @@ impl Account {
             } => self.get(*validity).is_some_and(|mailbox| {
                 mailbox.last_uid + 1 >= *uid_next_min && mailbox.matches(messages, *may_include_expunged)
             }),
+            Claim::Jmap(claim) => self.satisfies_jmap(claim),
             _ => false,
         }
     }
@@ -390,6 +400,7 @@ impl Account {
             Claim::Create(name) => to_vec(self.create(name)),
             Claim::Delete(name) => to_vec(self.delete(name)),
             Claim::Rename(from, to) => to_vec(self.rename(from, to, command_span)),
+            Claim::Jmap(claim) => to_vec(self.jmap_successor(claim, command_span)),
             _ => Vec::new(),
         }
     }
@@ -537,6 +548,7 @@ impl fmt::Display for Account {
         for (name, mailbox) in &self.mailboxes {
             let (kind, validity, next) = (self.kind(name), mailbox.validity, mailbox.last_uid + 1);
             write!(f, "\n  {name}: {kind:?}, UIDVALIDITY {validity:?}, UIDNEXT {next}")?;
+            mailbox.id.iter().try_for_each(|id| write!(f, ", id {id}"))?;
             for message in &mailbox.messages {
                 write!(f, "\n    UID {} {:?} {:?}", message.uid, message.content, message.flags)?;
             }

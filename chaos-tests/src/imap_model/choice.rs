@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use rand::RngExt;
 use rand::rngs::StdRng;
 
+use super::Protocols;
 use super::command::{Cache, Change, Command, Content, Extensions, Flags, Items, Key, Set};
 use super::connection::Connection;
 use super::view::View;
@@ -28,6 +29,7 @@ pub(super) enum CommandBias {
 
 /// Workload settings shared by all clients of a run.
 pub(super) struct WorkloadMix {
+    pub(super) protocols: Protocols,
     /// The mailbox that the clients use most.
     pub(super) favourite_mailbox: &'static str,
     /// One command in this many is CREATE, DELETE or RENAME.
@@ -37,6 +39,16 @@ pub(super) struct WorkloadMix {
     pub(super) bias: CommandBias,
     /// The number of message contents generated so far.
     pub(super) content_count: Cell<u32>,
+}
+
+impl WorkloadMix {
+    /// The items with which clients read a message without changing it.
+    pub(super) fn peek(&self) -> Items {
+        match self.protocols {
+            Protocols::Imap => Items::Peek,
+            Protocols::ImapAndJmap => Items::Ids,
+        }
+    }
 }
 
 /// The random choices of one client.
@@ -83,13 +95,17 @@ impl CommandChooser<'_> {
         }
     }
 
-    fn flags(&mut self) -> Flags {
+    pub(super) fn flags(&mut self) -> Flags {
         Flags(self.flag().0 | if self.one_in(3) { self.flag().0 } else { 0 })
+    }
+
+    pub(super) fn new_content(&self) -> Content {
+        Content(self.mix.content_count.replace(self.mix.content_count.get() + 1))
     }
 
     pub(super) fn append(&mut self, name: String, count: u32) -> Command {
         let message = |_| {
-            let content = Content(self.mix.content_count.replace(self.mix.content_count.get() + 1));
+            let content = self.new_content();
             (content, if self.one_in(2) { self.flags() } else { Flags::default() })
         };
         Command::Append(name, (0..count).map(message).collect())
@@ -178,7 +194,7 @@ impl CommandChooser<'_> {
                 Command::Fetch(Set { by_uid, ranges }, Items::ChangedSince(view.first_modseq))
             }
             0..3 => Command::Fetch(self.pick_set(view), Items::Flags),
-            3 => Command::Fetch(self.pick_set(view), Items::Peek),
+            3 => Command::Fetch(self.pick_set(view), self.mix.peek()),
             4 => Command::Fetch(self.pick_few(view), Items::Body),
             5..8 => Command::Search {
                 by_uid: self.one_in(2),

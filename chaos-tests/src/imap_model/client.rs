@@ -9,9 +9,10 @@ use std::collections::BTreeMap;
 use std::pin::pin;
 use std::time::Duration;
 
-use futures::future::{Either, join_all, select};
+use futures::future::{Either, join, join_all, select};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
+use serde_json::Value;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
 use super::choice::{CommandBias, CommandChooser, WorkloadMix};
@@ -19,23 +20,25 @@ use super::command::{Cache, Command, Extensions, Flags, Items, Set};
 use super::completion::PUSH_TIMEOUT;
 use super::connection::{Connection, required};
 use super::history::History;
+use super::jmap::{self, Failure, Follower, Request};
 use super::response::{self, Response};
-use super::{InjectedBug, Report, Rule, Violation};
+use super::{InjectedBug, Protocols, Report, Rule, Violation};
 
 /// Nodes of a cluster.
 pub(super) const NODES: usize = 3;
+/// The IMAP clients of a run. Beside JMAP there is one less.
 const CLIENTS: usize = 4;
 /// The number of commands that each client chooses. A client sends additional commands to log in and to learn UIDs.
-const COMMANDS_PER_CLIENT: usize = 16;
+pub(super) const COMMANDS_PER_CLIENT: usize = 16;
 /// The number of commands that all clients of a run choose.
 pub(super) const COMMANDS_PER_RUN: usize = CLIENTS * COMMANDS_PER_CLIENT;
 /// Longer than all server timeouts that can apply to one command.
-const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
+pub(super) const REPLY_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a client retries to log in, or to read the account at the end.
-const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
-const RETRY_DELAY: Duration = Duration::from_millis(50);
+pub(super) const RETRY_TIMEOUT: Duration = Duration::from_secs(120);
+pub(super) const RETRY_DELAY: Duration = Duration::from_millis(50);
 /// A client cuts its connection during one command in this many.
-const CUT_ONE_IN: u32 = 30;
+pub(super) const CUT_ONE_IN: u32 = 30;
 
 /// The servers of a run, and its clock.
 pub(super) trait Servers {
@@ -43,6 +46,8 @@ pub(super) trait Servers {
 
     /// `None` if the node is down. Nodes count from 0.
     async fn connect(&self, node: usize) -> Option<Self::Stream>;
+    /// Sends a JMAP request. It may be dropped at any time.
+    async fn jmap(&self, node: usize, user: &str, request: Request) -> Result<Value, Failure>;
     async fn sleep(&self, time: Duration);
     /// Returns the time since an arbitrary start.
     fn now(&self) -> Duration;
@@ -52,12 +57,14 @@ pub(super) trait Servers {
 
 /// One run: its clients and their shared history.
 pub(super) struct Run<'a, S> {
-    servers: &'a S,
-    seed: u64,
-    user: String,
-    injected_bug: Option<InjectedBug>,
-    mix: WorkloadMix,
-    history: RefCell<History>,
+    pub(super) servers: &'a S,
+    pub(super) seed: u64,
+    pub(super) user: String,
+    pub(super) injected_bug: Option<InjectedBug>,
+    pub(super) mix: WorkloadMix,
+    pub(super) history: RefCell<History>,
+    /// The JMAP clients that go on following changes in the last phase.
+    followers: Cell<Vec<Follower>>,
 }
 
 impl<'a, S: Servers> Run<'a, S> {
@@ -66,19 +73,23 @@ impl<'a, S: Servers> Run<'a, S> {
         servers: &'a S,
         seed: u64,
         user: String,
+        protocols: Protocols,
         is_fault_free: bool,
         injected_bug: Option<InjectedBug>,
     ) -> Self {
-        let mut rng = StdRng::seed_from_u64(seed);
+        let (mut rng, mut history) = (StdRng::seed_from_u64(seed), History::new(is_fault_free));
+        history.has_jmap = protocols == Protocols::ImapAndJmap;
+        let few_flags = if history.has_jmap { 3 } else { 2 };
         Self {
             servers,
             seed,
             user,
             injected_bug,
             mix: WorkloadMix {
+                protocols,
                 favourite_mailbox: if rng.random_ratio(2, 3) { "INBOX" } else { "m1" },
                 name_change_one_in: [5, 15, 50][rng.random_range(0..3)],
-                flag_kinds: [2, 2, Flags::NAMES.len()][rng.random_range(0..3)],
+                flag_kinds: [few_flags, few_flags, Flags::NAMES.len()][rng.random_range(0..3)],
                 bias: [
                     CommandBias::None,
                     CommandBias::Store,
@@ -87,7 +98,8 @@ impl<'a, S: Servers> Run<'a, S> {
                 ][rng.random_range(0..4)],
                 content_count: Cell::new(0),
             },
-            history: RefCell::new(History::new(is_fault_free)),
+            history: RefCell::new(history),
+            followers: Cell::default(),
         }
     }
 
@@ -117,7 +129,14 @@ impl<'a, S: Servers> Run<'a, S> {
     }
 
     pub(super) async fn run_clients(&self) {
-        join_all((0..CLIENTS).map(|number| self.client(number).run_commands())).await;
+        let imap = |count| join_all((0..count).map(|number| self.client(number).run_commands()));
+        match self.mix.protocols {
+            Protocols::Imap => drop(imap(CLIENTS).await),
+            Protocols::ImapAndJmap => {
+                let (_, followers) = join(imap(CLIENTS - 1), Box::pin(jmap::run_clients(self))).await;
+                self.followers.set(followers);
+            }
+        }
     }
 
     /// Reads all mailboxes, so that every change is observed. All faults must have ended.
@@ -126,6 +145,9 @@ impl<'a, S: Servers> Run<'a, S> {
         while client.log_in().await && client.read_all().await.is_none() && self.check_deadline(deadline) {
             client.disconnect("starts over");
             self.servers.sleep(RETRY_DELAY).await;
+        }
+        if self.mix.protocols == Protocols::ImapAndJmap {
+            Box::pin(jmap::audit(self, self.followers.take())).await;
         }
     }
 
@@ -136,7 +158,7 @@ impl<'a, S: Servers> Run<'a, S> {
         history.note(self.servers.now(), format!("-- {kind} {details}"));
     }
 
-    fn check_deadline(&self, deadline: Duration) -> bool {
+    pub(super) fn check_deadline(&self, deadline: Duration) -> bool {
         let history = &mut *self.history.borrow_mut();
         history.record_breach(required(
             (self.servers.now() < deadline).then_some(()),
@@ -266,7 +288,7 @@ impl<S: Servers> Client<'_, S> {
             };
             self.execute(examine).await.then_some(())?;
             self.fetch_new_uids().await;
-            self.execute(Command::Fetch(Set { by_uid, ranges }, Items::Peek))
+            self.execute(Command::Fetch(Set { by_uid, ranges }, self.run.mix.peek()))
                 .await
                 .then_some(())?;
         }

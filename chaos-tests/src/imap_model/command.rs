@@ -35,12 +35,13 @@ impl Flags {
     pub(super) const NAMES: [&str; 6] = ["\\Seen", "\\Deleted", "\\Flagged", "\\Draft", "$One", "$Two"];
     pub(super) const SEEN: Self = Self(1);
     pub(super) const DELETED: Self = Self(2);
+    pub(super) const DRAFT: Self = Self(8);
 
     pub(super) fn has(self, flag: Self) -> bool {
         self.0 & flag.0 != 0
     }
 
-    fn names(self) -> impl Iterator<Item = &'static str> {
+    pub(super) fn names(self) -> impl Iterator<Item = &'static str> {
         let named = Self::NAMES.into_iter().enumerate();
         named.filter_map(move |(bit, name)| self.has(Self(1 << bit)).then_some(name))
     }
@@ -70,23 +71,46 @@ impl Change {
     }
 }
 
-/// Identifies the contents of a message. Each APPEND uses new contents.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+/// The `X-Mailer` of a message that the server writes for a JMAP client.
+pub(super) const COMPOSER: &str = "model";
+
+/// Identifies the contents of a message. Each APPEND, and each new email, uses new contents.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Content(pub(super) u32);
 
 impl Content {
-    fn subject(self) -> String {
+    pub(super) fn subject(self) -> String {
         format!("m{:03}x", self.0)
     }
 
+    pub(super) fn with_subject(subject: &str) -> Option<Self> {
+        Some(Self(subject.strip_prefix('m')?.strip_suffix('x')?.parse().ok()?))
+    }
+
+    /// The messages of a conversation form a thread.
+    pub(super) fn conversation(self) -> u32 {
+        self.0 / 3 % 5
+    }
+
+    /// The message id that its conversation refers to.
+    pub(super) fn reference(self) -> String {
+        format!("c{}@test", self.conversation())
+    }
+
     pub(super) fn text(self) -> String {
-        format!("Subject: {0}\r\n\r\n{0}\r\n", self.subject())
+        let (subject, reference) = (self.subject(), self.reference());
+        format!("Subject: {subject}\r\nMessage-ID: <{subject}@test>\r\nReferences: <{reference}>\r\n\r\n{subject}\r\n")
     }
 
     /// Parses a message text. Returns `None` if no client has sent such a text.
     pub(super) fn parse(text: &str) -> Option<Self> {
-        let (number, _) = text.strip_prefix("Subject: m")?.split_once('x')?;
-        Some(Self(number.parse().ok()?)).filter(|content| content.text() == text)
+        let (header, body) = text.split_once("\r\n\r\n")?;
+        let field = |name| header.lines().find_map(|line| line.strip_prefix(name));
+        let content = Self::with_subject(field("Subject: ")?)?;
+        // The server may end the text with a soft line break of quoted-printable.
+        let is_composed =
+            field("X-Mailer: ") == Some(COMPOSER) && body.trim_end_matches(['=', '\r', '\n']) == content.subject();
+        (is_composed || content.text() == text).then_some(content)
     }
 }
 
@@ -126,6 +150,8 @@ pub(super) enum Items {
     Flags,
     /// Flags and the whole message.
     Peek,
+    /// The same with EMAILID and THREADID.
+    Ids,
     /// Flags and the whole message, and sets `\Seen`.
     Body,
     /// Flags, with CHANGEDSINCE.
@@ -270,6 +296,7 @@ impl Command {
                     Items::Uid => format!("{set} (UID)"),
                     Items::Flags => format!("{set} (FLAGS{modseq})"),
                     Items::Peek => format!("{set} (FLAGS{modseq} BODY.PEEK[])"),
+                    Items::Ids => format!("{set} (FLAGS{modseq} BODY.PEEK[] EMAILID THREADID)"),
                     Items::Body => format!("{set} (FLAGS{modseq} BODY[])"),
                     Items::ChangedSince(since) => {
                         let vanished = text_if(extensions.qresync, " VANISHED");

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use super::account::jmap::JmapClaim;
 use super::account::{Claim, Fact, Kind, MessageRef, Precondition, Target};
 use super::command::{Cache, Change, Command, Extensions, Flags, Items};
 use super::connection::{Connection, NO_MAILBOX, Pending, required};
@@ -200,6 +201,8 @@ impl Connection {
         let code = |name| required(pending.codes(name).next(), Rule::Answer, name);
         let number = |name| required(code(name)?.number::<u32>(0), Rule::Form, "a number");
         let (validity, uid_next) = (number("UIDVALIDITY")?, number("UIDNEXT")?);
+        let mailbox_id = history.has_jmap.then(|| code("MAILBOXID")).transpose()?;
+        let mailbox_id = mailbox_id.map(|code| code.arguments.concat().replace(['(', ')'], ""));
         let mut first_modseq = 0;
         if extensions.condstore {
             first_modseq = required(code("HIGHESTMODSEQ")?.number(0), Rule::Form, "a number")?;
@@ -242,6 +245,10 @@ impl Connection {
             ..View::default()
         });
         let name_step = history.claim(Rule::Fresh, begin, None, mailbox_claim(name, validity, uid_next));
+        if let Some(id) = mailbox_id {
+            let claim = Claim::Jmap(JmapClaim::MailboxId(validity, id));
+            history.claim(Rule::Ids, begin, Some(name_step), claim);
+        }
         for response in std::mem::take(&mut pending.received) {
             self.untagged(response, Some(pending), history)?;
         }
@@ -355,6 +362,7 @@ fn check_fetch(
         let answer = pending.fetched(entry).find(|fetched| match items {
             Items::Uid => fetched.uid.is_some(),
             Items::Flags | Items::ChangedSince(_) => fetched.flags.is_some(),
+            Items::Ids => fetched.content.is_some() && fetched.email_id.is_some() && fetched.thread_id.is_some(),
             Items::Peek | Items::Body => fetched.flags.is_some() && fetched.content.is_some(),
         });
         match (items, answer, entry.uid) {

@@ -223,8 +223,10 @@ impl Connection {
             }
             Response::Fetch(number, fetched) => {
                 check_items(fetched, command, extensions)?;
-                let slot = view?.fetch(*number, *fetched, history)?;
-                pending.iter_mut().for_each(|it| it.fetched.push((slot, *fetched)));
+                let slot = view?.fetch(*number, fetched, history)?;
+                pending
+                    .iter_mut()
+                    .for_each(|it| it.fetched.push((slot, fetched.clone())));
                 return Ok(());
             }
             Response::VanishedEarlier(uids) => {

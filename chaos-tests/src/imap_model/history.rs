@@ -6,8 +6,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use serde_json::Value;
+
 use super::account::{Claim, Line, NEVER, Span};
 use super::command::Flags;
+use super::jmap::EmailIds;
 use super::order::{self, Step};
 use super::{Breach, Report, Rule, Violation};
 
@@ -16,6 +19,8 @@ use super::{Breach, Report, Rule, Violation};
 pub(super) struct History {
     /// No faults are injected into the servers. Failures and late notifications are then violations.
     pub(super) is_fault_free: bool,
+    /// Some clients speak JMAP.
+    pub(super) has_jmap: bool,
     pub(super) report: Report,
     /// Commands that wait for their answer, IDLE not counted.
     pub(super) in_flight: usize,
@@ -27,6 +32,9 @@ pub(super) struct History {
     pub(super) versions: BTreeMap<(u32, u32, u64), Flags>,
     /// By UIDVALIDITY: the highest MODSEQ that any client has seen.
     pub(super) modseqs: BTreeMap<u32, u64>,
+    pub(super) email_ids: EmailIds,
+    /// By type and state: the objects that JMAP has shown.
+    pub(super) states: BTreeMap<(&'static str, String), BTreeMap<String, Value>>,
     lines: Vec<(Duration, String)>,
     steps: Vec<Step>,
     breach: Option<(Line, Breach)>,

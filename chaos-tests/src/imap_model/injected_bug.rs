@@ -1,6 +1,8 @@
 //! Deliberate rule violations that test the model itself. The product has no switch for them. Instead, the groups below the
 //! sessions misbehave, or responses are falsified in transit.
 
+use serde_json::{Value, json};
+
 use super::Rule;
 use super::command::Command;
 
@@ -43,6 +45,20 @@ pub enum InjectedBug {
     NoModified,
     /// A client with a cache is not notified of vanished messages.
     NoVanished,
+    /// IMAP shows another EMAILID than JMAP.
+    OtherEmailId,
+    /// IMAP shows another MAILBOXID than JMAP.
+    OtherMailboxId,
+    /// JMAP shows no unread threads.
+    NoUnreadThreads,
+    /// The server does not check `ifInState`.
+    NoIfInState,
+    /// The updates that `Email/changes` reports do not reach the client.
+    NoUpdates,
+    /// `Email/changes` has forgotten every state.
+    NoChanges,
+    /// `Email/queryChanges` adds no results.
+    NoAdded,
 }
 
 impl InjectedBug {
@@ -67,6 +83,40 @@ impl InjectedBug {
         (Self::NoModified, Rule::Conditional),
         (Self::NoVanished, Rule::Resync),
     ];
+
+    /// The same for runs with JMAP.
+    pub const WITH_JMAP: &[(Self, Rule)] = &[
+        (Self::OtherEmailId, Rule::Ids),
+        (Self::OtherMailboxId, Rule::Objects),
+        (Self::NoUnreadThreads, Rule::Objects),
+        (Self::NoIfInState, Rule::State),
+        (Self::NoUpdates, Rule::Changes),
+        (Self::NoChanges, Rule::Answer),
+        (Self::NoAdded, Rule::QueryChanges),
+    ];
+
+    /// Changes the calls of a JMAP request, or its responses.
+    pub(super) fn falsify_jmap(self, invocations: &mut Value) {
+        for invocation in invocations.as_array_mut().into_iter().flatten() {
+            let name = invocation[0].clone();
+            let has = |argument: &str| !invocation[1][argument].is_null();
+            match self {
+                Self::NoUnreadThreads if name == "Mailbox/get" && has("list") => {
+                    let mailboxes = invocation[1]["list"].as_array_mut().into_iter().flatten();
+                    mailboxes.for_each(|mailbox| mailbox["unreadThreads"] = json!(0));
+                }
+                Self::NoIfInState if has("ifInState") => invocation[1]["ifInState"] = Value::Null,
+                Self::NoUpdates if name == "Email/get" && invocation[1]["#ids"]["path"] == "/updated" => {
+                    invocation[1] = json!({"ids": []});
+                }
+                Self::NoChanges if name == "Email/changes" && has("newState") => {
+                    *invocation = json!(["error", {"type": "cannotCalculateChanges"}, "c"]);
+                }
+                Self::NoAdded if has("added") => invocation[1]["added"] = json!([]),
+                _ => {}
+            }
+        }
+    }
 
     /// Returns the responses that a client gets instead of `line` during `command`.
     pub(super) fn falsify(self, line: String, command: Option<&Command>) -> Vec<String> {
@@ -93,6 +143,8 @@ impl InjectedBug {
             Self::WrongCount => line.replace("(MESSAGES ", "(MESSAGES 1"),
             Self::FixedModSeq => replace_between(line, " MODSEQ (", ")", " MODSEQ (1)"),
             Self::NoModified => replace_between(line, "[MODIFIED ", "] ", ""),
+            Self::OtherEmailId => line.replace("EMAILID (", "EMAILID (x"),
+            Self::OtherMailboxId => line.replace("MAILBOXID (", "MAILBOXID (x"),
             _ => line,
         }]
     }

@@ -1,11 +1,12 @@
 //! A model of IMAP (RFC 3501, 9051, 4315, 6851 and 7162) that checks every response while clients run concurrently at different
-//! nodes.
+//! nodes. With [`Protocols::ImapAndJmap`], some of the clients speak JMAP.
 //!
 //! | part | its job |
 //! |---|---|
 //! | `client`, `choice` | send random commands, cut connections, and reconnect at other nodes |
 //! | `command`, `response` | write commands and read responses |
 //! | `connection`, `view`, `completion` | check the responses on one connection, and derive claims about the account from them |
+//! | `jmap` | the same for JMAP, and clients that follow its changes |
 //! | `account`, `order` | look for one order of all claims that fits the times at which commands began and ended |
 //! | `simulated`, `lagging`, `real` | provide the servers |
 //! | `injected_bug` | breaks rules on purpose, to show that the model detects it |
@@ -22,6 +23,7 @@ mod completion;
 mod connection;
 mod history;
 mod injected_bug;
+mod jmap;
 mod lagging;
 mod order;
 pub mod real;
@@ -37,6 +39,15 @@ use std::ops::AddAssign;
 
 pub use injected_bug::InjectedBug;
 pub use simulated::{Groups, Simulator};
+
+/// What the clients of a run speak.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Protocols {
+    /// All speak IMAP.
+    Imap,
+    /// Some speak IMAP, and the others JMAP.
+    ImapAndJmap,
+}
 
 /// The rules that a server must follow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,6 +84,16 @@ pub enum Rule {
     Conditional,
     /// A client with a cached copy is notified of every difference.
     Resync,
+    /// JMAP shows the mailboxes, emails and threads that follow from the order of the commands.
+    Objects,
+    /// Both protocols have the same id for a mailbox, an email and a thread, and no id means two things.
+    Ids,
+    /// A state means the same data at every node. `ifInState` lets a change pass only in that state.
+    State,
+    /// A client that follows `changes` has what a fresh read gives.
+    Changes,
+    /// A client that follows `queryChanges` has what a fresh query gives.
+    QueryChanges,
 }
 
 /// A violated rule.

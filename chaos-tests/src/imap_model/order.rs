@@ -64,7 +64,7 @@ impl State {
                     self.is_taken[index] = true;
                     continue;
                 }
-                if !step.claim.is_read() || matches!(step.claim, Claim::Mailbox { .. }) {
+                if step.claim.has_successors() {
                     next.push(index);
                 }
             }

@@ -12,7 +12,7 @@ pub(super) enum Status {
     Bye,
 }
 
-/// A response code in upper case. The name is empty if there is no code.
+/// A response code in upper case, except for an id. The name is empty if there is no code.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Code {
     pub(super) name: String,
@@ -30,13 +30,15 @@ impl Code {
 }
 
 /// The items of one FETCH response.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Fetched {
     pub(super) uid: Option<u32>,
     pub(super) flags: Option<Flags>,
     pub(super) is_recent: bool,
     pub(super) modseq: Option<u64>,
     pub(super) content: Option<Content>,
+    pub(super) email_id: Option<String>,
+    pub(super) thread_id: Option<String>,
 }
 
 /// The data of ESEARCH (RFC 4731).
@@ -104,9 +106,12 @@ pub(super) fn parse(line: &str) -> Option<Response> {
     };
     let mut code = Code::default();
     if let Some(text) = text.strip_prefix('[') {
-        let mut words = text.split_once("] ")?.0.split(' ').map(str::to_ascii_uppercase);
-        code.name = words.next()?;
+        let mut words = text.split_once("] ")?.0.split(' ').map(str::to_owned);
+        code.name = words.next()?.to_ascii_uppercase();
         code.arguments = words.collect();
+        if code.name != "MAILBOXID" {
+            code.arguments.iter_mut().for_each(|word| word.make_ascii_uppercase());
+        }
     }
     Some(match tag {
         "*" => Response::Untagged(status, code),
@@ -221,12 +226,14 @@ fn parse_fetch_items(items: &[Item<'_>]) -> Option<Fetched> {
             [Word("UID"), Word(uid)] => fetched.uid = Some(nonzero(uid)?),
             [Word("MODSEQ"), List(modseq)] => fetched.modseq = Some(atoms(modseq)?.join(" ").parse().ok()?),
             [Word("BODY[]"), Word(text)] => fetched.content = Some(Content::parse(text)?),
+            [Word("EMAILID"), List(id)] => fetched.email_id = Some(atoms(id)?.join(" ")),
+            [Word("THREADID"), List(id)] => fetched.thread_id = Some(atoms(id)?.join(" ")),
             [Word("FLAGS"), List(names)] => {
                 let mut flags = Flags::default();
                 for name in atoms(names)? {
                     match name {
                         "\\Recent" => fetched.is_recent = true,
-                        _ => flags.0 |= 1 << Flags::NAMES.iter().position(|flag_name| *flag_name == name)?,
+                        _ => flags.0 |= 1 << Flags::NAMES.iter().position(|known| known.eq_ignore_ascii_case(name))?,
                     }
                 }
                 fetched.flags = Some(flags);

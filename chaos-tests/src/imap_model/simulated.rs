@@ -1,6 +1,6 @@
-//! Runs the model in virtual time: the real IMAP sessions and mail stores of three nodes, over in-memory streams. The directory
-//! is one in-memory replica without faults. A seed determines clients, faults and delays, but not tokio's random choices. A run
-//! is therefore almost always reproducible, but no test may rely on that.
+//! Runs the model in virtual time: the real IMAP sessions and mail stores of three nodes, over in-memory streams, and their
+//! JMAP service without HTTP. The directory is one in-memory replica without faults. A seed determines clients, faults and
+//! delays, but not tokio's random choices. A run is therefore almost always reproducible, but no test may rely on that.
 
 use std::cell::RefCell;
 use std::net::{IpAddr, Ipv4Addr};
@@ -10,9 +10,12 @@ use std::time::Duration;
 
 use cluster_directory::testing::{Replica, address};
 use cluster_directory::{ActivateAccount, AddAccount, Credential, Directory, NewAccount};
+use delivery::DeliveryContext;
+use delivery::log::DeliveryLog;
 use futures::executor::block_on;
 use futures::future::{AbortHandle, abortable, join};
 use imap_server::ImapContext;
+use jmap_server::{Jmap, Problem, User};
 use mail_model::Secret;
 use mailbox::MailLayer;
 use mailstore::Mailstore;
@@ -22,14 +25,17 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use replication::{GroupClient, simulation};
 use screening::Screening;
+use serde_json::Value;
 use tempfile::TempDir;
 use tokio::io::DuplexStream;
 use tokio::runtime::Runtime;
 use tokio::sync::watch;
 
 use super::client::{NODES, Run, Servers};
+use super::jmap::{Failure, Request};
 use super::lagging::LaggingGroup;
-use super::{InjectedBug, Report, Violation};
+use super::{InjectedBug, Protocols, Report, Violation};
+use crate::process::client::jmap_request;
 use crate::sim::world::World;
 use crate::sim::{nemesis, sessions, unfit};
 
@@ -52,14 +58,20 @@ pub enum Groups {
 
 /// The state that all runs share. No run changes it.
 pub struct Simulator {
+    protocols: Protocols,
     directory: Directory,
     account: NewAccount,
     dir: TempDir,
     shutdown_sender: watch::Sender<bool>,
 }
 
-impl Default for Simulator {
-    fn default() -> Self {
+impl Simulator {
+    /// Creates the directory with its account.
+    ///
+    /// # Panics
+    /// When no temporary directory can be made.
+    #[must_use]
+    pub fn new(protocols: Protocols) -> Self {
         let directory = Directory::new(Replica::with_domain("demo.test").into_group());
         let added = block_on(directory.add_account(AddAccount {
             address: address(USER),
@@ -76,15 +88,14 @@ impl Default for Simulator {
         activated.expect("the account exists");
         let dir = tempfile::tempdir().expect("a directory can be made");
         Self {
+            protocols,
             directory,
             account,
             dir,
             shutdown_sender: watch::Sender::new(false),
         }
     }
-}
 
-impl Simulator {
     /// Runs one seed. Bugs injected into the groups need [`Groups::Lagging`].
     ///
     /// # Errors
@@ -116,7 +127,14 @@ impl Simulator {
             let store = Mailstore::new(cluster.client(0));
             let account_store = store.account(self.account.account, self.account.group);
             account_store.ensure(None).await.expect("there is no fault yet");
-            let run = Run::new(&cluster, seed, USER.to_owned(), is_fault_free, injected_bug);
+            let run = Run::new(
+                &cluster,
+                seed,
+                USER.to_owned(),
+                self.protocols,
+                is_fault_free,
+                injected_bug,
+            );
             run.prepare().await;
             match is_fault_free {
                 true => run.run_clients().await,
@@ -137,6 +155,8 @@ enum Backend {
 /// A running node.
 struct Node {
     imap_context: Arc<ImapContext>,
+    /// `None` until the first request.
+    jmap: Option<Jmap>,
     sessions: Vec<AbortHandle>,
 }
 
@@ -164,6 +184,7 @@ impl Cluster<'_> {
         for (number, node) in self.nodes.borrow_mut().iter_mut().enumerate() {
             node.get_or_insert_with(|| Node {
                 imap_context: self.imap_context(number),
+                jmap: None,
                 sessions: Vec::new(),
             });
         }
@@ -187,6 +208,22 @@ impl Cluster<'_> {
                 index: mailbox::Index::default(),
             },
         })
+    }
+
+    fn jmap_service(&self, imap: &ImapContext) -> Jmap {
+        let delivery = DeliveryContext {
+            list_check: Default::default(),
+            zone: Default::default(),
+            dkim: Default::default(),
+            filters: Default::default(),
+            relay_policy: Default::default(),
+            screening: imap.mail.screening.clone(),
+            store: imap.store.clone(),
+            directory: imap.directory.clone(),
+            delivery_log: DeliveryLog::open(self.simulator.dir.path(), 1).expect("the directory is writable"),
+            settings: imap.session.settings.clone(),
+        };
+        Jmap::new(Arc::new(delivery), imap.mail.clone())
     }
 
     fn crash(&self, node: usize) {
@@ -254,6 +291,20 @@ impl Cluster<'_> {
     }
 }
 
+async fn serve_jmap(jmap: Jmap, user: User, request: Request) -> Result<Value, Problem> {
+    match request {
+        Request::Calls(calls) => {
+            let body = jmap_request(&user.account_id(), calls);
+            Ok(jmap.process(&user, body.as_bytes()).await?["methodResponses"].take())
+        }
+        Request::Upload(message) => {
+            let mut upload = jmap.begin_upload(&user, &user.account_id(), None)?;
+            upload.push(message.as_bytes()).await?;
+            upload.finish("message/rfc822").await
+        }
+    }
+}
+
 impl Servers for Cluster<'_> {
     type Stream = DuplexStream;
 
@@ -268,6 +319,28 @@ impl Servers for Cluster<'_> {
             let _crashed = session.await;
         });
         Some(client_end)
+    }
+
+    async fn jmap(&self, node: usize, user: &str, request: Request) -> Result<Value, Failure> {
+        let user = User {
+            account: self.simulator.account.account,
+            group: self.simulator.account.group,
+            address: address(user),
+            client: CLIENT,
+        };
+        let answer = {
+            let mut nodes = self.nodes.borrow_mut();
+            let node = nodes[node].as_mut().ok_or(Failure::NotDone)?;
+            let jmap = node.jmap.get_or_insert_with(|| self.jmap_service(&node.imap_context));
+            let (answer, handle) = abortable(serve_jmap(jmap.clone(), user, request));
+            node.sessions.push(handle);
+            answer
+        };
+        let answer = answer.await.map_err(|_crashed| Failure::Unknown)?;
+        answer.map_err(|problem| match problem.status {
+            503 => Failure::NotDone,
+            _ => Failure::Error(format!("{problem:?}")),
+        })
     }
 
     async fn sleep(&self, time: Duration) {

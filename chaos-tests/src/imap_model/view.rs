@@ -183,13 +183,17 @@ impl View {
     }
 
     /// Processes a FETCH response. Returns the slot of the message.
-    pub(super) fn fetch(&mut self, number: u32, fetched: Fetched, history: &mut History) -> Result<usize, Breach> {
+    pub(super) fn fetch(&mut self, number: u32, fetched: &Fetched, history: &mut History) -> Result<usize, Breach> {
         let index = self.index_of(number)?;
         if let Some(uid) = fetched.uid {
             self.learn_uid(index, uid, fetched.flags.is_some(), history)?;
         }
         if let Some(content) = fetched.content {
             self.claim(Rule::Content, index, Fact::Is(content), history);
+            if let (Some(id), Some(thread)) = (&fetched.email_id, &fetched.thread_id) {
+                history.report.count("EMAILID");
+                history.email_ids.record(content, id, thread)?;
+            }
         }
         let Some(flags) = fetched.flags else {
             return Ok(self.entries[index].slot);

@@ -5,6 +5,7 @@
 //! have taken effect.
 
 mod imap;
+mod jmap;
 mod pop3;
 mod smtp;
 
@@ -14,6 +15,7 @@ use std::thread;
 use std::time::Instant;
 
 pub use imap::{Appended, Fetched, Imap, Selected};
+pub use jmap::{EventSource, Jmap, JmapServer, jmap_request};
 pub use pop3::Pop3;
 pub use smtp::{RecipientOutcome, Smtp, SmtpProtocol};
 
