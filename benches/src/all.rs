@@ -34,6 +34,7 @@ const PART_COMMAND_LINES: &[&str] = &[
     "import --mailboxes 0",
     "idle-groups --servers three-nodes",
     "ldap",
+    "jmap --parts threads,push,idle,delivery",
 ];
 
 /// Parts that have no goal and so need no floor, and `search`, whose warm rows are the floor of its cold ones.

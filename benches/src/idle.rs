@@ -95,7 +95,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 }
 
 /// Each connection uses one descriptor in the client, and one in the server, which inherits the limit.
-fn raise_descriptors() -> anyhow::Result<()> {
+pub(crate) fn raise_descriptors() -> anyhow::Result<()> {
     let (soft, hard) = getrlimit(Resource::RLIMIT_NOFILE).context("ask for the limit of file descriptors")?;
     if soft >= DESCRIPTORS {
         return Ok(());

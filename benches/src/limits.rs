@@ -96,6 +96,19 @@ pub(crate) const IDLE_MEASURE_DURATION: Duration = Duration::from_secs(5);
 /// File descriptor limit requested for each end of the connections.
 pub(crate) const DESCRIPTORS: u64 = 20_000;
 
+/// Threads that a JMAP client lists.
+pub(crate) const JMAP_THREADS: u64 = 50;
+/// Least time between two measured JMAP requests, which keeps a client within a node's rate limit.
+pub(crate) const JMAP_REQUEST_INTERVAL: Duration = Duration::from_millis(50);
+/// Changes that are pushed, by default.
+pub(crate) const JMAP_PUSHES: usize = 150;
+/// Event sources of one account: as many as a node allows.
+pub(crate) const JMAP_LISTENERS_PER_ACCOUNT: usize = 64;
+/// Local source addresses of the event sources.
+pub(crate) const JMAP_LISTENER_SOURCES: usize = 254;
+/// Messages in one MULTIAPPEND that fills Cyrus.
+pub(crate) const CYRUS_FILL_BATCH: usize = 1_000;
+
 /// Maximum megabytes delivered to measure write amplification.
 pub(crate) const WRITTEN_MEGABYTES_MAX: u64 = 4_096;
 /// Timeout for delivering the mail of the write amplification benchmark.
@@ -214,7 +227,10 @@ const _: () = assert!(POLL_INTERVAL.as_millis() < SETTLE_TIMEOUT.as_millis());
 const _: () = assert!(POLL_INTERVAL.as_millis() <= INDEX_QUEUE_DELAY.as_millis());
 const _: () = assert!(IDLE_SESSIONS[1] as u64 <= IDLE_SESSIONS_MAX && IDLE_SESSIONS_MAX < DESCRIPTORS);
 const _: () = assert!(LDAP_SIZE_LIMIT < 128, "it is encoded in one octet");
-const _: () = assert!(IDLE_SOURCES < 255, "the last octet of an address");
+const _: () = assert!(
+    IDLE_SOURCES < 255 && JMAP_LISTENER_SOURCES < 255,
+    "the last octet of an address"
+);
 const _: () = assert!(SHORT_MESSAGE_BYTES > message_head_bytes_max());
 const _: () = assert!(MESSAGE_BYTES[0] > message_head_bytes_max());
 

@@ -23,6 +23,7 @@ mod idle_groups;
 mod imap;
 mod import;
 mod index_cost;
+mod jmap;
 mod ldap;
 mod limits;
 mod lists;
@@ -97,6 +98,8 @@ enum Benchmark {
     Comeback(comeback::Options),
     /// Logins over TLS
     Login(login::Options),
+    /// JMAP: a list of threads compared with Cyrus, push, idle event sources, and the cost for delivery. Cyrus needs root
+    Jmap(jmap::Options),
     /// LDAP searches among many people, compared with slapd
     Ldap(ldap::Options),
     /// Memory of TLS sessions in IDLE
@@ -146,6 +149,7 @@ fn main() -> ExitCode {
         Benchmark::IdleGroups(options) => idle_groups::run(&arguments.dir, options),
         Benchmark::Micro(options) => micro::run(options),
         Benchmark::Comeback(options) => comeback::run(&arguments.dir, options),
+        Benchmark::Jmap(options) => jmap::run(&arguments.dir, options),
         Benchmark::Ldap(options) => ldap::run(&arguments.dir, options),
         Benchmark::Login(options) => login::run(&arguments.dir, options),
         Benchmark::Mailbox(options) => mailbox::run(&arguments.dir, options),

@@ -14,13 +14,14 @@ use serde_json::Value;
 
 use super::process::{Process, run_checked, stop_all, wait_listening};
 use super::{Build, Clock, Launcher, Server, StopMode, loopback};
-use crate::limits::{ACCOUNTS, POLL_INTERVAL, START_TIMEOUT};
+use crate::limits::{POLL_INTERVAL, START_TIMEOUT};
 
 const SMTP: u16 = 25;
 const LMTP: u16 = 24;
 const IMAP: u16 = 143;
 const IMAPS: u16 = 993;
 const POP3: u16 = 110;
+const HTTPS: u16 = 443;
 /// The port offset between consecutive nodes.
 const PORT_STEP: u16 = 1_000;
 
@@ -52,7 +53,7 @@ impl Topology {
     }
 }
 
-pub(super) fn start(dir: &Path, topology: Topology, build: &Build) -> anyhow::Result<Server> {
+pub(super) fn start(dir: &Path, topology: Topology, build: &Build, accounts: usize) -> anyhow::Result<Server> {
     let name = topology.name() + if build.is_second_build { " (second build)" } else { "" };
     fs::create_dir_all(dir).with_context(|| format!("make {}", dir.display()))?;
     let log = dir.with_extension("log");
@@ -61,7 +62,7 @@ pub(super) fn start(dir: &Path, topology: Topology, build: &Build) -> anyhow::Re
         ("--nodes", u32::from(topology.nodes)),
         ("--shelves", u32::from(topology.shelves)),
         ("--groups", u32::from(topology.groups)),
-        ("--accounts", u32::try_from(ACCOUNTS).context("a number of accounts")?),
+        ("--accounts", u32::try_from(accounts).context("a number of accounts")?),
         ("--base-port", u32::from(topology.base_port)),
     ];
     command.arg("--dir").arg(dir).arg("demo");
@@ -103,6 +104,7 @@ pub(super) fn start(dir: &Path, topology: Topology, build: &Build) -> anyhow::Re
         imap: topology.all_addresses(IMAP),
         imaps: topology.all_addresses(IMAPS),
         pop3: topology.all_addresses(POP3),
+        jmap: topology.all_addresses(HTTPS),
         trust_anchor: dir.join("n1/ca.pem"),
         dir: dir.to_owned(),
         roots: (1..=topology.nodes).map(pid).collect::<anyhow::Result<_>>()?,

@@ -4,6 +4,7 @@
 
 mod build;
 mod clock;
+pub(crate) mod cyrus;
 mod dovecot;
 mod holdfast;
 mod index;
@@ -26,7 +27,7 @@ pub(crate) use self::dovecot::doveadm_backup;
 pub(crate) use self::holdfast::Topology;
 use self::process::Process;
 pub(crate) use self::process::run_checked;
-use crate::limits::{POLL_INTERVAL, SETTLE_TIMEOUT, SETTLED_CORES};
+use crate::limits::{ACCOUNTS, POLL_INTERVAL, SETTLE_TIMEOUT, SETTLED_CORES};
 use crate::{cpu, disk};
 
 /// A running server.
@@ -46,7 +47,9 @@ pub(crate) struct Server {
     pub(crate) imaps: Vec<SocketAddr>,
     /// POP3 addresses, without TLS.
     pub(crate) pop3: Vec<SocketAddr>,
-    /// The trust anchor for the certificate of `imaps`.
+    /// JMAP addresses: HTTPS for Holdfast, HTTP for Cyrus.
+    pub(crate) jmap: Vec<SocketAddr>,
+    /// The trust anchor for the certificate of `imaps` and `jmap`.
     pub(crate) trust_anchor: PathBuf,
     /// The data directory.
     dir: PathBuf,
@@ -129,7 +132,25 @@ impl Server {
     /// # Errors
     /// When it does not start.
     pub(crate) fn holdfast(dir: &Path, topology: Topology, build: &Build) -> anyhow::Result<Self> {
-        holdfast::start(dir, topology, build)
+        Self::holdfast_with_accounts(dir, topology, build, ACCOUNTS)
+    }
+
+    /// Like [`Self::holdfast`], with another number of accounts.
+    pub(crate) fn holdfast_with_accounts(
+        dir: &Path,
+        topology: Topology,
+        build: &Build,
+        accounts: usize,
+    ) -> anyhow::Result<Self> {
+        holdfast::start(dir, topology, build, accounts)
+    }
+
+    /// Starts Debian's Cyrus, with a user who has no inbox yet.
+    ///
+    /// # Errors
+    /// When it cannot be unpacked, or does not start.
+    pub(crate) fn cyrus(dir: &Path, base_port: u16) -> anyhow::Result<Self> {
+        cyrus::start(dir, base_port)
     }
 
     /// Starts the distribution's Dovecot, which accepts mail for any account.
