@@ -147,6 +147,21 @@ fn a_retry_finds_the_first_attempt_unless_that_was_withdrawn_or_is_old() {
 }
 
 #[test]
+fn a_request_that_was_refused_for_all_recipients_can_be_repeated() {
+    let (mut group, email) = Group::with_draft();
+    let refused = group.submit(submission_id(1, 0), email, 0);
+    let refusals = [("cy@a.org".to_owned(), "550 5.1.1 no such user".to_owned())].into();
+    group.advance(
+        refused,
+        SubmissionStep::Finish(SubmissionResult {
+            is_delivered: false,
+            refusals,
+        }),
+    );
+    assert_eq!(group.submit(submission_id(1, 1), email, 0), submission_id(1, 1));
+}
+
+#[test]
 fn the_expiry_of_an_earlier_submission_spares_a_scheduled_one_with_its_id() {
     let (mut group, email) = Group::with_draft();
     let id = group.submit(submission_id(1, 0), email, 1);
