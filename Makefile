@@ -73,6 +73,7 @@ deps-micro:
 
 deps-bench:
 	@.ci/packages bench
+	@.ci/packages cyrus
 	@.ci/rocksdb
 
 # With --workspace each dependency has the features that any crate here wants, so that tests and programs share one build.

@@ -98,7 +98,7 @@ pub(crate) const DESCRIPTORS: u64 = 20_000;
 
 /// Threads that a JMAP client lists.
 pub(crate) const JMAP_THREADS: u64 = 50;
-/// Least time between two measured JMAP requests, which keeps a client within a node's rate limit.
+/// Least time between the starts of two measured JMAP requests. A node limits their rate.
 pub(crate) const JMAP_REQUEST_INTERVAL: Duration = Duration::from_millis(50);
 /// Changes that are pushed, by default.
 pub(crate) const JMAP_PUSHES: usize = 150;

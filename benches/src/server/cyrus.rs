@@ -26,7 +26,7 @@ pub(super) fn start(dir: &Path, base_port: u16) -> anyhow::Result<Server> {
     configure.env("PYTHONPATH", MODULES).args(["-B", SCRIPT]).arg(dir);
     configure.args([imap, http].map(|address| address.port().to_string()));
     let output = run_checked(configure.args([ADMIN, USER, PASSWORD]));
-    let output = output.context("configure Cyrus; chaos-tests/clients/cyrus.py says what it needs")?;
+    let output = output.context("configure Cyrus; it needs root and `.ci/packages cyrus`")?;
     // A download writes lines of its own.
     let last_line = output.trim_ascii_end().rsplit(|byte| *byte == b'\n').next();
     let paths: Value = serde_json::from_slice(last_line.unwrap_or_default()).context("read the paths of Cyrus")?;
