@@ -22,7 +22,9 @@ const QUERIES_PER_RUN: usize = 3;
 /// Requests of a follower while the other clients run.
 const STEPS: usize = 10;
 const PAUSE_MS_MAX: u32 = 100;
-const MAX_CHANGES: [usize; 5] = [1, 2, 3, 5, 50];
+/// No run has this many mailboxes.
+const MAILBOXES_MAX: usize = 50;
+const MAX_CHANGES: [usize; 5] = [1, 2, 3, 5, MAILBOXES_MAX];
 /// Stands for the id of the inbox in a query.
 const INBOX: &str = "the inbox";
 
@@ -149,7 +151,8 @@ async fn follow_objects<S: Servers>(
     };
     let mut max = Some(MAX_CHANGES[requester.chooser.random_below(MAX_CHANGES.len() as u32) as usize]);
     let mut outcome = requester.call(calls(max)).await;
-    if kind == "Mailbox" && matches!(&outcome, Err(Failure::Error(error)) if error == "cannotCalculateChanges") {
+    let may_be_too_small = kind == "Mailbox" && max < Some(MAILBOXES_MAX);
+    if may_be_too_small && matches!(&outcome, Err(Failure::Error(error)) if error == "cannotCalculateChanges") {
         requester.history().report.count("changes beyond maxChanges");
         max = None;
         outcome = requester.call(calls(max)).await;
