@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn the_fixed_capabilities_of_a_library_are_ignored_only_together() {
         let parse = |using: &[&str]| {
-            let request = json!({"using": using, "methodCalls": []}).to_string();
+            let request = serde_json::json!({"using": using, "methodCalls": []}).to_string();
             Request::parse(request.as_bytes(), &[])
                 .err()
                 .and_then(|problem| problem.kind)
