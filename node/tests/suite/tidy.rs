@@ -687,6 +687,12 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
     ),
     ("node/crates/backup-archive/src/pack.rs", &["TABLE_ROW_BYTES"]),
     ("node/crates/imap-wire/src/syntax/date.rs", &["SECONDS_PER_DAY"]),
+    ("node/crates/jmap-wire/src/arguments.rs", &["INT_MAX"]),
+    (
+        "node/crates/jmap-wire/src/budget.rs",
+        &["ALLOCATION_BYTES", "OBJECT_NODE_BYTES"],
+    ),
+    ("node/crates/jmap-wire/src/json.rs", &["VALUE_BYTES"]),
     ("node/crates/mailing-list/src/field.rs", &["WORD_BYTES"]),
     ("node/crates/mail-index/src/dictionary.rs", &["WORD_OVERHEAD_BYTES"]),
     ("node/crates/mail-index/src/format.rs", &["PREFIX_BYTES"]),

@@ -11,6 +11,10 @@ use net::admission::{Admission, Ticket};
 use net::peer::Peer;
 use node_base::lock;
 
+/// The address of the client, as an extension of its requests.
+#[derive(Clone, Copy)]
+pub(crate) struct ClientAddress(pub(crate) IpAddr);
+
 /// A client's connection, as an extension of its requests.
 pub(crate) struct WebConnection {
     slot: Mutex<Slot>,

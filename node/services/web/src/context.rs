@@ -2,17 +2,18 @@
 
 use std::sync::Arc;
 
-use auth::Authenticator;
+use auth::{Access, Authenticator};
 use cluster_directory::Directory;
 use list_server::Lists;
 use mailbox::MailLayer;
 use mailstore::Mailstore;
+use net::admission::Admission;
 use net::refusals::Refusals;
 use node_base::settings::Settings;
 use node_base::time_zone::ClusterZone;
 use screening::Screening;
-
-use crate::JmapContext;
+use tokio::sync::watch;
+use tokio_util::task::TaskTracker;
 
 /// The services that the web pages read and change.
 pub struct WebContext {
@@ -38,6 +39,19 @@ pub struct WebContext {
     pub mail: MailLayer,
     /// `None` if JMAP is off.
     pub jmap: Option<JmapContext>,
+}
+
+/// What JMAP shares with the other mail protocols.
+#[derive(Clone)]
+pub struct JmapContext {
+    /// Ends the event sources of accounts that are locked out.
+    pub access: Access,
+    /// Limits the connections of mail clients.
+    pub admission: Admission,
+    /// A node that stops waits for these.
+    pub sessions: TaskTracker,
+    /// Turns true when the node stops.
+    pub stopping: watch::Receiver<bool>,
 }
 
 #[cfg(test)]

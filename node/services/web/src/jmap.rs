@@ -16,7 +16,6 @@ mod session;
 use std::sync::{Arc, Mutex};
 
 use accounts::web_sessions::WebSessions;
-use auth::Access;
 use axum::Router;
 use axum::http::{StatusCode, header};
 use axum::middleware::from_fn;
@@ -24,29 +23,13 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use cluster_config::JMAP_SESSION_PATH;
 use jmap_server::{Jmap, Problem};
-use net::admission::Admission;
 use net::budget::RateLimiter;
-use tokio::sync::watch;
-use tokio_util::task::TaskTracker;
 
 use crate::limits::{JMAP_REQUEST_BURST_MAX, WEB_REQUEST_REFILL_PERIOD};
-use crate::{RouteKind, WebContext};
+use crate::{JmapContext, RouteKind, WebContext};
 
 /// The protocol's name in the log and in the list of sessions.
 const PROTOCOL: &str = "jmap";
-
-/// What JMAP shares with the other mail protocols.
-#[derive(Clone)]
-pub struct JmapContext {
-    /// Ends the event sources of accounts that are locked out.
-    pub access: Access,
-    /// Limits the connections of mail clients.
-    pub admission: Admission,
-    /// A node that stops waits for these.
-    pub sessions: TaskTracker,
-    /// Turns true when the node stops.
-    pub stopping: watch::Receiver<bool>,
-}
 
 /// The state of the routes.
 struct Service {

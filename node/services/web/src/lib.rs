@@ -53,8 +53,7 @@ use rustls::ServerConfig;
 
 use self::authority::Authority;
 use self::branding::Branding;
-pub use self::context::WebContext;
-pub use self::jmap::JmapContext;
+pub use self::context::{JmapContext, WebContext};
 use self::latest::MeasurementCache;
 use self::redirect::Origin;
 pub use self::route_kind::{RequestLimits, RouteKind, TooManyRequests};

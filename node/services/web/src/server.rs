@@ -27,7 +27,7 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::{Instant, timeout};
 use tokio_rustls::TlsAcceptor;
 
-use super::connection::WebConnection;
+use super::connection::{ClientAddress, WebConnection};
 use super::jmap;
 use super::limits::{
     WEB_BODY_BYTES_MAX, WEB_CONNECTION_TTL, WEB_HEADER_BYTES_MAX, WEB_HEADER_TIMEOUT, WEB_REQUEST_BURST_MAX,
@@ -36,10 +36,6 @@ use super::limits::{
 use super::route_kind::{Deadline, RequestLimits, RouteKind, TooManyRequests};
 
 const HTTP_2: &[u8] = b"h2";
-
-/// The address of the client, as an extension of its requests.
-#[derive(Clone, Copy)]
-pub(super) struct ClientAddress(pub(super) IpAddr);
 
 /// The HTTP and HTTPS server. Cheap to clone.
 #[derive(Clone)]

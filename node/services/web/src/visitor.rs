@@ -6,7 +6,7 @@ use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, Method, StatusCode, header};
 
-use crate::server::ClientAddress;
+use crate::connection::ClientAddress;
 use crate::{ErrorPage, RequestLimits};
 
 /// The sender of a request. Extracting it refuses a form from another site, which could act with its visitor's cookie or use up

@@ -14,7 +14,7 @@ use mail_model::Secret;
 use node_testing::{OtherNode, PASSWORD, TestServices, node_at_sieve_level, node_with_lists, node_with_scram};
 
 use super::*;
-use crate::server::ClientAddress;
+use crate::connection::ClientAddress;
 
 const CLIENT: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 1));
 const STRONG_PASSWORD: &str = "kettle-on-a-blue-moor";

@@ -16,9 +16,8 @@ use net::budget::ReachedLimit;
 
 use super::{Endpoint, PROTOCOL, Refusal, Result, Service};
 use crate::RequestLimits;
-use crate::connection::WebConnection;
+use crate::connection::{ClientAddress, WebConnection};
 use crate::cookie::SESSION_COOKIE;
-use crate::server::ClientAddress;
 use crate::visitor::{is_from_another_site, requested_authority};
 
 /// A request with the session cookie has to carry this header, with any value.

@@ -15,12 +15,13 @@ use cluster_config::Networks;
 use futures::StreamExt;
 use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper_util::rt::TokioIo;
-use net::admission::AdmissionLimits;
+use net::admission::{Admission, AdmissionLimits};
 use net::peer::Peer;
 use node_testing::{PASSWORD, TestNode, node_at_jmap_level};
 use rustls::ServerConfig;
 use rustls::server::ResolvesServerCertUsingSni;
 use serde_json::{Value, json};
+use tokio_util::task::TaskTracker;
 
 use super::*;
 use crate::WebServer;

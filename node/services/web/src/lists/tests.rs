@@ -15,7 +15,7 @@ use mailstore::front::NewMessage;
 use node_testing::{PASSWORD, TestNode, node_for_mailing_lists};
 
 use super::*;
-use crate::server::ClientAddress;
+use crate::connection::ClientAddress;
 
 const BASE: &str = "/lists/news@demo.test";
 const MEMBER: &str = "bob@far.example";
