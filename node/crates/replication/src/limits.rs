@@ -168,11 +168,12 @@ pub const LOCAL_WAIT_MS: u64 = 250;
 /// Delay before a leader checks whether followers need a separate commit notification, in milliseconds. Usually the next entry
 /// has already carried the commit index.
 pub const COMMIT_NOTIFY_CHECK_INTERVAL_MS: u64 = 20;
-/// Number of such checks before the notification is sent, if all followers have the entry.
-pub const COMMIT_NOTIFY_CHECKS: u32 = 5;
+/// Number of such checks before the notification is sent, if all followers have the entry. A push to a client at another node
+/// waits this long.
+pub const COMMIT_NOTIFY_CHECKS: u32 = 3;
 
 /// How long a follower delays entries that no local reader waits for, to apply them in one batch, in milliseconds.
-pub const APPLY_BATCH_DELAY_MS: u64 = 100;
+pub const APPLY_BATCH_DELAY_MS: u64 = 80;
 
 const _: () =
     assert!(COMMIT_NOTIFY_CHECK_INTERVAL_MS * COMMIT_NOTIFY_CHECKS as u64 + APPLY_BATCH_DELAY_MS <= LOCAL_WAIT_MS);
