@@ -7,7 +7,8 @@ use std::ops::{BitOr, BitOrAssign};
 
 use minicbor::{Decode, Encode};
 
-use crate::limits::KEYWORD_BYTES_MAX;
+use crate::Level;
+use crate::limits::{KEYWORD_BYTES_MAX, LONG_KEYWORD_BYTES_MAX};
 
 /// A set of system flags.
 #[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Encode, Decode)]
@@ -122,8 +123,21 @@ impl Keyword {
     /// # Errors
     /// Fails if `text` is empty, too long, or not an atom.
     pub fn new(text: &str) -> Result<Self, InvalidKeyword> {
+        Self::at_level(text, Level::FIRST)
+    }
+
+    /// Like [`Self::new`], for a group that is known to have `level`.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub fn at_level(text: &str, level: Level) -> Result<Self, InvalidKeyword> {
+        let bytes_max = if level >= Level::JMAP {
+            LONG_KEYWORD_BYTES_MAX
+        } else {
+            KEYWORD_BYTES_MAX
+        };
         let is_atom = |byte: u8| byte.is_ascii_graphic() && !br#"(){%*"\]"#.contains(&byte);
-        if text.is_empty() || text.len() > KEYWORD_BYTES_MAX || !text.bytes().all(is_atom) {
+        if text.is_empty() || text.len() > bytes_max || !text.bytes().all(is_atom) {
             return Err(InvalidKeyword);
         }
         Ok(Self(text.to_owned()))

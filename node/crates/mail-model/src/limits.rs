@@ -21,6 +21,8 @@ pub const DEPTH_MAX: usize = 32;
 
 /// Longest keyword in octets.
 pub const KEYWORD_BYTES_MAX: usize = 128;
+/// The same for one that JMAP sets, from level 18 on (RFC 8621 4.1.1).
+pub const LONG_KEYWORD_BYTES_MAX: usize = 255;
 
 /// Longest name of a metadata entry in octets.
 pub const ENTRY_NAME_BYTES_MAX: usize = 256;
@@ -207,7 +209,7 @@ macro_rules! limits_table {
 }
 
 limits_table!("mail-model":
-    LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX,
+    LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, LONG_KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX,
     MESSAGE_BYTES_MAX, ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX, SCRIPT_NAME_BYTES_MAX,
     SCRIPT_BYTES_MAX,
 );

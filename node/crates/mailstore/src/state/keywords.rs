@@ -33,7 +33,7 @@ pub(crate) fn keyword_bits(
     let previous_count = row.keywords.len();
     for keyword in wanted {
         // Decoding does not validate a keyword, and one that is not an atom must not reach a client.
-        Keyword::new(keyword.as_str()).map_err(|_| Rejection::Malformed)?;
+        Keyword::at_level(keyword.as_str(), buffer.level()).map_err(|_| Rejection::Malformed)?;
         let number = row.keywords.iter().position(|registered| registered == keyword);
         let number = number.unwrap_or(row.keywords.len());
         if number >= KEYWORDS_PER_MAILBOX {

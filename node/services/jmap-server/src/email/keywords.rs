@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jmap_wire::SetError;
-use mail_model::{FlagSet, KEYWORD_BYTES_MAX, Keyword, MailboxId, SystemFlags};
+use mail_model::limits::LONG_KEYWORD_BYTES_MAX;
+use mail_model::{FlagSet, Keyword, Level, MailboxId, SystemFlags};
 use mailbox::emails::Label;
 use mailstore::limits::{KEYWORDS_PER_MESSAGE, MAILBOXES_PER_EMAIL};
 use mailstore::{LimitKind, Rejection};
@@ -23,7 +24,7 @@ pub(super) fn label(keyword: &str) -> Option<Label> {
     let keyword = keyword.to_ascii_lowercase();
     match SYSTEM_KEYWORDS.iter().find(|(name, _)| *name == keyword) {
         Some((_, flag)) => Some(Label::Flag(*flag)),
-        None => Keyword::new(&keyword).ok().map(Label::Keyword),
+        None => Keyword::at_level(&keyword, Level::JMAP).ok().map(Label::Keyword),
     }
 }
 
@@ -60,7 +61,7 @@ pub(super) fn flag_set(keywords: &[String]) -> Result<FlagSet, SetError> {
     for keyword in keywords {
         let invalid = || {
             let rule = format!(
-                r#"a keyword has 1 to {KEYWORD_BYTES_MAX} visible ASCII characters, and none of ( ) {{ ] % * " \"#
+                r#"a keyword has 1 to {LONG_KEYWORD_BYTES_MAX} visible ASCII characters, and none of ( ) {{ ] % * " \"#
             );
             SetError::invalid(["keywords"], rule)
         };

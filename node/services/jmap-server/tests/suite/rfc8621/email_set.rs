@@ -201,3 +201,17 @@ async fn s4_7_copy_needs_another_account_of_the_session() {
         assert_eq!(client.error("Email/copy", arguments).await, expected);
     }
 }
+
+#[tokio::test]
+async fn s4_1_1_a_keyword_has_up_to_255_characters() {
+    let (_node, client) = start().await;
+    let (id, keyword) = (client.import("Subject: a\n\nb\n", json!({})).await, "k".repeat(255));
+    client
+        .update("Email", &id, json!({format!("keywords/{keyword}"): true}))
+        .await;
+    assert_eq!(client.get("Email", &id).await["keywords"], json!({&keyword: true}));
+    let found = client
+        .call("Email/query", json!({"filter": {"hasKeyword": keyword}}))
+        .await;
+    assert_eq!(found["ids"], json!([id]));
+}

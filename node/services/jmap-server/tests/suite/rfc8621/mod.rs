@@ -11,8 +11,6 @@
 //! | 5, a snippet that cannot be determined | it needs a damaged message |
 //! | 7.5, `tooLarge` | it needs a message of over 64 MiB, which only IMAP can store |
 //! | 2.5 (children first), 6 (`email`, `htmlSignature`), 9 | these MUSTs bind clients |
-//!
-//! One MUST is not met: a keyword has at most 128 characters, where 4.1.1 allows 255.
 
 mod capabilities;
 mod email_get;
