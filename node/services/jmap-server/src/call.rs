@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
 
 use bytes::Bytes;
 use jmap_wire::{Arguments, GetArguments, JsonBudget, Object, SetArguments, SetError, SetResponse};
@@ -28,6 +29,8 @@ pub(crate) struct Call<'a> {
     pub(crate) budget: JsonBudget<'a>,
     /// The sources of the scripts by blob id, as they were when the current method first needed one.
     pub(crate) script_blobs: OnceCell<BTreeMap<String, Bytes>>,
+    /// The bytes of the blobs that were read into memory.
+    pub(crate) loaded_bytes: AtomicU64,
     /// Whether the current method has changed something.
     pub(crate) has_changed: bool,
     /// The `Email/set` that has to follow the current method.
@@ -46,6 +49,7 @@ impl<'a> Call<'a> {
             created_ids: BTreeMap::new(),
             budget: JsonBudget::default(),
             script_blobs: OnceCell::new(),
+            loaded_bytes: AtomicU64::new(0),
             has_changed: false,
             implicit_set: None,
             is_current: false,

@@ -27,6 +27,8 @@ pub const JMAP_MAILBOX_NAME_BYTES_MAX: usize = 255;
 pub const JMAP_MAILBOX_ROUNDS_MAX: usize = mail_model::DEPTH_MAX + 2;
 /// Attached messages within each other whose parts have blob ids.
 pub const JMAP_BLOB_DEPTH_MAX: usize = 16;
+/// Bytes of blobs that one request reads into memory, one after another. Each part of an upload needs all of that upload.
+pub const JMAP_LOADED_BYTES_MAX: u64 = 1 << 30;
 /// Bytes at the start of an imported message that are searched for its time of arrival.
 pub const JMAP_IMPORT_HEADER_BYTES: usize = 64 << 10;
 /// Messages whose rows and bodies are read together.
@@ -55,6 +57,7 @@ const _: () = assert!(JMAP_SUBMISSION_RETRY_PERIOD.as_millis() < DEDUP_WINDOW_MS
 const _: () = assert!(JMAP_SUBMISSION_POLL_INTERVAL.as_millis() < SUBMISSION_LEASE_MS as u128);
 
 mail_model::limits_table!("node: jmap":
+    JMAP_LOADED_BYTES_MAX,
     JMAP_MEMORY_UNIT_BYTES, JMAP_ATTEMPTS_MAX,
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX,
     JMAP_UPLOAD_TIMEOUT, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_MAILBOX_ROUNDS_MAX, JMAP_BLOB_DEPTH_MAX, JMAP_IMPORT_HEADER_BYTES,

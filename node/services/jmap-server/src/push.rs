@@ -120,8 +120,7 @@ impl EventSource {
                 }
             };
             let notifications = std::iter::once(first).chain(std::iter::from_fn(|| self.feed.try_next()));
-            let has_lagged =
-                notifications.fold(false, |has_lagged, next| has_lagged || next == FeedNotification::Lagged);
+            let has_lagged = notifications.filter(|it| *it == FeedNotification::Lagged).count() > 0;
             self.pending_read = Some(if has_lagged { Freshness::Latest } else { Freshness::Seen });
         }
         None

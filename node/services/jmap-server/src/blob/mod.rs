@@ -12,6 +12,7 @@ mod rows;
 mod upload;
 
 use std::ops::Range;
+use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use jmap_wire::{Arguments, MethodError};
@@ -28,7 +29,7 @@ pub use self::download::Download;
 pub use self::upload::Upload;
 use crate::call::Call;
 use crate::error::{Failure, Result};
-use crate::limits::{JMAP_BLOB_DEPTH_MAX, JMAP_UPLOAD_TIMEOUT};
+use crate::limits::{JMAP_BLOB_DEPTH_MAX, JMAP_LOADED_BYTES_MAX, JMAP_UPLOAD_TIMEOUT};
 use crate::state;
 
 /// Where the bytes of a blob are.
@@ -126,6 +127,12 @@ impl Call<'_> {
     pub(crate) async fn load(&self, blob: Blob) -> Result<Loaded> {
         if let Blob::Loaded(loaded) = blob {
             return Ok(loaded);
+        }
+        if self.loaded_bytes.fetch_add(blob.stored_bytes(), Ordering::Relaxed) > JMAP_LOADED_BYTES_MAX {
+            return Err(Failure::new(
+                "requestTooLarge",
+                "the request reads too many large blobs",
+            ));
         }
         let _charge = self.charge_memory(blob.stored_bytes())?;
         let mut bytes = Vec::with_capacity(blob.stored_bytes() as usize);

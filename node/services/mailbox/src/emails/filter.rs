@@ -49,7 +49,7 @@ impl EmailFilter {
                 other => others.push(other),
             }
         }
-        others.extend((!content.is_empty()).then(|| Self::Content(Filter::And(content))));
+        others.extend((!content.is_empty()).then_some(Self::Content(Filter::And(content))));
         match <[Self; 1]>::try_from(others) {
             Ok([only]) => only,
             Err(others) => Self::And(others),
