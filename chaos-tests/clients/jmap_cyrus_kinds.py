@@ -124,6 +124,9 @@ KINDS = [
     Kind("Invalid messages", "rejected",
          lambda d: (d.ours, d.theirs) == (None, "invalidEmail") and (b"\0" in d.message.raw or has_malformed_line(d.message.raw)),
          "Both conform (RFC 8621 4.8). Cyrus rejects NUL and header lines that are not fields."),
+    Kind("No header", "rejected",
+         lambda d: (d.ours, d.theirs) == ("invalidEmail", None) and d.message.raw.startswith((b"\n", b"\r\n")),
+         "Both conform (RFC 8621 4.8). Holdfast rejects a message that begins with an empty line."),
     Kind("Broken multiparts", f"bodyStructure {LISTS}", has_broken_multipart,
          "The message is invalid. Holdfast lets an outer delimiter end inner parts (RFC 2046 5.1.2), and shows a multipart "
          "without parts as text."),
