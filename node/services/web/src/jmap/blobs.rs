@@ -75,6 +75,8 @@ pub(super) async fn download(State(service): State<Arc<Service>>, path: ParsedPa
     headers.insert(header::CACHE_CONTROL, immutable);
     // Without it, the browser's cache would give the file to a page that has no credentials.
     headers.insert(header::VARY, HeaderValue::from_static("Authorization, Cookie"));
+    // A page on another host of the domain shares the cookie and the cache, and could embed the file.
+    headers.insert("cross-origin-resource-policy", HeaderValue::from_static("same-origin"));
     Ok(response)
 }
 

@@ -114,7 +114,10 @@ impl Service {
             _ => return Err(Refusal::new(401, "the server does not know this form of credentials")),
         };
         let user = outcome.inspect_err(|error| report_denial(&self.web.refusals, PROTOCOL, client, name, error))?;
-        connection.remember_user(hash, user.clone());
+        // A token expires, so it is checked with each request.
+        if matches!(credentials, Some(Credentials::Password(..))) {
+            connection.remember_user(hash, user.clone());
+        }
         Ok(user)
     }
 
