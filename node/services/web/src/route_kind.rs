@@ -151,7 +151,7 @@ impl RequestLimits {
     }
 
     /// Like [`Self::admit`], for routes that have a rate limit of their own for accounts.
-    pub(crate) fn admit_within(
+    pub(crate) fn admit_with_limiter(
         &self,
         limiter: &Mutex<RateLimiter>,
         account: AccountId,

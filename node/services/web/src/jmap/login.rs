@@ -72,7 +72,7 @@ impl Service {
             }
         };
         extension::<RequestLimits>(request)
-            .admit_within(&self.request_limiter, login.account, endpoint.route_kind())
+            .admit_with_limiter(&self.request_limiter, login.account, endpoint.route_kind())
             .map_err(|refusal| Refusal::new(429, refusal.to_string()))?;
         if !connection.try_assign_account(&self.context.admission, client, login.account) {
             self.web.refusals.report(ReachedLimit::AccountConnections, client);
