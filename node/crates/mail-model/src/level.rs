@@ -110,6 +110,10 @@ const LEVELS: &[LevelInfo] = &[
         release: "0.19.0",
         summary: "JMAP",
     },
+    LevelInfo {
+        release: "0.20.0",
+        summary: "address books",
+    },
 ];
 
 impl Level {
@@ -185,6 +189,9 @@ impl Level {
 
     /// From this level on, an account can have a change log, uploaded blobs, identities and scheduled submissions.
     pub const JMAP: Self = Self(18);
+
+    /// From this level on, an account can have address books.
+    pub const CONTACTS: Self = Self(19);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

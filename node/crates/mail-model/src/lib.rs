@@ -3,6 +3,7 @@
 
 mod address;
 mod calendar;
+mod card;
 mod dsn;
 mod entry_name;
 mod envelope;
@@ -24,6 +25,7 @@ mod script_name;
 
 pub use address::{Address, Domain, InvalidAddress};
 pub use calendar::CalendarDate;
+pub use card::{CardOrigin, CardTag, ImportUndo, Splice};
 pub use dsn::{MessageDsn, Notify, RecipientDsn, Returned, StatusCode, original_address, typed_address};
 pub use entry_name::{EntryName, InvalidEntryName};
 pub use envelope::{ForwardPath, Host, Mailbox, ReversePath, is_atom_byte};
@@ -37,7 +39,8 @@ pub use list_address::{ListAddress, ListRole};
 pub use list_facts::{ListFacts, is_list_field};
 pub use mailbox_name::{InvalidName, MailboxName, SEPARATOR, SpecialUse};
 pub use message::{
-    EmailId, InternalDate, MailboxObjectId, ModSeq, SeqNum, SubmissionId, ThreadId, Uid, UidValidity, UploadedBlobId,
+    BookId, CardId, EmailId, InternalDate, MailboxObjectId, ModSeq, SeqNum, SubmissionId, ThreadId, Uid, UidValidity,
+    UploadedBlobId,
 };
 pub use order::{SortCriterion, SortKey, ThreadToken, Threading};
 pub use position::{EntryId, LogPosition};

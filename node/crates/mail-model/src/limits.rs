@@ -38,6 +38,11 @@ pub const SCRIPT_NAME_BYTES_MAX: usize = 512;
 /// Largest Sieve script: some 4,000 rules.
 pub const SCRIPT_BYTES_MAX: usize = 512 << 10;
 
+/// Largest vCard, with its photo. It has to fit into one entry of a group's log.
+pub const CARD_BYTES_MAX: usize = 900 << 10;
+/// Properties of a vCard. A group has one for each member.
+pub const CARD_LINES_MAX: usize = 10_000;
+
 /// Longest login name or password, in octets. RFC 4616 asks for at least 255.
 pub const SASL_TEXT_BYTES_MAX: usize = 1_024;
 
@@ -211,7 +216,7 @@ macro_rules! limits_table {
 limits_table!("mail-model":
     LOCAL_BYTES_MAX, DOMAIN_BYTES_MAX, NAME_BYTES_MAX, DEPTH_MAX, KEYWORD_BYTES_MAX, LONG_KEYWORD_BYTES_MAX, SASL_TEXT_BYTES_MAX,
     MESSAGE_BYTES_MAX, ENTRY_NAME_BYTES_MAX, ENTRY_VALUE_BYTES_MAX, ENTRIES_PER_MAILBOX, SCRIPT_NAME_BYTES_MAX,
-    SCRIPT_BYTES_MAX,
+    SCRIPT_BYTES_MAX, CARD_BYTES_MAX, CARD_LINES_MAX,
 );
 
 #[cfg(test)]

@@ -130,7 +130,16 @@ object_id! {
     SubmissionId, "S"
 }
 
-fn parse_hex_id(letter: &str, text: &str) -> Option<[u8; 16]> {
+object_id! {
+    /// An address book of an account. The default value is the book that every account has.
+    BookId, "B"
+}
+object_id! {
+    /// A card in an address book. It stays the same when the card changes or moves to another book.
+    CardId, "C"
+}
+
+pub(crate) fn parse_hex_id(letter: &str, text: &str) -> Option<[u8; 16]> {
     let digits = text.strip_prefix(letter)?;
     let is_canonical = digits.len() == 32 && digits.bytes().all(|digit| matches!(digit, b'0'..=b'9' | b'a'..=b'f'));
     let number = u128::from_str_radix(digits, 16).ok().filter(|_| is_canonical)?;

@@ -6,6 +6,7 @@ use minicbor::{Decode, Encode};
 pub use replication::fuzzing as replication;
 
 use crate::codec;
+use crate::command::ContactsChanged;
 use crate::command::{AnyCommand, Appended, Copied, Delivered, Expunged, ObjectsChanged, Stored, Swept};
 use crate::event::AccountEvent;
 use crate::key;
@@ -17,6 +18,7 @@ use crate::record::{
     ReplyRow, RetainedMessage, RetainedRow, StoredSenderRow, StructureRow, SubmissionRow, TombstoneRow, Undeliverable,
     UnsweptRow, UploadPieceRow, UploadRow,
 };
+use crate::record::{BookRow, CardData, CardRow, ContactChange, DeletedCardRow};
 use crate::rejection::Rejection;
 use crate::uid_set::UidSet;
 
@@ -32,7 +34,7 @@ kinds! {
     Appended, Copied, Delivered, Expunged, Stored, Swept, ErasedRow, RetainedRow, BareTombstoneRow, DeletionCountersRow, ReplyRow, UnsweptRow,
     OutboundMessage, OutboundRow, OutboundSummary, OutboundDedupRow, AllowanceRow, EntryRow, EntryValue, MetadataRow,
     DeletionRow, DeletedTotal, Undeliverable, StoredSenderRow, ObjectRow, CopyRow, LogEntry, BlobRow, SubmissionRow,
-    ObjectsChanged,
+    ObjectsChanged, BookRow, CardRow, CardData, DeletedCardRow, ContactChange, ContactsChanged,
 }
 
 /// Decodes `bytes` as the record type that `kind` selects, modulo the number of types.
@@ -73,4 +75,5 @@ fn keys(bytes: &[u8]) {
     let _ = (key::deletion_of(bytes), key::deletion_age_of(bytes));
     let _ = (key::due_of(bytes), key::after_account(bytes), key::retained_of(bytes));
     let _ = (key::email_copy_of(bytes), key::id_of(bytes), key::object_name_of(bytes));
+    let _ = key::contacts::deleted_card_age_of(bytes);
 }

@@ -5,6 +5,8 @@
 //! - No key starts with `0xFF`, because replication reserves those keys.
 //! - A key lists the row's owners in order: account, mailbox, message.
 
+pub(crate) mod contacts;
+
 use crate::tables::{self, AccountTable};
 use std::ops::Range;
 

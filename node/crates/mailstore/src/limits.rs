@@ -405,6 +405,36 @@ pub const SUBMISSION_TTL_MS: u64 = 3 * 24 * HOUR_MS;
 /// An equal submission within this time is a retry of the first, and sends nothing.
 pub const SUBMISSION_RETRY_WINDOW_MS: u64 = HOUR_MS;
 
+/// Address books of an account.
+pub const BOOKS_PER_ACCOUNT: usize = 100;
+/// Cards in all its books.
+pub const CARDS_PER_ACCOUNT: u64 = 100_000;
+/// Their size. It also counts against the quota.
+pub const CARD_BYTES_PER_ACCOUNT: u64 = 1 << 30;
+/// The size of its cards that are retained for undelete. Beyond this, the oldest ones are purged.
+pub const DELETED_CARD_BYTES_PER_ACCOUNT: u64 = 2 << 30;
+/// The title of a book, and the last segment of the URL of a book or a card.
+pub const CONTACT_NAME_BYTES_MAX: usize = 255;
+/// The description of a book.
+pub const BOOK_DESCRIPTION_BYTES_MAX: usize = 4 << 10;
+/// The UID of a card.
+pub const CARD_UID_BYTES_MAX: usize = 1 << 10;
+/// The origins of a card, with what undoes their imports.
+pub const CARD_ORIGINS_BYTES_MAX: usize = 64 << 10;
+/// Changes of books and cards that an account remembers. A client with an older sync token compares all cards.
+pub const CONTACT_LOG_ENTRIES: u64 = 1 << 17;
+/// The share of [`OPERATIONS_PER_COMMAND`] that replacing a card takes.
+pub const CARD_UPDATE_WEIGHT: usize = 10;
+/// Cards that one query asks for by place or id.
+pub const CARDS_PER_QUERY: usize = 1_000;
+
+const _: () = assert!(
+    mail_model::limits::CARD_BYTES_MAX + CARD_ORIGINS_BYTES_MAX + CARD_UID_BYTES_MAX + (16 << 10) <= APPEND_BYTES_MAX
+);
+const _: () = assert!(BOOKS_PER_ACCOUNT * (BOOK_DESCRIPTION_BYTES_MAX + 3 * CONTACT_NAME_BYTES_MAX) <= DETAILS_BYTES);
+// All cards of an account can be deleted at once, and then be undeleted and synchronised.
+const _: () = assert!(CARD_BYTES_PER_ACCOUNT + CARDS_PER_ACCOUNT * CHARGED_BYTES_MIN <= DELETED_CARD_BYTES_PER_ACCOUNT);
+const _: () = assert!(CARDS_PER_ACCOUNT <= CONTACT_LOG_ENTRIES);
 const _: () = assert!(MESSAGE_BYTES_MAX <= BLOB_BYTES_PER_ACCOUNT && MESSAGE_BYTES_MAX <= SUBMISSION_HELD_BYTES_MAX);
 const _: () = assert!(SCANNING_OPERATION_WEIGHT <= MAILBOXES_PER_EMAIL);
 const _: () = assert!(MAILBOXES_PER_EMAIL <= OPERATIONS_PER_COMMAND && MESSAGES_PER_COMMAND < COPIES_READ_PER_COMMAND);
@@ -511,4 +541,7 @@ mail_model::limits_table!("mailstore":
     BLOBS_PER_ACCOUNT, BLOB_BYTES_PER_ACCOUNT, IDENTITIES_PER_ACCOUNT, IDENTITY_BYTES_MAX, SUBMISSIONS_PER_ACCOUNT,
     SUBMISSION_HELD_BYTES_MAX, SUBMISSION_LEASE_MS, SUBMISSION_TTL_MS, SUBMISSION_RETRY_WINDOW_MS,
     SCANNING_OPERATION_WEIGHT, COPIES_READ_PER_COMMAND,
+    BOOKS_PER_ACCOUNT, CARDS_PER_ACCOUNT, CARD_BYTES_PER_ACCOUNT, DELETED_CARD_BYTES_PER_ACCOUNT, CONTACT_NAME_BYTES_MAX,
+    BOOK_DESCRIPTION_BYTES_MAX, CARD_UID_BYTES_MAX, CARD_ORIGINS_BYTES_MAX, CONTACT_LOG_ENTRIES, CARD_UPDATE_WEIGHT,
+    CARDS_PER_QUERY,
 );

@@ -90,6 +90,20 @@ account_tables! {
     Submission = 0x37,
     /// When each unfinished submission needs a node.
     SubmissionDue = 0x38,
+    /// Address books.
+    Book = 0x39,
+    /// Their cards, by book and name.
+    Card = 0x3A,
+    /// The book and name of each card, by its id.
+    CardPlace = 0x3B,
+    /// The name of each card, by UID and book.
+    CardUid = 0x3C,
+    /// The latest changes of books and cards.
+    ContactLog = 0x3D,
+    /// Deleted cards that are retained for undelete.
+    DeletedCard = 0x3E,
+    /// The vCard and the origins of each live or retained card.
+    CardData = 0x3F,
 }
 
 impl AccountTable {
@@ -120,3 +134,4 @@ pub(crate) const UNDELIVERABLE: u8 = 0x2C;
 pub(crate) const UNDELIVERABLE_TOTAL: u8 = 0x2D;
 pub(crate) const STORED_SENDER: u8 = 0x2E;
 pub(crate) const PENDING_REPLY: u8 = 0x2F;
+pub(crate) const DELETED_CARD_AGE: u8 = 0x40;

@@ -235,6 +235,12 @@ pub async fn node_at_jmap_level(accounts: usize) -> TestNode {
     node_at_level(level, relay_policy(), Dkim::default(), None, accounts).await
 }
 
+/// Like [`node_at_jmap_level`], with address books.
+pub async fn node_at_contacts_level(accounts: usize) -> TestNode {
+    let level = cluster_directory::testing::mark(Level::CONTACTS.0);
+    node_at_level(level, relay_policy(), Dkim::default(), None, accounts).await
+}
+
 /// Like [`node_with_sender_checks`], with DKIM keys and at the level of mailing lists.
 pub async fn node_for_mailing_lists(zone: &str, dkim: Dkim, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::MAILING_LISTS.0);

@@ -16,6 +16,7 @@ mod change_web_sessions;
 mod claim_outbound;
 mod close_deliveries;
 mod complete_replies;
+mod contacts;
 mod copy;
 mod create_mailbox;
 mod delete_mailbox;
@@ -66,6 +67,10 @@ pub use change_web_sessions::{ChangeWebSessions, WebSessionChange};
 pub use claim_outbound::{ClaimOutbound, ClaimedRows, ReleaseClaims, RenewClaims};
 pub use close_deliveries::{CloseDeliveries, CloseScope, ClosedDelivery};
 pub use complete_replies::CompleteReplies;
+pub use contacts::{
+    BookUpdate, CardCondition, ChangeContacts, ContactOperation, ContactOutcome, ContactRejection, ContactsChanged,
+    PutCard, Tags,
+};
 pub use copy::{Copied, CopyMessages, CopyStep};
 pub use create_mailbox::CreateMailbox;
 pub use delete_mailbox::DeleteMailbox;
@@ -206,6 +211,7 @@ impl AnyCommand {
             | Self::StartChangeLog(_)
             | Self::Enqueue(_) => true,
             Self::ChangeObjects(command) => command.adds_data(),
+            Self::ChangeContacts(command) => command.adds_data(),
             // A DSN replaces the message that it reports on.
             Self::EnqueueOutbound(command) => command.envelope.originator != Originator::Cluster,
             Self::ChangeList(command) => command.step.adds_mail(),
@@ -318,4 +324,5 @@ commands! {
     121 ScheduleList
     130 StartChangeLog
     131 ChangeObjects
+    140 ChangeContacts
 }

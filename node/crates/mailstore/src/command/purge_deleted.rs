@@ -1,4 +1,4 @@
-//! PurgeDeleted: purges the oldest mail that a group retains for undelete, across all accounts (DESIGN M15). The group's leader
+//! PurgeDeleted: purges the oldest mail and cards that a group retains for undelete, across all accounts (DESIGN M15). Its leader
 //! proposes it when the retention period ends, and when voters run low on space. It removes a bounded number of rows.
 
 use mail_model::Level;
@@ -8,7 +8,7 @@ use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::SWEEP_ROWS;
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{DeletedMailPurger, Deletion};
+use crate::state::{DeletedMailPurger, Deletion, purge_deleted_cards};
 
 /// Purges the oldest deleted mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -55,10 +55,12 @@ impl GroupCommand for PurgeDeleted {
             let deletion = Deletion::open(buffer, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
             purger.purge_from(buffer, deletion)?;
         }
+        // Cards take little space, so only their age purges them.
+        let has_more_cards = self.target_bytes.is_none() && purge_deleted_cards(buffer, cutoff_ms)?;
         Ok(PurgeOutcome {
             messages: purger.messages,
             freed_bytes: purger.freed_bytes,
-            has_more: !purger.should_continue() && !purger.has_reached_goal(),
+            has_more: has_more_cards || (!purger.should_continue() && !purger.has_reached_goal()),
         })
     }
 }

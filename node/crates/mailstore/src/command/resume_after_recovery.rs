@@ -55,8 +55,10 @@ fn advance_account_counters(
     account.modseq = ModSeq(account.modseq.0 + skipped);
     account.row.mailbox_id = MailboxId(account.row.mailbox_id.0 + skipped);
     account.row.uid_validity = account.row.uid_validity.saturating_add(count);
-    if let Some(log) = &mut account.row.change_log {
-        log.last.epoch = account.buffer.now_ms().max(log.last.epoch + 1);
+    let mail_log = account.row.change_log.as_mut().map(|log| &mut log.last);
+    let contact_log = account.row.contacts.as_mut().map(|log| &mut log.last);
+    for last in mail_log.into_iter().chain(contact_log) {
+        last.epoch = account.buffer.now_ms().max(last.epoch + 1);
     }
     for mailbox in mailboxes.iter().filter_map(|(key, _)| key::mailbox_of(key)) {
         let modseq = account.modseq;

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use bytes::Bytes;
 use mail_model::{AccountId, GroupId, MailboxId, SubmissionId, UploadedBlobId};
+use minicbor::Encode;
 
 use super::{Account, Body, BodyWriter, Freshness, Mailstore, NewMessage, StoreError};
 use crate::codec;
@@ -20,14 +21,18 @@ impl Operation {
     /// How many of `operations`, from the first on, fit into one command. At least one, if there is one.
     #[must_use]
     pub fn count_for_one_command(operations: &[Self]) -> usize {
-        let (mut bytes, mut weight) = (0, 0);
-        let fitting = operations.iter().take_while(|operation| {
-            bytes += codec::encode(operation).len();
-            weight += operation.weight();
-            bytes <= APPEND_BYTES_MAX && weight <= OPERATIONS_PER_COMMAND
-        });
-        fitting.count().max(1).min(operations.len())
+        count_for_one_command(operations, Self::weight)
     }
+}
+
+pub(super) fn count_for_one_command<T: Encode<()>>(operations: &[T], weight_of: fn(&T) -> usize) -> usize {
+    let (mut bytes, mut weight) = (0, 0);
+    let fitting = operations.iter().take_while(|operation| {
+        bytes += codec::encode(operation).len();
+        weight += weight_of(operation);
+        bytes <= APPEND_BYTES_MAX && weight <= OPERATIONS_PER_COMMAND
+    });
+    fitting.count().max(1).min(operations.len())
 }
 
 impl ObjectsChanged {

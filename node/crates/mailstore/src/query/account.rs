@@ -95,7 +95,7 @@ impl GroupQuery for GetAccount {
         let is_at_limit = is_full(row.messages) && is_full(mailbox_row(rows, self.account, INBOX)?.messages.into());
         Ok(Quota {
             quota_bytes: row.quota_bytes,
-            used_bytes: row.charged().charged_bytes(level),
+            used_bytes: row.charged_bytes(level, Amount::default()),
             messages: row.messages,
             modseq: row.modseq,
             suppressed: row.suppressed,

@@ -6,10 +6,10 @@ use replication::KeyRange;
 
 use crate::limits::PAGE_ROWS;
 use crate::query::{GetAccount, GroupQuery, Quota};
-use crate::record::{CopyId, CopyRow, DataKind, LogEntry, LogHead, LogState};
+use crate::record::{ContactsHead, CopyId, CopyRow, DataKind, LogEntry, LogHead, LogState};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, all_mailboxes, complete_log, full_names, is_visible_mailbox};
+use crate::state::{TOP, account_row, all_mailboxes, complete_log, full_names, is_visible_mailbox};
 use crate::tables::AccountTable;
 use crate::{codec, key};
 
@@ -39,6 +39,9 @@ pub struct AccountStates {
     /// Its visible mailboxes, if they were asked for and are not known.
     #[n(2)]
     pub mailboxes: Option<Vec<MailboxProperties>>,
+    /// Its address books, if it has ever changed them.
+    #[n(3)]
+    pub contacts: Option<ContactsHead>,
 }
 
 /// A mailbox without its counts.
@@ -77,6 +80,7 @@ impl GroupQuery for GetLogHead {
         Ok(AccountStates {
             quota: GetAccount { account }.run(rows, level)?,
             mailboxes: mailboxes.transpose()?,
+            contacts: account_row(rows, account)?.contacts,
             log,
         })
     }

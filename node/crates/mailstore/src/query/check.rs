@@ -1,6 +1,6 @@
 //! CheckAccount: the consistency check of one account: counts, references, UID order, UIDNEXT, quota, modseq index,
-//! tombstones, retained bodies, deleted mail, names, metadata, objects. Reads all its rows in one view; for operators and tests,
-//! not for sessions.
+//! tombstones, retained bodies, deleted mail, names, metadata, objects, cards. Reads all its rows in one view; for operators and
+//! tests, not for sessions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,6 +9,7 @@ use minicbor::{Decode, Encode};
 
 use crate::limits::FINDINGS_MAX;
 use crate::query::GroupQuery;
+use crate::query::check_contacts::check_contacts;
 use crate::query::check_log::{blob_bodies, check_log, check_submissions};
 use crate::record::{
     AccountRow, Amount, BareTombstoneRow, BodyRow, ColdRow, HotRow, MEMBER_RECORDS, MailboxRow, MetadataRow,
@@ -107,8 +108,18 @@ impl<R: Rows> Check<'_, R> {
                 let bodies = check_submissions(self.rows, (self.account, account), &mut self.report)?;
                 self.count_references(bodies);
             }
+            T::Book => {
+                let head = account.contacts.unwrap_or_default();
+                check_contacts(self.rows, (self.account, head), &mut self.report)?;
+            }
             // Checked together with one of the tables above.
             T::Subscription
+            | T::Card
+            | T::CardPlace
+            | T::CardUid
+            | T::ContactLog
+            | T::DeletedCard
+            | T::CardData
             | T::EmailCopy
             | T::SubmissionDue
             | T::Hot

@@ -5,7 +5,9 @@ mod change_log;
 mod changes;
 mod check;
 mod check_bodies;
+mod check_contacts;
 mod check_log;
+mod contacts;
 mod deleted;
 mod details;
 mod due;
@@ -34,6 +36,7 @@ pub use change_log::{AccountStates, GetCopies, GetLogEntries, GetLogHead, Mailbo
 pub use changes::{Changes, GetChanges, Position};
 pub use check::{CheckAccount, CheckReport};
 pub use check_bodies::{BodiesReport, CheckBodies};
+pub use contacts::{Card, CardRef, Contacts, GetCards, GetContactChanges, GetContacts, ListCards, ListDeletedCards};
 pub use deleted::{
     DeletedMessage, DeletedPage, DeletedPart, GetDeleted, GetDeletedTotal, GetOldestDeleted, GetStructures,
 };
@@ -143,4 +146,9 @@ queries! {
     104 ListIdentities
     105 ListSubmissions
     106 GetDueSubmissions
+    110 GetContacts
+    111 ListCards
+    112 GetCards
+    113 GetContactChanges
+    114 ListDeletedCards
 }

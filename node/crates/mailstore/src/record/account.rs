@@ -11,7 +11,7 @@ use crate::limits::{
     CHARGED_BYTES_MIN, DELETED_BYTES_WITHOUT_QUOTA, MESSAGES_PER_ACCOUNT, RETENTION_BYTES_MIN,
     RETENTION_BYTES_WITHOUT_QUOTA, UNDELETE_QUOTA_FACTOR,
 };
-use crate::record::{Amount, ListTotals, LogHead, Restores, RetainedTotal, SubmissionTotals};
+use crate::record::{Amount, ContactsHead, ListTotals, LogHead, Restores, RetainedTotal, SubmissionTotals};
 
 /// An account's counters and settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -76,6 +76,9 @@ pub struct AccountRow {
     /// Set by the first submission. From level 18 on.
     #[n(19)]
     pub submissions: Option<SubmissionTotals>,
+    /// Set by the first change of its address books. From level 19 on.
+    #[n(20)]
+    pub contacts: Option<ContactsHead>,
 }
 
 impl AccountRow {
@@ -86,9 +89,11 @@ impl AccountRow {
         }
     }
 
-    /// The usage that counts against the quota: everything except restored mailboxes.
-    pub(crate) fn charged(&self) -> Amount {
-        self.usage().minus(self.restores.unwrap_or_default().total)
+    /// The bytes that count against the quota once it has `additional` mail: its cards, and all mail outside restored mailboxes.
+    pub(crate) fn charged_bytes(&self, level: Level, additional: Amount) -> u64 {
+        let mail = self.usage().minus(self.restores.unwrap_or_default().total);
+        let card_bytes = self.contacts.map_or(0, |contacts| contacts.bytes);
+        mail.plus(additional).charged_bytes(level).saturating_add(card_bytes)
     }
 
     /// The retention allowance: bytes of expunged messages that the account may retain. The limits for tombstones and unswept
@@ -114,6 +119,6 @@ impl AccountRow {
     /// Whether the quota admits one more message after `additional`. That message may exceed the quota (DESIGN M13).
     pub(crate) fn has_free_quota_after(&self, level: Level, additional: Amount) -> bool {
         self.quota_bytes
-            .is_none_or(|quota| self.charged().plus(additional).charged_bytes(level) < quota)
+            .is_none_or(|quota| self.charged_bytes(level, additional) < quota)
     }
 }

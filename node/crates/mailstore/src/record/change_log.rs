@@ -139,6 +139,12 @@ pub enum DataKind {
     /// Submissions.
     #[n(6)]
     Submission,
+    /// Address books, without their cards. From level 19 on, and in a [log of their own](super::ContactsHead), like the next.
+    #[n(7)]
+    Book,
+    /// The cards of all address books.
+    #[n(8)]
+    Card,
 }
 
 /// A point in the history of an account.

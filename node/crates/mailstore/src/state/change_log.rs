@@ -76,7 +76,8 @@ fn log_step(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
 
 fn has_changed_settings(buffer: &WriteBuffer<'_, '_>, account: AccountId, row: &AccountRow) -> Result<bool, Failure> {
     let before = account_row(buffer.before(), account)?;
-    Ok((before.scripts_version, before.quota_bytes) != (row.scripts_version, row.quota_bytes))
+    let settings = |row: &AccountRow| (row.scripts_version, row.quota_bytes, row.contacts.map(|head| head.last));
+    Ok(settings(&before) != settings(row))
 }
 
 /// A row that the step has written or deleted.

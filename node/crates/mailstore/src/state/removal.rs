@@ -4,7 +4,7 @@ use mail_model::{AccountId, LogIndex};
 
 use crate::codec;
 use crate::key;
-use crate::record::{BlobRow, DeletionRow, Due, HotRow, SubmissionRow, TombstoneRow};
+use crate::record::{BlobRow, CardRow, DeletedCardRow, DeletionRow, Due, HotRow, SubmissionRow, TombstoneRow};
 use crate::rows::{Failure, Rows, WriteBuffer};
 use crate::state::{deleted_hot_row, release};
 use crate::tables::AccountTable;
@@ -24,6 +24,10 @@ pub(crate) fn erase_batch(
 ) -> Result<Option<Vec<u8>>, Failure> {
     let mut row_budget = rows_max;
     for mut range in key::account_ranges(account) {
+        // These rows are large, so they are removed with their cards, without being read.
+        if key::is_in(AccountTable::CardData, &range.from) {
+            continue;
+        }
         // A scan from the start would have to skip all rows removed before.
         range.from = range.from.max(cursor.clone());
         for (key, row) in buffer.rows(&range, row_budget)? {
@@ -35,6 +39,7 @@ pub(crate) fn erase_batch(
                 let deletion: DeletionRow = codec::decode("deletion row", &row)?;
                 buffer.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
             }
+            erase_rows_of_card(buffer, account, &key, &row)?;
             buffer.delete(key.clone());
             cursor = key;
             row_budget = row_budget.saturating_sub(1 + pieces);
@@ -44,6 +49,28 @@ pub(crate) fn erase_batch(
         }
     }
     Ok(None)
+}
+
+/// If the row is a live or a retained card, removes the rows that the scan does not reach.
+fn erase_rows_of_card(
+    buffer: &mut WriteBuffer<'_, '_>,
+    account: AccountId,
+    row_key: &[u8],
+    row: &[u8],
+) -> Result<(), Failure> {
+    if key::is_in(AccountTable::Card, row_key) {
+        let card: CardRow = codec::decode("card row", row)?;
+        buffer.delete(key::contacts::card_data(account, card.id));
+    } else if key::is_in(AccountTable::DeletedCard, row_key) {
+        let deleted: DeletedCardRow = codec::decode("deleted card", row)?;
+        buffer.delete(key::contacts::card_data(account, deleted.card.id));
+        buffer.delete(key::contacts::deleted_card_age(
+            deleted.deleted_ms,
+            account,
+            deleted.position,
+        ));
+    }
+    Ok(())
 }
 
 /// The body that a row of an account has a reference to.

@@ -5,6 +5,7 @@
 //! - A restore only adds. Before each entry it reserves the space that the entry takes.
 
 mod bodies;
+mod contacts;
 mod identities;
 mod mailing_list;
 mod metadata;

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, HashMap};
 
 use mail_model::{EmailId, LogIndex, MailboxId, MailboxName, SEPARATOR, Uid};
 
+use super::contacts::MissingContacts;
 use super::metadata::Targets;
 use crate::command::RestoredFolderOptions;
 use crate::front::{Account, Freshness, StoreError};
@@ -81,6 +82,7 @@ pub struct RestoreSelection {
     /// What restores the Sieve scripts and the settings of the account page.
     pub(super) script_changes: Vec<crate::command::ScriptChange>,
     pub(super) identities: Vec<(String, ObjectValue)>,
+    pub(super) contacts: MissingContacts,
     pub(super) targets: Targets,
     pub(super) restored_folder: Option<RestoredFolderOptions>,
     pub(super) previous_step: Option<RestoreStep>,
@@ -214,17 +216,19 @@ impl Account {
         }
         let (mut folders, moved) = match_moved_messages(unmatched_folders, copies, &live_list);
         folders.retain(|folder| !filter.reads_headers() || folder.present + folder.missing.messages > 0);
-        // Like the metadata of the server, scripts and identities come back only with the whole account.
-        let (script_changes, identities) = match targets.contains_key(&TOP) {
+        // Like the metadata of the server, scripts, identities and cards come back only with the whole account.
+        let (script_changes, identities, contacts) = match targets.contains_key(&TOP) {
             true => (
                 self.missing_scripts(backup).await?,
                 self.missing_identities(backup).await?,
+                self.missing_contacts(backup).await?,
             ),
-            false => (Vec::new(), Vec::new()),
+            false => (Vec::new(), Vec::new(), MissingContacts::default()),
         };
         let selection = RestoreSelection {
             script_changes,
             identities,
+            contacts,
             folders,
             moved,
             entries: self.missing_entries(backup, &targets).await?.len() as u64,
