@@ -128,6 +128,12 @@ pub struct RestoredAccount {
     /// JMAP identities restored.
     #[serde(default)]
     pub identities: u64,
+    /// Cards of address books restored.
+    #[serde(default)]
+    pub cards: u64,
+    /// Cards skipped because of the account's limits.
+    #[serde(default)]
+    pub cards_left_out: u64,
     /// Metadata entries skipped because of the account's limits.
     #[serde(default)]
     pub metadata_left_out: u64,

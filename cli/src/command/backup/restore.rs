@@ -188,7 +188,9 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
             retry_command(restore, &report)
         ));
     }
-    let is_fully_restored = |account: &RestoredAccount| account.lacking == 0 && account.metadata_left_out == 0;
+    let is_fully_restored = |account: &RestoredAccount| {
+        account.lacking == 0 && account.metadata_left_out == 0 && account.cards_left_out == 0
+    };
     let is_complete = problems.is_empty() && report.accounts.iter().all(is_fully_restored);
     Ok(match (is_outcome_unknown, is_complete) {
         (true, _) => UNCERTAIN.into(),
@@ -343,6 +345,9 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
     if account.identities > 0 && (!global.quiet || restore.dry_run) {
         output::line(&format!("identities: {}", account.identities))?;
     }
+    if account.cards > 0 && (!global.quiet || restore.dry_run) {
+        output::line(&format!("cards in address books: {}", account.cards))?;
+    }
     if let Some(needed) = account.needed_bytes.filter(|_| restore.dry_run).map(output::bytes) {
         let free_space = account.room_bytes.map(output::bytes);
         let free_space = free_space.map_or_else(String::new, |free_space| {
@@ -356,6 +361,12 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
         let (address, count) = (&account.address, account.metadata_left_out);
         note(&output::escaped(&format!(
             "{address} has no room for {count} of its metadata entries: select fewer folders, or remove entries"
+        )));
+    }
+    if account.cards_left_out > 0 {
+        let (address, count) = (&account.address, account.cards_left_out);
+        note(&output::escaped(&format!(
+            "{address} has no room for {count} of its cards: delete other cards, and repeat the restore"
         )));
     }
     if let Some(folders) = describe_existing_copies(&account.still_there) {

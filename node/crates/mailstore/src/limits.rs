@@ -411,7 +411,7 @@ pub const BOOKS_PER_ACCOUNT: usize = 100;
 pub const CARDS_PER_ACCOUNT: u64 = 100_000;
 /// Their size. It also counts against the quota.
 pub const CARD_BYTES_PER_ACCOUNT: u64 = 1 << 30;
-/// The size of its cards that are retained for undelete. Beyond this, the oldest ones are purged.
+/// The size of its cards that are retained for undelete; less under a small quota. Beyond this, the oldest ones are purged.
 pub const DELETED_CARD_BYTES_PER_ACCOUNT: u64 = 2 << 30;
 /// The title of a book, and the last segment of the URL of a book or a card.
 pub const CONTACT_NAME_BYTES_MAX: usize = 255;

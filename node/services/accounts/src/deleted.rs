@@ -104,13 +104,14 @@ impl DeletedMailWorker {
     }
 }
 
-/// Purges deleted mail that is older than the policy allows. The local clock only avoids needless proposals: groups decide by the
-/// timestamps in their logs.
+/// Purges deleted mail and cards that are older than the policy allows. The local clock only avoids needless proposals: groups
+/// decide by the timestamps in their logs.
 async fn purge_expired(store: &Mailstore, directory: &Directory, now_ms: u64) -> Result<(), Unavailable> {
     let retention_ms_of = |policy: Policy| u64::from(undelete_days(&policy)) * 86_400_000;
     let cutoff_ms = now_ms.saturating_sub(retention_ms_of(directory.policy(Read::Local).await?));
     for group in store.led_groups() {
-        if matches!(store.oldest_deleted_ms(group).await, Ok(Some(oldest_ms)) if oldest_ms <= cutoff_ms) {
+        let is_expired = |oldest| matches!(oldest, Ok(Some(oldest_ms)) if oldest_ms <= cutoff_ms);
+        if is_expired(store.oldest_deleted_ms(group).await) || is_expired(store.oldest_deleted_card_ms(group).await) {
             let command = PurgeDeleted {
                 retention_ms: retention_ms_of(directory.policy(Read::Fresh).await?),
                 target_bytes: None,
@@ -179,9 +180,11 @@ mod tests {
 
     use cluster_directory::testing::Replica as DirectoryReplica;
     use cluster_directory::{PolicyChange, SetPolicy};
-    use mail_model::Level;
+    use mail_model::{BookId, Level};
     use mailstore::Account;
+    use mailstore::command::{CardCondition, ContactOperation, PutCard};
     use mailstore::front::DeletedFilter;
+    use mailstore::record::CardPlace;
     use mailstore::testing::{ANN, Cluster, ONE, name};
 
     use super::*;
@@ -246,6 +249,36 @@ mod tests {
         let entries = cluster.groups.total().proposals;
         assert!(!unreported.purge_to_free_space(cluster.mailstore(), &[ONE], 9_000).await);
         assert_eq!(cluster.groups.total().proposals, entries, "nothing is left to drop");
+    }
+
+    #[tokio::test]
+    async fn deleted_cards_expire_by_age_and_low_space_proposes_nothing_for_them() {
+        let cluster = Cluster::new(&[ONE]);
+        let (store, ann) = (cluster.mailstore(), cluster.mailstore().account(ANN, ONE));
+        ann.ensure(None).await.unwrap();
+        let (book, name, any) = (BookId::default(), "a.vcf".to_owned(), CardCondition::default());
+        let place = CardPlace { book, name };
+        let put = PutCard::new(place.clone(), any.clone(), "a".to_owned(), "text".to_owned());
+        let operations = vec![
+            ContactOperation::PutCard(put.into()),
+            ContactOperation::DeleteCard(place, any),
+        ];
+        ann.run_contact_operations(operations).await.unwrap();
+
+        let entries = cluster.groups.total().proposals;
+        assert!(
+            !UnreportedPurges::default()
+                .purge_to_free_space(store, &[ONE], 9_000)
+                .await
+        );
+        assert_eq!(cluster.groups.total().proposals, entries);
+
+        let directory = Directory::new(DirectoryReplica::with_domain("a.org").into_group());
+        for (days, retained) in [(UNDELETE_DAYS_DEFAULT - 1, 1), (1, 0)] {
+            cluster.advance_time(ONE, Duration::from_hours(24) * days);
+            purge_expired(store, &directory, u64::MAX).await.unwrap();
+            assert_eq!(ann.deleted_cards(|_| ()).await.unwrap().len(), retained);
+        }
     }
 
     #[test]

@@ -55,7 +55,7 @@ impl GroupCommand for PurgeDeleted {
             let deletion = Deletion::open(buffer, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
             purger.purge_from(buffer, deletion)?;
         }
-        // Cards take little space, so only their age purges them.
+        // Purging cards frees little space, so only their age does it.
         let has_more_cards = self.target_bytes.is_none() && purge_deleted_cards(buffer, cutoff_ms)?;
         Ok(PurgeOutcome {
             messages: purger.messages,

@@ -215,3 +215,17 @@ impl GroupQuery for ListDeletedCards {
         }))
     }
 }
+
+/// Reads when the oldest card that the group retains was deleted, in milliseconds since 1970.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct GetOldestDeletedCard {}
+
+impl GroupQuery for GetOldestDeletedCard {
+    type Reply = Option<u64>;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Option<u64>, Failure> {
+        let oldest = rows.rows(&key::contacts::cards_deleted_by(u64::MAX), 1)?.pop();
+        let age = oldest.and_then(|(key, _)| key::contacts::deleted_card_age_of(&key));
+        Ok(age.map(|(deleted_ms, ..)| deleted_ms))
+    }
+}

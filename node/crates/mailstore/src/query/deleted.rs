@@ -145,12 +145,7 @@ impl GroupQuery for GetOldestDeleted {
     fn run(&self, rows: &impl Rows, _: Level) -> Result<Option<u64>, Failure> {
         let oldest = rows.rows(&key::deletions_by(u64::MAX), 1)?.pop();
         let age = oldest.and_then(|(key, _)| key::deletion_age_of(&key));
-        let oldest_card = rows.rows(&key::contacts::cards_deleted_by(u64::MAX), 1)?.pop();
-        let card_age = oldest_card.and_then(|(key, _)| key::contacts::deleted_card_age_of(&key));
-        Ok([age.map(|age| age.0), card_age.map(|age| age.0)]
-            .into_iter()
-            .flatten()
-            .min())
+        Ok(age.map(|(deleted_ms, ..)| deleted_ms))
     }
 }
 

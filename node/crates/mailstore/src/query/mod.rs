@@ -36,7 +36,10 @@ pub use change_log::{AccountStates, GetCopies, GetLogEntries, GetLogHead, Mailbo
 pub use changes::{Changes, GetChanges, Position};
 pub use check::{CheckAccount, CheckReport};
 pub use check_bodies::{BodiesReport, CheckBodies};
-pub use contacts::{Card, CardRef, Contacts, GetCards, GetContactChanges, GetContacts, ListCards, ListDeletedCards};
+pub use contacts::{
+    Card, CardRef, Contacts, GetCards, GetContactChanges, GetContacts, GetOldestDeletedCard, ListCards,
+    ListDeletedCards,
+};
 pub use deleted::{
     DeletedMessage, DeletedPage, DeletedPart, GetDeleted, GetDeletedTotal, GetOldestDeleted, GetStructures,
 };
@@ -151,4 +154,5 @@ queries! {
     112 GetCards
     113 GetContactChanges
     114 ListDeletedCards
+    115 GetOldestDeletedCard
 }

@@ -4,7 +4,10 @@ use mail_model::{AccountId, BookId, CardId};
 
 use crate::id::derive_id;
 use crate::key::contacts as key;
-use crate::limits::{CONTACT_LOG_ENTRIES, DELETED_CARD_BYTES_PER_ACCOUNT, SWEEP_ROWS};
+use crate::limits::{
+    CARDS_PER_ACCOUNT, CHARGED_BYTES_MIN, CONTACT_LOG_ENTRIES, DELETED_CARD_BYTES_PER_ACCOUNT, SWEEP_ROWS,
+    UNDELETE_QUOTA_FACTOR,
+};
 use crate::record::{
     AccountRow, Amount, BookRow, CardData, CardPlace, CardRow, ChangeKind, ContactChange, ContactsHead, DeletedCardRow,
 };
@@ -202,9 +205,18 @@ impl<'w, 't, 'v> ContactsTxn<'w, 't, 'v> {
         self.head.deleted = self.head.deleted.minus(deleted.charge());
     }
 
+    /// The limit for retained cards. It follows the quota, since no lack of space purges them, and has room for all cards at once.
+    fn deleted_bytes_max(&self) -> u64 {
+        let quota_bytes = self.row.quota_bytes.unwrap_or(u64::MAX);
+        (quota_bytes.saturating_mul(UNDELETE_QUOTA_FACTOR))
+            .saturating_add(CARDS_PER_ACCOUNT * CHARGED_BYTES_MIN)
+            .min(DELETED_CARD_BYTES_PER_ACCOUNT)
+    }
+
     /// Purges the oldest retained cards while they exceed their limit, up to [`SWEEP_ROWS`] at a time.
     pub(crate) fn trim_deleted(&mut self) -> Result<(), Failure> {
-        let is_over_limit = |head: &ContactsHead| head.deleted.bytes > DELETED_CARD_BYTES_PER_ACCOUNT;
+        let bytes_max = self.deleted_bytes_max();
+        let is_over_limit = |head: &ContactsHead| head.deleted.bytes > bytes_max;
         if !is_over_limit(&self.head) {
             return Ok(());
         }

@@ -298,6 +298,13 @@ impl Job {
             let restored = account.restore_identities(&selection).await;
             row.identities = restored.context("restore the identities")?;
         }
+        if selection.has_contacts() {
+            job_progress.set_activity(format!("{}: address books", source.address));
+            row.has_changed = true;
+            let restored = account.restore_contacts(past, &selection, space).await;
+            let cards = restored.map_err(|error| anyhow!("restore the address books: {error}"))?;
+            (row.cards, row.cards_left_out) = (cards.added, cards.refused);
+        }
         let restored_list = account.restore_list(past, &selection).await;
         row.has_changed |= restored_list.context("restore the members of the mailing list")?;
         Ok(())
@@ -341,7 +348,9 @@ impl Job {
             return Ok(());
         }
         let quota = account.quota(Freshness::Seen).await?;
-        if let Some((limit, needed)) = quota.quota_bytes.zip(quota.bytes_over_quota(selection.amount())) {
+        let mut amount = selection.amount();
+        amount.bytes += selection.card_bytes();
+        if let Some((limit, needed)) = quota.quota_bytes.zip(quota.bytes_over_quota(amount)) {
             bail!(
                 "this mail takes {}, and the account uses {} of its {}. Select less, raise the quota with holdfast account \
                  quota, or leave out --in-place. With --over-quota it comes back anyway, and the account takes no new mail \
@@ -367,6 +376,7 @@ fn fill_report_row(selection: &RestoreSelection, is_dry_run: bool, row: &mut Res
     row.metadata_entries = if is_dry_run { selection.entries } else { 0 };
     row.scripts = if is_dry_run { selection.scripts() } else { 0 };
     row.identities = if is_dry_run { selection.identities() } else { 0 };
+    row.cards = if is_dry_run { selection.cards() } else { 0 };
     let moved = selection.moved.iter().map(|(folder, messages)| RemainingCopiesRow {
         folder: folder.clone(),
         messages: *messages,

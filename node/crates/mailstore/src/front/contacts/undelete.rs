@@ -2,10 +2,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use mail_model::GroupId;
+use replication::Token;
+
 use super::{AddedCards, FormerCard};
 use crate::command::{ContactOperation, ContactOutcome};
-use crate::front::{Account, Freshness, StoreError};
-use crate::query::ListDeletedCards;
+use crate::front::{Account, Freshness, Mailstore, StoreError};
+use crate::query::{GetOldestDeletedCard, ListDeletedCards};
 use crate::record::{BookSettings, CardData, DeletedCardRow};
 
 /// A retained card, with what a caller has made of its content.
@@ -17,6 +20,19 @@ pub struct DeletedCard<T> {
     pub summary: T,
     /// Whether a live card or a later deletion has its UID. Clients move a card by storing it again and deleting the old one.
     pub is_superseded: bool,
+}
+
+impl Mailstore {
+    /// Like [`Mailstore::oldest_deleted_ms`], for cards.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn oldest_deleted_card_ms(&self, group: GroupId) -> Result<Option<u64>, StoreError> {
+        if !self.supports_contacts(group) {
+            return Ok(None);
+        }
+        Ok(self.query(group, Token::default(), GetOldestDeletedCard {}).await?.0)
+    }
 }
 
 impl Account {

@@ -1,18 +1,50 @@
 //! Restores the address books and cards that an account lacks. A card whose UID it has stays as the owner has left it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::{RestoreSelection, with_retries};
+use super::{RestoreSelection, RestoreSpace, with_retries};
 use crate::front::contacts::FormerCard;
 use crate::front::{Account, AddedCards, Freshness, StoreError};
-use crate::query::CardRef;
-use crate::record::BookSettings;
+use crate::limits::RESTORED_ROW_BYTES;
+use crate::query::{CardRef, Contacts};
+use crate::record::{BookSettings, CardRow};
 
 /// What only the backup has.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MissingContacts {
     books: Vec<BookSettings>,
     cards: Vec<CardRef>,
+    card_bytes: u64,
+}
+
+impl MissingContacts {
+    /// What the cards add to each replica.
+    pub(super) fn stored_bytes(&self) -> u64 {
+        self.card_bytes + self.cards.len() as u64 * RESTORED_ROW_BYTES
+    }
+}
+
+/// The past cards that no live card stands for. Several books may have a card with one UID. A live card stands for the one in its
+/// own book, or else for one that has moved there.
+fn missing_cards(
+    (past, mut past_cards): (&Contacts, Vec<CardRow>),
+    (live, live_cards): (&Contacts, Vec<CardRow>),
+) -> Vec<CardRow> {
+    let mut unmatched = BTreeMap::<String, BTreeSet<_>>::new();
+    for card in live_cards {
+        unmatched.entry(card.uid).or_default().insert(card.place.book);
+    }
+    let live_ids = past
+        .books
+        .iter()
+        .filter_map(|book| Some((book.id, live.book_named(&book.settings.name)?.id)));
+    let live_ids = BTreeMap::from_iter(live_ids);
+    past_cards.retain(|card| {
+        let books_and_own = unmatched.get_mut(&card.uid).zip(live_ids.get(&card.place.book));
+        !books_and_own.is_some_and(|(books, own)| books.remove(own))
+    });
+    past_cards.retain(|card| unmatched.get_mut(&card.uid).and_then(BTreeSet::pop_first).is_none());
+    past_cards
 }
 
 impl RestoreSelection {
@@ -20,6 +52,12 @@ impl RestoreSelection {
     #[must_use]
     pub fn cards(&self) -> u64 {
         self.contacts.cards.len() as u64
+    }
+
+    /// Their size, as the quota counts it.
+    #[must_use]
+    pub fn card_bytes(&self) -> u64 {
+        self.contacts.card_bytes
     }
 
     /// Whether there are cards or address books to restore.
@@ -36,35 +74,32 @@ impl Account {
             return Ok(MissingContacts::default());
         }
         let live = self.contacts(Freshness::Latest).await?;
-        let books = backup.contacts(Freshness::Seen).await?.books.into_iter();
-        let books = books.filter(|book| live.book_named(&book.settings.name).is_none());
-        let uids = BTreeSet::from_iter(self.card_rows().await?.into_iter().map(|row| row.uid));
-        let cards = backup
-            .card_rows()
-            .await?
-            .into_iter()
-            .filter(|row| !uids.contains(&row.uid));
+        let past = backup.contacts(Freshness::Seen).await?;
+        let cards = missing_cards((&past, backup.card_rows().await?), (&live, self.card_rows().await?));
+        let books = past.books.into_iter().map(|book| book.settings);
         Ok(MissingContacts {
-            books: books.map(|book| book.settings).collect(),
-            cards: cards.map(|row| CardRef::Id(row.id)).collect(),
+            books: books.filter(|book| live.book_named(&book.name).is_none()).collect(),
+            cards: cards.iter().map(|row| CardRef::Id(row.id)).collect(),
+            card_bytes: cards.iter().map(|row| u64::from(row.bytes)).sum(),
         })
     }
 
     /// Restores the address books and cards of a selection. Cancel safe.
     ///
     /// # Errors
-    /// See [`StoreError`].
+    /// See [`StoreError`]; `NoSpace` if `space` refuses an entry.
     pub async fn restore_contacts(
         &self,
         backup: &Account,
         selection: &RestoreSelection,
+        space: &mut impl RestoreSpace,
     ) -> Result<AddedCards, StoreError> {
         for settings in &selection.contacts.books {
             with_retries(|| self.ensure_book(settings)).await?;
         }
         let (mut remaining, mut total) = (&selection.contacts.cards[..], AddedCards::default());
+        let past = with_retries(|| backup.contacts(Freshness::Seen)).await?;
         while !remaining.is_empty() {
-            let past = with_retries(|| backup.contacts(Freshness::Seen)).await?;
             let page = with_retries(|| backup.get_cards(remaining, true)).await?;
             remaining = &remaining[page.len()..];
             let cards = Vec::from_iter(page.into_iter().flatten().filter_map(|card| {
@@ -72,6 +107,11 @@ impl Account {
                 let row = card.row;
                 Some(FormerCard { book, row, data })
             }));
+            let bytes: u64 = cards
+                .iter()
+                .map(|card| u64::from(card.row.bytes) + RESTORED_ROW_BYTES)
+                .sum();
+            space.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
             let outcomes = with_retries(|| self.add_former_cards(&cards)).await?;
             outcomes.iter().for_each(|outcome| total.count(outcome));
         }

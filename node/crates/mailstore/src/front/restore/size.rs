@@ -15,12 +15,12 @@ pub trait RestoreSpace: Send {
 }
 
 impl Account {
-    /// The sum of what [`Account::restore`] would reserve now. Reads no body.
+    /// The sum of what [`Account::restore`] and [`Account::restore_contacts`] would reserve now. Reads no body.
     ///
     /// # Errors
     /// See [`StoreError`].
     pub async fn bytes_to_restore(&self, backup: &Account, selection: &RestoreSelection) -> Result<u64, StoreError> {
-        let mut bytes = 0;
+        let mut bytes = selection.contacts.stored_bytes();
         for folder in &selection.folders {
             for mut remaining_uids in folder.uids.chunks(DETAILS_PER_QUERY) {
                 while !remaining_uids.is_empty() {
