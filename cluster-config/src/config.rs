@@ -116,6 +116,10 @@ pub struct ServiceConfig {
     pub managesieve: bool,
     /// Whether the nodes that have the listener `https` serve JMAP on it.
     pub jmap: bool,
+    /// Whether they serve CardDAV on it.
+    pub carddav: bool,
+    /// The title of the read-only address book of the site's people; if `None`, there is no such book.
+    pub people_book: Option<String>,
     /// The MTA-STS policy of the site's own domains, if configured.
     pub mta_sts: Option<crate::mta_sts::Policy>,
     /// Clients that may send a password without TLS.

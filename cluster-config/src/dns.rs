@@ -10,7 +10,7 @@ use std::net::IpAddr;
 use mail_model::Domain;
 use serde::{Deserialize, Serialize};
 
-use crate::{Listener, MailRole, ServiceConfig};
+use crate::{CARDDAV_PATH, Listener, MailRole, ServiceConfig};
 
 /// The hosts in each mail domain that mail clients query for autoconfiguration.
 pub const AUTOCONFIG_HOSTS: [&str; 2] = ["autoconfig", "autodiscover"];
@@ -33,6 +33,14 @@ pub const SRV_SERVICES: [(&str, Listener, u16); 7] = [
 
 /// The SRV record of JMAP (RFC 8620 section 2.2).
 const JMAP_SRV_SERVICE: (&str, Listener, u16) = ("_jmap._tcp", Listener::Https, 0);
+/// The SRV record of CardDAV (RFC 6764 section 3).
+const CARDDAV_SRV_SERVICE: (&str, Listener, u16) = ("_carddavs._tcp", Listener::Https, 0);
+
+/// The TXT record that has the same name as an SRV record, if its service has one (RFC 6764 section 4).
+#[must_use]
+pub fn srv_text(label: &str) -> Option<String> {
+    (label == CARDDAV_SRV_SERVICE.0).then(|| format!("path={CARDDAV_PATH}"))
+}
 
 /// A node as clients reach it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -134,9 +142,11 @@ impl ServiceConfig {
         Listener::ALL.into_iter().filter(is_served).collect()
     }
 
-    /// [`SRV_SERVICES`], and the record of JMAP if that is on.
+    /// [`SRV_SERVICES`], and the records of JMAP and CardDAV if these are on.
     pub fn srv_services(&self) -> impl Iterator<Item = (&'static str, Listener, u16)> + use<> {
-        SRV_SERVICES.into_iter().chain(self.jmap.then_some(JMAP_SRV_SERVICE))
+        let jmap = self.jmap.then_some(JMAP_SRV_SERVICE);
+        let carddav = self.carddav.then_some(CARDDAV_SRV_SERVICE);
+        SRV_SERVICES.into_iter().chain(jmap).chain(carddav)
     }
 
     /// The target in the SRV record of a listener. Names inside the zone are preferred, because a name outside the zone is an

@@ -66,6 +66,8 @@ pub(crate) struct ServiceTable {
     pub(crate) web: Option<Spanned<bool>>,
     pub(crate) managesieve: Option<Spanned<bool>>,
     pub(crate) jmap: Option<Spanned<bool>>,
+    pub(crate) carddav: Option<Spanned<bool>>,
+    pub(crate) people_book: Option<Spanned<String>>,
     pub(crate) plaintext_passwords_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) lmtp_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) proxy_from: Option<Spanned<Vec<Spanned<String>>>>,

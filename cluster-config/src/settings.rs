@@ -176,13 +176,7 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
     let key = or_empty(files.map(|files| files.key.display()));
     rows.add("service: key", key, span(&table.key), GENERATED);
     rows.add("service: web", service.web, span(&table.web), DEFAULT);
-    // Nodes of an older release do not have these settings, and their files must not seem to differ.
-    if service.managesieve {
-        rows.add("service: managesieve", true, span(&table.managesieve), DEFAULT);
-    }
-    if service.jmap {
-        rows.add("service: jmap", true, span(&table.jmap), DEFAULT);
-    }
+    optional_services(rows, config, file);
     let loopback = "default: loopback";
     let from = span(&table.plaintext_passwords_from);
     rows.add(
@@ -209,6 +203,23 @@ fn service(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
         span(&table.trusted_from),
         NONE,
     );
+}
+
+/// Nodes of an older release do not have these settings, and their files must not seem to differ.
+fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {
+    let (service, table) = (&config.service, &file.service);
+    for (key, is_on, value) in [
+        ("service: managesieve", service.managesieve, &table.managesieve),
+        ("service: jmap", service.jmap, &table.jmap),
+        ("service: carddav", service.carddav, &table.carddav),
+    ] {
+        if is_on {
+            rows.add(key, true, span(value), DEFAULT);
+        }
+    }
+    if let Some(title) = &service.people_book {
+        rows.add("service: people_book", title, span(&table.people_book), NONE);
+    }
 }
 
 fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {

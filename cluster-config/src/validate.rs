@@ -17,6 +17,7 @@ mod outbound;
 mod public;
 mod sieve_table;
 mod tables;
+mod web_services;
 
 use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
@@ -38,7 +39,6 @@ use crate::limits::{
     REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT,
     SHELF_FULL_PERCENT_MAX, SHELF_FULL_PERCENT_MIN, SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
 };
-use crate::listener::Listener;
 use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::{InvalidNetwork, Networks};
@@ -212,11 +212,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             format!("write one [[node]] table for each, 1 to {NODES_MAX} of them"),
         );
     }
-    if service.jmap && !nodes.iter().any(|node| node.listeners.contains_key(&Listener::Https)) {
-        let span = file.service.jmap.as_ref().map(Spanned::span);
-        let what = "JMAP is served over HTTPS, and no node has the listener https";
-        report.add(span, "service: jmap", what, "write web = true into [service]");
-    }
+    web_services::check(report, &file.service, &service, &nodes);
     service.mta_sts = mta_sts
         .as_ref()
         .map(|table| mta_sts::check(report, table, &service, &nodes));
@@ -345,6 +341,8 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         web: table.web.as_ref().is_some_and(|value| *value.get_ref()),
         managesieve: table.managesieve.as_ref().is_some_and(|value| *value.get_ref()),
         jmap: table.jmap.as_ref().is_some_and(|value| *value.get_ref()),
+        carddav: table.carddav.as_ref().is_some_and(|value| *value.get_ref()),
+        people_book: table.people_book.as_ref().map(|title| title.get_ref().clone()),
         mta_sts: None,
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",

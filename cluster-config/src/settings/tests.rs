@@ -81,7 +81,8 @@ fn every_documented_key_has_a_setting() {
                    [ldap]\nbase = 'dc=example,dc=org'\n\
                    [ldap_source]\nkind = 'openldap'\nservers = ['ldaps://ldap.example.org']\nbind_dn = 'cn=mail'\n\
                    password_file = 'p'\npeople_base = 'o=a'\n";
-    let file = FILE.replace("[service]", "[service]\nmanagesieve = true\njmap = true");
+    let services = "[service]\nmanagesieve = true\njmap = true\ncarddav = true\npeople_book = 'Staff'";
+    let file = FILE.replace("[service]", services);
     let file = file.replace("[cluster]", "[cluster]\nsearch_index = true");
     let file = file.replace(
         "[service]",

@@ -1,6 +1,7 @@
 //! Integration tests of the cluster file, the bootstrap plan and the placement of replicas.
 
 mod bootstrap_plan;
+mod carddav;
 mod cluster_file;
 mod jmap;
 mod ldap;
