@@ -7,6 +7,8 @@
 //! Must not know: any protocol.
 
 mod card;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 
@@ -29,7 +31,7 @@ pub struct PeopleBook {
 /// The book at one moment.
 #[derive(Debug)]
 pub struct People {
-    /// Ordered by id, and so by name.
+    /// Ordered by id.
     pub cards: Vec<PersonCard>,
     /// The hash of all cards.
     pub tag: CardTag,
@@ -57,13 +59,14 @@ impl PeopleBook {
     /// # Errors
     /// When the directory cannot answer.
     pub async fn people(&self) -> Result<Arc<People>, Unavailable> {
+        // The directory counts changes only once somebody has asked for that. Until then nothing is cached. Without a quorum
+        // the command times out, so it must not hold the lock.
+        if self.directory.people_version(Read::Local).await? == 0 {
+            self.directory.change(TrackPeople {}).await.ok();
+        }
         // Concurrent requests wait for one load.
         let mut cache = self.cache.lock().await;
-        let mut version = self.directory.people_version(Read::Local).await?;
-        // The directory counts changes only once somebody has asked for that. Until then nothing is cached.
-        if version == 0 && self.directory.change(TrackPeople {}).await.is_ok() {
-            version = self.directory.people_version(Read::Local).await?;
-        }
+        let version = self.directory.people_version(Read::Local).await?;
         if let Some((_, people)) = cache.as_ref().filter(|(cached, _)| *cached == version && version != 0) {
             return Ok(people.clone());
         }
