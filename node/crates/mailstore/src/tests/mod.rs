@@ -2,6 +2,7 @@
 
 mod appends;
 mod bodies;
+mod contacts;
 mod deletion_limits;
 mod deliveries;
 mod determinism;

@@ -7,6 +7,7 @@ use mail_model::limits::{ENTRIES_PER_MAILBOX, ENTRY_VALUE_BYTES_MAX};
 use mail_model::{EntryName, GroupId, MailboxId, SystemFlags};
 use replication::PIECE_BYTES;
 
+use super::contacts::builders as cards;
 use super::full_accounts::expunge;
 use super::objects::builders::set_identity;
 use crate::command::ScriptChange;
@@ -25,10 +26,10 @@ use crate::testing::{
 };
 
 const DAY: Duration = Duration::from_hours(24);
-const IN_PLACE: RestoreMode = RestoreMode::InPlace { with_copies: false };
+pub(super) const IN_PLACE: RestoreMode = RestoreMode::InPlace { with_copies: false };
 
 /// Shelves with this many free bytes.
-struct FreeSpace(u64);
+pub(super) struct FreeSpace(pub(super) u64);
 
 impl RestoreSpace for FreeSpace {
     async fn reserve(&mut self, _: GroupId, bytes: u64) -> Result<(), String> {
@@ -102,6 +103,8 @@ impl Fixture {
             .unwrap();
         let entries = self.ann.restore_metadata(&self.past, &selection).await.unwrap();
         self.ann.restore_scripts(&selection).await.unwrap();
+        let cards = self.ann.restore_contacts(&self.past, &selection, &mut free_space);
+        cards.await.unwrap();
         self.cluster.check(ONE, &[ANN]);
         [selection.entries, entries.restored, entries.skipped]
     }
@@ -129,7 +132,7 @@ impl Fixture {
     }
 }
 
-fn folder_filter(folder: &str) -> RestoreFilter {
+pub(super) fn folder_filter(folder: &str) -> RestoreFilter {
     RestoreFilter {
         folders: vec![name(folder)],
         ..RestoreFilter::default()
@@ -504,6 +507,7 @@ fn is_restored(table: AccountTable) -> bool {
         T::Account | T::Mailbox | T::Name | T::Subscription | T::Hot | T::Cold | T::Change | T::Keywords => true,
         T::Entry | T::EntryValue | T::Metadata => true,
         T::Object | T::ObjectValue => true,
+        T::Book | T::Card | T::CardPlace | T::CardUid | T::CardData | T::ContactLog => true,
         // For POP3 and for threading, a restored message counts as a new message.
         T::Uidl | T::Thread | T::Reply => false,
         // The state of sessions and deliveries at the time of the backup.
@@ -511,9 +515,9 @@ fn is_restored(table: AccountTable) -> bool {
         T::Blob | T::Submission | T::SubmissionDue => false,
         // They follow from the restored messages, if the account has a change log.
         T::EmailCopy | T::ChangeLog => false,
-        // Mail that was already deleted at the time of the backup.
+        // What was already deleted at the time of the backup.
         T::Tombstone | T::RetainedBody | T::TombstoneTotal | T::BodylessTombstone => false,
-        T::Deletion | T::DeletedMessage | T::DeletedTotal => false,
+        T::Deletion | T::DeletedMessage | T::DeletedTotal | T::DeletedCard => false,
     }
 }
 
@@ -526,6 +530,8 @@ async fn a_restore_into_an_empty_account_fills_every_restored_table() {
     for change in [put, ScriptChange::Activate(Some(name))] {
         scene.ann.change_scripts(change, None).await.unwrap();
     }
+    let card = cards::put(cards::DEFAULT, "a", "text");
+    scene.ann.run_contact_operation(card.into()).await.unwrap();
     let count_rows = |cluster: &Cluster, table: AccountTable| {
         let rows = cluster.replica(ONE, |replica| replica.rows()).into_iter();
         rows.filter(|(key, _)| key[0] == table.prefix()).count()

@@ -31,6 +31,7 @@ mod level_15;
 mod level_16;
 mod level_17;
 mod level_18;
+mod level_19;
 mod level_2;
 mod level_3;
 mod level_4;
@@ -160,6 +161,9 @@ const LOGS: &[(&str, &str)] = &[
     ("level-18/mail-objects", "5c2ebfb9b52dccbb"),
     ("level-18/mail-submissions", "d788199fe52dd6c4"),
     ("level-18/mail-scripts", "aa6960056b4d668d"),
+    ("level-19/mail-books", "e10aa755750baca6"),
+    ("level-19/mail-cards", "8fdda1d494ed23c4"),
+    ("level-19/mail-deleted-cards", "f2bb49fbcaf29f57"),
     ("every-level/directory-levels", "99379bca0944d4ac"),
     ("every-level/directory-founded-at-a-level", "a8bfe4dfdccc9cfd"),
     ("every-level/directory-founded-with-a-policy", "47f31d0c08af43b3"),
@@ -343,6 +347,7 @@ fn every_script_has_its_log() {
         .chain(level_16::SCRIPTS)
         .chain(level_17::SCRIPTS)
         .chain(level_18::SCRIPTS)
+        .chain(level_19::SCRIPTS)
         .chain(level_0::AT_LEVEL_16)
     {
         if log::path(name).exists() {

@@ -1,0 +1,75 @@
+//! The consistency check finds each kind of damage to the address books.
+
+use super::Group;
+use super::builders::{DEFAULT, change, delete, place, put};
+use crate::query::CheckAccount;
+use crate::record::{CardData, ContactsHead};
+use crate::tables::{self, AccountTable};
+use crate::testing::{ANN, MailReplica};
+use crate::{codec, key};
+
+/// Has one row in each table, and the data of a retained card.
+fn intact_group() -> Group {
+    let mut group = Group::new();
+    let work = group.create_book("work");
+    group.run(change([put(work, "a", "one"), put(work, "b", "two")]));
+    group.operate(delete(work, "b"));
+    group.check();
+    group
+}
+
+fn has_findings(group: &Group) -> bool {
+    let report = group.replica.run_query(CheckAccount { account: ANN }).unwrap();
+    !report.findings.is_empty()
+}
+
+#[test]
+fn every_missing_row_is_found() {
+    let group = intact_group();
+    let mut rows = group.replica.rows();
+    rows.retain(|(key, _)| (AccountTable::Book.prefix()..=tables::DELETED_CARD_AGE).contains(&key[0]));
+    assert_eq!(rows.len(), 12);
+    for (key, value) in rows {
+        group.replica.damage(key.clone(), None);
+        assert!(has_findings(&group), "{key:02x?}");
+        group.replica.damage(key, Some(value));
+    }
+}
+
+#[test]
+fn surplus_and_wrong_rows_are_found() {
+    let (card, other) = (intact_group().cards().remove(0).row, mail_model::CardId([7; 16]));
+    let elsewhere = codec::encode(&place(DEFAULT, "a"));
+    let data = codec::encode(&CardData {
+        vcard: "eno".to_owned(),
+        origins: Vec::new(),
+    });
+    for (key, value) in [
+        (key::contacts::card_data(ANN, card.id), &data),
+        (key::contacts::card_data(ANN, other), &data),
+        (key::contacts::card_place(ANN, card.id), &elsewhere),
+        (key::contacts::card_place(ANN, other), &elsewhere),
+        (key::contacts::card_uid(ANN, "a", card.place.book), &elsewhere),
+        (key::contacts::card_uid(ANN, "a", DEFAULT), &elsewhere),
+    ] {
+        let group = intact_group();
+        group.replica.damage(key.clone(), Some(value.clone()));
+        assert!(has_findings(&group), "{key:02x?}");
+    }
+}
+
+#[test]
+fn every_wrong_total_is_found() {
+    let forgeries: [fn(&mut ContactsHead); 5] = [
+        |head| head.cards += 1,
+        |head| head.bytes += 1,
+        |head| head.last.position -= 1,
+        |head| head.deleted.bytes += 1,
+        |head| head.deleted_from = head.last.position + 1,
+    ];
+    for (index, forge) in forgeries.into_iter().enumerate() {
+        let group = intact_group();
+        group.forge_head(forge);
+        assert!(has_findings(&group), "{index}");
+    }
+}

@@ -1,0 +1,148 @@
+//! Random operations, many of them rejected. A client that follows the log has what a fresh list gives.
+
+use std::collections::BTreeMap;
+
+use mail_model::BookId;
+use rand::rngs::StdRng;
+use rand::{RngExt, SeedableRng};
+
+use super::Group;
+use super::builders::{UNKNOWN, change, create_book, delete, place, put, set_title, with_uid};
+use crate::command::{
+    CardCondition, ChangeContacts, ContactOperation, ContactOutcome, PurgeDeleted, PutCard, ResumeAfterRecovery,
+};
+use crate::query::{Card, CardRef};
+use crate::record::{BookSettings, CardPlace, ContactChange, LogState};
+use crate::rejection::Rejection;
+use crate::testing::{ONE, Replica};
+
+/// What a client has synchronised.
+#[derive(Debug, PartialEq)]
+struct Client {
+    state: LogState,
+    books: BTreeMap<BookId, BookSettings>,
+    cards: BTreeMap<CardPlace, Card>,
+}
+
+impl Client {
+    fn list(group: &Group) -> Self {
+        let (contacts, cards) = (group.contacts(), group.cards().into_iter());
+        Self {
+            state: contacts.head.last,
+            books: contacts
+                .books
+                .into_iter()
+                .map(|book| (book.id, book.settings))
+                .collect(),
+            cards: cards.map(|card| (card.row.place.clone(), card)).collect(),
+        }
+    }
+
+    /// Fetches only what the log names.
+    fn follow(&mut self, group: &Group) -> Result<(), Rejection> {
+        let contacts = group.contacts();
+        if self.state == contacts.head.last {
+            return Ok(());
+        }
+        for change in group.changes_since(self.state)? {
+            match change {
+                ContactChange::Book(id, _) => {
+                    self.books.remove(&id);
+                    self.books
+                        .extend(contacts.book(id).map(|book| (id, book.settings.clone())));
+                }
+                ContactChange::Card(_, before, after) => {
+                    for place in before.into_iter().chain(after) {
+                        self.cards.remove(&place);
+                        self.cards
+                            .extend(group.card(CardRef::Place(place.clone())).map(|card| (place, card)));
+                    }
+                }
+            }
+        }
+        self.state = contacts.head.last;
+        Ok(())
+    }
+}
+
+fn pick<T: Clone>(rng: &mut StdRng, choices: &[T]) -> T {
+    choices[rng.random_range(0..choices.len())].clone()
+}
+
+fn random_operation(rng: &mut StdRng, group: &Group) -> ContactOperation {
+    let contacts = group.contacts();
+    let books = Vec::from_iter(contacts.books.iter().map(|book| book.id).chain([UNKNOWN]));
+    let [book, other_book] = [(); 2].map(|()| pick(rng, &books));
+    let [name, other_name, text] = [(); 3].map(|()| pick(rng, &["a", "b", "c"]));
+    let unchanged = CardCondition::unchanged(PutCard::tag_of(other_name));
+    match rng.random_range(0..16) {
+        0 => create_book(name),
+        1 => set_title(book, text),
+        2 => ContactOperation::DeleteBook(book, false),
+        3 => ContactOperation::PurgeCard(rng.random_range(0..=contacts.head.last.position)),
+        4 | 5 => delete(book, name),
+        6..=8 => ContactOperation::from(PutCard {
+            moved_from: Some(place(other_book, other_name)),
+            ..with_uid(other_name, put(book, name, text))
+        }),
+        9 | 10 => ContactOperation::from(PutCard {
+            condition: pick(rng, &[CardCondition::absent(), unchanged]),
+            needs_unique_uid: rng.random(),
+            ..with_uid(other_name, put(book, name, text))
+        }),
+        _ => put(book, name, text).into(),
+    }
+}
+
+/// Returns the number of operations that took effect.
+fn random_step(rng: &mut StdRng, group: &mut Group) -> usize {
+    group.replica.now_ms += 1;
+    let operations = match rng.random_range(0..20) {
+        0 => {
+            let (retention_ms, target_bytes) = (10, None);
+            group.run(PurgeDeleted {
+                retention_ms,
+                target_bytes,
+            });
+            return 0;
+        }
+        1 => vec![ContactOperation::DeleteBook(
+            pick(rng, &group.contacts().books).id,
+            true,
+        )],
+        _ => (0..3).map(|_| random_operation(rng, group)).collect(),
+    };
+    let changed = group.run(ChangeContacts {
+        retains_deleted: rng.random_ratio(3, 4),
+        ..change(operations)
+    });
+    let has_effect = |outcome: &&ContactOutcome| !matches!(outcome, ContactOutcome::Rejected(_));
+    changed.outcomes.iter().filter(has_effect).count()
+}
+
+#[test]
+fn a_client_that_follows_the_log_has_what_a_fresh_list_gives() {
+    for seed in 0..4 {
+        let (mut rng, mut group, mut effects) = (StdRng::seed_from_u64(seed), Group::new(), 0);
+        let mut client = Client::list(&group);
+        for step in 1..=120 {
+            effects += random_step(&mut rng, &mut group);
+            if step == 60 {
+                client = Client::list(&group);
+                group.run(ResumeAfterRecovery);
+                assert_eq!(client.follow(&group), Err(Rejection::ChangesUnknown));
+                client = Client::list(&group);
+            } else if rng.random_ratio(1, 3) {
+                client.follow(&group).unwrap();
+                assert_eq!(client, Client::list(&group), "seed {seed}, step {step}");
+                group.check();
+            }
+        }
+        assert!(effects > 60, "seed {seed} has only {effects} effects");
+
+        let mut follower = Replica::new(ONE);
+        follower.level = group.replica.level;
+        follower.apply_entries(group.replica.log.clone());
+        assert!(follower.rows() == group.replica.rows(), "one batch gives other rows");
+    }
+}
