@@ -35,6 +35,7 @@ const PART_COMMAND_LINES: &[&str] = &[
     "idle-groups --servers three-nodes",
     "ldap",
     "jmap --parts threads,push,idle,delivery",
+    "contacts",
 ];
 
 /// Parts that have no goal and so need no floor, and `search`, whose warm rows are the floor of its cold ones.

@@ -109,6 +109,17 @@ pub(crate) const JMAP_LISTENER_SOURCES: usize = 254;
 /// Messages in one MULTIAPPEND that fills Cyrus.
 pub(crate) const CYRUS_FILL_BATCH: usize = 1_000;
 
+/// Cards in the address book that is synced, by default.
+pub(crate) const CARDS: usize = 5_000;
+/// The large book has this many times as many.
+pub(crate) const LARGE_BOOK_FACTOR: usize = 10;
+/// Cards that one request fetches: Thunderbird's default.
+pub(crate) const CARDS_PER_MULTIGET: usize = 500;
+/// Syncs in one turn. A node limits the rate of new connections.
+pub(crate) const SYNCS_PER_TURN_MAX: usize = 20;
+/// Concurrent clients that upload cards. Radicale serves eight at once.
+pub(crate) const CARD_UPLOADERS: [usize; 2] = [1, 8];
+
 /// Maximum megabytes delivered to measure write amplification.
 pub(crate) const WRITTEN_MEGABYTES_MAX: u64 = 4_096;
 /// Timeout for delivering the mail of the write amplification benchmark.

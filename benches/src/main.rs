@@ -13,6 +13,7 @@ mod all;
 mod append;
 mod backup;
 mod comeback;
+mod contacts;
 mod cpu;
 mod delivery;
 mod disk;
@@ -100,6 +101,8 @@ enum Benchmark {
     Login(login::Options),
     /// JMAP: a list of threads compared with Cyrus, push, idle event sources, and the cost for delivery. Cyrus needs root
     Jmap(jmap::Options),
+    /// CardDAV: a first sync, a sync without changes, and uploads, compared with Radicale
+    Contacts(contacts::Options),
     /// LDAP searches among many people, compared with slapd
     Ldap(ldap::Options),
     /// Memory of TLS sessions in IDLE
@@ -150,6 +153,7 @@ fn main() -> ExitCode {
         Benchmark::Micro(options) => micro::run(options),
         Benchmark::Comeback(options) => comeback::run(&arguments.dir, options),
         Benchmark::Jmap(options) => jmap::run(&arguments.dir, options),
+        Benchmark::Contacts(options) => contacts::run(&arguments.dir, options),
         Benchmark::Ldap(options) => ldap::run(&arguments.dir, options),
         Benchmark::Login(options) => login::run(&arguments.dir, options),
         Benchmark::Mailbox(options) => mailbox::run(&arguments.dir, options),

@@ -20,8 +20,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::time::timeout;
 
 use self::reply::{Part, Scanner};
-use self::stream::Stream;
-pub(crate) use self::stream::Tls;
+pub(crate) use self::stream::{Stream, Tls};
 use crate::limits::{ACCOUNTS, CLIENT_READ_BYTES, REPLY_TIMEOUT};
 use crate::server::Server;
 

@@ -39,13 +39,13 @@ impl Tls {
     }
 }
 
-pub(super) enum Stream {
+pub(crate) enum Stream {
     Plain(TcpStream),
     Tls(Box<TlsStream<TcpStream>>),
 }
 
 impl Stream {
-    pub(super) async fn connect(
+    pub(crate) async fn connect(
         from: Option<SocketAddr>,
         address: SocketAddr,
         connect_mode: &ConnectMode,

@@ -72,7 +72,7 @@ pub(crate) fn run(dir: &Path, options: &Options) -> anyhow::Result<()> {
 
 /// A node of a Holdfast cluster. Nodes count from 0.
 fn node(server: &Server, index: usize) -> JmapServer {
-    JmapServer::with_tls(server.jmap[index], &server.trust_anchor)
+    JmapServer::with_tls(server.http[index], &server.trust_anchor)
 }
 
 /// Accounts are numbered from 1.

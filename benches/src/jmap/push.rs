@@ -42,7 +42,7 @@ pub(super) fn run(dir: &Path, pushes: usize, base_port: u16) -> anyhow::Result<(
 /// Returns the seconds from each reply to each event, and from each request.
 async fn measure(server: &Server, pushes: usize) -> anyhow::Result<[Vec<f64>; 2]> {
     let (mut clients, mut sources) = (Vec::new(), Vec::new());
-    for index in 0..server.jmap.len() {
+    for index in 0..server.http.len() {
         let client = log_in(&node(server, index), 1).await?;
         sources.push(client.at(node(server, index)).into_event_source().await?);
         clients.push(client);

@@ -112,7 +112,7 @@ async fn log_in(server: &Server) -> anyhow::Result<Jmap> {
     if server.is_holdfast() {
         return super::log_in(&super::node(server, 0), 1).await;
     }
-    let client = Jmap::log_in(&JmapServer::plain(server.jmap[0]), cyrus::USER, cyrus::PASSWORD).await;
+    let client = Jmap::log_in(&JmapServer::plain(server.http[0]), cyrus::USER, cyrus::PASSWORD).await;
     client.context("log in to Cyrus")
 }
 

@@ -53,7 +53,7 @@ pub(super) fn start(dir: &Path, base_port: u16) -> anyhow::Result<Server> {
         imap: vec![imap],
         imaps: Vec::new(),
         pop3: Vec::new(),
-        jmap: vec![http],
+        http: vec![http],
         trust_anchor: PathBuf::new(),
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),

@@ -68,7 +68,7 @@ pub(super) fn start(dir: &Path) -> anyhow::Result<Server> {
         imap: vec![ports.imap],
         imaps: vec![ports.imaps],
         pop3: vec![ports.pop3],
-        jmap: Vec::new(),
+        http: Vec::new(),
         trust_anchor: certificate_path,
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),

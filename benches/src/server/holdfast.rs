@@ -104,7 +104,7 @@ pub(super) fn start(dir: &Path, topology: Topology, build: &Build, accounts: usi
         imap: topology.all_addresses(IMAP),
         imaps: topology.all_addresses(IMAPS),
         pop3: topology.all_addresses(POP3),
-        jmap: topology.all_addresses(HTTPS),
+        http: topology.all_addresses(HTTPS),
         trust_anchor: dir.join("n1/ca.pem"),
         dir: dir.to_owned(),
         roots: (1..=topology.nodes).map(pid).collect::<anyhow::Result<_>>()?,

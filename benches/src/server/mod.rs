@@ -10,6 +10,7 @@ mod holdfast;
 mod index;
 mod postfix;
 mod process;
+mod radicale;
 mod slapd;
 pub(crate) mod xapian;
 
@@ -47,9 +48,9 @@ pub(crate) struct Server {
     pub(crate) imaps: Vec<SocketAddr>,
     /// POP3 addresses, without TLS.
     pub(crate) pop3: Vec<SocketAddr>,
-    /// JMAP addresses: HTTPS for Holdfast, HTTP for Cyrus.
-    pub(crate) jmap: Vec<SocketAddr>,
-    /// The trust anchor for the certificate of `imaps` and `jmap`.
+    /// Addresses of JMAP and CardDAV: HTTP for Cyrus, HTTPS for the others.
+    pub(crate) http: Vec<SocketAddr>,
+    /// The trust anchor for the certificate of `imaps` and `http`.
     pub(crate) trust_anchor: PathBuf,
     /// The data directory.
     dir: PathBuf,
@@ -167,6 +168,20 @@ impl Server {
     /// When it is not installed, or does not start.
     pub(crate) fn postfix(dir: &Path, name: &str) -> anyhow::Result<Self> {
         postfix::start(dir, name)
+    }
+
+    /// Starts the distribution's Radicale at `address`. Each user has the book `contacts`, and that of the first holds `cards`:
+    /// pairs of a name and a vCard.
+    ///
+    /// # Errors
+    /// When it is not installed, or does not start.
+    pub(crate) fn radicale(
+        dir: &Path,
+        address: SocketAddr,
+        users: &[String],
+        cards: &[(String, String)],
+    ) -> anyhow::Result<Self> {
+        radicale::start(dir, address, users, cards)
     }
 
     /// Starts the distribution's slapd at `address`, with the entries of an LDIF text below `base`.

@@ -69,7 +69,7 @@ pub(super) fn start(dir: &Path, name: &str) -> anyhow::Result<Server> {
         imap: Vec::new(),
         imaps: Vec::new(),
         pop3: Vec::new(),
-        jmap: Vec::new(),
+        http: Vec::new(),
         trust_anchor: PathBuf::new(),
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),

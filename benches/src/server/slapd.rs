@@ -51,7 +51,7 @@ pub(super) fn start(dir: &Path, address: SocketAddr, base: &str, ldif: &str) -> 
         imap: Vec::new(),
         imaps: Vec::new(),
         pop3: Vec::new(),
-        jmap: Vec::new(),
+        http: Vec::new(),
         trust_anchor: PathBuf::new(),
         dir: dir.to_owned(),
         roots: processes.iter().map(|process| process.child.id()).collect(),
