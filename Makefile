@@ -43,6 +43,7 @@ help:
 	@echo "make sign-in-test  sign in with Chromium, by a second factor and by OpenID Connect; needs root, and installs glewlwyd"
 	@echo "make lists-test   post to a mailing list while 20 nodes are killed, and verify DMARC for each kind of copy; needs root, and installs Postfix"
 	@echo "make jmap-clients use JMAP with jmapc, jmap-jam and jmap-client; CORPUS=DIR also compares with Cyrus; needs root, and installs them"
+	@echo "make carddav-clients  sync address books with Thunderbird, vdirsyncer and Evolution while nodes are killed; needs root, and installs them"
 	@echo "make mailman-test import a list from Mailman 3 and use it in Chromium: SCREENSHOTS=DIR; needs root, and installs Mailman"
 	@echo "make active-directory  copy accounts from a Samba domain controller, through changes and an outage; needs root, and installs Samba"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20"
@@ -214,6 +215,11 @@ jmap-clients: build
 	cargo build --locked --manifest-path chaos-tests/clients/jmap/with-crate/Cargo.toml --target-dir $(JMAP_LIBRARIES)
 	$(if $(CORPUS),python3 -B chaos-tests/clients/cyrus.py)
 	python3 -B chaos-tests/clients/jmap_clients.py $(CARGO_TARGET_DIR)/debug $(JMAP_LIBRARIES) $(CORPUS)
+
+.PHONY: carddav-clients
+carddav-clients: build
+	@.ci/packages carddav
+	python3 -B chaos-tests/clients/carddav_clients.py $(CARGO_TARGET_DIR)/debug $(SEED)
 
 .PHONY: mailman-test
 mailman-test: build

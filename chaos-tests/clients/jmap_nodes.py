@@ -23,7 +23,8 @@ MESSAGE = f"From: {OWNER}\r\nTo: {RECIPIENT}\r\nSubject: later\r\nMessage-ID: <l
 
 
 class Client:
-    def __init__(self, demo, node):
+    def __init__(self, demo, node, using=USING):
+        self.using = using
         tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=demo.directory / "admin/ca.pem"))
         self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls)
         self.opener.addheaders = [("Authorization", "Basic " + base64.b64encode(f"{OWNER}:{PASSWORD}".encode()).decode())]
@@ -37,7 +38,7 @@ class Client:
         return self.opener.open(urllib.request.Request(url, body, {"Content-Type": "application/json"}), timeout=120)
 
     def call(self, method, **arguments):
-        request = {"using": USING, "methodCalls": [[method, {"accountId": self.account, **arguments}, "c"]]}
+        request = {"using": self.using, "methodCalls": [[method, {"accountId": self.account, **arguments}, "c"]]}
         name, response, _ = json.load(self.open("apiUrl", json.dumps(request).encode()))["methodResponses"][0]
         assert name == method and not response.get("notCreated"), response
         return response

@@ -4,6 +4,7 @@ mod any_second;
 mod backup;
 mod bounds;
 mod campaign;
+mod carddav_nodes;
 mod demo;
 mod faults;
 mod foreign_clients;

@@ -1,0 +1,114 @@
+"""Thunderbird and Evolution's backend as CardDAV clients. Both need root, and a network namespace that has only loopback."""
+
+import contextlib
+import json
+import os
+import pathlib
+import signal
+import socket
+import subprocess
+
+from address_books import OWNER, PASSWORD
+from list_site import is_listening
+from old_server import until
+
+SCRIPTS = pathlib.Path(__file__).resolve().parent / "carddav"
+MARIONETTE_PORT = 2828
+MOUNTS = 'mount --bind "$HOME/resolv.conf" /etc/resolv.conf && mount --bind "$0" /etc/ssl/certs/ca-certificates.crt && exec "$@"'
+THUNDERBIRD_PREFERENCES = {
+    # Loopback alone counts as offline.
+    "network.manage-offline-status": False,
+    "offline.autoDetect": False,
+    "mail.provider.suppress_dialog_on_startup": True,
+    "mail.shell.checkDefaultClient": False,
+    "mailnews.start_page.enabled": False,
+    "datareporting.policy.dataSubmissionEnabled": False,
+}
+
+
+@contextlib.contextmanager
+def confined(home, ca, command, variables, **options):
+    """Runs a program in a new home directory. It has no route, name server, proxy or bus that leads out of the namespace."""
+    links = json.loads(subprocess.run(["ip", "-json", "link", "show", "up"], check=True, capture_output=True).stdout)
+    assert [link["ifname"] for link in links if link] == ["lo"], links
+    home.mkdir(exist_ok=True)
+    (home / "resolv.conf").write_text("nameserver 127.0.0.1\n")
+    buses = dict.fromkeys(["DBUS_SESSION_BUS_ADDRESS", "DBUS_SYSTEM_BUS_ADDRESS"], f"unix:path={home}/no-bus")
+    places = dict.fromkeys(["HOME", "TMPDIR", "XDG_RUNTIME_DIR"], str(home))
+    environment = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", **places, **buses, **variables}
+    command = ["unshare", "--mount", "sh", "-c", MOUNTS, ca, *command]
+    with (home / "log").open("w") as log:
+        options = {"stdin": subprocess.DEVNULL, "stdout": log, "stderr": log, **options}
+        with subprocess.Popen(command, env=environment, start_new_session=True, **options) as process:
+            try:
+                yield process
+            except Exception:
+                print((home / "log").read_text()[-4000:])
+                raise
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(process.pid, signal.SIGKILL)
+
+
+@contextlib.contextmanager
+def display():
+    """Its socket is abstract, and so belongs to the network namespace."""
+    command = ["Xvfb", "-displayfd", "1", "-nolisten", "tcp", "-nolisten", "unix"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
+        try:
+            yield f":{int(server.stdout.readline())}"
+        finally:
+            server.terminate()
+
+
+class Thunderbird:
+    """Calls the functions of `carddav/with_thunderbird.js` by Marionette, Mozilla's protocol for remote control."""
+
+    def __init__(self, stream):
+        self.stream = stream
+        self.receive()
+        self.command("WebDriver:NewSession")
+        self.command("WebDriver:SetTimeouts", script=120_000)
+        self.command("Marionette:SetContext", value="chrome")
+        self.command("WebDriver:ExecuteScript", script=(SCRIPTS / "with_thunderbird.js").read_text(), args=[])
+
+    def receive(self):
+        length = b"".join(iter(lambda: self.stream.read(1).strip(b":"), b""))
+        assert length, "Thunderbird has ended"
+        return json.loads(self.stream.read(int(length)))
+
+    def command(self, name, **parameters):
+        message = json.dumps([0, 1, name, parameters]).encode()
+        self.stream.write(b"%d:%s" % (len(message), message))
+        self.stream.flush()
+        _, _, error, result = self.receive()
+        assert not error, error
+        return result
+
+    def call(self, function, *arguments):
+        script = f"return window.scenario.{function}(...arguments).then(result => JSON.stringify(result ?? null))"
+        return json.loads(self.command("WebDriver:ExecuteScript", script=script, args=arguments)["value"])
+
+
+@contextlib.contextmanager
+def thunderbird(home, ca):
+    """A new profile that trusts the CA."""
+    (home / "profile").mkdir(parents=True)
+    preferences = (f"user_pref({json.dumps(name)}, {json.dumps(value)});\n" for name, value in THUNDERBIRD_PREFERENCES.items())
+    (home / "profile/user.js").write_text("".join(preferences))
+    for arguments in [["-N", "--empty-password"], ["-A", "-n", "demo", "-t", "C,,", "-i", ca]]:
+        subprocess.run(["certutil", "-d", f"sql:{home}/profile", *arguments], check=True)
+    command = ["thunderbird", "--marionette", "--remote-allow-system-access", "--no-remote", "--profile", home / "profile"]
+    with display() as name, confined(home, ca, command, {"DISPLAY": name, "MOZ_CRASHREPORTER_DISABLE": "1"}) as process:
+        until("Thunderbird listens", lambda: process.poll() is not None or is_listening(MARIONETTE_PORT))
+        with socket.create_connection(("127.0.0.1", MARIONETTE_PORT), timeout=180) as connection:
+            yield Thunderbird(connection.makefile("rwb"))
+
+
+def evolution(home, ca, url):
+    """Runs `carddav/with_evolution.py` on the book at this URL, and returns what it prints."""
+    # Only the system's Python has the system's libraries.
+    command = ["dbus-run-session", "/usr/bin/python3", "-B", SCRIPTS / "with_evolution.py", url, OWNER, PASSWORD]
+    variables = {"GIO_USE_NETWORK_MONITOR": "base", "GIO_USE_PROXY_RESOLVER": "dummy", "GSETTINGS_BACKEND": "memory"}
+    with confined(home, ca, ["timeout", "120", *command], variables, stdout=subprocess.PIPE) as process:
+        return json.loads(process.stdout.readline())
