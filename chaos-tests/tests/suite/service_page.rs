@@ -9,11 +9,13 @@ use chaos_tests::process::{Cluster, PrivateNetwork, Shape};
 
 const HOSTILE_TEXT: &str = "<script>alert(1)</script> & \"more\"";
 
-/// Prints the values of a profile's account, and the types of its parts.
+/// Prints the values of a profile's accounts, and the types of its parts.
 const READ_PROFILE: &str = "
 import plistlib, sys
 parts = plistlib.load(open(sys.argv[1], 'rb'))['PayloadContent']
-print([part['PayloadType'] for part in parts], parts[-1]['EmailAddress'], parts[-1]['IncomingMailServerPortNumber'])
+mail, contacts = parts[-2:]
+print([part['PayloadType'] for part in parts], mail['EmailAddress'], mail['IncomingMailServerPortNumber'])
+print(contacts['CardDAVUsername'], contacts['CardDAVPort'])
 ";
 
 /// Runs a program that must succeed in the cluster's directory, and returns its output.
@@ -74,7 +76,7 @@ fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
     };
     assert_contains_all(
         &autoconfig("a@Second.test."),
-        &["<domain>second.test<", &format!("<port>{imaps}<")],
+        &["<domain>second.test<", &format!("<port>{imaps}<"), "/dav/</serverURL>"],
     );
     assert!(
         !autoconfig("a@demo.test").contains("STARTTLS"),
@@ -108,7 +110,11 @@ fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
     );
     assert_eq!(
         run(cluster, "python3 -c", &[READ_PROFILE, "profile"]),
-        format!("['com.apple.security.root', 'com.apple.mail.managed'] <r&d@second.test {imaps}\n")
+        format!(
+            "['com.apple.security.root', 'com.apple.mail.managed', 'com.apple.carddav.account'] <r&d@second.test {imaps}\n\
+             <r&d@second.test {}\n",
+            cluster.port(1, 443)
+        )
     );
 }
 
@@ -129,6 +135,8 @@ fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, 
             "alert(1)",
             "Address book (LDAP): <span class=\"good\">works",
             "<code>dc=demo,dc=test</code>",
+            "Contacts (CardDAV): <span class=\"good\">works",
+            &format!("<code>{}</code>", url(cluster, 1, "/dav/")),
         ],
     );
     assert!(!page.contains("<script"), "{page}");

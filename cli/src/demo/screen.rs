@@ -123,6 +123,11 @@ pub(crate) fn example_commands(
             .map(|origin| format!("mailing lists: {origin}/lists")),
     );
     lines.extend(config.jmap_url(first).map(|url| format!("JMAP session: {url}")));
+    lines.extend(
+        config
+            .carddav_url(first)
+            .map(|url| format!("contacts (CardDAV): {url}")),
+    );
     lines.extend(policy_line(config));
     lines.extend(address_book_line(config));
     lines.push("Ctrl-C stops it; started again on the same directory, it finds all mail".to_owned());

@@ -119,7 +119,13 @@ fn domain_section(site: &Site, domain: &Domain) -> Section {
                     .map(|port| srv(port, service.srv_target(listener).as_str())),
             ),
         };
-        records.extend(data.into_iter().map(|data| (format!("{label}.{domain}"), data)));
+        // An alias also leads to the zone's TXT record.
+        let text = dns::srv_text(label).filter(|_| zone.is_none()).map(Data::Txt);
+        records.extend(
+            data.into_iter()
+                .chain(text)
+                .map(|data| (format!("{label}.{domain}"), data)),
+        );
     }
     if !dns::nodes_offering(&site.nodes, &[Listener::Https]).is_empty() {
         for host in AUTOCONFIG_HOSTS {

@@ -5,7 +5,7 @@ mod sending;
 
 use std::path::Path;
 
-use cluster_config::dns::{AUTOCONFIG_HOSTS, PublicNode};
+use cluster_config::dns::{AUTOCONFIG_HOSTS, PublicNode, srv_text};
 use cluster_config::{ClusterConfig, Listener, Transport};
 use futures::executor::block_on;
 use hickory_resolver::proto::rr::RecordType;
@@ -81,11 +81,11 @@ impl Table {
             );
             let policy = site.service.mta_sts.as_ref();
             records.extend(policy.map(|policy| (format!("_mta-sts.{ZONE}"), Data::Txt(policy.record_for_day(20_000)))));
-            records.extend(
-                site.service
-                    .srv_services()
-                    .map(|(label, listener, _)| (format!("{label}.{ZONE}"), srv(listener.standard_port(), ZONE))),
-            );
+            for (label, listener, _) in site.service.srv_services() {
+                let name = format!("{label}.{ZONE}");
+                records.extend(srv_text(label).map(|text| (name.clone(), Data::Txt(text))));
+                records.push((name, srv(listener.standard_port(), ZONE)));
+            }
         }
         Self {
             records,
@@ -162,6 +162,30 @@ fn jmap_record_is_shown_and_checked_only_if_jmap_is_on() {
         assert_eq!(Table::for_site(&with).problems(&with), [""; 0], "{line}");
         let missing = ["net", "org"].map(|end| format!("Wrong srv _jmap._tcp.example.{end}: there is no SRV record"));
         assert_eq!(Table::for_site(&without).problems(&with), missing);
+    }
+}
+
+#[test]
+fn carddav_records_are_shown_and_checked_only_if_carddav_is_on() {
+    let name = "_carddavs._tcp.example.org";
+    let no_path = format!("Note srv-path {name}: there is no TXT record path=/dav/");
+    for (line, kinds) in [(DELEGATED_ZONE_LINE, "CNAME"), (FLOATING_ADDRESS_LINE, "SRV TXT")] {
+        let (without, with) = (site(line), site(&format!("{line}\nweb = true\ncarddav = true")));
+        let mut table = Table::for_site(&with);
+        let shown = table.records.iter().filter(|(owner, _)| owner == name);
+        assert!(shown.map(|(_, data)| data.kind()).eq(kinds.split(' ')), "{line}");
+        assert_eq!(table.problems(&with), [""; 0], "{line}");
+        let no_srv = format!("Wrong srv {name}: there is no SRV record");
+        assert_eq!(
+            Table::for_site(&without).problems(&with)[2..],
+            [no_srv, no_path.clone()]
+        );
+        table.set(name, &[srv(443, ZONE), Data::Txt("v=spf1 -all".to_owned())]);
+        assert_eq!(table.problems(&with), [no_path.as_str()]);
+        table.set(name, &[srv(443, ZONE), Data::Txt("path=/old/".to_owned())]);
+        let wrong = format!("Wrong srv-path {name}: the TXT record is path=/old/, not path=/dav/");
+        assert_eq!(table.problems(&with), [wrong]);
+        assert_eq!(table.problems(&without), [""; 0]);
     }
 }
 

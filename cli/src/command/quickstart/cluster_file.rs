@@ -26,7 +26,9 @@ pub(super) fn generate(options: &Quickstart, targets: &[Target]) -> anyhow::Resu
          [service]\n# The name for mail clients and the MX record.\nnames = [\"{}\"]\n\
          # The service page, and automatic configuration of mail clients.\nweb = true\n\
          # Mail clients can edit filters and vacation replies.\nmanagesieve = true\n\
-         # Mail clients can use JMAP on the port of the service page.\njmap = true\n",
+         # Mail clients can use JMAP on the port of the service page.\njmap = true\n\
+         # Users can keep their contacts here, and sync them over CardDAV.\ncarddav = true\n\
+         # The title of a read-only address book in which every user sees the people of the site.\npeople_book = \"Staff\"\n",
         options.service_name()
     );
     if !options.no_acme {

@@ -13,14 +13,18 @@ use crate::dns::resolver::Dns;
 pub(super) async fn check_domain(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Vec<Finding> {
     let services = checker.site.service.srv_services().map(async |(label, listener, _)| {
         let name = format!("{label}.{domain}");
-        Finding::new("srv", &name, check_srv(checker, &name, listener).await)
+        let mut findings = vec![Finding::new("srv", &name, check_srv(checker, &name, listener).await)];
+        if let Some(text) = dns::srv_text(label) {
+            findings.push(Finding::new("srv-path", &name, check_path(checker, &name, text).await));
+        }
+        findings
     });
     let hosts = AUTOCONFIG_HOSTS.map(async |host| {
         let name = format!("{host}.{domain}");
         Finding::new(host, &name, check_settings_host(checker, &name, host).await)
     });
     let (mx, services, hosts) = futures::join!(check_mx(checker, domain), join_all(services), join_all(hosts));
-    [vec![Finding::new("mx", domain.as_str(), mx)], services, hosts].concat()
+    [vec![Finding::new("mx", domain.as_str(), mx)], services.concat(), hosts].concat()
 }
 
 async fn check_mx(checker: &Checker<'_, impl Dns>, domain: &Domain) -> Outcome {
@@ -86,6 +90,23 @@ async fn check_srv(checker: &Checker<'_, impl Dns>, name: &str, listener: Listen
     Ok(comma_list(
         targets.iter().map(|(target, port)| format!("{target}:{port}")),
     ))
+}
+
+/// Checks the TXT record beside an SRV record (RFC 6764 section 4).
+async fn check_path(checker: &Checker<'_, impl Dns>, name: &str, expected: String) -> Outcome {
+    let mut texts = checker.txt_strings(name).await?;
+    texts.retain(|text| text.to_ascii_lowercase().starts_with("path="));
+    if texts.is_empty() {
+        let impact = "clients need one more request, for the well-known path";
+        return Err(Verdict::Note.problem(format!("there is no TXT record {expected}"), impact));
+    }
+    match texts.iter().find(|text| **text != expected) {
+        Some(other) => {
+            let found = format!("the TXT record is {other}, not {expected}");
+            Err(Verdict::Wrong.problem(found, "clients look for address books in the wrong place"))
+        }
+        None => Ok(expected),
+    }
 }
 
 async fn check_settings_host(checker: &Checker<'_, impl Dns>, name: &str, host: &str) -> Outcome {

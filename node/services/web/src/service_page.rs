@@ -69,6 +69,7 @@ struct Page<'a> {
     servers: Vec<&'a Server>,
     address_book: Option<&'a AddressBook>,
     jmap_url: Option<&'a str>,
+    carddav_url: Option<&'a str>,
     authority: Option<&'a Authority>,
     items: Vec<Item<'a>>,
     is_history_whole: bool,
@@ -116,6 +117,7 @@ pub(super) async fn page(State(site): State<Arc<Site>>) -> Result<Html<String>, 
         servers: site.servers.iter().chain(&site.filter_server).collect(),
         address_book: site.address_book.as_ref(),
         jmap_url: site.jmap_url.as_deref(),
+        carddav_url: site.contacts_server.as_ref().map(|server| server.url.as_str()),
         authority: site.needed_authority(),
         items: items.into_iter().map(item).collect(),
         is_history_whole: announcements.is_ok() && measured.history.is_ok(),
@@ -263,6 +265,7 @@ impl Page<'_> {
             // The address book does not depend on the mail groups.
             Service::Ldap => (self.address_book.is_some(), Mailboxes::All),
             Service::Jmap => (self.jmap_url.is_some(), self.measured.mailboxes),
+            Service::CardDav => (self.carddav_url.is_some(), self.measured.mailboxes),
             service => (
                 self.servers.iter().any(|server| server.service == service),
                 self.measured.mailboxes,

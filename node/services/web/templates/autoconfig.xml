@@ -14,4 +14,11 @@
     </{{ server.direction() }}Server>
     {%- endfor %}
   </emailProvider>
+  {%- if let Some(contacts) = contacts %}
+  <addressBook type="carddav">
+    <username>%EMAILADDRESS%</username>
+    <authentication>http-basic</authentication>
+    <serverURL>{{ contacts.url }}</serverURL>
+  </addressBook>
+  {%- endif %}
 </clientConfig>

@@ -37,6 +37,17 @@
   {{- server("Outgoing", outgoing) }}
   <key>OutgoingPasswordSameAsIncomingPassword</key><true/>
   </dict>
+  {%- if let Some(contacts) = contacts %}
+  <dict>
+  {{- payload("com.apple.carddav.account") }}
+  <key>PayloadDisplayName</key><string>Contacts of {{ address }}</string>
+  <key>CardDAVAccountDescription</key><string>{{ address }}</string>
+  <key>CardDAVHostName</key><string>{{ contacts.host }}</string>
+  <key>CardDAVPort</key><integer>{{ contacts.port }}</integer>
+  <key>CardDAVUseSSL</key><true/>
+  <key>CardDAVUsername</key><string>{{ address }}</string>
+  </dict>
+  {%- endif %}
   </array>
 </dict>
 </plist>

@@ -22,6 +22,8 @@ pub enum Service {
     Smtp,
     /// JMAP.
     Jmap,
+    /// CardDAV.
+    CardDav,
     /// ManageSieve.
     ManageSieve,
     /// LDAP.
@@ -35,12 +37,13 @@ pub enum Service {
 
 impl Service {
     /// All, in the order of the table.
-    pub const ALL: [Self; 9] = [
+    pub const ALL: [Self; 10] = [
         Self::Imap,
         Self::Pop3,
         Self::Submission,
         Self::Smtp,
         Self::Jmap,
+        Self::CardDav,
         Self::ManageSieve,
         Self::Ldap,
         Self::Web,
@@ -56,6 +59,7 @@ impl Service {
             Self::Submission => "Sending (SMTP)",
             Self::Smtp => "Mail from other sites",
             Self::Jmap => "Mail apps (JMAP)",
+            Self::CardDav => "Contacts (CardDAV)",
             Self::ManageSieve => "Filters (ManageSieve)",
             Self::Ldap => "Address book (LDAP)",
             Self::Web => "Service page",
@@ -73,7 +77,7 @@ impl Service {
             Self::Smtp => (Listener::Smtp, None),
             Self::ManageSieve => (Listener::ManageSieve, None),
             Self::Ldap => (Listener::Ldap, Some(Listener::Ldaps)),
-            Self::Web | Self::Jmap => (Listener::Http, Some(Listener::Https)),
+            Self::Web | Self::Jmap | Self::CardDav => (Listener::Http, Some(Listener::Https)),
             Self::MtaSts => (Listener::Smtp, Some(Listener::Https)),
         }
     }
@@ -132,10 +136,10 @@ impl Port {
                     ports.extend(Self::for_mta_sts(config, node));
                     continue;
                 }
-                Service::Jmap => {
-                    let https = secure.filter(|_| config.service.jmap);
-                    ports
-                        .extend(https.and_then(|https| Self::for_listener(config, node, service, https, &[Mode::Tls])));
+                Service::Jmap if !config.service.jmap => continue,
+                Service::CardDav if !config.service.carddav => continue,
+                Service::Jmap | Service::CardDav => {
+                    ports.extend(Self::for_listener(config, node, service, Listener::Https, &[Mode::Tls]));
                     continue;
                 }
                 // Without the page, these ports may belong to a web server.
@@ -291,6 +295,17 @@ mod tests {
             "mail.a.org at n2.a.org:1995 false",
         ];
         assert_eq!(probed_ports(&config, &added)[1..4], expected);
+    }
+
+    #[test]
+    fn carddav_is_probed_over_https_only_if_it_is_on() {
+        for (keys, expected) in [("", None), ("carddav = true,", Some(443))] {
+            let file = FILE.replace("imap_names", &format!("web = true, {keys} imap_names"));
+            let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+            let ports = Port::all_for_node(&config, &config.nodes[0]);
+            let carddav = ports.iter().filter(|port| port.service == Service::CardDav);
+            assert!(carddav.map(|port| port.number).eq(expected));
+        }
     }
 
     #[test]

@@ -10,9 +10,9 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 
-use super::ldap;
 use super::port::{Mode, Port, Service};
 use super::report::{Check, State};
+use super::{carddav, ldap};
 use crate::limits::{PROBE_ANSWER_BYTES_MAX, PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
 /// The PROXY header that a load balancer sends for its own connections.
@@ -155,6 +155,11 @@ async fn run_session(
             results.push((probe_jmap(stream, port, tls).await?, None));
             return Ok(());
         }
+        Service::CardDav => {
+            let stream = tls_handshake(stream, port, tls).await?;
+            results.push((carddav::probe(stream, &port.name).await?, None));
+            return Ok(());
+        }
         Service::Web => {
             results.push((probe_web(stream, port, tls).await?, None));
             return Ok(());
@@ -266,10 +271,10 @@ pub(super) async fn tls_handshake(
 }
 
 /// A connection that is read line by line.
-struct Lines<S>(BufReader<S>);
+pub(super) struct Lines<S>(BufReader<S>);
 
 impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
-    fn new(stream: S) -> Self {
+    pub(super) fn new(stream: S) -> Self {
         Self(BufReader::new(stream))
     }
 
@@ -291,7 +296,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin> Lines<S> {
     }
 
     /// Sends a command, and returns the reply if it has the expected prefix.
-    async fn exchange(
+    pub(super) async fn exchange(
         &mut self,
         (command, expected): (&str, &str),
         is_last: fn(&str) -> bool,

@@ -132,10 +132,9 @@ impl Report {
             false => reachable_checks().collect(),
         };
         // An MTA-STS fault counts as impaired, not down: an enforced policy with a wrong MX certificate blocks only the senders
-        // that follow the policy. Without ManageSieve or LDAP, mail and its filters still work.
-        let is_outage = |service| {
-            ![Service::MtaSts, Service::ManageSieve, Service::Ldap].contains(&service) && is_down(service, &checks)
-        };
+        // that follow the policy. Without ManageSieve, LDAP or CardDAV, mail and its filters still work.
+        let dispensable = [Service::MtaSts, Service::ManageSieve, Service::Ldap, Service::CardDav];
+        let is_outage = |service| !dispensable.contains(&service) && is_down(service, &checks);
         let verdict = match Service::ALL.into_iter().any(is_outage) {
             true => Verdict::Down,
             false if findings.is_empty() => Verdict::Ok,
@@ -266,6 +265,13 @@ mod tests {
             ["closed on purpose", "closed on purpose", "closed"]
         );
         assert_eq!(silent.verdict, Verdict::Down);
+    }
+
+    #[test]
+    fn carddav_that_fails_everywhere_is_no_outage_of_mail() {
+        let mut checks = report(&[[Off, Off, Failed]]).checks;
+        checks.iter_mut().for_each(|check| check.service = Service::CardDav);
+        assert_eq!(Report::from_checks(checks).verdict, Verdict::Impaired);
     }
 
     #[test]

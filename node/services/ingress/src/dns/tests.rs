@@ -464,6 +464,16 @@ fn the_zone_announces_jmap_only_if_it_is_on() {
     assert_eq!(fixture.dig(&name, SRV), format!("0 1 443 {ZONE}."));
 }
 
+#[test]
+fn the_zone_announces_carddav_and_its_path_only_if_it_is_on() {
+    let (mut fixture, name) = (Fixture::new(), format!("_carddavs._tcp.{ZONE}"));
+    assert_eq!(fixture.code(&name, TXT), ResponseCode::NXDomain);
+    let file = format!("{FILE}web = true\ncarddav = true");
+    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    assert_eq!(fixture.dig(&name, SRV), format!("0 1 443 {ZONE}."));
+    assert_eq!(fixture.dig(&name, TXT), "path=/dav/");
+}
+
 /// The name of an IPv6 address in the block list, without the zone.
 fn ipv6_entry(address: &str) -> String {
     let digits = format!("{:032x}", address.parse::<std::net::Ipv6Addr>().unwrap().to_bits());

@@ -131,6 +131,9 @@ impl Zone {
             for port in ports {
                 self.add(&owner, RData::SRV(SRV::new(priority, 1, port, name(target.as_str())?)));
             }
+            if let Some(text) = dns::srv_text(label) {
+                self.add(&owner, txt_record(&text)?);
+            }
         }
         for (selector, record) in inputs.dkim {
             self.add(&dkim_name(selector, domain), txt_record(record)?);

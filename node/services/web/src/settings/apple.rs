@@ -10,7 +10,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde::Deserialize;
 
-use super::{Server, address, cms, ensure_served};
+use super::{ContactsServer, Server, address, cms, ensure_served};
 use crate::{ErrorPage, Site, render};
 
 #[derive(Deserialize)]
@@ -26,6 +26,7 @@ struct Profile<'a> {
     address: String,
     incoming: &'a Server,
     outgoing: &'a Server,
+    contacts: Option<&'a ContactsServer>,
     /// The CA certificate in Base64, if the device needs it.
     authority: Option<String>,
 }
@@ -65,6 +66,7 @@ pub(super) async fn handle(
         address: address.to_string(),
         incoming,
         outgoing,
+        contacts: site.contacts_server.as_ref(),
         authority: site
             .needed_authority()
             .map(|authority_certificate| STANDARD.encode(&authority_certificate.certificate)),
@@ -80,4 +82,37 @@ pub(super) async fn handle(
     ];
     // Devices also accept an unsigned profile, and mark it as such.
     Ok((headers, signed.unwrap_or(profile.into_bytes())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::settings::tests::servers_of_site;
+
+    #[test]
+    fn profile_has_an_account_for_contacts_only_with_carddav() {
+        let [without, with] = [false, true].map(|has_carddav| {
+            let (servers, contacts) = servers_of_site(has_carddav);
+            render(&Profile {
+                name: "mail.a.org",
+                address: "ann@a.org".to_owned(),
+                incoming: &servers[0],
+                outgoing: &servers[2],
+                contacts: contacts.as_ref(),
+                authority: None,
+            })
+        });
+        let (mail, end) = without.split_at(without.rfind("\n  </array>").unwrap());
+        assert!(mail.ends_with("IncomingPassword</key><true/>\n  </dict>"), "{mail}");
+        let added = with.strip_prefix(mail).unwrap().strip_suffix(end).unwrap();
+        for part in [
+            "<string>com.apple.carddav.account</string>",
+            "<key>CardDAVHostName</key><string>mail.a.org</string>",
+            "<key>CardDAVPort</key><integer>8443</integer>",
+            "<key>CardDAVUseSSL</key><true/>",
+            "<key>CardDAVUsername</key><string>ann@a.org</string>",
+        ] {
+            assert!(added.contains(part), "no {part} in {added}");
+        }
+    }
 }

@@ -9,7 +9,7 @@ use axum::response::IntoResponse;
 use mail_model::Domain;
 use serde::Deserialize;
 
-use super::{Server, XML, address, ensure_served};
+use super::{ContactsServer, Server, XML, address, ensure_served};
 use crate::redirect::requested_host;
 use crate::{ErrorPage, Site, render};
 
@@ -23,6 +23,7 @@ pub(super) struct ConfigQuery {
 struct AutoconfigResponse<'a> {
     domain: &'a Domain,
     servers: &'a [Server],
+    contacts: Option<&'a ContactsServer>,
 }
 
 pub(super) async fn handle(
@@ -45,6 +46,7 @@ pub(super) async fn handle(
         render(&AutoconfigResponse {
             domain: &domain,
             servers,
+            contacts: site.contacts_server.as_ref(),
         }),
     ))
 }
@@ -57,5 +59,27 @@ fn strip_autoconfig_label(name: Domain) -> Domain {
 impl Server {
     fn direction(&self) -> &'static str {
         if self.is_outgoing() { "outgoing" } else { "incoming" }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::settings::tests::servers_of_site;
+
+    #[test]
+    fn address_book_follows_the_mail_provider_only_with_carddav() {
+        let [without, with] = [false, true].map(|has_carddav| {
+            let (servers, contacts) = servers_of_site(has_carddav);
+            let text = render(&AutoconfigResponse {
+                domain: &Domain::new("a.org").unwrap(),
+                servers: &servers,
+                contacts: contacts.as_ref(),
+            });
+            text.split_once("</emailProvider>").unwrap().1.to_owned()
+        });
+        assert_eq!(without.trim_end(), "\n</clientConfig>");
+        assert!(with.starts_with("\n  <addressBook type=\"carddav\">"), "{with}");
+        assert!(with.contains("<serverURL>https://mail.a.org:8443/dav/<"), "{with}");
     }
 }

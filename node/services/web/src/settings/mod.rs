@@ -97,6 +97,23 @@ pub(super) fn address_book(config: &ClusterConfig, node: &NodeConfig) -> Option<
     })
 }
 
+/// Where a client finds CardDAV.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct ContactsServer {
+    pub(super) host: Domain,
+    pub(super) port: u16,
+    pub(super) url: String,
+}
+
+/// The server for contacts, if this node serves CardDAV.
+pub(super) fn contacts_server(config: &ClusterConfig, node: &NodeConfig) -> Option<ContactsServer> {
+    Some(ContactsServer {
+        host: config.service.names[0].clone(),
+        port: node.listeners.get(&Listener::Https)?.port,
+        url: config.carddav_url(node)?,
+    })
+}
+
 impl Server {
     fn is_outgoing(&self) -> bool {
         self.service == Service::Submission
@@ -159,6 +176,18 @@ mod tests {
     use cluster_config::ClusterConfig;
 
     use super::*;
+
+    /// The servers of a node whose HTTPS port is 8443.
+    pub(super) fn servers_of_site(has_carddav: bool) -> (Vec<Server>, Option<ContactsServer>) {
+        let file = format!(
+            "cluster.name = 'c'\nservice = {{ names = ['mail.a.org'], web = true, carddav = {has_carddav} }}\n\
+             [[node]]\nname = 'n1'\nhost = 'h'\nstate_dir = 's'\nshelf = [{{ name = 'a', path = 'a' }}]\n\
+             listeners.https.port = 8443"
+        );
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+        let node = &config.nodes[0];
+        (servers(&config.service, node), contacts_server(&config, node))
+    }
 
     #[test]
     fn i21_clients_get_role_host_names_and_only_enabled_ports() {

@@ -1,0 +1,55 @@
+//! Probes CardDAV as a client starts (RFC 6764 section 6), up to the request for a password.
+
+use cluster_config::{CARDDAV_PATH, CARDDAV_WELL_KNOWN_PATH};
+use mail_model::Domain;
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use super::probe::{Lines, Reason};
+use super::report::State;
+
+const NOT_SERVED: Reason = "the server does not serve CardDAV";
+const NO_LOGIN: Reason = "the server offers no log-in for CardDAV";
+
+/// Follows the redirect of the well-known path, on a connection that is already encrypted.
+pub(super) async fn probe(stream: impl AsyncRead + AsyncWrite + Unpin, host: &Domain) -> Result<State, Reason> {
+    let (mut lines, is_last) = (Lines::new(stream), |line: &str| line == "\r\n");
+    let request = format!("HEAD {CARDDAV_WELL_KNOWN_PATH} HTTP/1.1\r\nhost: {host}\r\n\r\n");
+    let head = lines.exchange((&request, "HTTP/1.1 30"), is_last).await;
+    let head = head.map_err(|_| NOT_SERVED)?.to_lowercase();
+    let mut locations = head.lines().filter_map(|line| line.strip_prefix("location:"));
+    if !locations.any(|location| location.ends_with(CARDDAV_PATH)) {
+        return Err(NOT_SERVED);
+    }
+    let request = format!("PROPFIND {CARDDAV_PATH} HTTP/1.1\r\nhost: {host}\r\ndepth: 0\r\nconnection: close\r\n\r\n");
+    let head = lines.exchange((&request, "HTTP/1.1 401"), is_last).await;
+    match head.is_ok_and(|head| head.to_lowercase().contains("\nwww-authenticate: basic")) {
+        true => Ok(State::Ok),
+        false => Err(NO_LOGIN),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn server_must_redirect_to_the_context_path_and_ask_for_a_password_there() {
+        let redirect = "HTTP/1.1 301 Moved Permanently\r\nLocation: /dav/\r\n\r\n";
+        let challenge = "HTTP/1.1 401 Unauthorized\r\nWWW-Authenticate: Basic realm=\"a\"\r\n\r\n";
+        let not_found = "HTTP/1.1 404 Not Found\r\n\r\n";
+        let (elsewhere, token_only) = (redirect.replace("/dav/", "/"), challenge.replace("Basic", "Bearer"));
+        for (responses, expected) in [
+            ([redirect, challenge], Ok(State::Ok)),
+            ([not_found, challenge], Err(NOT_SERVED)),
+            ([elsewhere.as_str(), challenge], Err(NOT_SERVED)),
+            ([redirect, not_found], Err(NO_LOGIN)),
+            ([redirect, token_only.as_str()], Err(NO_LOGIN)),
+            ([redirect, ""], Err(NO_LOGIN)),
+        ] {
+            let responses = responses.concat();
+            let server = tokio::io::join(responses.as_bytes(), tokio::io::sink());
+            let host = Domain::new("mail.a.org").unwrap();
+            assert_eq!(probe(server, &host).await, expected, "{responses}");
+        }
+    }
+}
