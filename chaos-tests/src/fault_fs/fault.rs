@@ -1,4 +1,4 @@
-//! The faults that a test can inject. The table in docs/developer/testing.md shows the effect of each on a call.
+//! The faults that a test can inject.
 
 use std::time::Duration;
 

@@ -1,5 +1,5 @@
 //! A fault-injecting FUSE file system. Writes below the mount point go to a local backing directory, and a test controls which
-//! faults affect them. docs/developer/testing.md has the table of faults and says what a power cut loses.
+//! faults affect them. docs/developer/testing.md says what a power cut loses.
 //!
 //! It runs on threads of the test process. When that process ends for any reason, the kernel aborts the connection, which
 //! releases all blocked callers. The next process that mounts removes the dead mount.

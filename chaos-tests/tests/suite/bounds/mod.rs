@@ -1,7 +1,7 @@
 //! Tests on real processes of what clients, disks and administrators can do to a cluster. Each case must get a clear error or a
 //! bounded rejection, memory must stay bounded, and well-behaved clients must be served throughout.
 //!
-//! `docs/developer/testing.md` has a table of which test covers what. Parsers and timeouts have their own tests beside the code.
+//! Parsers and timeouts have their own tests beside the code.
 
 mod crowds;
 mod disk;
