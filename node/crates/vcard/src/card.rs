@@ -195,6 +195,11 @@ impl VCard {
         &self.lines
     }
 
+    /// The offset of the first of [`Self::lines`].
+    pub(crate) fn head_bytes(&self) -> usize {
+        self.head.len()
+    }
+
     /// The properties with this name, which is given in upper case.
     pub fn all<'c>(&'c self, name: &'c str) -> impl Iterator<Item = &'c Property> {
         let properties = self.lines.iter().map(Line::property);

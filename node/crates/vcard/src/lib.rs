@@ -7,8 +7,23 @@
 //!
 //! Must not know: where cards are stored, and any protocol.
 
+// `import/check.rs` names this crate as the fuzz target does.
+#[cfg(test)]
+extern crate self as vcard;
+
 mod card;
+mod convert;
+mod file;
+mod import;
+pub mod limits;
+mod merge;
 mod property;
+mod undo;
+mod values;
 
 pub use self::card::{InvalidCard, Line, VCard, Version, uuid_text};
+pub use self::file::{UnreadableCard, first_card_line, read_cards};
+pub use self::import::{EntryOutcome, Import, PlannedCard, derived_uid};
 pub use self::property::Property;
+pub use self::undo::{Undo, undo};
+pub use self::values::{LIST_CATEGORY, words};

@@ -1,0 +1,322 @@
+//! Plans an import: which entries of some files become new cards of an account, and which are merged into its cards.
+//!
+//! Invariants
+//! - An entry goes into one card at most, and two cards are never joined. A list matches by UID only.
+//! - An entry whose checksum is in an origin is skipped, whatever has become of the card. So a plan that was stored in part can
+//!   be made again.
+//! - The work for one entry is bounded, because a card takes only [`ENTRIES_PER_CARD`] entries.
+
+use std::collections::{BTreeSet, HashMap, HashSet};
+
+use mail_model::limits::{CARD_BYTES_MAX, CARD_LINES_MAX};
+use mail_model::{CardOrigin, ImportUndo};
+
+use crate::limits::{ENTRIES_PER_CARD, MERGED_ORIGINS_BYTES_MAX};
+use crate::merge::{MERGED_UID, merge};
+use crate::undo::{checksum, splices};
+use crate::values::folded;
+use crate::{InvalidCard, Property, VCard, uuid_text};
+
+/// What an import does with an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum EntryOutcome {
+    /// It becomes a card.
+    Created,
+    /// It is added to a card.
+    Merged,
+    /// An earlier import has taken it, or it repeats an entry.
+    Skipped,
+}
+
+/// A card that has to be stored.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PlannedCard {
+    /// The index of the card that it replaces, in the order given to [`Import::new`].
+    pub replaces: Option<usize>,
+    /// Its content.
+    pub card: VCard,
+    /// All its origins.
+    pub origins: Vec<CardOrigin>,
+}
+
+/// A card of the account while the plan is made.
+struct Slot {
+    /// `None` if it cannot be parsed.
+    card: Option<VCard>,
+    origins: Vec<CardOrigin>,
+    is_changed: bool,
+}
+
+/// One file while it is added.
+struct File<'f> {
+    source: &'f str,
+    name: &'f str,
+    /// The UIDs of its entries.
+    uids: HashSet<String>,
+    /// The slots that it has touched, each with its former card unless the file has created it.
+    touched: HashMap<usize, Option<VCard>>,
+}
+
+/// A plan in the making.
+#[derive(Default)]
+pub struct Import {
+    import_ms: u64,
+    slots: Vec<Slot>,
+    existing_count: usize,
+    by_uid: HashMap<String, usize>,
+    by_address: HashMap<String, usize>,
+    /// The checksums of the entries that are in a card, with the outcome to report when one is next met.
+    taken: HashMap<u64, EntryOutcome>,
+}
+
+impl Import {
+    /// Begins with the vCards and origins that the account has.
+    pub fn new<'c>(import_ms: u64, existing: impl IntoIterator<Item = (&'c str, &'c [CardOrigin])>) -> Self {
+        let mut import = Self {
+            import_ms,
+            ..Self::default()
+        };
+        for (vcard, origins) in existing {
+            for origin in origins {
+                let outcome = |index| match (&origin.undo, index) {
+                    _ if origin.import_ms != import_ms => EntryOutcome::Skipped,
+                    (ImportUndo::Delete, 0) => EntryOutcome::Created,
+                    _ => EntryOutcome::Merged,
+                };
+                import.taken.extend(
+                    origin
+                        .entries
+                        .iter()
+                        .zip((0..).map(outcome))
+                        .map(|(sum, outcome)| (*sum, outcome)),
+                );
+            }
+            let (card, origins) = (VCard::parse(vcard).ok(), origins.to_vec());
+            import.slots.push(Slot {
+                card,
+                origins,
+                is_changed: false,
+            });
+            import.index(import.slots.len() - 1);
+        }
+        import.existing_count = import.slots.len();
+        import
+    }
+
+    /// Adds the entries of a file from `source`, and returns an outcome for each.
+    pub fn add_file(&mut self, source: &str, name: &str, entries: &[&VCard]) -> Vec<Result<EntryOutcome, InvalidCard>> {
+        let uids = entries.iter().filter_map(|entry| entry.uid().ok()).collect();
+        let mut file = File {
+            source,
+            name,
+            uids,
+            touched: HashMap::new(),
+        };
+        entries.iter().map(|entry| self.add_entry(&mut file, entry)).collect()
+    }
+
+    /// The names that an imported card shares with another card. They may be one person, or two.
+    #[must_use]
+    pub fn namesakes(&self) -> BTreeSet<String> {
+        let mut counts = HashMap::<String, usize>::new();
+        for card in self.slots.iter().filter_map(|slot| slot.card.as_ref()) {
+            *counts.entry(folded(&card.display_name())).or_default() += 1;
+        }
+        let is_imported = |slot: &&Slot| slot.origins.iter().any(|origin| origin.import_ms == self.import_ms);
+        let names = self
+            .slots
+            .iter()
+            .filter(is_imported)
+            .filter_map(|slot| slot.card.as_ref());
+        names
+            .map(VCard::display_name)
+            .filter(|name| !name.is_empty() && counts[&folded(name)] > 1)
+            .collect()
+    }
+
+    /// The new and the changed cards.
+    #[must_use]
+    pub fn finish(self) -> Vec<PlannedCard> {
+        let planned = |(index, slot): (usize, Slot)| {
+            Some(PlannedCard {
+                replaces: (index < self.existing_count).then_some(index),
+                card: slot.card.filter(|_| slot.is_changed)?,
+                origins: slot.origins,
+            })
+        };
+        self.slots.into_iter().enumerate().filter_map(planned).collect()
+    }
+
+    fn index(&mut self, index: usize) {
+        let Some(card) = &self.slots[index].card else { return };
+        self.by_uid.extend(card.uid().map(|uid| (uid, index)));
+        for uid in card.all(MERGED_UID) {
+            self.by_uid.entry(uid.to_text().trim().to_owned()).or_insert(index);
+        }
+        for address in addresses_to_match(card) {
+            self.by_address.entry(address).or_insert(index);
+        }
+    }
+
+    fn add_entry(&mut self, file: &mut File<'_>, entry: &VCard) -> Result<EntryOutcome, InvalidCard> {
+        let content = content(entry);
+        let sum = checksum(&format!("{}\n{content}", folded(file.source)));
+        if let Some(outcome) = self.taken.get_mut(&sum) {
+            return Ok(std::mem::replace(outcome, EntryOutcome::Skipped));
+        }
+        let uid = entry.uid().unwrap_or_else(|_| derived_uid(&content));
+        let target = self
+            .by_uid
+            .get(&uid)
+            .copied()
+            .or_else(|| self.find_by_address(file, entry));
+        let outcome = match target {
+            Some(index) if self.merge_into(index, file, entry, sum) => EntryOutcome::Merged,
+            _ => {
+                let index = self.create(file, entry, uid.clone(), sum)?;
+                // The card that has this UID or these addresses is full.
+                if target.is_some() {
+                    self.by_uid.insert(uid, index);
+                    self.by_address
+                        .extend(addresses_to_match(entry).into_iter().map(|address| (address, index)));
+                }
+                EntryOutcome::Created
+            }
+        };
+        self.taken.insert(sum, EntryOutcome::Skipped);
+        Ok(outcome)
+    }
+
+    fn find_by_address(&self, file: &File<'_>, entry: &VCard) -> Option<usize> {
+        // A file that gives two names and two UIDs to one address means two people, such as a couple.
+        let is_other_person = |card: &VCard| {
+            entry.uid().is_ok()
+                && card.uid().is_ok_and(|uid| file.uids.contains(&uid))
+                && folded(&card.display_name()) != folded(&entry.display_name())
+        };
+        let mut candidates = addresses_to_match(entry)
+            .into_iter()
+            .filter_map(|address| self.by_address.get(&address).copied());
+        candidates.find(|index| !self.slots[*index].card.as_ref().is_some_and(is_other_person))
+    }
+
+    /// Returns false if the card has no room for the entry.
+    fn merge_into(&mut self, index: usize, file: &mut File<'_>, entry: &VCard, sum: u64) -> bool {
+        let slot = &self.slots[index];
+        let has_room = slot.origins.iter().map(|origin| origin.entries.len()).sum::<usize>() < ENTRIES_PER_CARD;
+        let Some(old) = slot.card.as_ref().filter(|_| has_room) else {
+            return false;
+        };
+        let (mut card, mut origins) = (old.clone(), slot.origins.clone());
+        merge(&mut card, entry);
+        let (former, earlier_entries) = match file.touched.get(&index) {
+            Some(former) => (former.as_ref(), origins.pop().map(|origin| origin.entries)),
+            None => (Some(old), None),
+        };
+        let entries = earlier_entries.into_iter().flatten().chain([sum]).collect();
+        let Ok(origin) = self.mark(&mut card, file, entries, former) else {
+            return false;
+        };
+        origins.push(origin);
+        if origins.iter().map(estimated_bytes).sum::<usize>() > MERGED_ORIGINS_BYTES_MAX {
+            return false;
+        }
+        let slot = Slot {
+            card: Some(card),
+            origins,
+            is_changed: true,
+        };
+        let old = std::mem::replace(&mut self.slots[index], slot);
+        file.touched.entry(index).or_insert(old.card);
+        self.index(index);
+        true
+    }
+
+    fn create(&mut self, file: &mut File<'_>, entry: &VCard, mut uid: String, sum: u64) -> Result<usize, InvalidCard> {
+        let (mut card, index) = (entry.clone(), self.slots.len());
+        while self.by_uid.contains_key(&uid) {
+            uid = derived_uid(&format!("{sum} {uid}"));
+        }
+        if entry.uid().as_ref() != Ok(&uid) {
+            card.set(Property::text("UID", &uid));
+            entry
+                .uid()
+                .into_iter()
+                .for_each(|own| card.push(Property::text(MERGED_UID, &own)));
+        }
+        let origins = vec![self.mark(&mut card, file, vec![sum], None)?];
+        self.slots.push(Slot {
+            card: Some(card),
+            origins,
+            is_changed: true,
+        });
+        file.touched.insert(index, None);
+        self.index(index);
+        Ok(index)
+    }
+
+    /// Adds the category of the source, and describes the file's change of the card.
+    fn mark(
+        &self,
+        card: &mut VCard,
+        file: &File<'_>,
+        entries: Vec<u64>,
+        former: Option<&VCard>,
+    ) -> Result<CardOrigin, InvalidCard> {
+        card.add_items("CATEGORIES", &[format!("from {}", file.source)]);
+        let text = card.to_string();
+        if text.len() > CARD_BYTES_MAX || card.lines().len() > CARD_LINES_MAX {
+            return Err(InvalidCard::TooLarge);
+        }
+        Ok(CardOrigin {
+            import_ms: self.import_ms,
+            source: file.source.to_owned(),
+            file: file.name.to_owned(),
+            entries,
+            result: checksum(&text),
+            undo: former.map_or(ImportUndo::Delete, |former| ImportUndo::Edit(splices(card, former))),
+        })
+    }
+}
+
+/// What an entry says, regardless of its line ends, its folding, and the time of its export.
+fn content(entry: &VCard) -> String {
+    let lines = entry.lines().iter().filter_map(|line| match &*line.property().name {
+        "REV" | "PRODID" => None,
+        "" => Some(line.as_str().trim().to_owned()),
+        _ => Some(line.property().to_string()),
+    });
+    Vec::from_iter(lines).join("\n")
+}
+
+/// A UUID of version 8 (RFC 9562 5.8) that depends only on `text`.
+#[must_use]
+pub fn derived_uid(text: &str) -> String {
+    let hash = blake3::hash(text.as_bytes());
+    let mut bytes: [u8; 16] = std::array::from_fn(|index| hash.as_bytes()[index]);
+    (bytes[6], bytes[8]) = ((bytes[6] & 0x0f) | 0x80, (bytes[8] & 0x3f) | 0x80);
+    uuid_text(bytes)
+}
+
+fn addresses_to_match(card: &VCard) -> Vec<String> {
+    let addresses = if card.is_list() { Vec::new() } else { card.addresses() };
+    addresses
+        .iter()
+        .filter(|address| address.contains('@'))
+        .map(|address| address.to_lowercase())
+        .collect()
+}
+
+/// An upper bound for the stored size.
+fn estimated_bytes(origin: &CardOrigin) -> usize {
+    let undo = match &origin.undo {
+        ImportUndo::Delete => 0,
+        ImportUndo::Edit(splices) => splices.iter().map(|splice| splice.text.len() + 16).sum(),
+    };
+    48 + origin.source.len() + origin.file.len() + 9 * origin.entries.len() + undo
+}
+
+#[cfg(test)]
+mod check;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,139 @@
+//! Imports into an account that is a list of cards.
+
+use super::check::{Book, check, import, undone};
+use super::*;
+use crate::{Undo, undo};
+
+use EntryOutcome::{Created, Merged, Skipped};
+
+fn card(lines: &str) -> VCard {
+    VCard::parse(&format!("BEGIN:VCARD\nVERSION:3.0\n{lines}\nEND:VCARD\n")).unwrap()
+}
+
+fn run(book: &mut Book, import_ms: u64, source: &str, entries: &[&str]) -> Vec<EntryOutcome> {
+    let entries = Vec::from_iter(entries.iter().map(|lines| card(lines)));
+    import(book, import_ms, &[(source, &entries)], usize::MAX)
+}
+
+#[test]
+fn card_that_merges_with_nothing_only_gains_its_category() {
+    let mut book = Book::new();
+    run(&mut book, 1, "IMP", &["uid:u\nfn;x=1:A\n nn"]);
+    assert_eq!(book[0].0, card("uid:u\nfn;x=1:A\n nn\nCATEGORIES:from IMP").to_string());
+}
+
+#[test]
+fn entries_match_by_uid_then_by_address_and_never_by_name_or_list() {
+    let mut book = Book::new();
+    let list = "FN:Both\nEMAIL:a@x\nEMAIL:b@x\nCATEGORIES:distribution list";
+    let first = [
+        list,
+        "UID:a\nFN:Ann\nEMAIL:a@x",
+        "FN:Bob\nEMAIL:b@x",
+        "UID:c\nFN:Al\nEMAIL:a@x",
+    ];
+    assert_eq!(run(&mut book, 1, "one", &first), [Created; 4]);
+    let second = [
+        "UID:a\nEMAIL:b@x\nTEL:1",
+        "EMAIL:B@X\nTEL:2",
+        "FN:Ann\nEMAIL:other@x",
+        list,
+        list,
+    ];
+    assert_eq!(
+        run(&mut book, 2, "two", &second),
+        [Merged, Merged, Created, Merged, Skipped]
+    );
+    assert!(book[1].0.contains("TEL:1") && book[2].0.contains("TEL:2"));
+    let plan = Import::new(2, book.iter().map(|(vcard, origins)| (&vcard[..], &origins[..])));
+    assert_eq!(Vec::from_iter(plan.namesakes()), ["Ann"]);
+}
+
+#[test]
+fn edit_by_the_owner_survives_a_second_run_and_an_undo() {
+    let mut book = Book::new();
+    run(&mut book, 1, "one", &["EMAIL:a@x\nTEL:1", "EMAIL:b@x"]);
+    run(&mut book, 2, "two", &["EMAIL:b@x"]);
+    book[0].0 = book[0].0.replace("a@x\nTEL:1", "new@x");
+    let edited = book.clone();
+    assert_eq!(run(&mut book, 3, "one", &["EMAIL:a@x\nTEL:1"]), [Skipped]);
+    assert_eq!(book, edited);
+    let undos = Vec::from_iter(book.iter().map(|(vcard, origins)| undo(vcard, origins, 1)));
+    assert_eq!(undos, [Undo::Edited, Undo::ImportedAgain(2)]);
+}
+
+#[test]
+fn plan_that_was_stored_in_part_is_finished_with_the_same_result() {
+    let entries = ["EMAIL:a@x", "EMAIL:b@x", "EMAIL:a@x\nTEL:1", "FN:Eve"].map(card);
+    let (mut whole, mut parts) = (Book::new(), Book::new());
+    let outcomes = import(&mut whole, 1, &[("one", &entries)], usize::MAX);
+    import(&mut parts, 1, &[("one", &entries)], 1);
+    assert_eq!(import(&mut parts, 1, &[("one", &entries)], usize::MAX), outcomes);
+    assert_eq!(parts, whole);
+}
+
+#[test]
+fn full_card_is_continued_by_a_new_one() {
+    let entries = (0..=2 * ENTRIES_PER_CARD).map(|number| card(&format!("UID:u\nEMAIL:a@x\nTEL:{number}")));
+    let mut book = Book::new();
+    import(&mut book, 1, &[("one", &Vec::from_iter(entries))], usize::MAX);
+    let phones = book.iter().map(|(vcard, _)| vcard.matches("TEL:").count());
+    assert_eq!(Vec::from_iter(phones), [ENTRIES_PER_CARD, ENTRIES_PER_CARD, 1]);
+    assert_eq!(undone(&book, 1), []);
+}
+
+#[test]
+fn random_imports_lose_no_value_repeat_as_nothing_and_are_undone_exactly() {
+    let names = [
+        "UID",
+        "FN",
+        "N",
+        "NICKNAME",
+        "EMAIL",
+        "EMAIL",
+        "a.TEL",
+        "a.X-ABLabel",
+        "BDAY",
+        "ORG",
+        "NOTE",
+        "CATEGORIES",
+        "no",
+    ];
+    let endings = ["", ";é", ",é", "\\", "\\n", &"é".repeat(40), "\r\n é", "\r\n"];
+    for seed in 0..60 {
+        let mut count = 0;
+        let mut random = |below: usize| {
+            count += 1;
+            checksum(&format!("{seed} {count}")) as usize % below
+        };
+        let (mut file, mut values) = (String::new(), Vec::new());
+        for _ in 0..8 {
+            file += [
+                "BEGIN:VCARD\r\nVERSION:3.0\r\n",
+                "BEGIN:VCARD\nVERSION:4.0\n",
+                "BEGIN:VCARD\nVERSION:2.1\n",
+            ][random(3)];
+            for _ in 0..random(8) {
+                let (name, value) = (names[random(names.len())], format!("v{}w", random(1_000)));
+                file += &match name {
+                    "EMAIL" => format!("EMAIL:{}@x\r\n", random(3)),
+                    "UID" => format!("UID:{}\r\n", random(3)),
+                    "no" => format!("no colon {value}\r\n"),
+                    _ => format!("{name}:{value}{}\r\n", endings[random(endings.len())]),
+                };
+                values.extend((!matches!(name, "EMAIL" | "UID")).then_some(value));
+            }
+            file += "END:VCARD\r\n";
+        }
+        let stored = String::from_iter(check(file.as_bytes()).into_iter().map(|(vcard, _)| vcard));
+        let stored = stored.replace('\r', "").replace("\n ", "");
+        values.retain(|value| !stored.contains(value));
+        assert!(values.is_empty(), "seed {seed} has lost {values:?} of\n{file}");
+        let mut damaged = file.into_bytes();
+        for _ in 0..20 {
+            let index = random(damaged.len());
+            damaged[index] = b"\r\n :;=\\\"\xff"[random(9)];
+        }
+        check(&damaged);
+    }
+}

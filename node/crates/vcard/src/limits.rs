@@ -1,0 +1,10 @@
+//! Limits of reading and merging files of cards.
+
+/// Imported entries that are merged into one card. Further ones with its address begin a new card.
+pub const ENTRIES_PER_CARD: usize = 100;
+/// The estimated size of the origins of a card, up to which an entry is merged into it. The store accepts more.
+pub const MERGED_ORIGINS_BYTES_MAX: usize = 48 << 10;
+/// Largest card in a file. Quoted-printable makes text three times as long.
+pub const ENCODED_CARD_BYTES_MAX: usize = 4 * mail_model::limits::CARD_BYTES_MAX;
+
+mail_model::limits_table!("vcard": ENTRIES_PER_CARD, MERGED_ORIGINS_BYTES_MAX, ENCODED_CARD_BYTES_MAX);
