@@ -45,6 +45,7 @@ mod backup;
 mod certificates;
 mod check;
 mod config;
+mod contacts;
 mod deleted;
 mod dkim;
 mod dns;
@@ -89,6 +90,11 @@ pub use check::{
 };
 pub use config::{
     CheckConfig, ConfigCheck, ConfigState, GetConfig, LimitRow, NodeSettings, StartupCheck, StartupFindings,
+};
+pub use contacts::{
+    AddBook, AddressBook, CardChange, CardChangeOutcome, CardLocation, ChangeCards, DeletedCardFilter,
+    DeletedCardSummary, DeletedCardsOutcome, DeletedCardsReport, ForgetCards, ListBooks, ListDeletedCards, ReadCards,
+    StoredCard, UndeleteCards,
 };
 pub use deleted::{
     DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,

@@ -57,7 +57,7 @@ fn describe_call<C: Call>(call: &C) -> String {
     parts.join(" ")
 }
 
-/// Removes the fields that hold passwords, secrets and scripts, at any depth. Shortens the rows of an import.
+/// Removes the fields that hold passwords, secrets, scripts and cards, at any depth. Shortens the rows of an import.
 fn without_secrets(value: Value) -> Value {
     match value {
         Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
@@ -69,7 +69,9 @@ fn without_secrets(value: Value) -> Value {
             .into_iter()
             .filter(|(name, _)| !name.contains("password") && !name.contains("secret") && name != "script_base64")
             .map(|(name, value)| match value {
-                Value::Array(rows) if name == "import_keys" || name == "old_urls" => (name, Value::from(rows.len())),
+                Value::Array(rows) if matches!(&*name, "import_keys" | "old_urls" | "card_changes") => {
+                    (name, Value::from(rows.len()))
+                }
                 value => (name, without_secrets(value)),
             })
             .collect(),

@@ -17,8 +17,10 @@ mod backup;
 mod certificates;
 mod check;
 mod config;
+mod contacts;
 mod context;
 mod deleted;
+mod deleted_cards;
 mod dkim;
 mod dns;
 mod domains;
@@ -250,6 +252,12 @@ impl AdminApi {
             .call(deleted::list)
             .call(deleted::undelete)
             .call(deleted::forget)
+            .call(contacts::books)
+            .call(contacts::add_book)
+            .call(contacts::read)
+            .call(deleted_cards::list)
+            .call(deleted_cards::undelete)
+            .call(deleted_cards::forget)
             .call(restore::label)
             .call(restore::start)
             .call(restore::report)
@@ -284,9 +292,13 @@ impl AdminApi {
         let transfer_routes = Router::new()
             .route(mail_transfer::protocol::PATH, post(transfer::execute))
             .layer(DefaultBodyLimit::max(TRANSFER_CALL_BYTES_MAX));
+        let card_routes = Router::new()
+            .call(contacts::change)
+            .layer(DefaultBodyLimit::max(limits::CARD_CALL_BYTES_MAX));
         let router = router
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX))
             .merge(screening_test_routes)
+            .merge(card_routes)
             .merge(transfer_routes);
         let router = router.with_state(CallContext {
             context: context.clone(),

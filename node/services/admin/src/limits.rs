@@ -22,10 +22,18 @@ pub const IMPORT_CONCURRENCY: usize = 64;
 /// Members of a mailing list in one page.
 pub const LIST_MEMBER_ROWS_MAX: usize = 5_000;
 
+/// Largest call that changes cards. JSON can take six bytes for each byte of a vCard.
+pub const CARD_CALL_BYTES_MAX: usize = 8 << 20;
+/// Deleted cards that one call restores or purges. The command-line tool then calls again.
+pub const DELETED_CARDS_PER_CALL: usize = 20_000;
+
 /// Groups of four letters in the password of an LDAP application: too many to guess, even with the hash.
 pub const APPLICATION_PASSWORD_GROUPS: usize = 8;
 
 const _: () = assert!(mailing_list::limits::IMPORT_KEYS_PER_CALL <= mailstore::limits::LIST_RECORDS_PER_COMMAND);
+const _: () =
+    assert!(6 * (mail_model::limits::CARD_BYTES_MAX + mailstore::limits::CARD_ORIGINS_BYTES_MAX) < CARD_CALL_BYTES_MAX);
+const _: () = assert!(vcard::limits::MERGED_ORIGINS_BYTES_MAX < mailstore::limits::CARD_ORIGINS_BYTES_MAX);
 // The last request may start just before the deadline.
 const _: () = assert!(
     COMPARISON_TIMEOUT.as_millis() as u64
@@ -45,5 +53,6 @@ mail_model::limits_table!("node":
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
     NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_CONCURRENCY,
-    TRANSFER_AUDIT_INTERVAL, APPLICATION_PASSWORD_GROUPS, LIST_MEMBER_ROWS_MAX,
+    TRANSFER_AUDIT_INTERVAL, APPLICATION_PASSWORD_GROUPS, LIST_MEMBER_ROWS_MAX, CARD_CALL_BYTES_MAX,
+    DELETED_CARDS_PER_CALL,
 );

@@ -22,12 +22,12 @@ use super::level::ensure_level;
 use super::limits::TRANSFER_AUDIT_INTERVAL;
 use super::{Administrator, CallContext};
 
-/// When the journal last got a line for an administrator, an account, and whether the account was changed.
+/// When the journal last got a line for an administrator, an account, and a kind of access.
 #[derive(Default)]
-pub struct TransferAudits(Mutex<HashMap<(String, AccountId, bool), Instant>>);
+pub struct TransferAudits(Mutex<HashMap<(String, AccountId, &'static str), Instant>>);
 
 impl TransferAudits {
-    fn is_due(&self, key: (String, AccountId, bool)) -> bool {
+    fn is_due(&self, key: (String, AccountId, &'static str)) -> bool {
         let mut recorded = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let is_recent = |time: &Instant| time.elapsed() < TRANSFER_AUDIT_INTERVAL;
         if recorded.get(&key).is_some_and(is_recent) {
@@ -38,6 +38,23 @@ impl TransferAudits {
         }
         recorded.insert(key, Instant::now());
         true
+    }
+}
+
+/// Records an access to an account's data in the journal, unless the same one was recorded lately.
+pub(super) fn record_access(
+    node: &CallContext,
+    administrator: &str,
+    id: AccountId,
+    access: &'static str,
+    address: &str,
+) {
+    if node.transfer_audits.is_due((administrator.to_owned(), id, access)) {
+        record_change(
+            &node.local.journal,
+            administrator,
+            format!("{access} address={address:?}"),
+        );
     }
 }
 
@@ -60,17 +77,8 @@ pub(super) async fn execute(
     if account.stage.is_some_and(Stage::is_before_switch) {
         return Err(ApiError::refused(Rejection::WrongStage { stage: account.stage }));
     }
-    if node
-        .transfer_audits
-        .is_due((administrator.0.clone(), id, request.is_change()))
-    {
-        let action = if request.is_change() { "write" } else { "read" };
-        record_change(
-            &node.local.journal,
-            &administrator.0,
-            format!("mail {action} address={address:?}"),
-        );
-    }
+    let access = if request.is_change() { "mail write" } else { "mail read" };
+    record_access(&node, &administrator.0, id, access, &address);
     let endpoint = LocalEndpoint {
         account: node.store.account(id, account.group),
         has_import_level,

@@ -1,0 +1,192 @@
+//! The address books of an account. Every call needs level 19.
+
+use mail_model::{CardOrigin, CardTag};
+use serde::{Deserialize, Serialize};
+
+use super::Call;
+
+/// Lists the books of an account. The default book is the first.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListBooks {
+    /// An address of the account.
+    pub account: String,
+}
+call!(ListBooks, "contacts/books", Vec<AddressBook>);
+
+/// One address book.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddressBook {
+    /// Its id.
+    pub id: String,
+    /// The last segment of its URL.
+    pub name: String,
+    /// The name that clients show.
+    pub title: String,
+}
+
+impl AddressBook {
+    /// Whether this is its title or its name, in any letter case.
+    #[must_use]
+    pub fn is_called(&self, text: &str) -> bool {
+        [&self.title, &self.name]
+            .iter()
+            .any(|name| name.to_lowercase() == text.to_lowercase())
+    }
+}
+
+/// Creates a book, unless one has this title. The reply is its id.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddBook {
+    /// An address of the account.
+    pub account: String,
+    /// The name that clients show.
+    pub title: String,
+}
+call!(change AddBook, "contacts/add-book", String);
+
+/// Where a card is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CardLocation {
+    /// The id of its book.
+    pub book: String,
+    /// The last segment of its URL.
+    pub name: String,
+}
+
+/// Reads the next cards of all books. The reply is empty at the end.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ReadCards {
+    /// An address of the account.
+    pub account: String,
+    /// The last card of the previous page.
+    pub after: Option<CardLocation>,
+}
+call!(ReadCards, "contacts/cards", Vec<StoredCard>);
+
+/// One card.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StoredCard {
+    /// Its book and name.
+    pub location: CardLocation,
+    /// The hash of its vCard.
+    pub tag: CardTag,
+    /// Its vCard.
+    pub vcard: String,
+    /// The imports that have touched it, the oldest first.
+    pub origins: Vec<CardOrigin>,
+}
+
+/// Stores or deletes cards, regardless of the quota. The reply has an outcome for each. Safe to repeat.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangeCards {
+    /// An address of the account.
+    pub account: String,
+    /// The journal records only the length of a field with this name.
+    pub card_changes: Vec<CardChange>,
+}
+call!(change ChangeCards, "contacts/change", Vec<CardChangeOutcome>);
+
+/// A conditional change of one card.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CardChange {
+    /// Its book and name.
+    pub location: CardLocation,
+    /// The tag that it has to have; `None` if it has to be absent.
+    pub tag: Option<CardTag>,
+    /// Its new vCard; `None` deletes it.
+    pub vcard: Option<String>,
+    /// Its new origins.
+    pub origins: Vec<CardOrigin>,
+}
+
+/// The result of a [`CardChange`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CardChangeOutcome {
+    /// It has taken effect.
+    Done,
+    /// The card or its book has changed since it was read.
+    Conflict,
+    /// It cannot be made, for this reason.
+    Refused(String),
+}
+
+/// Selects deleted cards. All conditions must match.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct DeletedCardFilter {
+    /// Cards that were deleted at this time or later, in milliseconds since 1970.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since_ms: Option<u64>,
+    /// Cards that were deleted before this time.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub before_ms: Option<u64>,
+    /// A case-insensitive substring of the name or of an address.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name: Option<String>,
+}
+
+/// Lists the cards that [`UndeleteCards`] would restore.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListDeletedCards {
+    /// An address of the account.
+    pub account: String,
+    /// The selection.
+    pub filter: DeletedCardFilter,
+    /// How many cards the reply lists, at most [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX).
+    pub limit: usize,
+}
+call!(ListDeletedCards, "contacts/deleted", DeletedCardsReport);
+
+/// The reply to [`ListDeletedCards`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeletedCardsReport {
+    /// The policy's retention period, in days.
+    pub undelete_days: u32,
+    /// The number of all selected cards.
+    pub cards: usize,
+    /// Those that were deleted last, in the order of their deletion.
+    pub latest: Vec<DeletedCardSummary>,
+}
+
+/// One deleted card.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeletedCardSummary {
+    /// When it was deleted, in milliseconds since 1970.
+    pub deleted_ms: u64,
+    /// The title of its book.
+    pub book: String,
+    /// Its name. Long text is truncated.
+    pub name: String,
+    /// Its addresses, truncated likewise.
+    pub addresses: String,
+}
+
+/// Restores deleted cards, and their books. Repeating the call creates no duplicates.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct UndeleteCards {
+    /// An address of the account.
+    pub account: String,
+    /// The selection.
+    pub filter: DeletedCardFilter,
+}
+call!(change UndeleteCards, "contacts/undelete", DeletedCardsOutcome);
+
+/// Permanently purges deleted cards.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ForgetCards {
+    /// An address of the account.
+    pub account: String,
+    /// The selection.
+    pub filter: DeletedCardFilter,
+}
+call!(change ForgetCards, "contacts/forget", DeletedCardsOutcome);
+
+/// The result of one [`UndeleteCards`] or [`ForgetCards`] call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DeletedCardsOutcome {
+    /// Cards restored or purged.
+    pub cards: u64,
+    /// Selected cards that are left. If `cards` is not 0, repeat the call to continue.
+    pub left: u64,
+}

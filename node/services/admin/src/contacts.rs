@@ -1,0 +1,151 @@
+//! The address books of an account, for import, undo and export. The tool plans the changes; a node only checks and stores them.
+//!
+//! Invariant: the journal records which administrator reads or changes whose cards, and never their content.
+
+use cluster_config::admin::{
+    AddBook, AddressBook, CardChange, CardChangeOutcome, CardLocation, ChangeCards, ListBooks, ReadCards, StoredCard,
+};
+use mail_model::{BookId, Level};
+use mailstore::Account;
+use mailstore::command::{CardCondition, ContactOperation, ContactOutcome, ContactRejection, PutCard};
+use mailstore::front::Freshness;
+use mailstore::query::Card;
+use mailstore::record::{BookRow, BookSettings, CardPlace};
+use tokio::task::spawn_blocking;
+use vcard::VCard;
+
+use super::CallContext;
+use super::accounts::find_person;
+use super::failure::ApiError;
+use super::level::ensure_level;
+use super::transfer::record_access;
+
+pub(super) async fn find(node: &CallContext, address: &str) -> Result<Account, ApiError> {
+    ensure_level(node, Level::CONTACTS).await?;
+    let (id, account) = find_person(node, address).await?;
+    if !node.store.supports_contacts(account.group) {
+        let (group, level) = (account.group, Level::CONTACTS);
+        return Err(ApiError::unavailable(format_args!(
+            "group {group} has not taken up level {level} yet"
+        )));
+    }
+    Ok(node.store.account(id, account.group))
+}
+
+pub(super) async fn find_to_read(node: &CallContext, address: &str) -> Result<Account, ApiError> {
+    let account = find(node, address).await?;
+    record_access(node, &node.caller, account.id(), "contacts read", address);
+    Ok(account)
+}
+
+async fn books_of(account: &Account) -> Result<Vec<AddressBook>, ApiError> {
+    let book = |row: BookRow| AddressBook {
+        id: row.id.to_string(),
+        name: row.settings.name,
+        title: row.settings.title,
+    };
+    Ok(account
+        .contacts(Freshness::Latest)
+        .await?
+        .books
+        .into_iter()
+        .map(book)
+        .collect())
+}
+
+pub(super) async fn books(node: CallContext, call: ListBooks) -> Result<Vec<AddressBook>, ApiError> {
+    books_of(&find(&node, &call.account).await?).await
+}
+
+pub(super) async fn add_book(node: CallContext, call: AddBook) -> Result<String, ApiError> {
+    let account = find(&node, &call.account).await?;
+    if let Some(book) = books_of(&account)
+        .await?
+        .into_iter()
+        .find(|book| book.is_called(&call.title))
+    {
+        return Ok(book.id);
+    }
+    // With an empty name, the URL ends with the book's id.
+    let is_plain = call.title.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    let name = if is_plain {
+        call.title.to_lowercase()
+    } else {
+        String::new()
+    };
+    let create = ContactOperation::CreateBook(BookSettings::new(name, call.title));
+    match account.run_contact_operation(create).await? {
+        ContactOutcome::Book(id) => Ok(id.to_string()),
+        ContactOutcome::Rejected(rejection) => Err(ApiError::refused(rejection)),
+        _ => Err(ApiError::uncertain("the store did not return the new book")),
+    }
+}
+
+fn place(CardLocation { book, name }: CardLocation) -> Result<CardPlace, ApiError> {
+    let book = BookId::parse(&book).ok_or_else(|| ApiError::refused("the id of a book is malformed"))?;
+    Ok(CardPlace { book, name })
+}
+
+pub(super) async fn read(node: CallContext, call: ReadCards) -> Result<Vec<StoredCard>, ApiError> {
+    let account = find_to_read(&node, &call.account).await?;
+    account.contacts(Freshness::Latest).await?;
+    let page = account
+        .list_cards(None, call.after.map(place).transpose()?, true)
+        .await?;
+    let stored = |Card { row, data }| {
+        let (book, name, data) = (row.place.book.to_string(), row.place.name, data?);
+        Some(StoredCard {
+            location: CardLocation { book, name },
+            tag: row.tag,
+            vcard: data.vcard,
+            origins: data.origins,
+        })
+    };
+    Ok(page.into_iter().filter_map(stored).collect())
+}
+
+pub(super) async fn change(node: CallContext, call: ChangeCards) -> Result<Vec<CardChangeOutcome>, ApiError> {
+    let account = find(&node, &call.account).await?;
+    let parse = move || {
+        call.card_changes
+            .into_iter()
+            .map(operation)
+            .collect::<Result<Vec<_>, _>>()
+    };
+    let operations = spawn_blocking(parse).await.map_err(ApiError::unavailable)??;
+    // The operations may take several entries, so some may have taken effect before a failure.
+    let outcomes = account.run_contact_operations(operations).await;
+    Ok(outcomes
+        .map_err(ApiError::uncertain)?
+        .into_iter()
+        .map(outcome)
+        .collect())
+}
+
+fn operation(change: CardChange) -> Result<ContactOperation, ApiError> {
+    let place = place(change.location)?;
+    let condition = change.tag.map_or_else(CardCondition::absent, CardCondition::unchanged);
+    let Some(vcard) = change.vcard else {
+        return Ok(ContactOperation::DeleteCard(place, condition));
+    };
+    let uid = VCard::parse(&vcard)
+        .and_then(|card| card.uid())
+        .map_err(ApiError::refused)?;
+    Ok(ContactOperation::PutCard(Box::new(PutCard {
+        origins: Some(change.origins),
+        needs_unique_uid: true,
+        ignores_quota: true,
+        ..PutCard::new(place, condition, uid, vcard)
+    })))
+}
+
+fn outcome(outcome: ContactOutcome) -> CardChangeOutcome {
+    use ContactRejection::{ConditionFailed, NoSuchBook, NoSuchCard, UidConflict};
+    match outcome {
+        ContactOutcome::Rejected(ConditionFailed | NoSuchBook | NoSuchCard | UidConflict(_)) => {
+            CardChangeOutcome::Conflict
+        }
+        ContactOutcome::Rejected(rejection) => CardChangeOutcome::Refused(rejection.to_string()),
+        _ => CardChangeOutcome::Done,
+    }
+}
