@@ -1,0 +1,14 @@
+//! Fuzzes the XML, headers and paths of DAV requests. Checks for no panic, and that a response which repeats a name and a text of
+//! the request is read back unchanged.
+#![no_main]
+
+use dav_wire as wire;
+use libfuzzer_sys::fuzz_target;
+
+// The crate's own mutation test runs the same check.
+#[path = "../../../node/crates/dav-wire/src/tests/any_request.rs"]
+mod any_request;
+
+fuzz_target!(|input: &[u8]| {
+    any_request::check(input);
+});

@@ -1,0 +1,100 @@
+//! An XML document as a tree.
+
+use std::sync::Arc;
+
+use crate::Refusal;
+use crate::limits::{DAV_XML_ELEMENTS_MAX, DAV_XML_NAME_BYTES_MAX};
+
+/// The name of an element or a property.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Name<'n> {
+    /// Empty if it has none.
+    pub namespace: &'n str,
+    /// Without a prefix.
+    pub local: &'n str,
+}
+
+impl<'n> Name<'n> {
+    /// A name in the namespace `DAV:`.
+    #[must_use]
+    pub const fn dav(local: &'n str) -> Self {
+        let namespace = "DAV:";
+        Self { namespace, local }
+    }
+}
+
+/// An element with its content. Its name can be written to a response.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Element {
+    namespace: Arc<str>,
+    local: String,
+    pub(crate) attributes: Vec<(String, String)>,
+    /// All text that is directly inside it.
+    pub text: String,
+    /// The elements that are directly inside it.
+    pub children: Vec<Element>,
+}
+
+impl Element {
+    pub(crate) fn new(namespace: Arc<str>, local: &str) -> Result<Self, Refusal> {
+        if namespace.len().max(local.len()) > DAV_XML_NAME_BYTES_MAX || !is_name(local) {
+            return Err(Refusal::bad_request("an XML name is invalid or too long"));
+        }
+        Ok(Self {
+            namespace,
+            local: local.to_owned(),
+            attributes: Vec::new(),
+            text: String::new(),
+            children: Vec::new(),
+        })
+    }
+
+    /// About the most memory that a document of this size and its tree take together.
+    #[must_use]
+    pub fn memory_bytes(document_bytes: usize) -> usize {
+        let elements = (document_bytes / "<a/>".len()).min(DAV_XML_ELEMENTS_MAX);
+        3 * document_bytes + 2 * elements * size_of::<Self>()
+    }
+
+    /// Its name.
+    #[must_use]
+    pub fn name(&self) -> Name<'_> {
+        Name {
+            namespace: &self.namespace,
+            local: &self.local,
+        }
+    }
+
+    /// The value of an attribute.
+    #[must_use]
+    pub fn attribute(&self, name: &str) -> Option<&str> {
+        let found = self.attributes.iter().find(|(other, _)| other == name);
+        found.map(|(_, value)| value.as_str())
+    }
+
+    /// Its children with this name.
+    pub fn all<'e>(&'e self, name: Name<'e>) -> impl Iterator<Item = &'e Self> {
+        self.children.iter().filter(move |child| child.name() == name)
+    }
+
+    /// The first of [`Self::all`].
+    #[must_use]
+    pub fn child(&self, name: Name<'_>) -> Option<&Self> {
+        self.children.iter().find(|child| child.name() == name)
+    }
+
+    pub(crate) fn ensure_is(&self, name: Name<'_>) -> Result<(), Refusal> {
+        let wrong = || Refusal::bad_request(format!("the body is not a {} element", name.local));
+        (self.name() == name).then_some(()).ok_or_else(wrong)
+    }
+}
+
+/// Whether `text` is a name without a colon (XML 1.0 section 2.3). Some rare characters are left out.
+fn is_name(text: &str) -> bool {
+    let may_begin = |letter: char| match letter {
+        '\u{d7}' | '\u{f7}' | '\u{37e}' => false,
+        '_' | '\u{c0}'..='\u{2ff}' | '\u{370}'..='\u{1fff}' | '\u{3001}'..='\u{d7ff}' => true,
+        _ => letter.is_ascii_alphabetic(),
+    };
+    text.starts_with(may_begin) && (text.chars()).all(|it| may_begin(it) || matches!(it, '0'..='9' | '-' | '.'))
+}

@@ -1,0 +1,25 @@
+//! Limits of the requests of DAV clients.
+
+/// Size of an XML body. Thunderbird and vdirsyncer name every card of an address book in one request.
+pub const DAV_XML_BYTES_MAX: usize = 24 << 20;
+/// Its elements.
+pub const DAV_XML_ELEMENTS_MAX: usize = 110_000;
+/// Their nesting.
+pub const DAV_XML_DEPTH_MAX: usize = 16;
+/// The attributes of all its elements, without namespace declarations.
+pub const DAV_XML_ATTRIBUTES_MAX: usize = 1_024;
+/// The namespace declarations that are in effect at one element.
+pub const DAV_XML_NAMESPACES_MAX: usize = 64;
+/// The name of an element, an attribute or a namespace.
+pub const DAV_XML_NAME_BYTES_MAX: usize = 255;
+/// Properties that one request reads or changes. Apple's clients ask for about 40.
+pub const DAV_PROPERTIES_MAX: usize = 128;
+/// Lists of conditions in an `If` header.
+pub const DAV_IF_LISTS_MAX: usize = 16;
+
+const _: () = assert!(DAV_PROPERTIES_MAX < DAV_XML_ATTRIBUTES_MAX && DAV_XML_ATTRIBUTES_MAX < DAV_XML_ELEMENTS_MAX);
+
+mail_model::limits_table!("dav-wire":
+    DAV_XML_BYTES_MAX, DAV_XML_ELEMENTS_MAX, DAV_XML_DEPTH_MAX, DAV_XML_ATTRIBUTES_MAX, DAV_XML_NAMESPACES_MAX,
+    DAV_XML_NAME_BYTES_MAX, DAV_PROPERTIES_MAX, DAV_IF_LISTS_MAX,
+);

@@ -1,0 +1,110 @@
+//! Writes XML. The root declares the prefix `d` for `DAV:`, and an element of another namespace declares that itself.
+
+use crate::Name;
+
+/// A document, or a part of one.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Xml(String);
+
+impl Xml {
+    /// The media type of a document.
+    pub const MEDIA_TYPE: &str = "application/xml; charset=utf-8";
+
+    /// A whole document whose root is in the namespace `DAV:`.
+    #[must_use]
+    pub fn document(root: &str, content: impl FnOnce(&mut Self)) -> String {
+        let mut xml = Self::begin_document(root);
+        content(&mut xml);
+        xml.close(Name::dav(root));
+        xml.0
+    }
+
+    pub(crate) fn begin_document(root: &str) -> Self {
+        Self(format!(
+            "<?xml version=\"1.0\" encoding=\"utf-8\"?>\n<d:{root} xmlns:d=\"DAV:\">"
+        ))
+    }
+
+    /// Adds an element without content.
+    pub fn empty(&mut self, name: Name<'_>) {
+        self.empty_with(name, &[]);
+    }
+
+    /// Adds an element that has only attributes.
+    pub fn empty_with(&mut self, name: Name<'_>, attributes: &[(&'static str, &str)]) {
+        self.begin_tag(name);
+        for (name, value) in attributes {
+            self.attribute(name, value);
+        }
+        self.0.push_str("/>");
+    }
+
+    /// Adds an element with a text. A reader gets the same text, except for characters that XML cannot hold, which become U+FFFD.
+    pub fn text(&mut self, name: Name<'_>, text: &str) {
+        self.nest(name, |xml| xml.escape(text, false));
+    }
+
+    /// Adds an element with any content.
+    pub fn nest(&mut self, name: Name<'_>, content: impl FnOnce(&mut Self)) {
+        self.begin_tag(name);
+        self.0.push('>');
+        content(self);
+        self.close(name);
+    }
+
+    /// Adds a part.
+    pub fn append(&mut self, part: &Self) {
+        self.0.push_str(&part.0);
+    }
+
+    pub(crate) fn close(&mut self, name: Name<'_>) {
+        self.0.extend(["</", prefix(name), name.local, ">"]);
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    pub(crate) fn take(&mut self) -> String {
+        std::mem::take(&mut self.0)
+    }
+
+    fn begin_tag(&mut self, name: Name<'_>) {
+        self.0.extend(["<", prefix(name), name.local]);
+        if prefix(name).is_empty() {
+            self.attribute("xmlns", name.namespace);
+        }
+    }
+
+    fn attribute(&mut self, name: &str, value: &str) {
+        self.0.extend([" ", name, "=\""]);
+        self.escape(value, true);
+        self.0.push('"');
+    }
+
+    fn escape(&mut self, text: &str, is_attribute: bool) {
+        let mut written = 0;
+        for (index, letter) in text.char_indices() {
+            let replacement = match letter {
+                '&' => "&amp;",
+                '<' => "&lt;",
+                '>' => "&gt;",
+                // A reader would drop it from a line end (XML 1.0 section 2.11).
+                '\r' => "&#13;",
+                '"' if is_attribute => "&quot;",
+                '\n' if is_attribute => "&#10;",
+                '\t' if is_attribute => "&#9;",
+                '\n' | '\t' => continue,
+                '\0'..' ' | '\u{fffe}' | '\u{ffff}' => "\u{fffd}",
+                _ => continue,
+            };
+            self.0.extend([&text[written..index], replacement]);
+            written = index + letter.len_utf8();
+        }
+        self.0.push_str(&text[written..]);
+    }
+}
+
+fn prefix(name: Name<'_>) -> &'static str {
+    if name == Name::dav(name.local) { "d:" } else { "" }
+}

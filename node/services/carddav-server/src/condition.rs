@@ -1,0 +1,57 @@
+//! Conditional requests: `If-Match` and `If-None-Match` (RFC 9110 13.1), and `If` (RFC 4918 10.4, RFC 6578 5).
+
+use dav_wire::{EntityTags, IfList, IfTest};
+use mail_model::CardTag;
+use mailstore::command::{CardCondition, Tags};
+
+use crate::failure::condition_failed;
+use crate::message::entity_tag;
+use crate::path::Target;
+use crate::resource::Resource;
+use crate::scope::Scope;
+use crate::{Headers, Result};
+
+impl Headers {
+    /// A tag that is not one of ours matches no card.
+    pub(crate) fn card_condition(&self) -> CardCondition {
+        let tags = |tags: EntityTags<'_>| match tags {
+            EntityTags::Any => Tags::Any,
+            EntityTags::OneOf(tags) => Tags::OneOf(tags.into_iter().filter_map(CardTag::parse).collect()),
+        };
+        CardCondition {
+            if_match: self.if_match.as_deref().map(EntityTags::strong).map(tags),
+            if_none_match: self.if_none_match.as_deref().map(EntityTags::weak).map(tags),
+        }
+    }
+
+    /// Checks the condition for a collection that exists. It has no entity tag.
+    pub(crate) fn check_for_collection(&self) -> Result<()> {
+        let condition = self.card_condition();
+        let fails = matches!(condition.if_match, Some(Tags::OneOf(_))) || condition.if_none_match == Some(Tags::Any);
+        if fails { Err(condition_failed()) } else { Ok(()) }
+    }
+}
+
+pub(crate) async fn check_if_header(scope: &Scope, requested: &Target, header: &str) -> Result<()> {
+    for list in IfList::parse(header)? {
+        let target = (list.resource).map_or_else(|| Some(requested.clone()), |href| scope.target_of("/", href));
+        let resource = match target {
+            Some(target) => scope.find(&target, false).await?,
+            None => None,
+        };
+        if (list.tests.iter()).all(|(test, needed)| passes(resource.as_ref(), *test) == *needed) {
+            return Ok(());
+        }
+    }
+    Err(condition_failed())
+}
+
+fn passes(resource: Option<&Resource>, test: IfTest<'_>) -> bool {
+    match (resource, test) {
+        (Some(Resource::Book(book)), IfTest::Token(token)) => {
+            book.sync_token().is_some_and(|it| it.to_string() == token)
+        }
+        (Some(Resource::Card(_, card)), IfTest::Tag(tag)) => entity_tag(card.tag) == tag,
+        _ => false,
+    }
+}

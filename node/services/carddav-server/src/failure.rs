@@ -1,0 +1,78 @@
+//! The refusal for each error of the store and each invalid card.
+
+use dav_wire::{Name, Refusal};
+use mailstore::StoreError;
+use mailstore::command::ContactRejection;
+use mailstore::front::ErrorClass;
+use vcard::InvalidCard;
+
+use crate::carddav;
+use crate::path::Target;
+use crate::scope::Scope;
+
+pub(crate) fn not_found() -> Refusal {
+    Refusal::new(404, "there is nothing at this URL")
+}
+
+pub(crate) fn not_allowed() -> Refusal {
+    Refusal::new(405, "this URL does not have this method")
+}
+
+pub(crate) fn condition_failed() -> Refusal {
+    Refusal::new(412, "the condition of the request does not hold")
+}
+
+pub(crate) fn unavailable() -> Refusal {
+    Refusal::new(503, "the address books are not available at the moment")
+}
+
+/// Every other refusal means that nothing has changed.
+pub(crate) fn uncertain() -> Refusal {
+    Refusal::new(500, "the request has failed, but it may have taken effect")
+}
+
+pub(crate) fn of_store(error: StoreError) -> Refusal {
+    match error.class() {
+        _ if matches!(error, StoreError::NoSpace(_)) => Refusal::new(507, "the disks of the server are full"),
+        ErrorClass::User => Refusal::new(403, error.to_string()),
+        ErrorClass::Temporary => unavailable(),
+        ErrorClass::Uncertain => uncertain(),
+        ErrorClass::Server => {
+            tracing::error!(%error, "failed to read or change an address book");
+            Refusal::new(500, "the server has failed; its log has the cause")
+        }
+    }
+}
+
+/// RFC 6352 6.3.2.1.
+pub(crate) fn invalid_card(error: InvalidCard) -> Refusal {
+    let (status, condition) = match error {
+        InvalidCard::TooLarge => (413, "max-resource-size"),
+        InvalidCard::UnsupportedVersion => (403, "supported-address-data"),
+        InvalidCard::NotACard | InvalidCard::SeveralCards | InvalidCard::NoUid => (403, "valid-address-data"),
+    };
+    Refusal::new(status, error.to_string()).violating(carddav(condition))
+}
+
+pub(crate) fn of_rejection(scope: &Scope, rejection: &ContactRejection) -> Refusal {
+    let refusal = |status| Refusal::new(status, rejection.to_string());
+    match rejection {
+        ContactRejection::NoSuchCard => not_found(),
+        ContactRejection::NoSuchBook | ContactRejection::BookNotEmpty => refusal(409),
+        ContactRejection::BookExists => refusal(405),
+        ContactRejection::DefaultBook => refusal(403),
+        ContactRejection::ConditionFailed => refusal(412),
+        ContactRejection::InvalidName => refusal(400),
+        ContactRejection::TooLarge => refusal(413).violating(carddav("max-resource-size")),
+        // RFC 4331 6.
+        ContactRejection::TooMany | ContactRejection::OverQuota => {
+            refusal(507).violating(Name::dav("quota-not-exceeded"))
+        }
+        ContactRejection::UidConflict(place) => refusal(409).violating_with(carddav("no-uid-conflict"), |xml| {
+            if let Some(book) = scope.contacts.book(place.book) {
+                let holder = Target::Card(book.settings.name.clone(), place.name.clone());
+                xml.text(Name::dav("href"), &scope.href(&holder));
+            }
+        }),
+    }
+}

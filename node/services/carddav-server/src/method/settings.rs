@@ -1,0 +1,124 @@
+//! The methods that set the title and the description of a book: MKCOL (RFC 5689, RFC 6352 6.3.1) and PROPPATCH (RFC 4918 9.2).
+//! Either all instructions of a request take effect, or none.
+
+use dav_wire::{Element, Multistatus, Name, PropertyUpdate, Propstats, Refusal, Xml};
+use mailstore::command::{BookUpdate, ContactOperation};
+use mailstore::limits::{BOOK_DESCRIPTION_BYTES_MAX, CONTACT_NAME_BYTES_MAX};
+use mailstore::record::BookSettings;
+
+use crate::book::PEOPLE_NAME;
+use crate::path::Target;
+use crate::property::{BOOK_TYPES, Property};
+use crate::resource::Resource;
+use crate::scope::Scope;
+use crate::{Request, Response, Result, carddav};
+
+/// The status of an instruction that cannot be carried out, and its precondition.
+type Objection = (u16, Option<Name<'static>>);
+
+const PROTECTED: Objection = (403, Some(Name::dav("cannot-modify-protected-property")));
+
+/// A plain MKCOL creates an address book too, since a home has no other kind of member.
+pub(super) async fn mkcol(scope: &Scope, target: &Target, request: Request) -> Result {
+    let name = new_name(scope, target).await?;
+    let body = scope.read_xml(request.body).await;
+    let body = body.map_err(|refusal| Refusal::new(415, refusal.text))?;
+    let updates = body.as_ref().map(PropertyUpdate::of_mkcol).transpose()?;
+    let mut change = BookUpdate::default();
+    let (properties, is_accepted) = judge(&updates.unwrap_or_default(), |update| {
+        match Property::named(update.property.name()) {
+            Some(Property::ResourceType) if is_book_type(update.property) => Ok(()),
+            Some(Property::ResourceType) => Err((403, Some(Name::dav("valid-resourcetype")))),
+            _ => add_to(&mut change, name, update),
+        }
+    });
+    if !is_accepted {
+        return Ok(Response::xml(
+            403,
+            Xml::document("mkcol-response", |xml| properties.write(xml)),
+        ));
+    }
+    let settings = BookSettings {
+        description: change.description.unwrap_or_default(),
+        ..BookSettings::new(name.to_owned(), change.title.unwrap_or_else(|| name.to_owned()))
+    };
+    scope.change(ContactOperation::CreateBook(settings)).await?;
+    Ok(Response::empty(201))
+}
+
+pub(super) async fn proppatch(scope: &Scope, target: &Target, request: Request) -> Result {
+    let body = scope.read_xml(request.body).await?;
+    let body = body.ok_or_else(|| Refusal::bad_request("PROPPATCH needs a body"))?;
+    let (updates, mut change) = (PropertyUpdate::of_proppatch(&body)?, BookUpdate::default());
+    let properties = match scope.resource(target, false).await? {
+        Resource::Book(book) => {
+            let id = book.id_for(scope, "write-properties")?;
+            request.headers.check_for_collection()?;
+            let (properties, is_accepted) = judge(&updates, |update| add_to(&mut change, &book.name, update));
+            if is_accepted {
+                scope.change(ContactOperation::UpdateBook(id, change)).await?;
+            }
+            properties
+        }
+        _ => judge(&updates, leave_alone).0,
+    };
+    let mut multistatus = Multistatus::default();
+    multistatus.properties(&scope.href(target), properties);
+    Ok(Response::xml(207, multistatus.finish(None)))
+}
+
+/// The name of the book that can be created at `target`.
+async fn new_name<'t>(scope: &Scope, target: &'t Target) -> Result<&'t str> {
+    let misplaced = |text| Refusal::new(403, text).violating(carddav("addressbook-collection-location-ok"));
+    match target {
+        _ if scope.find(target, false).await?.is_some() => Err(Refusal::new(405, "this URL is in use")),
+        Target::Book(name) if name == PEOPLE_NAME => Err(misplaced("this name is reserved for the people of the site")),
+        Target::Book(name) => Ok(name),
+        Target::Card(book, _) if scope.book(book).await?.is_some() => Err(misplaced("an address book has only cards")),
+        _ => Err(Refusal::new(409, "there is no such address book")),
+    }
+}
+
+fn is_book_type(property: &Element) -> bool {
+    property.children.len() == BOOK_TYPES.len() && BOOK_TYPES.iter().all(|name| property.child(*name).is_some())
+}
+
+/// The status of each instruction, and whether `check` has accepted all.
+fn judge(
+    updates: &[PropertyUpdate<'_>],
+    mut check: impl FnMut(PropertyUpdate<'_>) -> std::result::Result<(), Objection>,
+) -> (Propstats, bool) {
+    let objections = Vec::from_iter(updates.iter().map(|update| check(*update).err()));
+    let (mut properties, is_accepted) = (Propstats::default(), objections.iter().all(Option::is_none));
+    for (update, objection) in updates.iter().zip(objections) {
+        let (status, condition) = objection.unwrap_or((if is_accepted { 200 } else { 424 }, None));
+        properties.with_error(status, condition).empty(update.property.name());
+    }
+    (properties, is_accepted)
+}
+
+/// A book without a title shows its name.
+fn add_to(change: &mut BookUpdate, name: &str, update: PropertyUpdate<'_>) -> std::result::Result<(), Objection> {
+    let text = if update.is_removal { "" } else { &update.property.text };
+    let (field, text, bytes_max) = match Property::named(update.property.name()) {
+        Some(Property::DisplayName) if text.trim().is_empty() => (&mut change.title, name, CONTACT_NAME_BYTES_MAX),
+        Some(Property::DisplayName) => (&mut change.title, text, CONTACT_NAME_BYTES_MAX),
+        Some(Property::Description) => (&mut change.description, text, BOOK_DESCRIPTION_BYTES_MAX),
+        _ => return leave_alone(update),
+    };
+    *field = Some(text.to_owned());
+    if text.len() <= bytes_max {
+        Ok(())
+    } else {
+        Err((409, None))
+    }
+}
+
+/// Accepts only the removal of a property that no resource has.
+fn leave_alone(update: PropertyUpdate<'_>) -> std::result::Result<(), Objection> {
+    match Property::named(update.property.name()) {
+        Some(_) => Err(PROTECTED),
+        None if update.is_removal => Ok(()),
+        None => Err((403, None)),
+    }
+}

@@ -1,0 +1,210 @@
+//! Tests of whole requests against an in-memory node, named by the section of the RFC that their file is about.
+
+mod clients;
+mod failures;
+mod people;
+mod rfc4918;
+mod rfc6352;
+mod rfc6578;
+
+use dav_wire::Element;
+use futures::TryStreamExt;
+use mail_model::BookId;
+use mailstore::Account;
+use mailstore::command::{CardCondition, ContactOperation, PutCard};
+use node_testing::{OtherNode, TestNode, TestServices, node_at_contacts_level};
+
+use super::*;
+
+const PRINCIPAL: &str = "/dav/principals/user1@demo.test/";
+const HOME: &str = "/dav/addressbooks/user1@demo.test/";
+const BOOK: &str = "/dav/addressbooks/user1@demo.test/contacts/";
+const PREFIXES: &str = "xmlns='DAV:' xmlns:c='urn:ietf:params:xml:ns:carddav' xmlns:cs='http://calendarserver.org/ns/'";
+
+/// A user at one node.
+struct Client {
+    service: CardDav,
+    user: User,
+}
+
+async fn start() -> (TestNode, Client) {
+    let node = node_at_contacts_level(2).await;
+    let client = Client::new(&node.services, "user1").await;
+    (node, client)
+}
+
+fn card(uid: &str, lines: &str) -> String {
+    format!("BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{uid}\r\n{lines}END:VCARD\r\n")
+}
+
+fn document(root: &str, content: &str) -> String {
+    format!("<{root} {PREFIXES}>{content}</{root}>")
+}
+
+impl Client {
+    async fn new(services: &TestServices, name: &str) -> Self {
+        let address = Address::new(&format!("{name}@demo.test")).unwrap();
+        let (name, read) = (address.to_string(), cluster_directory::Read::Fresh);
+        let record = services.directory.login_record(&name, read).await.unwrap().unwrap();
+        let service = CardDav {
+            store: services.store.clone(),
+            directory: services.directory.clone(),
+            people: None,
+            budgets: services.budgets.clone(),
+        };
+        let (account, group) = (record.account, record.group);
+        let user = User {
+            account,
+            group,
+            address,
+        };
+        Self { service, user }
+    }
+
+    fn account(&self) -> Account {
+        self.service.store.account(self.user.account, self.user.group)
+    }
+
+    /// A relative path is in the home.
+    async fn begin(&self, method: &str, path: &str, headers: &[(&str, &str)], body: impl Into<Vec<u8>>) -> Response {
+        let request = Request {
+            method: Method::parse(method).unwrap(),
+            path: if path.starts_with('/') {
+                path.to_owned()
+            } else {
+                format!("{HOME}{path}")
+            },
+            headers: Headers::read(|name| headers.iter().find(|it| it.0 == name).map(|it| it.1.to_owned())),
+            body: body.into(),
+        };
+        self.service.handle(&self.user, request).await
+    }
+
+    async fn send(&self, method: &str, path: &str, headers: &[(&str, &str)], body: impl Into<Vec<u8>>) -> Answer {
+        let Response { status, headers, body } = self.begin(method, path, headers, body).await;
+        let chunks = match body {
+            Body::Whole(bytes) => vec![bytes],
+            Body::Chunks(chunks) => chunks.try_collect().await.unwrap(),
+        };
+        let body = String::from_utf8(chunks.concat()).unwrap();
+        Answer { status, headers, body }
+    }
+
+    async fn get(&self, path: &str) -> Answer {
+        self.send("GET", path, &[], "").await
+    }
+
+    /// Stores a card in the default book under its UID, and returns its tag.
+    async fn put(&self, uid: &str, lines: &str) -> String {
+        let answer = self.send("PUT", &format!("{BOOK}{uid}"), &[], card(uid, lines)).await;
+        assert!(matches!(answer.status, 201 | 204), "{answer:?}");
+        answer.header("etag").to_owned()
+    }
+
+    async fn delete(&self, path: &str) {
+        self.send("DELETE", path, &[], "").await.assert(204, "");
+    }
+
+    /// Stores many cards at once, and returns their names.
+    async fn fill(&self, book: BookId, count: usize, lines: &str) -> Vec<String> {
+        let names = Vec::from_iter((0..count).map(|number| format!("{number:05}")));
+        let puts = names.iter().map(|name| {
+            let put = PutCard::new(
+                book::place(book, name),
+                CardCondition::absent(),
+                name.clone(),
+                card(name, lines),
+            );
+            ContactOperation::PutCard(Box::new(put))
+        });
+        self.account().run_contact_operations(puts.collect()).await.unwrap();
+        names
+    }
+
+    async fn propfind(&self, path: &str, depth: &str, properties: &str) -> Answer {
+        let body = document("propfind", &format!("<prop>{properties}</prop>"));
+        self.send("PROPFIND", path, &[("depth", depth)], body).await
+    }
+
+    async fn report(&self, path: &str, root: &str, content: &str) -> Answer {
+        self.send("REPORT", path, &[], document(root, content)).await
+    }
+}
+
+#[derive(Debug, PartialEq)]
+struct Answer {
+    status: u16,
+    headers: Vec<(&'static str, String)>,
+    body: String,
+}
+
+impl Answer {
+    #[track_caller]
+    fn assert(&self, status: u16, part: &str) {
+        assert!(self.status == status && self.body.contains(part), "{self:?}");
+    }
+
+    fn header(&self, name: &str) -> &str {
+        self.headers.iter().find(|it| it.0 == name).map_or("", |it| &it.1)
+    }
+
+    #[track_caller]
+    fn multistatus(&self) -> Element {
+        self.assert(207, "");
+        Element::parse(self.body.as_bytes()).unwrap()
+    }
+
+    /// The href of each response, without the default book before a card, and with its status if it has one.
+    #[track_caller]
+    fn hrefs(&self) -> Vec<String> {
+        let multistatus = self.multistatus();
+        let hrefs = multistatus.all(Name::dav("response")).map(|response| {
+            let href = &response.children[0].text;
+            let short = href.strip_prefix(BOOK).filter(|name| !name.is_empty()).unwrap_or(href);
+            let status = response.child(Name::dav("status")).map_or("", |it| &it.text[8..12]);
+            format!("{short}{status}")
+        });
+        hrefs.collect()
+    }
+
+    /// The texts of all elements with this name, in any namespace. An element without text gives the names of its leaves.
+    #[track_caller]
+    fn values(&self, name: &str) -> Vec<String> {
+        let mut found = Vec::new();
+        collect_values(&self.multistatus(), name, &mut found);
+        found
+    }
+
+    /// Each property with its status.
+    #[track_caller]
+    fn statuses(&self) -> Vec<String> {
+        let root = Element::parse(self.body.as_bytes()).unwrap();
+        let groups = root
+            .child(Name::dav("response"))
+            .unwrap_or(&root)
+            .all(Name::dav("propstat"));
+        let statuses = groups.flat_map(|group| {
+            let (properties, status) = (&group.children[0].children, &group.children[1].text[8..12]);
+            properties.iter().map(move |it| format!("{}{status}", it.name().local))
+        });
+        statuses.collect()
+    }
+}
+
+fn collect_values(parent: &Element, name: &str, found: &mut Vec<String>) {
+    for child in &parent.children {
+        if child.name().local == name {
+            found.push(child.text.clone() + &leaves(child));
+        }
+        collect_values(child, name, found);
+    }
+}
+
+fn leaves(parent: &Element) -> String {
+    let leaf = |it: &Element| match (it.children.is_empty(), it.text.is_empty()) {
+        (false, _) => leaves(it),
+        (true, false) => it.text.clone(),
+        (true, true) => it.name().local.to_owned(),
+    };
+    Vec::from_iter(parent.children.iter().map(leaf)).join(" ")
+}

@@ -1,0 +1,105 @@
+//! The properties that a request asks for. Their names are looked up once, and then written for each resource.
+
+use dav_wire::{Element, Multistatus, Name, Propstats, Selection, Xml};
+
+use crate::Result;
+use crate::address_data::{ADDRESS_DATA, AddressData};
+use crate::property::{PROPERTIES, Property, Value};
+use crate::resource::Resource;
+use crate::scope::Scope;
+
+#[derive(Default)]
+pub(crate) struct Wanted {
+    /// Those that are left out where a resource does not have them.
+    implied: Vec<(Property, Name<'static>)>,
+    has_only_names: bool,
+    listed: Vec<(Element, Source)>,
+}
+
+/// Where the value for a listed name comes from.
+enum Source {
+    Unknown,
+    /// With what to read from the resource that it links to (RFC 3253 3.8).
+    Property(Property, Option<Wanted>),
+    AddressData(AddressData),
+}
+
+impl Wanted {
+    pub(crate) fn new(selection: Selection) -> Result<Self> {
+        let (mut wanted, is_expanded) = (Self::default(), matches!(selection, Selection::Expanded(_)));
+        let listed = match selection {
+            Selection::Names => {
+                (wanted.implied, wanted.has_only_names) = (PROPERTIES.to_vec(), true);
+                Vec::new()
+            }
+            Selection::Usual(listed) => {
+                let is_listed = |name| listed.iter().any(|element| element.name() == name);
+                let usual =
+                    (PROPERTIES.into_iter()).filter(|(property, name)| property.is_usual() && !is_listed(*name));
+                wanted.implied = usual.collect();
+                listed
+            }
+            Selection::Listed(listed) | Selection::Expanded(listed) => listed,
+        };
+        for mut element in listed {
+            let source = match Property::named(element.name()) {
+                Some(property) if is_expanded && !element.children.is_empty() => {
+                    let nested = Selection::Expanded(std::mem::take(&mut element.children));
+                    Source::Property(property, Some(Self::new(nested)?))
+                }
+                Some(property) => Source::Property(property, None),
+                None if element.name() == ADDRESS_DATA => Source::AddressData(AddressData::parse(&element)?),
+                None => Source::Unknown,
+            };
+            wanted.listed.push((element, source));
+        }
+        Ok(wanted)
+    }
+
+    /// Whether cards have to be read with their vCards.
+    pub(crate) fn needs_data(&self) -> bool {
+        (self.listed.iter()).any(|(_, source)| matches!(source, Source::AddressData(_)))
+    }
+
+    pub(crate) fn write(&self, scope: &Scope, resource: &Resource, multistatus: &mut Multistatus) {
+        multistatus.properties(&scope.href(&resource.target()), self.read(scope, resource));
+    }
+
+    fn read(&self, scope: &Scope, resource: &Resource) -> Propstats {
+        let mut properties = Propstats::default();
+        for (property, name) in &self.implied {
+            match property.value(scope, resource) {
+                Some(_) if self.has_only_names => properties.with_status(200).empty(*name),
+                Some(value) => write_value(properties.with_status(200), *name, value, None, scope),
+                None => {}
+            }
+        }
+        for (element, source) in &self.listed {
+            let name = element.name();
+            match (source, resource) {
+                (Source::Property(property, nested), _) if let Some(value) = property.value(scope, resource) => {
+                    write_value(properties.with_status(200), name, value, nested.as_ref(), scope);
+                }
+                (Source::AddressData(parts), Resource::Card(_, card)) if let Some(vcard) = &card.vcard => {
+                    properties.with_status(200).text(name, &parts.of(vcard));
+                }
+                _ => properties.with_status(404).empty(name),
+            }
+        }
+        properties
+    }
+}
+
+fn write_value(xml: &mut Xml, name: Name<'_>, value: Value, nested: Option<&Wanted>, scope: &Scope) {
+    match value {
+        Value::Text(text) => xml.text(name, &text),
+        Value::Elements(content) => xml.nest(name, |xml| xml.append(&content)),
+        Value::Link(target) => xml.nest(name, |xml| {
+            let href = scope.href(&target);
+            match nested {
+                Some(nested) => nested.read(scope, &Resource::Fixed(target)).write_response(xml, &href),
+                None => xml.text(Name::dav("href"), &href),
+            }
+        }),
+    }
+}
