@@ -415,6 +415,15 @@ impl CallError {
         matches!(self, Self::Failed { failure } if failure.kind == FailureKind::Refused)
     }
 
+    /// Whether a node runs a release that lacks the call.
+    pub(crate) fn is_unknown_call(&self) -> bool {
+        match self {
+            Self::Unreachable { reason, .. } => *reason == UnknownCall.to_string(),
+            Self::AllNodesFailed(errors) => errors.iter().any(Self::is_unknown_call),
+            Self::Failed { .. } | Self::NoAnswer { .. } => false,
+        }
+    }
+
     /// Appends `advice` to the message if the node refused the call.
     pub(crate) fn with_advice(mut self, advice: &str) -> Self {
         if let Self::Failed { failure } = &mut self

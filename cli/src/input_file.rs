@@ -1,4 +1,4 @@
-//! Reads a file of accounts or members, or standard input, as text.
+//! Reads a file of accounts, members or contacts, or standard input.
 
 use std::fs::File;
 use std::io::{Read, stdin};
@@ -10,8 +10,12 @@ use encoding_rs::Encoding;
 use crate::limits::SHEET_BYTES_MAX;
 use crate::{output, sheet};
 
-/// The path `-` stands for standard input.
 pub(crate) fn read_text(path: &Path, encoding: Option<&'static Encoding>) -> anyhow::Result<String> {
+    sheet::decode(&read_bytes(path)?, encoding)
+}
+
+/// The path `-` stands for standard input.
+pub(crate) fn read_bytes(path: &Path) -> anyhow::Result<Vec<u8>> {
     let source: Box<dyn Read> = match path == Path::new("-") {
         true => Box::new(stdin()),
         false => Box::new(File::open(path)?),
@@ -23,5 +27,5 @@ pub(crate) fn read_text(path: &Path, encoding: Option<&'static Encoding>) -> any
         "it has more than {}; split it",
         output::bytes(SHEET_BYTES_MAX)
     );
-    sheet::decode(&bytes, encoding)
+    Ok(bytes)
 }

@@ -16,6 +16,11 @@ pub struct Record {
 }
 
 impl Record {
+    /// All attributes in the order of the file, with their names in lower case.
+    pub fn attributes(&self) -> impl Iterator<Item = (&str, &[u8])> {
+        self.attributes.iter().map(|(name, value)| (&name[..], &value[..]))
+    }
+
     /// The values of an attribute, whose name is given in lower case.
     pub fn values<'r>(&'r self, name: &'r str) -> impl Iterator<Item = &'r [u8]> {
         let matching = self.attributes.iter().filter(move |(other, _)| other == name);

@@ -175,6 +175,15 @@ pub const MIGRATION_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Lines about missing mail, and notes, that are shown for one account. --json has more.
 pub const TRANSFER_LINES_SHOWN_MAX: usize = 20;
 
+/// Cards that one call stores, in bytes of JSON. A larger card is sent alone.
+pub const CARD_BYTES_PER_CALL: usize = 1 << 20;
+/// Plans that an import of contacts or its undo makes for one account, while clients change the same cards.
+pub const CONTACT_PLANS_MAX: usize = 5;
+/// Names from a file of contacts that are shown as examples.
+pub const CONTACT_SAMPLES_MAX: usize = 4;
+/// Characters in the source of an import of contacts, and in the title of its book.
+pub const CONTACT_LABEL_CHARS_MAX: usize = 60;
+
 /// Interval between polls for the progress of a copy from another directory server.
 pub const SYNC_PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
 /// Skipped entries of such a copy that are shown. --json has more.
@@ -213,5 +222,5 @@ mail_model::limits_table!("cli":
     IMPORT_ERRORS_SHOWN_MAX, GENERATED_PASSWORD_GROUPS,
     CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, TRANSFER_JOBS_DEFAULT, TRANSFER_JOBS_MAX, IMPORT_RENEW_INTERVAL,
     MIGRATION_STEP_CONCURRENCY, MIGRATION_POLL_INTERVAL, TRANSFER_LINES_SHOWN_MAX, MAILMAN_REPLY_TIMEOUT,
-    MAILMAN_REPLY_BYTES_MAX,
+    MAILMAN_REPLY_BYTES_MAX, CARD_BYTES_PER_CALL, CONTACT_PLANS_MAX, CONTACT_SAMPLES_MAX, CONTACT_LABEL_CHARS_MAX,
 );

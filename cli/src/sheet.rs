@@ -26,6 +26,13 @@ pub struct Sheet {
     pub rows: Vec<Row>,
 }
 
+/// What the cells of a table hold.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Cells {
+    Accounts,
+    FreeText,
+}
+
 /// One row of a [`Sheet`].
 #[derive(Debug, PartialEq, Eq)]
 pub struct Row {
@@ -67,6 +74,18 @@ impl Sheet {
     /// # Errors
     /// When a quotation mark is not closed, or an address is above the headings.
     pub fn parse(text: &str, score: impl Fn(&[String]) -> usize) -> anyhow::Result<Option<Self>> {
+        Self::parse_cells(text, score, Cells::Accounts)
+    }
+
+    /// Like [`Self::parse`], for cells that may have any text: no row is a comment, and a cell may have lines that look like rows.
+    ///
+    /// # Errors
+    /// As for [`Self::parse`].
+    pub fn parse_free_text(text: &str, score: impl Fn(&[String]) -> usize) -> anyhow::Result<Option<Self>> {
+        Self::parse_cells(text, score, Cells::FreeText)
+    }
+
+    fn parse_cells(text: &str, score: impl Fn(&[String]) -> usize, cells: Cells) -> anyhow::Result<Option<Self>> {
         let candidates = SEPARATORS.into_iter().flat_map(|separator| {
             let first_rows = rows(text, separator).take(SHEET_TITLE_ROWS_MAX).enumerate();
             first_rows.map(move |(index, row)| (separator, index, row))
@@ -78,7 +97,9 @@ impl Sheet {
             return Ok(None);
         };
         let mut rows: Vec<Row> = rows(text, separator).collect();
-        if let Some(row) = rows
+        if cells == Cells::FreeText {
+            ensure_closed_quotes(text, separator)?;
+        } else if let Some(row) = rows
             .iter()
             .find(|row| row.has_swallowed_rows(separator, heading_row.width))
         {
@@ -92,10 +113,11 @@ impl Sheet {
                 heading_row.line
             );
         }
-        let is_comment = |row: &Row| row.cells[0].starts_with('#') && !row.cells.iter().any(|cell| cell.contains('@'));
+        let has_hash = |row: &Row| cells == Cells::Accounts && row.cells[0].starts_with('#');
+        let is_comment = |row: &Row| has_hash(row) && !row.cells.iter().any(|cell| cell.contains('@'));
         rows.retain(|row| row.cells != heading_row.cells && !is_comment(row));
         for row in &mut rows {
-            if row.cells[0].starts_with('#') {
+            if has_hash(row) {
                 row.defect = Some("it begins with #; remove the line, or the #");
             } else if row.width > heading_row.width || row.cells.len() > heading_row.cells.len() {
                 let defect = "it has more cells than there are headings; put quotation marks around a cell that contains the separator";
@@ -115,6 +137,41 @@ impl Row {
             line.contains('@') && (cells.len() >= width || cells[1..].iter().any(|cell| !cell.is_empty()))
         };
         self.cells.iter().any(|cell| cell.lines().skip(1).any(is_row))
+    }
+}
+
+/// Parses a table that has a known separator and no headings.
+///
+/// # Errors
+/// When a quotation mark is not closed.
+pub fn parse_without_headings(text: &str, separator: u8) -> anyhow::Result<Vec<Row>> {
+    ensure_closed_quotes(text, separator)?;
+    Ok(rows(text, separator).collect())
+}
+
+/// A quoted cell of several lines has to end at a separator or a line end. Otherwise its first quotation mark is a stray one.
+fn ensure_closed_quotes(text: &str, separator: u8) -> anyhow::Result<()> {
+    let is_boundary = |byte: u8| byte == separator || byte == b'\n';
+    let (mut bytes, mut line, mut is_cell_start) = (text.bytes().peekable(), 1, true);
+    let mut opening_line = None;
+    while let Some(byte) = bytes.next() {
+        line += usize::from(byte == b'\n');
+        match opening_line {
+            None if byte == b'"' && is_cell_start => opening_line = Some(line),
+            Some(first) if byte == b'"' && bytes.next_if_eq(&b'"').is_none() => {
+                while bytes.next_if_eq(&b' ').is_some() {}
+                if first != line && bytes.peek().is_some_and(|next| !is_boundary(*next)) {
+                    break;
+                }
+                opening_line = None;
+            }
+            _ => {}
+        }
+        is_cell_start = is_boundary(byte);
+    }
+    match opening_line {
+        Some(line) => bail!("line {line} has a quotation mark that is not closed"),
+        None => Ok(()),
     }
 }
 

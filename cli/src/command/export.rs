@@ -13,8 +13,8 @@ use crate::admin_client::AdminClient;
 
 /// Write the mail of accounts to files that Dovecot can serve
 ///
-/// Keeps dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs, UIDLs and Sieve scripts, and says what the format cannot hold. The
-/// accounts stay in use meanwhile.
+/// Keeps dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs, UIDLs, Sieve scripts and address books, and says what the format
+/// cannot hold. The accounts stay in use meanwhile.
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast export ann@example.org Maildir\n  \
 holdfast export '*' 'export/{{address}}' --format mbox\n\n{ACCOUNTS_HELP}\n\n\
@@ -60,14 +60,18 @@ pub(super) fn run(global: &Global, export: &Export) -> anyhow::Result<ExitCode> 
                 progress,
             )
             .await?;
-            // Under any other name, Dovecot would list the directory as a folder.
-            let scripts = Path::new(&directory).join(match export.format {
-                Format::Maildir => "sieve",
-                Format::Mbox => ".sieve",
-            });
+            // Under any other name, Dovecot would list such a directory as a folder.
+            let [scripts, contacts] = match export.format {
+                Format::Maildir => ["sieve", "contacts"],
+                Format::Mbox => [".sieve", ".contacts"],
+            }
+            .map(|name| Path::new(&directory).join(name));
             report
                 .notes
                 .extend(super::sieve::files::export(&client, &person.address.to_string(), &scripts).await?);
+            report
+                .notes
+                .extend(super::contacts::files::export(&client, person, &contacts).await?);
             Ok(report)
         },
     )

@@ -61,6 +61,7 @@ pub(super) fn run(global: &Global, import: &Import) -> anyhow::Result<ExitCode> 
                 report
                     .notes
                     .extend(super::sieve::files::import(&client, &address, &path, options.is_dry_run).await?);
+                report.notes.extend(super::contacts::files::advice(&address, &path));
             }
             Ok(report)
         },

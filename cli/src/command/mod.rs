@@ -9,6 +9,7 @@ mod certificate;
 mod check;
 mod completion;
 mod config;
+mod contacts;
 mod date;
 mod demo;
 mod dkim;
@@ -144,6 +145,8 @@ enum Command {
     Index(index::Index),
     Import(Box<import::Import>),
     Export(export::Export),
+    #[command(subcommand)]
+    Contacts(contacts::Contacts),
     #[command(subcommand)]
     Migrate(migrate::Migrate),
     #[command(subcommand)]
@@ -344,6 +347,7 @@ pub fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         Command::Index(index) => index::run(global, index),
         Command::Import(import) => import::run(global, import),
         Command::Export(export) => export::run(global, export),
+        Command::Contacts(contacts) => contacts::run(global, contacts),
         Command::Migrate(migrate) => migrate::run(global, migrate),
         Command::Session(session) => session::run(global, session),
         Command::Domain(domain) => domain::run(global, domain).map(|()| ExitCode::SUCCESS),

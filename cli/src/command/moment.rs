@@ -35,6 +35,19 @@ pub(super) fn warn_if_future(since_ms: u64) {
     }
 }
 
+/// Checks the values of `--since` and `--before`.
+pub(super) fn check_period(since_ms: Option<u64>, before_ms: Option<u64>) -> anyhow::Result<()> {
+    if let Some((since, before)) = since_ms.zip(before_ms) {
+        let (from, to) = (crate::output::time(since), crate::output::time(before));
+        anyhow::ensure!(
+            since < before,
+            "--since ({from} UTC) has to be earlier than --before ({to} UTC)"
+        );
+    }
+    since_ms.into_iter().for_each(warn_if_future);
+    Ok(())
+}
+
 fn is_past(ms: u64) -> bool {
     i128::from(ms) <= i128::from(Timestamp::now().as_millisecond())
 }

@@ -19,7 +19,7 @@ use std::process::ExitCode;
 
 use clap::Subcommand;
 
-pub(super) use self::status::warn_backup_retains_mail;
+pub(super) use self::status::{warn_backup_retains, warn_backup_retains_mail};
 use super::Global;
 
 const DAY_MS: u64 = 86_400_000;

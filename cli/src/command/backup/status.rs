@@ -43,9 +43,13 @@ pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
 
 /// Warns that the backup still contains the erased mail. Does not fail if the cluster does not answer.
 pub(in crate::command) fn warn_backup_retains_mail(global: &Global, client: &AdminClient) {
+    warn_backup_retains(global, client, "this mail");
+}
+
+pub(in crate::command) fn warn_backup_retains(global: &Global, client: &AdminClient, what: &str) {
     if let Ok(Ok(BackupReport { place: Some(place), .. })) = global.block_on(client.call_any(&GetBackup {})) {
         note(&format!(
-            "the backup in {} keeps this mail until holdfast backup prune removes what is older than today",
+            "the backup in {} keeps {what} until holdfast backup prune removes what is older than today",
             output::escaped(&place)
         ));
     }

@@ -138,16 +138,7 @@ pub(in crate::command) struct Forget {
 
 impl FilterArgs {
     fn filter(&self) -> anyhow::Result<DeletedFilter> {
-        if let Some((since, before)) = self.since.zip(self.before) {
-            let (from, to) = (output::time(since), output::time(before));
-            ensure!(
-                since < before,
-                "--since ({from} UTC) has to be earlier than --before ({to} UTC)"
-            );
-        }
-        if let Some(since) = self.since {
-            moment::warn_if_future(since);
-        }
+        moment::check_period(self.since, self.before)?;
         Ok(DeletedFilter {
             folder: self.folder.clone(),
             since_ms: self.since,

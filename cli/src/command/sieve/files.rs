@@ -174,7 +174,7 @@ pub(in crate::command) async fn export(client: &AdminClient, account: &str, dir:
         .await
     {
         // A node of an older release has no scripts, and does not know the call.
-        Err(error) if error.is_refusal() => return Ok(Vec::new()),
+        Err(error) if error.is_refusal() || error.is_unknown_call() => return Ok(Vec::new()),
         report => report.map_err(to_error)?,
     };
     for row in report.scripts {

@@ -1,0 +1,140 @@
+//! `holdfast contacts export`: writes the cards of accounts as vCard or CSV.
+
+use std::fs::{self, File};
+use std::io::{BufWriter, Write, stdout};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+use std::process::ExitCode;
+
+use anyhow::{Context, ensure};
+use serde::Serialize;
+use vcard::VCard;
+
+use super::calls::Books;
+use super::files::write_vcards;
+use super::{accounts, csv};
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+use crate::command::transfer::ACCOUNTS_HELP;
+use crate::command::transfer::accounts::ensure_distinct;
+
+/// Write the cards of accounts as vCard, byte for byte, or as a table
+#[derive(clap::Args)]
+#[command(after_help = format!("Examples:\n  holdfast contacts export ann@example.org ann.vcf\n  \
+holdfast contacts export '*' 'contacts/{{address}}.csv'\n\n\
+In a table, text that a spreadsheet program would take as a formula gets an apostrophe in front, which contacts import removes. \
+An account that a pattern selects gets no file if it has no cards.\n\n{ACCOUNTS_HELP}\n\n\
+Exit status: 0 done; 1 nothing was exported; 3 some accounts were not exported"))]
+pub(in crate::command) struct Export {
+    /// The accounts
+    accounts: String,
+    /// The file to write or replace [default: standard output]
+    file: Option<String>,
+    /// The format [default: csv for a .csv file, tsv for a .tsv file, else vcf]
+    #[arg(long, ignore_case = true)]
+    format: Option<Format>,
+    /// Only this address book
+    #[arg(long, value_name = "TITLE")]
+    book: Option<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum Format {
+    #[value(alias = "vcard")]
+    Vcf,
+    Csv,
+    Tsv,
+}
+
+#[derive(Default, Serialize)]
+struct Report {
+    file: Option<String>,
+    cards: usize,
+    notes: Vec<String>,
+}
+
+pub(super) fn run(global: &Global, client: &AdminClient, export: &Export) -> anyhow::Result<ExitCode> {
+    let people = accounts::select(global, client, &export.accounts)?;
+    let template = export.file.as_deref().filter(|file| *file != "-");
+    match template {
+        Some(template) => ensure_distinct(&people, |person| person.fill(template))?,
+        None => ensure!(
+            people.len() == 1,
+            "each account needs a file of its own, as in 'contacts/{{address}}.vcf'"
+        ),
+    }
+    let extension = template.and_then(|file| Path::new(file).extension()?.to_str());
+    let of_extension = extension.and_then(|extension| clap::ValueEnum::from_str(extension, true).ok());
+    let format = export.format.or(of_extension).unwrap_or(Format::Vcf);
+    if template.is_none() {
+        let (books, mut notes) = (global.block_on(Books::fetch(client, &people[0]))??, Vec::new());
+        write(
+            BufWriter::new(stdout().lock()),
+            format,
+            &books.only(export.book.as_deref())?,
+            &mut notes,
+        )?;
+        notes
+            .iter()
+            .for_each(|text| crate::command::note(&crate::output::escaped(text)));
+        return Ok(ExitCode::SUCCESS);
+    }
+    let outcomes = accounts::for_each(global, &people, async |person, report: &mut Report| {
+        let books = Books::fetch(client, person).await?.only(export.book.as_deref())?;
+        if !(books.cards.is_empty() && person.is_from_pattern) {
+            let path = person.fill(template.unwrap_or_default())?;
+            write_file(Path::new(&path), format, &books, &mut report.notes).with_context(|| format!("write {path}"))?;
+            (report.file, report.cards) = (Some(path), books.cards.len());
+        }
+        Ok(())
+    })?;
+    let Some(outcomes) = outcomes else {
+        return Ok(accounts::interrupted("the export is incomplete"));
+    };
+    accounts::show_lines(&outcomes, |outcome| &outcome.report.notes);
+    let cards: usize = outcomes.iter().map(|outcome| outcome.report.cards).sum();
+    let files = outcomes.iter().filter(|outcome| outcome.report.file.is_some()).count();
+    global.report_done(&format!("cards exported: {cards}, files written: {files}"), &outcomes)?;
+    Ok(accounts::exit_status(&outcomes, |_| false, |_| false))
+}
+
+fn write_file(path: &Path, format: Format, books: &Books, notes: &mut Vec<String>) -> anyhow::Result<()> {
+    path.parent().map(fs::create_dir_all).transpose()?;
+    let mut file = BufWriter::new(
+        File::options()
+            .write(true)
+            .create(true)
+            .truncate(true)
+            .mode(0o600)
+            .open(path)?,
+    );
+    if format != Format::Vcf {
+        // Excel reads a file as UTF-8 only if it has a byte-order mark.
+        file.write_all("\u{feff}".as_bytes())?;
+    }
+    write(file, format, books, notes)
+}
+
+fn write(output: impl Write, format: Format, books: &Books, notes: &mut Vec<String>) -> anyhow::Result<()> {
+    if format == Format::Vcf {
+        return Ok(write_vcards(output, &books.cards)?);
+    }
+    let mut cards = books
+        .cards
+        .iter()
+        .map(|card| VCard::parse(&card.vcard))
+        .collect::<Result<Vec<_>, _>>()?;
+    cards.sort_by_cached_key(|card| card.display_name().to_lowercase());
+    let left_out = Vec::from_iter(csv::write(
+        output,
+        if format == Format::Tsv { b'\t' } else { b',' },
+        &cards,
+    )?);
+    if !left_out.is_empty() {
+        notes.push(format!(
+            "the table has no room for {}; --format vcf keeps everything",
+            left_out.join(", ")
+        ));
+    }
+    Ok(())
+}

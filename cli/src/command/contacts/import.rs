@@ -1,0 +1,229 @@
+//! `holdfast contacts import`: merges files of contacts into the address books of accounts.
+//!
+//! Invariant: a card is written together with its origins, and only if it is as it was read. After a conflict, the plan is made
+//! again from what the account has then.
+
+mod report;
+
+use std::path::Path;
+use std::process::ExitCode;
+
+use anyhow::bail;
+use cluster_config::admin::{AddBook, CardChange, CardChangeOutcome, CardLocation};
+use jiff::Timestamp;
+use vcard::{EntryOutcome, PlannedCard};
+
+use self::report::{FileReport, Report};
+use super::accounts;
+use super::calls::{self, Books};
+use super::read::{ContactFile, ReadOptions};
+use super::sources::Sources;
+use crate::admin_client::AdminClient;
+use crate::command::Global;
+use crate::command::transfer::ACCOUNTS_HELP;
+use crate::command::transfer::accounts::Person;
+use crate::limits::{CONTACT_LABEL_CHARS_MAX, CONTACT_PLANS_MAX, CONTACT_SAMPLES_MAX};
+use crate::{output, shell};
+
+/// Merge old address books into those of accounts
+///
+/// Reads vCard 2.1 to 4.0, LDIF, SquirrelMail's .abook, and the CSV or TSV of IMP, Turba, Outlook, Google and Thunderbird. An entry
+/// is merged into the card with its UID, or else with one of its addresses. No value is dropped, and each card gets a category such
+/// as "from IMP". A second run changes nothing.
+///
+/// A table with a column user or owner is split among the accounts.
+#[derive(clap::Args)]
+#[command(after_help = format!("Examples:\n  holdfast contacts import ann@example.org ann.abook outlook.csv --dry-run\n  \
+holdfast contacts import '*' 'squirrelmail/{{user}}.abook' imp_addr.tsv --encoding windows-1252\n\n{ACCOUNTS_HELP}\n\n\
+Exit status: 0 done; 1 nothing was imported; 3 some entries or accounts were not imported"))]
+pub(in crate::command) struct Import {
+    /// The accounts that get the contacts
+    accounts: String,
+    /// The files, or - for standard input
+    #[arg(required = true, value_name = "FILE")]
+    files: Vec<String>,
+    /// The address book for new cards, which is created if necessary [default: the account's first]
+    #[arg(long, value_name = "TITLE", value_parser = parse_label)]
+    book: Option<String>,
+    /// Where the files are from, for the category "from NAME" [default: the program that wrote each file]
+    #[arg(long, value_name = "NAME", value_parser = parse_label)]
+    source: Option<String>,
+    #[command(flatten)]
+    options: ReadOptions,
+    /// Read and compare everything, and change nothing
+    #[arg(long)]
+    dry_run: bool,
+}
+
+fn parse_label(text: &str) -> Result<String, String> {
+    match (1..=CONTACT_LABEL_CHARS_MAX).contains(&text.trim().chars().count()) && !text.contains(char::is_control) {
+        true => Ok(text.trim().to_owned()),
+        false => Err(format!("write 1 to {CONTACT_LABEL_CHARS_MAX} characters on one line")),
+    }
+}
+
+pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> anyhow::Result<ExitCode> {
+    let mut people = accounts::select(global, client, &import.accounts)?;
+    let sources = Sources::find(&import.files, &mut people, import.options);
+    let sources = sources.map_err(|error| anyhow::anyhow!(output::escaped(&format!("{error:#}"))))?;
+    let import_ms = u64::try_from(Timestamp::now().as_millisecond())?;
+    let undo_command = format!("holdfast contacts undo {} {import_ms}", shell::quote(&import.accounts));
+    let outcomes = accounts::for_each(global, &people, async |person, report: &mut Report| {
+        let files = sources.take(person, &mut report.notes)?;
+        describe_files(&files, report);
+        import.merge(client, person, import_ms, &files, report).await
+    })?;
+    let Some(outcomes) = outcomes else {
+        return Ok(accounts::interrupted(&format!(
+            "repeat the command to go on, or take back what it has done with {undo_command}"
+        )));
+    };
+    let id = outcomes
+        .iter()
+        .any(|outcome| outcome.report.has_written)
+        .then_some((import_ms, &undo_command[..]));
+    report::show(global, import.dry_run, id, &sources.notes, &outcomes)?;
+    Ok(accounts::exit_status(
+        &outcomes,
+        |report| !report.failures.is_empty(),
+        |report| report.has_written,
+    ))
+}
+
+fn describe_files(files: &[(String, ContactFile)], report: &mut Report) {
+    for (path, file) in files {
+        for entry in &file.entries {
+            report.notes.extend(
+                entry
+                    .remarks
+                    .iter()
+                    .map(|remark| format!("{path} line {}: {remark}", entry.line)),
+            );
+        }
+        let names = file
+            .entries
+            .iter()
+            .flat_map(|entry| &entry.card)
+            .map(vcard::VCard::display_name);
+        report
+            .sample_names
+            .extend(names.filter(|name| !name.is_ascii()).take(CONTACT_SAMPLES_MAX));
+    }
+}
+
+impl Import {
+    async fn merge(
+        &self,
+        client: &AdminClient,
+        person: &Person,
+        import_ms: u64,
+        files: &[(String, ContactFile)],
+        report: &mut Report,
+    ) -> anyhow::Result<()> {
+        for _ in 0..CONTACT_PLANS_MAX {
+            let books = Books::fetch(client, person).await?;
+            let planned = self.plan(&books, import_ms, files, report);
+            let book = self
+                .book_for_new_cards(client, person, &books, &planned, report)
+                .await?;
+            if self.dry_run {
+                return Ok(());
+            }
+            let changes = Vec::from_iter(planned.into_iter().map(|card| to_change(card, &books, &book)));
+            report.has_written |= !changes.is_empty();
+            let outcomes = calls::change(client, person, &changes).await?;
+            for (change, outcome) in changes.iter().zip(&outcomes) {
+                if let (Some(vcard), CardChangeOutcome::Refused(reason)) = (&change.vcard, outcome) {
+                    report
+                        .failures
+                        .push(format!("the card of {} is not stored: {reason}", calls::name_of(vcard)));
+                }
+            }
+            if !outcomes.contains(&CardChangeOutcome::Conflict) {
+                return Ok(());
+            }
+        }
+        bail!("a client keeps changing the cards; repeat the command to finish")
+    }
+
+    /// Returns the cards to store, and fills in what the report says about them.
+    fn plan(
+        &self,
+        books: &Books,
+        import_ms: u64,
+        files: &[(String, ContactFile)],
+        report: &mut Report,
+    ) -> Vec<PlannedCard> {
+        let mut plan = vcard::Import::new(
+            import_ms,
+            books.cards.iter().map(|card| (&card.vcard[..], &card.origins[..])),
+        );
+        (report.files, report.failures) = Default::default();
+        for (path, file) in files {
+            let source = self.source.as_deref().unwrap_or(file.source);
+            let name = Path::new(path).file_name().unwrap_or_default().to_string_lossy();
+            let cards = Vec::from_iter(file.entries.iter().flat_map(|entry| &entry.card));
+            let mut outcomes = plan.add_file(source, &name, &cards).into_iter();
+            let mut row = FileReport::new(path, source, file.entries.len());
+            for entry in &file.entries {
+                let outcome = entry.card.as_ref().map_err(String::clone).and_then(|_| {
+                    outcomes
+                        .next()
+                        .expect("each card has an outcome")
+                        .map_err(|error| error.to_string())
+                });
+                match outcome {
+                    Ok(EntryOutcome::Created) => row.created += 1,
+                    Ok(EntryOutcome::Merged) => row.merged += 1,
+                    Ok(EntryOutcome::Skipped) => row.skipped += 1,
+                    Err(cause) => report
+                        .failures
+                        .push(format!("{path} line {} is not imported: {cause}", entry.line)),
+                }
+            }
+            report.files.push(row);
+        }
+        report.namesakes = plan.namesakes().into_iter().collect();
+        plan.finish()
+    }
+
+    /// Returns the id of the book, which is created only if a card needs it.
+    async fn book_for_new_cards(
+        &self,
+        client: &AdminClient,
+        person: &Person,
+        books: &Books,
+        planned: &[PlannedCard],
+        report: &mut Report,
+    ) -> anyhow::Result<String> {
+        let existing = self
+            .book
+            .as_ref()
+            .map_or(books.books.first(), |title| books.find(title));
+        let is_needed = existing.is_none() && planned.iter().any(|card| card.replaces.is_none());
+        let Some(title) = self.book.clone().filter(|_| is_needed) else {
+            return Ok(existing.map(|book| book.id.clone()).unwrap_or_default());
+        };
+        report.notes.push(format!("the address book {title:?} is new"));
+        if self.dry_run {
+            return Ok(String::new());
+        }
+        let account = person.address.to_string();
+        Ok(client.call_with_retries(&AddBook { account, title }).await?)
+    }
+}
+
+fn to_change(planned: PlannedCard, books: &Books, book_for_new: &str) -> CardChange {
+    let old = planned.replaces.map(|index| &books.cards[index]);
+    // A UID may have characters that do not fit into a URL.
+    let new_location = || CardLocation {
+        book: book_for_new.to_owned(),
+        name: format!("{}.vcf", vcard::derived_uid(&planned.card.uid().unwrap_or_default())),
+    };
+    CardChange {
+        location: old.map_or_else(new_location, |old| old.location.clone()),
+        tag: old.map(|old| old.tag),
+        vcard: Some(planned.card.to_string()),
+        origins: planned.origins,
+    }
+}

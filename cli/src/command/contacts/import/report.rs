@@ -1,0 +1,125 @@
+//! Shows the result of an import of contacts: a row for each file, and on standard error what needs a look.
+
+use std::collections::BTreeSet;
+
+use serde::Serialize;
+use serde_json::json;
+
+use crate::command::contacts::accounts::{Outcome, show_lines};
+use crate::command::{Global, note};
+use crate::limits::TRANSFER_LINES_SHOWN_MAX;
+use crate::output::{self, Cell, Rows};
+
+/// What an import has done for one account.
+#[derive(Default, Serialize)]
+pub(super) struct Report {
+    pub(super) files: Vec<FileReport>,
+    /// A sentence for each entry or card that is not imported.
+    pub(super) failures: Vec<String>,
+    pub(super) notes: Vec<String>,
+    /// The names that several cards have.
+    pub(super) namesakes: Vec<String>,
+    /// Some names that are not ASCII, which show whether the charset is right.
+    pub(super) sample_names: Vec<String>,
+    #[serde(skip)]
+    pub(super) has_written: bool,
+}
+
+/// What has become of the entries of one file.
+#[derive(Default, Serialize)]
+pub(super) struct FileReport {
+    file: String,
+    source: String,
+    entries: usize,
+    pub(super) created: usize,
+    pub(super) merged: usize,
+    pub(super) skipped: usize,
+}
+
+impl FileReport {
+    pub(super) fn new(file: &str, source: &str, entries: usize) -> Self {
+        let (file, source) = (file.to_owned(), source.to_owned());
+        Self {
+            file,
+            source,
+            entries,
+            ..Self::default()
+        }
+    }
+}
+
+/// `id` is the ID of the import with the command that undoes it, if it has changed anything.
+pub(super) fn show(
+    global: &Global,
+    is_dry_run: bool,
+    id: Option<(u64, &str)>,
+    notes: &[String],
+    outcomes: &[Outcome<Report>],
+) -> anyhow::Result<()> {
+    if global.json {
+        let import_ms = id.map(|(import_ms, _)| import_ms);
+        return output::json(
+            &json!({ "dry_run": is_dry_run, "import_ms": import_ms, "notes": notes, "accounts": outcomes }),
+        );
+    }
+    let is_verbose = !global.quiet && outcomes.iter().any(|outcome| !outcome.report.files.is_empty());
+    if is_verbose {
+        show_files(outcomes)?;
+    }
+    notes.iter().for_each(|text| note(&output::escaped(text)));
+    show_lines(outcomes, |outcome| &outcome.report.notes);
+    show_lines(outcomes, |outcome| &outcome.report.failures);
+    if !is_verbose {
+        return Ok(());
+    }
+    show_names(
+        "not merged, since a name alone may be that of two people",
+        outcomes,
+        |report| &report.namesakes,
+    );
+    if is_dry_run {
+        show_names("check that these names look right", outcomes, |report| {
+            &report.sample_names
+        });
+    }
+    note(&match id {
+        Some((import_ms, command)) => format!("this is import {import_ms}; to take it back: {command}"),
+        None if is_dry_run => "dry run: nothing has changed".to_owned(),
+        None => "nothing has changed".to_owned(),
+    });
+    Ok(())
+}
+
+fn show_files(outcomes: &[Outcome<Report>]) -> std::io::Result<()> {
+    let mut rows = Vec::new();
+    for Outcome { address, report, .. } in outcomes {
+        rows.extend(report.files.iter().map(|file| {
+            let counts = [file.entries, file.created, file.merged, file.skipped].map(|count| count.to_string());
+            Vec::from_iter(
+                [address, &file.file, &file.source]
+                    .into_iter()
+                    .chain(&counts)
+                    .map(Cell::from),
+            )
+        }));
+    }
+    output::rows(&Rows {
+        kind: None,
+        header: &["ACCOUNT", "FILE", "SOURCE", "ENTRIES", "NEW", "MERGED", "SKIPPED"],
+        rows: &rows,
+        empty_text: "",
+    })
+}
+
+fn show_names(heading: &str, outcomes: &[Outcome<Report>], names_of: fn(&Report) -> &[String]) {
+    let names = BTreeSet::from_iter(outcomes.iter().flat_map(|outcome| names_of(&outcome.report)));
+    let shown = Vec::from_iter(names.iter().take(TRANSFER_LINES_SHOWN_MAX).map(|name| name.as_str())).join("; ");
+    let more = if names.len() > TRANSFER_LINES_SHOWN_MAX {
+        "; --json lists more"
+    } else {
+        ""
+    };
+    if !names.is_empty() {
+        note(&output::escaped(&format!("{heading}: {shown}{more}")));
+    }
+}

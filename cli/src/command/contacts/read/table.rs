@@ -1,0 +1,107 @@
+//! Reads contacts from CSV or TSV, and from SquirrelMail's books, which have no headings.
+
+use std::collections::HashMap;
+
+use super::contact::to_entry;
+use super::heading::{Column, Field, source_of};
+use super::{ContactFile, Entry, ReadOptions};
+use crate::sheet::{self, Row, Sheet};
+
+const SQUIRRELMAIL_HEADINGS: [&str; 5] = ["nickname", "first name", "last name", "email", "note"];
+
+/// Counts the known headings of a row. One alone counts only if it is that of the addresses.
+fn score(cells: &[String]) -> usize {
+    if cells.iter().any(|cell| cell.contains('@')) {
+        return 0;
+    }
+    let fields = cells.iter().map(|cell| Column::new(cell).field);
+    match Vec::from_iter(fields.filter(|field| *field != Field::Other))[..] {
+        [field] if field != Field::Email => 0,
+        ref fields => fields.len(),
+    }
+}
+
+/// Returns `None` if the text is neither.
+pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<Option<ContactFile>> {
+    if let Some(sheet) = Sheet::parse_free_text(text, score)? {
+        return Ok(Some(read_sheet(&sheet, options)));
+    }
+    let first_line = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
+    if first_line.matches('|').count() < SQUIRRELMAIL_HEADINGS.len() - 2 {
+        return Ok(None);
+    }
+    let columns = SQUIRRELMAIL_HEADINGS.map(Column::new);
+    let entry = |mut row: Row| {
+        // Old versions do not quote a note that contains the separator.
+        let note = row.cells.split_off(row.cells.len().min(columns.len() - 1)).join("|");
+        let cells = columns.iter().zip(row.cells.into_iter().chain([note]));
+        to_entry(row.line, &Vec::from_iter(cells), None)
+    };
+    Ok(Some(ContactFile {
+        source: "SquirrelMail",
+        entries: sheet::parse_without_headings(text, b'|')?
+            .into_iter()
+            .map(entry)
+            .collect(),
+    }))
+}
+
+fn read_sheet(sheet: &Sheet, options: ReadOptions) -> ContactFile {
+    let mut columns = Vec::from_iter(sheet.headings.iter().map(|heading| Column::new(heading)));
+    let source = source_of(&columns);
+    let has_job_title = columns.iter().any(|column| column.field == Field::JobTitle);
+    for column in &mut columns {
+        column.field = match column.field {
+            Field::Title if has_job_title || source == "Outlook" => Field::Name(3),
+            Field::Address if source == "IMP" => Field::Email,
+            field => field,
+        };
+    }
+    let is_from_database = columns
+        .iter()
+        .any(|column| matches!(column.field, Field::Owner | Field::RowKey));
+    let cell = |row: &Row, index: usize| match row.cells.get(index).map_or("", String::as_str) {
+        "NULL" | "\\N" if is_from_database => String::new(),
+        text => sheet::unescape_formula(text),
+    };
+    let cell_of = |row: &Row, field: Field| {
+        columns
+            .iter()
+            .position(|column| column.field == field)
+            .map(|index| cell(row, index))
+    };
+    let key_of = |row: &Row, key: &str| (cell_of(row, Field::Owner), key.to_owned());
+    let keyed = sheet
+        .rows
+        .iter()
+        .filter_map(|row| Some((key_of(row, &cell_of(row, Field::RowKey)?), cell_of(row, Field::Email)?)));
+    let (addresses, member) = (HashMap::<_, _>::from_iter(keyed), Column::new("member"));
+    let entry = |row: &Row| {
+        let mut cells = Vec::from_iter(
+            columns
+                .iter()
+                .enumerate()
+                .map(|(index, column)| (column, cell(row, index))),
+        );
+        cells.retain(|(column, _)| column.field != Field::Members);
+        // Turba keeps the keys of a list's members as a PHP array: a:1:{i:0;s:3:"key";}
+        for key in cell_of(row, Field::Members)
+            .unwrap_or_default()
+            .split('"')
+            .skip(1)
+            .step_by(2)
+        {
+            let address = addresses.get(&key_of(row, key)).filter(|address| !address.is_empty());
+            cells.push((&member, address.map_or(key, String::as_str).to_owned()));
+        }
+        let entry = to_entry(row.line, &cells, options.date_order);
+        Entry {
+            card: row.defect.map_or(entry.card, |defect| Err(defect.to_owned())),
+            ..entry
+        }
+    };
+    ContactFile {
+        source,
+        entries: sheet.rows.iter().map(entry).collect(),
+    }
+}
