@@ -198,6 +198,7 @@ impl Metrics {
         describe_screening();
         describe_ldap();
         describe_jmap();
+        describe_carddav();
         describe_index();
         describe_deleted();
         describe_backup();
@@ -299,6 +300,13 @@ fn describe_jmap() {
         "attempts to send a JMAP submission, by result"
     );
     describe_gauge!("holdfast_jmap_event_sources", "open JMAP event sources");
+}
+
+fn describe_carddav() {
+    describe_counter!(
+        "holdfast_carddav_requests_total",
+        "CardDAV requests, by method and HTTP status"
+    );
 }
 
 fn describe_index() {

@@ -25,6 +25,7 @@ use net::budget::Budgets;
 use node_base::replicator::NodeReplicator;
 use node_base::settings::Settings;
 use node_base::time_zone::ClusterZone;
+use people_book::PeopleBook;
 use pop3_server::Pop3Context;
 use replication::GroupClient;
 use screening::Screening;
@@ -32,7 +33,7 @@ use screening::senders::Senders;
 use smtp_server::SmtpContext;
 use tokio::sync::{Notify, watch};
 use tokio_util::task::TaskTracker;
-use web::{JmapContext, WebContext};
+use web::{ClientContext, WebContext};
 
 use super::setup::Setup;
 use crate::listener::MailServers;
@@ -205,6 +206,7 @@ impl Wiring {
 
     pub(super) fn web(&self, setup: &Setup, admission: &Admission, sessions: &TaskTracker) -> Arc<WebContext> {
         let Self { session, delivery, .. } = self;
+        let service = &setup.config.service;
         Arc::new(WebContext {
             store: delivery.store.clone(),
             directory: delivery.directory.clone(),
@@ -216,12 +218,15 @@ impl Wiring {
             settings: delivery.settings.clone(),
             lists: self.lists.clone(),
             mail: self.mail_layer(),
-            jmap: setup.config.service.jmap.then(|| JmapContext {
+            clients: ClientContext {
                 access: session.access.clone(),
                 admission: admission.clone(),
                 sessions: sessions.clone(),
                 stopping: session.stopping.clone(),
-            }),
+            },
+            jmap: service.jmap,
+            carddav: service.carddav,
+            people_book: (service.people_book.as_ref()).map(|title| PeopleBook::new(delivery.directory.clone(), title)),
         })
     }
 }

@@ -11,6 +11,7 @@ use net::admission::Admission;
 use net::refusals::Refusals;
 use node_base::settings::Settings;
 use node_base::time_zone::ClusterZone;
+use people_book::PeopleBook;
 use screening::Screening;
 use tokio::sync::watch;
 use tokio_util::task::TaskTracker;
@@ -37,13 +38,19 @@ pub struct WebContext {
     pub lists: Lists,
     /// Searches their archives, and the mail of JMAP clients.
     pub mail: MailLayer,
-    /// `None` if JMAP is off.
-    pub jmap: Option<JmapContext>,
+    /// Limits and ends the requests of mail clients.
+    pub clients: ClientContext,
+    /// Whether JMAP is on.
+    pub jmap: bool,
+    /// Whether CardDAV is on.
+    pub carddav: bool,
+    /// The site's people, if they are an address book.
+    pub people_book: Option<PeopleBook>,
 }
 
-/// What JMAP shares with the other mail protocols.
+/// What JMAP and CardDAV share with the other mail protocols.
 #[derive(Clone)]
-pub struct JmapContext {
+pub struct ClientContext {
     /// Ends the event sources of accounts that are locked out.
     pub access: Access,
     /// Limits the connections of mail clients.
@@ -73,7 +80,15 @@ impl WebContext {
                 budgets: services.budgets.clone(),
                 index: mailbox::Index::default(),
             },
-            jmap: None,
+            clients: ClientContext {
+                access: services.session.access.clone(),
+                admission: Admission::new(net::admission::AdmissionLimits::total(crate::testing::MAIL_CLIENTS_MAX)),
+                sessions: TaskTracker::new(),
+                stopping: services.session.stopping.clone(),
+            },
+            jmap: true,
+            carddav: true,
+            people_book: None,
         }
     }
 }

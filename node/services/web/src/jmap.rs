@@ -10,10 +10,9 @@ mod blobs;
 mod events;
 mod headers;
 mod login;
-mod request_body;
 mod session;
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use accounts::web_sessions::WebSessions;
 use axum::Router;
@@ -23,10 +22,11 @@ use axum::response::{IntoResponse, Response};
 use axum::routing::{get, post};
 use cluster_config::JMAP_SESSION_PATH;
 use jmap_server::{Jmap, Problem};
-use net::budget::RateLimiter;
 
-use crate::limits::{JMAP_REQUEST_BURST_MAX, WEB_REQUEST_REFILL_PERIOD};
-use crate::{JmapContext, RouteKind, WebContext};
+use crate::limits::JMAP_REQUEST_BURST_MAX;
+use crate::mail_client::{Denial, MailClients};
+use crate::route_kind::OverRate;
+use crate::{RouteKind, WebContext};
 
 /// The protocol's name in the log and in the list of sessions.
 const PROTOCOL: &str = "jmap";
@@ -35,9 +35,8 @@ const PROTOCOL: &str = "jmap";
 struct Service {
     jmap: Jmap,
     web: Arc<WebContext>,
-    context: JmapContext,
+    clients: MailClients,
     web_sessions: WebSessions,
-    request_limiter: Mutex<RateLimiter>,
 }
 
 /// What a URL is for.
@@ -81,19 +80,18 @@ impl Endpoint {
 
 /// The routes; none if JMAP is off.
 pub(super) fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) -> Router<S> {
-    let Some(context) = web.jmap.clone() else {
+    if !web.jmap {
         return Router::new();
-    };
+    }
     let service = Service {
-        jmap: Jmap::new(web.delivery.clone(), web.mail.clone()),
+        jmap: Jmap::new(web.delivery.clone(), web.mail.clone()).with_people(web.people_book.clone()),
         web: web.clone(),
-        context,
+        clients: MailClients::new(web, PROTOCOL, JMAP_REQUEST_BURST_MAX, OverRate::Refuse),
         web_sessions: WebSessions {
             auth: web.auth.clone(),
             directory: web.directory.clone(),
             store: web.store.clone(),
         },
-        request_limiter: Mutex::new(RateLimiter::new(JMAP_REQUEST_BURST_MAX, WEB_REQUEST_REFILL_PERIOD)),
     };
     Router::new()
         .route(JMAP_SESSION_PATH, get(session::handle))
@@ -132,6 +130,12 @@ impl Refusal {
 impl From<Problem> for Refusal {
     fn from(problem: Problem) -> Self {
         Self(problem)
+    }
+}
+
+impl From<Denial> for Refusal {
+    fn from(denial: Denial) -> Self {
+        Self::new(denial.status, denial.text)
     }
 }
 

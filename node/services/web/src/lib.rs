@@ -1,7 +1,8 @@
 //! The HTTP server of a node (DESIGN D34), for browsers and mail clients.
 //!
 //! `server` implements HTTP, with the limits of `route_kind`. `service_page` is the service page, `admin` its part for administrators, and `account` the page for
-//! account owners. `lists` has the pages of mailing lists, and `jmap` the routes of JMAP.
+//! account owners. `lists` has the pages of mailing lists. `jmap` and `dav` have the routes of JMAP and CardDAV, and
+//! `mail_client` the login and the limits of both.
 //! `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
 //! `node/services/web/templates`.
 //!
@@ -18,18 +19,22 @@ mod branding;
 mod connection;
 mod context;
 mod cookie;
+mod dav;
 mod download;
 mod history;
 mod jmap;
 mod latest;
 pub mod limits;
 mod lists;
+mod mail_client;
 mod mta_sts;
 mod redirect;
 mod route_kind;
 mod server;
 mod service_page;
 mod settings;
+#[cfg(test)]
+mod testing;
 mod visitor;
 
 use std::sync::Arc;
@@ -53,7 +58,7 @@ use rustls::ServerConfig;
 
 use self::authority::Authority;
 use self::branding::Branding;
-pub use self::context::{JmapContext, WebContext};
+pub use self::context::{ClientContext, WebContext};
 use self::latest::MeasurementCache;
 use self::redirect::Origin;
 pub use self::route_kind::{RequestLimits, RouteKind, TooManyRequests};
@@ -73,6 +78,7 @@ struct Site {
     address_book: Option<settings::AddressBook>,
     /// The URL of the JMAP session, if this node serves it.
     jmap_url: Option<String>,
+    contacts_server: Option<settings::ContactsServer>,
     authority: Authority,
     selftest: Selftest,
     measurement_cache: MeasurementCache<service_page::Measurements>,
@@ -126,6 +132,7 @@ impl Site {
             filter_server: settings::filter_server(&node_context.config.service, node),
             address_book: settings::address_book(&node_context.config, node),
             jmap_url: node_context.config.jmap_url(node),
+            contacts_server: settings::contacts_server(&node_context.config, node),
             authority: Authority::load(&node.authority())?,
             selftest: Selftest::new(&node.authority())?,
             measurement_cache: MeasurementCache::default(),
@@ -153,6 +160,7 @@ impl Site {
             ))
             .merge(lists::routes(self.context.clone(), self.branding.clone()))
             .merge(jmap::routes(&self.context))
+            .merge(dav::routes(&self.context))
             .merge(settings::routes())
             .merge(mta_sts::routes(self.node.config.service.mta_sts.as_ref()))
             .fallback(async || ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use inspect::limits::{PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
-/// Maximum concurrent connections to the HTTP and HTTPS ports. A connection of a JMAP client counts here until it has
-/// logged in, and then against the limit for mail clients.
+/// Maximum concurrent connections to the HTTP and HTTPS ports. A connection of a JMAP or CardDAV client counts here until
+/// it has logged in, and then against the limit for mail clients.
 pub const WEB_CONNECTIONS_MAX: usize = 1_024;
 /// Maximum concurrent web connections per client. A browser opens up to six, and many people can share one address.
 pub const WEB_CONNECTIONS_PER_CLIENT_MAX: usize = 64;
@@ -39,6 +39,10 @@ pub const WEB_PUSH_TTL: Duration = Duration::from_secs(3_600);
 pub const WEB_CONNECTION_TTL: Duration = Duration::from_secs(45);
 /// Burst size of the rate limit for the JMAP requests of an account. An import takes one request for each message.
 pub const JMAP_REQUEST_BURST_MAX: u64 = 10_000;
+/// Burst size of the rate limit for the CardDAV requests of an account. A request beyond it is delayed.
+pub const CARDDAV_REQUEST_BURST_MAX: u64 = 10_000;
+/// The longest delay of a request over a rate limit. A request that would wait longer is refused.
+pub const WEB_REQUEST_DELAY_MAX: Duration = Duration::from_secs(10);
 /// How long a JMAP event source stays open. Its client then connects and logs in again.
 pub const JMAP_EVENT_SOURCE_TTL: Duration = Duration::from_mins(59);
 
@@ -166,4 +170,5 @@ mail_model::limits_table!("node: web":
     LIST_SEARCH_CONCURRENCY, LIST_SEARCH_TIMEOUT, LIST_SEARCH_WORDS_MAX, LIST_SEARCH_BYTES_MAX, LIST_SEARCH_RESULTS_MAX,
     LIST_MAIL_FORM_BURST_MAX, LIST_MAIL_FORM_REFILL_PERIOD, LIST_OWNER_FORM_BYTES_MAX, LIST_MEMBERS_PER_FORM,
     LIST_NOTICE_ITEMS_MAX, LIST_FILE_NAME_CHARS_MAX, JMAP_REQUEST_BURST_MAX, JMAP_EVENT_SOURCE_TTL,
+    CARDDAV_REQUEST_BURST_MAX, WEB_REQUEST_DELAY_MAX,
 );

@@ -18,7 +18,8 @@ use node_base::lock;
 use tokio::time::{Instant, sleep_until};
 
 use crate::limits::{
-    WEB_BODY_BYTES_MAX, WEB_PUSH_TTL, WEB_RESPONSE_TIMEOUT, WEB_TRANSFER_TIMEOUT, WEB_UPLOAD_BYTES_MAX,
+    WEB_BODY_BYTES_MAX, WEB_PUSH_TTL, WEB_REQUEST_DELAY_MAX, WEB_RESPONSE_TIMEOUT, WEB_TRANSFER_TIMEOUT,
+    WEB_UPLOAD_BYTES_MAX,
 };
 
 /// What a route carries.
@@ -105,6 +106,14 @@ impl Deadline {
     }
 }
 
+/// What happens to a request of an account that is over its rate limit.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OverRate {
+    Refuse,
+    /// It waits for its turn, up to [`WEB_REQUEST_DELAY_MAX`].
+    Delay,
+}
+
 /// The limits of one request, as an extension of it.
 #[derive(Clone)]
 pub struct RequestLimits {
@@ -150,22 +159,24 @@ impl RequestLimits {
         Ok(())
     }
 
-    /// Like [`Self::admit`], for routes that have a rate limit of their own for accounts.
+    /// Like [`Self::admit`], for routes that have a rate limit of their own for accounts. Returns how long the request has to wait.
     pub(crate) fn admit_with_limiter(
         &self,
         limiter: &Mutex<RateLimiter>,
         account: AccountId,
         kind: RouteKind,
-    ) -> Result<(), TooManyRequests> {
+        over_rate: OverRate,
+    ) -> Result<Duration, TooManyRequests> {
         // Refund even a refused request: a client that keeps retrying must not use up the rate of its neighbours.
         lock(&self.limiter).move_charge(self.client, Client::Trusted);
         let (mut buckets, account) = (lock(limiter), Client::Account(account));
-        if !buckets.wait_time(account).is_zero() {
+        let delay = buckets.wait_time(account);
+        if !delay.is_zero() && (over_rate == OverRate::Refuse || delay > WEB_REQUEST_DELAY_MAX) {
             return Err(TooManyRequests("account"));
         }
         buckets.charge(account, 1);
         self.extend(kind);
-        Ok(())
+        Ok(delay)
     }
 
     fn extend(&self, kind: RouteKind) {

@@ -14,9 +14,9 @@ use jmap_server::Download;
 use mailstore::StoreError;
 use serde::Deserialize;
 
-use super::request_body::RequestBody;
 use super::{Endpoint, Refusal, Result, Service};
 use crate::download::file;
+use crate::mail_client::RequestBody;
 
 const UNKNOWN_TYPE: &str = "application/octet-stream";
 
@@ -66,7 +66,7 @@ pub(super) async fn download(State(service): State<Arc<Service>>, path: ParsedPa
     let Query(DownloadQuery { media_type }) = Query::try_from_uri(&request.uri).map_err(invalid_url)?;
     let media_type = parse_media_type(&media_type).ok_or_else(|| Refusal::new(400, "type is not a media type"))?;
     let download = Box::pin(service.jmap.download(&user, &account, &blob)).await?;
-    let (size, name) = (download.size, name.replace(char::is_control, "_"));
+    let size = download.size;
     let body = Body::from_stream(stream::try_unfold(download, next_piece));
     let mut response = file(&media_type, if name.is_empty() { &blob } else { &name }, body);
     let headers = response.headers_mut();

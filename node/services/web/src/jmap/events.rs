@@ -50,11 +50,11 @@ pub(super) async fn handle(State(service): State<Arc<Service>>, request: Parts) 
     let options = PushOptions::parse(&variables.types, &variables.closeafter, &variables.ping)?;
     let last_id = request.headers.get("last-event-id").and_then(|id| id.to_str().ok());
     let source = Box::pin(service.jmap.event_source(user, options, last_id)).await?;
-    let pass = service.context.access.admit(&login, PROTOCOL, client);
+    let pass = service.web.clients.access.admit(&login, PROTOCOL, client);
     pass.read_mail(false);
     metrics::gauge!(OPEN_GAUGE).increment(1.0);
     let listener = Box::new(Listener {
-        _session: service.context.sessions.token(),
+        _session: service.web.clients.sessions.token(),
         service,
         source,
         pass,
@@ -72,7 +72,7 @@ pub(super) async fn handle(State(service): State<Arc<Service>>, request: Parts) 
 impl Listener {
     /// The next event; `None` ends the response.
     async fn next(&mut self) -> Option<String> {
-        let mut stopping = self.service.context.stopping.clone();
+        let mut stopping = self.service.web.clients.stopping.clone();
         let event = tokio::select! {
             biased;
             () = self.pass.revoked() => None,

@@ -34,7 +34,7 @@ async fn s2_session_has_urls_at_the_requested_authority_and_is_not_cached() {
 
 #[tokio::test]
 async fn s2_2_there_is_no_session_while_jmap_is_off() {
-    let site = Site::start_with(|web| web.jmap = None).await;
+    let site = Site::start_with(|web| web.jmap = false).await;
     assert_eq!(site.get(as_owner(session_request())).await.status, 404);
 }
 
@@ -116,7 +116,7 @@ async fn s3_10_request_finishes_after_its_client_has_hung_up() {
     let stream = write_request(&site, &body).await;
     events.next().await.unwrap();
     drop((stream, events));
-    let sessions = &site.web.jmap.as_ref().unwrap().sessions;
+    let sessions = &site.web.clients.sessions;
     sessions.close();
     sessions.wait().await;
     let query = json!(["Mailbox/query", {"accountId": "A1", "filter": {"name": "m39"}}, "c"]);
@@ -165,7 +165,7 @@ async fn s6_2_download_has_the_requested_type_and_name_and_cannot_act_as_a_page(
         ("content-type", "text/html; charset=utf-8"),
         (
             "content-disposition",
-            "attachment; filename=\"gr_____.html\"; filename*=UTF-8''gr%C3%BC%22__%2F.html",
+            "attachment; filename=\"gr_____.html\"; filename*=UTF-8''gr%C3%BC%22%0D%0A%2F.html",
         ),
         (
             "content-security-policy",

@@ -4,9 +4,10 @@ use accounts::web_sessions::{Session, SignIn};
 use auth::testing::Signer;
 use auth::{Authenticator, LoggedIn};
 use cluster_config::{KeySource, OauthConfig};
-use cluster_directory::testing::{old_server, update_account};
+use cluster_directory::testing::{address, old_server, update_account};
 use cluster_directory::{
-    AddAppPassword, ChangeTransfer, LoginChange, Read, Scope, SetCredentials, SetOldServer, TransferStep,
+    AddAddress, AddAppPassword, ChangeTransfer, LoginChange, Read, RemoveAddress, Scope, SetCredentials, SetOldServer,
+    TransferStep,
 };
 use mail_model::{AccountId, Secret};
 use mailstore::command::WebSessionChange;
@@ -119,7 +120,7 @@ async fn s8_2_app_password_needs_the_mail_scope_and_works_in_both_schemes() {
 }
 
 #[tokio::test]
-async fn s8_2_token_of_the_issuer_logs_in() {
+async fn s8_2_token_of_the_issuer_logs_in_and_is_checked_again_on_each_request() {
     let (signer, file) = (Signer::new("one"), tempfile::NamedTempFile::new().unwrap());
     std::fs::write(&file, json!({"keys": [signer.jwk()]}).to_string()).unwrap();
     let site = Site::start_with(|web| {
@@ -140,6 +141,21 @@ async fn s8_2_token_of_the_issuer_logs_in() {
     let request = |issuer| with_token(&signer.sign(&Signer::claims(issuer, "user2@demo.test")));
     assert_eq!(site.get(request(ISSUER)).await.json()["username"], "user2@demo.test");
     site.get(request("https://other.test"))
+        .await
+        .assert_problem(401, "token");
+    // Only a check of the token notices that the address in it is gone.
+    let (directory, mut connection) = (&site.web.directory, site.connect().await);
+    let (account, address) = (OWNER, address("ann@demo.test"));
+    let token = signer.sign(&Signer::claims(ISSUER, "ann@demo.test"));
+    let removal = RemoveAddress {
+        account,
+        address: address.clone(),
+    };
+    directory.change(AddAddress { account, address }).await.unwrap();
+    assert_eq!(connection.send(with_token(&token), "").await.status, 200);
+    directory.change(removal).await.unwrap();
+    connection
+        .send(with_token(&token), "")
         .await
         .assert_problem(401, "token");
 }

@@ -1,0 +1,169 @@
+//! Tests of the CardDAV routes against an in-memory node. `carddav-server` tests the protocol.
+
+use axum::http::request::Builder;
+use futures::StreamExt;
+use mail_model::AccountId;
+use mail_model::limits::CARD_BYTES_MAX;
+use net::budget::{Client, RateLimiter};
+use node_testing::faults::{Fault, with_faults};
+use node_testing::{PASSWORD, node_at_contacts_level};
+
+use super::*;
+use crate::RequestLimits;
+use crate::limits::{WEB_REQUEST_BURST_MAX, WEB_REQUEST_DELAY_MAX};
+use crate::route_kind::Deadline;
+use crate::testing::{Site, as_owner, with_password};
+
+const BOOK: &str = "/dav/addressbooks/user1@demo.test/contacts/";
+const FIND_PRINCIPAL: &str = "<propfind xmlns='DAV:'><prop><current-user-principal/></prop></propfind>";
+
+fn with_service_page(web: &Arc<WebContext>) -> Router {
+    Router::new().route("/", get("service page")).merge(routes(web))
+}
+
+async fn start(carddav: bool) -> Site {
+    let node = Box::pin(node_at_contacts_level(1)).await;
+    let web = WebContext {
+        carddav,
+        ..WebContext::for_tests(&node.services)
+    };
+    Site::new(node, web, with_service_page)
+}
+
+fn request(method: &str, path: &str) -> Builder {
+    Builder::new().method(method).uri(path).header("depth", "0")
+}
+
+fn card(uid: usize, note_bytes: usize) -> String {
+    let note = "x".repeat(note_bytes);
+    format!("BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{uid}\r\nNOTE:{note}\r\nEND:VCARD\r\n")
+}
+
+#[tokio::test]
+async fn rfc6764_s5_well_known_path_and_the_host_lead_to_the_principal() {
+    let site = start(true).await;
+    let mut connection = site.connect().await;
+    for (method, path) in [
+        ("PROPFIND", CARDDAV_WELL_KNOWN_PATH),
+        ("GET", CARDDAV_WELL_KNOWN_PATH),
+        ("GET", "/dav"),
+    ] {
+        let answer = connection.send(request(method, path), FIND_PRINCIPAL).await;
+        assert_eq!((answer.status, &*answer.header("location")), (307, "/dav/"));
+    }
+    for path in ["/", "/dav", "/dav/"] {
+        let request = with_password(request("PROPFIND", path), "user1", PASSWORD);
+        let answer = connection.send(request, FIND_PRINCIPAL).await;
+        let body = String::from_utf8_lossy(&answer.body);
+        assert!(
+            answer.status == 207 && body.contains(">/dav/principals/user1@demo.test/<"),
+            "{answer:?}"
+        );
+    }
+    assert_eq!(site.get(request("GET", "/")).await.body, "service page");
+    assert_eq!(site.get(request("POST", "/dav/")).await.status, 405);
+}
+
+#[tokio::test]
+async fn there_are_no_routes_while_carddav_is_off() {
+    let site = start(false).await;
+    for (path, status) in [("/", 405), ("/dav/", 404), (CARDDAV_WELL_KNOWN_PATH, 404)] {
+        assert_eq!(site.get(as_owner(request("PROPFIND", path))).await.status, status);
+    }
+}
+
+#[tokio::test]
+async fn rfc6352_s13_even_a_browser_is_asked_for_a_password_and_gets_no_cors_headers() {
+    let site = start(true).await;
+    for request in [
+        request("PROPFIND", "/"),
+        request("OPTIONS", BOOK).header("origin", "https://other.test"),
+        request("GET", "/dav/addressbooks/nobody/").header("sec-fetch-site", "same-origin"),
+        request("PROPFIND", BOOK).header("cookie", "__Host-session=1.x"),
+        with_password(request("PROPFIND", BOOK), "user1", "wrong"),
+    ] {
+        let answer = site.get(request).await;
+        assert_eq!(answer.status, 401);
+        assert_eq!(
+            answer.header("www-authenticate"),
+            "Basic realm=\"CardDAV\", charset=\"UTF-8\""
+        );
+        assert_eq!(answer.header("access-control-allow-origin"), "");
+    }
+}
+
+#[tokio::test]
+async fn rfc6352_s6_3_2_card_goes_through_http_unchanged_unless_it_is_too_large() {
+    let (site, path) = (start(true).await, format!("{BOOK}a%20b.vcf"));
+    let (mut connection, largest) = (site.connect().await, card(1, CARD_BYTES_MAX - card(1, 0).len()));
+    let answer = connection
+        .send(as_owner(request("PUT", &path)), largest.clone() + "\n")
+        .await;
+    assert!(answer.status == 413 && String::from_utf8_lossy(&answer.body).contains("max-resource-size"));
+    let tag = connection
+        .send(as_owner(request("PUT", &path)), largest.clone())
+        .await
+        .header("etag");
+    for (method, body) in [("GET", &*largest), ("HEAD", "")] {
+        let answer = connection.send(as_owner(request(method, &path)), "").await;
+        assert!(
+            answer.body == body && answer.header("etag") == tag,
+            "{:?}",
+            answer.headers
+        );
+        assert_eq!(answer.header("content-length"), CARD_BYTES_MAX.to_string());
+        assert!(answer.header("content-security-policy").ends_with("sandbox"));
+    }
+    let two_lines = request("DELETE", &path)
+        .header("if-match", "\"other\"")
+        .header("if-match", tag);
+    assert_eq!(connection.send(as_owner(two_lines), "").await.status, 204);
+}
+
+#[tokio::test]
+async fn account_may_send_more_requests_than_its_network() {
+    let site = start(true).await;
+    let mut connection = site.connect().await;
+    for _ in 0..2 * WEB_REQUEST_BURST_MAX {
+        assert_eq!(
+            connection.send(as_owner(request("OPTIONS", BOOK)), "").await.status,
+            200
+        );
+    }
+}
+
+#[tokio::test(start_paused = true)]
+async fn request_over_the_rate_waits_for_its_turn_up_to_a_limit() {
+    let limiter = || std::sync::Mutex::new(RateLimiter::new(1, WEB_REQUEST_DELAY_MAX));
+    let (networks, accounts) = (Arc::new(limiter()), limiter());
+    let limits = RequestLimits::charge(&networks, Client::Trusted, &Deadline::after(WEB_REQUEST_DELAY_MAX)).unwrap();
+    let admit = |over_rate| {
+        limits
+            .admit_with_limiter(&accounts, AccountId(1), RouteKind::Transfer, over_rate)
+            .ok()
+    };
+    assert!(admit(OverRate::Refuse).unwrap().is_zero());
+    let later = [OverRate::Refuse, OverRate::Delay, OverRate::Delay].map(admit);
+    assert_eq!(later, [None, Some(WEB_REQUEST_DELAY_MAX), None]);
+}
+
+#[tokio::test]
+async fn failure_in_the_middle_of_a_list_breaks_the_response() {
+    let faulty = with_faults(Box::pin(node_at_contacts_level(1)).await);
+    let site = Site::new(faulty.node, WebContext::for_tests(&faulty.services), routes);
+    let mut connection = site.connect().await;
+    for uid in 0..4 {
+        let put = as_owner(request("PUT", &format!("{BOOK}{uid}.vcf")));
+        assert_eq!(connection.send(put, card(uid, 600 << 10)).await.status, 201);
+    }
+    let query = "<addressbook-query xmlns='urn:ietf:params:xml:ns:carddav'><prop xmlns='DAV:'>\
+        <address-data xmlns='urn:ietf:params:xml:ns:carddav'/></prop></addressbook-query>";
+    let response = connection.begin(as_owner(request("REPORT", BOOK)), query).await;
+    assert_eq!(response.status(), 207);
+    assert_ne!(site.web.mail.budgets.uploads.total_charge().memory_bytes, 0);
+    faulty.groups.set_all(Fault::Unreadable);
+    let mut chunks = response.into_body().into_data_stream();
+    while chunks.next().await.expect("the response must not end in order").is_ok() {}
+    let answer = site.get(as_owner(request("PROPFIND", BOOK))).await;
+    assert_eq!((answer.status, &*answer.header("retry-after")), (503, "5"));
+}
