@@ -30,7 +30,7 @@ class Client:
         self.opener.addheaders = [("Authorization", "Basic " + base64.b64encode(f"{OWNER}:{PASSWORD}".encode()).decode())]
         self.origin = f"https://localhost:{demo.port(node, 443)}"
         self.session = json.load(self.opener.open(f"{self.origin}/.well-known/jmap"))
-        [self.account] = self.session["accounts"]
+        self.account = self.session["primaryAccounts"][using[1]]
 
     def open(self, url, body=None, **variables):
         url = self.session[url].format(accountId=self.account, **variables)
