@@ -5,16 +5,17 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use bytes::Bytes;
-use jmap_wire::{Arguments, GetArguments, JsonBudget, Object, SetArguments, SetError, SetResponse};
+use jmap_wire::{Arguments, GetArguments, JsonBudget, MethodError, Object, SetArguments, SetError, SetResponse};
 use mail_model::{MailboxId, MailboxObjectId};
 use mailbox::emails::Catalog;
 use mailstore::Account;
 use mailstore::front::Freshness;
 use mailstore::query::AccountStates;
+use people_book::People;
 use serde_json::Value;
 use tokio::sync::OnceCell;
 
-use crate::error::Result;
+use crate::error::{Failure, Result};
 use crate::{Jmap, User};
 
 /// The state of a request.
@@ -35,6 +36,10 @@ pub(crate) struct Call<'a> {
     pub(crate) has_changed: bool,
     /// The `Email/set` that has to follow the current method.
     pub(crate) implicit_set: Option<SetArguments>,
+    /// The error of the implicit `/set` that follows the current method, if that cannot succeed.
+    pub(crate) implicit_failure: Option<Failure>,
+    /// The site's people, if they are the account of the current method.
+    pub(crate) people: Option<Arc<People>>,
     /// Whether the group has told this request its latest position.
     is_current: bool,
 }
@@ -52,6 +57,8 @@ impl<'a> Call<'a> {
             loaded_bytes: AtomicU64::new(0),
             has_changed: false,
             implicit_set: None,
+            implicit_failure: None,
+            people: None,
             is_current: false,
         }
     }
@@ -85,6 +92,15 @@ impl<'a> Call<'a> {
 
     pub(crate) fn mailbox_id(&self, id: MailboxId) -> String {
         MailboxObjectId(self.user.account, id).to_string()
+    }
+
+    /// The error for a `/copy` from an account that cannot be its source.
+    pub(crate) fn cannot_copy_from(&self, account_id: &str) -> Failure {
+        match self.people_named(account_id) {
+            Some(_) => Failure::new("fromAccountNotSupportedByMethod", "that account has only contacts"),
+            None if account_id == self.user.account_id() => MethodError::invalid("the accounts have to differ").into(),
+            None => Failure::new("fromAccountNotFound", "the session has no such account"),
+        }
     }
 
     /// Takes the arguments of a `/get` that has no others.

@@ -1,9 +1,10 @@
-//! JMAP: its core (RFC 8620), mail (RFC 8621), quotas (RFC 9425) and Sieve scripts (RFC 9661). `docs/developer/jmap.md` has the design.
+//! JMAP: its core (RFC 8620), mail (RFC 8621), quotas (RFC 9425), contacts (RFC 9610) and Sieve scripts (RFC 9661).
+//! `docs/developer/jmap.md` has the design.
 //!
 //! `methods` lists the methods, and each data type has a module.
 //!
 //! Invariants
-//! - Every id is looked up within the account of the user. No id or blob id leads to another account.
+//! - Every id is looked up within the account of the user, or among the site's people. No id or blob id leads to another account.
 //! - A request sees everything that any node has acknowledged before it (DESIGN D6).
 //! - A method that fails has changed nothing, unless its error is `serverPartialFail`.
 //!
@@ -13,6 +14,7 @@ mod blob;
 mod call;
 mod changes;
 mod concurrency;
+mod contacts;
 mod email;
 mod error;
 mod identity;
@@ -39,6 +41,7 @@ use delivery::DeliveryContext;
 pub use jmap_wire::{Problem, Request};
 use mail_model::{AccountId, Address, GroupId};
 use mailstore::Account;
+use people_book::PeopleBook;
 
 pub use self::blob::{Download, Upload};
 pub use self::concurrency::{Activity, Permit};
@@ -53,12 +56,13 @@ pub struct Jmap {
     mail: MailLayer,
     catalogs: Catalogs,
     activities: concurrency::Activities,
+    people: Option<PeopleBook>,
 }
 
 /// Somebody who has logged in.
 #[derive(Clone, Debug)]
 pub struct User {
-    /// Their account, which is the only one that they can use.
+    /// Their account, which is the only one that they can change.
     pub account: AccountId,
     /// Its group.
     pub group: GroupId,
@@ -85,7 +89,14 @@ impl Jmap {
             mail,
             catalogs: Catalogs::default(),
             activities: concurrency::Activities::default(),
+            people: None,
         }
+    }
+
+    /// Adds the site's people to every session, as a read-only account.
+    #[must_use]
+    pub fn with_people(self, people: Option<PeopleBook>) -> Self {
+        Self { people, ..self }
     }
 
     fn account_of(&self, user: &User) -> Result<Account, Problem> {

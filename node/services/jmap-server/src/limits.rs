@@ -17,7 +17,7 @@ pub const JMAP_CONCURRENT_DOWNLOADS_MAX: usize = 64;
 pub const JMAP_CONCURRENT_PUSHES_MAX: usize = 64;
 /// The unit in which a request and its responses count against the account's share of the node's memory for messages. Less is free.
 pub const JMAP_MEMORY_UNIT_BYTES: usize = 1 << 20;
-/// Attempts to read a message that another client moves, or to change scripts that another client changes.
+/// Attempts to read a message that another client moves, or to change scripts or a card that another client changes.
 pub const JMAP_ATTEMPTS_MAX: usize = 8;
 /// Timeout of an upload.
 pub const JMAP_UPLOAD_TIMEOUT: Duration = Duration::from_mins(15);
@@ -37,6 +37,14 @@ pub const JMAP_READ_BATCH_MESSAGES: usize = 32;
 pub const JMAP_SNIPPET_SOURCE_BYTES_MAX: u64 = 1 << 20;
 /// Bytes of the preview in a snippet (RFC 8621 5).
 pub const JMAP_SNIPPET_BYTES_MAX: usize = 255;
+/// Words and phrases in the filter of a query for cards.
+pub const JMAP_CARD_TERMS_MAX: usize = 64;
+/// Bytes at the start of a name by which cards are sorted.
+pub const JMAP_CARD_SORT_KEY_BYTES: usize = 48;
+/// Blobs that one change puts into a card.
+pub const JMAP_CARD_BLOBS_MAX: usize = 16;
+/// Bytes of vCards that a `/set` collects before it stores them.
+pub const JMAP_CARD_BATCH_BYTES: usize = 256 << 10;
 /// The longest interval between two pings of an event source, in seconds.
 pub const JMAP_PING_SECONDS_MAX: u64 = 600;
 /// Bytes of the value of a parameter in an envelope.
@@ -63,5 +71,5 @@ mail_model::limits_table!("node: jmap":
     JMAP_UPLOAD_TIMEOUT, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_MAILBOX_ROUNDS_MAX, JMAP_BLOB_DEPTH_MAX, JMAP_IMPORT_HEADER_BYTES,
     JMAP_READ_BATCH_MESSAGES, JMAP_SNIPPET_SOURCE_BYTES_MAX, JMAP_SNIPPET_BYTES_MAX, JMAP_PING_SECONDS_MAX,
     JMAP_SEND_DELAY_MAX, JMAP_SUBMISSION_POLL_INTERVAL, JMAP_SUBMISSION_CONCURRENCY, JMAP_SUBMISSION_RETRY_PERIOD,
-    JMAP_PARAMETER_BYTES_MAX,
+    JMAP_PARAMETER_BYTES_MAX, JMAP_CARD_TERMS_MAX, JMAP_CARD_SORT_KEY_BYTES, JMAP_CARD_BLOBS_MAX, JMAP_CARD_BATCH_BYTES,
 );

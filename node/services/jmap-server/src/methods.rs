@@ -9,8 +9,10 @@ use serde_json::{Value, json};
 use crate::call::Call;
 use crate::concurrency::RequestMemory;
 use crate::error::{Failure, Result};
-use crate::session::{CAPABILITIES, CORE, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
-use crate::{Jmap, User, blob, changes, email, identity, mailbox, quota, sieve_script, submission, thread, vacation};
+use crate::session::{CONTACTS, CORE, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
+use crate::{
+    Jmap, User, blob, changes, contacts, email, identity, mailbox, quota, sieve_script, submission, thread, vacation,
+};
 
 type Handler = for<'c, 'a> fn(&'c mut Call<'a>, Arguments) -> BoxFuture<'c, Result>;
 
@@ -54,6 +56,15 @@ methods! {
     QUOTA "Quota/changes" quota::changes;
     QUOTA "Quota/query" quota::query;
     QUOTA "Quota/queryChanges" quota::query_changes;
+    CONTACTS "AddressBook/get" contacts::get_books;
+    CONTACTS "AddressBook/changes" contacts::book_changes;
+    CONTACTS "AddressBook/set" contacts::set_books;
+    CONTACTS "ContactCard/get" contacts::get_cards;
+    CONTACTS "ContactCard/changes" contacts::card_changes;
+    CONTACTS "ContactCard/query" contacts::query;
+    CONTACTS "ContactCard/queryChanges" contacts::query_changes;
+    CONTACTS "ContactCard/set" contacts::set_cards;
+    CONTACTS "ContactCard/copy" contacts::copy;
     SIEVE "SieveScript/get" sieve_script::get;
     SIEVE "SieveScript/query" sieve_script::query;
     SIEVE "SieveScript/set" sieve_script::set;
@@ -69,7 +80,9 @@ impl Jmap {
     /// # Errors
     /// When the request as a whole is refused.
     pub async fn process(&self, user: &User, body: &[u8]) -> Result<Value, Problem> {
-        let request = Request::parse(body, &CAPABILITIES)?;
+        let capabilities = self.capabilities(user);
+        let mut request = Request::parse(body, capabilities)?;
+        request.using.retain(|name| capabilities.contains(&name.as_str()));
         let memory = RequestMemory::new(self, user);
         let mut call = Call::new(self, user, self.account_of(user)?);
         call.budget = JsonBudget::metered(&memory);
@@ -90,6 +103,9 @@ impl Jmap {
             let result = call.run(&name, into_object(arguments), &responses).await;
             let implicit_set = call.implicit_set.take().filter(|_| result.is_ok());
             responses.push(call.response(name, result, &call_id));
+            if let Some(failure) = call.implicit_failure.take() {
+                responses.push(call.response("ContactCard/set".to_owned(), Err(failure), &call_id));
+            }
             if let Some(arguments) = implicit_set {
                 let result = email::set_with(&mut call, arguments).await;
                 responses.push(call.response("Email/set".to_owned(), result, &call_id));
@@ -116,13 +132,11 @@ impl Call<'_> {
             None => return Err(Failure::new("unknownMethod", format!("there is no method {name:.200}"))),
         }
         let mut arguments = resolve_references(arguments, responses, &mut self.budget)?;
-        let Some((_, _, handler)) = method else {
+        let Some((_, capability, handler)) = method else {
             return Ok(arguments.into_rest().into());
         };
-        if arguments.required::<String>("accountId")? != self.user.account_id() {
-            return Err(Failure::new("accountNotFound", "the session has no such account"));
-        }
-        self.catch_up().await?;
+        let account_id: String = arguments.required("accountId")?;
+        self.open_account(&account_id, name, capability).await?;
         let response = handler(self, arguments).await?;
         // The response to a change is small, and must not get lost.
         if !self.has_changed {
@@ -131,9 +145,27 @@ impl Call<'_> {
         Ok(response)
     }
 
+    async fn open_account(&mut self, account_id: &str, method: &str, capability: &str) -> Result<()> {
+        match self.people_named(account_id) {
+            None if account_id == self.user.account_id() => self.catch_up().await,
+            None => Err(Failure::new("accountNotFound", "the session has no such account")),
+            Some(_) if capability != CONTACTS => Err(Failure::new(
+                "accountNotSupportedByMethod",
+                "this account has only contacts",
+            )),
+            Some(_) if method.ends_with("/set") || method.ends_with("/copy") => Err(contacts::read_only()),
+            Some(book) => {
+                self.people = Some(book.people().await?);
+                Ok(())
+            }
+        }
+    }
+
     fn response(&mut self, name: String, result: Result, call_id: &str) -> Invocation {
         let has_changed = std::mem::take(&mut self.has_changed);
         self.script_blobs.take();
+        let account_id =
+            (self.people.take()).map_or_else(|| self.user.account_id(), |_| contacts::PEOPLE_ACCOUNT.to_owned());
         let known_name = METHODS
             .iter()
             .map(|(name, ..)| *name)
@@ -145,7 +177,7 @@ impl Call<'_> {
         let (name, arguments) = match result {
             Ok(arguments) if name == ECHO => (name, arguments),
             Ok(mut arguments) => {
-                arguments["accountId"] = self.user.account_id().into();
+                arguments["accountId"] = account_id.into();
                 (name, arguments)
             }
             Err(Failure(error)) if has_changed => (

@@ -154,6 +154,7 @@ impl EventSource {
                 &states.log,
                 state::of_scripts(states.quota.scripts_version.unwrap_or(0)),
             );
+            let contacts = |kind| state::of_contacts(states.contacts.unwrap_or_default().state(kind));
             let texts = [
                 state::format(log.state(DataKind::Mailbox)),
                 state::format(log.state(DataKind::Thread)),
@@ -165,6 +166,10 @@ impl EventSource {
                 scripts,
                 quota::state_of(&states.quota),
             ];
+            let contacts = jmap
+                .has_contacts(&user)
+                .then(|| [DataKind::Book, DataKind::Card].map(contacts));
+            let texts = texts.into_iter().chain(contacts.into_iter().flatten());
             let all = TYPES.into_iter().zip(texts).zip(ignores);
             Ok(all
                 .filter_map(|(state, is_ignored)| (!is_ignored).then_some(state))
@@ -174,7 +179,7 @@ impl EventSource {
 }
 
 /// The types that have a state, in the order of [`EventSource::read_states`].
-const TYPES: [&str; 9] = [
+const TYPES: [&str; 11] = [
     "Mailbox",
     "Thread",
     "Email",
@@ -184,6 +189,8 @@ const TYPES: [&str; 9] = [
     "VacationResponse",
     "SieveScript",
     "Quota",
+    "AddressBook",
+    "ContactCard",
 ];
 
 fn event_id(states: &States) -> String {

@@ -1,4 +1,4 @@
-//! The Quota type (RFC 9425). An account has one, for the size of its mail, or none. A state is that quota's two numbers.
+//! The Quota type (RFC 9425). An account has one, for the size of its mail and cards, or none. A state is that quota's two numbers.
 
 use jmap_wire::{Arguments, Object, QueryChangesArguments, Window, into_object};
 use mailstore::query::Quota;
@@ -9,7 +9,7 @@ use crate::call::Call;
 use crate::changes::{ChangesArguments, removed_and_affected};
 use crate::error::{Failure, Result};
 use crate::list_query::{Queryable, Test, any_id, respond_to_get};
-use crate::session::MAIL;
+use crate::session::{CONTACTS, MAIL};
 
 const ID: &str = "storage";
 /// A constant, because the state does not cover it.
@@ -56,7 +56,12 @@ fn parse_state(text: &str) -> Result<Usage> {
         .ok_or_else(Failure::cannot_calculate_changes)
 }
 
-/// A client that does not use mail gets no quota (4.1).
+/// The types that the client uses. Without any, it gets no quota (4.1).
+fn types(call: &Call<'_>) -> Vec<&'static str> {
+    let types = [(MAIL, "Email"), (CONTACTS, "ContactCard")].into_iter();
+    Vec::from_iter(types.filter_map(|(capability, name)| call.using.contains(capability).then_some(name)))
+}
+
 fn objects(call: &Call<'_>, quota: &Quota) -> Vec<Object> {
     let object = |(used, limit)| {
         into_object(json!({
@@ -66,17 +71,17 @@ fn objects(call: &Call<'_>, quota: &Quota) -> Vec<Object> {
             "hardLimit": limit,
             "scope": "account",
             "name": NAME,
-            "types": ["Email"],
+            "types": types(call),
             "warnLimit": null,
             "softLimit": null,
             "description": null,
         }))
     };
-    Vec::from_iter(usage(quota).filter(|_| call.using.contains(MAIL)).map(object))
+    Vec::from_iter(usage(quota).filter(|_| !types(call).is_empty()).map(object))
 }
 
 fn change(call: &Call<'_>, old: Usage, quota: &Quota) -> Option<ChangeKind> {
-    ChangeKind::between(old, usage(quota)).filter(|_| call.using.contains(MAIL))
+    ChangeKind::between(old, usage(quota)).filter(|_| !types(call).is_empty())
 }
 
 pub(crate) async fn get(call: &mut Call<'_>, arguments: Arguments) -> Result {

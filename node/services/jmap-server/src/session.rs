@@ -5,8 +5,10 @@ use jmap_wire::{COLLATION, Problem, UtcDate};
 use mail_model::DEPTH_MAX;
 use mail_model::limits::{SCRIPT_BYTES_MAX, SCRIPT_NAME_BYTES_MAX};
 use mailstore::limits::{MAILBOXES_PER_EMAIL, SCRIPTS_PER_ACCOUNT};
+use people_book::PeopleBook;
 use serde_json::{Value, json};
 
+use crate::contacts::PEOPLE_ACCOUNT;
 use crate::limits::{
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_SEND_DELAY_MAX,
 };
@@ -18,7 +20,7 @@ pub(crate) const SUBMISSION: &str = "urn:ietf:params:jmap:submission";
 pub(crate) const VACATION: &str = "urn:ietf:params:jmap:vacationresponse";
 pub(crate) const QUOTA: &str = "urn:ietf:params:jmap:quota";
 pub(crate) const SIEVE: &str = "urn:ietf:params:jmap:sieve";
-pub(crate) const CAPABILITIES: [&str; 6] = [CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE];
+pub(crate) const CONTACTS: &str = "urn:ietf:params:jmap:contacts";
 
 /// 9999-12-30, the last day that every time zone can show.
 const LAST_RELEASE_TIME: UtcDate = UtcDate(253_402_128_000);
@@ -43,6 +45,9 @@ impl Jmap {
     pub fn session(&self, user: &User, urls: &Urls) -> Result<Value, Problem> {
         self.account_of(user)?;
         let mut session = self.session_without_urls(user);
+        if self.has_contacts(user) {
+            self.add_contacts(user, &mut session);
+        }
         session["state"] = self.session_state(user).into();
         for (name, url) in [
             ("apiUrl", &urls.api),
@@ -58,7 +63,34 @@ impl Jmap {
     /// The URLs depend only on the name by which a client knows the service, so the state leaves them out.
     pub(crate) fn session_state(&self, user: &User) -> String {
         let (release, size) = (env!("CARGO_PKG_VERSION"), self.upload_bytes_max());
-        state::digest(format!("{release} {size} {} {}", user.account, user.address))
+        let contacts = (self.has_contacts(user), self.people_for(user).map(PeopleBook::title));
+        state::digest(format!(
+            "{release} {size} {} {} {contacts:?}",
+            user.account, user.address
+        ))
+    }
+
+    /// The capabilities that a request of `user` can name.
+    pub(crate) fn capabilities(&self, user: &User) -> &'static [&'static str] {
+        match self.has_contacts(user) {
+            true => &[CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE, CONTACTS],
+            false => &[CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE],
+        }
+    }
+
+    fn add_contacts(&self, user: &User, session: &mut Value) {
+        let capability = |is_own: bool| json!({"maxAddressBooksPerCard": 1, "mayCreateAddressBook": is_own});
+        session["capabilities"][CONTACTS] = json!({});
+        session["primaryAccounts"][CONTACTS] = user.account_id().into();
+        session["accounts"][user.account_id()]["accountCapabilities"][CONTACTS] = capability(true);
+        if let Some(people) = self.people_for(user) {
+            session["accounts"][PEOPLE_ACCOUNT] = json!({
+                "name": people.title(),
+                "isPersonal": false,
+                "isReadOnly": true,
+                "accountCapabilities": {CONTACTS: capability(false)},
+            });
+        }
     }
 
     /// `maxSizeUpload`: any message that the site accepts can be imported.

@@ -1,11 +1,11 @@
-//! One `/set` of a type that the change log covers. It may take several log entries of the group.
+//! One `/set` of a type that a change log covers. It may take several log entries of the group.
 //!
 //! Invariants
 //! - Each entry carries `ifInState` until one has changed the state. So of two calls with the same state, at most one has an effect.
 //! - `oldState` is null if somebody else has changed the type between two entries, since the client must not skip that change.
 
 use jmap_wire::SetResponse;
-use mailstore::command::{ObjectsChanged, Operation, Outcome};
+use mailstore::command::{ContactOperation, ContactOutcome, ObjectsChanged, Operation, Outcome};
 use mailstore::front::Condition;
 use mailstore::record::{DataKind, LogState};
 use mailstore::{Rejection, StoreError};
@@ -27,8 +27,12 @@ pub(crate) struct SetCall {
 
 impl SetCall {
     pub(crate) async fn begin(call: &Call<'_>, kind: DataKind, if_in_state: Option<&str>) -> Result<Self> {
-        let current = call.states().await?.log.state(kind);
-        if if_in_state.is_some_and(|expected| state::parse(expected) != Some(current)) {
+        let states = call.states().await?;
+        let (current, format): (_, fn(LogState) -> String) = match kind {
+            DataKind::Book | DataKind::Card => (states.contacts.unwrap_or_default().state(kind), state::of_contacts),
+            _ => (states.log.state(kind), state::format),
+        };
+        if if_in_state.is_some_and(|expected| expected != format(current)) {
             return Err(Failure::state_mismatch());
         }
         Ok(Self {
@@ -46,9 +50,7 @@ impl SetCall {
         (self.is_conditional && !self.has_changed).then_some((self.kind, self.new_state))
     }
 
-    /// Notes the reply to an entry, and returns its outcomes.
-    pub(crate) fn record(&mut self, call: &mut Call<'_>, changed: ObjectsChanged) -> Vec<Result<Outcome, Rejection>> {
-        let (before, after) = (changed.before.state(self.kind), changed.after.state(self.kind));
+    fn record_states(&mut self, before: LogState, after: LogState) {
         if !self.has_changed {
             self.old_state = Some(before);
         } else if before != self.new_state {
@@ -56,6 +58,11 @@ impl SetCall {
         }
         self.new_state = after;
         self.has_changed |= before != after;
+    }
+
+    /// Notes the reply to an entry, and returns its outcomes.
+    pub(crate) fn record(&mut self, call: &mut Call<'_>, changed: ObjectsChanged) -> Vec<Result<Outcome, Rejection>> {
+        self.record_states(changed.before.state(self.kind), changed.after.state(self.kind));
         call.has_changed |= changed.before != changed.after;
         let outcomes = changed.outcomes.into_iter().map(|outcome| match outcome {
             Outcome::Rejected(rejection) => Err(rejection),
@@ -77,6 +84,25 @@ impl SetCall {
                 .collect();
             let changed = call.account.change_objects(self.condition(), batch).await?;
             outcomes.extend(self.record(call, changed));
+        }
+        Ok(outcomes)
+    }
+
+    /// Like [`Self::run`], for address books and cards.
+    pub(crate) async fn run_contacts(
+        &mut self,
+        call: &mut Call<'_>,
+        mut operations: Vec<ContactOperation>,
+    ) -> Result<Vec<ContactOutcome>> {
+        let mut outcomes = Vec::with_capacity(operations.len());
+        while !operations.is_empty() {
+            let batch = operations
+                .drain(..ContactOperation::count_for_one_command(&operations))
+                .collect();
+            let changed = call.account.change_contacts(self.condition(), batch).await?;
+            self.record_states(changed.before.state(self.kind), changed.after.state(self.kind));
+            call.has_changed |= changed.before != changed.after;
+            outcomes.extend(changed.outcomes);
         }
         Ok(outcomes)
     }

@@ -23,6 +23,15 @@ pub(crate) fn digest(content: impl AsRef<[u8]>) -> String {
     format!("{:032x}", u128::from_be_bytes(derive_id(&[content.as_ref()])))
 }
 
+/// The state of the books or the cards. The first change of one type gives both an epoch, which must not show in the other's state.
+pub(crate) fn of_contacts(state: LogState) -> String {
+    format(if state.position == 0 {
+        LogState::default()
+    } else {
+        state
+    })
+}
+
 /// The state of the scripts and the vacation response.
 pub(crate) fn of_scripts(version: u64) -> String {
     format!("{version:x}")

@@ -5,6 +5,7 @@
 //! | `B` and an EMAILID | the message |
 //! | `U` and 32 digits | an uploaded file |
 //! | `V` and 32 digits | the Sieve script with that digest |
+//! | `P`, the id of a card and 32 digits | its photo, logo or sound with that digest |
 //! | any of these, `-` and a number | that part of it, decoded. Repeated for a message within a message |
 
 mod download;
@@ -15,7 +16,7 @@ use std::ops::Range;
 use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
-use jmap_wire::{Arguments, MethodError};
+use jmap_wire::Arguments;
 use mail_message::{Structure, StructureReader, TransferEncoding, TransferReader};
 use mail_model::{EmailId, UploadedBlobId};
 use mailstore::front::Footprint;
@@ -30,7 +31,7 @@ pub use self::upload::Upload;
 use crate::call::Call;
 use crate::error::{Failure, Result};
 use crate::limits::{JMAP_BLOB_DEPTH_MAX, JMAP_LOADED_BYTES_MAX, JMAP_UPLOAD_TIMEOUT};
-use crate::state;
+use crate::{contacts, state};
 
 /// Where the bytes of a blob are.
 pub(crate) enum Blob {
@@ -102,13 +103,13 @@ impl Call<'_> {
                 row => Ok(Some(Blob::Upload(row?))),
             };
         }
-        if id.starts_with('V')
-            && let Some(bytes) = self.read_script_blobs().await?.get(id).cloned()
-        {
-            let _charge = self.charge_memory(bytes.len() as u64)?;
-            return Ok(Some(Blob::Loaded(Loaded { bytes, _charge })));
-        }
-        Ok(None)
+        let bytes = match id.starts_with('V') {
+            true => self.read_script_blobs().await?.get(id).cloned(),
+            false => contacts::read_blob(self, id).await?,
+        };
+        let Some(bytes) = bytes else { return Ok(None) };
+        let _charge = self.charge_memory(bytes.len() as u64)?;
+        Ok(Some(Blob::Loaded(Loaded { bytes, _charge })))
     }
 
     async fn part_of(&self, whole: Blob, part: u32) -> Result<Option<Blob>> {
@@ -190,12 +191,9 @@ impl Blob {
     }
 }
 
-/// `Blob/copy` (6.3). It needs two accounts, and a session has one.
+/// `Blob/copy` (6.3). It needs two accounts, and a session has one with blobs.
 pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
     let (from, _): (String, Vec<String>) = (arguments.required("fromAccountId")?, arguments.required("blobIds")?);
     arguments.finish()?;
-    match from == call.user.account_id() {
-        true => Err(MethodError::invalid("the accounts have to differ").into()),
-        false => Err(Failure::new("fromAccountNotFound", "the session has no such account")),
-    }
+    Err(call.cannot_copy_from(&from))
 }

@@ -22,13 +22,14 @@ pub(crate) use self::query::{SORT_OPTIONS, query, query_changes};
 pub(crate) use self::set::{set, set_with};
 pub(crate) use self::snippet::snippets;
 use crate::call::Call;
-use crate::error::{Failure, Result, set_error};
+use crate::error::{Result, set_error};
 
-/// `Email/copy` (4.7). It needs two accounts, and a session has one.
+/// `Email/copy` (4.7). It needs two accounts, and a session has one with mail.
 pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
-    match arguments.required::<String>("fromAccountId")? == call.user.account_id() {
+    let from: String = arguments.required("fromAccountId")?;
+    match from == call.user.account_id() {
         true => Err(MethodError::invalid("the accounts have to differ; change mailboxIds to copy within one").into()),
-        false => Err(Failure::new("fromAccountNotFound", "the session has no such account")),
+        false => Err(call.cannot_copy_from(&from)),
     }
 }
 

@@ -9,7 +9,7 @@ use mailbox::MailLayer;
 use node_testing::{TestNode, TestServices, node_at_jmap_level};
 use serde_json::{Value, json};
 
-/// All capabilities.
+/// All capabilities at the level of JMAP.
 pub(crate) fn using() -> Value {
     let names = ["core", "mail", "submission", "vacationresponse", "quota", "sieve"];
     names.map(|name| format!("urn:ietf:params:jmap:{name}")).into()
@@ -66,7 +66,9 @@ impl Client {
             let arguments = call[1].as_object_mut().unwrap();
             arguments.entry("accountId").or_insert(self.user.account_id().into());
         }
-        let request = json!({"using": using(), "methodCalls": calls}).to_string();
+        let session = crate::raw::session(self);
+        let using = Vec::from_iter(session["capabilities"].as_object().unwrap().keys());
+        let request = json!({"using": using, "methodCalls": calls}).to_string();
         let response = self.jmap.process(&self.user, request.as_bytes()).await.unwrap();
         response["methodResponses"].as_array().unwrap().clone()
     }

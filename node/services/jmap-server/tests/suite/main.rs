@@ -8,4 +8,5 @@ mod raw;
 mod rfc8620;
 mod rfc8621;
 mod rfc9425;
+mod rfc9610;
 mod rfc9661;

@@ -1,0 +1,133 @@
+//! The filter of a `ContactCard/query` (RFC 9610 3.3.1). It tests the lines of a vCard, and converts none.
+
+use std::collections::BTreeMap;
+
+use jmap_wire::{Arguments, FilterTree, MethodError, Operator, UtcDate};
+use jscontact::search::{self, Field, Time};
+use mail_message::fold;
+use mail_model::BookId;
+use mailstore::record::CardRow;
+use vcard::VCard;
+
+use crate::call::Call;
+use crate::limits::JMAP_CARD_TERMS_MAX;
+
+const TEXT_CONDITIONS: [(&str, Field); 12] = [
+    ("text", Field::Any),
+    ("name", Field::Name),
+    ("name/given", Field::Given),
+    ("name/surname", Field::Surname),
+    ("name/surname2", Field::Surname2),
+    ("nickname", Field::Nickname),
+    ("organization", Field::Organization),
+    ("email", Field::Email),
+    ("phone", Field::Phone),
+    ("onlineService", Field::OnlineService),
+    ("address", Field::Address),
+    ("note", Field::Note),
+];
+
+pub(super) enum Filter {
+    Operator(Operator, Vec<Filter>),
+    /// `None` for a text that is no id.
+    InBook(Option<BookId>),
+    Uid(String),
+    HasMember(String),
+    Kind(String),
+    Before(Time, UtcDate),
+    NotBefore(Time, UtcDate),
+    /// Each of these folded terms is part of a text of the field.
+    Text(Field, Vec<String>),
+}
+
+/// The folded texts of the fields of one card that a filter has needed so far, each on a line.
+pub(super) type FoldedTexts = BTreeMap<Field, String>;
+
+impl Filter {
+    /// Takes the argument `filter`.
+    pub(super) fn take(call: &Call<'_>, arguments: &mut Arguments) -> Result<Self, MethodError> {
+        let mut term_count = 0;
+        let mut condition = |name: &str, value: &mut Arguments| {
+            Ok(Some(match name {
+                "inAddressBook" => Self::InBook(BookId::parse(&call.resolve(value.required(name)?))),
+                "uid" => Self::Uid(value.required(name)?),
+                "hasMember" => Self::HasMember(value.required(name)?),
+                "kind" => Self::Kind(value.required(name)?),
+                "createdBefore" => Self::Before(Time::Created, value.required(name)?),
+                "createdAfter" => Self::NotBefore(Time::Created, value.required(name)?),
+                "updatedBefore" => Self::Before(Time::Updated, value.required(name)?),
+                "updatedAfter" => Self::NotBefore(Time::Updated, value.required(name)?),
+                _ => {
+                    let Some((_, field)) = TEXT_CONDITIONS.iter().find(|(other, _)| *other == name) else {
+                        return Ok(None);
+                    };
+                    let terms = terms(&value.required::<String>(name)?);
+                    term_count += terms.len();
+                    if term_count > JMAP_CARD_TERMS_MAX {
+                        let description = format!("a filter has at most {JMAP_CARD_TERMS_MAX} words and phrases");
+                        return Err(MethodError::new("unsupportedFilter", description));
+                    }
+                    Self::Text(*field, terms)
+                }
+            }))
+        };
+        FilterTree::take(arguments)?.fold(&mut condition, &Self::Operator)
+    }
+
+    /// Whether the row of a card is not enough.
+    pub(super) fn needs_content(&self) -> bool {
+        match self {
+            Self::Operator(_, filters) => filters.iter().any(Self::needs_content),
+            other => !matches!(other, Self::InBook(_) | Self::Uid(_)),
+        }
+    }
+
+    pub(super) fn matches(&self, row: &CardRow, card: &VCard, texts: &mut FoldedTexts) -> bool {
+        match self {
+            Self::Operator(Operator::And, filters) => filters.iter().all(|it| it.matches(row, card, texts)),
+            Self::Operator(Operator::Or, filters) => filters.iter().any(|it| it.matches(row, card, texts)),
+            Self::Operator(Operator::Not, filters) => !filters.iter().any(|it| it.matches(row, card, texts)),
+            Self::InBook(book) => *book == Some(row.place.book),
+            Self::Uid(uid) => *uid == row.uid,
+            Self::HasMember(uid) => search::has_member(card, uid),
+            Self::Kind(kind) => search::has_kind(card, kind),
+            Self::Before(time, limit) => search::seconds(card, *time).is_some_and(|seconds| seconds < limit.0),
+            Self::NotBefore(time, limit) => search::seconds(card, *time).is_some_and(|seconds| seconds >= limit.0),
+            Self::Text(field, terms) => {
+                let folded = || {
+                    search::texts(card, *field)
+                        .iter()
+                        .map(|text| fold(text) + "\n")
+                        .collect()
+                };
+                let text = texts.entry(*field).or_insert_with(folded);
+                terms.iter().all(|term| text.contains(term))
+            }
+        }
+    }
+}
+
+/// The words and the quoted phrases of a text, folded. It stops after one too many.
+fn terms(text: &str) -> Vec<String> {
+    let (mut terms, mut rest) = (Vec::new(), text.trim_start());
+    while !rest.is_empty() && terms.len() <= JMAP_CARD_TERMS_MAX {
+        let (word, after_word) = rest.split_once(char::is_whitespace).unwrap_or((rest, ""));
+        let (term, after) = phrase(rest).unwrap_or((word.to_owned(), after_word));
+        terms.push(fold(&term));
+        rest = after.trim_start();
+    }
+    terms
+}
+
+/// The phrase at the start of `text`, and what follows it. A quotation mark without its partner begins none.
+fn phrase(text: &str) -> Option<(String, &str)> {
+    let (mut letters, mut phrase) = (text.chars(), String::new());
+    let quote = letters.next().filter(|letter| matches!(letter, '"' | '\''))?;
+    loop {
+        match letters.next()? {
+            '\\' => phrase.push(letters.next()?),
+            letter if letter == quote => return Some((phrase, letters.as_str())),
+            letter => phrase.push(letter),
+        }
+    }
+}

@@ -1,0 +1,142 @@
+//! Address books and their cards (RFC 9610), on the vCards that CardDAV serves. `jscontact` converts them.
+//!
+//! The site's people are a second account. This file reads the cards of either, so the methods need not tell them apart.
+
+mod book;
+mod card;
+mod changes;
+mod filter;
+mod media;
+mod query;
+mod set;
+mod write;
+
+use mail_model::{BookId, CardId};
+use mailstore::StoreError;
+use mailstore::limits::CARDS_PER_QUERY;
+use mailstore::query::{Card, CardRef};
+use mailstore::record::{CardData, CardPlace, CardRow, ContactsHead, DataKind};
+use people_book::{PeopleBook, PersonCard};
+use vcard::{InvalidCard, VCard};
+
+pub(crate) use self::book::{get as get_books, set as set_books};
+pub(crate) use self::card::get as get_cards;
+pub(crate) use self::changes::{of_books as book_changes, of_cards as card_changes};
+pub(crate) use self::media::read_blob;
+pub(crate) use self::query::{query, query_changes};
+pub(crate) use self::set::{copy, set as set_cards};
+use crate::call::Call;
+use crate::error::{Failure, Result};
+use crate::{Jmap, User, state};
+
+/// The `accountId` of the site's people.
+pub(crate) const PEOPLE_ACCOUNT: &str = "People";
+
+impl Jmap {
+    pub(crate) fn has_contacts(&self, user: &User) -> bool {
+        self.delivery.store.supports_contacts(user.group)
+    }
+
+    /// The site's people, if the session of `user` has them.
+    pub(crate) fn people_for(&self, user: &User) -> Option<&PeopleBook> {
+        self.people.as_ref().filter(|_| self.has_contacts(user))
+    }
+}
+
+/// The error for a change of the site's people.
+pub(crate) fn read_only() -> Failure {
+    Failure::new("accountReadOnly", "only an administrator can change the site's people")
+}
+
+impl Call<'_> {
+    /// The book of the site's people, if that is the account with this id.
+    pub(crate) fn people_named(&self, account_id: &str) -> Option<PeopleBook> {
+        let people = self.jmap.people_for(self.user);
+        people.filter(|_| account_id == PEOPLE_ACCOUNT).cloned()
+    }
+
+    async fn contacts_head(&self) -> Result<ContactsHead> {
+        Ok(self.states().await?.contacts.unwrap_or_default())
+    }
+
+    /// The state of the books or the cards of the current method's account.
+    async fn contacts_state(&self, kind: DataKind) -> Result<String> {
+        Ok(match (&self.people, kind) {
+            (Some(_), DataKind::Book) => state::digest(self.people_title()),
+            (Some(people), _) => people.tag.to_string(),
+            (None, _) => state::of_contacts(self.contacts_head().await?.state(kind)),
+        })
+    }
+
+    fn people_title(&self) -> &str {
+        self.jmap.people.as_ref().map_or("", PeopleBook::title)
+    }
+
+    /// The first of these cards with their content, and at least one.
+    async fn first_cards(&self, ids: &[CardId]) -> Result<Vec<Option<Card>>> {
+        let ids = ids.iter().take(CARDS_PER_QUERY);
+        Ok(match &self.people {
+            Some(people) => ids.map(|id| people.card(&id.to_string()).map(card_of_person)).collect(),
+            None => {
+                (self
+                    .account
+                    .get_cards(&Vec::from_iter(ids.copied().map(CardRef::Id)), true))
+                .await?
+            }
+        })
+    }
+
+    async fn card(&self, id: CardId) -> Result<Option<Card>> {
+        Ok(self.first_cards(&[id]).await?.pop().flatten())
+    }
+
+    /// The page of cards that follows `after`. Empty at the end.
+    async fn next_cards(&self, after: Option<CardRow>, with_data: bool) -> Result<Vec<Card>> {
+        let Some(people) = &self.people else {
+            return Ok(self
+                .account
+                .list_cards(None, after.map(|row| row.place), with_data)
+                .await?);
+        };
+        let start = after.map_or(0, |last| people.cards.partition_point(|card| card.id <= last.id));
+        Ok(people.cards[start..]
+            .iter()
+            .take(CARDS_PER_QUERY)
+            .map(card_of_person)
+            .collect())
+    }
+}
+
+fn card_of_person(person: &PersonCard) -> Card {
+    let row = CardRow {
+        id: person.id,
+        place: CardPlace {
+            book: BookId::default(),
+            name: String::new(),
+        },
+        uid: vcard::uuid_text(person.id.0),
+        tag: person.tag,
+        bytes: person.vcard.len() as u32,
+        modified_ms: 0,
+    };
+    let data = Some(CardData {
+        vcard: person.vcard.clone(),
+        origins: Vec::new(),
+    });
+    Card { row, data }
+}
+
+fn parse(card: &Card) -> Result<VCard, InvalidCard> {
+    VCard::parse(card.data.as_ref().map_or("", |data| &data.vcard))
+}
+
+/// For reading. A card that cannot be parsed still has its UID.
+fn parse_or_empty(card: &Card) -> VCard {
+    parse(card).unwrap_or_else(|_| VCard::new(&card.row.uid))
+}
+
+/// Parsing and converting cards may take a while, so it does not run on a thread of the runtime.
+async fn in_background<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> Result<T> {
+    let result = tokio::task::spawn_blocking(work).await;
+    Ok(result.map_err(|error| StoreError::Inconsistent(format!("failed to convert a card: {error}")))?)
+}

@@ -1,0 +1,179 @@
+//! `ContactCard/set` and `/copy` (RFC 9610 3.5, 3.6). Many cards share a log entry.
+//!
+//! Invariant: a patch applies to the card as it is stored. If another client has changed the card since it was read, the patch is
+//! applied anew.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use jmap_wire::limits::JMAP_SET_OBJECTS_MAX;
+use jmap_wire::{Arguments, MethodError, Object, SetArguments, SetError, into_object};
+use mail_model::CardId;
+use mailstore::command::{ContactOperation, ContactOutcome, ContactRejection};
+use mailstore::query::CardRef;
+use mailstore::record::DataKind;
+use serde_json::Value;
+
+use super::card::BOOKS;
+use super::write::{Change, Report};
+use super::{PEOPLE_ACCOUNT, card_of_person, read_only};
+use crate::call::Call;
+use crate::error::{Failure, Result, for_object};
+use crate::limits::{JMAP_ATTEMPTS_MAX, JMAP_CARD_BATCH_BYTES};
+use crate::set_call::SetCall;
+use crate::state;
+
+/// A change with its id or creation id.
+struct Task {
+    id: String,
+    change: Change,
+    attempts: usize,
+}
+
+impl Task {
+    fn new(id: String, change: Change) -> Self {
+        Self {
+            id,
+            change,
+            attempts: 0,
+        }
+    }
+
+    fn finish(self, call: &mut Call<'_>, set: &mut SetCall, result: Result<Value, SetError>) {
+        match self.change {
+            Change::Create(_) | Change::Copy(..) => call.record_creation(&mut set.response, self.id, result),
+            Change::Update(..) => set.response.update(self.id, result),
+            Change::Destroy(_) => set.response.destroy(self.id, result.map(drop)),
+        }
+    }
+}
+
+pub(crate) async fn set(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    let request = SetArguments::take(&mut arguments)?;
+    arguments.finish()?;
+    let mut set = SetCall::begin(call, DataKind::Card, request.if_in_state.as_deref()).await?;
+    let creations = request
+        .create
+        .into_iter()
+        .map(|(id, card)| Task::new(id, Change::Create(card)));
+    run(call, &mut set, creations.collect()).await?;
+    let updates = request.update.into_iter().map(|(id, patch)| {
+        let id = call.resolve(id);
+        Task::new(id.clone(), Change::Update(CardId::parse(&id), patch))
+    });
+    let updates = updates.collect();
+    run(call, &mut set, updates).await?;
+    let destroyed = request.destroy.into_iter().map(|id| call.resolve(id));
+    let destroyed = destroyed
+        .map(|id| Task::new(id.clone(), Change::Destroy(CardId::parse(&id))))
+        .collect();
+    run(call, &mut set, destroyed).await?;
+    Ok(set.finish_as(state::of_contacts))
+}
+
+/// Copies from the site's people, which are the only other account.
+pub(crate) async fn copy(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
+    let from: String = arguments.required("fromAccountId")?;
+    let book = call.people_named(&from).ok_or_else(|| call.cannot_copy_from(&from))?;
+    let create: BTreeMap<String, Object> = arguments.required("create")?;
+    MethodError::check_count(create.len(), JMAP_SET_OBJECTS_MAX)?;
+    let if_from_in_state: Option<String> = arguments.optional("ifFromInState")?;
+    let if_in_state: Option<String> = arguments.optional("ifInState")?;
+    let destroys_originals: bool = arguments.or_default("onSuccessDestroyOriginal")?;
+    arguments.optional::<String>("destroyFromIfInState")?;
+    arguments.finish()?;
+    let people = book.people().await?;
+    if if_from_in_state.is_some_and(|state| state != people.tag.to_string()) {
+        return Err(Failure::new("stateMismatch", "ifFromInState is not the current state"));
+    }
+    let (mut set, mut tasks) = (
+        SetCall::begin(call, DataKind::Card, if_in_state.as_deref()).await?,
+        VecDeque::new(),
+    );
+    for (creation_id, mut properties) in create {
+        match properties.remove("id").and_then(|id| people.card(id.as_str()?)) {
+            Some(person) => tasks.push_back(Task::new(
+                creation_id,
+                Change::Copy(card_of_person(person).into(), properties),
+            )),
+            None => set.response.create(creation_id, Err(SetError::not_found())),
+        }
+    }
+    run(call, &mut set, tasks).await?;
+    call.implicit_failure = destroys_originals.then(read_only);
+    let mut response = into_object(set.finish_as(state::of_contacts));
+    response.retain(|name, _| ["oldState", "newState", "created", "notCreated"].contains(&name.as_str()));
+    response.insert("fromAccountId".to_owned(), PEOPLE_ACCOUNT.into());
+    Ok(response.into())
+}
+
+async fn run(call: &mut Call<'_>, set: &mut SetCall, mut tasks: VecDeque<Task>) -> Result<()> {
+    while !tasks.is_empty() {
+        let (batch, operations) = prepare_batch(call, set, &mut tasks).await?;
+        for ((mut task, report), outcome) in batch.into_iter().zip(set.run_contacts(call, operations).await?) {
+            task.attempts += 1;
+            let result = match outcome {
+                ContactOutcome::Rejected(ContactRejection::ConditionFailed | ContactRejection::NoSuchCard)
+                    if task.attempts < JMAP_ATTEMPTS_MAX =>
+                {
+                    tasks.push_back(task);
+                    continue;
+                }
+                ContactOutcome::Rejected(rejection) => Err(rejected(call, rejection).await?),
+                ContactOutcome::Card(id, _, is_new) => Ok(report.finish(id, is_new)),
+                _ => Ok(Value::Null),
+            };
+            // Unlike that of other changes, the response can have large parts of what is stored.
+            call.budget.charge(result.as_ref().unwrap_or(&Value::Null))?;
+            task.finish(call, set, result);
+        }
+    }
+    Ok(())
+}
+
+/// Takes the first tasks. Finishes those that are refused.
+async fn prepare_batch(
+    call: &mut Call<'_>,
+    set: &mut SetCall,
+    tasks: &mut VecDeque<Task>,
+) -> Result<(Vec<(Task, Report)>, Vec<ContactOperation>)> {
+    let (mut batch, mut operations, mut bytes) = (Vec::new(), Vec::new(), 0);
+    while bytes < JMAP_CARD_BATCH_BYTES
+        && let Some(task) = tasks.pop_front()
+    {
+        match for_object(task.change.prepare(call).await)? {
+            Ok((operation, report)) => {
+                if let ContactOperation::PutCard(put) = &operation {
+                    bytes += put.vcard.len();
+                }
+                batch.push((task, report));
+                operations.push(operation);
+            }
+            Err(error) => task.finish(call, set, Err(error)),
+        }
+    }
+    Ok((batch, operations))
+}
+
+async fn rejected(call: &Call<'_>, rejection: ContactRejection) -> Result<SetError> {
+    let description = rejection.to_string();
+    Ok(match rejection {
+        ContactRejection::NoSuchBook => SetError::invalid([BOOKS], description),
+        ContactRejection::InvalidName => SetError::invalid(["uid"], description),
+        ContactRejection::UidConflict(place) => {
+            let holder = call
+                .account
+                .get_cards(&[CardRef::Place(place)], false)
+                .await?
+                .pop()
+                .flatten();
+            let holder = holder.map(|card| card.row.id.to_string());
+            SetError::new("alreadyExists", "another card has this uid").with("existingId", holder)
+        }
+        ContactRejection::TooLarge => SetError::new("tooLarge", description),
+        ContactRejection::TooMany | ContactRejection::OverQuota => SetError::new("overQuota", description),
+        ContactRejection::ConditionFailed | ContactRejection::NoSuchCard => {
+            SetError::new("rateLimit", "other clients keep changing the card, try again later")
+        }
+        _ => SetError::new("forbidden", description),
+    })
+}
