@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::contact::to_entry;
 use super::heading::{Column, Field, source_of};
-use super::{ContactFile, Entry, ReadOptions};
+use super::{ContactFile, ReadOptions};
 use crate::sheet::{self, Row, Sheet};
 
 const SQUIRRELMAIL_HEADINGS: [&str; 5] = ["nickname", "first name", "last name", "email", "note"];
@@ -44,6 +44,13 @@ pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<Option<Co
             .map(entry)
             .collect(),
     }))
+}
+
+/// Whether a row is a line of dashes, or the fence around pasted text.
+fn is_ruling(row: &Row) -> bool {
+    row.cells
+        .iter()
+        .all(|cell| cell.bytes().all(|byte| b"-+=`~".contains(&byte)))
 }
 
 fn read_sheet(sheet: &Sheet, options: ReadOptions) -> ContactFile {
@@ -94,14 +101,14 @@ fn read_sheet(sheet: &Sheet, options: ReadOptions) -> ContactFile {
             let address = addresses.get(&key_of(row, key)).filter(|address| !address.is_empty());
             cells.push((&member, address.map_or(key, String::as_str).to_owned()));
         }
-        let entry = to_entry(row.line, &cells, options.date_order);
-        Entry {
-            card: row.defect.map_or(entry.card, |defect| Err(defect.to_owned())),
-            ..entry
+        let mut entry = to_entry(row.line, &cells, options.date_order);
+        if let Some(defect) = row.defect {
+            (entry.card, entry.remarks) = (Err(defect.to_owned()), Vec::new());
         }
+        entry
     };
     ContactFile {
         source,
-        entries: sheet.rows.iter().map(entry).collect(),
+        entries: sheet.rows.iter().filter(|row| !is_ruling(row)).map(entry).collect(),
     }
 }

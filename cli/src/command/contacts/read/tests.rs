@@ -118,7 +118,7 @@ fn other_spellings_of_a_file_give_the_same_cards() {
     for separator in [";", "\t", "|"] {
         let text = table.replace(", ", "~").replace(',', separator).replace('~', ", ");
         let text = text.replace("Email", " E-MAIL ").replace("1970-03-14", "3/14/1970");
-        assert_eq!(cards(format!("My contacts\n\n{text}")), cards(table), "{text}");
+        assert_eq!(cards(format!("```\nMy contacts\n\n{text}```")), cards(table), "{text}");
     }
 }
 
