@@ -11,7 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use std::time::Instant;
 
 use cluster_config::OauthConfig;
-use cluster_directory::{Account, Credential, Directory, LoginRecord, Read, Stage, Unavailable};
+use cluster_directory::{Account, Credential, Directory, LoginRecord, Read, Scope, Stage, Unavailable};
 use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
@@ -49,6 +49,8 @@ pub struct LoggedIn {
     pub credential_version: u64,
     /// Set while the account's mail is moving in.
     pub stage: Option<Stage>,
+    /// False if the client used an app password without [`Scope::Contacts`].
+    pub may_use_contacts: bool,
     /// The id of the app password, if the client used one.
     pub(crate) app_password: Option<u64>,
 }
@@ -360,6 +362,7 @@ impl Authenticator {
             address,
             credential_version,
             stage: account.stage,
+            may_use_contacts: true,
             app_password: None,
         })
     }
@@ -647,6 +650,10 @@ fn logged_in(record: &LoginRecord, app_password: Option<u64>) -> LoggedIn {
         address: record.address.clone(),
         credential_version: record.credential_version,
         stage: record.stage,
+        may_use_contacts: app_password.is_none_or(|id| {
+            let mut apps = record.app_passwords.iter();
+            apps.any(|app| app.id == id && app.scopes().contains(&Scope::Contacts))
+        }),
         app_password,
     }
 }

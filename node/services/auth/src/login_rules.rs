@@ -29,8 +29,9 @@ pub(super) fn ensure_may_use_proof(
     match proof.purpose() {
         Purpose::WebSignIn => Ok(()),
         _ if record.is_password_web_only => Err(LoginError::NeedsAppPassword),
-        Purpose::Mail | Purpose::Ldap if record.login_rules.must_change_password => Err(LoginError::MustChangePassword),
-        Purpose::Mail | Purpose::Ldap | Purpose::Owner => Ok(()),
+        Purpose::Owner => Ok(()),
+        _ if record.login_rules.must_change_password => Err(LoginError::MustChangePassword),
+        Purpose::Mail | Purpose::Contacts | Purpose::Ldap => Ok(()),
     }
 }
 

@@ -16,6 +16,8 @@ use super::{app_password, password};
 pub enum Purpose {
     /// A mail protocol. App passwords with [`Scope::Mail`] count, too.
     Mail,
+    /// CardDAV. App passwords with [`Scope::Contacts`] count, too.
+    Contacts,
     /// An LDAP bind. App passwords with [`Scope::Ldap`] count, too.
     Ldap,
     /// A change of the account by its owner, without a session.
@@ -29,6 +31,7 @@ impl Purpose {
     fn app_passwords(self, record: &LoginRecord) -> impl Iterator<Item = &AppPassword> {
         let scope = match self {
             Self::Mail => Some(Scope::Mail),
+            Self::Contacts => Some(Scope::Contacts),
             Self::Ldap => Some(Scope::Ldap),
             Self::Owner | Self::WebSignIn => None,
         };

@@ -70,6 +70,8 @@ pub struct User {
     pub address: Address,
     /// The address of their client.
     pub client: IpAddr,
+    /// Whether their credentials also open the address books.
+    pub may_use_contacts: bool,
 }
 
 impl User {

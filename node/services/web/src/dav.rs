@@ -6,6 +6,7 @@
 
 use std::sync::Arc;
 
+use auth::Purpose;
 use axum::Router;
 use axum::body::{Body, Bytes, to_bytes};
 use axum::extract::State;
@@ -44,7 +45,12 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) ->
         },
         web: web.clone(),
         // Clients write thousands of cards one by one, and repeat no request that was refused.
-        clients: MailClients::new(web, "carddav", CARDDAV_REQUEST_BURST_MAX, OverRate::Delay),
+        clients: MailClients::new(
+            web,
+            ("carddav", Purpose::Contacts),
+            CARDDAV_REQUEST_BURST_MAX,
+            OverRate::Delay,
+        ),
     };
     Router::new()
         .route(CARDDAV_WELL_KNOWN_PATH, any(redirect))

@@ -15,6 +15,7 @@ mod session;
 use std::sync::Arc;
 
 use accounts::web_sessions::WebSessions;
+use auth::Purpose;
 use axum::Router;
 use axum::http::{StatusCode, header};
 use axum::middleware::from_fn;
@@ -86,7 +87,7 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) ->
     let service = Service {
         jmap: Jmap::new(web.delivery.clone(), web.mail.clone()).with_people(web.people_book.clone()),
         web: web.clone(),
-        clients: MailClients::new(web, PROTOCOL, JMAP_REQUEST_BURST_MAX, OverRate::Refuse),
+        clients: MailClients::new(web, (PROTOCOL, Purpose::Mail), JMAP_REQUEST_BURST_MAX, OverRate::Refuse),
         web_sessions: WebSessions {
             auth: web.auth.clone(),
             directory: web.directory.clone(),

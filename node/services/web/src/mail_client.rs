@@ -8,7 +8,7 @@ mod request_body;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
 
-use auth::{LoggedIn, LoginError, report_denial};
+use auth::{LoggedIn, LoginError, Purpose, report_denial};
 use axum::http::HeaderValue;
 use axum::http::request::Parts;
 use cluster_directory::{Read, Stage, Unavailable};
@@ -44,16 +44,23 @@ pub(crate) struct MailClients {
     web: Arc<WebContext>,
     /// Its name in the log.
     protocol: &'static str,
+    purpose: Purpose,
     request_limiter: Mutex<RateLimiter>,
     over_rate: OverRate,
 }
 
 impl MailClients {
     /// An account may send `request_burst` requests in a row.
-    pub(crate) fn new(web: &Arc<WebContext>, protocol: &'static str, request_burst: u64, over_rate: OverRate) -> Self {
+    pub(crate) fn new(
+        web: &Arc<WebContext>,
+        (protocol, purpose): (&'static str, Purpose),
+        request_burst: u64,
+        over_rate: OverRate,
+    ) -> Self {
         Self {
             web: web.clone(),
             protocol,
+            purpose,
             request_limiter: Mutex::new(RateLimiter::new(request_burst, WEB_REQUEST_REFILL_PERIOD)),
             over_rate,
         }
@@ -69,7 +76,9 @@ impl MailClients {
     /// Checks a password, an app password or a token. Cancel safe.
     pub(crate) async fn log_in(&self, request: &Parts, authorization: &HeaderValue) -> Result<LoggedIn, Denial> {
         let (client, connection) = (client_of(request), extension::<Arc<WebConnection>>(request));
-        let (auth, hash) = (&self.web.auth, blake3::hash(authorization.as_bytes()));
+        // A connection can carry both protocols, and an app password may be for one only.
+        let hash = blake3::hash(&[self.protocol.as_bytes(), b"\n", authorization.as_bytes()].concat());
+        let auth = &self.web.auth;
         // Like an IMAP session, a connection is not delayed by the wrong passwords of other clients once it has logged in.
         if let Some(mut user) = connection.known_user(hash)
             && let Ok(account) = auth.confirm(&user, Read::Local).await
@@ -80,9 +89,10 @@ impl MailClients {
         }
         let credentials = Credentials::parse(authorization);
         let (name, outcome) = match &credentials {
-            Some(Credentials::Password(name, password)) => {
-                (name.as_str(), Box::pin(auth.log_in(name, password, client)).await)
-            }
+            Some(Credentials::Password(name, password)) => (
+                name.as_str(),
+                Box::pin(auth.log_in_for(self.purpose, name, password, client)).await,
+            ),
             Some(Credentials::Token(token)) if auth.issuer().is_some() => {
                 ("", Box::pin(auth.log_in_by_token("", token, client)).await)
             }

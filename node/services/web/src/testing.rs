@@ -11,8 +11,10 @@ use axum::response::Response;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::Networks;
+use cluster_directory::{AddAppPassword, Read, Scope};
 use hyper::client::conn::http1::{SendRequest, handshake};
 use hyper_util::rt::TokioIo;
+use mail_model::AccountId;
 use net::admission::{Admission, AdmissionLimits};
 use net::peer::Peer;
 use node_testing::{PASSWORD, TestNode};
@@ -88,6 +90,28 @@ pub(crate) fn as_owner(request: Builder) -> Builder {
 }
 
 impl Site {
+    /// A new app password of the owner.
+    pub(crate) async fn app_password(&self, name: &str, scopes: &[Scope]) -> String {
+        let account = self
+            .web
+            .directory
+            .account(AccountId(1), Read::Fresh)
+            .await
+            .unwrap()
+            .unwrap();
+        let (password, credentials) = self.web.auth.make_app_password(&account).await.unwrap();
+        let command = AddAppPassword {
+            account: AccountId(1),
+            version: account.credential_version,
+            name: name.to_owned(),
+            credentials,
+            scopes: Some(scopes.to_vec()),
+            expires_ms: None,
+        };
+        self.web.directory.change(command).await.unwrap();
+        password.expose().to_owned()
+    }
+
     pub(crate) fn new(node: TestNode, web: WebContext, routes: impl FnOnce(&Arc<WebContext>) -> Router) -> Self {
         let web = Arc::new(web);
         let tls = ServerConfig::builder().with_no_client_auth();

@@ -34,7 +34,7 @@ pub(crate) const PEOPLE_ACCOUNT: &str = "People";
 
 impl Jmap {
     pub(crate) fn has_contacts(&self, user: &User) -> bool {
-        self.delivery.store.supports_contacts(user.group)
+        user.may_use_contacts && self.delivery.store.supports_contacts(user.group)
     }
 
     /// The site's people, if the session of `user` has them.

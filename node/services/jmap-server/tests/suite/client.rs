@@ -47,6 +47,7 @@ impl Client {
             jmap: Jmap::new(services.delivery.clone(), mail),
             account: services.store.account(found.account, found.group),
             user: User {
+                may_use_contacts: true,
                 account: found.account,
                 group: found.group,
                 address,

@@ -1,6 +1,8 @@
 //! Tests of the CardDAV routes against an in-memory node. `carddav-server` tests the protocol.
 
 use axum::http::request::Builder;
+use cluster_config::JMAP_SESSION_PATH;
+use cluster_directory::Scope;
 use futures::StreamExt;
 use mail_model::AccountId;
 use mail_model::limits::CARD_BYTES_MAX;
@@ -96,9 +98,7 @@ async fn rfc6352_s13_even_a_browser_is_asked_for_a_password_and_gets_no_cors_hea
 async fn rfc6352_s6_3_2_card_goes_through_http_unchanged_unless_it_is_too_large() {
     let (site, path) = (start(true).await, format!("{BOOK}a%20b.vcf"));
     let (mut connection, largest) = (site.connect().await, card(1, CARD_BYTES_MAX - card(1, 0).len()));
-    let answer = connection
-        .send(as_owner(request("PUT", &path)), largest.clone() + "\n")
-        .await;
+    let answer = site.send(as_owner(request("PUT", &path)), largest.clone() + "\n").await;
     assert!(answer.status == 413 && String::from_utf8_lossy(&answer.body).contains("max-resource-size"));
     let tag = connection
         .send(as_owner(request("PUT", &path)), largest.clone())
@@ -166,4 +166,30 @@ async fn failure_in_the_middle_of_a_list_breaks_the_response() {
     while chunks.next().await.expect("the response must not end in order").is_ok() {}
     let answer = site.get(as_owner(request("PROPFIND", BOOK))).await;
     assert_eq!((answer.status, &*answer.header("retry-after")), (503, "5"));
+}
+
+#[tokio::test]
+async fn app_password_opens_the_cards_of_either_protocol_only_with_the_scope_contacts() {
+    let node = Box::pin(node_at_contacts_level(1)).await;
+    let web = WebContext {
+        carddav: true,
+        jmap: true,
+        ..WebContext::for_tests(&node.services)
+    };
+    let site = Site::new(node, web, |web| routes(web).merge(crate::jmap::routes(web)));
+    for (name, scopes, expected) in [
+        ("mail", &[Scope::Mail][..], (200, false, 401)),
+        ("contacts", &[Scope::Contacts], (401, false, 207)),
+        ("both", &[Scope::Mail, Scope::Contacts], (200, true, 207)),
+    ] {
+        let (password, mut connection) = (site.app_password(name, scopes).await, site.connect().await);
+        let request = |method, path| with_password(request(method, path), "user1", &password);
+        // The second round finds the logins of the first on its connection.
+        for _ in 0..2 {
+            let session = connection.send(request("GET", JMAP_SESSION_PATH), "").await;
+            let has_contacts = String::from_utf8_lossy(&session.body).contains("jmap:contacts");
+            let dav = connection.send(request("PROPFIND", BOOK), "").await;
+            assert_eq!((session.status, has_contacts, dav.status), expected, "{name}");
+        }
+    }
 }

@@ -40,6 +40,7 @@ impl Service {
         };
         self.clients.admit(request, &login, endpoint.route_kind()).await?;
         let user = User {
+            may_use_contacts: login.may_use_contacts,
             account: login.account,
             group: login.group,
             address: login.address.clone(),

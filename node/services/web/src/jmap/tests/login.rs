@@ -6,8 +6,7 @@ use auth::{Authenticator, LoggedIn};
 use cluster_config::{KeySource, OauthConfig};
 use cluster_directory::testing::{address, old_server, update_account};
 use cluster_directory::{
-    AddAddress, AddAppPassword, ChangeTransfer, LoginChange, Read, RemoveAddress, Scope, SetCredentials, SetOldServer,
-    TransferStep,
+    AddAddress, ChangeTransfer, LoginChange, RemoveAddress, Scope, SetCredentials, SetOldServer, TransferStep,
 };
 use mail_model::{AccountId, Secret};
 use mailstore::command::WebSessionChange;
@@ -37,21 +36,6 @@ impl Site {
             .change(update_account(OWNER, &[change]))
             .await
             .unwrap();
-    }
-
-    async fn app_password(&self, name: &str, scope: Scope) -> String {
-        let account = self.web.directory.account(OWNER, Read::Fresh).await.unwrap().unwrap();
-        let (password, credentials) = self.web.auth.make_app_password(&account).await.unwrap();
-        let command = AddAppPassword {
-            account: OWNER,
-            version: account.credential_version,
-            name: name.to_owned(),
-            credentials,
-            scopes: Some(vec![scope]),
-            expires_ms: None,
-        };
-        self.web.directory.change(command).await.unwrap();
-        password.expose().to_owned()
     }
 
     fn web_sessions(&self) -> WebSessions {
@@ -106,8 +90,8 @@ async fn s1_7_every_endpoint_asks_for_credentials_but_no_browser_for_a_password(
 async fn s8_2_app_password_needs_the_mail_scope_and_works_in_both_schemes() {
     let site = Site::start().await;
     let (phone, wiki) = (
-        site.app_password("phone", Scope::Mail).await,
-        site.app_password("wiki", Scope::Ldap).await,
+        site.app_password("phone", &[Scope::Mail]).await,
+        site.app_password("wiki", &[Scope::Ldap]).await,
     );
     for request in [
         with_password(session_request(), "user1", &phone),
@@ -196,7 +180,7 @@ async fn s8_2_lock_ends_the_event_source() {
 #[tokio::test]
 async fn s8_2_account_on_the_old_server_is_told_so() {
     let site = Site::start().await;
-    let phone = site.app_password("phone", Scope::Mail).await;
+    let phone = site.app_password("phone", &[Scope::Mail]).await;
     let (account, server, step) = (OWNER, Some(old_server()), TransferStep::Start("ann".to_owned()));
     site.web.directory.change(SetOldServer { server }).await.unwrap();
     site.web
