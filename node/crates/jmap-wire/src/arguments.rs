@@ -104,8 +104,8 @@ impl Arguments {
     /// # Errors
     /// If something is.
     pub fn finish(self) -> Result<(), MethodError> {
-        match self.0.iter().find(|(_, value)| !value.is_null()) {
-            Some((name, _)) => Err(MethodError::invalid(format!(
+        match self.0.keys().next() {
+            Some(name) => Err(MethodError::invalid(format!(
                 "{name:.200} is not an argument of this method"
             ))),
             None => Ok(()),

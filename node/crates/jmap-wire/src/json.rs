@@ -66,7 +66,11 @@ impl<'de> Visitor<'de> for Counted<'_> {
         f.write_str("a JSON value")
     }
 
-    visit_scalars!(visit_bool bool visit_i64 i64 visit_u64 u64 visit_str &str);
+    visit_scalars!(visit_bool bool visit_i64 i64 visit_u64 u64);
+
+    fn visit_str<E: de::Error>(self, text: &str) -> Result<Value, E> {
+        check_characters(text).map(|()| text.into())
+    }
 
     /// JSON has one type of number, so `10.0` and `1e1` are the integer 10.
     fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
@@ -87,6 +91,7 @@ impl<'de> Visitor<'de> for Counted<'_> {
     fn visit_map<A: MapAccess<'de>>(self, mut members: A) -> Result<Value, A::Error> {
         let mut object = Object::new();
         while let Some(name) = members.next_key::<String>()? {
+            check_characters(&name)?;
             if name.contains(RESERVED_NAME) {
                 return Err(de::Error::custom(format!("a name cannot contain {RESERVED_NAME}")));
             }
@@ -101,11 +106,49 @@ impl<'de> Visitor<'de> for Counted<'_> {
     }
 }
 
+/// RFC 7493 2.1. `serde_json` refuses surrogates itself.
+fn check_characters<E: de::Error>(text: &str) -> Result<(), E> {
+    match !text.is_ascii() && text.contains(is_noncharacter) {
+        true => Err(E::custom("a string has a Unicode noncharacter")),
+        false => Ok(()),
+    }
+}
+
+fn is_noncharacter(letter: char) -> bool {
+    matches!(letter, '\u{fdd0}'..='\u{fdef}') || u32::from(letter) & 0xfffe == 0xfffe
+}
+
+/// Replaces the noncharacters in serialized JSON by U+FFFD. A message may have them, and a response must not.
+#[must_use]
+pub fn without_noncharacters(json: String) -> String {
+    match !json.is_ascii() && json.contains(is_noncharacter) {
+        true => json.replace(is_noncharacter, "\u{fffd}"),
+        false => json,
+    }
+}
+
 /// The members of a value that was built as an object.
 #[must_use]
 pub fn into_object(value: Value) -> Object {
     match value {
         Value::Object(object) => object,
         _ => Object::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn s1_5_noncharacters_are_neither_read_nor_written() {
+        for letter in ['\u{fdd0}', '\u{fdef}', '\u{fffe}', '\u{1ffff}', '\u{10fffe}'] {
+            for json in [format!(r#"["{letter}"]"#), format!(r#"{{"{letter}":1}}"#)] {
+                assert_eq!(parse(json.as_bytes()).unwrap_err().kind, Some("notJSON"));
+                assert!(parse(without_noncharacters(json).as_bytes()).is_ok());
+            }
+        }
+        assert!(parse(br#"["\uFFFF"]"#).is_err());
+        assert!(parse("[\"\u{fdcf}\u{fdf0}\u{1fffd}\"]".as_bytes()).is_ok());
     }
 }

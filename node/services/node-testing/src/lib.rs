@@ -414,6 +414,15 @@ impl OtherNode {
 
     /// Builds a second node that reaches the mail groups through `client`. The directory is always reached directly.
     pub fn with_group_client(node: &TestNode, client: Arc<dyn GroupClient>) -> Self {
+        Self::new(node, client, node.services.delivery.settings.message_bytes_max)
+    }
+
+    /// Like [`Self::sharing_groups_with`], with another limit for the messages that it delivers.
+    pub fn with_message_bytes_max(node: &TestNode, message_bytes_max: u64) -> Self {
+        Self::new(node, Arc::new(node.replicator.clone()), message_bytes_max)
+    }
+
+    fn new(node: &TestNode, client: Arc<dyn GroupClient>, message_bytes_max: u64) -> Self {
         let directory = node.services.directory.clone();
         let dir = tempfile::tempdir().expect("a directory");
         let TestServices {
@@ -422,7 +431,7 @@ impl OtherNode {
             ..
         } = &*node.services;
         let auth = Authenticator::new(directory.clone()).expect("random bytes");
-        let delivery = DeliveryContext {
+        let mut delivery = DeliveryContext {
             zone: original.zone.clone(),
             dkim: original.dkim.clone(),
             relay_policy: original.relay_policy.clone(),
@@ -434,6 +443,7 @@ impl OtherNode {
             filters: Default::default(),
             list_check: Default::default(),
         };
+        delivery.settings.message_bytes_max = message_bytes_max;
         let services = TestServices::new(delivery, auth, session.access.clone(), session.stopping.clone());
         Self {
             services: Arc::new(services),

@@ -134,6 +134,7 @@ async fn s3_9_bad_arguments_end_the_method_before_any_change() {
         ("ifInState", json!(1), "invalidArguments"),
         ("onDestroyRemoveEmails", json!("true"), "invalidArguments"),
         ("accountId", json!(null), "invalidArguments"),
+        ("unknown", json!(null), "invalidArguments"),
         ("accountId", json!("nobody"), "accountNotFound"),
     ] {
         let arguments = json!({"create": {"k": {"name": "a"}}, name: value});

@@ -8,8 +8,6 @@
 //! | 4.1.2 to 4.1.4, the constraints of 4.6 | the tests of `jmap-email` have them |
 //! | 4.7, a successful copy | a session has one account |
 //! | 4.8, `alreadyExists` and repaired messages | duplicates are allowed, and no message is changed |
-//! | 5, a snippet that cannot be determined | it needs a damaged message |
-//! | 7.5, `tooLarge` | it needs a message of over 64 MiB, which only IMAP can store |
 //! | 2.5 (children first), 6 (`email`, `htmlSignature`), 9 | these MUSTs bind clients |
 
 mod capabilities;

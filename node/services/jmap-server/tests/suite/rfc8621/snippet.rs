@@ -83,3 +83,18 @@ async fn s5_1_unknown_ids_are_listed_and_what_is_too_much_is_refused() {
         assert_eq!(client.error("SearchSnippet/get", arguments).await, expected);
     }
 }
+
+#[tokio::test]
+async fn s5_snippet_that_cannot_be_determined_has_null_for_subject_and_preview() {
+    let (node, client) = start().await;
+    let (id, filter) = (
+        client.import("Subject: fox\n\nfox\n", json!({})).await,
+        json!({"text": "fox"}),
+    );
+    let marked = "<mark>fox</mark>";
+    assert_eq!(snippet(&client, &id, &filter).await, json!([marked, marked]));
+    let faulty = node_testing::faults::with_faults(node);
+    faulty.damage(&client.account, mail_model::Uid::MIN, 0).await;
+    let client = Client::new(&faulty.services, 1).await;
+    assert_eq!(snippet(&client, &id, &filter).await, json!([null, null]));
+}

@@ -129,3 +129,16 @@ async fn s7_5_locked_account_is_forbidden_to_send_until_it_is_unlocked() {
     client.create("EmailSubmission", submission).await;
     assert_eq!(queued(&node.services).await.len(), 1);
 }
+
+#[tokio::test]
+async fn s7_5_message_over_the_size_limit_is_too_large_and_the_error_has_max_size() {
+    let (node, client) = start().await;
+    let email = client.new_draft(&["user2@demo.test"]).await;
+    let size = client.get("Email", &email).await["size"].as_u64().unwrap();
+    let submission = client.submission_of(&email, Value::Null).await;
+    let other = node_testing::OtherNode::with_message_bytes_max(&node, size - 1);
+    let client = Client::new(&other.services, 1).await;
+    let error = client.creation_error("EmailSubmission", submission).await;
+    assert_has(&error, json!({"type": "tooLarge", "maxSize": size - 1}));
+    assert!(Client::new(&node.services, 2).await.inbox_sources().await.is_empty());
+}
