@@ -176,6 +176,7 @@ const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("object_store", &["backup-archive"]),
     ("mail-parser", &["mail-message"]),
     ("ldap3", &["directory-sync"]),
+    ("calcard", &["jscontact"]),
     ("smtp-proto", &["smtp-wire"]),
 ];
 
@@ -247,6 +248,9 @@ const PURE_CRATES: &[&str] = &[
     "ldap-tree",
     "jmap-wire",
     "jmap-email",
+    "dav-wire",
+    "vcard",
+    "jscontact",
     "sieve",
     "mailing-list",
     "bounce-reader",
