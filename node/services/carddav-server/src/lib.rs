@@ -19,6 +19,7 @@ mod failure;
 mod filter;
 pub mod limits;
 mod listing;
+mod me_card;
 mod message;
 mod method;
 mod path;

@@ -30,6 +30,7 @@ pub(crate) enum Property {
     SyncToken,
     CollectionTag,
     HomeSet,
+    MeCard,
     Description,
     MediaTypes,
     Collations,
@@ -37,13 +38,13 @@ pub(crate) enum Property {
     PhotoBytesMax,
 }
 
-/// Apple's extension, which its clients and Evolution ask for before they list a book.
-const GETCTAG: Name<'static> = Name {
-    namespace: "http://calendarserver.org/ns/",
-    local: "getctag",
-};
+/// A name among Apple's extensions.
+const fn apple(local: &str) -> Name<'_> {
+    let namespace = "http://calendarserver.org/ns/";
+    Name { namespace, local }
+}
 
-pub(crate) const PROPERTIES: [(Property, Name<'static>); 20] = [
+pub(crate) const PROPERTIES: [(Property, Name<'static>); 21] = [
     (Property::ResourceType, Name::dav("resourcetype")),
     (Property::DisplayName, Name::dav("displayname")),
     (Property::EntityTag, Name::dav("getetag")),
@@ -57,7 +58,8 @@ pub(crate) const PROPERTIES: [(Property, Name<'static>); 20] = [
     (Property::Privileges, Name::dav("current-user-privilege-set")),
     (Property::Reports, Name::dav("supported-report-set")),
     (Property::SyncToken, Name::dav("sync-token")),
-    (Property::CollectionTag, GETCTAG),
+    (Property::CollectionTag, apple("getctag")),
+    (Property::MeCard, apple("me-card")),
     (Property::HomeSet, carddav("addressbook-home-set")),
     (Property::Description, carddav("addressbook-description")),
     (Property::MediaTypes, carddav("supported-address-data")),
@@ -106,6 +108,9 @@ impl Property {
             (Self::DisplayName, Resource::Fixed(Target::Principal)) => Value::Text(scope.address.clone()),
             (Self::PrincipalUrl, Resource::Fixed(Target::Principal)) => Value::Link(Target::Principal),
             (Self::HomeSet, Resource::Fixed(Target::Principal)) => Value::Link(Target::Home),
+            (Self::MeCard, Resource::Fixed(Target::Home)) => {
+                elements([scope.me_card.as_ref()?], |xml, href| xml.text(Name::dav("href"), href))
+            }
             (_, Resource::Fixed(_)) => return None,
             (_, Resource::Book(book)) => self.of_book(book)?,
             (_, Resource::Card(_, card)) => Value::Text(self.of_card(card)?),

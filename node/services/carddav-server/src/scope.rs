@@ -12,12 +12,14 @@ use mailstore::record::DataKind;
 use crate::failure::{not_found, of_rejection, of_store, unavailable, uncertain};
 use crate::limits::CARDDAV_LIGHT_BODY_BYTES_MAX;
 use crate::path::Target;
-use crate::{CardDav, Request, Result, User, condition};
+use crate::{CardDav, Request, Result, User, condition, me_card};
 
 pub(crate) struct Scope {
     pub(crate) service: CardDav,
     pub(crate) account: Account,
     pub(crate) contacts: Contacts,
+    /// Read only for a request that can show the home.
+    pub(crate) me_card: Option<String>,
     /// The primary address of the account.
     pub(crate) address: String,
     /// The name of the account in the URL of the request. The hrefs of a response have to be below that URL.
@@ -42,6 +44,10 @@ impl Scope {
         let mut scope = Self {
             service: service.clone(),
             contacts: account.contacts(Freshness::Latest).await.map_err(of_store)?,
+            me_card: match target {
+                Target::Home | Target::Homes => me_card::read(&account).await?,
+                _ => None,
+            },
             account,
             address,
             owner,

@@ -1,7 +1,8 @@
-//! The methods that set the title and the description of a book: MKCOL (RFC 5689, RFC 6352 6.3.1) and PROPPATCH (RFC 4918 9.2).
+//! The methods that set properties, such as the title of a book: MKCOL (RFC 5689, RFC 6352 6.3.1) and PROPPATCH (RFC 4918 9.2).
 //! Either all instructions of a request take effect, or none.
 
 use dav_wire::{Element, Multistatus, Name, PropertyUpdate, Propstats, Refusal, Xml};
+use mail_model::limits::ENTRY_VALUE_BYTES_MAX;
 use mailstore::command::{BookUpdate, ContactOperation};
 use mailstore::limits::{BOOK_DESCRIPTION_BYTES_MAX, CONTACT_NAME_BYTES_MAX};
 use mailstore::record::BookSettings;
@@ -11,7 +12,7 @@ use crate::path::Target;
 use crate::property::{BOOK_TYPES, Property};
 use crate::resource::Resource;
 use crate::scope::Scope;
-use crate::{Request, Response, Result, carddav};
+use crate::{Request, Response, Result, carddav, me_card};
 
 /// The status of an instruction that cannot be carried out, and its precondition.
 type Objection = (u16, Option<Name<'static>>);
@@ -60,11 +61,27 @@ pub(super) async fn proppatch(scope: &Scope, target: &Target, request: Request) 
             }
             properties
         }
+        Resource::Fixed(Target::Home) => patch_home(scope, &updates).await?,
         _ => judge(&updates, leave_alone).0,
     };
     let mut multistatus = Multistatus::default();
     multistatus.properties(&scope.href(target), properties);
     Ok(Response::xml(207, multistatus.finish(None)))
+}
+
+async fn patch_home(scope: &Scope, updates: &[PropertyUpdate<'_>]) -> Result<Propstats> {
+    let mut change = None;
+    let (properties, is_accepted) = judge(updates, |update| match Property::named(update.property.name()) {
+        Some(Property::MeCard) => match change.insert(me_card::href_in(update)) {
+            Some(href) if href.len() > ENTRY_VALUE_BYTES_MAX => Err((409, None)),
+            _ => Ok(()),
+        },
+        _ => leave_alone(update),
+    });
+    if let Some(href) = change.filter(|_| is_accepted) {
+        me_card::write(&scope.account, href).await?;
+    }
+    Ok(properties)
 }
 
 /// The name of the book that can be created at `target`.

@@ -93,9 +93,17 @@ async fn s9_2_proppatch_changes_everything_or_nothing() {
         .assert(207, "200 OK");
     assert_eq!(read().await, ["contacts", "addressbook-description"]);
     assert_eq!(
-        patch(HOME, set("propertyupdate", "<cs:me-card/>")).await.statuses(),
-        ["me-card 403"]
+        patch(HOME, set("propertyupdate", "<cs:pushkey/>")).await.statuses(),
+        ["pushkey 403"]
     );
+    for (content, expected) in [("<href>/a&amp;b.vcf</href>", &[HOME, "/a&b.vcf"][..]), ("", &[HOME])] {
+        let update = set("propertyupdate", &format!("<cs:me-card>{content}</cs:me-card>"));
+        assert_eq!(patch(HOME, update).await.statuses(), ["me-card 200"]);
+        assert_eq!(
+            client.propfind(HOME, "0", "<cs:me-card/>").await.values("href"),
+            expected
+        );
+    }
 }
 
 #[tokio::test]
