@@ -11,6 +11,8 @@ use base64::engine::general_purpose::STANDARD;
 pub struct Record {
     /// The line on which the entry begins.
     pub line: usize,
+    /// Whether the file has only a link to one of its values.
+    pub has_link: bool,
     /// Its attributes, including `dn`, with their names in lower case. Values that the file only links to are left out.
     attributes: Vec<(String, Vec<u8>)>,
 }
@@ -74,6 +76,9 @@ pub fn parse(text: &str) -> anyhow::Result<Vec<Record>> {
             continue;
         }
         let Some((name, value)) = attribute(&content).with_context(|| format!("line {line}"))? else {
+            if let Some(record) = records.last_mut() {
+                record.has_link = true;
+            }
             continue;
         };
         if name == "dn" {

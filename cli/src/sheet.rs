@@ -233,9 +233,9 @@ fn into_io_error(error: csv::Error) -> std::io::Error {
     }
 }
 
-/// The parts of a cell that a spreadsheet program may take as cells, if it expects another separator.
+/// The parts of a cell that a spreadsheet program may take as cells or rows, if it expects another separator.
 fn parts(cell: &str) -> impl Iterator<Item = &str> {
-    cell.split_inclusive([',', ';', '\t', '|'])
+    cell.split_inclusive([',', ';', '\t', '|', '\r', '\n'])
 }
 
 fn is_formula(part: &str) -> bool {
@@ -331,6 +331,7 @@ mod tests {
     #[test]
     fn no_written_cell_is_a_formula_and_every_cell_comes_back() {
         assert_eq!(escape_formula("=1+1;@x, a-b"), "'=1+1;'@x, a-b");
+        assert_eq!(escape_formula("a\n=1\r=2"), "a\n'=1\r'=2");
         let letters = ["", "a", "=", "'", ";", " "];
         for number in 0..letters.len().pow(5) {
             let cell: String = (0..5)

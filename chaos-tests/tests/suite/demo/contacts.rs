@@ -69,6 +69,14 @@ fn i13_two_old_address_books_become_one_with_origins() {
         assert!(after.contains(line), "{after}");
     }
     assert_eq!(import(&[&books, &table]), "null");
+    fs::write(&table, [IMP, b"gone\teve@example.net\t\tEve\n"].concat()).unwrap();
+    for (accounts, status) in [("*", 3), (OWNER, 0)] {
+        run(
+            &demo,
+            &["contacts", "import", accounts, &table, "--encoding", "latin1"],
+            status,
+        );
+    }
     run(&demo, &["export", OWNER, &exported], 0);
     assert_eq!(
         fs::read_to_string(path("Maildir/contacts/Contacts.vcf")).unwrap(),

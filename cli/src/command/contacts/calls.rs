@@ -48,7 +48,7 @@ impl Books {
     /// Drops the cards of the other books, if a book is named.
     pub(super) fn only(mut self, title: Option<&str>) -> anyhow::Result<Self> {
         if let Some(title) = title {
-            let titles = Vec::from_iter(self.books.iter().map(|book| &book.title[..])).join(", ");
+            let titles = Vec::from_iter(self.books.iter().map(|book| format!("{:?}", book.title))).join(", ");
             let book = self
                 .find(title)
                 .with_context(|| format!("it has no address book {title:?}, only {titles}"))?;

@@ -1,7 +1,7 @@
 //! `holdfast contacts export`: writes the cards of accounts as vCard or CSV.
 
 use std::fs::{self, File};
-use std::io::{BufWriter, Write, stdout};
+use std::io::{BufWriter, IsTerminal, Write, stdout};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::Path;
 use std::process::ExitCode;
@@ -68,12 +68,12 @@ pub(super) fn run(global: &Global, client: &AdminClient, export: &Export) -> any
     let format = export.format.or(of_extension).unwrap_or(Format::Vcf);
     if template.is_none() {
         let (books, mut notes) = (global.block_on(Books::fetch(client, &people[0]))??, Vec::new());
-        write(
-            BufWriter::new(stdout().lock()),
-            format,
-            &books.only(export.book.as_deref())?,
-            &mut notes,
-        )?;
+        let mut bytes = Vec::new();
+        write(&mut bytes, format, &books.only(export.book.as_deref())?, &mut notes)?;
+        if stdout().is_terminal() {
+            bytes = for_terminal(&bytes).into();
+        }
+        stdout().write_all(&bytes)?;
         notes
             .iter()
             .for_each(|text| crate::command::note(&crate::output::escaped(text)));
@@ -96,6 +96,11 @@ pub(super) fn run(global: &Global, client: &AdminClient, export: &Export) -> any
     let files = outcomes.iter().filter(|outcome| outcome.report.file.is_some()).count();
     global.report_done(&format!("cards exported: {cards}, files written: {files}"), &outcomes)?;
     Ok(accounts::exit_status(&outcomes, |_| false, |_| false))
+}
+
+/// Users write the cards, so they may contain escape sequences.
+fn for_terminal(bytes: &[u8]) -> String {
+    crate::output::escaped(&String::from_utf8_lossy(bytes).replace("\r\n", "\n"))
 }
 
 fn write_file(path: &Path, format: Format, books: &Books, notes: &mut Vec<String>) -> anyhow::Result<()> {
@@ -132,9 +137,19 @@ fn write(output: impl Write, format: Format, books: &Books, notes: &mut Vec<Stri
     )?);
     if !left_out.is_empty() {
         notes.push(format!(
-            "the table has no room for {}; --format vcf keeps everything",
+            "the table has no column for {}; --format vcf keeps everything",
             left_out.join(", ")
         ));
     }
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn card_cannot_control_the_terminal() {
+        assert_eq!(for_terminal(b"FN:\x1b[2J\rA\r\n"), "FN:\\u{1b}[2J\\u{d}A\n");
+    }
 }

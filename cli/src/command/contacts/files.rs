@@ -62,19 +62,33 @@ fn write_books(books: &Books, dir: &Path) -> io::Result<()> {
         if cards.peek().is_none() {
             continue;
         }
-        // Room for the suffix, within the 255 bytes of a file name.
-        let title = &book.title[..book.title.floor_char_boundary(150)];
-        let mut stem = title.replace(|letter: char| matches!(letter, '/' | '.') || letter.is_control(), "_");
-        let file = loop {
-            match File::create_new(dir.join(format!("{stem}.vcf"))) {
-                Err(error) if error.kind() == ErrorKind::AlreadyExists => stem.push('_'),
-                created => break created?,
-            }
-        };
+        let file = create_file(dir, &book.title)?;
         write_vcards(BufWriter::new(&file), cards)?;
         file.sync_all()?;
     }
     File::open(dir)?.sync_all()
+}
+
+/// Creates a file in `dir` that `*.vcf` matches, and whose name `contacts import` does not take as a template.
+fn create_file(dir: &Path, title: &str) -> io::Result<File> {
+    // Room for the suffix, within the 255 bytes of a file name.
+    let title = if title.is_empty() {
+        "_"
+    } else {
+        &title[..title.floor_char_boundary(150)]
+    };
+    let stem = title.replace(
+        |letter: char| matches!(letter, '/' | '.' | '{') || letter.is_control(),
+        "_",
+    );
+    let (mut name, mut number) = (format!("{stem}.vcf"), 1);
+    loop {
+        match File::create_new(dir.join(&name)) {
+            Err(error) if error.kind() == ErrorKind::AlreadyExists => number += 1,
+            created => return created,
+        }
+        name = format!("{stem} {number}.vcf");
+    }
 }
 
 /// A note for the import of mail, if `source` has address books from an export.
@@ -87,4 +101,21 @@ pub(in crate::command) fn advice(address: &str, source: &Path) -> Option<String>
         "its address books need a command of their own: holdfast contacts import {address} {}/*.vcf",
         shell::quote(&dir)
     ))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_title_gives_a_visible_file_of_its_own() {
+        let (dir, long) = (tempfile::tempdir().unwrap(), "é".repeat(200));
+        for title in ["", "../a", "{user}"].into_iter().chain([&long[..]; 120]) {
+            create_file(dir.path(), title).unwrap();
+        }
+        for name in ["_.vcf", "___a.vcf", "_user}.vcf"] {
+            assert!(dir.path().join(name).is_file(), "{name}");
+        }
+        assert_eq!(dir.path().read_dir().unwrap().count(), 123);
+    }
 }

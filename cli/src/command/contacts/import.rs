@@ -22,6 +22,7 @@ use crate::admin_client::AdminClient;
 use crate::command::Global;
 use crate::command::transfer::ACCOUNTS_HELP;
 use crate::command::transfer::accounts::Person;
+use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{CONTACT_LABEL_CHARS_MAX, CONTACT_PLANS_MAX, CONTACT_SAMPLES_MAX};
 use crate::{output, shell};
 
@@ -75,7 +76,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
     })?;
     let Some(outcomes) = outcomes else {
         return Ok(accounts::interrupted(&format!(
-            "repeat the command to go on, or take back what it has done with {undo_command}"
+            "repeat the command to continue, or undo its changes with {undo_command}"
         )));
     };
     let id = outcomes
@@ -83,11 +84,18 @@ pub(super) fn run(global: &Global, client: &AdminClient, import: &Import) -> any
         .any(|outcome| outcome.report.has_written)
         .then_some((import_ms, &undo_command[..]));
     report::show(global, import.dry_run, id, &sources.notes, &outcomes)?;
-    Ok(accounts::exit_status(
+    let status = accounts::exit_status(
         &outcomes,
         |report| !report.failures.is_empty(),
         |report| report.has_written,
-    ))
+    );
+    // With a part of the accounts selected, the rows of other users are left out on purpose.
+    let has_lost_rows = import.accounts == "*" && sources.has_other_users.get();
+    Ok(if has_lost_rows && status == ExitCode::SUCCESS {
+        NEEDS_ATTENTION.into()
+    } else {
+        status
+    })
 }
 
 fn describe_files(files: &[(String, ContactFile)], report: &mut Report) {

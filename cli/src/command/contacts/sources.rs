@@ -2,7 +2,7 @@
 //!
 //! Invariant: no entry goes to two accounts. A file that several accounts share has to name the owner of each entry.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::fs;
 use std::path::Path;
@@ -29,12 +29,15 @@ pub(super) struct Sources {
     files: RefCell<HashMap<Address, Vec<Source>>>,
     /// Sentences on missing files, and on rows of other users.
     pub(super) notes: Vec<String>,
+    /// Whether a file that has been read has rows of other users.
+    pub(super) has_other_users: Cell<bool>,
 }
 
 impl Sources {
     /// Reads the shared files, and removes the people that have no entries or files.
     pub(super) fn find(templates: &[String], people: &mut Vec<Person>, options: ReadOptions) -> anyhow::Result<Self> {
         let (mut files, mut notes) = (HashMap::<Address, Vec<Source>>::new(), Vec::new());
+        let mut has_other_users = false;
         for template in templates {
             let mut users = BTreeMap::<String, Vec<&Person>>::new();
             for person in people.iter() {
@@ -59,6 +62,7 @@ impl Sources {
                     continue;
                 }
                 let (shares, others) = read_shares(&path, &people, options).with_context(|| path.clone())?;
+                has_other_users |= others.is_some();
                 notes.extend(others);
                 for (person, share) in people.iter().zip(shares).filter(|(_, share)| !share.entries.is_empty()) {
                     files
@@ -74,6 +78,7 @@ impl Sources {
             options,
             files: files.into(),
             notes,
+            has_other_users: has_other_users.into(),
         })
     }
 
@@ -91,6 +96,7 @@ impl Sources {
                     );
                     let (mut shares, others) =
                         read_shares(&path, &[person], self.options).with_context(|| path.clone())?;
+                    self.has_other_users.set(self.has_other_users.get() || others.is_some());
                     notes.extend(others);
                     (path, shares.remove(0))
                 }
@@ -120,7 +126,7 @@ fn read_shares(
         "all its rows belong to other users, such as {examples}; a list given as @FILE can name the old user of each account"
     );
     let note = format!(
-        "{path}: users whose rows are left out, as they are not among the accounts: {}, such as {examples}",
+        "{path}: left out the rows of users that match no selected account: {}, such as {examples}",
         others.len()
     );
     let shares = shares.into_iter().map(|entries| ContactFile { source, entries });

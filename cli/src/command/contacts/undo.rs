@@ -1,4 +1,4 @@
-//! `holdfast contacts undo`: takes an import back, by the origins of the cards.
+//! `holdfast contacts undo`: reverts an import, using the origins of the cards.
 
 use std::process::ExitCode;
 
@@ -15,7 +15,7 @@ use crate::command::transfer::accounts::Person;
 use crate::limits::CONTACT_PLANS_MAX;
 use crate::shell;
 
-/// Take an import back: delete the cards that it created, and restore those that it added to
+/// Undo an import: delete the cards that it created, and restore those that it added to
 #[derive(clap::Args)]
 #[command(after_help = "Examples:\n  holdfast contacts undo ann@example.org 1772375400000\n  \
     holdfast contacts undo '*' 1772375400000 --dry-run\n\n\
@@ -45,7 +45,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, undo: &Undo) -> anyhow:
     let people = accounts::select(global, client, &undo.accounts)?;
     let work = async |person: &Person, report: &mut Report| undo.take_back(client, person, report).await;
     let Some(mut outcomes) = accounts::for_each(global, &people, work)? else {
-        return Ok(accounts::interrupted("repeat the command to go on"));
+        return Ok(accounts::interrupted("repeat the command to continue"));
     };
     let status = accounts::exit_status(&outcomes, |report| !report.kept.is_empty(), |report| report.has_written);
     outcomes.retain(|Outcome { error, report, .. }| {

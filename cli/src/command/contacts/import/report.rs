@@ -73,7 +73,7 @@ pub(super) fn show(
         return Ok(());
     }
     show_names(
-        "not merged, since a name alone may be that of two people",
+        "these names are on several cards, which were not merged",
         outcomes,
         |report| &report.namesakes,
     );
@@ -83,7 +83,7 @@ pub(super) fn show(
         });
     }
     note(&match id {
-        Some((import_ms, command)) => format!("this is import {import_ms}; to take it back: {command}"),
+        Some((import_ms, command)) => format!("this is import {import_ms}; to undo it: {command}"),
         None if is_dry_run => "dry run: nothing has changed".to_owned(),
         None => "nothing has changed".to_owned(),
     });

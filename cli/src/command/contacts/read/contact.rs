@@ -73,11 +73,15 @@ impl Contact {
             Field::BirthPart(index) => &mut self.birth_parts[index],
             _ => return self.add_repeatable(column, value, labels),
         };
-        if single.is_empty() {
-            value.clone_into(single);
-        } else if single != value {
-            self.note(&column.heading, value);
+        let mut others = Vec::new();
+        for value in values(value).filter(|value| !value.is_empty()) {
+            if single.is_empty() {
+                value.clone_into(single);
+            } else if single != value {
+                others.push(value);
+            }
         }
+        others.into_iter().for_each(|value| self.note(&column.heading, value));
     }
 
     fn add_repeatable(&mut self, column: &Column, cell: &str, labels: &str) {

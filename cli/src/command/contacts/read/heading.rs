@@ -122,7 +122,17 @@ const FIELDS: &[(Field, &str)] = &[
         "emailtype emailtyp emaillabel phonetype phonelabel addresstype addresslabel websitetype websitelabel",
     ),
     (Field::Derived, "dn fileas emaildisplayname emailangezeigtername"),
-    (Field::Password, "userpassword password passwordhash"),
+];
+
+/// Parts of the headings of passwords and their hashes.
+const PASSWORD_WORDS: [&str; 7] = [
+    "password",
+    "passwort",
+    "kennwort",
+    "unicodepwd",
+    "pwdhistory",
+    "principalkey",
+    "krbkey",
 ];
 
 /// Words that say where a number or an address belongs, with the `TYPE` that they stand for.
@@ -176,6 +186,7 @@ impl Column {
             .map(|field| (field, ""))
             .or_else(placed)
         {
+            None if PASSWORD_WORDS.iter().any(|word| key.contains(word)) => (Field::Password, ""),
             // Outlook's "User 1" is a free column.
             Some((Field::Owner, place)) if key != numbered || !place.is_empty() => (Field::Other, ""),
             Some((Field::Address, place)) if !place.is_empty() => (Field::Postal(WHOLE_ADDRESS), place),
@@ -226,9 +237,10 @@ pub(super) fn source_of(columns: &[Column]) -> &'static str {
             "businessphone businessstreet emaildisplayname telefongeschäftlich emailangezeigtername",
         ),
     ];
+    let has_email = columns.iter().any(|column| column.field == Field::Email);
     match signs.into_iter().find(|(_, keys)| has(keys)) {
         Some((source, _)) => source,
-        None if has("address") && has("fullname") => "IMP",
+        None if has("address") && has("fullname") && !has_email => "IMP",
         None => "CSV",
     }
 }

@@ -61,6 +61,11 @@ fn entry(record: &Record, columns: &HashMap<&str, Column>, options: ReadOptions)
         cells.push((&columns[name], text));
     }
     let mut entry = to_entry(record.line, &cells, options.date_order);
+    if record.has_link {
+        entry
+            .remarks
+            .push("a value that the file only links to is left out".to_owned());
+    }
     if let Ok(card) = &mut entry.card {
         for photo in record.values("jpegphoto") {
             card.push(

@@ -6,6 +6,7 @@
 
 mod charset;
 mod contact;
+mod dump;
 mod heading;
 mod ldif;
 mod table;
@@ -57,7 +58,7 @@ pub(super) fn read(bytes: &[u8], options: ReadOptions) -> anyhow::Result<Contact
     if first_card_line == Some(0) {
         return read_vcards(bytes, options);
     }
-    let text = charset::decode(bytes, options.encoding)?;
+    let text = charset::decode(&dump::without_bare_returns(bytes), options.encoding)?;
     if text.trim().is_empty() {
         let (source, entries) = ("empty", Vec::new());
         return Ok(ContactFile { source, entries });
@@ -65,11 +66,15 @@ pub(super) fn read(bytes: &[u8], options: ReadOptions) -> anyhow::Result<Contact
     if crate::ldif::is_ldif(&text) {
         return ldif::read(&text, options);
     }
-    let read_decoded_vcards = || read_vcards(text.replace('\n', "\r\n").as_bytes(), options);
-    match vcard::first_card_line(text.as_bytes()) {
-        Some(0) => read_decoded_vcards(),
-        Some(_) => table::read(&text, options)?.map_or_else(read_decoded_vcards, Ok),
-        None => table::read(&text, options)?.context(UNKNOWN_FORMAT),
+    // A line of a card, such as `TEL;CELL:1`, can look like headings. So only the lines above the first card decide.
+    let is_title = |line_count: usize| {
+        let lines = text.lines().filter(|line| !line.trim_ascii().is_empty());
+        let above = Vec::from_iter(lines.take(line_count)).join("\n");
+        matches!(table::read(&above, options), Ok(None))
+    };
+    match vcard::first_card_line(text.as_bytes()).is_some_and(is_title) {
+        true => read_vcards(text.replace('\n', "\r\n").as_bytes(), options),
+        false => table::read(&text, options)?.context(UNKNOWN_FORMAT),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 
 use super::contact::to_entry;
 use super::heading::{Column, Field, source_of};
-use super::{ContactFile, ReadOptions};
+use super::{ContactFile, ReadOptions, dump};
 use crate::sheet::{self, Row, Sheet};
 
 const SQUIRRELMAIL_HEADINGS: [&str; 5] = ["nickname", "first name", "last name", "email", "note"];
@@ -24,10 +24,19 @@ fn score(cells: &[String]) -> usize {
 /// Returns `None` if the text is neither.
 pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<Option<ContactFile>> {
     if let Some(sheet) = Sheet::parse_free_text(text, score)? {
-        return Ok(Some(read_sheet(&sheet, options)));
+        return read_sheet(&sheet, dump::has_escapes(text), options).map(Some);
     }
     let first_line = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
     if first_line.matches('|').count() < SQUIRRELMAIL_HEADINGS.len() - 2 {
+        return Ok(None);
+    }
+    let rows = sheet::parse_without_headings(text, b'|')?;
+    let has_address = |index: usize| {
+        rows.iter()
+            .any(|row| row.cells.get(index).is_some_and(|cell| cell.contains('@')))
+    };
+    // IMP's table of all users has its addresses in the second column, and `psql` separates columns by the same character.
+    if has_address(1) && !has_address(3) {
         return Ok(None);
     }
     let columns = SQUIRRELMAIL_HEADINGS.map(Column::new);
@@ -39,10 +48,7 @@ pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<Option<Co
     };
     Ok(Some(ContactFile {
         source: "SquirrelMail",
-        entries: sheet::parse_without_headings(text, b'|')?
-            .into_iter()
-            .map(entry)
-            .collect(),
+        entries: rows.into_iter().map(entry).collect(),
     }))
 }
 
@@ -53,7 +59,8 @@ fn is_ruling(row: &Row) -> bool {
         .all(|cell| cell.bytes().all(|byte| b"-+=`~".contains(&byte)))
 }
 
-fn read_sheet(sheet: &Sheet, options: ReadOptions) -> ContactFile {
+/// Returns the source and the columns. Some headings mean different things in different programs.
+fn columns_of(sheet: &Sheet) -> (&'static str, Vec<Column>) {
     let mut columns = Vec::from_iter(sheet.headings.iter().map(|heading| Column::new(heading)));
     let source = source_of(&columns);
     let has_job_title = columns.iter().any(|column| column.field == Field::JobTitle);
@@ -64,11 +71,20 @@ fn read_sheet(sheet: &Sheet, options: ReadOptions) -> ContactFile {
             field => field,
         };
     }
+    (source, columns)
+}
+
+fn read_sheet(sheet: &Sheet, has_escapes: bool, options: ReadOptions) -> anyhow::Result<ContactFile> {
+    let (source, columns) = columns_of(sheet);
     let is_from_database = columns
         .iter()
         .any(|column| matches!(column.field, Field::Owner | Field::RowKey));
+    if is_from_database {
+        dump::ensure_separate_rows(sheet)?;
+    }
     let cell = |row: &Row, index: usize| match row.cells.get(index).map_or("", String::as_str) {
         "NULL" | "\\N" if is_from_database => String::new(),
+        text if is_from_database && has_escapes => dump::unescape(text),
         text => sheet::unescape_formula(text),
     };
     let cell_of = |row: &Row, field: Field| {
@@ -90,7 +106,7 @@ fn read_sheet(sheet: &Sheet, options: ReadOptions) -> ContactFile {
                 .enumerate()
                 .map(|(index, column)| (column, cell(row, index))),
         );
-        cells.retain(|(column, _)| column.field != Field::Members);
+        cells.retain(|(column, value)| column.field != Field::Members || !value.starts_with("a:"));
         // Turba keeps the keys of a list's members as a PHP array: a:1:{i:0;s:3:"key";}
         for key in cell_of(row, Field::Members)
             .unwrap_or_default()
@@ -107,8 +123,8 @@ fn read_sheet(sheet: &Sheet, options: ReadOptions) -> ContactFile {
         }
         entry
     };
-    ContactFile {
+    Ok(ContactFile {
         source,
         entries: sheet.rows.iter().filter(|row| !is_ruling(row)).map(entry).collect(),
-    }
+    })
 }

@@ -96,6 +96,43 @@ fn ldif_has_people_lists_and_old_charsets() {
 }
 
 #[test]
+fn ldif_of_a_directory_gives_no_hash_and_reports_a_link() {
+    let file =
+        "dn: cn=Bob\ncn: Bob\nsambaNTPassword: 1\nuserPassword;binary: 2\npwdHistory: 3\njpegPhoto:< file:///b.jpg\n";
+    assert_eq!(cards(file)[1], "FN:Bob | N:;;;;");
+    let remarks = &read(file.as_bytes(), LATIN_1).unwrap().entries[0].remarks;
+    assert!(remarks.last().unwrap().contains("only links to"), "{remarks:?}");
+}
+
+#[test]
+fn database_dump_keeps_its_line_breaks_and_its_users_apart() {
+    let file =
+        "owner_id\tobject_name\tobject_notes\tobject_fax\tobject_members\nann\tBob\tone\r\\nC:\\\\new\tNULL\t0x61\n";
+    let card = "FN:Bob | N:;;;; | NOTE:one\\nC:\\\\new\\nobject_members: 0x61";
+    assert_eq!(cards(file), ["CSV", card]);
+    let file = b"user\taddress\tfullname\nann\tb@x\t\"Bob\nmax\tc@x\tCy 6'2\"\n";
+    assert_eq!(error(file), "line 2 has a quotation mark that is not closed");
+    assert!(error(b"ann|b@x|bob|Bob\nmax|c@x|cy|Cy").contains("a table needs a first line"));
+}
+
+#[test]
+fn title_above_cards_does_not_make_them_a_table() {
+    let card = "BEGIN:VCARD\nVERSION:2.1\nFN:Bob\nTEL;CELL:1\nEND:VCARD\n";
+    let titled = cards(format!("My phone\n\n{card}"));
+    assert_eq!([&titled[0], &titled[2]], ["vCard", "FN:Bob | TEL;TYPE=CELL:1"]);
+    assert_eq!(cards(format!("name,notes\nAnn,\"see\n{card}\""))[0], "CSV");
+}
+
+#[test]
+fn postal_address_and_second_organization_find_their_places() {
+    let card = "FN:Bob | N:;;;; | EMAIL:b@x | ADR:;;Here;;;; | ORG:A | NOTE:Company: B";
+    assert_eq!(
+        cards("Full Name,Address,Email,Company\nBob,Here,b@x,A ::: B"),
+        ["CSV", card]
+    );
+}
+
+#[test]
 fn other_spellings_of_a_file_give_the_same_cards() {
     let table = "Name,Email,Birthday,Notes\n#1 Zoë,z@x,1970-03-14,\"ask\nb@x, c@x, d@x, e@x\"\n# Pizza,,,\n";
     let card = "BEGIN:VCARD\nVERSION:3.0\nFN:Zoë\nEND:VCARD\n";
