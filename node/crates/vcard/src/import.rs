@@ -2,6 +2,7 @@
 //!
 //! Invariants
 //! - An entry goes into one card at most, and two cards are never joined. A list matches by UID only.
+//! - An address that one file gives to several names matches only together with the name.
 //! - An entry whose checksum is in an origin is skipped, whatever has become of the card. So a plan that was stored in part can
 //!   be made again.
 //! - The work for one entry is bounded, because a card takes only [`ENTRIES_PER_CARD`] entries.
@@ -12,9 +13,9 @@ use mail_model::limits::{CARD_BYTES_MAX, CARD_LINES_MAX};
 use mail_model::{CardOrigin, ImportUndo};
 
 use crate::limits::{ENTRIES_PER_CARD, MERGED_ORIGINS_BYTES_MAX};
-use crate::merge::{MERGED_UID, merge};
+use crate::merge::{MERGED_UID, lacks_name, merge};
 use crate::undo::{checksum, splices};
-use crate::values::folded;
+use crate::values::{folded, words};
 use crate::{InvalidCard, Property, VCard, uuid_text};
 
 /// What an import does with an entry.
@@ -53,6 +54,8 @@ struct File<'f> {
     name: &'f str,
     /// The UIDs of its entries.
     uids: HashSet<String>,
+    /// The addresses that it gives to several names, such as that of a family or an office.
+    shared_addresses: HashSet<String>,
     /// The slots that it has touched, each with its former card unless the file has created it.
     touched: HashMap<usize, Option<VCard>>,
 }
@@ -65,6 +68,7 @@ pub struct Import {
     existing_count: usize,
     by_uid: HashMap<String, usize>,
     by_address: HashMap<String, usize>,
+    by_address_and_name: HashMap<(String, u64), usize>,
     /// The checksums of the entries that are in a card, with the outcome to report when one is next met.
     taken: HashMap<u64, EntryOutcome>,
 }
@@ -110,6 +114,7 @@ impl Import {
             source,
             name,
             uids,
+            shared_addresses: shared_addresses(entries),
             touched: HashMap::new(),
         };
         entries.iter().map(|entry| self.add_entry(&mut file, entry)).collect()
@@ -153,6 +158,9 @@ impl Import {
         for uid in card.all(MERGED_UID) {
             self.by_uid.entry(uid.to_text().trim().to_owned()).or_insert(index);
         }
+        for key in named_addresses(card) {
+            self.by_address_and_name.entry(key).or_insert(index);
+        }
         for address in addresses_to_match(card) {
             self.by_address.entry(address).or_insert(index);
         }
@@ -177,6 +185,8 @@ impl Import {
                 // The card that has this UID or these addresses is full.
                 if target.is_some() {
                     self.by_uid.insert(uid, index);
+                    self.by_address_and_name
+                        .extend(named_addresses(entry).into_iter().map(|key| (key, index)));
                     self.by_address
                         .extend(addresses_to_match(entry).into_iter().map(|address| (address, index)));
                 }
@@ -188,6 +198,10 @@ impl Import {
     }
 
     fn find_by_address(&self, file: &File<'_>, entry: &VCard) -> Option<usize> {
+        let named = named_addresses(entry);
+        if let Some(index) = named.iter().find_map(|key| self.by_address_and_name.get(key)) {
+            return Some(*index);
+        }
         // A file that gives two names and two UIDs to one address means two people, such as a couple.
         let is_other_person = |card: &VCard| {
             entry.uid().is_ok()
@@ -196,6 +210,7 @@ impl Import {
         };
         let mut candidates = addresses_to_match(entry)
             .into_iter()
+            .filter(|address| named.is_empty() || !file.shared_addresses.contains(address))
             .filter_map(|address| self.by_address.get(&address).copied());
         candidates.find(|index| !self.slots[*index].card.as_ref().is_some_and(is_other_person))
     }
@@ -304,6 +319,25 @@ fn addresses_to_match(card: &VCard) -> Vec<String> {
         .iter()
         .filter(|address| address.contains('@'))
         .map(|address| address.to_lowercase())
+        .collect()
+}
+
+/// Each address of a card with a checksum of the words of its name, in any order. Empty if the card has no real name.
+fn named_addresses(card: &VCard) -> Vec<(String, u64)> {
+    if lacks_name(card) {
+        return Vec::new();
+    }
+    let name = BTreeSet::from_iter(words(&card.display_name()));
+    let name = checksum(&Vec::from_iter(name).join(" "));
+    Vec::from_iter(addresses_to_match(card).into_iter().map(|address| (address, name)))
+}
+
+fn shared_addresses(entries: &[&VCard]) -> HashSet<String> {
+    let mut first_names = HashMap::new();
+    let named = entries.iter().flat_map(|entry| named_addresses(entry));
+    named
+        .filter(|(address, name)| *first_names.entry(address.clone()).or_insert(*name) != *name)
+        .map(|(address, _)| address)
         .collect()
 }
 

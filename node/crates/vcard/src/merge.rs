@@ -54,7 +54,7 @@ fn components(property: &Property) -> String {
 }
 
 /// Whether the formatted name only stands in for a missing one: it is empty, an address or a nickname.
-fn lacks_name(card: &VCard) -> bool {
+pub(crate) fn lacks_name(card: &VCard) -> bool {
     let name = card.first("FN").map(|name| folded(&name.to_text())).unwrap_or_default();
     let nicknames = if has_value(card, "N") {
         Vec::new()

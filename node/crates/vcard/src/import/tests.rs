@@ -50,6 +50,19 @@ fn entries_match_by_uid_then_by_address_and_never_by_name_or_list() {
 }
 
 #[test]
+fn people_who_share_an_address_keep_their_own_cards() {
+    let mut book = Book::new();
+    run(&mut book, 1, "one", &["FN:Ann Lee\nEMAIL:lees@x"]);
+    let couple = ["FN:Bob Lee\nEMAIL:bob@x\nEMAIL:lees@x", "FN:Lee\\, Ann\nEMAIL:lees@x"];
+    assert_eq!(run(&mut book, 2, "two", &couple), [Created, Merged]);
+    assert_eq!(
+        run(&mut book, 3, "three", &["FN:Bob Lee\nEMAIL:lees@x\nTEL:1"]),
+        [Merged]
+    );
+    assert!(!book[0].0.contains("Bob") && book[1].0.contains("TEL:1"), "{book:?}");
+}
+
+#[test]
 fn edit_by_the_owner_survives_a_second_run_and_an_undo() {
     let mut book = Book::new();
     run(&mut book, 1, "one", &["EMAIL:a@x\nTEL:1", "EMAIL:b@x"]);
@@ -70,6 +83,19 @@ fn plan_that_was_stored_in_part_is_finished_with_the_same_result() {
     import(&mut parts, 1, &[("one", &entries)], 1);
     assert_eq!(import(&mut parts, 1, &[("one", &entries)], usize::MAX), outcomes);
     assert_eq!(parts, whole);
+}
+
+#[test]
+fn merge_gives_no_card_more_parameters_than_can_be_read() {
+    let values = Vec::from_iter((0..500).map(|number| number.to_string())).join(",");
+    let entry = |prefix: &str| {
+        let phones = (0..PARAMETERS_PER_CARD / 500 - 1).map(|number| format!("\nTEL;X={values}:{prefix}{number}"));
+        format!("UID:u\nEMAIL:a@x{}", String::from_iter(phones))
+    };
+    let mut book = Book::new();
+    let outcomes = run(&mut book, 1, "one", &[&entry("1000"), &entry("2000")]);
+    assert!(outcomes[0] == Created && outcomes[1] != Merged, "{outcomes:?}");
+    assert!(book.iter().all(|(vcard, _)| VCard::parse(vcard).is_ok()));
 }
 
 #[test]
