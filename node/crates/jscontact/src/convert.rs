@@ -1,4 +1,4 @@
-//! Calls `calcard`, for one line at a time. No other file knows it.
+//! Calls `calcard`, for one line at a time. No other file uses it.
 //!
 //! With a whole card, it would order and number entries differently from run to run, take quadratic time, and lose the card to one
 //! panic. It gets only the parameters that it maps, and the version does not matter for those.
@@ -15,8 +15,8 @@ use serde_json::Value;
 use vcard::Property;
 
 /// The parameters whose values are any text. They bypass its parser and writer, which lack RFC 6868.
-const TEXT_PARAMETERS: &str = "AUTHOR AUTHOR-NAME CC GEO LABEL MEDIATYPE SCRIPT SERVICE-TYPE SORT-AS TZ USERNAME";
-const TOKEN_PARAMETERS: &str = "CREATED INDEX LEVEL PHONETIC PREF";
+const TEXT_PARAMETERS: &str = "AUTHOR AUTHOR-NAME CC GEO LABEL MEDIATYPE SERVICE-TYPE SORT-AS TZ USERNAME";
+const TOKEN_PARAMETERS: &str = "CREATED INDEX LEVEL PREF";
 /// The values of `TYPE` that are contexts, or features of a phone.
 const TYPES: &str = "HOME WORK BILLING DELIVERY CELL FAX MAIN-NUMBER PAGER TEXT TEXTPHONE VIDEO VOICE";
 

@@ -12,8 +12,8 @@ pub(crate) struct Edits<'r> {
     /// `None` removes a line.
     replaced: BTreeMap<usize, Option<Property>>,
     added: Vec<Property>,
-    /// The values that leave each list.
-    removed_values: BTreeMap<usize, BTreeSet<String>>,
+    /// The positions of the values that are removed from each list.
+    removed_values: BTreeMap<usize, BTreeSet<usize>>,
     new_keywords: Vec<String>,
     last_group_number: usize,
 }
@@ -36,9 +36,8 @@ impl<'r> Edits<'r> {
     }
 
     pub(crate) fn remove(&mut self, item: &Item) {
-        if item.is_in_list {
-            let values = self.removed_values.entry(item.line).or_default();
-            values.insert(item.property.to_text());
+        if let Some(position) = item.position {
+            self.removed_values.entry(item.line).or_default().insert(position);
             return;
         }
         let companions = self
@@ -52,7 +51,7 @@ impl<'r> Edits<'r> {
     pub(crate) fn put(&mut self, old: Option<&Item>, line: Property) {
         match old {
             Some(old) if old.property == line => {}
-            Some(old) if !old.is_in_list => drop(self.replaced.insert(old.line, Some(line))),
+            Some(old) if old.position.is_none() => drop(self.replaced.insert(old.line, Some(line))),
             _ => {
                 old.into_iter().for_each(|old| self.remove(old));
                 self.added.push(line);
@@ -60,11 +59,12 @@ impl<'r> Edits<'r> {
         }
     }
 
-    /// Like [`Self::put`], and gives the line another label. That takes a group of its own.
+    /// Like [`Self::put`], and gives the line another label. For that, the line needs its own group.
     pub(crate) fn put_with_label(&mut self, old: Option<&Item>, mut line: Property, label: Option<&str>) {
         line.parameters.retain(|(name, _)| name != "LABEL");
         let group = self.own_group(&line);
-        if group.is_none() {
+        let has_shared_label = self.reading.group_of(&line).is_some_and(|it| it.label.is_some());
+        if group.is_none() && (label.is_some() || has_shared_label) {
             line.group = label.map(|_| self.new_group());
         }
         let label = label.map(|label| Property {
@@ -121,7 +121,12 @@ impl<'r> Edits<'r> {
         for (index, removed) in std::mem::take(&mut self.removed_values) {
             let mut line = lines[index].property().clone();
             let mut values = list_values(&line);
-            values.retain(|value| !value.is_empty() && !removed.contains(value));
+            removed.into_iter().for_each(|position| values[position].clear());
+            // The id is that of the first value, and must not pass to the next one.
+            if values[0].is_empty() {
+                line.parameters.retain(|(name, _)| name != "PROP-ID");
+            }
+            values.retain(|value| !value.is_empty());
             if Some(index) == first {
                 values.append(&mut keywords);
             }

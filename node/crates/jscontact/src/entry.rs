@@ -1,4 +1,4 @@
-//! Converts between one line and one entry of a map, or between `N` and the name (RFC 9555 2). Labels and ids are not its concern.
+//! Converts between one line and one entry of a map, or between `N` and the name (RFC 9555 2). Labels and ids are handled elsewhere.
 
 use serde_json::{Value, json};
 use vcard::{Property, Version};
@@ -141,8 +141,11 @@ fn converted(line: &Property, map: &[&str], value: &str) -> Option<Object> {
 
 /// The line for the unit at `path`, with only the members that read back the same. `None` if no line fits.
 pub(crate) fn write(path: &[String], entry: &Object, version: Version) -> Option<Property> {
-    let mut entry = entry.clone();
-    entry.remove("label");
+    let Value::Object(mut entry) = schema::known_part(path, entry.clone().into())? else {
+        return None;
+    };
+    // A line with `PHONETIC` has the pronunciation as its value, and not the components.
+    entry.retain(|name, _| !matches!(name.as_str(), "label" | "phoneticScript" | "phoneticSystem"));
     let line = write_all(path, entry.clone(), version)?;
     let back = schema::valid_part(path, read(&line)?.into())?;
     if entry
@@ -165,7 +168,8 @@ pub(crate) fn write(path: &[String], entry: &Object, version: Version) -> Option
     write_all(path, entry, version)
 }
 
-fn is_within(part: &Value, whole: &Value) -> bool {
+/// Whether `whole` is `part`, perhaps with more members.
+pub(crate) fn is_within(part: &Value, whole: &Value) -> bool {
     match part.as_object() {
         Some(members) => (members.iter()).all(|(name, part)| whole.get(name).is_some_and(|it| is_within(part, it))),
         None => part == whole,
@@ -207,6 +211,10 @@ fn write_all(path: &[String], mut entry: Object, version: Version) -> Option<Pro
     };
     Some(match (content, text.as_ref().and_then(Value::as_str)) {
         (Content::Components, _) => line,
+        (Content::Text("number"), Some(uri)) if version == Version::Four && uri.starts_with("tel:") => {
+            media::set_uri(&mut line, uri);
+            line.with("VALUE", "uri")
+        }
         (Content::Text(_), Some(text)) => as_text(line, text),
         (Content::Key, Some(text)) if !text.contains(':') => as_text(line, text).with("VALUE", "text"),
         (Content::Media, Some(uri)) => media::with_uri(line, uri, version),

@@ -3,6 +3,7 @@
 use serde_json::Value;
 use vcard::Property;
 
+use crate::entry::is_within;
 use crate::limits::JSCONTACT_PATH_PARTS_MAX;
 use crate::unit::Path;
 
@@ -39,8 +40,15 @@ pub(crate) fn insert(unit: &mut Option<Value>, path: &[String], value: Value) {
             value => value.get_mut(name),
         })
     });
-    if let Some(Value::Object(members)) = parent {
+    let Some(Value::Object(members)) = parent else { return };
+    // These arrays only add members to the items of the line. They are stale once another client has changed the items.
+    if !parents.is_empty() || !matches!(last.as_str(), "components" | "units") {
         members.entry(last).or_insert(value);
+    } else if let (Some(Value::Array(items)), Value::Array(extended)) = (members.get_mut(last), value)
+        && items.len() == extended.len()
+        && items.iter().zip(&extended).all(|(item, whole)| is_within(item, whole))
+    {
+        *items = extended;
     }
 }
 
@@ -60,8 +68,17 @@ pub(crate) fn for_missing(path: &[String], wanted: &Value, present: Option<&Valu
             lines.flatten().collect()
         }
         (Value::Array(wanted), Some(Value::Array(present))) if wanted.len() == present.len() => {
-            let lines = (0..wanted.len()).map(|index| child(index.to_string(), &wanted[index], present.get(index)));
-            lines.flatten().collect()
+            // A pointer must not lead into an array, so the line has the whole array.
+            let mut extended = wanted.clone();
+            for (item, present) in extended.iter_mut().zip(present) {
+                if let (Value::Object(item), Value::Object(present)) = (item, present) {
+                    item.extend(present.clone());
+                }
+            }
+            match extended == *present {
+                true => Vec::new(),
+                false => for_missing(path, &extended.into(), None),
+            }
         }
         _ => Vec::new(),
     }

@@ -11,7 +11,7 @@ use crate::media;
 /// The aspect of the parameters that describe the value, and so are replaced with it.
 const VALUE: &str = "VALUE";
 
-/// What a parameter says something about. Different spellings of one fact have the same aspect.
+/// The fact that a parameter describes. Different spellings of one fact have the same aspect.
 fn aspect(line: &Property, (name, value): &(String, String)) -> String {
     let is_media = || entry::mapping(&line.name).is_some_and(|(_, content)| content == Content::Media);
     match name.as_str() {

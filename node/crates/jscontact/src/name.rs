@@ -51,14 +51,38 @@ pub(crate) fn write_full(name: Option<&Object>, card: &Object) -> Property {
     };
     match name.map(|name| (name, name.get("full").and_then(Value::as_str))) {
         Some((_, Some(full))) => full_line(full, false),
-        Some((name, None)) => full_line(&joined(name), true),
+        Some((name, None)) => full_line(&joined(name, name.contains_key("isOrdered")), true),
         None => full_line(SUBSTITUTES.into_iter().find_map(substitute).unwrap_or_default(), true),
     }
 }
 
-fn joined(name: &Object) -> String {
+/// Whether [`write_full`] can have derived `text`. `entries` are the units of the card, each with the name of its property.
+pub(crate) fn is_derivable<'c>(
+    text: &str,
+    name: Option<&Object>,
+    mut entries: impl Iterator<Item = (&'c str, &'c Value)>,
+) -> bool {
+    let words = Vec::from_iter(text.split_whitespace());
+    let is_same = |other: &str| other.split_whitespace().eq(words.iter().copied());
+    let is_substitute = |(map, entry): (&str, &Value)| {
+        let substitute = SUBSTITUTES
+            .iter()
+            .find(|it| it.0 == map)
+            .and_then(|it| entry[it.1].as_str());
+        substitute.is_some_and(is_same)
+    };
+    words.is_empty()
+        || match name {
+            Some(name) => [false, name.contains_key("isOrdered")]
+                .iter()
+                .any(|it| is_same(&joined(name, *it))),
+            None => entries.any(is_substitute),
+        }
+}
+
+fn joined(name: &Object, is_ordered: bool) -> String {
     let mut components = Vec::from_iter(entry::components(name));
-    if !name.contains_key("isOrdered") {
+    if !is_ordered {
         components.retain(|component| component["kind"] != "separator");
         components.sort_by_key(|component| KINDS.iter().position(|kind| component["kind"] == *kind));
     }

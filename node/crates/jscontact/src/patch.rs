@@ -1,15 +1,15 @@
 //! Changes a vCard so that it has the meaning of a Card (RFC 9555 3), one unit at a time.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
 use vcard::{Property, VCard, Version};
 
 use crate::edits::Edits;
-use crate::limits::{JSCONTACT_LABEL_BYTES_MAX, JSCONTACT_PARTS_MAX};
+use crate::limits::{JSCONTACT_CHANGE_PARTS_MAX, JSCONTACT_LABEL_BYTES_MAX, JSCONTACT_PART_BYTES};
 use crate::merge::merge;
 use crate::unit::{Path, path_of, units_of};
-use crate::view::{Item, Reading, Unit};
+use crate::view::{Item, Reading, Unit, id_stem};
 use crate::{Object, entry, jsprop, name, scalar, schema};
 
 /// Why a Card is not stored.
@@ -28,7 +28,7 @@ pub enum Refusal {
 pub struct Patched {
     /// What is to be stored.
     pub vcard: VCard,
-    /// Its view. It differs from the wanted Card where a value was normalised, or has got its default.
+    /// Its view. It differs from the wanted Card where a value was normalised, or set to its default.
     pub view: Object,
 }
 
@@ -62,7 +62,7 @@ pub fn patch(card: &VCard, wanted: &Object) -> Result<Patched, Refusal> {
         let (vcard, view) = (card.clone(), reading.into_card());
         return Ok(Patched { vcard, view });
     }
-    if !reading.is_complete || changes.len() > JSCONTACT_PARTS_MAX {
+    if !reading.is_complete || parts_of(&changes) > JSCONTACT_CHANGE_PARTS_MAX {
         return Err(Refusal::TooLarge);
     }
     let vcard = VCard::parse(&edit(&reading, &changes, wanted).to_string()).map_err(|_| Refusal::TooLarge)?;
@@ -77,6 +77,22 @@ pub fn patch(card: &VCard, wanted: &Object) -> Result<Patched, Refusal> {
     ensure_none(lost.map(|(path, _)| path))?;
     let view = result.into_card();
     Ok(Patched { vcard, view })
+}
+
+/// The share of [`JSCONTACT_CHANGE_PARTS_MAX`] that changes take. Each value may need a `JSPROP` line, which repeats the path.
+fn parts_of(changes: &Changes) -> usize {
+    fn count(value: &Value) -> usize {
+        1 + match value {
+            Value::Array(items) => items.iter().map(count).sum(),
+            Value::Object(members) => members.values().map(count).sum(),
+            _ => 0,
+        }
+    }
+    let weight = |path: &Path| 1 + path.iter().map(String::len).sum::<usize>() / JSCONTACT_PART_BYTES;
+    let parts = changes
+        .iter()
+        .map(|(path, new)| new.as_ref().map_or(1, count) * weight(path));
+    parts.sum()
 }
 
 fn ensure_none<'p>(invalid: impl Iterator<Item = &'p Path>) -> Result<(), Refusal> {
@@ -130,6 +146,8 @@ struct Writer<'r> {
     edits: Edits<'r>,
     version: Version,
     uses_apple_groups: bool,
+    /// The map and the stem of each id whose line is removed.
+    freed_ids: BTreeSet<(String, String)>,
 }
 
 fn edit(reading: &Reading<'_>, changes: &Changes, wanted: &Object) -> VCard {
@@ -138,24 +156,33 @@ fn edit(reading: &Reading<'_>, changes: &Changes, wanted: &Object) -> VCard {
         edits: Edits::new(reading),
         version: reading.card.version(),
         uses_apple_groups: scalar::uses_apple_groups(reading.card),
+        freed_ids: BTreeSet::new(),
     };
     let (absent, name_path) = (Unit::default(), path_of(&["name"]));
     let unit_at = |path: &Path| reading.units.get(path).unwrap_or(&absent);
-    // Without a name, FN is derived from other units.
+    // Without components, a derived FN depends on other units.
     let name = unit_at(&name_path);
     let is_derived = name.item("FN").is_some_and(|item| name::is_derived(&item.property));
-    if changes.contains_key(&name_path) || (name.value.is_none() && is_derived) {
-        writer.write_name(
-            &name_path,
-            name,
-            changes.get(&name_path).and_then(Option::as_ref),
-            wanted,
-        );
+    let has_components = name.value.as_ref().is_some_and(|it| it["components"].is_array());
+    if changes.contains_key(&name_path) || (is_derived && !has_components) {
+        let new = changes.get(&name_path).unwrap_or(&name.value);
+        writer.write_name(&name_path, name, new.as_ref(), wanted);
     }
     for (path, new) in changes.iter().filter(|(path, _)| **path != name_path) {
         writer.write_unit(path, unit_at(path), new.as_ref());
     }
+    writer.keep_numbered_ids(changes);
     writer.edits.apply()
+}
+
+fn with_id(mut line: Property, id: &str) -> Property {
+    line.parameters.retain(|(name, _)| name != "PROP-ID");
+    line.with("PROP-ID", id)
+}
+
+/// The map of an entry, and what may be the stem of its numbered id.
+fn without_number(path: &[String]) -> Option<(String, String)> {
+    Some((path[0].clone(), path.last()?.rsplit_once('-')?.0.to_owned()))
 }
 
 impl Writer<'_> {
@@ -164,6 +191,19 @@ impl Writer<'_> {
         match value? {
             Value::Object(entry) if is_entry => entry::write(path, entry, self.version),
             value => scalar::write(path, value, self.version, self.uses_apple_groups),
+        }
+    }
+
+    /// Writes `PROP-ID` to the unchanged lines that would otherwise take the id of a removed one.
+    fn keep_numbered_ids(&mut self, changes: &Changes) {
+        for (path, unit) in &self.reading.units {
+            if unit.is_numbered
+                && !changes.contains_key(path)
+                && without_number(path).is_some_and(|stem| self.freed_ids.contains(&stem))
+                && let (Some(item), Some(id)) = (unit.items.first(), path.last())
+            {
+                self.edits.put(Some(item), with_id(item.property.clone(), id));
+            }
         }
     }
 
@@ -196,13 +236,15 @@ impl Writer<'_> {
             }
             _ => {
                 unit.items.iter().for_each(|item| self.edits.remove(item));
+                let stem = path.last().map(|id| (path[0].clone(), id_stem(id).to_owned()));
+                self.freed_ids.extend(stem.into_iter().chain(without_number(path)));
                 new.map(|new| jsprops_for(path, new, None)).unwrap_or_default()
             }
         };
         self.edits.set_jsprops(unit, jsprops);
     }
 
-    /// Returns the `JSPROP` lines that the unit needs besides.
+    /// Returns the `JSPROP` lines that the unit also needs.
     fn write_line(&mut self, path: &[String], unit: &Unit, new: &Value, mut line: Property) -> Vec<Property> {
         let old = unit.items.first();
         if let Some((old, base)) = old.zip(self.line_for(path, unit.value.as_ref())) {
@@ -210,24 +252,26 @@ impl Writer<'_> {
         }
         if !new.is_object() {
             self.edits.put(old, line);
+            // They would contradict the new value.
+            unit.items.iter().skip(1).for_each(|item| self.edits.remove(item));
             return Vec::new();
         }
         let has_label = schema::has_label(&path[0]);
-        let label = new["label"].as_str();
-        let label = label.filter(|label| has_label && label.len() <= JSCONTACT_LABEL_BYTES_MAX);
+        let old_label = self.reading.label_of(&line);
+        let fits = |label: &&str| label.len() <= JSCONTACT_LABEL_BYTES_MAX || old_label.as_deref() == Some(*label);
+        let label = new["label"].as_str().filter(|label| has_label && fits(label));
         let present = entry::read(&line).and_then(|mut entry| {
             entry.extend(label.map(|label| ("label".to_owned(), label.into())));
             schema::valid_part(path, entry.into())
         });
         let jsprops = jsprops_for(path, new, present);
         // An id that is derived from the line lasts only while the line does.
-        let keeps_id = jsprops.is_empty() && old.is_some_and(|old| old.property == line);
-        let has_new_label = has_label && self.reading.label_of(&line).as_deref() != label;
+        let keeps_id = jsprops.is_empty() && !unit.is_numbered && old.is_some_and(|old| old.property == line);
+        let has_new_label = has_label && old_label.as_deref() != label;
         let loses_parameter = has_new_label && line.parameter("LABEL").next().is_some();
         let id = path.last().map_or("", String::as_str);
         if path[0] != "relatedTo" && (!keeps_id || loses_parameter) && line.parameter("PROP-ID").ne([id]) {
-            line.parameters.retain(|(name, _)| name != "PROP-ID");
-            line = line.with("PROP-ID", id);
+            line = with_id(line, id);
         }
         match has_new_label {
             true => self.edits.put_with_label(old, line, label),
@@ -237,7 +281,7 @@ impl Writer<'_> {
     }
 }
 
-/// The lines for what `new` has beyond `present`. Components without an order take the one that their line gives them.
+/// The lines for what `new` has and `present` lacks. Unordered components are stored in the order of their line.
 fn jsprops_for(path: &[String], new: &Value, present: Option<Value>) -> Vec<Property> {
     let mut new = new.clone();
     if let Some(present) = present.as_ref().filter(|present| present["isOrdered"] != true)

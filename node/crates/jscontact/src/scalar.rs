@@ -10,7 +10,7 @@ use crate::{date, media};
 
 const APPLE_KIND: &str = "X-ADDRESSBOOKSERVER-KIND";
 const APPLE_MEMBER: &str = "X-ADDRESSBOOKSERVER-MEMBER";
-/// Apple writes this before the UID of a member, whatever that is.
+/// Apple writes this before the UID of a member, even if that is not a UUID.
 const APPLE_MEMBER_PREFIX: &str = "urn:uuid:";
 
 const PATHS: [(&str, &[&str]); 7] = [

@@ -4,14 +4,16 @@
 
 use serde_json::Value;
 
-use self::Shape::{Choice, Date, Flag, List, Number, Patches, Record, Set, Text, Time, True};
-use crate::limits::JSCONTACT_COMPONENTS_MAX;
+use self::Shape::{Choice, Date, Flag, List, Number, Patches, Record, Separator, Set, Text, Time, True};
+use crate::limits::{JSCONTACT_COMPONENTS_MAX, JSCONTACT_SEPARATOR_BYTES_MAX};
 use crate::unit::FIXED;
 use crate::{Object, date};
 
 #[derive(Clone, Copy)]
 enum Shape {
     Text,
+    /// A short text.
+    Separator,
     Choice(&'static str),
     /// A Boolean whose default is false.
     Flag,
@@ -20,7 +22,7 @@ enum Shape {
     Time,
     Set,
     List(&'static Shape),
-    /// Its `@type`, its members, and groups of members of which it needs one each.
+    /// Its `@type`, its members, and its required members. Of several names in one string, one is enough.
     Record(&'static str, &'static [Member], &'static [&'static str]),
     /// A `PartialDate` or a `Timestamp`.
     Date,
@@ -49,7 +51,7 @@ const ADDRESS: Shape = Record("Address", &[
         "AddressComponent", &[("kind", Choice(ADDRESS_KINDS)), ("value", Text), ("phonetic", Text)], &["kind", "value"],
     ))),
     ("isOrdered", Flag), ("countryCode", Text), ("coordinates", Text), ("timeZone", Text), ("full", Text),
-    ("defaultSeparator", Text), ("phoneticScript", Text), ("phoneticSystem", Text), CONTEXTS, PREF,
+    ("defaultSeparator", Separator), ("phoneticScript", Text), ("phoneticSystem", Text), CONTEXTS, PREF,
 ], &["components coordinates countryCode full timeZone"]);
 
 /// The properties that are one unit.
@@ -60,7 +62,7 @@ const SINGLE: &[Member] = &[
         ("components", List(&Record(
             "NameComponent", &[("kind", Choice(NAME_KINDS)), ("value", Text), ("phonetic", Text)], &["kind", "value"],
         ))),
-        ("isOrdered", Flag), ("defaultSeparator", Text), ("full", Text), ("phoneticScript", Text), ("phoneticSystem", Text),
+        ("isOrdered", Flag), ("defaultSeparator", Separator), ("full", Text), ("phoneticScript", Text), ("phoneticSystem", Text),
         ("sortAs", Record("", &[("surname", Text), ("given", Text)], &[])),
     ], &["components full"])),
 ];
@@ -111,6 +113,8 @@ pub(crate) struct Invalid;
 enum Mode {
     Refuse,
     Omit,
+    /// Unknown members are omitted too.
+    OmitUnknown,
 }
 
 fn find(members: &[Member], name: &str) -> Option<Shape> {
@@ -164,6 +168,11 @@ pub(crate) fn valid_part(path: &[String], value: Value) -> Option<Value> {
     conform_unit(path, value, Mode::Omit).ok().flatten()
 }
 
+/// A unit without the members that RFC 9553 does not define, at any depth.
+pub(crate) fn known_part(path: &[String], value: Value) -> Option<Value> {
+    conform_unit(path, value, Mode::OmitUnknown).ok().flatten()
+}
+
 fn conform_unit(path: &[String], value: Value, mode: Mode) -> Result<Option<Value>, Invalid> {
     let shape = match Vec::from_iter(path.iter().map(String::as_str))[..] {
         ["speakToAs", "@type"] => return (value == "SpeakToAs").then_some(None).ok_or(Invalid),
@@ -193,6 +202,9 @@ fn conform(shape: Shape, value: Value, mode: Mode) -> Result<Option<Value>, Inva
     let is_valid = match (shape, &value) {
         (_, Value::Null) | (Flag, Value::Bool(false)) => return Ok(None),
         (Text, Value::String(text)) => return Ok((!text.is_empty()).then(|| printable(text).into())),
+        (Separator, Value::String(text)) if text.len() <= JSCONTACT_SEPARATOR_BYTES_MAX => {
+            return conform(Text, value, mode);
+        }
         (Time, Value::String(text)) => return date::parse_utc(text).map(|time| Some(date::utc(time))).ok_or(Invalid),
         (Date, Value::Object(members)) if members.contains_key("utc") => {
             let mut timestamp = conform(TIMESTAMP, value, mode)?.ok_or(Invalid)?;
@@ -205,7 +217,9 @@ fn conform(shape: Shape, value: Value, mode: Mode) -> Result<Option<Value>, Inva
         (Choice(choices), Value::String(text)) => choices.split(' ').any(|choice| choice == text),
         (Flag | True, Value::Bool(true)) => true,
         (Number(min, max), _) => value.as_u64().is_some_and(|number| (min..=max).contains(&number)),
-        (Set, Value::Object(keys)) => keys.iter().all(|(key, value)| is_key(key) && *value == true),
+        (Set, Value::Object(keys)) => {
+            keys.len() <= JSCONTACT_COMPONENTS_MAX && keys.iter().all(|(key, value)| is_key(key) && *value == true)
+        }
         (Patches, Value::Object(languages)) => languages.values().all(Value::is_object),
         _ => false,
     };
@@ -217,7 +231,7 @@ fn conform_list(shape: Shape, value: Value, mode: Mode) -> Result<Option<Value>,
     let Value::Array(mut items) = value else {
         return Err(Invalid);
     };
-    // Both forms and vCards have empty fields.
+    // Input forms and vCards both have empty fields.
     items.retain(|item| item["value"] != "" && item["name"] != "");
     if mode == Mode::Refuse && items.len() > JSCONTACT_COMPONENTS_MAX {
         return Err(Invalid);
@@ -242,11 +256,12 @@ fn conform_record(
         let conformed = match find(members, &name) {
             Some(shape) => conform(shape, value, mode),
             None if name == "@type" => (value == type_name).then_some(None).ok_or(Invalid),
+            None if mode == Mode::OmitUnknown => Ok(None),
             None => check_unknown_name(&name, members.iter().map(|member| member.0)).map(|()| Some(value)),
         };
         match conformed {
             Ok(value) => record.extend(value.map(|value| (name, value))),
-            Err(Invalid) if mode == Mode::Omit => {}
+            Err(Invalid) if mode != Mode::Refuse => {}
             Err(Invalid) => return Err(Invalid),
         }
     }
@@ -258,7 +273,7 @@ fn conform_record(
     }
 }
 
-/// The text that a line gives back.
+/// The text as it reads back from a line.
 fn printable(text: &str) -> String {
     vcard::Property::text("", text).to_text()
 }

@@ -5,14 +5,14 @@ use std::collections::BTreeSet;
 use vcard::{Line, Property, VCard};
 
 use crate::view::{label_text, list_values};
-use crate::{date, name, scalar};
+use crate::{date, scalar};
 
 /// A part of a card that has texts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Field {
     /// All the others, and titles, units, keywords, links and personal information.
     Any,
-    /// The full name, and all components.
+    /// The full name, even a derived one, and all components.
     Name,
     /// The given names.
     Given,
@@ -65,7 +65,6 @@ pub fn texts(card: &VCard, field: Field) -> Vec<String> {
 fn values_of(line: &Property, field: Field) -> Option<Vec<String>> {
     let component = |index: usize| line.split(';').into_iter().nth(index).unwrap_or_default();
     Some(match (line.name.as_str(), field) {
-        ("FN", _) if name::is_derived(line) => return None,
         ("N", Field::Given) => vec![component(1)],
         ("N", Field::Surname2) => vec![component(5)],
         // The second surname is repeated after the first (RFC 9554 2.2).

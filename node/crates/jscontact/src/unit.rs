@@ -25,7 +25,7 @@ pub(crate) fn unit_length(path: &[String]) -> usize {
     }
 }
 
-/// The units of a Card. `null` counts as absent. Adds to `invalid` what has to be a map, and is none.
+/// The units of a Card. `null` counts as absent. Adds to `invalid` each path that should have a map and has another value.
 pub(crate) fn units_of<'c>(card: &'c Object, invalid: &mut Vec<Path>) -> BTreeMap<Path, &'c Value> {
     let properties = card.iter().filter(|(name, _)| !FIXED.contains(&name.as_str()));
     let mut pending = Vec::from_iter(properties.map(|(name, value)| (vec![name.clone()], value)));

@@ -1,6 +1,6 @@
 //! Reads a vCard: finds the lines of each unit, and converts them.
 //!
-//! An entry's id is the `PROP-ID` of its line, or else a hash of the line. So deleting one entry does not rename the others.
+//! An entry's id is the `PROP-ID` of its line, or else a hash of the line. Lines with the same id are numbered: `k`, `k-2`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,7 +17,8 @@ pub(crate) struct Item {
     /// The index of the line.
     pub(crate) line: usize,
     pub(crate) property: Property,
-    pub(crate) is_in_list: bool,
+    /// Its index in the list, if it is in one.
+    pub(crate) position: Option<usize>,
 }
 
 /// The lines of a unit, and their meaning.
@@ -29,6 +30,8 @@ pub(crate) struct Unit {
     pub(crate) jsprops: Vec<usize>,
     /// `None` if the lines give nothing valid.
     pub(crate) value: Option<Value>,
+    /// Whether its id has a number, and so depends on other lines.
+    pub(crate) is_numbered: bool,
 }
 
 /// The lines that share a prefix, such as `item1`.
@@ -98,6 +101,7 @@ impl<'c> Reading<'c> {
         for (path, unit) in &mut units {
             unit.value = reading.value_of(path, unit, jsprops.remove(path).unwrap_or_default());
         }
+        show_edited_full_name(&mut units);
         Self { units, ..reading }
     }
 
@@ -106,27 +110,27 @@ impl<'c> Reading<'c> {
         items.sort_by_key(|item| explicit_id(item).is_none());
         let (mut taken, mut repetitions) = (BTreeSet::new(), BTreeMap::<Path, usize>::new());
         for item in items {
-            let line = &item.property;
+            let (line, mut is_numbered) = (&item.property, false);
             let path = match entry::mapping(&line.name) {
-                _ if line.name == "FN" || (line.name == "N" && line.parameter("PHONETIC").next().is_none()) => {
-                    Some(path_of(&["name"]))
-                }
-                Some((["name"], _)) => None,
+                _ if matches!(line.name.as_str(), "ADR" | "N") && line.parameter("PHONETIC").next().is_some() => None,
+                _ if matches!(line.name.as_str(), "FN" | "N") => Some(path_of(&["name"])),
                 Some((map, Content::Key)) => Some(path_of(&[map[0], line.to_text().trim()])),
                 Some((map, _)) => {
                     let id = explicit_id(&item).map_or_else(|| derived_id(line), str::to_owned);
                     let with_id = |id: &str| path_of(&[map, &[id]].concat());
-                    let (mut path, count) = (with_id(&id), repetitions.entry(with_id(&id)).or_insert(1));
+                    let (mut path, count) = (with_id(&id), repetitions.entry(with_id(id_stem(&id))).or_insert(1));
                     while !taken.insert(path.clone()) {
                         *count += 1;
-                        path = with_id(&format!("{id:.240}-{count}"));
+                        (path, is_numbered) = (with_id(&format!("{}-{count}", id_stem(&id))), true);
                     }
                     Some(path)
                 }
                 None => scalar::path(line),
             };
             if let Some(path) = path {
-                self.units.entry(path).or_default().items.push(item);
+                let unit = self.units.entry(path).or_default();
+                unit.items.push(item);
+                unit.is_numbered = is_numbered;
             }
         }
     }
@@ -163,7 +167,8 @@ impl<'c> Reading<'c> {
         let label = label.map(|index| self.card.lines()[index].property());
         // Escaping at most doubles a text.
         let label = label.filter(|label| label.value.len() <= 2 * JSCONTACT_LABEL_BYTES_MAX);
-        (label.map(label_text)).or_else(|| line.parameter("LABEL").next().map(str::to_owned))
+        let label = label.map(label_text).filter(|label| !label.is_empty());
+        label.or_else(|| line.parameter("LABEL").next().map(str::to_owned))
     }
 
     pub(crate) fn into_card(self) -> Object {
@@ -174,6 +179,22 @@ impl<'c> Reading<'c> {
             }
         }
         card.as_object_mut().map(std::mem::take).unwrap_or_default()
+    }
+}
+
+/// A client may have changed `FN` and kept `DERIVED`. That text is then the full name.
+fn show_edited_full_name(units: &mut BTreeMap<Path, Unit>) {
+    let path = path_of(&["name"]);
+    let Some(unit) = units.get(&path) else { return };
+    let Some(full) = unit.item("FN").filter(|item| name::is_derived(&item.property)) else {
+        return;
+    };
+    let (text, mut value) = (full.property.to_text(), unit.value.clone().unwrap_or_default());
+    let entries = (units.iter()).filter_map(|(path, unit)| Some((path[0].as_str(), unit.value.as_ref()?)));
+    if !name::is_derivable(&text, value.as_object(), entries) {
+        value["full"] = text.into();
+        let value = schema::valid_part(&path, value);
+        units.entry(path).or_default().value = value;
     }
 }
 
@@ -225,7 +246,7 @@ pub(crate) fn list_values(line: &Property) -> Vec<String> {
 }
 
 fn items_of(index: usize, line: &Property) -> Vec<Item> {
-    let item = |value: String, is_in_list| Item {
+    let item = |value: String, position| Item {
         line: index,
         property: Property {
             group: line.group.clone(),
@@ -233,28 +254,32 @@ fn items_of(index: usize, line: &Property) -> Vec<Item> {
             parameters: line.parameters.clone(),
             value,
         },
-        is_in_list,
+        position,
     };
     if !matches!(line.name.as_str(), "CATEGORIES" | "NICKNAME") {
-        return vec![item(line.value.clone(), false)];
+        return vec![item(line.value.clone(), None)];
     }
     let values = list_values(line);
     let is_in_list = values.len() > 1 || line.name == "CATEGORIES";
-    Vec::from_iter(
-        values
-            .iter()
-            .map(|value| item(Property::text("", value).value, is_in_list)),
-    )
+    let values = values.iter().map(|value| Property::text("", value).value).enumerate();
+    Vec::from_iter(values.map(|(position, value)| item(value, is_in_list.then_some(position))))
 }
 
+/// The start of an id that leaves room for a number.
+pub(crate) fn id_stem(id: &str) -> &str {
+    id.get(..240).unwrap_or(id)
+}
+
+/// In a list, `PROP-ID` names the first value.
 fn explicit_id(item: &Item) -> Option<&str> {
     let id = item.property.parameter("PROP-ID").next();
-    id.filter(|id| schema::is_id(id) && !item.is_in_list)
+    id.filter(|id| schema::is_id(id) && item.position.unwrap_or(0) == 0)
 }
 
-/// The group is left out, since Apple numbers groups anew with each change.
+/// The group is left out, since Apple renumbers groups with each change.
 fn derived_id(line: &Property) -> String {
-    let parameters = line.parameters.iter().flat_map(|(name, value)| [name, value]);
+    let parameters = line.parameters.iter().filter(|(name, _)| name != "PROP-ID");
+    let parameters = parameters.flat_map(|(name, value)| [name, value]);
     let parts = [&line.name, &line.value].into_iter().chain(parameters);
     let hash = parts.fold(0, |hash, part| crc32c::crc32c_append(hash, part.as_bytes()));
     format!("k{hash:08x}")

@@ -1,6 +1,7 @@
 //! Tests of the whole crate, on the seeds of its fuzz target.
 
 mod any_card;
+mod foreign;
 mod patches;
 mod random;
 mod views;

@@ -4,11 +4,12 @@ use serde_json::{Value, json};
 use vcard::VCard;
 
 use super::{APPLE, MODERN, card, id_of, object, seed_card};
+use crate::limits::{JSCONTACT_COMPONENTS_MAX, JSCONTACT_SEPARATOR_BYTES_MAX};
 use crate::{Refusal, create, patch, view};
 
 /// Sets the value at a path, checks that it reads back, and returns the lines that have gone (`-`) and come (`+`).
 #[track_caller]
-fn difference(card: &VCard, path: &str, value: Value) -> Vec<String> {
+pub(super) fn difference(card: &VCard, path: &str, value: Value) -> Vec<String> {
     let mut wanted = Value::from(view(card));
     let (parents, last) = path.rsplit_once('/').unwrap_or(("", path));
     let parents = parents.split('/').filter(|name| !name.is_empty());
@@ -236,4 +237,41 @@ fn a_value_of_the_wrong_type_is_refused_with_its_path() {
     }
     let large = json!({"uid": "u", "notes": {"n": {"note": "a".repeat(mail_model::limits::CARD_BYTES_MAX)}}});
     assert_eq!(create(&object(large)).unwrap_err(), Refusal::TooLarge);
+}
+
+#[test]
+fn a_name_or_an_address_with_a_pronunciation_keeps_its_line() {
+    let components = json!([{"kind": "surname", "value": "Smith", "phonetic": "smɪθ"}]);
+    let name = json!({"full": "a", "components": components, "phoneticSystem": "ipa", "phoneticScript": "Latn"});
+    let added = difference(&card("4.0", "FN:a"), "name", name);
+    assert_eq!(added[0], "+N:Smith;;;;");
+    assert!(added[1].starts_with("+JSPROP;JSPTR=name/components:["), "{added:?}");
+    let components = json!([{"kind": "locality", "value": "Bonn", "phonetic": "bɔn"}]);
+    let address = json!({"components": components, "phoneticSystem": "ipa"});
+    let added = difference(&card("4.0", "FN:a"), "addresses/a", address);
+    assert_eq!(added[0], "+ADR;PROP-ID=a:;;;Bonn;;;");
+}
+
+#[test]
+fn a_phone_uri_stays_a_uri() {
+    let card = card("4.0", "TEL;PROP-ID=p;VALUE=uri:tel:1");
+    assert_eq!(
+        difference(&card, "phones/p/number", json!("tel:2;ext=3"))[1],
+        "+TEL;PROP-ID=p;VALUE=uri:tel:2;ext=3"
+    );
+}
+
+#[test]
+fn a_change_that_would_multiply_in_size_is_refused_before_it_is_converted() {
+    let keys = |count: usize| Value::from_iter((0..count).map(|number| (format!("a{number}"), true)));
+    let refusal = |name: &str, value: Value| create(&object(json!({"uid": "u", name: value}))).unwrap_err();
+    let related = json!({"a".repeat(500_000): keys(20_000)});
+    assert_eq!(refusal("relatedTo", related), Refusal::TooLarge);
+    let related = json!({"a": {"relation": keys(JSCONTACT_COMPONENTS_MAX + 1)}});
+    assert_eq!(
+        refusal("relatedTo", related),
+        Refusal::Invalid(vec!["relatedTo/a".into()])
+    );
+    let name = json!({"full": "a", "defaultSeparator": "-".repeat(JSCONTACT_SEPARATOR_BYTES_MAX + 1)});
+    assert_eq!(refusal("name", name), Refusal::Invalid(vec!["name".into()]));
 }

@@ -44,7 +44,7 @@ pub(super) async fn since(call: &Call<'_>, kind: DataKind, old: &str, max: usize
     Ok((changes, new_state))
 }
 
-/// Whether each object has existed at the start, and exists at the end.
+/// Whether each object existed before the changes, and whether it exists after them.
 type Existence = BTreeMap<String, [bool; 2]>;
 
 async fn read_log(

@@ -1,4 +1,4 @@
-//! The filter of a `ContactCard/query` (RFC 9610 3.3.1). It tests the lines of a vCard, and converts none.
+//! The filter of a `ContactCard/query` (RFC 9610 3.3.1). It tests the lines of a vCard without converting them.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,7 @@ const TEXT_CONDITIONS: [(&str, Field); 12] = [
 
 pub(super) enum Filter {
     Operator(Operator, Vec<Filter>),
-    /// `None` for a text that is no id.
+    /// `None` if the text is not an id.
     InBook(Option<BookId>),
     Uid(String),
     HasMember(String),
@@ -74,7 +74,7 @@ impl Filter {
         FilterTree::take(arguments)?.fold(&mut condition, &Self::Operator)
     }
 
-    /// Whether the row of a card is not enough.
+    /// Whether it needs the vCard as well as the row.
     pub(super) fn needs_content(&self) -> bool {
         match self {
             Self::Operator(_, filters) => filters.iter().any(Self::needs_content),
@@ -107,7 +107,7 @@ impl Filter {
     }
 }
 
-/// The words and the quoted phrases of a text, folded. It stops after one too many.
+/// The words and the quoted phrases of a text, folded. It stops once it has exceeded the limit.
 fn terms(text: &str) -> Vec<String> {
     let (mut terms, mut rest) = (Vec::new(), text.trim_start());
     while !rest.is_empty() && terms.len() <= JMAP_CARD_TERMS_MAX {
@@ -119,7 +119,7 @@ fn terms(text: &str) -> Vec<String> {
     terms
 }
 
-/// The phrase at the start of `text`, and what follows it. A quotation mark without its partner begins none.
+/// The phrase at the start of `text`, and what follows it. An unmatched quotation mark does not begin one.
 fn phrase(text: &str) -> Option<(String, &str)> {
     let (mut letters, mut phrase) = (text.chars(), String::new());
     let quote = letters.next().filter(|letter| matches!(letter, '"' | '\''))?;

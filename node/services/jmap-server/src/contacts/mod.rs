@@ -72,7 +72,7 @@ impl Call<'_> {
         self.jmap.people.as_ref().map_or("", PeopleBook::title)
     }
 
-    /// The first of these cards with their content, and at least one.
+    /// One page of these cards, with their content. It has at least one.
     async fn first_cards(&self, ids: &[CardId]) -> Result<Vec<Option<Card>>> {
         let ids = ids.iter().take(CARDS_PER_QUERY);
         Ok(match &self.people {

@@ -113,7 +113,7 @@ pub(crate) async fn query(call: &mut Call<'_>, mut arguments: Arguments) -> Resu
     arguments.finish()?;
     let state = call.contacts_state(DataKind::Card).await?;
     let results = query.results(call).await?;
-    // Results that a change has overtaken are those of no state.
+    // If a card has changed during the query, the results do not match any state.
     let can_calculate_changes = call.people.is_none() && call.contacts_state(DataKind::Card).await? == state;
     Ok(window.respond((&results, None), any_id, (&state, can_calculate_changes))?)
 }

@@ -1,7 +1,7 @@
 //! `ContactCard/set` and `/copy` (RFC 9610 3.5, 3.6). Many cards share a log entry.
 //!
 //! Invariant: a patch applies to the card as it is stored. If another client has changed the card since it was read, the patch is
-//! applied anew.
+//! applied again.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -122,7 +122,7 @@ async fn run(call: &mut Call<'_>, set: &mut SetCall, mut tasks: VecDeque<Task>) 
                 ContactOutcome::Card(id, _, is_new) => Ok(report.finish(id, is_new)),
                 _ => Ok(Value::Null),
             };
-            // Unlike that of other changes, the response can have large parts of what is stored.
+            // Unlike other `/set` responses, this one can contain large parts of the stored object.
             call.budget.charge(result.as_ref().unwrap_or(&Value::Null))?;
             task.finish(call, set, result);
         }

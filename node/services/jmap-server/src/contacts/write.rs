@@ -103,7 +103,7 @@ fn book_of(call: &Call<'_>, books: &Value) -> Result<BookId, SetError> {
     book.ok_or_else(|| SetError::invalid([BOOKS], "a card is in exactly one address book"))
 }
 
-/// A place that no card has.
+/// An unused place in a book.
 fn new_place(book: BookId) -> CardPlace {
     let name = format!("{}.vcf", Uuid::new_v4());
     CardPlace { book, name }
