@@ -41,6 +41,15 @@ impl Method {
         Self::ALL.into_iter().find(|method| method.name() == name)
     }
 
+    /// Whether it changes nothing (RFC 9110 9.2.1).
+    #[must_use]
+    pub fn is_safe(self) -> bool {
+        matches!(
+            self,
+            Self::Options | Self::Get | Self::Head | Self::Propfind | Self::Report
+        )
+    }
+
     /// Its name in a request.
     #[must_use]
     pub fn name(self) -> &'static str {

@@ -2,10 +2,15 @@
 
 use std::fmt::Write;
 
+use crate::limits::DAV_HREF_BYTES_MAX;
+
 /// The decoded segments of a path or a URL, without empty ones. A relative reference is below the path `base`. `None` if a
-/// segment is not UTF-8.
+/// segment is not UTF-8, or if `href` is too long.
 #[must_use]
 pub fn path_segments(base: &str, href: &str) -> Option<Vec<String>> {
+    if href.len() > DAV_HREF_BYTES_MAX {
+        return None;
+    }
     let href = href.trim().split(['?', '#']).next()?;
     let (base, path) = match href.split_once("://").filter(|(scheme, _)| !scheme.contains('/')) {
         Some((_, rest)) => ("", rest.split_once('/').map_or("", |(_, path)| path)),

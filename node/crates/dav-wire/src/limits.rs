@@ -1,6 +1,6 @@
 //! Limits of the requests of DAV clients.
 
-/// Size of an XML body. Thunderbird and vdirsyncer name every card of an address book in one request.
+/// Size of an XML body. vdirsyncer names every card of an address book in one request.
 pub const DAV_XML_BYTES_MAX: usize = 24 << 20;
 /// Its elements.
 pub const DAV_XML_ELEMENTS_MAX: usize = 110_000;
@@ -14,6 +14,8 @@ pub const DAV_XML_NAMESPACES_MAX: usize = 64;
 pub const DAV_XML_NAME_BYTES_MAX: usize = 255;
 /// Properties that one request reads or changes. Apple's clients ask for about 40.
 pub const DAV_PROPERTIES_MAX: usize = 128;
+/// A URL or a path, still percent-encoded.
+pub const DAV_HREF_BYTES_MAX: usize = 4 << 10;
 /// Lists of conditions in an `If` header.
 pub const DAV_IF_LISTS_MAX: usize = 16;
 
@@ -21,5 +23,5 @@ const _: () = assert!(DAV_PROPERTIES_MAX < DAV_XML_ATTRIBUTES_MAX && DAV_XML_ATT
 
 mail_model::limits_table!("dav-wire":
     DAV_XML_BYTES_MAX, DAV_XML_ELEMENTS_MAX, DAV_XML_DEPTH_MAX, DAV_XML_ATTRIBUTES_MAX, DAV_XML_NAMESPACES_MAX,
-    DAV_XML_NAME_BYTES_MAX, DAV_PROPERTIES_MAX, DAV_IF_LISTS_MAX,
+    DAV_XML_NAME_BYTES_MAX, DAV_PROPERTIES_MAX, DAV_HREF_BYTES_MAX, DAV_IF_LISTS_MAX,
 );

@@ -120,16 +120,17 @@ impl<'b> PropertyUpdate<'b> {
     }
 
     fn within(body: &'b Element) -> Result<Vec<Self>, Refusal> {
-        let mut updates = Vec::<Self>::new();
+        let (mut updates, mut count) = (Vec::<Self>::new(), 0);
         for instruction in &body.children {
             let is_removal = instruction.name() == Name::dav("remove");
             if !is_removal && instruction.name() != Name::dav("set") {
                 continue;
             }
             for property in instruction.all(Name::dav("prop")).flat_map(|list| &list.children) {
+                count += 1;
+                ensure_few(count)?;
                 updates.retain(|earlier| earlier.property.name() != property.name());
                 updates.push(Self { property, is_removal });
-                ensure_few(updates.len())?;
             }
         }
         Ok(updates)

@@ -103,6 +103,18 @@ fn s9_1_propfind_names_each_property_once_and_not_too_many() {
 }
 
 #[test]
+fn s9_2_repeated_instructions_count_against_the_limit() {
+    let count_updates = |count| {
+        let properties = "<a/>".repeat(count);
+        let xml = format!("<propertyupdate xmlns='DAV:'><set><prop>{properties}</prop></set></propertyupdate>");
+        let body = Element::parse(xml.as_bytes()).unwrap();
+        PropertyUpdate::of_proppatch(&body).map(|updates| updates.len())
+    };
+    assert_eq!(count_updates(DAV_PROPERTIES_MAX), Ok(1));
+    assert_eq!(count_updates(DAV_PROPERTIES_MAX + 1).unwrap_err().status, 400);
+}
+
+#[test]
 fn s8_3_every_spelling_of_an_href_gives_the_same_segments() {
     for href in [
         "/a@b/ü %.vcf",
@@ -113,6 +125,7 @@ fn s8_3_every_spelling_of_an_href_gives_the_same_segments() {
         assert_eq!(path_segments("/a@b/", href).unwrap(), ["a@b", "ü %.vcf"], "{href}");
     }
     assert_eq!(path_segments("/", "/%ff"), None);
+    assert_eq!(path_segments("/", &"/a".repeat(DAV_HREF_BYTES_MAX)), None);
     assert_eq!(encode_segment("a@b/ü:"), "a@b%2F%C3%BC%3A");
 }
 

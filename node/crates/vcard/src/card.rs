@@ -5,6 +5,7 @@ use std::fmt;
 use mail_model::limits::{CARD_BYTES_MAX, CARD_LINES_MAX};
 
 use crate::Property;
+use crate::limits::PARAMETERS_PER_CARD;
 
 /// The versions that are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,8 +19,10 @@ pub enum Version {
 /// Why a text is not a card that can be stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidCard {
-    /// See [`CARD_BYTES_MAX`] and [`CARD_LINES_MAX`].
-    #[error("the card has more than {CARD_BYTES_MAX} bytes or {CARD_LINES_MAX} properties")]
+    /// See [`CARD_BYTES_MAX`], [`CARD_LINES_MAX`] and [`PARAMETERS_PER_CARD`].
+    #[error(
+        "the card has more than {CARD_BYTES_MAX} bytes, {CARD_LINES_MAX} properties or {PARAMETERS_PER_CARD} parameters"
+    )]
     TooLarge,
     /// It lacks the first or the last line.
     #[error("a card begins with BEGIN:VCARD and ends with END:VCARD")]
@@ -98,6 +101,19 @@ fn split_lines(mut text: &str) -> impl Iterator<Item = &str> {
     })
 }
 
+/// Stops at the first line that exceeds the limit for parameters.
+fn parse_lines(text: &str) -> Result<Vec<Line>, InvalidCard> {
+    let (mut lines, mut parameters) = (Vec::new(), 0);
+    for line in split_lines(text).map(Line::parse) {
+        parameters += line.property.parameters.len();
+        if parameters > PARAMETERS_PER_CARD {
+            return Err(InvalidCard::TooLarge);
+        }
+        lines.push(line);
+    }
+    Ok(lines)
+}
+
 /// A vCard. `Display` gives its bytes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct VCard {
@@ -106,6 +122,8 @@ pub struct VCard {
     lines: Vec<Line>,
     /// Everything from `END:VCARD` on.
     tail: String,
+    /// The line end for new lines, which is that of `head`.
+    line_end: &'static str,
 }
 
 impl VCard {
@@ -116,6 +134,7 @@ impl VCard {
             head: "BEGIN:VCARD\r\n".to_owned(),
             lines: Vec::new(),
             tail: "END:VCARD\r\n".to_owned(),
+            line_end: "\r\n",
         };
         card.push(Property::text("VERSION", "3.0"));
         card.push(Property::text("UID", uid));
@@ -131,12 +150,12 @@ impl VCard {
         if text.len() > CARD_BYTES_MAX || split_lines(text).nth(CARD_LINES_MAX + 3).is_some() {
             return Err(InvalidCard::TooLarge);
         }
-        let mut lines = Vec::from_iter(split_lines(text).map(Line::parse));
+        let mut lines = parse_lines(text)?;
         let begin = lines.iter().position(|line| !line.is_blank());
         let begin = begin
             .filter(|index| lines[*index].is("BEGIN"))
             .ok_or(InvalidCard::NotACard)?;
-        let head = lines.drain(..=begin).map(|line| line.text).collect();
+        let head: String = lines.drain(..=begin).map(|line| line.text).collect();
         if lines.iter().any(|line| line.is("BEGIN")) {
             return Err(InvalidCard::SeveralCards);
         }
@@ -148,7 +167,13 @@ impl VCard {
         if lines.iter().any(|line| line.is("END")) {
             return Err(InvalidCard::SeveralCards);
         }
-        let card = Self { head, lines, tail };
+        let line_end = if head.contains("\r\n") { "\r\n" } else { "\n" };
+        let card = Self {
+            head,
+            lines,
+            tail,
+            line_end,
+        };
         match card.first("VERSION").map(|version| version.value.trim()) {
             _ if card.lines.len() > CARD_LINES_MAX => Err(InvalidCard::TooLarge),
             Some("3.0" | "4.0") => Ok(card),
@@ -222,8 +247,7 @@ impl VCard {
 
     /// Adds a line before the one at `index` of [`Self::lines`].
     pub fn insert(&mut self, index: usize, property: Property) {
-        let line_end = if self.head.contains("\r\n") { "\r\n" } else { "\n" };
-        self.lines.insert(index, Line::new(property, line_end));
+        self.lines.insert(index, Line::new(property, self.line_end));
     }
 
     /// Replaces the line at `index` of [`Self::lines`].
@@ -284,6 +308,7 @@ mod tests {
     #[test]
     fn what_is_not_one_card_is_refused_with_the_cause() {
         let many_lines = CARD.replace("uid", &("NOTE:\r\n".repeat(CARD_LINES_MAX) + "uid"));
+        let many_parameters = "X;A=,,,,,,,,,:\r\n".repeat(PARAMETERS_PER_CARD / 10) + "uid";
         for (text, error) in [
             (String::new(), InvalidCard::NotACard),
             (CARD.replace("END:VCARD", ""), InvalidCard::NotACard),
@@ -296,9 +321,18 @@ mod tests {
                 InvalidCard::TooLarge,
             ),
             (many_lines, InvalidCard::TooLarge),
+            (CARD.replace("uid", &many_parameters), InvalidCard::TooLarge),
         ] {
             assert_eq!(VCard::parse(&text).and_then(|card| card.uid()), Err(error));
         }
+    }
+
+    #[test]
+    fn new_line_has_the_line_end_of_its_card() {
+        let text = CARD.replace("\r\n", "\n");
+        let mut card = VCard::parse(&text).unwrap();
+        card.replace(1, Property::text("UID", "b"));
+        assert_eq!(card.to_string(), text.replace("uid:a", "UID:b"));
     }
 
     #[test]

@@ -12,7 +12,7 @@ use std::collections::{BTreeSet, HashMap, HashSet};
 use mail_model::limits::{CARD_BYTES_MAX, CARD_LINES_MAX};
 use mail_model::{CardOrigin, ImportUndo};
 
-use crate::limits::{ENTRIES_PER_CARD, MERGED_ORIGINS_BYTES_MAX};
+use crate::limits::{ENTRIES_PER_CARD, MERGED_ORIGINS_BYTES_MAX, PARAMETERS_PER_CARD};
 use crate::merge::{MERGED_UID, lacks_name, merge};
 use crate::undo::{checksum, splices};
 use crate::values::{folded, words};
@@ -280,7 +280,8 @@ impl Import {
     ) -> Result<CardOrigin, InvalidCard> {
         card.add_items("CATEGORIES", &[format!("from {}", file.source)]);
         let text = card.to_string();
-        if text.len() > CARD_BYTES_MAX || card.lines().len() > CARD_LINES_MAX {
+        let parameters: usize = card.lines().iter().map(|line| line.property().parameters.len()).sum();
+        if text.len() > CARD_BYTES_MAX || card.lines().len() > CARD_LINES_MAX || parameters > PARAMETERS_PER_CARD {
             return Err(InvalidCard::TooLarge);
         }
         Ok(CardOrigin {

@@ -2,6 +2,8 @@
 
 use std::fmt::{self, Write};
 
+use crate::limits::{PARAMETER_NAME_BYTES_MAX, PARAMETERS_PER_PROPERTY};
+
 /// `Display` gives the unfolded line, without its end.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Property {
@@ -50,7 +52,7 @@ impl Property {
         self
     }
 
-    /// Reads an unfolded line. `None` if it has no name or no colon.
+    /// Reads an unfolded line. `None` if it has no name or no colon, or if its parameters exceed a limit.
     #[must_use]
     pub fn parse(line: &str) -> Option<Self> {
         let (head, value) = line.split_at(unquoted(line, ':').next().or_else(|| line.find(':'))?);
@@ -69,7 +71,12 @@ impl Property {
             } else {
                 values
             };
-            parameters.extend(split_unquoted(values, ',').map(|value| (name.clone(), unescape_parameter(value))));
+            for value in split_unquoted(values, ',') {
+                if name.len() > PARAMETER_NAME_BYTES_MAX || parameters.len() == PARAMETERS_PER_PROPERTY {
+                    return None;
+                }
+                parameters.push((name.clone(), unescape_parameter(value)));
+            }
         }
         (!name.is_empty()).then(|| Self {
             group: group.map(str::to_owned),
@@ -130,7 +137,7 @@ fn split_unquoted(text: &str, separator: char) -> impl Iterator<Item = &str> {
     ends.map(move |end| &text[std::mem::replace(&mut start, end + 1)..end])
 }
 
-/// Line breaks of any kind as LF, and no other control character than that and the tab.
+/// Turns every line break into LF, and every other control character except the tab into a space.
 fn printable(text: &str) -> String {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
     text.replace(
@@ -190,6 +197,17 @@ mod tests {
             let written = Property::parse(line).unwrap().to_string();
             assert_eq!(written, "a.TEL;TYPE=work,voice;X=\"1:2;3\":tel:1");
         }
+    }
+
+    #[test]
+    fn line_with_too_many_parameters_or_too_long_a_name_is_not_a_property() {
+        let parse = |name_bytes, values: usize| {
+            Property::parse(&format!("X;{}={}:", "A".repeat(name_bytes), ",".repeat(values - 1)))
+        };
+        let largest = parse(PARAMETER_NAME_BYTES_MAX, PARAMETERS_PER_PROPERTY).unwrap();
+        assert_eq!(largest.parameters.len(), PARAMETERS_PER_PROPERTY);
+        assert_eq!(parse(PARAMETER_NAME_BYTES_MAX + 1, 1), None);
+        assert_eq!(parse(1, PARAMETERS_PER_PROPERTY + 1), None);
     }
 
     #[test]

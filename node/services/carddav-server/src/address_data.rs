@@ -30,8 +30,12 @@ impl AddressData {
         parts.collect::<Result<_>>().map(Self)
     }
 
+    pub(crate) fn is_partial(&self) -> bool {
+        !self.0.is_empty()
+    }
+
     pub(crate) fn of<'c>(&self, vcard: &'c str) -> Cow<'c, str> {
-        let Some(Ok(mut card)) = (!self.0.is_empty()).then(|| VCard::parse(vcard)) else {
+        let Some(Ok(mut card)) = self.is_partial().then(|| VCard::parse(vcard)) else {
             return vcard.into();
         };
         let part = |property: &Property| self.0.iter().find(|(name, _)| name.matches(property));

@@ -15,7 +15,7 @@ pub(crate) fn not_found() -> Refusal {
 }
 
 pub(crate) fn not_allowed() -> Refusal {
-    Refusal::new(405, "this URL does not have this method")
+    Refusal::new(405, "this method is not allowed at this URL")
 }
 
 pub(crate) fn condition_failed() -> Refusal {
@@ -31,6 +31,10 @@ pub(crate) fn uncertain() -> Refusal {
     Refusal::new(500, "the request has failed, but it may have taken effect")
 }
 
+pub(crate) fn internal_error() -> Refusal {
+    Refusal::new(500, "internal error; see the log of the server")
+}
+
 pub(crate) fn of_store(error: StoreError) -> Refusal {
     match error.class() {
         _ if matches!(error, StoreError::NoSpace(_)) => Refusal::new(507, "the disks of the server are full"),
@@ -39,7 +43,7 @@ pub(crate) fn of_store(error: StoreError) -> Refusal {
         ErrorClass::Uncertain => uncertain(),
         ErrorClass::Server => {
             tracing::error!(%error, "failed to read or change an address book");
-            Refusal::new(500, "the server has failed; its log has the cause")
+            internal_error()
         }
     }
 }

@@ -77,7 +77,7 @@ pub struct User {
 }
 
 impl CardDav {
-    /// Answers a request. Not cancel safe: a change may take several steps.
+    /// Answers a request. Cancel safe only if [`Method::is_safe`]: a change may take several steps.
     pub async fn handle(&self, user: &User, request: Request) -> Response {
         let answer = async {
             let (scope, target) = Scope::begin(self, user, &request).await?;

@@ -100,7 +100,13 @@ impl Listing {
                     self.truncate();
                     return Ok((self.finish(), None));
                 }
-                Some(row) => self.write(row),
+                Some(row) => {
+                    self.write(row);
+                    // A large card may take long to parse, and add little to the chunk.
+                    if self.wanted.parses_cards() {
+                        tokio::task::yield_now().await;
+                    }
+                }
                 None if self.plan.names.is_empty() && self.plan.after.is_none() => return Ok((self.finish(), None)),
                 None => self.read_page().await?,
             }

@@ -102,6 +102,8 @@ async fn report(scope: Arc<Scope>, target: &Target, request: Request) -> Result 
         {
             sync::run(scope, book.clone(), current, &headers, &body).await
         }
-        _ => Err(Refusal::new(403, "this URL does not have this report").violating(Name::dav("supported-report"))),
+        _ => {
+            Err(Refusal::new(403, "this report is not supported at this URL").violating(Name::dav("supported-report")))
+        }
     }
 }

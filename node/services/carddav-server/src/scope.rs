@@ -9,7 +9,7 @@ use mailstore::front::{Condition, Freshness};
 use mailstore::query::Contacts;
 use mailstore::record::DataKind;
 
-use crate::failure::{not_found, of_rejection, of_store, unavailable, uncertain};
+use crate::failure::{internal_error, not_found, of_rejection, of_store, unavailable, uncertain};
 use crate::limits::CARDDAV_LIGHT_BODY_BYTES_MAX;
 use crate::path::Target;
 use crate::{CardDav, Request, Result, User, condition, me_card};
@@ -93,7 +93,7 @@ impl Scope {
     pub(crate) async fn run_heavy<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T> {
         let permit = self.service.budgets.heavy_commands.acquire(self.account.id()).await;
         let done = tokio::task::spawn_blocking(move || (work(), permit).0).await;
-        done.map_err(|_| Refusal::new(500, "the server has failed; its log has the cause"))
+        done.map_err(|_| internal_error())
     }
 }
 

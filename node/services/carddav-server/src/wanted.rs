@@ -61,6 +61,11 @@ impl Wanted {
         (self.listed.iter()).any(|(_, source)| matches!(source, Source::AddressData(_)))
     }
 
+    /// Whether [`Self::write`] has to parse each vCard.
+    pub(crate) fn parses_cards(&self) -> bool {
+        (self.listed.iter()).any(|(_, source)| matches!(source, Source::AddressData(parts) if parts.is_partial()))
+    }
+
     pub(crate) fn write(&self, scope: &Scope, resource: &Resource, multistatus: &mut Multistatus) {
         multistatus.properties(&scope.href(&resource.target()), self.read(scope, resource));
     }

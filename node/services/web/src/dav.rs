@@ -1,7 +1,7 @@
 //! CardDAV over HTTPS (RFC 6352, RFC 6764). `carddav-server` has the protocol; here are its routes and its login.
 //!
 //! Invariants
-//! - Only `Authorization` logs in. No cookie counts and no response has a header of CORS, so no other site's page can use it.
+//! - Only `Authorization` logs in. No cookie counts and no response has a CORS header, so no other site's page can use it.
 //! - No large body is read before the client has logged in and is within its limits.
 
 use std::sync::Arc;
@@ -70,7 +70,8 @@ async fn redirect(body: Body) -> Redirect {
     Redirect::temporary(CARDDAV_PATH)
 }
 
-/// Reads a stranger's small body. Otherwise the connection would close while the client sends its next request on it.
+/// Reads and discards the small body of a client that has not logged in.
+/// Otherwise the connection would close while the client sends its next request on it.
 async fn skip(body: Body) {
     let _ = to_bytes(body, WEB_BODY_BYTES_MAX).await;
 }
@@ -79,7 +80,7 @@ async fn handle(State(service): State<Arc<Service>>, request: Parts, body: Body)
     let method = Method::parse(request.method.as_str());
     let answer = match method {
         Some(method) => Box::pin(service.serve(method, &request, body)).await,
-        None => Err(Refusal::new(405, "the server does not have this method")),
+        None => Err(Refusal::new(405, "the server does not support this method")),
     };
     let mut response = answer.unwrap_or_else(|refusal| to_http(refusal.into(), None));
     let status = response.status();
@@ -119,13 +120,17 @@ impl Service {
         let charged = charge.charge(in_memory(request.memory_bytes()));
         charged.map_err(|limit| self.clients.over_budget(limit, client))?;
         let (carddav, session) = (self.carddav.clone(), self.web.clients.sessions.token());
-        // In a task of its own, a change is not cut short between two steps when its client hangs up.
-        let handling = tokio::spawn(async move {
+        let handling = async move {
             let _session = session;
             to_http(carddav.handle(&user, request).await, Some(charge))
-        });
+        };
+        // A search may take long, so it has to end when its client hangs up.
+        if method.is_safe() {
+            return Ok(handling.await);
+        }
+        // In a task of its own, a change is not cut short between two steps.
         let failed = |_| Refusal::new(500, "the request has failed, but it may have taken effect");
-        handling.await.map_err(failed)
+        tokio::spawn(handling).await.map_err(failed)
     }
 
     async fn admit(&self, request: &Parts) -> Result<User, Denial> {

@@ -16,7 +16,7 @@ pub(super) async fn run(scope: &Scope, source: &Target, request: &Request) -> Re
         return Err(not_allowed());
     };
     let href = request.headers.destination.as_deref();
-    let href = href.ok_or_else(|| Refusal::bad_request("the header Destination is absent"))?;
+    let href = href.ok_or_else(|| Refusal::bad_request("the Destination header is missing"))?;
     let destination = scope.target_of("/", href).filter(|it| it != source);
     let Some(destination @ Target::Card(to_book, to_name)) = &destination else {
         return Err(Refusal::new(
@@ -39,7 +39,8 @@ pub(super) async fn run(scope: &Scope, source: &Target, request: &Request) -> Re
     let as_seen = replaced.map_or_else(CardCondition::absent, CardCondition::unchanged);
     let mut put = PutCard::new(to, as_seen, uid_of(&vcard)?, vcard);
     if from.is_some() && replaced.is_none() {
-        (put.moved_from, put.condition) = (from, unchanged);
+        put.moved_from = from;
+        put.condition = unchanged;
         store(scope, put).await?;
         return Ok(Response::empty(201));
     }
@@ -47,10 +48,9 @@ pub(super) async fn run(scope: &Scope, source: &Target, request: &Request) -> Re
     if let Some(from) = from {
         let deletion = ContactOperation::DeleteCard(from, unchanged);
         let deleted = scope.account.run_contact_operation(deletion).await;
-        deleted
-            .ok()
-            .filter(|it| *it == ContactOutcome::Done)
-            .ok_or_else(uncertain)?;
+        if !matches!(deleted, Ok(ContactOutcome::Done)) {
+            return Err(uncertain());
+        }
     }
     Ok(Response::empty(if replaced.is_some() { 204 } else { 201 }))
 }

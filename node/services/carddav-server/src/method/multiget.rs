@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 use std::sync::Arc;
 
+use dav_wire::limits::DAV_HREF_BYTES_MAX;
 use dav_wire::{Element, Name, Refusal, Selection};
 
 use crate::Result;
@@ -20,9 +21,17 @@ pub(super) async fn run(scope: Arc<Scope>, book: Arc<Book>, body: Element) -> Re
     }
     let (base, mut plan, mut seen) = (scope.href(&book.target()), Plan::default(), HashSet::new());
     for href in body.children.into_iter().filter(|it| it.name() == Name::dav("href")) {
+        // The response would repeat it, and escaping can make it five times as long.
+        if href.text.len() > DAV_HREF_BYTES_MAX {
+            return Err(Refusal::bad_request(format!(
+                "an href has more than {DAV_HREF_BYTES_MAX} bytes"
+            )));
+        }
         match scope.target_of(&base, &href.text) {
             Some(Target::Card(in_book, name)) if in_book == book.name => {
-                plan.names.extend(seen.insert(name.clone()).then_some(name));
+                if seen.insert(name.clone()) {
+                    plan.names.push_back(name);
+                }
             }
             _ => plan.unknown_hrefs.push(href.text.trim().to_owned()),
         }

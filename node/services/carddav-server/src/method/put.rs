@@ -3,6 +3,7 @@
 use dav_wire::Refusal;
 use mail_model::CardTag;
 use mailstore::command::{ContactOperation, ContactOutcome, PutCard};
+use mailstore::limits::CARD_UID_BYTES_MAX;
 use mailstore::record::CardPlace;
 use vcard::VCard;
 
@@ -34,9 +35,15 @@ pub(super) async fn writable_place(scope: &Scope, book: &str, name: &str) -> Res
     Ok(place(book.id_for(scope, "write")?, name))
 }
 
-/// Validates a card.
+/// Validates a card, and returns its UID.
 pub(super) fn uid_of(vcard: &str) -> Result<String> {
-    VCard::parse(vcard).and_then(|card| card.uid()).map_err(invalid_card)
+    let uid = VCard::parse(vcard).and_then(|card| card.uid()).map_err(invalid_card)?;
+    // The command holds the UID a second time, so a long one could make it too large for the log.
+    if uid.len() > CARD_UID_BYTES_MAX {
+        let text = format!("the UID has more than {CARD_UID_BYTES_MAX} bytes");
+        return Err(Refusal::new(403, text).violating(carddav("valid-address-data")));
+    }
+    Ok(uid)
 }
 
 /// Returns the tag of the card, and whether it is new.

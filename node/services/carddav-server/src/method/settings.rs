@@ -15,22 +15,25 @@ use crate::scope::Scope;
 use crate::{Request, Response, Result, carddav, me_card};
 
 /// The status of an instruction that cannot be carried out, and its precondition.
-type Objection = (u16, Option<Name<'static>>);
+type Failure = (u16, Option<Name<'static>>);
 
-const PROTECTED: Objection = (403, Some(Name::dav("cannot-modify-protected-property")));
+const PROTECTED: Failure = (403, Some(Name::dav("cannot-modify-protected-property")));
 
 /// A plain MKCOL creates an address book too, since a home has no other kind of member.
 pub(super) async fn mkcol(scope: &Scope, target: &Target, request: Request) -> Result {
     let name = new_name(scope, target).await?;
     let body = scope.read_xml(request.body).await;
-    let body = body.map_err(|refusal| Refusal::new(415, refusal.text))?;
+    let body = body.map_err(|refusal| match refusal.status {
+        400 => Refusal::new(415, refusal.text),
+        _ => refusal,
+    })?;
     let updates = body.as_ref().map(PropertyUpdate::of_mkcol).transpose()?;
     let mut change = BookUpdate::default();
-    let (properties, is_accepted) = judge(&updates.unwrap_or_default(), |update| {
+    let (properties, is_accepted) = check_all(&updates.unwrap_or_default(), |update| {
         match Property::named(update.property.name()) {
             Some(Property::ResourceType) if is_book_type(update.property) => Ok(()),
             Some(Property::ResourceType) => Err((403, Some(Name::dav("valid-resourcetype")))),
-            _ => add_to(&mut change, name, update),
+            _ => add_to_change(&mut change, name, update),
         }
     });
     if !is_accepted {
@@ -55,14 +58,15 @@ pub(super) async fn proppatch(scope: &Scope, target: &Target, request: Request) 
         Resource::Book(book) => {
             let id = book.id_for(scope, "write-properties")?;
             request.headers.check_for_collection()?;
-            let (properties, is_accepted) = judge(&updates, |update| add_to(&mut change, &book.name, update));
+            let (properties, is_accepted) =
+                check_all(&updates, |update| add_to_change(&mut change, &book.name, update));
             if is_accepted {
                 scope.change(ContactOperation::UpdateBook(id, change)).await?;
             }
             properties
         }
         Resource::Fixed(Target::Home) => patch_home(scope, &updates).await?,
-        _ => judge(&updates, leave_alone).0,
+        _ => check_all(&updates, check_read_only).0,
     };
     let mut multistatus = Multistatus::default();
     multistatus.properties(&scope.href(target), properties);
@@ -71,12 +75,12 @@ pub(super) async fn proppatch(scope: &Scope, target: &Target, request: Request) 
 
 async fn patch_home(scope: &Scope, updates: &[PropertyUpdate<'_>]) -> Result<Propstats> {
     let mut change = None;
-    let (properties, is_accepted) = judge(updates, |update| match Property::named(update.property.name()) {
+    let (properties, is_accepted) = check_all(updates, |update| match Property::named(update.property.name()) {
         Some(Property::MeCard) => match change.insert(me_card::href_in(update)) {
             Some(href) if href.len() > ENTRY_VALUE_BYTES_MAX => Err((409, None)),
             _ => Ok(()),
         },
-        _ => leave_alone(update),
+        _ => check_read_only(update),
     });
     if let Some(href) = change.filter(|_| is_accepted) {
         me_card::write(&scope.account, href).await?;
@@ -101,27 +105,27 @@ fn is_book_type(property: &Element) -> bool {
 }
 
 /// The status of each instruction, and whether `check` has accepted all.
-fn judge(
+fn check_all(
     updates: &[PropertyUpdate<'_>],
-    mut check: impl FnMut(PropertyUpdate<'_>) -> std::result::Result<(), Objection>,
+    mut check: impl FnMut(PropertyUpdate<'_>) -> std::result::Result<(), Failure>,
 ) -> (Propstats, bool) {
-    let objections = Vec::from_iter(updates.iter().map(|update| check(*update).err()));
-    let (mut properties, is_accepted) = (Propstats::default(), objections.iter().all(Option::is_none));
-    for (update, objection) in updates.iter().zip(objections) {
-        let (status, condition) = objection.unwrap_or((if is_accepted { 200 } else { 424 }, None));
+    let failures = Vec::from_iter(updates.iter().map(|update| check(*update).err()));
+    let (mut properties, is_accepted) = (Propstats::default(), failures.iter().all(Option::is_none));
+    for (update, failure) in updates.iter().zip(failures) {
+        let (status, condition) = failure.unwrap_or((if is_accepted { 200 } else { 424 }, None));
         properties.with_error(status, condition).empty(update.property.name());
     }
     (properties, is_accepted)
 }
 
 /// A book without a title shows its name.
-fn add_to(change: &mut BookUpdate, name: &str, update: PropertyUpdate<'_>) -> std::result::Result<(), Objection> {
+fn add_to_change(change: &mut BookUpdate, name: &str, update: PropertyUpdate<'_>) -> std::result::Result<(), Failure> {
     let text = if update.is_removal { "" } else { &update.property.text };
     let (field, text, bytes_max) = match Property::named(update.property.name()) {
         Some(Property::DisplayName) if text.trim().is_empty() => (&mut change.title, name, CONTACT_NAME_BYTES_MAX),
         Some(Property::DisplayName) => (&mut change.title, text, CONTACT_NAME_BYTES_MAX),
         Some(Property::Description) => (&mut change.description, text, BOOK_DESCRIPTION_BYTES_MAX),
-        _ => return leave_alone(update),
+        _ => return check_read_only(update),
     };
     *field = Some(text.to_owned());
     if text.len() <= bytes_max {
@@ -132,7 +136,7 @@ fn add_to(change: &mut BookUpdate, name: &str, update: PropertyUpdate<'_>) -> st
 }
 
 /// Accepts only the removal of a property that no resource has.
-fn leave_alone(update: PropertyUpdate<'_>) -> std::result::Result<(), Objection> {
+fn check_read_only(update: PropertyUpdate<'_>) -> std::result::Result<(), Failure> {
     match Property::named(update.property.name()) {
         Some(_) => Err(PROTECTED),
         None if update.is_removal => Ok(()),

@@ -54,9 +54,12 @@ pub(super) async fn run(
             return Err(limit_too_low());
         }
         plan.names = names.into_iter().collect();
-        match plan.is_truncated {
-            true => (plan.after, plan.token) = (None, Some(SyncToken { state, ..since })),
-            false => plan.after = since.listed_until,
+        if plan.is_truncated {
+            // A truncated first sync continues only after the client has all changes.
+            plan.after = None;
+            plan.token = Some(SyncToken { state, ..since });
+        } else {
+            plan.after = since.listed_until;
         }
     }
     listing::respond(scope, book, wanted, plan).await
@@ -94,6 +97,8 @@ async fn changed_names(
             }
             position += 1;
         }
+        // The local replica may answer without a wait.
+        tokio::task::yield_now().await;
     }
     Ok(Some((names, LogState { position, ..until })))
 }

@@ -121,6 +121,12 @@ async fn s9_3_mkcol_creates_a_book_with_all_its_properties_or_not_at_all() {
             "valid-resourcetype",
         ),
         ("work/", "text".to_owned(), 415, ""),
+        (
+            "work/",
+            "x".repeat(dav_wire::limits::DAV_XML_BYTES_MAX + 1),
+            413,
+            "bytes",
+        ),
         ("work/", set("mkcol", &titled), 201, ""),
         ("work", String::new(), 405, ""),
         ("a%20b", String::new(), 201, ""),

@@ -72,6 +72,12 @@ async fn s6_3_2_1_put_names_the_precondition_that_fails() {
         ("contacts/b", card("a", ""), 409, &*conflict),
         ("contacts/a", card("b", ""), 409, &conflict),
         ("contacts/b", card("", ""), 403, "valid-address-data"),
+        (
+            "contacts/b",
+            card(&"b".repeat(CARD_BYTES_MAX - 100), ""),
+            403,
+            "the UID has more",
+        ),
         ("contacts/b", card("b", "").repeat(2), 403, "valid-address-data"),
         (
             "contacts/b",
@@ -135,6 +141,11 @@ async fn s8_7_multiget_answers_each_href_once() {
         .report(BOOK, "c:addressbook-multiget", "")
         .await
         .assert(400, "href");
+    let long = format!("<href>{}</href>", "a/".repeat(dav_wire::limits::DAV_HREF_BYTES_MAX));
+    client
+        .report(BOOK, "c:addressbook-multiget", &long)
+        .await
+        .assert(400, "an href has more");
 }
 
 #[tokio::test]
@@ -176,6 +187,20 @@ async fn s10_4_address_data_has_only_the_listed_properties() {
     for attributes in ["version='2.1'", "content-type='application/vcard+json'"] {
         read(attributes, "").await.assert(403, "supported-address-data");
     }
+}
+
+#[tokio::test]
+async fn s10_4_other_tasks_run_between_cards_that_are_parsed() {
+    let (_node, client) = start().await;
+    let names = client.fill(BookId::default(), 100, "").await;
+    let content = "<prop><c:address-data><c:prop name='UID'/></c:address-data></prop>";
+    let (mut request, mut polls) = (Box::pin(query(&client, content)), 0);
+    let answer = std::future::poll_fn(|context| {
+        polls += 1;
+        request.as_mut().poll(context)
+    });
+    assert_eq!(answer.await.hrefs(), names);
+    assert!(polls > names.len(), "{polls}");
 }
 
 #[tokio::test]

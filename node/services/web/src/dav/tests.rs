@@ -6,6 +6,7 @@ use cluster_directory::Scope;
 use futures::StreamExt;
 use mail_model::AccountId;
 use mail_model::limits::CARD_BYTES_MAX;
+use net::budget::limits::HEAVY_COMMANDS_PER_ACCOUNT_MAX;
 use net::budget::{Client, RateLimiter};
 use node_testing::faults::{Fault, with_faults};
 use node_testing::{PASSWORD, node_at_contacts_level};
@@ -166,6 +167,29 @@ async fn failure_in_the_middle_of_a_list_breaks_the_response() {
     while chunks.next().await.expect("the response must not end in order").is_ok() {}
     let answer = site.get(as_owner(request("PROPFIND", BOOK))).await;
     assert_eq!((answer.status, &*answer.header("retry-after")), (503, "5"));
+}
+
+#[tokio::test]
+async fn search_ends_when_its_client_hangs_up() {
+    let site = start(true).await;
+    let budgets = &site.web.mail.budgets;
+    // Without a free permit, the search cannot finish.
+    let permits = (0..HEAVY_COMMANDS_PER_ACCOUNT_MAX).map(|_| budgets.heavy_commands.acquire(AccountId(1)));
+    let _permits = futures::future::join_all(permits).await;
+    let list_bytes = carddav_server::limits::CARDDAV_LIST_MEMORY_BYTES as u64;
+    let wait_until_charged = async |is_charged: bool| {
+        while (budgets.uploads.total_charge().memory_bytes >= list_bytes) != is_charged {
+            tokio::task::yield_now().await;
+        }
+    };
+    let query = "<addressbook-query xmlns='urn:ietf:params:xml:ns:carddav'>\
+        <filter><prop-filter name='FN'/></filter></addressbook-query>";
+    tokio::select! {
+        answer = site.send(as_owner(request("REPORT", BOOK)), query) => panic!("{answer:?}"),
+        () = wait_until_charged(true) => {}
+    }
+    let ended = tokio::time::timeout(crate::limits::WEB_RESPONSE_TIMEOUT, wait_until_charged(false));
+    ended.await.expect("the search still holds its memory");
 }
 
 #[tokio::test]
