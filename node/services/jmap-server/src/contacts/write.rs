@@ -4,6 +4,7 @@ use jmap_wire::{Object, SetError, UtcDate, changed_properties, patch_paths};
 use jscontact::Refusal;
 use mail_model::{BookId, CardId};
 use mailstore::command::{CardCondition, ContactOperation, PutCard};
+use mailstore::limits::CARD_UID_BYTES_MAX;
 use mailstore::query::Card;
 use mailstore::record::CardPlace;
 use serde_json::Value;
@@ -142,6 +143,10 @@ async fn new_card(
     };
     let (vcard, report) = convert(call, original, properties, defaults).await?;
     let uid = vcard.uid().unwrap_or_default();
+    // The command has the UID twice, so a long one could make it too large for the log.
+    if uid.len() > CARD_UID_BYTES_MAX {
+        return Err(SetError::invalid(["uid"], "the uid is too long").into());
+    }
     let mut put = PutCard::new(new_place(book), CardCondition::absent(), uid, vcard.to_string());
     put.needs_unique_uid = true;
     Ok((put, report))

@@ -116,6 +116,16 @@ async fn s3_a_card_is_in_one_book_and_its_uid_is_unique_in_the_account() {
 }
 
 #[tokio::test]
+async fn s3_5_a_very_long_uid_fails_only_its_own_card() {
+    let (_node, client) = start().await;
+    let [long, short] = [800_000, 1].map(|bytes| in_default_book(json!({"uid": "u".repeat(bytes)})));
+    let arguments = json!({"create": {"long": long, "short": short}});
+    let response = client.call("ContactCard/set", arguments).await;
+    assert_eq!(response["notCreated"]["long"]["properties"], json!(["uid"]));
+    assert!(response["created"]["short"].is_object());
+}
+
+#[tokio::test]
 async fn s3_2_changes_come_in_pages() {
     let (_node, client) = start().await;
     let (kept, gone) = (
