@@ -24,9 +24,11 @@ pub use self::card::PersonCard;
 pub struct PeopleBook {
     directory: Directory,
     title: Arc<str>,
-    /// With the directory's version from before it was loaded.
-    cache: Arc<Mutex<Option<(u64, Arc<People>)>>>,
+    cache: Arc<Mutex<Option<CachedPeople>>>,
 }
+
+/// With the directory's version from before they were loaded.
+type CachedPeople = (u64, Arc<People>);
 
 /// The book at one moment.
 #[derive(Debug)]

@@ -30,13 +30,16 @@ struct Contact {
     categories: Vec<String>,
     /// Mail addresses, numbers and URLs.
     properties: Vec<Property>,
-    /// The types and the components of each postal address, by group, place, and position in the cell.
-    postal: BTreeMap<(String, &'static str, usize), (Vec<String>, [String; WHOLE_ADDRESS + 1])>,
+    /// By group, place, and position in the cell.
+    postal: BTreeMap<(String, &'static str, usize), PostalAddress>,
     notes: Vec<String>,
     /// Headings with values that go into the note only if they have a word that the card lacks.
     derived: Vec<(String, String)>,
     remarks: Vec<String>,
 }
+
+/// The types and the components of a postal address.
+type PostalAddress = (Vec<String>, [String; WHOLE_ADDRESS + 1]);
 
 pub(super) fn to_entry(line: usize, cells: &[(&Column, String)], date_order: Option<DateOrder>) -> Entry {
     let owner = cells.iter().find(|(column, _)| column.field == Field::Owner);
