@@ -708,6 +708,7 @@ const NOT_LIMITS: &[(&str, &[&str])] = &[
         &["ALLOCATION_BYTES", "OBJECT_NODE_BYTES"],
     ),
     ("node/crates/jmap-wire/src/json.rs", &["VALUE_BYTES"]),
+    ("node/services/jmap-server/src/contacts/media.rs", &["DIGEST_BYTES"]),
     ("node/crates/mailing-list/src/field.rs", &["WORD_BYTES"]),
     ("node/crates/mail-index/src/dictionary.rs", &["WORD_OVERHEAD_BYTES"]),
     ("node/crates/mail-index/src/format.rs", &["PREFIX_BYTES"]),
