@@ -110,6 +110,21 @@ def thunderbird_recovers_from_an_unknown_token(bird, vdirsyncer):
     print("Thunderbird compares all cards after its token was refused", flush=True)
 
 
+def thunderbird_repeats_a_change_after_an_outage(site, bird, vdirsyncer):
+    """Thunderbird is at n3, which has no quorum without the others."""
+    for node in (1, 2):
+        kill(site, f"n{node}")
+    assert bird.call("failsToRename", "contacts", "file-4", "Renamed without a quorum")
+    for node in (1, 2):
+        site.restart(node)
+    for node in NODES:
+        until(f"n{node} serves cards", lambda: Dav(site, node).put("file-5.vcf", card("file-5", "Five"), {}) in (201, 204))
+    bird.call("sync", "contacts")
+    vdirsyncer.sync()
+    assert b"Renamed without a quorum" in vdirsyncer.cards()["file-4"], vdirsyncer.cards()["file-4"]
+    print("Thunderbird repeats a change that a node without a quorum could not store", flush=True)
+
+
 def jmap_changes_one_line(site, vdirsyncer):
     client, before = Client(site, 3, USING), vdirsyncer.cards()
     contacts = {contact["uid"]: contact for contact in client.call("ContactCard/get", ids=None)["list"]}
@@ -190,6 +205,7 @@ def main(programs, seed="1", kills="8"):
             print(f"Thunderbird gets {len(AWKWARD)} cards byte for byte, and the site's people as a read-only book", flush=True)
             sync_while_nodes_are_killed(site, bird, vdirsyncer)
             thunderbird_recovers_from_an_unknown_token(bird, vdirsyncer)
+            thunderbird_repeats_a_change_after_an_outage(site, bird, vdirsyncer)
         jmap_changes_one_line(site, vdirsyncer)
         evolution_syncs_both_ways(site, work / "evolution", vdirsyncer)
         two_writers_give_one_412(site, [1, 3], RACES)

@@ -76,6 +76,11 @@ window.scenario = {
     await completion(book, "_sendCardToServer", () => book.modifyCard(card));
   },
 
+  // Like `rename`. Returns whether the change has failed.
+  async failsToRename(name, uid, displayName) {
+    return window.scenario.rename(name, uid, displayName).then(() => false, () => true);
+  },
+
   async remove(name, uid) {
     const book = books.get(name);
     await completion(book, "_deleteCardFromServer", () => book.deleteCards([book.getCard(uid)]));

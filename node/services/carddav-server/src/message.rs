@@ -54,7 +54,8 @@ pub struct Headers {
     pub(crate) if_match: Option<String>,
     pub(crate) if_none_match: Option<String>,
     pub(crate) overwrite: Option<String>,
-    pub(crate) user_agent: Option<String>,
+    /// Whether the client is Thunderbird, or another program on its engine.
+    pub is_thunderbird: bool,
 }
 
 impl Headers {
@@ -68,7 +69,7 @@ impl Headers {
             if_match: value("if-match"),
             if_none_match: value("if-none-match"),
             overwrite: value("overwrite"),
-            user_agent: value("user-agent"),
+            is_thunderbird: value("user-agent").is_some_and(|name| name.contains("Gecko/")),
         }
     }
 }

@@ -94,6 +94,15 @@ async fn handle(State(service): State<Arc<Service>>, request: Parts, body: Body)
         let entry = response.headers_mut().entry(name);
         entry.or_insert(HeaderValue::from_static(value));
     }
+    // Thunderbird forgets a change that gets an error status, and repeats it only after a broken connection.
+    if matches!(
+        (method, status.as_u16()),
+        (Some(Method::Put | Method::Delete), 429 | 503)
+    ) && Headers::read(|name| joined(&request.headers, name)).is_thunderbird
+    {
+        let failure = Err::<Bytes, _>(Refusal::new(503, "try again later"));
+        *response.body_mut() = Body::from_stream(futures::stream::iter([failure]));
+    }
     let (method, status) = (method.map_or("other", Method::name), status.as_str().to_owned());
     metrics::counter!("holdfast_carddav_requests_total", "method" => method, "status" => status).increment(1);
     RouteKind::Transfer.with_headers(response)

@@ -105,8 +105,7 @@ async fn changed_names(
 
 /// Thunderbird starts again only after the status 400. After 403 it would never sync this book again.
 fn invalid_token(headers: &Headers) -> Refusal {
-    let is_thunderbird = headers.user_agent.as_ref().is_some_and(|name| name.contains("Gecko/"));
-    let status = if is_thunderbird { 400 } else { 403 };
+    let status = if headers.is_thunderbird { 400 } else { 403 };
     Refusal::new(status, "the sync token is unknown or too old").violating(Name::dav("valid-sync-token"))
 }
 
