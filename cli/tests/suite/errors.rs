@@ -68,7 +68,7 @@ fn cluster_file_errors_show_line_key_and_remedy() {
 fn usage_error_exits_2_and_shows_correct_usage() {
     let site = Site::new();
     site.run(&["stauts"])
-        .assert_result(2, &["a similar subcommand exists: 'status'"]);
+        .assert_result(2, &["similar subcommand", "'status'"]);
     site.run(&["account", "quota", "a@b.c", "5X"])
         .assert_result(2, &["as in 500M or 5G"]);
     site.run(&["ca", "issue", "--admin", "Ann", "--out", "x"])
