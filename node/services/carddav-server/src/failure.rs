@@ -4,11 +4,10 @@ use dav_wire::{Name, Refusal};
 use mailstore::StoreError;
 use mailstore::command::ContactRejection;
 use mailstore::front::ErrorClass;
+use mailstore::record::CardPlace;
 use vcard::InvalidCard;
 
 use crate::carddav;
-use crate::path::Target;
-use crate::scope::Scope;
 
 pub(crate) fn not_found() -> Refusal {
     Refusal::new(404, "there is nothing at this URL")
@@ -58,7 +57,7 @@ pub(crate) fn invalid_card(error: InvalidCard) -> Refusal {
     Refusal::new(status, error.to_string()).violating(carddav(condition))
 }
 
-pub(crate) fn of_rejection(scope: &Scope, rejection: &ContactRejection) -> Refusal {
+pub(crate) fn of_rejection(rejection: &ContactRejection, href_of: impl Fn(&CardPlace) -> Option<String>) -> Refusal {
     let refusal = |status| Refusal::new(status, rejection.to_string());
     match rejection {
         ContactRejection::NoSuchCard => not_found(),
@@ -73,9 +72,8 @@ pub(crate) fn of_rejection(scope: &Scope, rejection: &ContactRejection) -> Refus
             refusal(507).violating(Name::dav("quota-not-exceeded"))
         }
         ContactRejection::UidConflict(place) => refusal(409).violating_with(carddav("no-uid-conflict"), |xml| {
-            if let Some(book) = scope.contacts.book(place.book) {
-                let holder = Target::Card(book.settings.name.clone(), place.name.clone());
-                xml.text(Name::dav("href"), &scope.href(&holder));
+            if let Some(href) = href_of(place) {
+                xml.text(Name::dav("href"), &href);
             }
         }),
     }

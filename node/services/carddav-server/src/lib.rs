@@ -24,6 +24,7 @@ mod message;
 mod method;
 mod path;
 mod property;
+mod report;
 mod resource;
 mod scope;
 mod sync_token;
@@ -80,7 +81,11 @@ impl CardDav {
     /// Answers a request. Cancel safe only if [`Method::is_safe`]: a change may take several steps.
     pub async fn handle(&self, user: &User, request: Request) -> Response {
         let answer = async {
-            let (scope, target) = Scope::begin(self, user, &request).await?;
+            let (mut scope, target) = Scope::begin(self, user, &request).await?;
+            if let Some(header) = &request.headers.if_lists {
+                condition::check_if_header(&scope, &target, header).await?;
+                scope.require_unchanged_cards();
+            }
             method::run(Arc::new(scope), target, request).await
         };
         Box::pin(answer).await.unwrap_or_else(Response::from)

@@ -15,9 +15,9 @@ use std::sync::Arc;
 use dav_wire::{Depth, Method, Name, Refusal, Selection};
 
 use crate::path::Target;
-use crate::resource::Resource;
+use crate::report::Report;
 use crate::scope::Scope;
-use crate::{Request, Response, Result, carddav};
+use crate::{Request, Response, Result};
 
 /// The compliance classes (RFC 4918 10.1). There are no locks, and no access lists to change.
 const CLASSES: &str = "1, 3, addressbook, extended-mkcol";
@@ -51,35 +51,6 @@ fn allowed_methods(target: &Target) -> &'static str {
         Target::Card(..) => "OPTIONS, GET, HEAD, PUT, DELETE, COPY, MOVE, PROPFIND, PROPPATCH, REPORT",
         Target::Book(_) => "OPTIONS, DELETE, PROPFIND, PROPPATCH, REPORT",
         _ => "OPTIONS, PROPFIND, PROPPATCH, REPORT",
-    }
-}
-
-#[derive(Clone, Copy)]
-pub(crate) enum Report {
-    ExpandProperty,
-    Multiget,
-    Query,
-    SyncCollection,
-}
-
-impl Report {
-    pub(crate) const ALL: [Self; 4] = [Self::ExpandProperty, Self::Multiget, Self::Query, Self::SyncCollection];
-
-    pub(crate) fn name(self) -> Name<'static> {
-        match self {
-            Self::ExpandProperty => Name::dav("expand-property"),
-            Self::Multiget => carddav("addressbook-multiget"),
-            Self::Query => carddav("addressbook-query"),
-            Self::SyncCollection => Name::dav("sync-collection"),
-        }
-    }
-
-    pub(crate) fn is_supported_by(self, resource: &Resource) -> bool {
-        match self {
-            Self::ExpandProperty => true,
-            Self::Multiget | Self::Query => resource.book().is_some(),
-            Self::SyncCollection => matches!(resource, Resource::Book(book) if book.sync_token().is_some()),
-        }
     }
 }
 

@@ -8,8 +8,8 @@ use crate::carddav;
 use crate::filter::Collation;
 use crate::limits::CARDDAV_PHOTO_BYTES_MAX;
 use crate::message::entity_tag;
-use crate::method::Report;
 use crate::path::Target;
+use crate::report::Report;
 use crate::resource::Resource;
 use crate::scope::Scope;
 

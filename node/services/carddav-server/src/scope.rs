@@ -12,7 +12,7 @@ use mailstore::record::DataKind;
 use crate::failure::{internal_error, not_found, of_rejection, of_store, unavailable, uncertain};
 use crate::limits::CARDDAV_LIGHT_BODY_BYTES_MAX;
 use crate::path::Target;
-use crate::{CardDav, Request, Result, User, condition, me_card};
+use crate::{CardDav, Request, Result, User, me_card};
 
 pub(crate) struct Scope {
     pub(crate) service: CardDav,
@@ -41,7 +41,7 @@ impl Scope {
             return Err(not_found());
         }
         let account = service.store.account(user.account, user.group);
-        let mut scope = Self {
+        let scope = Self {
             service: service.clone(),
             contacts: account.contacts(Freshness::Latest).await.map_err(of_store)?,
             me_card: match target {
@@ -53,11 +53,12 @@ impl Scope {
             owner,
             condition: None,
         };
-        if let Some(header) = &request.headers.if_lists {
-            condition::check_if_header(&scope, &target, header).await?;
-            scope.condition = Some((DataKind::Card, scope.contacts.head.state(DataKind::Card)));
-        }
         Ok((scope, target))
+    }
+
+    /// Makes changes fail if any card has changed since the request began.
+    pub(crate) fn require_unchanged_cards(&mut self) {
+        self.condition = Some((DataKind::Card, self.contacts.head.state(DataKind::Card)));
     }
 
     pub(crate) fn href(&self, target: &Target) -> String {
@@ -75,7 +76,10 @@ impl Scope {
     pub(crate) async fn change(&self, operation: ContactOperation) -> Result<ContactOutcome> {
         let changed = self.account.change_contacts(self.condition, vec![operation]).await;
         match changed.map_err(of_store)?.outcomes.pop().ok_or_else(uncertain)? {
-            ContactOutcome::Rejected(rejection) => Err(of_rejection(self, &rejection)),
+            ContactOutcome::Rejected(rejection) => Err(of_rejection(&rejection, |place| {
+                let book = self.contacts.book(place.book)?.settings.name.clone();
+                Some(self.href(&Target::Card(book, place.name.clone())))
+            })),
             outcome => Ok(outcome),
         }
     }
