@@ -20,7 +20,7 @@ impl Element {
     /// # Errors
     /// 400 if it is malformed, has a DTD or is too deep, and 413 if it is too large.
     pub fn parse(bytes: &[u8]) -> Result<Self, Refusal> {
-        ensure_within(bytes.len(), DAV_XML_BYTES_MAX, 413, "bytes")?;
+        check_limit(bytes.len(), DAV_XML_BYTES_MAX, 413, "bytes")?;
         let text = decode(bytes).ok_or_else(|| malformed("it is neither UTF-8 nor UTF-16"))?;
         let (mut reader, mut tree) = (Reader::from_str(&text), Tree::default());
         loop {
@@ -59,7 +59,7 @@ fn malformed(cause: impl Display) -> Refusal {
     Refusal::bad_request(format!("the XML is malformed: {cause:.200}"))
 }
 
-fn ensure_within(count: usize, max: usize, status: u16, what: &str) -> Result<(), Refusal> {
+fn check_limit(count: usize, max: usize, status: u16, what: &str) -> Result<(), Refusal> {
     let exceeded = || Refusal::new(status, format!("the XML has more than {max} {what}"));
     (count <= max).then_some(()).ok_or_else(exceeded)
 }
@@ -82,8 +82,8 @@ impl Tree {
             return Err(malformed("it has a second root"));
         }
         self.elements += 1;
-        ensure_within(self.elements, DAV_XML_ELEMENTS_MAX, 413, "elements")?;
-        ensure_within(self.open.len() + 1, DAV_XML_DEPTH_MAX, 400, "levels")?;
+        check_limit(self.elements, DAV_XML_ELEMENTS_MAX, 413, "elements")?;
+        check_limit(self.open.len() + 1, DAV_XML_DEPTH_MAX, 400, "levels")?;
         let outer_namespaces = self.namespaces.len();
         let attributes = self.read_attributes(tag)?;
         let name = tag.name().0;
@@ -106,7 +106,7 @@ impl Tree {
             let attribute = attribute.map_err(malformed)?;
             let (name, value) = (attribute.key.0, attribute.normalized_value(XmlVersion::Implicit1_0));
             let value = value.map_err(malformed)?;
-            ensure_within(name.len(), DAV_XML_NAME_BYTES_MAX, 400, "bytes in a name")?;
+            check_limit(name.len(), DAV_XML_NAME_BYTES_MAX, 400, "bytes in a name")?;
             match name.strip_prefix("xmlns:") {
                 Some(_) if value.is_empty() => return Err(malformed("a prefix has an empty namespace")),
                 Some(prefix) => self.namespaces.push((prefix.to_owned(), value.into())),
@@ -116,8 +116,8 @@ impl Tree {
                     others.push((name.to_owned(), value.into_owned()));
                 }
             }
-            ensure_within(self.attributes, DAV_XML_ATTRIBUTES_MAX, 400, "attributes")?;
-            ensure_within(self.namespaces.len(), DAV_XML_NAMESPACES_MAX, 400, "namespaces")?;
+            check_limit(self.attributes, DAV_XML_ATTRIBUTES_MAX, 400, "attributes")?;
+            check_limit(self.namespaces.len(), DAV_XML_NAMESPACES_MAX, 400, "namespaces")?;
         }
         Ok(others)
     }

@@ -157,7 +157,7 @@ pub(crate) fn write(path: &[String], entry: &Object, version: Version) -> Option
     }
     let members = entry.len();
     entry.retain(|name, value| {
-        matches!(name.as_str(), "components" | "units" | "date") || back.get(name).is_none_or(|it| is_within(it, value))
+        matches!(name.as_str(), "components" | "units" | "date") || back.get(name).is_none_or(|it| is_subset(it, value))
     });
     // Only an order keeps separators, and two surnames that are equal.
     let is_incomplete = back["components"].as_array().map_or(0, Vec::len) < components(&entry).len();
@@ -169,9 +169,9 @@ pub(crate) fn write(path: &[String], entry: &Object, version: Version) -> Option
 }
 
 /// Whether `whole` is `part`, perhaps with more members.
-pub(crate) fn is_within(part: &Value, whole: &Value) -> bool {
+pub(crate) fn is_subset(part: &Value, whole: &Value) -> bool {
     match part.as_object() {
-        Some(members) => (members.iter()).all(|(name, part)| whole.get(name).is_some_and(|it| is_within(part, it))),
+        Some(members) => (members.iter()).all(|(name, part)| whole.get(name).is_some_and(|it| is_subset(part, it))),
         None => part == whole,
     }
 }

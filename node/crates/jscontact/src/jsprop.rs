@@ -3,7 +3,7 @@
 use serde_json::Value;
 use vcard::Property;
 
-use crate::entry::is_within;
+use crate::entry::is_subset;
 use crate::limits::JSCONTACT_PATH_PARTS_MAX;
 use crate::unit::Path;
 
@@ -46,7 +46,7 @@ pub(crate) fn insert(unit: &mut Option<Value>, path: &[String], value: Value) {
         members.entry(last).or_insert(value);
     } else if let (Some(Value::Array(items)), Value::Array(extended)) = (members.get_mut(last), value)
         && items.len() == extended.len()
-        && items.iter().zip(&extended).all(|(item, whole)| is_within(item, whole))
+        && items.iter().zip(&extended).all(|(item, whole)| is_subset(item, whole))
     {
         *items = extended;
     }
