@@ -21,6 +21,8 @@ pub(crate) const VACATION: &str = "urn:ietf:params:jmap:vacationresponse";
 pub(crate) const QUOTA: &str = "urn:ietf:params:jmap:quota";
 pub(crate) const SIEVE: &str = "urn:ietf:params:jmap:sieve";
 pub(crate) const CONTACTS: &str = "urn:ietf:params:jmap:contacts";
+/// What Holdfast adds to the standard methods (RFC 8620 1.8).
+pub(crate) const EXTENSIONS: &str = "https://holdfast.invalid/jmap/extensions";
 
 /// 9999-12-30, the last day that every time zone can show.
 const LAST_RELEASE_TIME: UtcDate = UtcDate(253_402_128_000);
@@ -73,8 +75,8 @@ impl Jmap {
     /// The capabilities that a request of `user` can name.
     pub(crate) fn capabilities(&self, user: &User) -> &'static [&'static str] {
         match self.has_contacts(user) {
-            true => &[CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE, CONTACTS],
-            false => &[CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE],
+            true => &[CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE, EXTENSIONS, CONTACTS],
+            false => &[CORE, MAIL, SUBMISSION, VACATION, QUOTA, SIEVE, EXTENSIONS],
         }
     }
 
@@ -118,14 +120,16 @@ impl Jmap {
         });
         let sieve = json!({"implementation": concat!("Holdfast ", env!("CARGO_PKG_VERSION"))});
         json!({
-            "capabilities": {CORE: core, MAIL: {}, SUBMISSION: {}, VACATION: {}, QUOTA: {}, SIEVE: sieve},
+            "capabilities": {
+                CORE: core, MAIL: {}, SUBMISSION: {}, VACATION: {}, QUOTA: {}, SIEVE: sieve, EXTENSIONS: {},
+            },
             "accounts": {&id: {
                 "name": name,
                 "isPersonal": true,
                 "isReadOnly": false,
                 "accountCapabilities": self.account_capabilities(),
             }},
-            "primaryAccounts": {MAIL: id, SUBMISSION: id, VACATION: id, QUOTA: id, SIEVE: id},
+            "primaryAccounts": {MAIL: id, SUBMISSION: id, VACATION: id, QUOTA: id, SIEVE: id, EXTENSIONS: id},
             "username": name,
         })
     }
@@ -151,6 +155,7 @@ impl Jmap {
             },
             VACATION: {},
             QUOTA: {},
+            EXTENSIONS: {},
             SIEVE: {
                 "maxSizeScriptName": SCRIPT_NAME_BYTES_MAX,
                 "maxSizeScript": SCRIPT_BYTES_MAX,
