@@ -60,6 +60,7 @@ pub fn is_machine_local(key: &str) -> bool {
         "certificate",
         "key",
         "logo",
+        "webmail_dir",
     ]
     .contains(&name)
 }

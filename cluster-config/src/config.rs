@@ -120,6 +120,10 @@ pub struct ServiceConfig {
     pub carddav: bool,
     /// The title of the read-only address book of the site's people; if `None`, there is no such book.
     pub people_book: Option<String>,
+    /// The names under which the listener `https` serves webmail; empty if webmail is off. None is in [`Self::all_names`].
+    pub webmail_names: Vec<Domain>,
+    /// The directory with the built files of webmail; if `None`, the node looks where they are installed.
+    pub webmail_dir: Option<PathBuf>,
     /// The MTA-STS policy of the site's own domains, if configured.
     pub mta_sts: Option<crate::mta_sts::Policy>,
     /// Clients that may send a password without TLS.
@@ -374,7 +378,7 @@ impl ClusterConfig {
             let expiry = node_certificates.find_map(|files| certificate_file_expiry(&files).ok());
             return Ok(expiry.map(|expiry| expiry.duration_since(now).unwrap_or_default()));
         };
-        let names = [self.service.certificate_names(), self.service.policy_hosts()].concat();
+        let names = [self.service.certificate_names(), self.service.https_only_names()].concat();
         let result = check_service_certificate(files, &names, now);
         result.map(Some).map_err(|errors| ConfigError::Problems {
             file: self.file.clone(),

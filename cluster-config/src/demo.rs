@@ -81,7 +81,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
         "# A demo cluster: every node on this machine, nothing reachable from outside.\n\n\
          [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\", \"mail.demo.test\"]\n\
          {ZONE_LINE}web = true\nmanagesieve = true\njmap = true\ncarddav = true\npeople_book = \"Staff\"\n\
-         dnsbl_from = [\"127.0.0.0/8\", \"::1\"]\n\n\
+         webmail_names = [\"webmail.localhost\"]\ndnsbl_from = [\"127.0.0.0/8\", \"::1\"]\n\n\
          [mta_sts]\ndomains = [\"demo.test\"]\nmode = \"enforce\"\n# The MX host without and with --relay.\n\
          mx = [\"mx.mail.demo.test\", \"mx.demo.test\"]\n\n\
          [ldap]\nbase = \"dc=demo,dc=test\"\nanonymous_from = [\"127.0.0.0/8\", \"::1\"]\n\n\

@@ -68,6 +68,8 @@ pub(crate) struct ServiceTable {
     pub(crate) jmap: Option<Spanned<bool>>,
     pub(crate) carddav: Option<Spanned<bool>>,
     pub(crate) people_book: Option<Spanned<String>>,
+    pub(crate) webmail_names: Option<Spanned<Vec<Spanned<String>>>>,
+    pub(crate) webmail_dir: Option<Spanned<PathBuf>>,
     pub(crate) plaintext_passwords_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) lmtp_from: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) proxy_from: Option<Spanned<Vec<Spanned<String>>>>,

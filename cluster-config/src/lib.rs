@@ -45,6 +45,7 @@ mod site;
 pub mod text;
 pub mod tls;
 mod validate;
+mod webmail;
 
 pub use alerts::AlertsConfig;
 pub use bootstrap_plan::{

@@ -220,6 +220,13 @@ fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &Cluster
     if let Some(title) = &service.people_book {
         rows.add("service: people_book", title, span(&table.people_book), NONE);
     }
+    if !service.webmail_names.is_empty() {
+        let names = join_with_commas(&service.webmail_names);
+        rows.add("service: webmail_names", names, span(&table.webmail_names), NONE);
+    }
+    if let Some(dir) = &service.webmail_dir {
+        rows.add("service: webmail_dir", dir.display(), span(&table.webmail_dir), NONE);
+    }
 }
 
 fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {

@@ -18,6 +18,7 @@ mod public;
 mod sieve_table;
 mod tables;
 mod web_services;
+mod webmail;
 
 use std::ops::Range;
 use std::path::{Component, Path, PathBuf};
@@ -213,6 +214,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
         );
     }
     web_services::check(report, &file.service, &service, &nodes);
+    webmail::check(report, &file.service, &service);
     service.mta_sts = mta_sts
         .as_ref()
         .map(|table| mta_sts::check(report, table, &service, &nodes));
@@ -343,6 +345,8 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         jmap: table.jmap.as_ref().is_some_and(|value| *value.get_ref()),
         carddav: table.carddav.as_ref().is_some_and(|value| *value.get_ref()),
         people_book: table.people_book.as_ref().map(|title| title.get_ref().clone()),
+        webmail_names: service_names(report, webmail::NAMES_KEY, webmail::listed_names(table), &[]),
+        webmail_dir: table.webmail_dir.as_ref().map(|dir| report.path(dir.get_ref())),
         mta_sts: None,
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",

@@ -8,3 +8,4 @@ mod ldap;
 mod ldap_source;
 mod mta_sts;
 mod other_servers;
+mod webmail;

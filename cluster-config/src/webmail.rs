@@ -1,0 +1,25 @@
+//! Where browsers find webmail. It has host names of its own, so that its scripts share no origin with the other pages.
+//!
+//! Invariant: these names are not among [`ServiceConfig::certificate_names`]. One of them may still point at the site's old
+//! webmail, and the certificate for mail must not wait for it.
+
+use mail_model::Domain;
+
+use crate::{ClusterConfig, Listener, NodeConfig, ServiceConfig, https_origin};
+
+impl ClusterConfig {
+    /// The URL of webmail at a node, with a trailing slash, if the node serves webmail.
+    #[must_use]
+    pub fn webmail_url(&self, node: &NodeConfig) -> Option<String> {
+        let https = node.listeners.get(&Listener::Https)?;
+        Some(https_origin(self.service.webmail_names.first()?, https.port) + "/")
+    }
+}
+
+impl ServiceConfig {
+    /// The names that need a certificate for HTTPS only: [`Self::policy_hosts`] and the names of webmail.
+    #[must_use]
+    pub fn https_only_names(&self) -> Vec<Domain> {
+        [self.policy_hosts(), self.webmail_names.clone()].concat()
+    }
+}
