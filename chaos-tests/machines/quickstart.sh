@@ -90,6 +90,7 @@ three_machines_are_set_up_despite_a_kill_in_each_step() {
     quickstart_exits_with 0 "$options"
     cat log >>all-logs
     expect log 'v=DKIM1'
+    expect log 'https://webmail.example.org/'
     expect relayed 'Subject: Holdfast test message'
     read_inbox n3 >message
     expect message 'Subject: Holdfast test message'

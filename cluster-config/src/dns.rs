@@ -124,6 +124,12 @@ pub fn mx_name(zone: &Domain) -> String {
     format!("mx.{zone}")
 }
 
+/// The host that a name of webmail outside the zone is an alias of. It resolves to the healthy nodes that serve HTTPS.
+#[must_use]
+pub fn webmail_name(zone: &Domain) -> String {
+    format!("webmail.{zone}")
+}
+
 /// The name of a node in NS records.
 #[must_use]
 pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
@@ -131,9 +137,13 @@ pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
 }
 
 impl ServiceConfig {
-    /// The listeners that a name serves: the listeners of the name's roles, or of all mail roles if the name has no role.
+    /// The listeners that a name serves: the listeners of the name's roles, or of all mail roles if the name has no role. A
+    /// name of webmail serves only HTTPS.
     #[must_use]
     pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
+        if self.webmail_names.contains(name) {
+            return vec![Listener::Https];
+        }
         let has_role = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));
         let is_general = !MailRole::ALL.iter().any(has_role);
         let is_served = |listener: &Listener| {

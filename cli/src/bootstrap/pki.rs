@@ -153,14 +153,14 @@ impl Authority {
         )
     }
 
-    /// Issues a certificate for mail clients. It covers all names of the service and of the MTA-STS policy, and the hosts of all
-    /// nodes.
+    /// Issues a certificate for mail clients. It covers all names of the service, of webmail and of the MTA-STS policy, and the
+    /// hosts of all nodes.
     ///
     /// # Errors
     /// When the certificate cannot be signed.
     pub fn service(&self, config: &ClusterConfig, now: SystemTime) -> Result<IssuedCertificate, BootstrapError> {
         let service = &config.service;
-        let service_names = [service.certificate_names(), service.policy_hosts()].concat();
+        let service_names = [service.certificate_names(), service.https_only_names()].concat();
         let mut names = Vec::from_iter(service_names.iter().map(ToString::to_string));
         // The policy may also name third-party hosts, which this CA must not certify.
         let exchangers = service.mta_sts.iter().flat_map(|policy| {

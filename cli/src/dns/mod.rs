@@ -56,9 +56,15 @@ fn reverse_name(address: IpAddr) -> String {
 }
 
 impl Site {
-    /// The service names that can be in the DNS, which excludes `localhost`.
+    /// The names of the service and of webmail that can be in the DNS, which excludes `localhost` and webmail below it.
     fn names(&self) -> Vec<Domain> {
         let mut names = self.service.all_names();
+        let webmail_names = self.service.webmail_names.iter();
+        names.extend(
+            webmail_names
+                .filter(|name| name.as_str().rsplit('.').next() != Some("localhost"))
+                .cloned(),
+        );
         names.retain(|name| name.as_str().contains('.'));
         names
     }

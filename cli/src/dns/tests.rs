@@ -76,7 +76,7 @@ impl Table {
             records.extend(
                 AUTOCONFIG_HOSTS
                     .iter()
-                    .chain(&["mx", "mta-sts"])
+                    .chain(&["mx", "mta-sts", "webmail"])
                     .map(|host| (format!("{host}.{ZONE}"), address_record(2))),
             );
             let policy = site.service.mta_sts.as_ref();
@@ -186,6 +186,25 @@ fn carddav_records_are_shown_and_checked_only_if_carddav_is_on() {
         let wrong = format!("Wrong srv-path {name}: the TXT record is path=/old/, not path=/dav/");
         assert_eq!(table.problems(&with), [wrong]);
         assert_eq!(table.problems(&without), [""; 0]);
+    }
+}
+
+#[test]
+fn name_of_webmail_is_shown_and_checked_unless_it_is_below_localhost() {
+    let name = "webmail.example.org";
+    let keys = format!("web = true\njmap = true\nwebmail_names = ['{name}', 'webmail.localhost']");
+    for (line, record) in [
+        (DELEGATED_ZONE_LINE, Data::Cname(format!("webmail.{ZONE}"))),
+        (FLOATING_ADDRESS_LINE, address_record(10)),
+    ] {
+        let site = site(&format!("{line}\n{keys}"));
+        let mut table = Table::for_site(&site);
+        assert!(table.records.contains(&(name.to_owned(), record)), "{line}");
+        assert!(table.records.iter().all(|(owner, _)| owner != "webmail.localhost"));
+        assert_eq!(table.problems(&site), [""; 0], "{line}");
+        table.set(name, &[address_record(99)]);
+        let wrong = format!("Wrong name {name}: {name} leads to 192.0.2.99, where no node is");
+        assert_eq!(table.problems(&site), [wrong]);
     }
 }
 

@@ -588,6 +588,19 @@ fn check_says_which_loss_would_not_be_survived() {
 }
 
 #[test]
+fn check_says_how_to_certify_a_name_of_webmail_that_was_added_later() {
+    let (site, _) = Fixture::bootstrapped();
+    let text = fs::read_to_string(&site.config.file).unwrap();
+    for (name, has_warning) in [("webmail.localhost", false), ("webmail.example.org", true)] {
+        fs::write(&site.config.file, text.replace("webmail.localhost", name)).unwrap();
+        let check_output = site.holdfast(&["config", "check"]);
+        assert!(check_output.status.success());
+        let stdout = String::from_utf8(check_output.stdout).unwrap();
+        assert_eq!(stdout.contains("holdfast ca issue --service"), has_warning, "{stdout}");
+    }
+}
+
+#[test]
 fn check_warns_of_an_mta_sts_policy_without_a_public_certificate() {
     let site = Fixture::with_size(3, 1);
     let text = fs::read_to_string(&site.config.file).unwrap();

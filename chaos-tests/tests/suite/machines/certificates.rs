@@ -29,8 +29,9 @@ const IN_ZONE_NAME: &str = "mail.demo.test";
 /// A name outside the cluster's zone, which the CA therefore validates by HTTP.
 const OUT_OF_ZONE_NAME: &str = "old.demo.test";
 const AUTOCONFIG: &str = "autoconfig.demo.test";
-const HOSTS: &str =
-    "127.0.0.1 localhost old.demo.test autoconfig.demo.test mta-sts.demo.test\n127.0.0.99 autodiscover.demo.test\n";
+const WEBMAIL: &str = "webmail.demo.test";
+const HOSTS: &str = "127.0.0.1 localhost old.demo.test autoconfig.demo.test mta-sts.demo.test webmail.demo.test\n\
+     127.0.0.99 autodiscover.demo.test\n";
 const RESOLVERS: &str = "nameserver 127.0.0.11\nnameserver 127.0.0.12\nnameserver 127.0.0.13\n";
 
 #[test]
@@ -61,6 +62,7 @@ fn refused_name_does_not_block_other_names(fixture: &Fixture) -> CertificateDer<
         fixture.wait_for_certificate(&[1, 2, 3], "mta-sts.demo.test", None),
         first
     );
+    assert_ne!(fixture.wait_for_certificate(&[1, 2, 3], WEBMAIL, None), first);
     assert!(fixture.connect(1, OUT_OF_ZONE_NAME).is_err());
     let line = "certificate: old.demo.test has none, and gets no new one: the CA reported unauthorized";
     eventually(&fixture.cluster, "status", 3, line);
@@ -205,7 +207,8 @@ impl Fixture {
 
     /// Adds the CA and a second name to the cluster file, and makes each node serve DNS at the address that resolvers query.
     fn configure(&self, file: &Path, binding: &str) {
-        let mut text = fs::read_to_string(file).expect("the demo wrote it");
+        let text = fs::read_to_string(file).expect("the demo wrote it");
+        let mut text = text.replace("webmail.localhost", WEBMAIL);
         for node in self.cluster.nodes() {
             let base_port = format!("base_port = {}\n", self.cluster.port(node, 0));
             let dns = format!("listeners.dns = {{ bind = ['127.0.0.1{node}'], port = 53 }}\n");

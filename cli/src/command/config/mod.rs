@@ -7,7 +7,9 @@ use std::process::ExitCode;
 use std::time::{Duration, SystemTime};
 
 use clap::Subcommand;
-use cluster_config::{BootstrapPlan, ClusterConfig, Inventory, PLAN_FILE, Setting, text};
+use cluster_config::{
+    BootstrapPlan, CertificateError, ClusterConfig, Inventory, PLAN_FILE, Setting, check_service_certificate, text,
+};
 
 use serde::Serialize;
 
@@ -140,6 +142,7 @@ fn warnings(config: &ClusterConfig, validity_left: Option<Duration>) -> Vec<Stri
             .map(str::to_owned),
     );
     lines.extend(untrusted_policy_warning(config));
+    lines.extend(webmail_certificate_warning(config));
     lines.extend(config.settings.iter().filter_map(likely_typo_warning));
     lines
 }
@@ -152,6 +155,24 @@ fn untrusted_policy_warning(config: &ClusterConfig) -> Option<String> {
     let warning = "other servers cannot fetch the MTA-STS policy, because they do not trust the cluster's own CA: \
                    add [acme], or certificate and key to [service]";
     (is_public && config.acme.is_none() && config.service.certificate.is_none()).then(|| warning.to_owned())
+}
+
+/// Warns of a name of webmail that a local node's certificate of the cluster's own CA lacks. No node can renew that certificate,
+/// because signing needs the recovery key.
+fn webmail_certificate_warning(config: &ClusterConfig) -> Option<String> {
+    let names = &config.service.webmail_names;
+    if names.is_empty() || config.acme.is_some() || config.service.certificate.is_some() {
+        return None;
+    }
+    let certificates = config.nodes.iter().map(|node| config.service_certificate(node));
+    let errors = certificates.filter_map(|files| check_service_certificate(&files, names, SystemTime::now()).err());
+    errors.flatten().find_map(|error| match error {
+        CertificateError::NameNotCovered { name, .. } => Some(format!(
+            "the nodes' certificate does not cover {name}, so browsers reject webmail: \
+             issue a new one with holdfast ca issue --service --out new-service"
+        )),
+        _ => None,
+    })
 }
 
 /// Warns of a path or label that is valid, but probably not what its author intended.

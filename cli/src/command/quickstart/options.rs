@@ -110,6 +110,18 @@ impl Quickstart {
         self.name.as_ref().map_or_else(default, Domain::to_string)
     }
 
+    /// `webmail.DOMAIN`, with a number after `webmail` if that is the name of the service or of a machine.
+    pub(super) fn webmail_name(&self) -> String {
+        let (domain, service_name) = (self.address.domain(), self.service_name());
+        let is_taken = |name: &str| name == service_name || self.hosts.iter().any(|host| host.name.as_str() == name);
+        let (mut name, mut number) = (format!("webmail.{domain}"), 1);
+        while is_taken(&name) {
+            number += 1;
+            name = format!("webmail{number}.{domain}");
+        }
+        name
+    }
+
     pub(super) fn check_hosts(&self) -> anyhow::Result<()> {
         let mut nodes = BTreeSet::new();
         for Host { node, .. } in &self.hosts {

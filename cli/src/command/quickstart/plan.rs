@@ -46,6 +46,7 @@ pub(super) fn describe(site: &Site<'_>, backup: Option<&Backup>) -> String {
         ("firewall", firewall),
         ("spam filter", filter.to_owned()),
         ("host name", options.service_name()),
+        ("webmail", options.webmail_name()),
         ("certificate", certificate),
         ("sending", sending),
         (

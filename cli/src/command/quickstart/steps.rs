@@ -246,6 +246,10 @@ impl Setup<'_> {
         output::line(&format!(
             "  - In a mail client, log in as {address} at {name}, with TLS: IMAP on port 993, SMTP on port 465."
         ))?;
+        let config = &self.site.config;
+        if let Some(url) = config.webmail_url(&config.nodes[0]) {
+            output::line(&format!("  - Or use webmail: {url}"))?;
+        }
         if self.inputs.backup.is_none() {
             output::line("  - Set up a backup: holdfast backup run --help")?;
         }

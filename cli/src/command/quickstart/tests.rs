@@ -215,6 +215,20 @@ fn smarthost_password_is_sent_only_over_verified_tls() {
 }
 
 #[test]
+fn webmail_gets_a_name_that_nothing_else_has() {
+    for (more, expected) in [
+        ("", "https://webmail.example.org/"),
+        ("--name webmail.example.org", "https://webmail2.example.org/"),
+    ] {
+        let options = three_hosts_with(more);
+        let config = Site::new(&options, targets(&options, "", "")).unwrap().config;
+        assert_eq!(config.webmail_url(&config.nodes[0]).unwrap(), expected);
+    }
+    let options = parse("ann@example.org webmail.example.org").unwrap();
+    assert_eq!(options.webmail_name(), "webmail2.example.org");
+}
+
+#[test]
 fn hosts_must_be_distinct_full_names() {
     for host in ["n1", "192.0.2.1", "root@n1.example.org", "n1.example.org;id"] {
         assert!(parse(&format!("ann@example.org {host}")).is_err(), "{host}");

@@ -29,7 +29,7 @@ pub(super) async fn renew(node: CallContext, call: RenewCertificates) -> Result<
     for name in &names {
         if !acme::is_wanted(name, config, directory).await? {
             return Err(ApiError::refused(format_args!(
-                "{name} is not a name of the service, and not autoconfig, autodiscover or mta-sts of one of its domains"
+                "{name} is not a name of the service or of webmail, and not autoconfig, autodiscover or mta-sts of its domains"
             )));
         }
     }

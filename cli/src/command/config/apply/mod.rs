@@ -19,6 +19,7 @@ use cluster_config::ClusterConfig;
 
 use self::plan::Plan;
 use self::rollout::{Rollout, RolloutError};
+use super::webmail_certificate_warning;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, block_on, note};
 use crate::exit::NEEDS_ATTENTION;
@@ -85,6 +86,11 @@ pub(super) fn run(global: &Global, apply: &Apply) -> anyhow::Result<ExitCode> {
                 return Ok(NEEDS_ATTENTION.into());
             }
         }
+    }
+    // Relative paths refer to the directory of the installed file.
+    let applied = ClusterConfig::parse(&client.config().file, &text).ok();
+    if let Some(warning) = applied.as_ref().and_then(webmail_certificate_warning) {
+        note(&warning);
     }
     if global.json {
         output::json(&plan.nodes)?;

@@ -1,5 +1,5 @@
 //! The names that the cluster wants certificates for: those of the service, those at which mail clients look for settings,
-//! and the hosts of the MTA-STS policy.
+//! the hosts of the MTA-STS policy, and the names of webmail.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -17,7 +17,7 @@ use super::limits::{CERTIFIED_DOMAINS_MAX, NAME_RESOLVE_TIMEOUT};
 use super::plan::Bundle;
 
 /// Groups the names into certificates. The service names share one certificate, because a client without SNI gets the certificate
-/// of the first name. Each domain has a separate certificate.
+/// of the first name. Each domain, and each name that is only for HTTPS, has a separate certificate.
 pub(super) async fn bundles(
     config: &ClusterConfig,
     directory: &Directory,
@@ -47,11 +47,11 @@ pub(super) async fn bundles(
             is_optional: true,
         }
     });
-    let policy_hosts = config.service.policy_hosts().into_iter().map(|host| Bundle {
+    let https_only = config.service.https_only_names().into_iter().map(|host| Bundle {
         names: vec![host],
         is_optional: true,
     });
-    Ok(required.chain(policy_hosts).chain(optional).collect())
+    Ok(required.chain(https_only).chain(optional).collect())
 }
 
 /// Whether the cluster would order a certificate for this name.

@@ -474,6 +474,19 @@ fn the_zone_announces_carddav_and_its_path_only_if_it_is_on() {
     assert_eq!(fixture.dig(&name, TXT), "path=/dav/");
 }
 
+#[test]
+fn names_of_webmail_lead_to_the_healthy_nodes_with_https() {
+    let (mut fixture, alias_target) = (Fixture::new(), format!("webmail.{ZONE}"));
+    assert_eq!(fixture.code(&alias_target, A), ResponseCode::NXDomain);
+    let file = format!("{FILE}web = true\njmap = true\nwebmail_names = ['webmail.example.org', 'w.{ZONE}']");
+    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    fixture.nodes[0].is_healthy = false;
+    fixture.nodes[1].ports.remove(&443);
+    for name in [alias_target, format!("w.{ZONE}")] {
+        assert_eq!(fixture.dig(&name, A), "192.0.2.3");
+    }
+}
+
 /// The name of an IPv6 address in the block list, without the zone.
 fn ipv6_entry(address: &str) -> String {
     let digits = format!("{:032x}", address.parse::<std::net::Ipv6Addr>().unwrap().to_bits());

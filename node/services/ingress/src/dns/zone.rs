@@ -68,8 +68,13 @@ impl Zone {
         if default_nodes.is_empty() {
             return None;
         }
+        if !service.webmail_names.is_empty() {
+            // If this host is also a name of the service, the loop below replaces its addresses.
+            let web = dns::advertised_nodes(nodes, &[Listener::Https]);
+            zone.set_addresses(&dns::webmail_name(origin), &web);
+        }
         let names = service.all_names();
-        for name in names.iter().chain([origin]) {
+        for name in names.iter().chain(&service.webmail_names).chain([origin]) {
             let name_nodes = dns::advertised_nodes(nodes, &service.listeners_of(name));
             zone.set_addresses(
                 name.as_str(),
@@ -163,7 +168,8 @@ impl Zone {
         let spf = inputs.outbound_routes.spf().and_then(|spf| txt_record(&spf));
         let spf_owners = senders.iter().map(|sender| &sender.helo).chain(domains);
         // Mail clients use the service's names, so their addresses depend on node health.
-        let (service, origin) = (inputs.service.all_names(), inputs.origin);
+        let (mut service, origin) = (inputs.service.all_names(), inputs.origin);
+        service.extend_from_slice(&inputs.service.webmail_names);
         let addresses = addresses.filter(|(helo, _)| !service.contains(helo) && *helo != origin);
         for (owner, data) in addresses.chain(spf_owners.filter_map(|owner| Some((owner, spf.clone()?)))) {
             if let Some(records) = self.entry(owner.as_str()).filter(|records| !records.contains(&data)) {
