@@ -73,6 +73,9 @@ def send_later(demo, first, second, email):
 
 
 def selftest_and_service_page_know_jmap(demo, client):
+    # Without the built files of webmail, the self-test would report a fault.
+    file = demo.directory / "cluster.toml"
+    file.write_text("".join(line for line in file.read_text().splitlines(True) if not line.startswith("webmail_")))
     assert [check["state"] for check in tool(demo, "selftest")["checks"] if check["service"] == "jmap"] == ["ok"] * 3
     page = client.opener.open(client.origin).read().decode()
     assert '(JMAP): <span class="good">works' in page and f"{client.origin}/.well-known/jmap" in page, page

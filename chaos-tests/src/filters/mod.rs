@@ -71,6 +71,7 @@ pub fn run() {
 fn cluster(dir: &Path) -> Cluster {
     let mut cluster = Cluster::start(SHAPE);
     cluster.stop();
+    cluster.remove_webmail_from_file();
     let filter = |kind: &str, lines: &str| format!("\n[[inbound.filter]]\nkind = '{kind}'\ntimeout_s = 10\n{lines}\n");
     let tables = [
         filter("rspamd", "hosts = ['127.0.0.1']\nlearn_hosts = ['127.0.0.1']"),

@@ -288,6 +288,16 @@ impl Cluster {
         old_dir
     }
 
+    /// Removes webmail from the cluster file. Cargo does not build its files, and without them the self-test reports a fault.
+    ///
+    /// # Panics
+    /// When the file cannot be changed.
+    pub fn remove_webmail_from_file(&self) {
+        let text = fs::read_to_string(self.file()).expect("the demo wrote it");
+        let kept = text.split_inclusive('\n').filter(|line| !line.starts_with("webmail_"));
+        fs::write(self.file(), String::from_iter(kept)).expect("the cluster file can be written");
+    }
+
     /// Returns the demo's next output line that begins with `start`.
     ///
     /// # Panics

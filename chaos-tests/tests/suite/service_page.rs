@@ -212,6 +212,14 @@ fn disabled_port_is_verified_closed(cluster: &Cluster, network: &PrivateNetwork)
     fs::write(cluster.file(), original_config).expect("it can be changed");
 }
 
+fn webmail_works_or_lacks_only_its_files(cluster: &Cluster) {
+    let output = cluster.tool(&["selftest"]);
+    let table = String::from_utf8_lossy(&output.stdout);
+    let lacks_files = table.contains("the files of webmail are not installed");
+    assert_contains_all(&table, &["Webmail"]);
+    assert_eq!(output.status.code(), Some(if lacks_files { 3 } else { 0 }), "{table}");
+}
+
 fn nodes_may_request_only_reports_from_each_other(cluster: &Cluster) {
     let status = |call: &str| {
         let url = format!("https://127.0.0.1:{}/v1/{call}", cluster.port(2, 90));
@@ -276,12 +284,16 @@ fn i33_service_page_and_selftest_report_client_visible_state() {
     // Each test has its own thread, and the private network ends with that thread.
     let network = PrivateNetwork::enter();
     let mut cluster = Cluster::start(Shape::SMALL);
+    let file_with_webmail = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    cluster.remove_webmail_from_file();
     autoconfig_serves_settings_without_revealing_accounts(&cluster);
     other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(&mut cluster);
     an_owner_makes_an_app_password_that_the_administrator_revokes(&cluster);
     the_page_shows_a_blocked_port_and_an_announcement_as_text(&cluster, &network);
     cluster_ca_certificate_is_a_fault_when_acme_is_configured(&cluster);
     disabled_port_is_verified_closed(&cluster, &network);
+    fs::write(cluster.file(), file_with_webmail).expect("it can be changed");
+    webmail_works_or_lacks_only_its_files(&cluster);
     nodes_may_request_only_reports_from_each_other(&cluster);
     users_and_a_signed_in_administrator_see_a_node_that_is_down(&mut cluster);
 }

@@ -12,6 +12,7 @@ mod ldap;
 mod port;
 mod probe;
 mod report;
+mod webmail;
 
 use std::path::Path;
 use std::sync::Arc;

@@ -22,6 +22,8 @@ pub enum Service {
     Smtp,
     /// JMAP.
     Jmap,
+    /// Webmail.
+    Webmail,
     /// CardDAV.
     CardDav,
     /// ManageSieve.
@@ -37,12 +39,13 @@ pub enum Service {
 
 impl Service {
     /// All, in the order of the table.
-    pub const ALL: [Self; 10] = [
+    pub const ALL: [Self; 11] = [
         Self::Imap,
         Self::Pop3,
         Self::Submission,
         Self::Smtp,
         Self::Jmap,
+        Self::Webmail,
         Self::CardDav,
         Self::ManageSieve,
         Self::Ldap,
@@ -59,6 +62,7 @@ impl Service {
             Self::Submission => "Sending (SMTP)",
             Self::Smtp => "Mail from other sites",
             Self::Jmap => "Mail apps (JMAP)",
+            Self::Webmail => "Webmail",
             Self::CardDav => "Contacts (CardDAV)",
             Self::ManageSieve => "Filters (ManageSieve)",
             Self::Ldap => "Address book (LDAP)",
@@ -77,7 +81,7 @@ impl Service {
             Self::Smtp => (Listener::Smtp, None),
             Self::ManageSieve => (Listener::ManageSieve, None),
             Self::Ldap => (Listener::Ldap, Some(Listener::Ldaps)),
-            Self::Web | Self::Jmap | Self::CardDav => (Listener::Http, Some(Listener::Https)),
+            Self::Web | Self::Jmap | Self::Webmail | Self::CardDav => (Listener::Http, Some(Listener::Https)),
             Self::MtaSts => (Listener::Smtp, Some(Listener::Https)),
         }
     }
@@ -136,6 +140,10 @@ impl Port {
                     ports.extend(Self::for_mta_sts(config, node));
                     continue;
                 }
+                Service::Webmail => {
+                    ports.extend(Self::for_webmail(config, node));
+                    continue;
+                }
                 Service::Jmap if !config.service.jmap => continue,
                 Service::CardDav if !config.service.carddav => continue,
                 Service::Jmap | Service::CardDav => {
@@ -154,6 +162,13 @@ impl Port {
             ports.extend(secure.and_then(|secure| Self::for_listener(config, node, service, secure, &[Mode::Tls])));
         }
         ports
+    }
+
+    /// The HTTPS port under the first name of webmail. The probe connects to the node's host, so the name need not resolve.
+    fn for_webmail(config: &ClusterConfig, node: &NodeConfig) -> Option<Self> {
+        let name = config.service.webmail_names.first()?.clone();
+        let port = Self::for_listener(config, node, Service::Webmail, Listener::Https, &[Mode::Tls])?;
+        Some(Self { name, ..port })
     }
 
     /// The ports that a sender needs to follow the policy: the MX host under its own name, and the policy host of each domain.
@@ -305,6 +320,19 @@ mod tests {
             let ports = Port::all_for_node(&config, &config.nodes[0]);
             let carddav = ports.iter().filter(|port| port.service == Service::CardDav);
             assert!(carddav.map(|port| port.number).eq(expected));
+        }
+    }
+
+    #[test]
+    fn webmail_is_probed_under_its_first_name_only_if_it_is_on() {
+        for (names, expected) in [("", None), ("'w.a.org', 'v.a.org'", Some("w.a.org at n1.a.org:443"))] {
+            let keys = format!("web = true, jmap = true, webmail_names = [{names}], imap_names");
+            let config =
+                ClusterConfig::parse(Path::new("/d/cluster.toml"), &FILE.replace("imap_names", &keys)).unwrap();
+            let mut ports = Port::all_for_node(&config, &config.nodes[0]).into_iter();
+            let webmail = ports.find(|port| port.service == Service::Webmail);
+            let found = webmail.map(|port| format!("{} at {}:{}", port.name, port.host, port.number));
+            assert_eq!(found.as_deref(), expected);
         }
     }
 

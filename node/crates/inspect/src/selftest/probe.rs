@@ -12,7 +12,7 @@ use tokio_rustls::TlsConnector;
 
 use super::port::{Mode, Port, Service};
 use super::report::{Check, State};
-use super::{carddav, ldap};
+use super::{carddav, ldap, webmail};
 use crate::limits::{PROBE_ANSWER_BYTES_MAX, PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
 /// The PROXY header that a load balancer sends for its own connections.
@@ -155,6 +155,11 @@ async fn run_session(
             results.push((probe_jmap(stream, port, tls).await?, None));
             return Ok(());
         }
+        Service::Webmail => {
+            let stream = tls_handshake(stream, port, tls).await?;
+            results.push((webmail::probe(stream, &port.name).await?, None));
+            return Ok(());
+        }
         Service::CardDav => {
             let stream = tls_handshake(stream, port, tls).await?;
             results.push((carddav::probe(stream, &port.name).await?, None));
@@ -262,6 +267,12 @@ pub(super) async fn tls_handshake(
             CertificateError::NotValidYetContext { .. } => "the certificate is not valid yet",
             CertificateError::NotValidForNameContext { .. } if port.service == Service::MtaSts => {
                 "the certificate lacks a name that MTA-STS needs"
+            }
+            // Until ACME has certified the name, the node may present a certificate of the cluster's CA.
+            CertificateError::NotValidForNameContext { .. } | CertificateError::UnknownIssuer
+                if port.service == Service::Webmail =>
+            {
+                "there is no trusted certificate for the name of webmail"
             }
             CertificateError::NotValidForNameContext { .. } => "the certificate is for another name",
             CertificateError::UnknownIssuer => "the certificate is from an unknown authority",

@@ -132,8 +132,14 @@ impl Report {
             false => reachable_checks().collect(),
         };
         // An MTA-STS fault counts as impaired, not down: an enforced policy with a wrong MX certificate blocks only the senders
-        // that follow the policy. Without ManageSieve, LDAP or CardDAV, mail and its filters still work.
-        let dispensable = [Service::MtaSts, Service::ManageSieve, Service::Ldap, Service::CardDav];
+        // that follow the policy. Without ManageSieve, LDAP, CardDAV or webmail, mail and its filters still work.
+        let dispensable = [
+            Service::MtaSts,
+            Service::ManageSieve,
+            Service::Ldap,
+            Service::CardDav,
+            Service::Webmail,
+        ];
         let is_outage = |service| !dispensable.contains(&service) && is_down(service, &checks);
         let verdict = match Service::ALL.into_iter().any(is_outage) {
             true => Verdict::Down,
@@ -268,10 +274,12 @@ mod tests {
     }
 
     #[test]
-    fn carddav_that_fails_everywhere_is_no_outage_of_mail() {
-        let mut checks = report(&[[Off, Off, Failed]]).checks;
-        checks.iter_mut().for_each(|check| check.service = Service::CardDav);
-        assert_eq!(Report::from_checks(checks).verdict, Verdict::Impaired);
+    fn carddav_or_webmail_that_fails_everywhere_is_no_outage_of_mail() {
+        for service in [Service::CardDav, Service::Webmail] {
+            let mut checks = report(&[[Off, Off, Failed]]).checks;
+            checks.iter_mut().for_each(|check| check.service = service);
+            assert_eq!(Report::from_checks(checks).verdict, Verdict::Impaired);
+        }
     }
 
     #[test]
