@@ -4,6 +4,7 @@
 mod contacts;
 mod daily;
 mod people;
+mod sample_mail;
 
 use std::path::PathBuf;
 use std::process::{Child, Command, ExitStatus, Output};

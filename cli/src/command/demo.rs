@@ -18,13 +18,14 @@ use tokio::signal::unix::{Signal, SignalKind, signal};
 
 use super::backup::access::{KeyOption, LocationOptions};
 use super::backup::rebuild::RestoreSource;
+use super::transfer::endpoint::RemoteEndpoint;
 use super::{Global, moment, run_until_interrupted};
 use crate::admin_client::AdminClient;
 use crate::bootstrap;
 use crate::bootstrap::{NodeLocations, PlannedCluster};
 use crate::demo::dir::{DemoDir, ShapeOptions};
 use crate::demo::processes::{Nodes, Programs};
-use crate::demo::{accounts, ready, relay, resolver, samples, screen};
+use crate::demo::{accounts, ready, relay, resolver, sample_mail, samples, screen};
 use crate::limits::{DEMO_ACCOUNTS, DEMO_ACCOUNTS_MAX, DEMO_GROUPS};
 use crate::output;
 use crate::progress::Progress;
@@ -34,7 +35,7 @@ use crate::progress::Progress;
 #[command(
     mut_group("LocationOptions", |group| group.requires("restore_from")),
     mut_group("KeyOption", |group| group.requires("restore_from")),
-    after_help = "Examples:\n  holdfast demo\n  holdfast demo --dir DIR --nodes 5 --base-port 30000\n  holdfast demo --relay localhost:2525\n  holdfast demo --screen\n\n\
+    after_help = "Examples:\n  holdfast demo\n  holdfast demo --sample-mail\n  holdfast demo --dir DIR --nodes 5 --base-port 30000\n  holdfast demo --relay localhost:2525\n  holdfast demo --screen\n\n\
     Runs until Ctrl-C, SIGTERM or until the terminal closes. A restart on the same directory keeps all mail. Ports of node n are \
     base + 1000 n + the standard port; accounts are user1@demo.test and so on, with the password demo."
 )]
@@ -55,6 +56,9 @@ pub(super) struct Demo {
     #[arg(long, value_name = "NUMBER", default_value_t = DEMO_ACCOUNTS,
           value_parser = RangedU64ValueParser::<u32>::new().range(0..=u64::from(DEMO_ACCOUNTS_MAX)))]
     accounts: u32,
+    /// Fill user1@demo.test with sample mail and contacts, once, unless it has mail
+    #[arg(long)]
+    sample_mail: bool,
     /// The SMTP relay for all outgoing mail, used without authentication [default: no mail leaves]
     #[arg(long, value_name = "HOST:PORT")]
     relay: Option<Relay>,
@@ -150,10 +154,18 @@ async fn run_cluster(
         0 if demo.restore_from.is_some() => accounts::DemoAccounts::restored(client).await?,
         count => accounts::DemoAccounts::Numbered(count),
     };
+    let sample_mail = match demo.sample_mail {
+        true => Box::pin(add_sample_mail(client, demo_dir, demo, &progress)).await,
+        false => Ok(()),
+    };
     let relay_lines = relay::wait(client, &progress).await?;
     drop(progress);
     let programs = nodes.programs();
     screen::print_ports_and_accounts(client.config(), &accounts)?;
+    // The demo is useful without the sample mail, so it keeps running.
+    if let Err(error) = sample_mail {
+        output::line(&output::escaped(&format!("sample mail skipped: {error:#}")))?;
+    }
     relay_lines.iter().try_for_each(|line| output::line(line))?;
     if demo.screen {
         let lines = samples::write(client.config(), &programs.tool, demo_dir.dir())?;
@@ -164,6 +176,25 @@ async fn run_cluster(
         output::line(&line)?;
     }
     screen::watch(nodes, client, status).await
+}
+
+async fn add_sample_mail(
+    client: &AdminClient,
+    demo_dir: &DemoDir,
+    demo: &Demo,
+    progress: &Progress,
+) -> anyhow::Result<()> {
+    let is_restored =
+        |node: &NodeConfig| BootstrapPlan::load(&node.state_dir).is_ok_and(|plan| plan.restored.is_some());
+    if demo.restore_from.is_some() || client.config().nodes.iter().any(is_restored) {
+        bail!("this demo was restored from a backup");
+    }
+    if demo.accounts == 0 {
+        bail!("--accounts is 0");
+    }
+    progress.set_message("adding sample mail");
+    let endpoint = RemoteEndpoint::new(client, &mail_model::Address::new(&accounts::address(1))?);
+    sample_mail::fill(client, &endpoint, demo_dir.dir()).await
 }
 
 impl Demo {

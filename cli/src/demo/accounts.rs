@@ -26,6 +26,11 @@ pub(crate) fn address(number: u32) -> String {
     format!("user{number}@{DOMAIN}")
 }
 
+/// The name that an account of a new demo gets.
+pub(super) fn default_name(number: u32) -> String {
+    format!("User {number}")
+}
+
 /// The accounts that a demo offers.
 pub(crate) enum DemoAccounts {
     /// This many accounts with the demo's password.
@@ -133,7 +138,7 @@ async fn add_mailing_list(client: &AdminClient, count: u32) -> Result<(), CallEr
     client.call_with_retries(&create).await?;
     let member = |number: u32| NewMember {
         address: address(number),
-        name: format!("User {number}"),
+        name: default_name(number),
         ..NewMember::default()
     };
     let add = AddMembers {
@@ -159,7 +164,7 @@ async fn add_names_and_team(client: &AdminClient) -> anyhow::Result<()> {
     let calls = accounts.iter().filter_map(number_of).map(|number| ChangeAccount {
         address: address(number),
         settings: AccountSettings {
-            name: Some(format!("User {number}")),
+            name: Some(default_name(number)),
             ..AccountSettings::default()
         },
     });

@@ -8,6 +8,7 @@ pub(crate) mod processes;
 pub(crate) mod ready;
 pub(crate) mod relay;
 pub(crate) mod resolver;
+pub(crate) mod sample_mail;
 pub(crate) mod samples;
 pub(crate) mod screen;
 

@@ -79,20 +79,21 @@ pub(crate) fn example_commands(
     accounts: &DemoAccounts,
 ) -> Vec<String> {
     let tool = format!("{} --dir {}", shell::quote(&programs.tool), shell::quote(dir));
-    let mut lines = vec![format!("{tool} status")];
+    let mut lines = webmail_lines(config, accounts);
+    lines.push(format!("{tool} status"));
     let (Some(first), Some(last)) = (config.nodes.first(), config.nodes.last()) else {
         return lines;
     };
     let (user, password) = accounts.example_login();
     let user = shell::quote(output::escaped(&user));
-    // Anyone with Rust has curl. Send through one node, and read from another.
+    // Anyone with Rust has curl. Send through one node, and read the newest message from another.
     lines.push(format!(
         r"printf 'Subject: hello\r\n\r\nIt works.\r\n' | curl smtp://{}:{} --mail-from you@example.org --mail-rcpt {user} -T -",
         first.host,
         port(first, Listener::Smtp)
     ));
     lines.push(format!(
-        "curl --user {user}:{password} 'imap://{}:{}/INBOX;MAILINDEX=1'",
+        "curl --user {user}:{password} 'imap://{}:{}/INBOX;MAILINDEX=*'",
         last.host,
         port(last, Listener::Imap)
     ));
@@ -132,6 +133,21 @@ pub(crate) fn example_commands(
     lines.extend(address_book_line(config));
     lines.push("Ctrl-C stops it; started again on the same directory, it finds all mail".to_owned());
     lines
+}
+
+/// Where webmail is, and how to sign in. The URL is that of the last node, because the example command kills the first.
+fn webmail_lines(config: &ClusterConfig, accounts: &DemoAccounts) -> Vec<String> {
+    let Some(url) = config.nodes.last().and_then(|node| config.webmail_url(node)) else {
+        return vec!["this demo was created without webmail: to try it, start a new demo with --dir DIR".to_owned()];
+    };
+    let (user, password) = accounts.example_login();
+    vec![
+        format!("webmail: {url}"),
+        format!(
+            "  user {}, password {password}; the browser warns about the demo's certificate",
+            output::escaped(&user)
+        ),
+    ]
 }
 
 /// How to fetch the MTA-STS policy, if there is one.

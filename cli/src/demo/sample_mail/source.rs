@@ -1,0 +1,79 @@
+//! The sample messages as the source of an import.
+
+use std::collections::VecDeque;
+
+use anyhow::Context;
+use async_trait::async_trait;
+use jiff::Zoned;
+use mail_model::Uid;
+use mail_transfer::Error;
+use mail_transfer::protocol::{Message, Numbers};
+use mail_transfer::source::{Catalog, Item, Selection, Source, SourceFolder};
+
+use super::content::{FOLDERS, SAMPLES};
+use super::render;
+
+pub(super) struct SampleSource {
+    /// The messages of each of [`FOLDERS`], oldest first.
+    folders: Vec<Vec<Message>>,
+    /// What is left of the open folder.
+    remaining: VecDeque<Message>,
+    uid_next: Uid,
+}
+
+impl SampleSource {
+    pub(super) fn new(start: &Zoned) -> anyhow::Result<Self> {
+        let messages_of = |folder: &str| -> anyhow::Result<Vec<Message>> {
+            let samples = SAMPLES.iter().rev().filter(|sample| sample.folder == folder);
+            samples
+                .zip((1..).filter_map(Uid::new))
+                .map(|(sample, uid)| render::message(sample, uid, start).context(sample.name))
+                .collect()
+        };
+        let folders = FOLDERS.iter().map(|(name, _)| messages_of(name));
+        Ok(Self {
+            folders: folders.collect::<anyhow::Result<_>>()?,
+            remaining: VecDeque::new(),
+            uid_next: Uid::MIN,
+        })
+    }
+}
+
+#[async_trait]
+impl Source for SampleSource {
+    async fn catalog(&mut self) -> Result<Catalog, Error> {
+        let folders = FOLDERS.iter().map(|&(name, special_use)| SourceFolder {
+            name: name.split('/').map(str::to_owned).collect(),
+            special_use,
+        });
+        Ok(Catalog {
+            folders: folders.collect(),
+            ..Catalog::default()
+        })
+    }
+
+    async fn bytes(&mut self, folder: usize) -> Result<u64, Error> {
+        Ok(self.folders[folder]
+            .iter()
+            .map(|message| message.bytes.len() as u64)
+            .sum())
+    }
+
+    async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
+        let messages = &self.folders[folder];
+        let selected = messages.iter().filter(|message| selection.contains(message.entry.uid));
+        self.remaining = selected.cloned().collect();
+        self.uid_next = messages
+            .last()
+            .and_then(|last| last.entry.uid.next())
+            .unwrap_or(Uid::MIN);
+        Ok(None)
+    }
+
+    async fn next(&mut self) -> Result<Item, Error> {
+        Ok(self
+            .remaining
+            .pop_front()
+            .map_or(Item::End(self.uid_next), Item::Message))
+    }
+}
