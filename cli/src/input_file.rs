@@ -4,14 +4,31 @@ use std::fs::File;
 use std::io::{Read, stdin};
 use std::path::Path;
 
-use anyhow::ensure;
+use anyhow::{anyhow, ensure};
 use encoding_rs::Encoding;
+use user_files::sheet::{self, DecodeError};
 
 use crate::limits::SHEET_BYTES_MAX;
-use crate::{output, sheet};
+use crate::output;
+
+/// Parses the value of `--encoding`.
+pub(crate) fn parse_encoding(name: &str) -> Result<&'static Encoding, &'static str> {
+    Encoding::for_label_no_replacement(name.as_bytes()).ok_or("write it as in windows-1252, iso-8859-2 or macintosh")
+}
+
+/// Names `--encoding` where that option may help.
+pub(crate) fn with_advice(error: DecodeError) -> anyhow::Error {
+    match error {
+        DecodeError::NotUnicode(_) => {
+            anyhow!("{error} (for another encoding, add an option such as --encoding windows-1252)")
+        }
+        DecodeError::NotText(error) => error.into(),
+        other => other.into(),
+    }
+}
 
 pub(crate) fn read_text(path: &Path, encoding: Option<&'static Encoding>) -> anyhow::Result<String> {
-    sheet::decode(&read_bytes(path)?, encoding)
+    sheet::decode(&read_bytes(path)?, encoding).map_err(with_advice)
 }
 
 /// The path `-` stands for standard input.

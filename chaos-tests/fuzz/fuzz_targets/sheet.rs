@@ -7,13 +7,13 @@ use sheet::{Sheet, decode, unescape_formula};
 // The source files are included, because their crates would bring in TLS, DNS and HTTP.
 extern crate self as cluster_config;
 #[allow(dead_code)]
-#[path = "../../../cli/src/sheet.rs"]
+#[path = "../../../node/crates/user-files/src/sheet.rs"]
 mod sheet;
 #[allow(dead_code)]
 #[path = "../../../cluster-config/src/text.rs"]
 mod text;
 #[allow(dead_code)]
-#[path = "../../../cli/src/ldif.rs"]
+#[path = "../../../node/crates/user-files/src/ldif.rs"]
 mod ldif;
 mod limits {
     pub const FILE_BYTES_MAX: u64 = 1 << 20;

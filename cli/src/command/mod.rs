@@ -10,7 +10,7 @@ mod check;
 mod completion;
 mod config;
 mod contacts;
-mod date;
+mod date_order;
 mod demo;
 mod dkim;
 mod dns;

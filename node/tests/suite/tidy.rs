@@ -30,6 +30,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("dav-wire", &["mail-model"]),
     ("vcard", &["mail-model"]),
     ("jscontact", &["mail-model", "vcard"]),
+    ("user-files", &["cluster-config", "mail-model", "vcard"]),
     ("mail-files", &["imap-wire", "mail-model"]),
     ("dns-client", &["mail-model"]),
     ("mail-client", &["imap-wire", "mail-model"]),
@@ -63,6 +64,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "placement",
             "sieve",
             "spf",
+            "user-files",
             "vcard",
         ],
     ),
@@ -251,6 +253,7 @@ const PURE_CRATES: &[&str] = &[
     "dav-wire",
     "vcard",
     "jscontact",
+    "user-files",
     "sieve",
     "mailing-list",
     "bounce-reader",
@@ -371,7 +374,7 @@ fn files() -> Vec<PathBuf> {
                 continue;
             }
             if path.is_dir() {
-                if name != "target" {
+                if name != "target" && name != "node_modules" {
                     pending_dirs.push(path);
                 }
             } else if !name.ends_with(".swp") && name != "rocksdb.toml" {

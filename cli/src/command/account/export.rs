@@ -7,10 +7,11 @@ use std::path::PathBuf;
 
 use anyhow::Context;
 use cluster_config::admin::{AccountRow, ListOutboundSettings, OutboundSettingsRow};
+use user_files::sheet;
 
 use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global};
-use crate::{output, sheet};
+use crate::output;
 
 const HEADINGS: [&str; 19] = [
     "address",

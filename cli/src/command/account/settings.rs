@@ -2,10 +2,11 @@
 
 use cluster_config::admin::{AccountRow, AccountSettings, ChangeAccount};
 use mail_model::Level;
+use user_files::date;
 
 use super::{fetch_all, state_cell};
 use crate::admin_client::AdminClient;
-use crate::command::{Global, date, level};
+use crate::command::{Global, level};
 use crate::output::{self, Cell, Rows};
 
 /// The options of `account add` and `account set`.

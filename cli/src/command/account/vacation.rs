@@ -2,9 +2,10 @@
 
 use anyhow::anyhow;
 use cluster_config::admin::{ListScripts, SetVacation, VacationRow};
+use user_files::date;
 
 use crate::admin_client::AdminClient;
-use crate::command::{Global, date};
+use crate::command::Global;
 use crate::output;
 
 /// Show or set the vacation reply of an account

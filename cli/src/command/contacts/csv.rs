@@ -3,9 +3,8 @@
 use std::collections::BTreeSet;
 use std::io::Write;
 
+use user_files::sheet;
 use vcard::{Property, VCard};
-
-use crate::sheet;
 
 /// What a column shows of each property with its name.
 #[derive(Clone, Copy)]
@@ -86,4 +85,25 @@ pub(super) fn write(output: impl Write, separator: u8, cards: &[VCard]) -> anyho
         left_out.extend(names.into_iter().filter(|name| !has_room(name)).cloned());
     }
     Ok(left_out)
+}
+
+#[cfg(test)]
+mod tests {
+    use user_files::contacts::{ReadOptions, read};
+
+    use super::*;
+
+    #[test]
+    fn exported_table_has_no_formula_and_imports_to_the_same_values() {
+        let text = "BEGIN:VCARD\nVERSION:3.0\nUID:1\nFN:=Ann\\, Lee\nN:Lee;@Ann;;;\nNICKNAME:a\\,b,-c\nEMAIL:a@x\nEMAIL;TYPE=WORK:b@x\n\
+            TEL;TYPE=CELL,VOICE:+1 23\nURL:https://x/a,b\nADR;TYPE=HOME:;;A\\nB;;;;\nADR:;;;Ulm;;;\nORG:Lab;IT\nTITLE:Chef\n\
+            BDAY:--03-04\nNOTE:\"x\"\\;=1\\nb@x\\,\\,\nCATEGORIES:a\\,b,c\nEND:VCARD\n";
+        let (card, mut file) = (VCard::parse(text).unwrap(), Vec::new());
+        assert!(write(&mut file, b',', std::slice::from_ref(&card)).unwrap().is_empty());
+        assert!(String::from_utf8_lossy(&file).contains("1,\"'=Ann, Lee\",Lee,'@Ann"));
+        let lines = |card: &VCard| Vec::from_iter(card.lines()[1..].iter().map(|line| line.property().to_string()));
+        let file = read(&file, ReadOptions::default()).unwrap();
+        assert_eq!((file.source, file.entries.len()), ("CSV", 1));
+        assert_eq!(lines(file.entries[0].card.as_ref().unwrap()), lines(&card));
+    }
 }

@@ -11,12 +11,13 @@ use std::process::ExitCode;
 use anyhow::bail;
 use cluster_config::admin::{AddBook, CardChange, CardChangeOutcome, CardLocation};
 use jiff::Timestamp;
+use user_files::contacts::{ContactFile, new_card_name};
 use vcard::{EntryOutcome, PlannedCard};
 
 use self::report::{FileReport, Report};
 use super::accounts;
 use super::calls::{self, Books};
-use super::read::{ContactFile, ReadOptions};
+use super::read::{self, ReadOptions};
 use super::sources::Sources;
 use crate::admin_client::AdminClient;
 use crate::command::Global;
@@ -105,7 +106,7 @@ fn describe_files(files: &[(String, ContactFile)], report: &mut Report) {
                 entry
                     .remarks
                     .iter()
-                    .map(|remark| format!("{path} line {}: {remark}", entry.line)),
+                    .map(|remark| format!("{path} line {}: {}", entry.line, read::describe(remark))),
             );
         }
         let names = file
@@ -170,16 +171,8 @@ impl Import {
         for (path, file) in files {
             let source = self.source.as_deref().unwrap_or(file.source);
             let name = Path::new(path).file_name().unwrap_or_default().to_string_lossy();
-            let cards = Vec::from_iter(file.entries.iter().flat_map(|entry| &entry.card));
-            let mut outcomes = plan.add_file(source, &name, &cards).into_iter();
             let mut row = FileReport::new(path, source, file.entries.len());
-            for entry in &file.entries {
-                let outcome = entry.card.as_ref().map_err(String::clone).and_then(|_| {
-                    outcomes
-                        .next()
-                        .expect("each card has an outcome")
-                        .map_err(|error| error.to_string())
-                });
+            for (entry, outcome) in file.entries.iter().zip(file.add_to(&mut plan, source, &name)) {
                 match outcome {
                     Ok(EntryOutcome::Created) => row.created += 1,
                     Ok(EntryOutcome::Merged) => row.merged += 1,
@@ -223,10 +216,9 @@ impl Import {
 
 fn to_change(planned: PlannedCard, books: &Books, book_for_new: &str) -> CardChange {
     let old = planned.replaces.map(|index| &books.cards[index]);
-    // A UID may have characters that do not fit into a URL.
     let new_location = || CardLocation {
         book: book_for_new.to_owned(),
-        name: format!("{}.vcf", vcard::derived_uid(&planned.card.uid().unwrap_or_default())),
+        name: new_card_name(&planned.card),
     };
     CardChange {
         location: old.map_or_else(new_location, |old| old.location.clone()),

@@ -9,8 +9,9 @@ use std::path::Path;
 
 use anyhow::{Context, bail, ensure};
 use mail_model::Address;
+use user_files::contacts::{ContactFile, Entry};
 
-use super::read::{ContactFile, Entry, ReadOptions, read};
+use super::read::{ReadOptions, read};
 use crate::command::transfer::accounts::Person;
 use crate::input_file;
 use crate::limits::CONTACT_SAMPLES_MAX;

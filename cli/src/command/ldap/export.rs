@@ -5,11 +5,11 @@ use std::io::{BufWriter, Write, stdout};
 
 use cluster_config::LdapConfig;
 use cluster_config::admin::{AccountRow, TeamRow};
+use user_files::ldif::format_record;
 
 use super::names;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, account, team};
-use crate::ldif::format_record;
 
 pub(super) fn run(global: &Global, client: &AdminClient, config: &LdapConfig) -> anyhow::Result<()> {
     let teams = global.block_on(team::fetch_all(client))??;

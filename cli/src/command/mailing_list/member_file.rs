@@ -6,8 +6,7 @@ use cluster_config::text::trimmed;
 use mail_model::Mailbox;
 use mailing_list::admin::{DeliveryState, NewMember};
 use mailing_list::limits::LINE_BYTES_MAX;
-
-use crate::sheet::{Row, Sheet, unescape_formula};
+use user_files::sheet::{Row, Sheet, unescape_formula};
 
 /// The headings of a column, the preferred one first. `address` may be the postal address if there is another.
 const ADDRESS: &[&str] = &[

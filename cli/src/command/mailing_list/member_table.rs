@@ -3,10 +3,10 @@
 use std::io::Write;
 
 use mailing_list::admin::{DeliveryState, ListMembers, MemberRow};
+use user_files::sheet;
 
 use crate::admin_client::{AdminClient, CallError};
 use crate::output::{self, Cell, Rows, Tone};
-use crate::sheet;
 
 const CSV_HEADINGS: [&str; 9] = [
     "address",

@@ -20,7 +20,7 @@ use crate::admin_client::{AdminClient, CallError};
 use crate::command::{Global, block_on, note};
 use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
 use crate::limits::IMPORT_ERRORS_SHOWN_MAX;
-use crate::{input_file, output, sheet};
+use crate::{input_file, output};
 
 const ADDED: &str = "added";
 
@@ -100,7 +100,7 @@ pub(in crate::command) struct Given {
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
     /// The encoding of a file that is not in UTF-8 or UTF-16, such as windows-1252
-    #[arg(long, value_name = "NAME", value_parser = sheet::parse_encoding)]
+    #[arg(long, value_name = "NAME", value_parser = input_file::parse_encoding)]
     encoding: Option<&'static Encoding>,
 }
 

@@ -10,10 +10,11 @@ use jiff::tz::TimeZone;
 use mail_model::{Address, InternalDate, Mailbox, SpecialUse};
 use serde::Serialize;
 use sieve::{Content, Facts, KnownMailbox, Message, Outcome, Program, RunOptions, Settings};
+use user_files::date;
 
 use super::{read_script, read_valid_script};
+use crate::command::Global;
 use crate::command::filter::read_message;
-use crate::command::{Global, date};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output;
 

@@ -22,16 +22,19 @@ const MONTHS: [&str; 12] = [
 ];
 
 /// The order in a date such as 03/04/2026.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum DateOrder {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DateOrder {
     /// Day, month, year
     Dmy,
     /// Month, day, year
     Mdy,
 }
 
-/// The error is a predicate, such as "is not a date".
-pub(super) fn parse(text: &str, order: Option<DateOrder>) -> Result<Date, &'static str> {
+/// Parses a day.
+///
+/// # Errors
+/// When the text is not exactly one day. The error is a predicate, such as "is not a date".
+pub fn parse(text: &str, order: Option<DateOrder>) -> Result<Date, &'static str> {
     let text = trimmed(text).to_lowercase();
     let midnights = [
         "t00:00:00z",

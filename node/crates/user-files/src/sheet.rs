@@ -8,7 +8,7 @@
 
 use std::io::Write;
 
-use anyhow::{Context, anyhow, bail, ensure};
+use anyhow::{Context, bail};
 use cluster_config::text::{self, trimmed};
 use encoding_rs::Encoding;
 use mail_model::Address;
@@ -46,25 +46,38 @@ pub struct Row {
     width: usize,
 }
 
-/// Parses the value of `--encoding`.
-pub(crate) fn parse_encoding(name: &str) -> Result<&'static Encoding, &'static str> {
-    Encoding::for_label_no_replacement(name.as_bytes()).ok_or("write it as in windows-1252, iso-8859-2 or macintosh")
+/// Why a file cannot be decoded.
+#[derive(Debug, thiserror::Error)]
+pub enum DecodeError {
+    /// It is an XLSX, ODS or XLS file.
+    #[error("it is a spreadsheet program's own format; save it as CSV")]
+    Workbook,
+    /// No encoding was given, and it is not plain text in UTF-8 or UTF-16.
+    #[error(transparent)]
+    NotUnicode(std::io::Error),
+    /// It has bytes that the given encoding lacks.
+    #[error("it is not text in the encoding {}", .0.name())]
+    WrongEncoding(&'static Encoding),
+    /// It is in the given encoding, but is not plain text.
+    #[error(transparent)]
+    NotText(std::io::Error),
 }
 
 /// Decodes a file. `encoding` is used unless the file has a byte-order mark.
 ///
 /// # Errors
 /// When the file is not text in that encoding, or without one in UTF-8 or UTF-16.
-pub fn decode(bytes: &[u8], encoding: Option<&'static Encoding>) -> anyhow::Result<String> {
-    let is_workbook = bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0");
-    ensure!(!is_workbook, "it is a spreadsheet program's own format; save it as CSV");
+pub fn decode(bytes: &[u8], encoding: Option<&'static Encoding>) -> Result<String, DecodeError> {
+    if bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0") {
+        return Err(DecodeError::Workbook);
+    }
     let Some(encoding) = encoding else {
-        return text::decode(bytes)
-            .map_err(|error| anyhow!("{error} (for another encoding, add an option such as --encoding windows-1252)"));
+        return text::decode(bytes).map_err(DecodeError::NotUnicode);
     };
-    let (decoded, used, has_errors) = encoding.decode(bytes);
-    ensure!(!has_errors, "it is not text in the encoding {}", used.name());
-    Ok(text::decode(decoded.as_bytes())?)
+    match encoding.decode(bytes) {
+        (_, used, true) => Err(DecodeError::WrongEncoding(used)),
+        (decoded, ..) => text::decode(decoded.as_bytes()).map_err(DecodeError::NotText),
+    }
 }
 
 impl Sheet {
@@ -314,8 +327,11 @@ mod tests {
 
     #[test]
     fn legacy_encoding_must_be_named() {
-        let error = decode(b"name\r\nJ\xfcrgen", None).unwrap_err().to_string();
-        assert!(error.contains("line 2") && error.contains("--encoding"), "{error}");
+        let error = decode(b"name\r\nJ\xfcrgen", None).unwrap_err();
+        assert!(
+            matches!(error, DecodeError::NotUnicode(_)) && error.to_string().contains("line 2"),
+            "{error}"
+        );
         assert_eq!(
             decode(b"J\xfcrgen\r\n", Some(encoding_rs::WINDOWS_1252)).unwrap(),
             "Jürgen\n"

@@ -5,13 +5,13 @@ use std::collections::HashMap;
 use cluster_config::LdapConfig;
 use cluster_config::admin::{AccountSettings, ImportRow, Password};
 use ldap_tree::Dn;
+use user_files::ldif::{self, Record};
 
 use super::LineError;
 use super::table::{Table, address_key, parse_address, parse_flag, parse_password};
 use super::teams::{Member, TeamEntry};
 use crate::command::ldap::names;
 use crate::command::team::name_key;
-use crate::ldif::{self, Record};
 
 const PERSON_CLASSES: [&str; 5] = [
     "person",

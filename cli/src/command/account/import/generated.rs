@@ -12,9 +12,9 @@ use std::path::Path;
 use anyhow::Context;
 use cluster_config::admin::{ImportRow, Password};
 use cluster_config::{generate_password, is_generated_password};
+use user_files::sheet::{self, unescape_formula};
 
 use crate::limits::GENERATED_PASSWORD_GROUPS;
-use crate::sheet::{self, unescape_formula};
 
 const HEADINGS: &str = "address,password\r\n";
 

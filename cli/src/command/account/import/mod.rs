@@ -19,15 +19,16 @@ use cluster_config::password_weakness;
 use encoding_rs::Encoding;
 use mail_model::Level;
 use serde::Serialize;
+use user_files::ldif;
 
 use self::table::{Entry, Table};
 use crate::admin_client::AdminClient;
-use crate::command::date::DateOrder;
+use crate::command::date_order::DateOrderOption;
 use crate::command::{Global, block_on, domain, level, note};
 use crate::exit::{NEEDS_ATTENTION, NOT_DONE};
+use crate::input_file;
 use crate::limits::IMPORT_ERRORS_SHOWN_MAX;
 use crate::output::{self, Rows};
-use crate::{input_file, ldif, sheet};
 
 /// Create and update accounts and teams from a CSV or TSV file with headings, or from LDIF
 ///
@@ -54,11 +55,11 @@ pub(in crate::command) struct Import {
     #[arg(long)]
     must_change_password: bool,
     /// The encoding of a file that is not in UTF-8 or UTF-16, such as windows-1252
-    #[arg(long, value_name = "NAME", value_parser = sheet::parse_encoding)]
+    #[arg(long, value_name = "NAME", value_parser = input_file::parse_encoding)]
     encoding: Option<&'static Encoding>,
     /// The order in dates such as 03/04/2026
     #[arg(long, value_name = "ORDER")]
-    date_order: Option<DateOrder>,
+    date_order: Option<DateOrderOption>,
 }
 
 #[derive(Debug, PartialEq, Eq, Serialize)]
@@ -183,7 +184,7 @@ fn read_table(global: &Global, client: &AdminClient, import: &Import) -> anyhow:
         );
         return Ok(table);
     }
-    let table = Table::parse(&text, import.date_order)?;
+    let table = Table::parse(&text, import.date_order.map(Into::into))?;
     ensure!(
         table.entries.len() + table.errors.len() > 0,
         "it has no rows below its headings"

@@ -7,13 +7,13 @@ use std::collections::HashMap;
 use anyhow::{Context, bail};
 use cluster_config::admin::{Forwarding, ImportRow, Password, QuotaSetting};
 use mail_model::{Address, SASL_TEXT_BYTES_MAX};
+use user_files::date::{self, DateOrder};
+use user_files::sheet::{Row, Sheet, unescape_formula};
 
 use super::LineError;
 use super::teams::{Member, TeamEntry};
 use crate::command::account::columns::Column;
-use crate::command::date::{self, DateOrder};
 use crate::command::size::{QuotaSize, Size};
-use crate::sheet::{Row, Sheet, unescape_formula};
 
 /// The accounts of a file.
 #[derive(Debug, Default)]

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, HashSet};
 
 use vcard::{LIST_CATEGORY, Property, VCard, words};
 
-use super::Entry;
 use super::heading::{Column, Field, WHOLE_ADDRESS};
-use crate::command::date::{self, DateOrder};
+use super::{Entry, Remark};
+use crate::date::{self, DateOrder};
 
 /// The words of a label that are a `TYPE`.
 const TYPES: &str = "home work other cell fax pager voice pref main internet text video car isdn";
@@ -35,7 +35,7 @@ struct Contact {
     notes: Vec<String>,
     /// Headings with values that go into the note only if they have a word that the card lacks.
     derived: Vec<(String, String)>,
-    remarks: Vec<String>,
+    remarks: Vec<Remark>,
 }
 
 /// The types and the components of a postal address.
@@ -90,7 +90,7 @@ impl Contact {
     fn add_repeatable(&mut self, column: &Column, cell: &str, labels: &str) {
         match column.field {
             Field::Owner | Field::RowKey => {}
-            Field::Password => self.remarks.push("its password is left out".to_owned()),
+            Field::Password => self.remarks.push(Remark::new("its password is left out")),
             Field::Nickname => self.nicknames.extend(values(cell).map(str::to_owned)),
             Field::Note => self.notes.push(cell.to_owned()),
             Field::Categories => self.categories.extend(cell.split([',', ';']).map(str::to_owned)),
@@ -184,14 +184,10 @@ impl Contact {
                 Ok(day) if self.birthday.is_empty() => self.birthday = day,
                 Ok(day) => self.note("Birthday", &day),
                 Err(cause) => {
-                    let is_ambiguous = parse_birthday(&text, Some(DateOrder::Dmy)).is_ok() && order.is_none();
-                    let option = if is_ambiguous {
-                        ", or add --date-order dmy or mdy"
-                    } else {
-                        ""
-                    };
-                    self.remarks
-                        .push(format!("the birthday {text} goes into the note: it {cause}{option}"));
+                    self.remarks.push(Remark {
+                        text: format!("the birthday {text} goes into the note: it {cause}"),
+                        needs_date_order: order.is_none() && parse_birthday(&text, Some(DateOrder::Dmy)).is_ok(),
+                    });
                     self.note("Birthday", &text);
                 }
             }

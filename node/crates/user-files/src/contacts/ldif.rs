@@ -2,17 +2,18 @@
 
 use std::collections::HashMap;
 
-use anyhow::bail;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use vcard::Property;
 
+use super::budget::Budget;
 use super::contact::to_entry;
+use super::error::{ReadError, UnknownCharset};
 use super::heading::{Column, Field};
-use super::{ContactFile, Entry, ReadOptions, charset};
+use super::{ContactFile, Entry, ReadOptions, Remark, charset};
 use crate::ldif::{self, Record};
 
-pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<ContactFile> {
+pub(super) fn read(text: &str, options: ReadOptions, budget: &Budget) -> Result<ContactFile, ReadError> {
     let (records, mut columns) = (ldif::parse(text)?, HashMap::new());
     for (name, _) in records.iter().flat_map(Record::attributes) {
         columns.entry(name).or_insert_with(|| column(name));
@@ -24,8 +25,8 @@ pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<ContactFi
     };
     let entries = records
         .iter()
-        .map(|record| entry(record, &columns, options))
-        .collect::<anyhow::Result<_>>()?;
+        .map(|record| entry(record, &columns, options, budget))
+        .collect::<Result<_, _>>()?;
     Ok(ContactFile { source, entries })
 }
 
@@ -40,7 +41,12 @@ fn column(name: &str) -> Column {
     column
 }
 
-fn entry(record: &Record, columns: &HashMap<&str, Column>, options: ReadOptions) -> anyhow::Result<Entry> {
+fn entry(
+    record: &Record,
+    columns: &HashMap<&str, Column>,
+    options: ReadOptions,
+    budget: &Budget,
+) -> Result<Entry, ReadError> {
     let mut cells = Vec::new();
     for (name, value) in record
         .attributes()
@@ -52,19 +58,19 @@ fn entry(record: &Record, columns: &HashMap<&str, Column>, options: ReadOptions)
         let text = match charset::decode_value(value, options.encoding) {
             _ if is_binary => STANDARD.encode(value),
             Some(text) => text.trim().to_owned(),
-            None => bail!(
-                "the entry on line {} {}",
-                record.line,
-                charset::advice(value, options.encoding)
-            ),
+            None => {
+                let place = format!("the entry on line {}", record.line);
+                return Err(UnknownCharset::new(place, value, options.encoding).into());
+            }
         };
         cells.push((&columns[name], text));
     }
+    budget.charge_card(&cells)?;
     let mut entry = to_entry(record.line, &cells, options.date_order);
     if record.has_link {
         entry
             .remarks
-            .push("a value that the file only links to is left out".to_owned());
+            .push(Remark::new("a value that the file only links to is left out"));
     }
     if let Ok(card) = &mut entry.card {
         for photo in record.values("jpegphoto") {

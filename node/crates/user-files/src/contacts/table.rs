@@ -2,9 +2,11 @@
 
 use std::collections::HashMap;
 
+use super::budget::Budget;
 use super::contact::to_entry;
+use super::error::ReadError;
 use super::heading::{Column, Field, source_of};
-use super::{ContactFile, ReadOptions, dump};
+use super::{ContactFile, Entry, ReadOptions, dump};
 use crate::sheet::{self, Row, Sheet};
 
 const SQUIRRELMAIL_HEADINGS: [&str; 5] = ["nickname", "first name", "last name", "email", "note"];
@@ -22,9 +24,9 @@ fn score(cells: &[String]) -> usize {
 }
 
 /// Returns `None` if the text is neither.
-pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<Option<ContactFile>> {
+pub(super) fn read(text: &str, options: ReadOptions, budget: &Budget) -> Result<Option<ContactFile>, ReadError> {
     if let Some(sheet) = Sheet::parse_free_text(text, score)? {
-        return read_sheet(&sheet, dump::has_escapes(text), options).map(Some);
+        return read_sheet(&sheet, dump::has_escapes(text), options, budget).map(Some);
     }
     let first_line = text.lines().find(|line| !line.trim().is_empty()).unwrap_or_default();
     if first_line.matches('|').count() < SQUIRRELMAIL_HEADINGS.len() - 2 {
@@ -40,15 +42,16 @@ pub(super) fn read(text: &str, options: ReadOptions) -> anyhow::Result<Option<Co
         return Ok(None);
     }
     let columns = SQUIRRELMAIL_HEADINGS.map(Column::new);
-    let entry = |mut row: Row| {
+    let entry = |mut row: Row| -> Result<Entry, ReadError> {
         // Old versions do not quote a note that contains the separator.
         let note = row.cells.split_off(row.cells.len().min(columns.len() - 1)).join("|");
-        let cells = columns.iter().zip(row.cells.into_iter().chain([note]));
-        to_entry(row.line, &Vec::from_iter(cells), None)
+        let cells = Vec::from_iter(columns.iter().zip(row.cells.into_iter().chain([note])));
+        budget.charge_card(&cells)?;
+        Ok(to_entry(row.line, &cells, None))
     };
     Ok(Some(ContactFile {
         source: "SquirrelMail",
-        entries: rows.into_iter().map(entry).collect(),
+        entries: rows.into_iter().map(entry).collect::<Result<_, _>>()?,
     }))
 }
 
@@ -74,7 +77,14 @@ fn columns_of(sheet: &Sheet) -> (&'static str, Vec<Column>) {
     (source, columns)
 }
 
-fn read_sheet(sheet: &Sheet, has_escapes: bool, options: ReadOptions) -> anyhow::Result<ContactFile> {
+fn read_sheet(
+    sheet: &Sheet,
+    has_escapes: bool,
+    options: ReadOptions,
+    budget: &Budget,
+) -> Result<ContactFile, ReadError> {
+    // Each row is filled up to the number of headings.
+    budget.charge(sheet.rows.len().saturating_mul(2 * sheet.headings.len()))?;
     let (source, columns) = columns_of(sheet);
     let is_from_database = columns
         .iter()
@@ -99,7 +109,7 @@ fn read_sheet(sheet: &Sheet, has_escapes: bool, options: ReadOptions) -> anyhow:
         .iter()
         .filter_map(|row| Some((key_of(row, &cell_of(row, Field::RowKey)?), cell_of(row, Field::Email)?)));
     let (addresses, member) = (HashMap::<_, _>::from_iter(keyed), Column::new("member"));
-    let entry = |row: &Row| {
+    let entry = |row: &Row| -> Result<Entry, ReadError> {
         let mut cells = Vec::from_iter(
             columns
                 .iter()
@@ -114,17 +124,26 @@ fn read_sheet(sheet: &Sheet, has_escapes: bool, options: ReadOptions) -> anyhow:
             .skip(1)
             .step_by(2)
         {
-            let address = addresses.get(&key_of(row, key)).filter(|address| !address.is_empty());
-            cells.push((&member, address.map_or(key, String::as_str).to_owned()));
+            let row_key = key_of(row, key);
+            let address = addresses.get(&row_key).filter(|address| !address.is_empty());
+            let address = address.map_or(key, String::as_str);
+            budget.charge(address.len() + row_key.0.map_or(0, |owner| owner.len()) + columns.len())?;
+            cells.push((&member, address.to_owned()));
         }
+        budget.charge_card(&cells)?;
         let mut entry = to_entry(row.line, &cells, options.date_order);
         if let Some(defect) = row.defect {
             (entry.card, entry.remarks) = (Err(defect.to_owned()), Vec::new());
         }
-        entry
+        Ok(entry)
     };
     Ok(ContactFile {
         source,
-        entries: sheet.rows.iter().filter(|row| !is_ruling(row)).map(entry).collect(),
+        entries: sheet
+            .rows
+            .iter()
+            .filter(|row| !is_ruling(row))
+            .map(entry)
+            .collect::<Result<_, _>>()?,
     })
 }

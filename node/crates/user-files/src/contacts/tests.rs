@@ -3,11 +3,11 @@
 use encoding_rs::WINDOWS_1252;
 
 use super::*;
-use crate::command::contacts::csv;
 
 const LATIN_1: ReadOptions = ReadOptions {
     encoding: Some(WINDOWS_1252),
     date_order: None,
+    memory_bytes_max: None,
 };
 
 fn lines(card: &VCard) -> String {
@@ -101,7 +101,7 @@ fn ldif_of_a_directory_gives_no_hash_and_reports_a_link() {
         "dn: cn=Bob\ncn: Bob\nsambaNTPassword: 1\nuserPassword;binary: 2\npwdHistory: 3\njpegPhoto:< file:///b.jpg\n";
     assert_eq!(cards(file)[1], "FN:Bob | N:;;;;");
     let remarks = &read(file.as_bytes(), LATIN_1).unwrap().entries[0].remarks;
-    assert!(remarks.last().unwrap().contains("only links to"), "{remarks:?}");
+    assert!(remarks.last().unwrap().text.contains("only links to"), "{remarks:?}");
 }
 
 #[test]
@@ -161,8 +161,16 @@ fn other_spellings_of_a_file_give_the_same_cards() {
 
 #[test]
 fn what_is_not_clear_is_reported_with_its_cause() {
-    assert!(error(b"name,email\nJ\xfcrgen,j@x").contains("--encoding windows-1252  Jürgen"));
-    assert!(error(b"BEGIN:VCARD\nFN;QUOTED-PRINTABLE:Wa=B3=EAsa\nEND:VCARD").contains("iso-8859-2    Wałęsa"));
+    let sample = |bytes: &[u8], index: usize| match read(bytes, ReadOptions::default()) {
+        Err(ReadError::UnknownCharset(unknown)) => unknown.samples().remove(index),
+        _ => panic!("the charset is known"),
+    };
+    assert_eq!(
+        sample(b"name,email\nJ\xfcrgen,j@x", 0),
+        ("windows-1252", "Jürgen".to_owned())
+    );
+    let card = b"BEGIN:VCARD\nFN;QUOTED-PRINTABLE:Wa=B3=EAsa\nEND:VCARD";
+    assert_eq!(sample(card, 1), ("iso-8859-2", "Wałęsa".to_owned()));
     assert!(error(b"ann,b@x,bob,Bob").contains("a table needs a first line"));
     for rest in ["Bob,b@x,", "\"Bob\",b@x,"] {
         let file = format!("name,email,notes\nAnn,a@x,\"see\n{rest}\n");
@@ -170,21 +178,19 @@ fn what_is_not_clear_is_reported_with_its_cause() {
     }
     assert!(cards("name,email\nLee, Ann,a@x")[1].contains("more cells than there are headings"));
     let file = b"name,birthday\nAnn,03/04/1970";
-    assert!(read(file, LATIN_1).unwrap().entries[0].remarks[0].contains("--date-order"));
+    assert!(read(file, LATIN_1).unwrap().entries[0].remarks[0].needs_date_order);
     assert!(cards(file)[1].ends_with("NOTE:Birthday: 03/04/1970"));
 }
 
 #[test]
-fn exported_table_has_no_formula_and_imports_to_the_same_values() {
-    let text = "BEGIN:VCARD\nVERSION:3.0\nUID:1\nFN:=Ann\\, Lee\nN:Lee;@Ann;;;\nNICKNAME:a\\,b,-c\nEMAIL:a@x\nEMAIL;TYPE=WORK:b@x\n\
-        TEL;TYPE=CELL,VOICE:+1 23\nURL:https://x/a,b\nADR;TYPE=HOME:;;A\\nB;;;;\nADR:;;;Ulm;;;\nORG:Lab;IT\nTITLE:Chef\n\
-        BDAY:--03-04\nNOTE:\"x\"\\;=1\\nb@x\\,\\,\nCATEGORIES:a\\,b,c\nEND:VCARD\n";
-    let (card, mut file) = (VCard::parse(text).unwrap(), Vec::new());
-    assert!(
-        csv::write(&mut file, b',', std::slice::from_ref(&card))
-            .unwrap()
-            .is_empty()
-    );
-    assert!(String::from_utf8_lossy(&file).contains("1,\"'=Ann, Lee\",Lee,'@Ann"));
-    assert_eq!(cards(file), ["CSV".to_owned(), lines(&card)]);
+fn small_file_that_gives_large_cards_exceeds_the_memory_limit() {
+    let options = ReadOptions {
+        memory_bytes_max: Some(1 << 20),
+        ..LATIN_1
+    };
+    let table = |heading: &str, rows: usize| format!("name,email,{heading}\n{}", "a,a@x,1\n".repeat(rows));
+    assert_eq!(read(table("x", 200).as_bytes(), options).unwrap().entries.len(), 200);
+    for file in [table(&"x".repeat(10_000), 200), table("x", 10_000)] {
+        assert!(matches!(read(file.as_bytes(), options), Err(ReadError::TooLarge)));
+    }
 }

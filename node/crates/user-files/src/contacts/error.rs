@@ -1,0 +1,66 @@
+//! Why a file of contacts cannot be read.
+
+use encoding_rs::Encoding;
+
+use crate::limits::CHARSET_SAMPLE_WORDS_MAX;
+use crate::sheet::DecodeError;
+
+const LIKELY_CHARSETS: [&str; 6] = [
+    "windows-1252",
+    "iso-8859-2",
+    "windows-1250",
+    "windows-1251",
+    "koi8-r",
+    "macintosh",
+];
+
+/// Why a whole file is refused. A message calls the file "it".
+#[derive(Debug, thiserror::Error)]
+pub enum ReadError {
+    /// The caller has to name a charset, or another one.
+    #[error(transparent)]
+    UnknownCharset(#[from] UnknownCharset),
+    /// It is not text.
+    #[error(transparent)]
+    Decode(#[from] DecodeError),
+    /// It needs more memory than the caller allows.
+    #[error("it is too large; split it")]
+    TooLarge,
+    /// Its format is unknown, or it violates its format.
+    #[error(transparent)]
+    Malformed(#[from] anyhow::Error),
+}
+
+/// Text that is neither in UTF-8 nor in the given charset.
+#[derive(Debug, thiserror::Error)]
+#[error("{place} is not in UTF-8{or_tried}")]
+pub struct UnknownCharset {
+    place: String,
+    or_tried: String,
+    words: Vec<u8>,
+}
+
+impl UnknownCharset {
+    pub(super) fn new(place: String, bytes: &[u8], tried: Option<&'static Encoding>) -> Self {
+        let words = bytes.split(|byte| byte.is_ascii() && !byte.is_ascii_alphabetic());
+        let words = words
+            .filter(|word| str::from_utf8(word).is_err())
+            .map(|word| word.get(..40).unwrap_or(word))
+            .take(CHARSET_SAMPLE_WORDS_MAX);
+        Self {
+            place,
+            or_tried: tried.map(|tried| format!(" or {}", tried.name())).unwrap_or_default(),
+            words: Vec::from_iter(words).join(&b", "[..]),
+        }
+    }
+
+    /// The label of each likely charset, with some words of the text in that charset. The most likely one is first.
+    #[must_use]
+    pub fn samples(&self) -> Vec<(&'static str, String)> {
+        let sample = |label: &'static str| {
+            let (text, _) = Encoding::for_label(label.as_bytes())?.decode_without_bom_handling(&self.words);
+            Some((label, text.into_owned()))
+        };
+        LIKELY_CHARSETS.into_iter().filter_map(sample).collect()
+    }
+}

@@ -1,0 +1,11 @@
+//! Reads tables, LDIF, dates and files of contacts, as people and their programs save them.
+//!
+//! Invariant: no message names an option of a command. An error that an option can resolve has a type, and the caller adds the advice.
+//!
+//! Must not know: where a file comes from, and where its content is stored.
+
+pub mod contacts;
+pub mod date;
+pub mod ldif;
+pub mod limits;
+pub mod sheet;
