@@ -42,6 +42,7 @@ pub use jmap_wire::{Problem, Request};
 use mail_model::{AccountId, Address, GroupId};
 use mailstore::Account;
 use people_book::PeopleBook;
+use tokio::sync::Semaphore;
 
 pub use self::blob::{Download, Upload};
 pub use self::concurrency::{Activity, Permit};
@@ -57,6 +58,7 @@ pub struct Jmap {
     catalogs: Catalogs,
     activities: concurrency::Activities,
     people: Option<PeopleBook>,
+    contact_imports: Arc<Semaphore>,
 }
 
 /// Somebody who has logged in.
@@ -92,6 +94,7 @@ impl Jmap {
             catalogs: Catalogs::default(),
             activities: concurrency::Activities::default(),
             people: None,
+            contact_imports: Arc::new(Semaphore::new(limits::JMAP_CONTACT_IMPORT_CONCURRENCY)),
         }
     }
 

@@ -45,6 +45,16 @@ pub const JMAP_CARD_SORT_KEY_BYTES: usize = 48;
 pub const JMAP_CARD_BLOBS_MAX: usize = 16;
 /// Bytes of vCards that a `/set` collects before it stores them.
 pub const JMAP_CARD_BATCH_BYTES: usize = 256 << 10;
+/// Imports of contacts that a node runs concurrently. Others wait, because each may take much of the memory for messages.
+pub const JMAP_CONTACT_IMPORT_CONCURRENCY: usize = 1;
+/// Bytes of a file of contacts that a user imports.
+pub const JMAP_CONTACT_FILE_BYTES_MAX: u64 = 64 << 20;
+/// The estimated memory of that file once it is parsed. The cards that the account already has may take as much again.
+pub const JMAP_CONTACT_IMPORT_MEMORY_BYTES_MAX: usize = 320 << 20;
+/// Problems that the response to an import of contacts lists.
+pub const JMAP_CONTACT_PROBLEMS_MAX: usize = 100;
+/// Characters of the description of such a problem, and of the name of the file. The rest is cut off.
+pub const JMAP_CONTACT_TEXT_CHARS_MAX: usize = 255;
 /// The longest interval between two pings of an event source, in seconds.
 pub const JMAP_PING_SECONDS_MAX: u64 = 600;
 /// Bytes of the value of a parameter in an envelope.
@@ -72,4 +82,6 @@ mail_model::limits_table!("node: jmap":
     JMAP_READ_BATCH_MESSAGES, JMAP_SNIPPET_SOURCE_BYTES_MAX, JMAP_SNIPPET_BYTES_MAX, JMAP_PING_SECONDS_MAX,
     JMAP_SEND_DELAY_MAX, JMAP_SUBMISSION_POLL_INTERVAL, JMAP_SUBMISSION_CONCURRENCY, JMAP_SUBMISSION_RETRY_PERIOD,
     JMAP_PARAMETER_BYTES_MAX, JMAP_CARD_TERMS_MAX, JMAP_CARD_SORT_KEY_BYTES, JMAP_CARD_BLOBS_MAX, JMAP_CARD_BATCH_BYTES,
+    JMAP_CONTACT_IMPORT_CONCURRENCY, JMAP_CONTACT_FILE_BYTES_MAX, JMAP_CONTACT_IMPORT_MEMORY_BYTES_MAX,
+    JMAP_CONTACT_PROBLEMS_MAX, JMAP_CONTACT_TEXT_CHARS_MAX,
 );

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use crate::call::Call;
 use crate::concurrency::RequestMemory;
 use crate::error::{Failure, Result};
-use crate::session::{CONTACTS, CORE, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
+use crate::session::{CONTACTS, CORE, EXTENSIONS, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::{
     Jmap, User, blob, changes, contacts, email, identity, mailbox, quota, sieve_script, submission, thread, vacation,
 };
@@ -65,6 +65,7 @@ methods! {
     CONTACTS "ContactCard/queryChanges" contacts::query_changes;
     CONTACTS "ContactCard/set" contacts::set_cards;
     CONTACTS "ContactCard/copy" contacts::copy;
+    EXTENSIONS "ContactCard/import" contacts::import;
     SIEVE "SieveScript/get" sieve_script::get;
     SIEVE "SieveScript/query" sieve_script::query;
     SIEVE "SieveScript/set" sieve_script::set;

@@ -3,6 +3,7 @@
 
 mod books;
 mod cards;
+mod import;
 mod media;
 mod people;
 mod query;

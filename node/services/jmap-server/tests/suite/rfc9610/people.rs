@@ -60,6 +60,7 @@ async fn the_people_are_a_read_only_account_with_only_contacts() {
         ("AddressBook/set", "accountReadOnly"),
         ("ContactCard/set", "accountReadOnly"),
         ("ContactCard/copy", "accountReadOnly"),
+        ("ContactCard/import", "accountNotSupportedByMethod"),
         ("Email/get", "accountNotSupportedByMethod"),
         ("Quota/get", "accountNotSupportedByMethod"),
     ] {
