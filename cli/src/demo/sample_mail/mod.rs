@@ -20,7 +20,7 @@ use anyhow::{Context, bail};
 use cluster_config::admin::{
     AccountSettings, CardChange, CardChangeOutcome, CardLocation, ChangeAccount, ChangeCards, ListBooks,
 };
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use jiff::tz::TimeZone;
 use mail_model::Level;
 use mail_transfer::protocol::{Reply, Request};
@@ -38,7 +38,7 @@ const DONE: &str = "done";
 /// Fills the first account, which `endpoint` stands for, unless the demo in `dir` has done so before.
 pub(crate) async fn fill(client: &AdminClient, endpoint: &dyn Endpoint, dir: &Path) -> anyhow::Result<()> {
     let file = dir.join(STATE_FILE);
-    let start: Zoned = match fs::read_to_string(&file) {
+    let start: ZonedDateTime = match fs::read_to_string(&file) {
         Ok(state) if state.trim() == DONE => return Ok(()),
         Ok(state) => state
             .trim()
@@ -49,7 +49,7 @@ pub(crate) async fn fill(client: &AdminClient, endpoint: &dyn Endpoint, dir: &Pa
                 bail!("{} has mail of its own", address(1));
             }
             // A fixed offset means the same to the next run, whatever its time zone.
-            let now = Zoned::now();
+            let now = ZonedDateTime::now();
             let start = now.with_time_zone(TimeZone::fixed(now.offset()));
             write_state(dir, &start.to_string())?;
             start
@@ -149,7 +149,7 @@ mod tests {
 
     #[test]
     fn every_contact_is_a_card_with_its_own_uid() {
-        let uids = cards().map(|card| vcard::VCard::parse(&card).unwrap().uid().unwrap().to_string());
+        let uids = cards().map(|card| vcard::VCard::parse(&card).unwrap().uid().unwrap());
         assert_eq!(BTreeSet::from_iter(uids).len(), 7);
     }
 }

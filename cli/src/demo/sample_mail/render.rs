@@ -11,13 +11,13 @@ use anyhow::{Context, bail};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use jiff::civil::Weekday;
 use jiff::fmt::{rfc2822, strtime};
-use jiff::{ToSpan, Zoned};
+use jiff::{ToSpan, ZonedDateTime};
 use mail_model::{FlagSet, InternalDate, Keyword, SystemFlags, Uid};
 use mail_transfer::protocol::{Entry, Message};
 
 use super::content::{ATTACHMENTS, Age, Sample};
 
-pub(super) fn message(sample: &Sample, uid: Uid, start: &Zoned) -> anyhow::Result<Message> {
+pub(super) fn message(sample: &Sample, uid: Uid, start: &ZonedDateTime) -> anyhow::Result<Message> {
     let sent = match sample.age {
         Age::MinutesAgo(minutes) => start.checked_sub(minutes.minutes())?,
         Age::DaysAgo(days, hour, minute) => start
@@ -51,7 +51,7 @@ pub(super) fn with_crlf(text: &str) -> String {
     text.lines().flat_map(|line| [line, "\r\n"]).collect()
 }
 
-fn expand(placeholder: &str, sent: &Zoned, start: &Zoned) -> anyhow::Result<String> {
+fn expand(placeholder: &str, sent: &ZonedDateTime, start: &ZonedDateTime) -> anyhow::Result<String> {
     Ok(match placeholder.split_once(' ').unwrap_or((placeholder, "")) {
         ("date", "") => rfc2822::to_string(sent)?,
         ("sent", format) => strtime::format(format, sent)?,
@@ -93,7 +93,7 @@ mod tests {
     #[test]
     fn every_template_renders_and_the_dates_descend_at_any_time_of_day() {
         for start in ["2027-01-01T00:00:00+09:00[+09:00]", "2028-02-29T23:59:59-03:30[-03:30]"] {
-            let start: Zoned = start.parse().unwrap();
+            let start: ZonedDateTime = start.parse().unwrap();
             let mut newer = start.timestamp().as_second();
             for sample in SAMPLES {
                 let (name, message) = (sample.name, message(sample, Uid::MIN, &start).unwrap());

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use anyhow::Context;
 use async_trait::async_trait;
-use jiff::Zoned;
+use jiff::ZonedDateTime;
 use mail_model::Uid;
 use mail_transfer::Error;
 use mail_transfer::protocol::{Message, Numbers};
@@ -22,7 +22,7 @@ pub(super) struct SampleSource {
 }
 
 impl SampleSource {
-    pub(super) fn new(start: &Zoned) -> anyhow::Result<Self> {
+    pub(super) fn new(start: &ZonedDateTime) -> anyhow::Result<Self> {
         let messages_of = |folder: &str| -> anyhow::Result<Vec<Message>> {
             let samples = SAMPLES.iter().rev().filter(|sample| sample.folder == folder);
             samples
