@@ -1,1 +1,42 @@
-//! x
+//! Sanitises the HTML of a message for display in a browser.
+//!
+//! Invariants
+//! - The output runs no script and causes no request, even in a page without a sandbox or a content security policy.
+//! - The URL of an image is `cid:…`, `data:image/…` of a raster format, or `remote:https://…`. No browser knows the last scheme.
+//!   A client removes that prefix when its user asks for remote images.
+//! - Time and memory are linear in the input. Input that would need more is refused: see [`limits`].
+//!
+//! This crate has no I/O and no clock. It knows nothing of MIME.
+
+mod attribute_count;
+mod body;
+#[cfg(test)]
+mod check;
+mod css;
+pub mod limits;
+mod markup;
+mod survey;
+#[cfg(test)]
+mod tests;
+mod tree_cost;
+mod urls;
+
+/// The HTML exceeds one of the [`limits`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("the HTML is too large or too complex")]
+pub struct TooComplex;
+
+/// Turns a document or a fragment into safe content for a `<body>`. All its style sheets become one `<style>` at the start.
+///
+/// # Errors
+/// When `html` exceeds a limit.
+pub fn sanitize(html: &str) -> Result<String, TooComplex> {
+    let survey = survey::survey(html)?;
+    let mut sheet = body::link_rule(&survey.body_attributes);
+    sheet.extend(survey.sheets.iter().map(|it| css::sheet(&it.text, &it.media)));
+    let content = body::wrap(&survey.body_attributes, markup::clean(html));
+    Ok(match sheet.is_empty() {
+        true => content,
+        false => format!("<style>{sheet}</style>{content}"),
+    })
+}

@@ -1,0 +1,29 @@
+//! The limits of the sanitiser. HTML beyond one of them is refused, unless the limit says otherwise.
+
+/// Bytes of the HTML.
+pub const HTML_BYTES_MAX: usize = 8 << 20;
+/// Elements within each other. Browsers flatten what is deeper than 512.
+pub const HTML_DEPTH_MAX: usize = 1_024;
+/// Elements, attributes, comments and syntax errors together. The parser keeps each in memory.
+pub const HTML_NODES_MAX: usize = 500_000;
+/// Attributes of one tag. The tokenizer compares each with all before it.
+pub const HTML_TAG_ATTRIBUTES_MAX: usize = 512;
+/// Distinct names of tags and attributes. The parser interns them in a hash table whose collisions a sender can choose.
+pub const HTML_NAMES_MAX: usize = 1_024;
+/// Steps of the tree builder for each byte of the HTML. A step is one look at an open element.
+pub const HTML_STEPS_PER_BYTE: usize = 64;
+/// Bytes of all tags in the tree for each byte of the HTML. The parser repeats unclosed formatting tags in each later block.
+pub const HTML_TAG_BYTES_PER_BYTE: usize = 4;
+/// Bytes that are added to the size of the HTML for the two limits above, so that a short message may be untidy.
+pub const HTML_ALLOWANCE_BYTES: usize = 64 << 10;
+/// Bytes that are parsed between two checks of the limits.
+pub(crate) const HTML_CHUNK_BYTES: usize = 4 << 10;
+/// Blocks and functions within each other in CSS. A deeper rule or declaration is dropped.
+pub const CSS_DEPTH_MAX: u16 = 16;
+
+const _: () = assert!(0 < CSS_DEPTH_MAX && CSS_DEPTH_MAX <= u8::MAX as u16);
+
+mail_model::limits_table!("mail-html":
+    HTML_BYTES_MAX, HTML_DEPTH_MAX, HTML_NODES_MAX, HTML_TAG_ATTRIBUTES_MAX, HTML_NAMES_MAX, HTML_STEPS_PER_BYTE,
+    HTML_TAG_BYTES_PER_BYTE, HTML_ALLOWANCE_BYTES, HTML_CHUNK_BYTES, CSS_DEPTH_MAX,
+);

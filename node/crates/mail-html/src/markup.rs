@@ -1,0 +1,67 @@
+//! The elements and attributes that stay. Ammonia removes the rest.
+
+use std::borrow::Cow;
+use std::collections::{HashMap, HashSet};
+use std::sync::LazyLock;
+
+use ammonia::{Builder, UrlRelative};
+
+use crate::{css, urls};
+
+/// Any other element is replaced by its content.
+const ELEMENTS: &str = "a abbr acronym address article aside b bdi bdo big blockquote br caption center cite code col colgroup \
+    dd del details dfn div dl dt em figcaption figure font footer h1 h2 h3 h4 h5 h6 header hgroup hr i img ins kbd li main mark \
+    nav nobr ol p pre q rp rt ruby s samp section small span strike strong sub summary sup table tbody td tfoot th thead time \
+    tr tt u ul var wbr";
+/// These go with their content, which a browser would not show as text. The first pass has collected the style sheets.
+const REMOVED_ELEMENTS: &str = "datalist iframe math noembed noframes noscript script select style svg template title";
+const ATTRIBUTES: &str = "align alt aria-hidden aria-label background bgcolor border bordercolor cellpadding cellspacing class \
+    clear color colspan dir face frame height hidden hspace id lang noshade nowrap open reversed role rowspan rules scope size \
+    span start style title type valign value vspace width";
+
+static CLEANER: LazyLock<Builder<'static>> = LazyLock::new(|| {
+    let set = |names: &'static str| HashSet::from_iter(names.split(' '));
+    let mut builder = Builder::empty();
+    builder
+        .tags(set(ELEMENTS))
+        .clean_content_tags(set(REMOVED_ELEMENTS))
+        .generic_attributes(set(ATTRIBUTES))
+        .tag_attributes(HashMap::from([("a", set("href name")), ("img", set("src"))]))
+        .url_schemes(set("http https mailto tel cid data"))
+        .url_relative(UrlRelative::PassThrough)
+        .link_rel(None)
+        .attribute_filter(|_, name, value| attribute(name, value));
+    builder
+});
+
+/// Sanitises HTML that has passed the survey.
+pub(crate) fn clean(html: &str) -> String {
+    with_link_targets(&CLEANER.clean(html).to_string())
+}
+
+/// The value that an allowed attribute keeps.
+pub(crate) fn attribute<'a>(name: &str, value: &'a str) -> Option<Cow<'a, str>> {
+    match name {
+        "href" => urls::link(value).map(Cow::Owned),
+        "src" | "background" => urls::image(value).map(Cow::Owned),
+        "id" | "name" => Some(urls::id(value).into()),
+        "style" => Some(Cow::<str>::Owned(css::declarations(value))).filter(|style| !style.is_empty()),
+        _ => Some(value.into()),
+    }
+}
+
+/// Makes links open in a new tab, except those to a fragment. Ammonia can only treat all links alike.
+///
+/// The serialiser escapes `<` and `>` everywhere but in the syntax of tags, and `"` in all values of attributes.
+fn with_link_targets(html: &str) -> String {
+    let mut output = String::with_capacity(html.len());
+    for piece in html.split_inclusive('>') {
+        let tag = piece.rfind('<').map_or("", |start| &piece[start..]);
+        let leaves_page = tag.starts_with("<a ") && tag.contains(" href=\"") && !tag.contains(" href=\"#");
+        match piece.strip_suffix('>').filter(|_| leaves_page) {
+            Some(start) => output.extend([start, r#" target="_blank" rel="noopener noreferrer">"#]),
+            None => output.push_str(piece),
+        }
+    }
+    output
+}
