@@ -57,6 +57,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         jmap_server::limits::table(),
         jmap_wire::limits::table(),
         jmap_email::limits::table(),
+        mail_html::limits::table(),
         jscontact::limits::table(),
         carddav_server::limits::table(),
         dav_wire::limits::table(),

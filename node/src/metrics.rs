@@ -199,6 +199,7 @@ impl Metrics {
         describe_ldap();
         describe_jmap();
         describe_carddav();
+        describe_webmail();
         describe_index();
         describe_deleted();
         describe_backup();
@@ -299,7 +300,18 @@ fn describe_jmap() {
         "holdfast_jmap_submissions_total",
         "attempts to send a JMAP submission, by result"
     );
+    describe_counter!(
+        "holdfast_jmap_sanitized_html_total",
+        "HTML bodies that went through the sanitiser, by result"
+    );
     describe_gauge!("holdfast_jmap_event_sources", "open JMAP event sources");
+}
+
+fn describe_webmail() {
+    describe_counter!(
+        "holdfast_webmail_page_loads_total",
+        "Requests for the page of webmail, by result: ok, sign_in or not_installed"
+    );
 }
 
 fn describe_carddav() {

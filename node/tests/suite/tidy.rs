@@ -26,7 +26,8 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("ldap-wire", &["mail-model"]),
     ("ldap-tree", &["ldap-wire", "mail-model"]),
     ("jmap-wire", &["mail-model"]),
-    ("jmap-email", &["mail-message", "mail-model"]),
+    ("jmap-email", &["mail-html", "mail-message", "mail-model"]),
+    ("mail-html", &["mail-model"]),
     ("dav-wire", &["mail-model"]),
     ("vcard", &["mail-model"]),
     ("jscontact", &["mail-model", "vcard"]),
@@ -114,7 +115,7 @@ const SERVICE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("carddav-server", &["dav-wire", "net", "node-base", "people-book"]),
     (
         "jmap-server",
-        &["delivery", "mailbox", "net", "node-base", "people-book"],
+        &["delivery", "mailbox", "net", "node-base", "people-book", "screening"],
     ),
     ("pop3-server", &["auth", "mail-session", "net", "pop3-wire"]),
     (
@@ -250,6 +251,7 @@ const PURE_CRATES: &[&str] = &[
     "ldap-tree",
     "jmap-wire",
     "jmap-email",
+    "mail-html",
     "dav-wire",
     "vcard",
     "jscontact",

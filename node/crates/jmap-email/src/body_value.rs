@@ -13,15 +13,18 @@ pub(crate) struct BodyValue {
     pub(crate) text: String,
     is_encoding_problem: bool,
     is_truncated: bool,
+    is_html: bool,
 }
 
 impl BodyValue {
-    pub(crate) fn into_json(self) -> Value {
-        Value::Object(Map::from_iter([
+    pub(crate) fn into_json(self, marks_html: bool) -> Value {
+        let mut object = Map::from_iter([
             ("value".to_owned(), self.text.into()),
             ("isEncodingProblem".to_owned(), self.is_encoding_problem.into()),
             ("isTruncated".to_owned(), self.is_truncated.into()),
-        ]))
+        ]);
+        object.extend(marks_html.then(|| ("isHtml".to_owned(), self.is_html.into())));
+        object.into()
     }
 }
 
@@ -94,6 +97,7 @@ impl ValueReader {
             text: self.text,
             is_encoding_problem: has_charset_problem || self.has_unknown_encoding,
             is_truncated,
+            is_html: self.is_html,
         }
     }
 }

@@ -68,7 +68,7 @@ impl<'a> EmailJson<'a> {
             EmailProperty::BodyValues => {
                 let values = self.findings.values.drain(..);
                 values
-                    .map(|(index, value)| (part_id(index), value.into_json()))
+                    .map(|(index, value)| (part_id(index), value.into_json(self.projection.marks_html)))
                     .collect()
             }
             EmailProperty::TextBody => lists.text.iter().map(|index| self.part(*index)).collect(),

@@ -96,6 +96,7 @@ pub struct Projection {
     pub(crate) fetches_html_values: bool,
     pub(crate) fetches_all_values: bool,
     pub(crate) value_bytes_max: usize,
+    pub(crate) marks_html: bool,
 }
 
 impl Projection {
@@ -124,7 +125,14 @@ impl Projection {
                 0 => usize::MAX,
                 bytes => usize::try_from(bytes).unwrap_or(usize::MAX),
             },
+            marks_html: false,
         })
+    }
+
+    /// Sets whether each EmailBodyValue has the extra property `isHtml`, which is true for a text/html part.
+    #[must_use]
+    pub fn marking_html(self, marks_html: bool) -> Self {
+        Self { marks_html, ..self }
     }
 
     /// Whether `property` is requested. The server supplies the metadata (RFC 8621 4.1.1) itself.

@@ -58,6 +58,7 @@ pub struct Jmap {
     catalogs: Catalogs,
     activities: concurrency::Activities,
     people: Option<PeopleBook>,
+    sanitizer: email::Sanitizer,
     contact_imports: Arc<Semaphore>,
 }
 
@@ -94,6 +95,7 @@ impl Jmap {
             catalogs: Catalogs::default(),
             activities: concurrency::Activities::default(),
             people: None,
+            sanitizer: email::Sanitizer::default(),
             contact_imports: Arc::new(Semaphore::new(limits::JMAP_CONTACT_IMPORT_CONCURRENCY)),
         }
     }

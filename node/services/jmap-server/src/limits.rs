@@ -37,6 +37,8 @@ pub const JMAP_READ_BATCH_MESSAGES: usize = 32;
 pub const JMAP_SNIPPET_SOURCE_BYTES_MAX: u64 = 1 << 20;
 /// Bytes of the preview in a snippet (RFC 8621 5).
 pub const JMAP_SNIPPET_BYTES_MAX: usize = 255;
+/// HTML bodies that a node sanitises concurrently. Further ones wait.
+pub const JMAP_SANITIZER_THREADS: usize = 4;
 /// Words and phrases in the filter of a query for cards.
 pub const JMAP_CARD_TERMS_MAX: usize = 64;
 /// Bytes at the start of a name by which cards are sorted.
@@ -75,7 +77,7 @@ const _: () = assert!(JMAP_SUBMISSION_RETRY_PERIOD.as_millis() < DEDUP_WINDOW_MS
 const _: () = assert!(JMAP_SUBMISSION_POLL_INTERVAL.as_millis() < SUBMISSION_LEASE_MS as u128);
 
 mail_model::limits_table!("node: jmap":
-    JMAP_LOADED_BYTES_MAX,
+    JMAP_LOADED_BYTES_MAX, JMAP_SANITIZER_THREADS,
     JMAP_MEMORY_UNIT_BYTES, JMAP_ATTEMPTS_MAX,
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX,
     JMAP_UPLOAD_TIMEOUT, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_MAILBOX_ROUNDS_MAX, JMAP_BLOB_DEPTH_MAX, JMAP_IMPORT_HEADER_BYTES,

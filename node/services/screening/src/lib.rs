@@ -16,6 +16,7 @@
 //!
 //! Must not know: mail protocols, transactions, and how a message is stored.
 
+mod author_check;
 mod content;
 pub mod filters;
 mod finding;
@@ -38,6 +39,7 @@ use futures::future::join;
 use mail_message::{Received, return_path_field};
 use mail_model::{AccountId, Address, Domain, Level, ReversePath};
 
+pub use self::author_check::AuthorCheck;
 pub use self::content::{Content, ContentWriter};
 use self::filters::Filters;
 pub use self::finding::{Action, Finding, Ground, Scope, field};

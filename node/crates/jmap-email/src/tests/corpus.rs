@@ -1,22 +1,24 @@
 //! Real messages from `shared/corpus`, if it stands beside the workspace.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use super::*;
+use crate::readable_text;
 
-#[test]
-fn every_corpus_message_is_read_and_each_size_is_that_of_its_blob() {
+fn corpus() -> impl Iterator<Item = PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
-    let entries = |path: &Path| {
+    let entries = |path: PathBuf| {
         std::fs::read_dir(path)
             .into_iter()
             .flatten()
             .map(|entry| entry.unwrap().path())
     };
-    for path in entries(&root)
-        .flat_map(|folder| entries(&folder))
-        .filter(|path| path.is_file())
-    {
+    entries(root).flat_map(entries).filter(|path| path.is_file())
+}
+
+#[test]
+fn every_corpus_message_is_read_and_each_size_is_that_of_its_blob() {
+    for path in corpus() {
         let message = std::fs::read(&path).unwrap();
         let (email, _) = read_chunks(b"Received: a\r\n", &message, &everything(), 1_000);
         for part in ["textBody", "htmlBody", "attachments"]
@@ -26,4 +28,26 @@ fn every_corpus_message_is_read_and_each_size_is_that_of_its_blob() {
             assert_eq!(part["size"], download(&message, part).len(), "{}", path.display());
         }
     }
+}
+
+#[test]
+fn the_sanitiser_accepts_all_html_of_the_corpus_and_keeps_its_text() {
+    let letters = |html: &str| String::from_iter(readable_text(html).chars().filter(char::is_ascii_alphanumeric));
+    let mut changed = Vec::new();
+    for path in corpus() {
+        let (email, _) = read_chunks(b"", &std::fs::read(&path).unwrap(), &everything(), 1 << 20);
+        let parts = email["htmlBody"].as_array().unwrap().iter();
+        for part in parts.filter(|part| part["type"] == "text/html") {
+            let html = email["bodyValues"][part["partId"].as_str().unwrap()]["value"]
+                .as_str()
+                .unwrap();
+            let safe = mail_html::sanitize(html).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+            // The readable text also has the title, and the options of forms.
+            let (before, after) = (letters(html).len(), letters(&safe).len());
+            if after + 100 < before * 9 / 10 {
+                changed.push((path.clone(), before, after));
+            }
+        }
+    }
+    assert_eq!(changed, []);
 }

@@ -2,15 +2,17 @@
 
 use bytes::Bytes;
 use jmap_email::{EmailReader, Projection, ProjectionArgs};
-use jmap_wire::{Arguments, GetArguments, GetResponse, MethodError, Object, UnsignedInt, UtcDate};
+use jmap_wire::{Arguments, GetArguments, GetResponse, Object, UtcDate};
 use mail_model::EmailId;
 use mailbox::emails::{Catalog, Email};
 use mailstore::StoreError;
 use mailstore::query::Details;
 use mailstore::record::DataKind;
+use screening::AuthorCheck;
 use serde_json::Value;
 
 use super::keywords;
+use super::selection::{SENDER_CHECK, Selection};
 use crate::blob::message_blob_id;
 use crate::call::Call;
 use crate::error::Result;
@@ -19,44 +21,33 @@ use crate::state;
 
 pub(crate) async fn get(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
     let mut get = GetArguments::take(&mut arguments, |id| call.resolve(id))?;
-    let projection = projection(get.properties.take(), arguments, false)?;
+    let selection = Selection::take(call, get.properties.take(), arguments, false)?;
     let (catalog, mut response, mut budget) = (call.catalog().await?, GetResponse::default(), call.budget);
     for ids in get
         .ids_or(catalog.emails().map(|email| email.id))?
         .chunks(JMAP_READ_BATCH_MESSAGES)
     {
         let emails = Vec::from_iter(ids.iter().filter_map(|id| catalog.email(EmailId::parse(id)?)));
-        let mut objects = read_emails(call, &catalog, &emails, &projection)
+        let mut objects = read_emails(call, &catalog, &emails, &selection)
             .await?
             .into_iter()
             .peekable();
         for id in ids {
-            match objects.next_if(|object| object["id"] == **id).map(Value::Object) {
-                Some(object) => response.list.push(budget.charge(&object).map(|()| object)?),
-                None => response.not_found.push(id.clone()),
-            }
+            let Some(mut object) = objects.next_if(|object| object["id"] == **id) else {
+                response.not_found.push(id.clone());
+                continue;
+            };
+            call.jmap
+                .sanitizer
+                .sanitize_values(&mut object, &mut call.budget)
+                .await?;
+            let object = Value::Object(object);
+            budget.charge(&object)?;
+            response.list.push(object);
         }
         tokio::task::yield_now().await;
     }
     Ok(response.into_json(&state::format(catalog.log.state(DataKind::Email))))
-}
-
-/// Takes the remaining arguments of `Email/get` or `Email/parse`.
-pub(super) fn projection(
-    properties: Option<Vec<String>>,
-    mut arguments: Arguments,
-    for_parse: bool,
-) -> Result<Projection> {
-    let projection = ProjectionArgs {
-        properties,
-        body_properties: arguments.optional("bodyProperties")?,
-        fetch_text_body_values: arguments.or_default("fetchTextBodyValues")?,
-        fetch_html_body_values: arguments.or_default("fetchHTMLBodyValues")?,
-        fetch_all_body_values: arguments.or_default("fetchAllBodyValues")?,
-        max_body_value_bytes: arguments.or_default::<UnsignedInt>("maxBodyValueBytes")?.0,
-    };
-    arguments.finish()?;
-    Ok(Projection::new(&projection, for_parse).map_err(MethodError::invalid)?)
 }
 
 /// Some properties of one email. `Err` in the result says why they are not valid, and `None` that there is no such email.
@@ -69,15 +60,13 @@ pub(crate) async fn read_email(
         Ok(projection) => projection,
         Err(cause) => return Ok(Err(cause)),
     };
+    let selection = Selection {
+        projection,
+        has_sender_check: false,
+    };
     let catalog = call.catalog().await?;
-    Ok(Ok(read_emails(
-        call,
-        &catalog,
-        catalog.email(id).as_slice(),
-        &projection,
-    )
-    .await?
-    .pop()))
+    let mut objects = read_emails(call, &catalog, catalog.email(id).as_slice(), &selection).await?;
+    Ok(Ok(objects.pop()))
 }
 
 /// The objects of `emails`, in order. One whose message is gone or damaged is left out, so that it does not hide the others.
@@ -85,25 +74,36 @@ async fn read_emails(
     call: &Call<'_>,
     catalog: &Catalog,
     emails: &[&Email],
-    projection: &Projection,
+    selection: &Selection,
 ) -> Result<Vec<Object>> {
+    let projection = &selection.projection;
     let metadata = |email: &&Email| metadata(call, catalog, email, projection);
-    if !projection.needs_message() {
+    if !projection.needs_message() && !selection.has_sender_check {
         return Ok(emails.iter().map(metadata).collect());
     }
     let details = call.details(emails).await?;
-    let bodies = call
-        .account
-        .read_bodies(&Vec::from_iter(details.iter().flatten()))
-        .await;
+    let stored_metadata = |email: &&Email, details: &Details| {
+        let mut object = metadata(email);
+        if selection.has_sender_check {
+            object.insert(SENDER_CHECK.to_owned(), sender_check(details));
+        }
+        object
+    };
     let stored = emails
         .iter()
         .zip(&details)
         .filter_map(|(email, details)| Some((email, details.as_ref()?)));
+    if !projection.needs_message() {
+        return Ok(stored.map(|(email, details)| stored_metadata(email, details)).collect());
+    }
+    let bodies = call
+        .account
+        .read_bodies(&Vec::from_iter(details.iter().flatten()))
+        .await;
     let mut objects = Vec::with_capacity(emails.len());
     for ((email, details), body) in stored.zip(bodies) {
         match read_message(call, details, body, projection, &message_blob_id(email.id)).await {
-            Ok(object) => objects.push(metadata(email).into_iter().chain(object).collect()),
+            Ok(object) => objects.push(stored_metadata(email, details).into_iter().chain(object).collect()),
             Err(StoreError::Expunged) => {}
             Err(error) if error.is_unreadable() => {
                 tracing::warn!(email = %email.id, %error, "failed to read a message")
@@ -112,6 +112,15 @@ async fn read_emails(
         }
     }
     Ok(objects)
+}
+
+fn sender_check(details: &Details) -> Value {
+    let name = AuthorCheck::read(&details.cold.prefix).map(|check| match check {
+        AuthorCheck::Confirmed => "confirmed",
+        AuthorCheck::Failed => "failed",
+        AuthorCheck::Unconfirmed => "unconfirmed",
+    });
+    name.into()
 }
 
 fn metadata(call: &Call<'_>, catalog: &Catalog, email: &Email, projection: &Projection) -> Object {

@@ -7,8 +7,9 @@ use jmap_wire::limits::JMAP_SET_OBJECTS_MAX;
 use jmap_wire::{Arguments, MethodError, Object};
 use serde_json::{Value, json};
 
-use super::get::{projection, read_from_memory, read_message};
+use super::get::{read_from_memory, read_message};
 use super::import::begins_with_header;
+use super::selection::{SENDER_CHECK, Selection};
 use crate::blob::{Blob, structure_of};
 use crate::call::Call;
 use crate::error::Result;
@@ -16,15 +17,25 @@ use crate::error::Result;
 pub(crate) async fn parse(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
     let ids: BTreeSet<String> = arguments.required("blobIds")?;
     MethodError::check_count(ids.len(), JMAP_SET_OBJECTS_MAX)?;
-    let projection = projection(arguments.optional("properties")?, arguments, true)?;
+    let selection = Selection::take(call, arguments.optional("properties")?, arguments, true)?;
     let (mut parsed, mut not_parsable, mut not_found, mut budget) = (Value::Null, Vec::new(), Vec::new(), call.budget);
     for id in ids {
         let Some(blob) = call.blob(&id).await? else {
             not_found.push(id);
             continue;
         };
-        match parse_blob(call, blob, &id, &projection).await?.map(Value::Object) {
-            Some(object) => parsed[&id] = budget.charge(&object).map(|()| object)?,
+        match parse_blob(call, blob, &id, &selection.projection).await? {
+            Some(mut object) => {
+                call.jmap
+                    .sanitizer
+                    .sanitize_values(&mut object, &mut call.budget)
+                    .await?;
+                if selection.has_sender_check {
+                    object.insert(SENDER_CHECK.to_owned(), Value::Null);
+                }
+                parsed[&id] = object.into();
+                budget.charge(&parsed[&id])?;
+            }
             None => not_parsable.push(id),
         }
         tokio::task::yield_now().await;

@@ -12,7 +12,9 @@ use serde_json::{Value, json};
 /// All capabilities at the level of JMAP.
 pub(crate) fn using() -> Value {
     let names = ["core", "mail", "submission", "vacationresponse", "quota", "sieve"];
-    names.map(|name| format!("urn:ietf:params:jmap:{name}")).into()
+    let standard = names.map(|name| format!("urn:ietf:params:jmap:{name}"));
+    let extensions = "https://holdfast.invalid/jmap/extensions".to_owned();
+    standard.into_iter().chain([extensions]).collect()
 }
 
 /// One user at one node.

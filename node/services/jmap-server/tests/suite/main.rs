@@ -2,6 +2,7 @@
 
 mod any_request;
 mod client;
+mod extensions;
 mod isolation;
 mod mutation;
 mod raw;

@@ -1,0 +1,90 @@
+//! Holdfast's own capability: `sanitizeHtml` and `holdfast.invalid:senderCheck`.
+
+use serde_json::{Value, json};
+
+use crate::client::{Client, start, text};
+use crate::raw::request;
+
+const SENDER_CHECK: &str = "holdfast.invalid:senderCheck";
+const HTML: &str = "Content-Type: text/html\n\n<p onclick=a()>b<script>c()</script><img src=http://a.test/d></p>";
+const SAFE_HTML: &str = r#"<p>b<img src="remote:https://a.test/d"></p>"#;
+
+async fn sanitized(client: &Client, id: &str) -> Value {
+    let properties = ["bodyValues", "attachments", SENDER_CHECK];
+    let arguments = json!({"ids": [id], "properties": properties, "fetchAllBodyValues": true, "sanitizeHtml": true});
+    client.call("Email/get", arguments).await["list"][0].clone()
+}
+
+/// `value` and `isHtml` of each body value.
+fn values(email: &Value) -> Value {
+    let values = email["bodyValues"].as_object().unwrap().values();
+    values
+        .map(|it| json!([text(&it["value"]).trim(), it["isHtml"]]))
+        .collect()
+}
+
+#[tokio::test]
+async fn a_delivered_message_is_sanitised_and_its_logged_in_author_is_confirmed() {
+    let (node, client) = start().await;
+    let message = format!("From: user1@demo.test\nTo: user2@demo.test\nSubject: a\n{HTML}\n");
+    let email = client.import(&message, json!({})).await;
+    let identity = client.call("Identity/get", json!({})).await["list"][0]["id"].clone();
+    let submission = json!({"identityId": identity, "emailId": email});
+    client.create("EmailSubmission", submission).await;
+    let recipient = Client::new(&node.services, 2).await;
+    let id = text(&recipient.call("Email/query", json!({})).await["ids"][0]);
+    let email = sanitized(&recipient, &id).await;
+    assert_eq!(values(&email), json!([[SAFE_HTML, true]]));
+    assert_eq!(email[SENDER_CHECK], "confirmed");
+    let arguments = json!({"ids": [id], "properties": [SENDER_CHECK]});
+    let response = recipient.call("Email/get", arguments).await;
+    assert_eq!(response["list"], json!([{"id": id, SENDER_CHECK: "confirmed"}]));
+    assert_eq!(recipient.get("Email", &id).await.get(SENDER_CHECK), None);
+}
+
+#[tokio::test]
+async fn plain_text_stays_and_an_attached_message_is_sanitised() {
+    let (_node, client) = start().await;
+    let message = format!(
+        "Content-Type: multipart/mixed; boundary=o\n\n--o\n\n<script>\n\
+         --o\nContent-Type: message/rfc822\n\nSubject: inner\n{HTML}\n--o--\n"
+    );
+    let email = sanitized(&client, &client.import(&message, json!({})).await).await;
+    assert_eq!(values(&email), json!([["<script>", false]]));
+    let blob = text(&email["attachments"][0]["blobId"]);
+    let properties = ["bodyValues", SENDER_CHECK];
+    let arguments =
+        json!({"blobIds": [blob], "properties": properties, "fetchHTMLBodyValues": true, "sanitizeHtml": true});
+    let inner = client.call("Email/parse", arguments).await["parsed"][&blob].clone();
+    assert_eq!(values(&inner), json!([[SAFE_HTML, true]]));
+    assert_eq!(inner.get(SENDER_CHECK), Some(&Value::Null));
+}
+
+#[tokio::test]
+async fn html_that_is_too_complex_comes_back_as_text() {
+    let (_node, client) = start().await;
+    let message = format!("Content-Type: text/html\n\n{}deep\n", "<div>\n".repeat(2_000));
+    let email = sanitized(&client, &client.import(&message, json!({})).await).await;
+    assert_eq!(values(&email), json!([["deep", false]]));
+}
+
+#[tokio::test]
+async fn header_fields_of_the_message_confirm_nothing() {
+    let (_node, client) = start().await;
+    let message = "Return-Path: <a@bank.test>\nAuthentication-Results: demo.test; dmarc=pass header.from=bank.test\n\
+        Received: from a (a) by demo.test (Holdfast) with ESMTPSA id 1\nFrom: a@bank.test\n\ntext\n";
+    let email = sanitized(&client, &client.import(message, json!({})).await).await;
+    assert_eq!(email.get(SENDER_CHECK), Some(&Value::Null));
+}
+
+#[tokio::test]
+async fn the_extensions_are_unknown_without_their_capability() {
+    let (_node, client) = start().await;
+    for mut arguments in [json!({"sanitizeHtml": true}), json!({"properties": [SENDER_CHECK]})] {
+        arguments["accountId"] = client.user.account_id().into();
+        let using = ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:mail"];
+        let body = json!({"using": using, "methodCalls": [["Email/get", arguments, "c"]]});
+        let response = request(&client, body).await.unwrap();
+        assert_eq!(response["methodResponses"][0][1]["type"], "invalidArguments");
+    }
+}
