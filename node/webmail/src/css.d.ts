@@ -1,0 +1,2 @@
+// The bundler collects the style sheets that modules import.
+declare module '*.css';

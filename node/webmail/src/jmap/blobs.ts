@@ -1,0 +1,65 @@
+// Uploads and downloads (RFC 8620 6).
+import { checkStatus, OWN_HEADER, withRetries } from './connection';
+import { JmapError } from './errors';
+import { accountId, coreLimit, expand, session } from './session';
+import type { Id } from './types';
+
+export interface Uploaded {
+  blobId: Id;
+  type: string;
+  size: number;
+}
+
+export interface UploadOptions {
+  /** Gets the share that is sent, from 0 to 1. */
+  onProgress?: (share: number) => void;
+  signal?: AbortSignal;
+}
+
+/** The browser sends the session cookie with it, so it works in links and images. */
+export function downloadUrl(blobId: Id, name: string, type: string, account = accountId()): string {
+  // A browser would resolve a name of dots as a path, and a lone surrogate cannot be encoded.
+  const safeName = name.replace(/^\.+$|\p{Surrogate}/gu, '_');
+  return expand(session().downloadUrl, { accountId: account, blobId, name: safeName, type });
+}
+
+export function downloadText(blobId: Id, charset = 'utf-8'): Promise<string> {
+  return withRetries(async () => {
+    const { status, bytes } = await fetch(downloadUrl(blobId, 'text', 'text/plain'), { cache: 'no-store' })
+      .then(async (response) => ({ status: response.status, bytes: await response.arrayBuffer() }))
+      .catch(() => ({ status: 0, bytes: new ArrayBuffer(0) }));
+    const text = decoder(charset).decode(bytes);
+    checkStatus(status, text);
+    return text;
+  });
+}
+
+function decoder(charset: string): TextDecoder {
+  try {
+    return new TextDecoder(charset);
+  } catch {
+    return new TextDecoder();
+  }
+}
+
+/** Starts again at another node if this one dies. */
+export async function upload(data: Blob, { onProgress, signal }: UploadOptions = {}): Promise<Uploaded> {
+  if (data.size > coreLimit('maxSizeUpload')) throw new JmapError('tooLarge');
+  return withRetries(async () => {
+    // `fetch` does not report the progress of a request.
+    const request = new XMLHttpRequest();
+    request.open('POST', expand(session().uploadUrl, { accountId: accountId() }));
+    for (const [name, value] of Object.entries(OWN_HEADER)) request.setRequestHeader(name, value);
+    request.upload.addEventListener('progress', (event) => onProgress?.(event.loaded / (event.total || 1)));
+    signal?.addEventListener('abort', () => request.abort());
+    await new Promise((resolve) => {
+      request.addEventListener('loadend', resolve);
+      request.send(data);
+    });
+    signal?.throwIfAborted();
+    // A folder, or a file that was changed after it was chosen, fails like the network does.
+    if (request.status === 0) await data.slice(0, 1).arrayBuffer();
+    checkStatus(request.status, request.responseText);
+    return JSON.parse(request.responseText) as Uploaded;
+  }, signal);
+}

@@ -1,0 +1,71 @@
+// The JMAP session (RFC 8620 2). The browser keeps the last one, which saves a round trip at the next start.
+import { readStored, removeStored, writeStored } from '../storage';
+import { connection, fetchText, withRetries } from './connection';
+import { JmapError } from './errors';
+import type { Id, Session } from './types';
+
+export const CORE = 'urn:ietf:params:jmap:core';
+export const MAIL = 'urn:ietf:params:jmap:mail';
+export const SUBMISSION = 'urn:ietf:params:jmap:submission';
+export const CONTACTS = 'urn:ietf:params:jmap:contacts';
+export const SIEVE = 'urn:ietf:params:jmap:sieve';
+
+const STORAGE_KEY = 'session';
+
+let current: Session | undefined;
+let refreshing: Promise<void> | undefined;
+
+export function session(): Session {
+  if (!current) throw new Error('the session is not loaded');
+  return current;
+}
+
+export function accountId(): Id {
+  return session().primaryAccounts[MAIL] ?? '';
+}
+
+export function coreLimit(name: 'maxObjectsInGet' | 'maxObjectsInSet' | 'maxSizeUpload'): number {
+  return session().capabilities[CORE]?.[name] as number;
+}
+
+/** A key for `storage` that belongs to the account which is signed in. */
+export function accountKey(name: string): string {
+  return `${session().username} ${name}`;
+}
+
+export async function openSession(): Promise<void> {
+  current = readStored(STORAGE_KEY) as Session | undefined;
+  if (!current) await refreshSession();
+}
+
+/** Reads the session again. If somebody else has signed in meanwhile, the page starts anew. */
+export function refreshSession(): Promise<void> {
+  return (refreshing ??= fetchSession().finally(() => (refreshing = undefined)));
+}
+
+async function fetchSession(): Promise<void> {
+  let text;
+  try {
+    text = await withRetries(() => fetchText('/.well-known/jmap'));
+  } catch (error) {
+    if (error instanceof JmapError && error.type === 'http403') connection.value = 'restricted';
+    throw error;
+  }
+  const fresh = JSON.parse(text) as Session;
+  writeStored(STORAGE_KEY, fresh);
+  if (current && (current.username !== fresh.username || accountId() !== fresh.primaryAccounts[MAIL])) {
+    location.assign('/');
+    // No request of the old page may go on with the new account.
+    return new Promise(() => undefined);
+  }
+  current = fresh;
+}
+
+export function forgetSession(): void {
+  removeStored(STORAGE_KEY);
+}
+
+/** Fills in a URL template of the session (RFC 6570, level 1). */
+export function expand(template: string, variables: Record<string, string>): string {
+  return template.replace(/\{(\w+)\}/g, (_, name: string) => encodeURIComponent(variables[name] ?? ''));
+}

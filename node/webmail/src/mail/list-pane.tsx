@@ -1,0 +1,124 @@
+// The pane with the list: its heading or the bar of the selection, and the rows or what stands in for them.
+import { Inbox, ListFilter, SearchX, X } from 'lucide-preact';
+import { useEffect } from 'preact/hooks';
+import { navigate } from '../router';
+import { forgetLabel, labelName } from '../store/labels';
+import { mailboxes, mailboxName, roleOf } from '../store/mailboxes';
+import { text } from '../text';
+import { Button, IconButton } from '../ui/button';
+import { Menu, type MenuItems } from '../ui/menu';
+import { EmptyState, ErrorState, LoadingState } from '../ui/states';
+import { run } from '../ui/toast';
+import { ActionBar } from './action-bar';
+import type { ListState } from './list-state';
+import { RowList } from './row-list';
+import { showsUnreadOnly, sortOrder, SORTS, type ListRoute } from './source';
+
+const messages = text.mail.list;
+
+export const FLAGGED_QUERY = 'is:flagged';
+export const labelQuery = (label: string) => `label:${label}`;
+const labelIn = (query: string) => /^label:(\S+)$/.exec(query)?.[1];
+
+export function listTitle(route: ListRoute): string {
+  if (route.view === 'search') {
+    const label = labelIn(route.query);
+    return route.query === FLAGGED_QUERY ? text.mail.flagged : label ? labelName(label) : text.mail.search.title;
+  }
+  const mailbox = route.mailboxId && mailboxes.value?.get(route.mailboxId);
+  return mailbox ? mailboxName(mailbox) : route.mailboxId ? text.common.mail : text.mail.roles.inbox;
+}
+
+export function ListPane({ state, route }: { state: ListState; route: ListRoute }) {
+  const [total, error] = [state.list.total.value, state.list.error.value];
+  return (
+    <>
+      <Heading state={state} route={route} />
+      {error !== undefined ? (
+        <ErrorState error={error} onRetry={() => state.list.refresh()} />
+      ) : total === undefined ? (
+        <LoadingState />
+      ) : total === 0 ? (
+        <EmptyList state={state} route={route} />
+      ) : (
+        <RowList state={state} total={total} />
+      )}
+    </>
+  );
+}
+
+function Heading({ state, route }: { state: ListState; route: ListRoute }) {
+  const [total, selected, isSelecting] = [state.list.total.value, state.selection.value.size, state.isSelecting.value];
+  const isAllSelected = selected > 0 && selected >= (total ?? 0);
+  const viewItems: MenuItems = [
+    {
+      label: messages.unreadOnly,
+      isChecked: showsUnreadOnly.value,
+      onSelect: () => (showsUnreadOnly.value = !showsUnreadOnly.value),
+    },
+    'separator',
+    ...(Object.keys(SORTS) as (keyof typeof SORTS)[]).map((order) => ({
+      label: messages.sorts[order],
+      isChecked: sortOrder.value === order,
+      onSelect: () => (sortOrder.value = order),
+    })),
+  ];
+  return (
+    <div class="list-heading">
+      <label class="select-all" title={messages.selectAll}>
+        <input
+          type="checkbox"
+          aria-label={messages.selectAll}
+          checked={isAllSelected}
+          indeterminate={selected > 0 && !isAllSelected}
+          disabled={!total}
+          onChange={() => (isAllSelected ? state.clearSelection() : run(state.selectAll()))}
+        />
+      </label>
+      <h1 class={selected > 0 || isSelecting ? 'visually-hidden' : 'truncate'}>
+        <bdi>{listTitle(route)}</bdi>
+      </h1>
+      <span class={selected > 0 ? 'list-count truncate selected' : 'list-count truncate'} role="status">
+        {isSelecting
+          ? messages.selecting
+          : selected > 0
+            ? messages.selected(selected)
+            : total
+              ? messages.total(total)
+              : ''}
+      </span>
+      <span class="spacer" />
+      {selected > 0 ? (
+        <>
+          <ActionBar state={state} buttons={2} />
+          <IconButton icon={X} label={messages.clearSelection} onClick={() => state.clearSelection()} />
+        </>
+      ) : (
+        <>
+          {showsUnreadOnly.value && <span class="chip plain">{messages.unreadOnly}</span>}
+          <Menu icon={ListFilter} label={messages.view} items={viewItems} />
+        </>
+      )}
+    </div>
+  );
+}
+
+function EmptyList({ state, route }: { state: ListState; route: ListRoute }) {
+  const { mailboxId, includesDiscarded } = state.source;
+  const unusedLabel = route.view === 'search' && !showsUnreadOnly.value ? labelIn(route.query) : undefined;
+  useEffect(() => {
+    if (unusedLabel) forgetLabel(unusedLabel);
+  }, [unusedLabel]);
+  if (showsUnreadOnly.value) return <EmptyState icon={Inbox} title={messages.noUnread} />;
+  if (route.view === 'search') {
+    const widen = () => navigate({ view: 'search', query: `${route.query} in:anywhere` });
+    return (
+      <EmptyState icon={SearchX} title={text.mail.search.nothing}>
+        {!includesDiscarded && <Button onClick={widen}>{text.mail.search.includeAll}</Button>}
+      </EmptyState>
+    );
+  }
+  if (mailboxes.value?.has(mailboxId ?? '') === false)
+    return <EmptyState icon={SearchX} title={text.mail.folder.missing} />;
+  return <EmptyState icon={Inbox} title={roleOf(mailboxId) === 'inbox' ? messages.emptyInbox : messages.empty} />;
+}

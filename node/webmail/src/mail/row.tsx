@@ -1,0 +1,134 @@
+// One conversation in the list.
+import { Check, Flag, Paperclip, Reply } from 'lucide-preact';
+import { session } from '../jmap/session';
+import type { Address } from '../jmap/types';
+import { cachedEmail, type CachedEmail } from '../store/emails';
+import { labelsOf } from '../store/labels';
+import { mailboxes, mailboxName, roleOf } from '../store/mailboxes';
+import { text } from '../text';
+import { displayName, fullDate, shortDate, withoutBidiControls } from '../text/format';
+import { run } from '../ui/toast';
+import { move, setFlagged } from './actions';
+import { endDrag, startDrag } from './drag';
+import { LabelChip } from './labels';
+import type { ListState } from './list-state';
+
+const messages = text.mail.list;
+const NAMES_MAX = 3;
+const LABELS_MAX = 2;
+
+export const rowId = (index: number) => `row-${index}`;
+
+export function ThreadRow({ state, index, top }: { state: ListState; index: number; top: number }) {
+  const row = state.rowAt(index);
+  const place = {
+    id: rowId(index),
+    style: { top: `${top}px` },
+    'aria-posinset': index + 1,
+    'aria-setsize': state.list.total.value,
+  };
+  if (!row)
+    return (
+      <div {...place} class="row placeholder" role="option" aria-selected={false} aria-label={text.common.loading} />
+    );
+
+  const [head, emails] = [cachedEmail(row.emailId), state.emailsOf(row.threadId)];
+  const isSelected = state.selection.value.has(row.threadId);
+  const isUnread = emails.some(({ keywords }) => !keywords.$seen && !keywords.$draft);
+  const isFlagged = emails.some(({ keywords }) => keywords.$flagged);
+  const subject = withoutBidiControls(head?.subject ?? '').trim() || messages.noSubject;
+  const folder = state.source.mailboxId
+    ? undefined
+    : mailboxes.value?.get(Object.keys(head?.mailboxIds ?? {})[0] ?? '');
+
+  const onClick = (event: MouseEvent) => {
+    const isOn = (selector: string) => (event.target as Element).closest(selector);
+    if (isOn('.row-flag')) run(setFlagged(state, !isFlagged, [row]));
+    else if (event.shiftKey) run(state.selectRange(state.cursorIndex, index));
+    else if (event.ctrlKey || event.metaKey || isOn('.row-check')) state.toggle(index);
+    else {
+      state.clearSelection();
+      state.open(index);
+    }
+  };
+  const onDragStart = (event: DragEvent) => {
+    const rows = isSelected ? state.targets : [row];
+    startDrag(event, rows.length > 1 ? messages.total(rows.length) : subject, (target) =>
+      run(move(state, target, rows)),
+    );
+  };
+  const classes = ['row', isUnread && 'unread', isFlagged && 'flagged', index === state.cursorIndex && 'cursor'];
+  // An option cannot contain controls. The keyboard and the toolbar have the same actions as the check box and the flag.
+  return (
+    <div
+      {...place}
+      class={classes.filter(Boolean).join(' ')}
+      role="option"
+      aria-selected={isSelected}
+      aria-current={row.threadId === state.openThreadId || undefined}
+      draggable
+      onClick={onClick}
+      onPointerEnter={() => state.prefetch(index)}
+      onDragStart={onDragStart}
+      onDragEnd={endDrag}
+    >
+      <span class="row-check" aria-hidden>
+        <span>{isSelected && <Check />}</span>
+      </span>
+      {isUnread && <span class="visually-hidden">{messages.unread}</span>}
+      <span class="row-line">
+        <bdi class="row-names truncate">{names(head, emails)}</bdi>
+        {emails.some(({ keywords }) => keywords.$draft) && <span class="row-draft">{messages.draft}</span>}
+        {emails.length > 1 && (
+          <span class="row-count" role="img" aria-label={messages.messages(emails.length)}>
+            {emails.length}
+          </span>
+        )}
+        <span class="spacer" />
+        {head?.keywords.$answered && <Reply role="img" aria-label={messages.answered} />}
+        {head?.hasAttachment && <Paperclip role="img" aria-label={messages.hasAttachment} />}
+        <time dateTime={head?.receivedAt} title={fullDate(head?.receivedAt ?? '')}>
+          {shortDate(head?.receivedAt ?? '')}
+        </time>
+      </span>
+      <span class="row-line">
+        <bdi class="row-subject truncate">{subject}</bdi>
+        <span class="spacer" />
+        {labelsOf(emails)
+          .slice(0, LABELS_MAX)
+          .map((label) => (
+            <LabelChip key={label} label={label} />
+          ))}
+        {folder && <span class="chip plain truncate">{mailboxName(folder)}</span>}
+      </span>
+      <span class="row-line">
+        <bdi class="row-preview truncate">{head?.preview}</bdi>
+        <span class="spacer" />
+        <span class="row-flag" title={isFlagged ? text.mail.actions.unflag : text.mail.actions.flag} aria-hidden>
+          <Flag />
+        </span>
+      </span>
+      {isFlagged && <span class="visually-hidden">{text.mail.flagged}</span>}
+    </div>
+  );
+}
+
+/** Who has written in the conversation, or whom one's own message is to. */
+function names(head: CachedEmail | undefined, emails: CachedEmail[]): string {
+  const isOwn = (email: CachedEmail | undefined) =>
+    Object.keys(email?.mailboxIds ?? {}).some((id) => roleOf(id) === 'sent' || roleOf(id) === 'drafts');
+  if (isOwn(head)) return head?.to?.length ? messages.to(joinNames(head.to)) : messages.noRecipient;
+  // Anybody can write the user's address into From, so only a message in Sent is from "me".
+  const me = { name: messages.me, email: session().username };
+  const authors = emails
+    .filter(({ keywords }) => !keywords.$draft)
+    .flatMap((email) => (isOwn(email) ? [me] : (email.from ?? [])));
+  return joinNames(authors.length > 0 ? authors : (head?.from ?? [])) || messages.noSender;
+}
+
+function joinNames(addresses: Address[]): string {
+  const all = [...new Map(addresses.map((address) => [address.email.toLowerCase(), displayName(address)])).values()];
+  if (all.length < 2) return all.join('');
+  const short = all.map((name) => /^(?:[^,]+, +)?(?:\p{L}+\. +)*([^\s@]+)/u.exec(name)?.[1] ?? name);
+  return short.length > NAMES_MAX ? `${short[0] ?? ''} … ${short.slice(1 - NAMES_MAX).join(', ')}` : short.join(', ');
+}

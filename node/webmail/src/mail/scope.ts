@@ -1,0 +1,40 @@
+// Decides which messages of a conversation a view shows, and which of them an action changes. No I/O.
+import type { Id } from '../jmap/types';
+import type { EmailChange } from '../store/email-writes';
+import type { EmailState } from '../store/emails';
+
+export interface Scope {
+  /** The folder of the view; `undefined` in a search. */
+  mailboxId?: Id;
+  /** Junk and Trash, unless a search includes them. */
+  discardedIds: Id[];
+  /** Sent and Drafts. */
+  ownIds: Id[];
+}
+
+const isOnlyIn = (email: EmailState, ids: Id[]) => Object.keys(email.mailboxIds).every((id) => ids.includes(id));
+
+/** A conversation spans folders, but Junk and Trash keep to themselves. */
+export function visibleEmails<T extends EmailState>(emails: T[], { mailboxId, discardedIds }: Scope): T[] {
+  if (mailboxId && discardedIds.includes(mailboxId)) return emails.filter((email) => email.mailboxIds[mailboxId]);
+  return emails.filter((email) => !isOnlyIn(email, discardedIds));
+}
+
+/** Takes a conversation out of the view's folder. One's own replies stay in Sent, unless the search has found them. */
+export function moveChanges(emails: EmailState[], foundId: Id, targetId: Id, scope: Scope): EmailChange[] {
+  const { mailboxId, ownIds } = scope;
+  if (mailboxId) {
+    const inFolder = emails.filter((email) => email.mailboxIds[mailboxId]);
+    return inFolder.map((email) => ({ email, mailboxIds: { [mailboxId]: false, [targetId]: true } }));
+  }
+  const visible = visibleEmails(emails, scope);
+  const received = new Set(visible.filter((email) => !isOnlyIn(email, ownIds)));
+  const isDiscarding = scope.discardedIds.includes(targetId);
+  const moved = visible.filter(
+    (email) => received.has(email) || (email.id === foundId && (isDiscarding || received.size === 0)),
+  );
+  return moved.map((email) => {
+    const sources = Object.keys(email.mailboxIds).map((id): [Id, boolean] => [id, false]);
+    return { email, mailboxIds: { ...Object.fromEntries(sources), [targetId]: true } };
+  });
+}

@@ -1,0 +1,52 @@
+// Starts webmail.
+import './ui/base.css';
+import './ui/controls.css';
+import './ui/layout.css';
+import { effect } from '@preact/signals';
+import { render } from 'preact';
+import { signInUrl } from './account';
+import { connection } from './jmap/connection';
+import { listenForChanges, onChange } from './jmap/push';
+import { forgetSession, openSession } from './jmap/session';
+import { followHistory } from './router';
+import { App } from './shell/app';
+import { pendingWrites } from './store/email-writes';
+import { loadMailboxes, mailboxes } from './store/mailboxes';
+import { text } from './text';
+import { handleShortcut } from './ui/shortcuts';
+import { ErrorState, LoadingState } from './ui/states';
+import { run } from './ui/toast';
+
+/** Until the first response nothing is lost by leaving for the sign-in. Later a banner offers it. */
+function leaveIfRefused(): void {
+  const state = connection.value;
+  if (mailboxes.peek() || state === 'online' || state === 'offline') return;
+  forgetSession();
+  location.replace(state === 'restricted' ? '/account' : signInUrl());
+}
+
+function Starting() {
+  return connection.value === 'offline' ? <p class="state">{text.common.offline}</p> : <LoadingState />;
+}
+
+async function start(root: Element): Promise<void> {
+  followHistory();
+  effect(leaveIfRefused);
+  render(<Starting />, root);
+  await openSession();
+  const firstFolders = loadMailboxes();
+  render(<App />, root);
+  addEventListener('keydown', handleShortcut);
+  addEventListener('beforeunload', (event) => {
+    if (pendingWrites.value > 0 && connection.value === 'offline') event.preventDefault();
+  });
+  await firstFolders;
+  onChange(['Mailbox'], () => run(loadMailboxes()));
+  await listenForChanges();
+}
+
+const root = document.getElementById('app') ?? document.body;
+start(root).catch((error: unknown) => {
+  if (connection.value !== 'online') return;
+  render(<ErrorState error={error} onRetry={() => location.reload()} />, root);
+});

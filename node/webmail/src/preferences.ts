@@ -1,0 +1,11 @@
+// The settings that belong to this browser.
+import { storedSignal } from './storage';
+
+export const preferences = {
+  /** Whether single keys are commands. Speech input needs them off. */
+  hasShortcuts: storedSignal('preference shortcuts', true),
+  /** Whether a new message starts as rich text. */
+  writesRichText: storedSignal('preference rich text', true),
+  /** For how long sending can be undone. */
+  undoSendSeconds: storedSignal('preference undo send', 10),
+};

@@ -1,0 +1,69 @@
+// Maps the URL to what is shown. The node serves the page under each of these paths.
+import { signal } from '@preact/signals';
+import type { Id } from './jmap/types';
+
+export type Route =
+  /** Without `mailboxId`, the inbox. */
+  | { view: 'mail'; mailboxId?: Id; threadId?: Id }
+  | { view: 'search'; query: string; threadId?: Id }
+  | { view: 'scheduled' }
+  | { view: 'contacts'; cardId?: Id }
+  | { view: 'settings'; tab?: string };
+
+export const route = signal<Route>({ view: 'mail' });
+
+export function parsePath(path: string): Route {
+  const [view, first, second] = path.split('/').slice(1).map(decode);
+  switch (view) {
+    case 'mail':
+      return first === 'scheduled'
+        ? { view: first }
+        : { view, mailboxId: first === 'inbox' ? undefined : first, threadId: second };
+    case 'search':
+      return { view, query: first?.replace(/^q=/, '') ?? '', threadId: second };
+    case 'contacts':
+      return { view, cardId: first };
+    case 'settings':
+      return { view, tab: first };
+    default:
+      return { view: 'mail' };
+  }
+}
+
+function decode(segment: string): string | undefined {
+  try {
+    return decodeURIComponent(segment) || undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function pathOf(target: Route): string {
+  const join = (...segments: (string | undefined)[]) =>
+    segments.map((segment) => (segment === undefined ? '' : `/${encodeURIComponent(segment)}`)).join('');
+  switch (target.view) {
+    case 'mail':
+      return (target.mailboxId ?? target.threadId) ? join('mail', target.mailboxId ?? 'inbox', target.threadId) : '/';
+    case 'search':
+      // The prefix keeps a query of dots from being resolved as a path.
+      return `/search/q=${encodeURIComponent(target.query)}${join(target.threadId)}`;
+    case 'scheduled':
+      return join('mail', 'scheduled');
+    case 'contacts':
+      return join('contacts', target.cardId);
+    case 'settings':
+      return join('settings', target.tab);
+  }
+}
+
+export function navigate(target: Route, { replace = false } = {}): void {
+  const path = pathOf(target);
+  if (path !== location.pathname) history[replace ? 'replaceState' : 'pushState'](null, '', path);
+  route.value = target;
+}
+
+export function followHistory(): void {
+  const update = () => (route.value = parsePath(location.pathname));
+  addEventListener('popstate', update);
+  update();
+}

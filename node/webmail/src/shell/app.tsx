@@ -1,0 +1,126 @@
+// The page: the sidebar, the view of the route, and all that floats above them.
+import { CircleAlert, LogIn, SquarePen, WifiOff } from 'lucide-preact';
+import { useEffect, useErrorBoundary } from 'preact/hooks';
+import { signInUrl } from '../account';
+import { compose, Composers, ScheduledView } from '../compose';
+import { ContactsView } from '../contacts';
+import { connection } from '../jmap/connection';
+import { pickFolder } from '../mail/folder-picker';
+import { listTitle } from '../mail/list-pane';
+import { MailView } from '../mail/mail-view';
+import { navigate, pathOf, route } from '../router';
+import { SettingsView } from '../settings';
+import { mailboxByRole } from '../store/mailboxes';
+import { text } from '../text';
+import { describeError } from '../text/error';
+import { Button, IconButton } from '../ui/button';
+import { Dialogs } from '../ui/dialog';
+import { isDrawerOpen } from '../ui/drawer';
+import { useShortcuts } from '../ui/shortcuts';
+import { EmptyState } from '../ui/states';
+import { run, Toasts, undoLatest } from '../ui/toast';
+import { showShortcuts } from './shortcut-help';
+import { Sidebar } from './sidebar';
+import { site } from './site';
+import './shell.css';
+
+export function App() {
+  useShortcuts({
+    c: () => compose(),
+    g: () => run(goToFolder()),
+    z: undoLatest,
+    'Ctrl+z': undoLatest,
+    '?': () => run(showShortcuts()),
+  });
+  const current = route.value;
+  const isList = (current.view === 'mail' || current.view === 'search') && !current.threadId;
+  return (
+    <div class="app">
+      <Title />
+      <Sidebar />
+      {isDrawerOpen.value && <Scrim />}
+      <main>
+        <ConnectionBanner />
+        <View />
+        {isList && (
+          <IconButton icon={SquarePen} label={text.mail.write} class="floating-write" onClick={() => compose()} />
+        )}
+      </main>
+      <Composers />
+      <Dialogs />
+      <Toasts />
+    </div>
+  );
+}
+
+async function goToFolder(): Promise<void> {
+  const mailbox = await pickFolder(text.mail.folder.goTo, ({ myRights }) => myRights.mayReadItems);
+  if (mailbox) navigate({ view: 'mail', mailboxId: mailbox.id });
+}
+
+/** An error in a view leaves the sidebar and open drafts working. */
+function View() {
+  const current = route.value;
+  const [error, reset] = useErrorBoundary(reportError) as [unknown, () => void];
+  useEffect(reset, [pathOf(current)]);
+  if (error) {
+    return (
+      <EmptyState icon={CircleAlert} title={text.common.crashed}>
+        <p class="user-text">{describeError(error)}</p>
+        <Button onClick={() => location.reload()}>{text.common.reload}</Button>
+      </EmptyState>
+    );
+  }
+  switch (current.view) {
+    case 'mail':
+    case 'search':
+      return <MailView route={current} />;
+    case 'scheduled':
+      return <ScheduledView />;
+    case 'contacts':
+      return <ContactsView cardId={current.cardId} />;
+    case 'settings':
+      return <SettingsView tab={current.tab} />;
+  }
+}
+
+/** It names no subject, since titles end up in the browser's history. */
+function Title() {
+  const [current, unread] = [route.value, mailboxByRole('inbox')?.unreadEmails];
+  const others = { scheduled: text.mail.scheduled, contacts: text.common.contacts, settings: text.common.settings };
+  const name = current.view === 'mail' || current.view === 'search' ? listTitle(current) : others[current.view];
+  const title = `${unread ? `(${unread}) ` : ''}${name} – ${site.name}`;
+  useEffect(() => {
+    document.title = title;
+  }, [title]);
+  return null;
+}
+
+function Scrim() {
+  const close = () => (isDrawerOpen.value = false);
+  useShortcuts({ Escape: close });
+  useEffect(() => document.querySelector<HTMLElement>('.sidebar [aria-current]')?.focus(), []);
+  return <div class="scrim" onClick={close} />;
+}
+
+function ConnectionBanner() {
+  return (
+    <div role="alert">
+      {connection.value === 'offline' && (
+        <p class="notice warning banner">
+          <WifiOff aria-hidden />
+          <span>{text.common.offline}</span>
+        </p>
+      )}
+      {connection.value === 'signedOut' && (
+        <p class="notice bad banner">
+          <LogIn aria-hidden />
+          <span>{text.common.signedOut}</span>
+          <a class="button primary" href={signInUrl()}>
+            {text.common.signIn}
+          </a>
+        </p>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,126 @@
+// The requests that read rows, threads and whole results.
+import { JmapError } from '../jmap/errors';
+import { Batch, call, getAll, type Call } from '../jmap/request';
+import { coreLimit } from '../jmap/session';
+import type { GetResponse, Id, QueryResponse } from '../jmap/types';
+import {
+  cachedEmail,
+  MEMBER_PROPERTIES,
+  STATE_PROPERTIES,
+  storeResponse,
+  SUMMARY_PROPERTIES,
+  threadEmails,
+  type CachedEmail,
+  type EmailState,
+  type Thread,
+} from './emails';
+
+/** The arguments of `Email/query` that define its result. */
+export interface EmailQuery {
+  filter: unknown;
+  sort?: { property: string; isAscending: boolean }[];
+  collapseThreads?: boolean;
+}
+
+/** A conversation in a list, with the message that stands for it. */
+export interface Row {
+  threadId: Id;
+  emailId: Id;
+}
+
+export interface Page {
+  queryState: string;
+  position: number;
+  total: number;
+  rows: Row[];
+}
+
+/** Reads rows into the cache. With `isRefresh`, it expects most of them to be there, and asks only for what can change. */
+export async function readPage(
+  query: EmailQuery,
+  window: { position: number; limit: number },
+  { isRefresh, signal }: { isRefresh: boolean; signal: AbortSignal },
+): Promise<Page> {
+  const [batch, sentAt] = [new Batch(), performance.now()];
+  const found = batch.add<QueryResponse>('Email/query', { ...query, ...window, calculateTotal: true });
+  const properties = isRefresh ? STATE_PROPERTIES : SUMMARY_PROPERTIES;
+  const heads = batch.add<GetResponse<CachedEmail>>('Email/get', { '#ids': found.ref('/ids'), properties });
+  const threads = batch.add<GetResponse<Thread>>('Thread/get', { '#ids': heads.ref('/list/*/threadId') });
+  const members = addMembers(batch, threads, isRefresh ? STATE_PROPERTIES : MEMBER_PROPERTIES);
+  await batch.send({ signal });
+  const { queryState, position, total = 0, ids } = found.result();
+  const emails = [...(await members()), ...heads.result().list];
+  if (isRefresh) emails.push(...(await readMissing(ids, emails)));
+  signal.throwIfAborted();
+  storeResponse(sentAt, emails, threads.result().list);
+  // A message that cannot be read keeps its place, so that the positions of the others stay right.
+  const rows = ids.map((emailId) => ({ emailId, threadId: cachedEmail(emailId)?.threadId ?? emailId }));
+  return { queryState, position, total, rows };
+}
+
+/** Asks for the emails of `threads`. The returned function gives them, once the batch is sent. */
+function addMembers(
+  batch: Batch,
+  threads: Call<GetResponse<Thread>>,
+  properties: string[],
+): () => Promise<CachedEmail[]> {
+  const members = batch.add<GetResponse<CachedEmail>>('Email/get', {
+    '#ids': threads.ref('/list/*/emailIds'),
+    properties,
+  });
+  return async () => {
+    try {
+      return members.result().list;
+    } catch (error) {
+      if (!(error instanceof JmapError && error.type === 'requestTooLarge')) throw error;
+      return readStates(threads.result().list.flatMap(({ emailIds }) => emailIds));
+    }
+  };
+}
+
+/** Reads what the cache lacks of the emails that a refresh has found. */
+async function readMissing(headIds: Id[], emails: CachedEmail[]): Promise<CachedEmail[]> {
+  const heads = new Set(headIds.filter((id) => cachedEmail(id)?.receivedAt === undefined));
+  const members = emails.filter(({ id }) => !cachedEmail(id) && !heads.has(id)).map(({ id }) => id);
+  const lists = await Promise.all([
+    getAll<CachedEmail>('Email', [...heads], { properties: SUMMARY_PROPERTIES }),
+    getAll<CachedEmail>('Email', members, { properties: MEMBER_PROPERTIES }),
+  ]);
+  return lists.flat();
+}
+
+/** Reads one thread into the cache. One that is gone has no emails. */
+export async function readThread(id: Id): Promise<void> {
+  const [batch, sentAt] = [new Batch(), performance.now()];
+  const threads = batch.add<GetResponse<Thread>>('Thread/get', { ids: [id] });
+  const members = addMembers(batch, threads, MEMBER_PROPERTIES);
+  await batch.send();
+  storeResponse(sentAt, await members(), [threads.result().list[0] ?? { id, emailIds: [] }]);
+}
+
+/** The states of `count` results from `position` on. They bypass the cache. */
+export async function readResults(query: EmailQuery, position = 0, count = Infinity): Promise<EmailState[]> {
+  let ids: Id[] = [];
+  while (ids.length < count) {
+    const limit = Math.min(count - ids.length, coreLimit('maxObjectsInGet'));
+    // With an anchor, mail that arrives meanwhile does not shift the next page.
+    const start = ids.length === 0 ? { position } : { anchor: ids.at(-1), anchorOffset: 1 };
+    const page = await call<QueryResponse>('Email/query', { ...query, ...start, limit });
+    ids = ids.concat(page.ids);
+    if (page.ids.length < limit) break;
+  }
+  return readStates(ids);
+}
+
+/** The emails of each thread. Those that the cache lacks bypass it. */
+export async function readThreadStates(threadIds: Id[]): Promise<Map<Id, EmailState[]>> {
+  const states = new Map<Id, EmailState[]>(threadIds.map((id) => [id, threadEmails(id) ?? []]));
+  const missing = threadIds.filter((id) => !threadEmails(id));
+  const emailIds = (await getAll<Thread>('Thread', missing)).flatMap((thread) => thread.emailIds);
+  for (const email of await readStates(emailIds)) states.get(email.threadId)?.push(email);
+  return states;
+}
+
+function readStates(ids: Id[]): Promise<EmailState[]> {
+  return getAll('Email', ids, { properties: STATE_PROPERTIES });
+}

@@ -1,0 +1,38 @@
+// Keyboard shortcuts. They rest while the user types, and while a dialog is open.
+import { useLayoutEffect, useRef } from 'preact/hooks';
+import { preferences } from '../preferences';
+
+/** By `KeyboardEvent.key`, with the prefix `Ctrl+` for Control or Command. */
+export type Shortcuts = Record<string, (() => void) | undefined>;
+
+const active: { current: Shortcuts }[] = [];
+
+/** The shortcuts work for as long as the component is shown. */
+export function useShortcuts(shortcuts: Shortcuts): void {
+  const latest = useRef(shortcuts);
+  latest.current = shortcuts;
+  useLayoutEffect(() => {
+    active.push(latest);
+    return () => {
+      active.splice(active.indexOf(latest), 1);
+    };
+  }, []);
+}
+
+/** The listener for `keydown`, in the page and in the frames of messages. */
+export function handleShortcut(event: KeyboardEvent): void {
+  const target = event.target as Partial<Element>;
+  const isTyping = target.closest?.(
+    'input:not([type=checkbox]), textarea, select, [contenteditable], [data-no-shortcuts]',
+  );
+  if (event.defaultPrevented || isTyping || document.querySelector('dialog:modal')) return;
+  // AltGr, which some layouts need for # or /, arrives as Control with Alt.
+  const hasControl = (event.ctrlKey && !event.altKey) || event.metaKey;
+  if (event.key.length === 1 && !hasControl && !preferences.hasShortcuts.value) return;
+  if (event.altKey && !event.ctrlKey && /^([a-z]|..+)$/i.test(event.key)) return;
+  const key = hasControl ? `Ctrl+${event.key}` : event.key;
+  const action = active.findLast(({ current }) => current[key])?.current[key];
+  if (!action) return;
+  event.preventDefault();
+  action();
+}

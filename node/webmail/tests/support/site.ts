@@ -1,0 +1,149 @@
+// A cluster behind a load balancer, and Chromium in front of it.
+//
+// `CHROMIUM` names the browser if it is not in the PATH. With `SCREENSHOTS`, `inspect` saves pictures in that directory.
+import assert from 'node:assert/strict';
+import { createHash, type X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { existsSync, mkdirSync } from 'node:fs';
+import { createServer, type AddressInfo, type Server } from 'node:net';
+import { delimiter, join } from 'node:path';
+import { after, afterEach, before } from 'node:test';
+import { connect } from 'node:tls';
+import axe from 'axe-core';
+import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
+import { Balancer } from './balancer';
+import { Cluster, PASSWORD, type ClusterOptions } from './cluster';
+import { Account } from './mail';
+import { TIMEOUT_MS } from './wait';
+
+export const HOST = 'webmail.localhost';
+export const PHONE: BrowserContextOptions = { viewport: { width: 390, height: 800 }, isMobile: true, hasTouch: true };
+
+export class Site {
+  cluster!: Cluster;
+  balancer!: Balancer;
+  browser!: Browser;
+  /** The first bytes of each connection to another host. Chromium finds all other names at a server that only records. */
+  readonly foreignConnections: string[] = [];
+  /** Uncaught errors of all pages. */
+  readonly pageErrors: Error[] = [];
+  private recorder?: Server;
+
+  get url(): string {
+    return `https://${HOST}:${this.balancer.port}`;
+  }
+
+  async start(options: ClusterOptions = {}): Promise<void> {
+    this.cluster = await Cluster.start(options);
+    const ports = this.cluster.nodes.map((node) => this.cluster.port(node, 'https'));
+    this.balancer = await Balancer.start(ports);
+    this.recorder = createServer((socket) => {
+      const index = this.foreignConnections.push('') - 1;
+      socket.on('error', () => undefined);
+      socket.once('data', (data) => {
+        this.foreignConnections[index] = data.toString('latin1');
+        socket.destroy();
+      });
+    }).unref();
+    await once(this.recorder.listen(0, '127.0.0.1'), 'listening');
+    const recorderPort = (this.recorder.address() as AddressInfo).port;
+    this.browser = await chromium.launch({
+      executablePath: findChromium(),
+      args: [
+        // With a certificate error that is merely ignored, Chromium would cache nothing.
+        `--ignore-certificate-errors-spki-list=${(await Promise.all(ports.map(keyHash))).join()}`,
+        `--host-resolver-rules=MAP *.localhost 127.0.0.1, MAP * 127.0.0.1:${recorderPort}`,
+        '--no-proxy-server',
+        '--disable-gpu',
+      ],
+    });
+  }
+
+  async stop(): Promise<void> {
+    await this.browser.close();
+    this.balancer.stop();
+    this.recorder?.close();
+    await this.cluster.stop();
+  }
+
+  account(user: number): Account {
+    return new Account(this.cluster, user);
+  }
+
+  /** A page in a new browser profile. */
+  async newPage(options: BrowserContextOptions = {}): Promise<Page> {
+    const context = await this.browser.newContext({
+      viewport: { width: 1360, height: 850 },
+      locale: 'en-GB',
+      ...options,
+    });
+    context.setDefaultTimeout(TIMEOUT_MS);
+    context.on('weberror', (error) => this.pageErrors.push(error.error()));
+    return context.newPage();
+  }
+
+  /** Signs in as a user would, and waits for the folders. */
+  async signIn(user: number, options: BrowserContextOptions = {}): Promise<Page> {
+    const page = await this.newPage(options);
+    await page.goto(this.url);
+    await page.getByLabel('Your mail address').fill(this.account(user).address);
+    await page.getByLabel('Your password').fill(PASSWORD);
+    await page.getByRole('button', { name: 'Sign in' }).click();
+    await page.locator('.folder').first().waitFor({ state: 'attached' });
+    return page;
+  }
+}
+
+/** A site for all tests of a `describe` block. Each test ends with its pages closed, and fails on their uncaught errors. */
+export function useSite(options: ClusterOptions = {}): Site {
+  const site = new Site();
+  before(() => site.start(options));
+  afterEach(async () => {
+    for (const context of site.browser.contexts()) await context.close();
+    assert.deepEqual(site.pageErrors.splice(0), []);
+  });
+  after(() => site.stop());
+  return site;
+}
+
+/** Checks what the page shows with axe, and saves a picture of it if that is asked for. */
+export async function inspect(page: Page, name: string): Promise<void> {
+  if (process.env.SCREENSHOTS) {
+    mkdirSync(process.env.SCREENSHOTS, { recursive: true });
+    await page.screenshot({ path: join(process.env.SCREENSHOTS, `${name}.png`), animations: 'disabled' });
+  }
+  await page.evaluate(axe.source);
+  // What is in a frame is somebody's message, or a page of its own.
+  const { violations } = await page.evaluate<axe.AxeResults>(
+    'axe.run({ iframes: false, resultTypes: ["violations"] })',
+  );
+  const findings = violations.flatMap(({ id, nodes }) =>
+    nodes.map((node) => `${id}: ${node.html} ${node.failureSummary ?? ''}`),
+  );
+  assert.deepEqual(findings, [], `axe in ${name}:\n${findings.join('\n')}`);
+}
+
+/** The row of the list that has this text. */
+export function row(page: Page, text: string | RegExp) {
+  return page.getByRole('listbox', { name: 'Conversations' }).getByRole('option').filter({ hasText: text });
+}
+
+function findChromium(): string {
+  const directories = process.env.PATH?.split(delimiter) ?? [];
+  const candidates = ['chromium', 'chromium-browser', 'google-chrome'].flatMap((name) =>
+    directories.map((directory) => join(directory, name)),
+  );
+  const path = process.env.CHROMIUM ?? candidates.find((candidate) => existsSync(candidate));
+  if (!path) throw new Error('there is no chromium in the PATH: install it, or name it in CHROMIUM');
+  return path;
+}
+
+async function keyHash(port: number): Promise<string> {
+  const socket = connect({ port, host: '127.0.0.1', servername: HOST, rejectUnauthorized: false });
+  await once(socket, 'secureConnect');
+  const { publicKey } = socket.getPeerX509Certificate() as X509Certificate;
+  socket.destroy();
+  return createHash('sha256')
+    .update(publicKey.export({ type: 'spki', format: 'der' }))
+    .digest('base64');
+}
