@@ -24,14 +24,18 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
-.PHONY: help deps deps-test deps-micro deps-bench build build-all build-tests release install tarball deb demo test test-long bench bench-micro profile chaos openings simulate imap-model jmap-model outages strict-receiver upgrade-test fuzz
+.PHONY: help packages deps deps-test deps-micro deps-bench build build-all build-tests release install tarball deb demo test test-long bench bench-micro profile chaos openings simulate imap-model jmap-model outages strict-receiver upgrade-test fuzz
 
 help:
 	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
 	@echo "make test         build everything and run the test suite"
 	@echo "make test-long    run it with the long scenarios that make test skips"
-	@echo "make build        build the two programs as the demo and the tests use them"
+	@echo "make build        build the two programs and webmail as the demo and the tests use them"
 	@echo "make release      build them as make install, tarball and deb ship them"
+	@echo "make webmail      build only webmail; a running demo serves the new files at once"
+	@echo "make webmail-check  check its types, lints and formatting"
+	@echo "make webmail-test run all its tests in Chromium: SCREENSHOTS=DIR saves pictures, CORPUS=DIR also opens these messages"
+	@echo "make webmail-bench  measure it beside Roundcube: MESSAGES=100000 RUNS=7; CLUSTER=DIR keeps the mail for the next run; installs Roundcube"
 	@echo "make bench        measure every goal and its floor, beside Dovecot: over an hour; ARGS=mixed is one part, ARGS=--help lists them"
 	@echo "                  FROM=66f3db8 compares rate and CPU with the programs of that commit"
 	@echo "make bench-micro  count instructions of the hot paths; fails if one costs 10 % more; ARGS=--update takes the new counts"
@@ -60,8 +64,10 @@ help:
 	@echo "make fuzz         fuzz the parsers, frames and records: SECONDS=60 each, TARGETS=\"imap mime\""
 	@echo "make deps         install the system packages that building needs"
 
-deps:
+packages:
 	@.ci/packages build
+
+deps: packages
 	@.ci/rocksdb
 
 deps-test:
@@ -77,18 +83,36 @@ deps-bench:
 	@.ci/packages cyrus
 	@.ci/rocksdb
 
+# npm writes this file at the end of an installation.
+NODE_MODULES := node/webmail/node_modules/.package-lock.json
+NPM := cd node/webmail && npm
+
+$(NODE_MODULES): node/webmail/package-lock.json | packages
+	$(NPM) ci --include=dev
+
+# The node looks for the files beside its program.
+.PHONY: webmail webmail-release webmail-check webmail-test webmail-bench
+webmail: $(NODE_MODULES)
+	node node/webmail/scripts/build.js $(CARGO_TARGET_DIR)/debug/webmail
+
+webmail-release: $(NODE_MODULES)
+	node node/webmail/scripts/build.js $(CARGO_TARGET_DIR)/release/webmail
+
+webmail-check: $(NODE_MODULES)
+	$(NPM) run check
+
 # With --workspace each dependency has the features that any crate here wants, so that tests and programs share one build.
-build: deps
+build: deps webmail
 	cargo build --locked --workspace --bin holdfast --bin holdfast-node
 
-build-all: deps
+build-all: deps webmail
 	cargo build --locked --workspace --bins
 
 # The same build as that of `cargo install`. Without --workspace, no crate gets the features that only tests need.
-release: deps
+release: deps webmail-release
 	cargo build --locked --release -p node -p cli
 
-# A directory with programs that are already built, for example by another user: make install BUILT=target/release
+# A directory with programs and webmail that are already built, for example by another user: make install BUILT=target/release
 ifndef BUILT
 BUILT := $(CARGO_TARGET_DIR)/release
 install: release
@@ -111,6 +135,7 @@ install:
 	install -m 644 node/packaging/holdfast.rules.yml node/packaging/holdfast-dashboard.json node/packaging/fail2ban-*.conf \
 		$(DESTDIR)$(DATADIR)/holdfast
 	install -m 755 $(addprefix node/packaging/,check_holdfast import-mail) $(DESTDIR)$(DATADIR)/holdfast
+	node/packaging/install-webmail $(BUILT)/webmail $(DESTDIR)$(DATADIR)/holdfast/webmail
 	for page in LICENSE *.md docs/*.md docs/*/*.md; do \
 		install -D -m 644 $$page $(DESTDIR)$(DOCDIR)/$$page && \
 		sed -i 's|/usr/local/share/holdfast|$(DATADIR)/holdfast|g' $(DESTDIR)$(DOCDIR)/$$page || exit 1; \
@@ -137,7 +162,7 @@ deb:
 	node/packaging/deb/build "$$stage" $(DEB)
 
 demo: build
-	@exec $(CARGO_TARGET_DIR)/debug/holdfast demo
+	@exec $(CARGO_TARGET_DIR)/debug/holdfast demo --sample-mail
 
 # cargo-nextest runs tests of all programs side by side, where it is installed.
 NEXTEST := $(shell command -v cargo-nextest)
@@ -150,12 +175,29 @@ endif
 build-tests: deps-test build-all
 	$(RUN_TESTS) --workspace --locked --no-run
 
-test: deps-test
+# The tests of webmail run in its directory, so they get absolute paths.
+test test-long webmail-test: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/debug)
+RUN_WEBMAIL_TESTS := $(NPM) test -- tests/unit/*.test.ts tests/browser/walk.test.ts
+
+test: deps-test webmail
 	$(RUN_TESTS) --workspace --locked
+	$(RUN_WEBMAIL_TESTS)
 
 # Needs cargo-nextest; without it, `make test` runs these tests too.
-test-long: deps-test
+test-long: deps-test webmail
 	cargo nextest run --workspace --locked --profile long
+	$(RUN_WEBMAIL_TESTS)
+
+webmail-test: override export SCREENSHOTS := $(abspath $(SCREENSHOTS))
+webmail-test: override export CORPUS := $(abspath $(CORPUS))
+webmail-test: deps-test build
+	$(NPM) test -- tests/browser/*.test.ts
+
+webmail-bench: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/release)
+webmail-bench: override export CLUSTER := $(abspath $(CLUSTER))
+webmail-bench: release
+	@.ci/packages roundcube
+	$(NPM) test -- tests/bench/main.ts
 
 # The benchmarks measure the release build.
 bench profile: export BENCH_PROGRAMS := $(CARGO_TARGET_DIR)/release
