@@ -1,0 +1,21 @@
+// URLs and routes.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parsePath, pathOf, type Route } from '../../src/router';
+
+test('every route comes back from its URL', () => {
+  const routes: Route[] = [
+    { view: 'mail' },
+    { view: 'mail', threadId: 'T1' },
+    { view: 'mail', mailboxId: 'M2', threadId: 'T1' },
+    { view: 'search', query: '..' },
+    { view: 'search', query: 'q=a/b?c#d %', threadId: 'T1' },
+    { view: 'scheduled' },
+    { view: 'contacts', cardId: 'C1' },
+    { view: 'settings', tab: 'filters' },
+  ];
+  for (const route of routes) {
+    const { pathname } = new URL(pathOf(route), 'https://webmail.example');
+    assert.equal(JSON.stringify(parsePath(pathname)), JSON.stringify(route));
+  }
+});
