@@ -14,6 +14,8 @@ export interface ClusterOptions {
   nodes?: number;
   /** More options for `holdfast demo`. */
   demoOptions?: string[];
+  /** A directory that stays after the end, instead of a temporary one. */
+  keptIn?: string;
 }
 
 export const PASSWORD = 'demo';
@@ -34,11 +36,12 @@ export class Cluster {
     readonly nodes: number[],
     private readonly basePort: number,
     private readonly demo: ChildProcess,
+    private readonly isKept: boolean,
   ) {}
 
   /** Has the accounts `user1@demo.test` to `user5@demo.test`. */
-  static async start({ nodes = 1, demoOptions = [] }: ClusterOptions = {}): Promise<Cluster> {
-    const directory = mkdtempSync(join(tmpdir(), 'holdfast-webmail-'));
+  static async start({ nodes = 1, demoOptions = [], keptIn }: ClusterOptions = {}): Promise<Cluster> {
+    const directory = keptIn ?? mkdtempSync(join(tmpdir(), 'holdfast-webmail-'));
     const numbers = Array.from({ length: nodes }, (_, index) => index + 1);
     let basePort = FIRST_BASE_PORT;
     while (await isListening(basePort + PORT_STEP + PORTS.admin)) basePort += nodes * PORT_STEP;
@@ -54,7 +57,7 @@ export class Cluster {
       });
       demo.once('error', reject).once('exit', () => reject(new Error(`the demo in ${directory} has ended`)));
     });
-    return new Cluster(directory, numbers, basePort, demo);
+    return new Cluster(directory, numbers, basePort, demo, keptIn !== undefined);
   }
 
   port(node: number, service: keyof typeof PORTS): number {
@@ -80,6 +83,6 @@ export class Cluster {
 
   async stop(): Promise<void> {
     if (this.demo.kill()) await once(this.demo, 'exit');
-    rmSync(this.directory, { recursive: true, force: true });
+    if (!this.isKept) rmSync(this.directory, { recursive: true, force: true });
   }
 }
