@@ -23,15 +23,28 @@ export function downloadUrl(blobId: Id, name: string, type: string, account = ac
   return expand(session().downloadUrl, { accountId: account, blobId, name: safeName, type });
 }
 
-export function downloadText(blobId: Id, charset = 'utf-8'): Promise<string> {
+/** The download ends after `bytesMax`. */
+export function downloadText(blobId: Id, charset = 'utf-8', bytesMax = Infinity): Promise<string> {
   return withRetries(async () => {
     const { status, bytes } = await fetch(downloadUrl(blobId, 'text', 'text/plain'), { cache: 'no-store' })
-      .then(async (response) => ({ status: response.status, bytes: await response.arrayBuffer() }))
+      .then(async (response) => ({ status: response.status, bytes: await readAtMost(response, bytesMax) }))
       .catch(() => ({ status: 0, bytes: new ArrayBuffer(0) }));
     const text = decoder(charset).decode(bytes);
     checkStatus(status, text);
     return text;
   });
+}
+
+async function readAtMost(response: Response, bytesMax: number): Promise<ArrayBuffer> {
+  const [reader, pieces] = [response.body?.getReader(), [] as BlobPart[]];
+  for (let bytes = 0; bytes < bytesMax;) {
+    const piece = (await reader?.read())?.value;
+    if (!piece) break;
+    pieces.push(piece.subarray(0, bytesMax - bytes));
+    bytes += piece.length;
+  }
+  await reader?.cancel();
+  return new Blob(pieces).arrayBuffer();
 }
 
 function decoder(charset: string): TextDecoder {

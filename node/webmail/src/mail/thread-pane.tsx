@@ -75,7 +75,12 @@ function OpenThread({ state, threadId }: { state: ListState; threadId: Id }) {
   const emails = state.emailsOf(threadId);
   if (emails.length > 0) {
     const labels = labelsOf(emails).map((label) => <LabelChip key={label} label={label} />);
-    return <Conversation emails={emails} labels={labels} onJunk={() => moveToRole(state, 'junk')} />;
+    const onJunk = () => {
+      // A selection would take the place of the open conversation.
+      state.clearSelection();
+      return moveToRole(state, 'junk');
+    };
+    return <Conversation emails={emails} labels={labels} onJunk={onJunk} />;
   }
   if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
   return isListed || threadEmails(threadId) ? (

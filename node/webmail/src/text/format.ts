@@ -43,6 +43,8 @@ export function withoutBidiControls(value: string): string {
   return value.replace(/[\u202a-\u202e\u2066-\u2069]/g, '');
 }
 
+/** A name that looks like an address is not shown, since it could pass for the real one. */
 export function displayName({ name, email }: Address): string {
-  return withoutBidiControls(name?.trim() || email);
+  const looksLikeAddress = email !== '' && /\S[@＠﹫]\S/.test(name ?? '');
+  return withoutBidiControls((!looksLikeAddress && name?.trim()) || email);
 }

@@ -1,0 +1,85 @@
+// The reply button and the menu of one message.
+import { Ban, Code, Download, Ellipsis, Forward, Paperclip, Printer, Reply, ReplyAll, UserPlus } from 'lucide-preact';
+import { blockSender, unblockSender } from '../account';
+import { reply, type Original } from '../compose';
+import { showOrAddContact } from '../contacts';
+import { downloadText, downloadUrl } from '../jmap/blobs';
+import { session } from '../jmap/session';
+import { text } from '../text';
+import { byteSize, withoutBidiControls } from '../text/format';
+import { IconButton } from '../ui/button';
+import { openDialog } from '../ui/dialog';
+import { Menu, type MenuItems } from '../ui/menu';
+import { ErrorState, LoadingState } from '../ui/states';
+import { run, showToast } from '../ui/toast';
+import { useLoad } from '../ui/use-load';
+import type { Message } from './message';
+import { printMessages } from './print';
+
+const messages = text.message;
+const SOURCE_BYTES_MAX = 200_000;
+const FILE_NAME_CHARACTERS_MAX = 80;
+
+/** `onJunk` moves the conversation to Junk when its sender is blocked. */
+export function MessageActions({ message, onJunk }: { message: Message; onJunk?: () => Promise<void> }) {
+  const original: Original = message.id === null ? { blobId: message.blobId } : { emailId: message.id };
+  const from = message.from?.find(({ email }) => email.includes('@'));
+  const sender = from?.email.toLowerCase() === session().username ? undefined : from;
+  const items: MenuItems = [
+    { label: messages.replyAll, icon: ReplyAll, onSelect: () => reply(original, 'replyAll') },
+    { label: messages.forward, icon: Forward, onSelect: () => reply(original, 'forward') },
+    { label: messages.forwardAsAttachment, icon: Paperclip, onSelect: () => reply(original, 'forwardAsAttachment') },
+    'separator',
+    { label: messages.print, icon: Printer, onSelect: () => run(printMessages([message])) },
+    { label: messages.showSource, icon: Code, onSelect: () => run(showSource(message)) },
+    { label: messages.downloadMessage, icon: Download, onSelect: () => download(message) },
+  ];
+  if (sender) {
+    items.push('separator', { label: messages.addContact, icon: UserPlus, onSelect: () => showOrAddContact(sender) });
+    if (message.id !== null)
+      items.push({ label: messages.block, icon: Ban, onSelect: () => run(block(sender.email, onJunk)) });
+  }
+  return (
+    <>
+      <IconButton icon={Reply} label={messages.reply} class="not-on-phone" onClick={() => reply(original, 'reply')} />
+      <Menu icon={Ellipsis} label={messages.actions} items={items} />
+    </>
+  );
+}
+
+async function block(address: string, onJunk?: () => Promise<void>): Promise<void> {
+  // It acts on the open conversation, which may be another one after a round trip.
+  if (onJunk) run(onJunk());
+  await blockSender(address);
+  const shown = withoutBidiControls(address);
+  const undo = async () => {
+    await unblockSender(address);
+    showToast(messages.unblocked(shown), { channel: 'block' });
+  };
+  showToast(messages.blocked(shown), { undo, channel: 'block' });
+}
+
+function download({ blobId, subject }: Message): void {
+  const title = withoutBidiControls(subject ?? '').replace(/[/\\]/g, ' ');
+  const name = title.trim().slice(0, FILE_NAME_CHARACTERS_MAX) || text.common.mail;
+  const href = downloadUrl(blobId, `${name}.eml`, 'message/rfc822');
+  Object.assign(document.createElement('a'), { href, download: '' }).click();
+}
+
+function showSource(message: Message): Promise<unknown> {
+  return openDialog(messages.source, () => <Source message={message} />, { isWide: true });
+}
+
+function Source({ message }: { message: Message }) {
+  const { value, error, reload } = useLoad(() => downloadText(message.blobId, 'utf-8', SOURCE_BYTES_MAX));
+  if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
+  if (value === undefined) return <LoadingState />;
+  return (
+    <>
+      {message.size > SOURCE_BYTES_MAX && <p class="notice">{messages.sourceIsCut(byteSize(SOURCE_BYTES_MAX))}</p>}
+      <pre class="message-source" dir="ltr" tabIndex={0}>
+        {value}
+      </pre>
+    </>
+  );
+}

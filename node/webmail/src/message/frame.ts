@@ -1,0 +1,45 @@
+// The frame around HTML mail. It must hold even if the node's sanitiser lets everything through.
+//
+// Invariants
+// - The sandbox never has `allow-scripts`. With `allow-same-origin`, a script could act as the user.
+// - A message enters only a document that has a content security policy of its own.
+import { signal } from '@preact/signals';
+import { session } from '../jmap/session';
+import type { Id } from '../jmap/types';
+import type { Message } from './message';
+
+/** `allow-same-origin` gives inline images the cookie, and lets the page fill and measure the frame. */
+export const SANDBOX = 'allow-same-origin allow-popups allow-popups-to-escape-sandbox';
+
+/** An empty document whose policy allows remote images. A `srcdoc` could only narrow the policy of the page. */
+const REMOTE_FRAME = '/remote-frame';
+
+/** The blobs of the messages whose remote images the user has asked for, since the page was loaded. */
+const allowed = signal<ReadonlySet<Id>>(new Set());
+
+export function showsRemoteImages({ blobId }: Message): boolean {
+  return allowed.value.has(blobId);
+}
+
+export function allowRemoteImages({ blobId }: Message): void {
+  allowed.value = new Set([...allowed.value, blobId]);
+}
+
+/** The attribute that gives a frame its empty document. */
+export function frameSource(isRemote: boolean): { src: string } | { srcdoc: string } {
+  if (isRemote) return { src: REMOTE_FRAME };
+  const downloads = new URL(session().downloadUrl.replace(/\{.*/, ''), location.href).href;
+  const policy = `default-src 'none'; style-src 'unsafe-inline'; img-src data: ${downloads}; form-action 'none'; base-uri 'none'`;
+  return { srcdoc: `<!doctype html><meta http-equiv="Content-Security-Policy" content="${policy}">` };
+}
+
+/** The document of a frame that has loaded its `frameSource`, with `css` in it. `undefined` if it has another one. */
+export function openFrame(frame: HTMLIFrameElement, css: string): Document | undefined {
+  const inner = frame.contentDocument;
+  if (!inner || !['about:srcdoc', location.origin + REMOTE_FRAME].includes(inner.URL)) return undefined;
+  inner.head.append(
+    Object.assign(inner.createElement('meta'), { httpEquiv: 'x-dns-prefetch-control', content: 'off' }),
+    Object.assign(inner.createElement('style'), { textContent: css }),
+  );
+  return inner;
+}

@@ -1,0 +1,126 @@
+// One message of a conversation: a line, or a card that marks it as read.
+import { Paperclip, Pencil } from 'lucide-preact';
+import { useEffect, useRef } from 'preact/hooks';
+import { openDraft } from '../compose';
+import { route } from '../router';
+import { setKeyword } from '../store/email-writes';
+import type { CachedEmail } from '../store/emails';
+import { inboxId, mailboxes, mailboxName, roleOf } from '../store/mailboxes';
+import { text } from '../text';
+import { displayName, fullDate, shortDate } from '../text/format';
+import { Avatar } from '../ui/avatar';
+import { Button } from '../ui/button';
+import { ErrorState, LoadingState } from '../ui/states';
+import { run } from '../ui/toast';
+import { MessageActions } from './actions';
+import { MessageBody } from './body';
+import { isUnread } from './folding';
+import { MessageHeader } from './header';
+import { Unsubscribe } from './unsubscribe';
+import { useMessage } from './use-message';
+
+interface Props {
+  email: CachedEmail;
+  isExpanded: boolean;
+  onExpand: (isOn: boolean) => void;
+  onJunk: () => Promise<void>;
+}
+
+export function MessageCard(props: Props) {
+  const { email, isExpanded } = props;
+  const ref = useRef<HTMLElement>(null);
+  // The button that was pressed disappears.
+  const toggle = () => {
+    ref.current?.focus({ preventScroll: true });
+    props.onExpand(!isExpanded);
+  };
+  const hasBeenShown = useRef(false);
+  const markShown = () => {
+    if (!hasBeenShown.current && !email.keywords.$draft) run(setKeyword([email.id], '$seen', true));
+    hasBeenShown.current = true;
+  };
+  return (
+    <article ref={ref} class="message" data-email={email.id} aria-label={senderOf(email)} tabIndex={-1}>
+      {isExpanded ? (
+        <ExpandedMessage email={email} onCollapse={toggle} onShown={markShown} onJunk={props.onJunk} />
+      ) : (
+        <MessageLine email={email} onExpand={toggle} />
+      )}
+    </article>
+  );
+}
+
+function senderOf({ from }: CachedEmail): string {
+  return (from?.[0] && displayName(from[0])) || text.mail.list.noSender;
+}
+
+function MessageLine({ email, onExpand }: { email: CachedEmail; onExpand: () => void }) {
+  const { from, preview, receivedAt } = email;
+  const classes = isUnread(email) ? 'message-line is-unread' : 'message-line';
+  return (
+    <button type="button" class={classes} aria-expanded={false} onClick={onExpand}>
+      <Avatar name={senderOf(email)} email={from?.[0]?.email ?? ''} />
+      {isUnread(email) && <span class="visually-hidden">{text.mail.list.unread}</span>}
+      <bdi class="message-name truncate">{senderOf(email)}</bdi>
+      <Place email={email} />
+      <bdi class="message-preview truncate">{preview}</bdi>
+      {email.hasAttachment && <Paperclip role="img" aria-label={text.mail.list.hasAttachment} aria-hidden={false} />}
+      {receivedAt && (
+        <time class="message-date" dateTime={receivedAt} title={fullDate(receivedAt)}>
+          {shortDate(receivedAt)}
+        </time>
+      )}
+    </button>
+  );
+}
+
+/** Says that a message is a draft, or names its folder if that is not the one of the list. */
+function Place({ email }: { email: CachedEmail }) {
+  if (email.keywords.$draft) return <span class="message-draft">{text.mail.list.draft}</span>;
+  const listedId = route.value.view === 'mail' ? (route.value.mailboxId ?? inboxId()) : undefined;
+  const mailbox = mailboxes.value?.get(Object.keys(email.mailboxIds)[0] ?? '');
+  if (!mailbox || (listedId && email.mailboxIds[listedId])) return null;
+  return <bdi class="chip plain truncate">{mailboxName(mailbox)}</bdi>;
+}
+
+function ExpandedMessage(props: {
+  email: CachedEmail;
+  onCollapse: () => void;
+  onShown: () => void;
+  onJunk: () => Promise<void>;
+}) {
+  const { email } = props;
+  const { value: message, error, reload } = useMessage(email.id);
+  // Nobody reads a message that arrives while the tab is in the background.
+  useEffect(() => {
+    const report = () => {
+      if (message && !document.hidden) props.onShown();
+    };
+    report();
+    document.addEventListener('visibilitychange', report);
+    return () => document.removeEventListener('visibilitychange', report);
+  }, [message]);
+
+  if (!message) return error === undefined ? <LoadingState /> : <ErrorState error={error} onRetry={reload} />;
+  const isDraft = Boolean(email.keywords.$draft);
+  const isJunk = Object.keys(email.mailboxIds).some((id) => roleOf(id) === 'junk');
+  return (
+    <>
+      <MessageHeader
+        message={message}
+        place={<Place email={email} />}
+        extra={!isDraft && !isJunk && <Unsubscribe message={message} />}
+        onCollapse={props.onCollapse}
+      >
+        {isDraft ? (
+          <Button icon={Pencil} onClick={() => openDraft(email.id)}>
+            {text.message.editDraft}
+          </Button>
+        ) : (
+          <MessageActions message={message} onJunk={isJunk ? undefined : props.onJunk} />
+        )}
+      </MessageHeader>
+      <MessageBody message={message} />
+    </>
+  );
+}

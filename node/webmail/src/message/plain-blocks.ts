@@ -1,0 +1,106 @@
+// Turns plain text into blocks of text, quotes and a signature, in linear time. No I/O.
+import { linkSpans, type Span } from './links';
+
+export type Block =
+  | { kind: 'text' | 'signature'; spans: Span[] }
+  /** `isTrailing` marks a long quote that only a signature follows. */
+  | { kind: 'quote'; blocks: Block[]; isTrailing?: boolean };
+
+interface Line {
+  depth: number;
+  text: string;
+}
+
+/** Deeper quotes keep their marks as text. */
+export const QUOTE_DEPTH_MAX = 8;
+/** These bound the elements of a page. Beyond them, text stays as it is. */
+export const RUNS_MAX = 2_000;
+export const LINKS_MAX = 5_000;
+const SIGNATURE_LINES_MAX = 15;
+const FOLDED_QUOTE_LINES_MIN = 5;
+const FOLDED_QUOTE_CHARACTERS_MIN = 400;
+const SIGNATURE_MARK = '-- ';
+
+/** `contentType` is the part's header field, which says whether the text is flowed. */
+export function plainBlocks(text: string, contentType: string | null): Block[] {
+  const isFlowed = /;\s*format\s*=\s*"?flowed/i.test(contentType ?? '');
+  const deletesSpace = /;\s*delsp\s*=\s*"?yes/i.test(contentType ?? '');
+  const raw = text.trimEnd().split(/\r\n?|\n/);
+  const lines = isFlowed ? unwrap(raw, deletesSpace) : raw.map(unquote);
+  const signature = takeSignature(lines);
+  const runs = runsOf(lines);
+
+  const blocks: Block[] = [];
+  let linksLeft = LINKS_MAX;
+  const spansOf = (value: string) => {
+    const spans = linkSpans(value, linksLeft);
+    linksLeft -= spans.filter((span) => typeof span !== 'string').length;
+    return spans;
+  };
+  for (const run of runs) blocksAt(blocks, run.depth).push({ kind: 'text', spans: spansOf(run.text) });
+  const last = blocks.at(-1);
+  if (last?.kind === 'quote' && blocks.length > 1) {
+    const quoted = runs.slice(runs.findLastIndex(({ depth }) => depth === 0) + 1).map((run) => run.text);
+    const whole = quoted.join('\n');
+    last.isTrailing = whole.length >= FOLDED_QUOTE_CHARACTERS_MIN || whole.split('\n').length >= FOLDED_QUOTE_LINES_MIN;
+  }
+  return signature ? [...blocks, { kind: 'signature', spans: spansOf(signature) }] : blocks;
+}
+
+function unquote(line: string): Line {
+  let [depth, start] = [0, 0];
+  for (; depth < QUOTE_DEPTH_MAX && line[start] === '>'; depth++) start += line[start + 1] === ' ' ? 2 : 1;
+  return { depth, text: line.slice(start) };
+}
+
+/** Joins the lines of each paragraph (RFC 3676 4.1). */
+function unwrap(raw: string[], deletesSpace: boolean): Line[] {
+  const lines: Line[] = [];
+  let open: Line | undefined;
+  for (const source of raw) {
+    const depth = source.search(/[^>]|$/);
+    const content = source.slice(source[depth] === ' ' ? depth + 1 : depth);
+    const isSoft = content.endsWith(' ') && content !== SIGNATURE_MARK;
+    if (open?.depth !== depth || content === SIGNATURE_MARK) lines.push((open = { depth, text: '' }));
+    open.text += isSoft && deletesSpace ? content.slice(0, -1) : content;
+    if (!isSoft) open = undefined;
+  }
+  return lines.map((line) =>
+    line.depth > QUOTE_DEPTH_MAX
+      ? { depth: QUOTE_DEPTH_MAX, text: `${'>'.repeat(line.depth - QUOTE_DEPTH_MAX)} ${line.text}` }
+      : line,
+  );
+}
+
+function takeSignature(lines: Line[]): string | undefined {
+  const start = lines.findLastIndex(({ depth, text }) => depth > 0 || text === SIGNATURE_MARK);
+  if (lines[start]?.depth !== 0 || lines.length - start > SIGNATURE_LINES_MAX) return undefined;
+  return joined(lines.splice(start));
+}
+
+/** Merges lines of the same depth, and drops the empty lines between runs. */
+function runsOf(lines: Line[]): Line[] {
+  const runs: Line[][] = [];
+  for (const line of lines) {
+    const run = runs.at(-1);
+    if (run && runs.length > RUNS_MAX) run.push({ ...line, text: '> '.repeat(line.depth) + line.text });
+    else if (run?.[0]?.depth === line.depth) run.push(line);
+    else if (line.text.trim() !== '') runs.push([line]);
+  }
+  return runs.map((run) => ({ depth: run[0]?.depth ?? 0, text: joined(run) }));
+}
+
+function joined(lines: Line[]): string {
+  return lines
+    .map(({ text }) => text)
+    .join('\n')
+    .trimEnd();
+}
+
+/** The list that takes the next block of this depth. */
+function blocksAt(blocks: Block[], depth: number): Block[] {
+  if (depth === 0) return blocks;
+  let last = blocks.at(-1);
+  if (last?.kind !== 'quote') blocks.push((last = { kind: 'quote', blocks: [] }));
+  return blocksAt(last.blocks, depth - 1);
+}

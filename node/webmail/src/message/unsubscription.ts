@@ -1,0 +1,35 @@
+// Chooses how to leave a mailing list, from the header of its message (RFC 2369 3.2, RFC 8058). No I/O.
+import { parseUrl } from './links';
+import { SENDER_CHECK, type Message } from './message';
+
+export interface Unsubscription {
+  kind: 'post' | 'mail' | 'link';
+  url: string;
+  /** The host or the address that gets the request. */
+  target: string;
+}
+
+type Fields = Pick<Message, 'header:List-Unsubscribe:asURLs' | 'header:List-Unsubscribe-Post' | typeof SENDER_CHECK>;
+
+/** A request to `ownHost` would have the user's cookie, and would come from a page that the node trusts. */
+export function unsubscriptionOf(message: Fields, ownHost: string): Unsubscription | undefined {
+  if (message[SENDER_CHECK] === 'failed') return undefined;
+  const urls = (message['header:List-Unsubscribe:asURLs'] ?? []).flatMap((url) => parseUrl(url) ?? []);
+  const links = urls.filter(({ protocol, hostname }) => /^https?:$/.test(protocol) && hostname !== ownHost);
+  const secure = links.find(({ protocol }) => protocol === 'https:');
+  if (secure && message['header:List-Unsubscribe-Post']?.trim().toLowerCase() === 'list-unsubscribe=one-click') {
+    return { kind: 'post', url: secure.href, target: secure.hostname };
+  }
+  const link = secure ?? links[0];
+  return (
+    urls.flatMap((url) => byMail(url) ?? [])[0] ?? (link && { kind: 'link', url: link.href, target: link.hostname })
+  );
+}
+
+/** The user does not see the message, so it goes to one address only. */
+function byMail({ protocol, pathname, search }: URL): Unsubscription | undefined {
+  const address = pathname.replace(/%(2b|3d|40)/gi, decodeURIComponent);
+  if (protocol !== 'mailto:' || !/^[\w.+=-]+@[a-z\d.-]+$/i.test(address)) return undefined;
+  const fields = search.split(/[?&]/).filter((field) => /^(subject|body)=/i.test(field));
+  return { kind: 'mail', url: `mailto:${address}${fields.length > 0 ? '?' : ''}${fields.join('&')}`, target: address };
+}
