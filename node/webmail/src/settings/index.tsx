@@ -1,2 +1,3 @@
 // What the rest of webmail uses of the settings.
-export declare function SettingsView(props: { tab?: string }): null;
+export { followRenamedFolders } from './filters/store';
+export { SettingsView } from './settings-view';

@@ -4,6 +4,7 @@ import type { Id, Mailbox } from '../jmap/types';
 import { changeWithProgress, offerUndo } from '../mail/actions';
 import { pickFolder } from '../mail/folder-picker';
 import { navigate, route } from '../router';
+import { followRenamedFolders } from '../settings';
 import { readResults } from '../store/email-reads';
 import {
   createMailbox,
@@ -35,7 +36,7 @@ export function folderMenu(folder: Folder): MenuItems {
       mailbox.parentId !== null && {
         label: messages.moveToTop,
         icon: CornerLeftUp,
-        onSelect: () => run(updateMailbox(mailbox.id, { parentId: null })),
+        onSelect: () => run(changePath(mailbox.id, { parentId: null })),
       },
     isOwn && { label: messages.delete, icon: Trash2, onSelect: () => run(deleteFolder(folder)) },
     (role === 'trash' || role === 'junk') &&
@@ -48,16 +49,22 @@ export async function createFolder(parentId?: Id): Promise<void> {
   if (name) await createMailbox({ name, parentId });
 }
 
+/** Filter rules name a folder by its path. */
+async function changePath(id: Id, patch: { name: string } | { parentId: Id | null }): Promise<void> {
+  await updateMailbox(id, patch);
+  await followRenamedFolders();
+}
+
 async function rename(mailbox: Mailbox): Promise<void> {
   const name = await prompt(messages.rename, messages.name, mailbox.name);
-  if (name) await updateMailbox(mailbox.id, { name });
+  if (name) await changePath(mailbox.id, { name });
 }
 
 async function moveFolder({ id, parentId }: Mailbox): Promise<void> {
   const isBelow = (other: Mailbox | undefined): boolean =>
     other !== undefined && (other.id === id || isBelow(mailboxes.value?.get(other.parentId ?? '')));
   const parent = await pickFolder(messages.move, (other) => other.id !== parentId && !isBelow(other));
-  if (parent) await updateMailbox(id, { parentId: parent.id });
+  if (parent) await changePath(id, { parentId: parent.id });
 }
 
 async function deleteFolder({ mailbox, hasChildren }: Folder): Promise<void> {

@@ -12,6 +12,7 @@ import { route, type Route } from '../router';
 import { storedSignal } from '../storage';
 import { knownLabels, labelName } from '../store/labels';
 import { folders, roleOf, type Folder } from '../store/mailboxes';
+import { useQuota } from '../store/quota';
 import { text } from '../text';
 import { byteSize } from '../text/format';
 import { hueOf } from '../ui/avatar';
@@ -167,13 +168,10 @@ function Vacation() {
 }
 
 function Quota() {
-  type Response = GetResponse<{ resourceType: string; used: number; hardLimit: number }>;
-  const { value } = useLoad(() => call<Response>('Quota/get', { ids: null }), '', ['Quota']);
-  const quota = value?.list.find(({ resourceType }) => resourceType === 'octets');
+  const quota = useQuota().value;
   if (!quota) return null;
-  const share = Math.min(quota.used / Math.max(quota.hardLimit, 1), 1);
   return (
-    <div class={share >= 0.9 ? 'quota nearly-full' : 'quota'} style={{ '--share': `${share * 100}%` }}>
+    <div class={quota.isNearlyFull ? 'quota nearly-full' : 'quota'} style={{ '--share': `${quota.share * 100}%` }}>
       {text.common.quota(byteSize(quota.used), byteSize(quota.hardLimit))}
     </div>
   );

@@ -46,6 +46,7 @@ export function Link({
   isCurrent?: boolean;
   class?: string;
   title?: string;
+  tabIndex?: number;
   children: ComponentChildren;
 }) {
   const follow = (event: MouseEvent) => {

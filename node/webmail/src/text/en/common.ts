@@ -13,6 +13,7 @@ export const common = {
   close: 'Close',
   delete: 'Delete',
   save: 'Save',
+  saving: 'Saving…',
   undo: 'Undo',
   undone: 'Undone',
   more: 'More',

@@ -1,0 +1,88 @@
+// The pane of the open card, with what the user can do with it.
+import { ArrowLeft, Pencil, SquarePen, Trash2, UserPlus, UserX } from 'lucide-preact';
+import { compose } from '../compose';
+import { accountId } from '../jmap/session';
+import type { Address, Id } from '../jmap/types';
+import { navigate, route } from '../router';
+import { text } from '../text';
+import { Button, IconButton } from '../ui/button';
+import { confirm } from '../ui/dialog';
+import { useShortcuts } from '../ui/shortcuts';
+import { EmptyState, ErrorState, LoadingState } from '../ui/states';
+import { run, showToast } from '../ui/toast';
+import { useLoad } from '../ui/use-load';
+import { addressesOf, isDistributionList, titleOf, type Card } from './card';
+import { CardDetails } from './card-details';
+import { editContact } from './editor';
+import { copyCard, destroyCard, loadCard, loadMembers, parseReference } from './store';
+
+const messages = text.contacts;
+
+export function CardPane({ reference }: { reference: string }) {
+  const { account, id } = parseReference(reference);
+  const load = async () => {
+    const card = await loadCard(account, id);
+    return { card, members: card ? await loadMembers(card) : [] };
+  };
+  const { value, error, reload } = useLoad(load, reference, ['ContactCard']);
+  const close = () => navigate({ view: 'contacts' });
+  useShortcuts({ u: close, Escape: close });
+  return (
+    <>
+      <div class="bar contacts-actions">
+        <IconButton icon={ArrowLeft} label={text.common.back} class="phone-only" onClick={close} />
+        <h1 class="visually-hidden phone-only">{text.common.contacts}</h1>
+        {value?.card && <Actions account={account} card={value.card} members={value.members} />}
+      </div>
+      {error ? (
+        <ErrorState error={error} onRetry={reload} />
+      ) : !value ? (
+        <LoadingState />
+      ) : value.card ? (
+        <CardDetails account={account} card={value.card} members={value.members} />
+      ) : (
+        <EmptyState icon={UserX} title={messages.gone} />
+      )}
+    </>
+  );
+}
+
+function recipientsOf(card: Card, members: Card[]): Address[] {
+  if (members.length > 0) return members.flatMap((member) => recipientsOf(member, []));
+  return addressesOf(card).slice(0, isDistributionList(card) ? undefined : 1);
+}
+
+function Actions({ account, card, members }: { account: Id; card: Card; members: Card[] }) {
+  const to = recipientsOf(card, members);
+  const copy = async () => showToast((await copyCard(account, card.id)) ? messages.copied : messages.alreadyCopied);
+  return (
+    <>
+      {to.length > 0 && (
+        <Button icon={SquarePen} onClick={() => compose({ to })}>
+          {to.length > 1 ? messages.writeToAll : messages.write}
+        </Button>
+      )}
+      {account === accountId() ? (
+        <>
+          <Button icon={Pencil} onClick={() => run(editContact(card))}>
+            {messages.edit}
+          </Button>
+          <span class="spacer" />
+          <IconButton icon={Trash2} label={messages.delete} onClick={() => run(remove(card))} />
+        </>
+      ) : (
+        <Button icon={UserPlus} onClick={() => run(copy())}>
+          {messages.copy}
+        </Button>
+      )}
+    </>
+  );
+}
+
+async function remove(card: Card): Promise<void> {
+  if (!(await confirm(messages.delete, messages.deleteQuestion(titleOf(card) || messages.unnamed)))) return;
+  await destroyCard(card.id);
+  if (route.value.view === 'contacts' && route.value.cardId === card.id)
+    navigate({ view: 'contacts' }, { replace: true });
+  showToast(messages.deleted);
+}

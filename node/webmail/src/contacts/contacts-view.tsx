@@ -1,0 +1,40 @@
+// The view of the contacts: the list beside the open card.
+import { BookUser } from 'lucide-preact';
+import type { Id } from '../jmap/types';
+import { text } from '../text';
+import { DrawerButton } from '../ui/drawer';
+import { EmptyState } from '../ui/states';
+import { usePaneFocus } from '../ui/use-pane-focus';
+import { CardPane } from './card-pane';
+import { ListPane } from './list-pane';
+import { hasContacts } from './store';
+import './contacts.css';
+
+export function ContactsView({ cardId }: { cardId?: Id }) {
+  const panes = usePaneFocus(cardId !== undefined);
+  if (!hasContacts()) {
+    return (
+      <>
+        <div class="bar">
+          <DrawerButton />
+          <h1>{text.common.contacts}</h1>
+        </div>
+        <EmptyState icon={BookUser} title={text.contacts.unavailable} />
+      </>
+    );
+  }
+  return (
+    <div ref={panes} class={cardId ? 'panes has-detail' : 'panes'}>
+      <div class="pane" tabIndex={-1}>
+        <ListPane openReference={cardId} />
+      </div>
+      <section class="pane" aria-label={text.contacts.detail} tabIndex={-1}>
+        {cardId ? (
+          <CardPane key={cardId} reference={cardId} />
+        ) : (
+          <EmptyState icon={BookUser} title={text.contacts.noneOpen} />
+        )}
+      </section>
+    </div>
+  );
+}

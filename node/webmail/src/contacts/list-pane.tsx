@@ -1,0 +1,180 @@
+// The pane with the search field, the choice of the address book, and one page of cards.
+import { BookUser, ChevronLeft, ChevronRight, Search, SearchX, Upload, UserPlus, X } from 'lucide-preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { accountId } from '../jmap/session';
+import { navigate } from '../router';
+import { text } from '../text';
+import { Button, IconButton } from '../ui/button';
+import { DrawerButton } from '../ui/drawer';
+import { useShortcuts } from '../ui/shortcuts';
+import { EmptyState, ErrorState, LoadingState } from '../ui/states';
+import { run } from '../ui/toast';
+import { useLoad } from '../ui/use-load';
+import { CardList } from './card-list';
+import { createContact } from './editor';
+import { importContacts } from './import-dialog';
+import { loadBooks, loadPage, PAGE_SIZE, parseReference, people, type Book, type CardPage, type Place } from './store';
+
+const messages = text.contacts;
+/** The server reads all cards for a search, so one is not started for every key. */
+const SEARCH_DELAY_MS = 200;
+
+export function ListPane({ openReference }: { openReference?: string }) {
+  const [query, setQuery] = useState(() => {
+    const isPerson = openReference !== undefined && parseReference(openReference).account === people()?.id;
+    const place: Place = { account: isPerson ? parseReference(openReference).account : accountId() };
+    return { place, search: '', position: 0 };
+  });
+  const { place, search, position } = query;
+  const change = (part: Partial<typeof query>) => setQuery((old) => ({ ...old, position: 0, ...part }));
+  const books = useLoad(loadBooks, '', ['AddressBook']).value ?? [];
+  const load = async () => ({ ...(await loadPage(place, search, position)), query });
+  const { value, error, reload } = useLoad(load, JSON.stringify(query), ['ContactCard']);
+  // The last page stays while the next is loading, so the list does not flash as the user types.
+  const last = useRef(value);
+  const page = (last.current = value ?? last.current);
+
+  const create = async () => {
+    const cardId = await createContact({ bookId: place.bookId });
+    if (cardId && place.account !== accountId()) change({ place: { account: accountId() } });
+    if (cardId) navigate({ view: 'contacts', cardId });
+  };
+  const startImport = () => run(importContacts(place.bookId));
+  return (
+    <>
+      <h1 class="visually-hidden">{text.common.contacts}</h1>
+      <div class="bar">
+        <DrawerButton />
+        <SearchField onSearch={(typed) => change({ search: typed })} />
+        <IconButton icon={UserPlus} label={messages.create} onClick={() => run(create())} />
+        <IconButton icon={Upload} label={messages.import.title} onClick={startImport} />
+      </div>
+      <div class="contacts-heading">
+        <PlaceSelect books={books} place={place} onChange={(other) => change({ place: other })} />
+        <span class="spacer" />
+        {page && <Pager page={page} onMove={(other) => change({ position: other })} />}
+      </div>
+      {error ? (
+        <ErrorState error={error} onRetry={reload} />
+      ) : !page ? (
+        <LoadingState />
+      ) : page.total > 0 ? (
+        <CardList
+          key={JSON.stringify(page.query)}
+          account={page.query.place.account}
+          cards={page.cards}
+          openReference={openReference}
+        />
+      ) : page.query.search || page.query.place.account !== accountId() ? (
+        <NoMatch place={place} onChange={(other) => change({ place: other })} />
+      ) : (
+        <EmptyState icon={BookUser} title={messages.empty}>
+          <p>{messages.emptyAdvice}</p>
+          <Button icon={Upload} onClick={startImport}>
+            {messages.import.start}
+          </Button>
+        </EmptyState>
+      )}
+    </>
+  );
+}
+
+function SearchField({ onSearch }: { onSearch: (typed: string) => void }) {
+  const [typed, setTyped] = useState('');
+  const [input, searched] = [useRef<HTMLInputElement>(null), useRef('')];
+  useShortcuts({ '/': () => input.current?.focus() });
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      if (typed.trim() !== searched.current) onSearch((searched.current = typed.trim()));
+    }, SEARCH_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [typed]);
+  const clear = () => {
+    setTyped('');
+    input.current?.focus();
+  };
+  return (
+    <div class="search" role="search">
+      <Search aria-hidden />
+      <input
+        ref={input}
+        value={typed}
+        dir="auto"
+        aria-label={messages.search}
+        placeholder={messages.search}
+        autocomplete="off"
+        autocapitalize="none"
+        onInput={(event) => setTyped(event.currentTarget.value)}
+        onKeyDown={(event) => {
+          if (event.key === 'Escape' || event.key === 'Enter') event.currentTarget.blur();
+        }}
+      />
+      {typed && <IconButton icon={X} label={messages.clearSearch} onClick={clear} />}
+    </div>
+  );
+}
+
+function PlaceSelect({ books, place, onChange }: { books: Book[]; place: Place; onChange: (place: Place) => void }) {
+  const [account, site] = [accountId(), people()];
+  const options: (Place & { name: string })[] = [
+    { account, name: messages.allBooks },
+    ...(books.length > 1 ? books.map(({ id, name }) => ({ account, bookId: id, name })) : []),
+    ...(site ? [{ account: site.id, name: site.name }] : []),
+  ];
+  const chosen = options.findIndex((option) => option.account === place.account && option.bookId === place.bookId);
+  // Another client may delete the chosen book.
+  useEffect(() => {
+    if (chosen < 0) onChange({ account });
+  }, [chosen]);
+  return (
+    <select
+      aria-label={messages.book}
+      value={chosen}
+      onChange={(event) => onChange(options[event.currentTarget.selectedIndex] ?? { account })}
+    >
+      {options.map(({ name }, index) => (
+        <option key={index} value={index}>
+          {name}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+function Pager({ page: { position, total }, onMove }: { page: CardPage; onMove: (position: number) => void }) {
+  const end = Math.min(position + PAGE_SIZE, total);
+  return (
+    <>
+      <span class="contacts-count" role="status">
+        {total > PAGE_SIZE ? messages.range(position + 1, end, total) : messages.total(total)}
+      </span>
+      {total > PAGE_SIZE && (
+        <>
+          <IconButton
+            icon={ChevronLeft}
+            label={messages.previousPage}
+            disabled={position === 0}
+            onClick={() => onMove(position - PAGE_SIZE)}
+          />
+          <IconButton
+            icon={ChevronRight}
+            label={messages.nextPage}
+            disabled={end === total}
+            onClick={() => onMove(end)}
+          />
+        </>
+      )}
+    </>
+  );
+}
+
+function NoMatch({ place, onChange }: { place: Place; onChange: (place: Place) => void }) {
+  const site = people();
+  return (
+    <EmptyState icon={SearchX} title={messages.noMatch}>
+      {site && site.id !== place.account && (
+        <Button onClick={() => onChange({ account: site.id })}>{messages.searchIn(site.name)}</Button>
+      )}
+    </EmptyState>
+  );
+}

@@ -1,0 +1,175 @@
+// Reads and changes address books and their cards (RFC 9610).
+import { checked, JmapError } from '../jmap/errors';
+import { announce } from '../jmap/push';
+import { Batch, call, chunks, type Call } from '../jmap/request';
+import { accountId, CONTACTS, session } from '../jmap/session';
+import type { GetResponse, Id, Patch, QueryResponse, SetResponse } from '../jmap/types';
+import { SUMMARY, titleOf, type Card } from './card';
+import type { Draft } from './draft';
+import { patchOf } from './patch';
+
+export interface Book {
+  id: Id;
+  name: string;
+  isDefault: boolean;
+}
+
+/** Where the list looks. Without `bookId`, in all books of the account. */
+export interface Place {
+  account: Id;
+  bookId?: Id;
+}
+
+export interface CardPage {
+  cards: Card[];
+  position: number;
+  total: number;
+}
+
+export const PAGE_SIZE = 250;
+/** The server takes 256 conditions in a filter, and each member needs two. */
+const MEMBERS_PER_QUERY = 100;
+const SEARCH_WORDS_MAX = 16;
+
+export function hasContacts(): boolean {
+  return CONTACTS in session().capabilities;
+}
+
+/** The read-only account with the site's people, if the site has one. */
+export function people(): { id: Id; name: string } | undefined {
+  const [id, account] =
+    Object.entries(session().accounts).find(([, it]) => !it.isPersonal && CONTACTS in it.accountCapabilities) ?? [];
+  return id && account ? { id, name: account.name } : undefined;
+}
+
+/** Names a card of either account in the URL. An id has no `~`. */
+export function referenceTo(account: Id, id: Id): string {
+  return account === accountId() ? id : `${account}~${id}`;
+}
+
+export function parseReference(reference: string): { account: Id; id: Id } {
+  const [first = '', second] = reference.split('~');
+  return second === undefined ? { account: accountId(), id: first } : { account: first, id: second };
+}
+
+/** The default book first. */
+export async function loadBooks(): Promise<Book[]> {
+  const { list } = await call<GetResponse<Book>>('AddressBook/get', { ids: null });
+  return list.sort((a, b) => Number(b.isDefault) - Number(a.isDefault) || a.name.localeCompare(b.name));
+}
+
+export function wordsOf(typed: string): string[] {
+  return typed.split(/\s+/).filter(Boolean).slice(0, SEARCH_WORDS_MAX);
+}
+
+/** Keeps the server from reading quotation marks in a word as a phrase. */
+export function quoted(word: string): string {
+  return `"${word.replace(/["\\]/g, '\\$&')}"`;
+}
+
+/** Adds a query to the batch, and the request for its cards. */
+export function addQuery(
+  batch: Batch,
+  account: Id,
+  args: Patch,
+  properties = SUMMARY,
+): { query: Call<QueryResponse>; get: Call<GetResponse<Card>> } {
+  const query = batch.add<QueryResponse>('ContactCard/query', { accountId: account, ...args });
+  return { query, get: batch.add('ContactCard/get', { accountId: account, '#ids': query.ref('/ids'), properties }) };
+}
+
+export async function loadPage({ account, bookId }: Place, search: string, position: number): Promise<CardPage> {
+  const words = wordsOf(search).map(quoted).join(' ');
+  const batch = new Batch();
+  const { query, get } = addQuery(batch, account, {
+    filter: { ...(bookId && { inAddressBook: bookId }), ...(words && { text: words }) },
+    sort: [{ property: 'name/given' }, { property: 'name/surname' }],
+    position,
+    limit: PAGE_SIZE,
+    calculateTotal: true,
+  });
+  await batch.send();
+  const { total = 0 } = query.result();
+  // The cards of the last page may have been deleted.
+  if (position > 0 && position >= total)
+    return loadPage({ account, bookId }, search, Math.max(Math.ceil(total / PAGE_SIZE) - 1, 0) * PAGE_SIZE);
+  return { cards: sortedByTitle(get.result().list), position, total };
+}
+
+/** The server sorts by the parts of a name, which not every card has. */
+function sortedByTitle(cards: Card[]): Card[] {
+  const collator = new Intl.Collator(undefined, { numeric: true });
+  return cards
+    .map((card) => ({ card, title: titleOf(card) }))
+    .sort((a, b) => collator.compare(a.title, b.title))
+    .map(({ card }) => card);
+}
+
+export async function loadCard(account: Id, id: Id): Promise<Card | undefined> {
+  return (await call<GetResponse<Card>>('ContactCard/get', { accountId: account, ids: [id] })).list[0];
+}
+
+/** Members that are in none of the user's books are left out. */
+export async function loadMembers(group: Card, { retry = true } = {}): Promise<Card[]> {
+  const uids = new Set(Object.keys(group.members ?? {}).map((member) => member.replace(/^urn:uuid:/i, '')));
+  const cards = [];
+  for (const chunk of chunks([...uids], MEMBERS_PER_QUERY)) {
+    // Clients differ in whether the uid of a card has the prefix.
+    const conditions = chunk.flatMap((uid) => [{ uid }, { uid: `urn:uuid:${uid}` }]);
+    const batch = new Batch();
+    const { get } = addQuery(batch, accountId(), { filter: { operator: 'OR', conditions } });
+    await batch.send({ retry });
+    cards.push(...get.result().list);
+  }
+  return sortedByTitle(cards);
+}
+
+export async function findByAddress(address: string): Promise<Card | undefined> {
+  const batch = new Batch();
+  const { get } = addQuery(batch, accountId(), { filter: { email: quoted(address) } }, ['emails']);
+  await batch.send();
+  const isSame = (other: { address: string }) => other.address.trim().toLowerCase() === address.toLowerCase();
+  return get.result().list.find(({ emails = {} }) => Object.values(emails).some(isSame));
+}
+
+/** Shows a change also while the push connection is broken. */
+export function announceCards(): void {
+  announce((type) => type === 'ContactCard');
+}
+
+/** A card whose uid the account already has is not created again, so a request can be repeated. */
+async function createOnce(method: string, card: Patch, args: Patch = {}): Promise<{ id: Id; isNew: boolean }> {
+  const response = await call<SetResponse>(method, { ...args, create: { card } });
+  const { existingId } = (response.notCreated?.card ?? {}) as { existingId?: Id | null };
+  const id = existingId ?? checked(response).created?.card?.id ?? '';
+  announceCards();
+  return { id, isNew: !existingId };
+}
+
+export async function createCard(bookId: Id, before: Draft, after: Draft): Promise<Id> {
+  const card = { ...patchOf({}, before, after), uid: crypto.randomUUID(), addressBookIds: { [bookId]: true } };
+  return (await createOnce('ContactCard/set', card)).id;
+}
+
+/** `bookId` moves the card. */
+export async function updateCard(id: Id, before: Draft, after: Draft, bookId?: Id): Promise<void> {
+  const current = await loadCard(accountId(), id);
+  if (!current) throw new JmapError('notFound');
+  const patch = { ...patchOf(current, before, after), ...(bookId && { addressBookIds: { [bookId]: true } }) };
+  if (Object.keys(patch).length === 0) return;
+  checked(await call<SetResponse>('ContactCard/set', { update: { [id]: patch } }));
+  announceCards();
+}
+
+export async function destroyCard(id: Id): Promise<void> {
+  const response = await call<SetResponse>('ContactCard/set', { destroy: [id] });
+  if (response.notDestroyed?.[id]?.type !== 'notFound') checked(response);
+  announceCards();
+}
+
+/** Copies one of the site's people into the default book. Resolves to false if the user already has the card. */
+export async function copyCard(account: Id, id: Id): Promise<boolean> {
+  const [book] = await loadBooks();
+  const card = { id, addressBookIds: { [book?.id ?? '']: true } };
+  return (await createOnce('ContactCard/copy', card, { fromAccountId: account })).isNew;
+}

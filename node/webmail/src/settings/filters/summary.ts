@@ -1,0 +1,26 @@
+// Says in one line what a rule does. No I/O.
+import { labelName } from '../../store/labels';
+import { text } from '../../text';
+import { byteSize, withoutBidiControls } from '../../text/format';
+import type { Condition, Rule } from './rule';
+
+const { summary, fields, operators, everyMessage } = text.settings.filters;
+
+function conditionText({ field, header = '', operator, value }: Condition): string {
+  if (field === 'size') return summary.size(operators[operator], byteSize(Number(value) * 1000));
+  return summary.condition(field === 'header' ? header : fields[field], operators[operator], value);
+}
+
+export function summaryOf(rule: Rule): string {
+  const { moveTo } = rule;
+  const actions = [
+    moveTo && (moveTo === 'trash' ? summary.trash : summary.moveTo(moveTo.path)),
+    rule.marksRead && summary.markRead,
+    rule.flags && summary.flag,
+    rule.label && summary.label(labelName(rule.label)),
+    rule.forwardTo && summary.forward(rule.forwardTo),
+    rule.stops && !moveTo && summary.stop,
+  ].flatMap((action) => action || []);
+  const conditions = rule.conditions.map(conditionText).join(summary.joints[rule.match]);
+  return withoutBidiControls(summary.whole(conditions || everyMessage, actions));
+}

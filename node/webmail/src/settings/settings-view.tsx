@@ -1,0 +1,82 @@
+// The view of the settings: the list of tabs beside the open one.
+import {
+  ArchiveRestore,
+  ArrowLeft,
+  Ban,
+  Forward,
+  Funnel,
+  HardDrive,
+  ShieldCheck,
+  Signature,
+  SlidersHorizontal,
+  TreePalm,
+  type LucideIcon,
+} from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
+import { IdentitySettings } from '../compose';
+import { navigate } from '../router';
+import { text } from '../text';
+import { IconButton, Link } from '../ui/button';
+import { DrawerButton } from '../ui/drawer';
+import { usePaneFocus } from '../ui/use-pane-focus';
+import { AccountFrame } from './account-frame';
+import { FilterSettings } from './filters/filter-settings';
+import { GeneralSettings } from './general';
+import { StorageSettings } from './storage';
+import './settings.css';
+
+const names = text.settings.tabs;
+type Tab = keyof typeof names;
+
+/** A tab without `page` is a part of the account page. */
+const TABS: { tab: Tab; icon: LucideIcon; page?: () => ComponentChildren }[] = [
+  { tab: 'general', icon: SlidersHorizontal, page: () => <GeneralSettings /> },
+  { tab: 'identities', icon: Signature, page: () => <IdentitySettings /> },
+  { tab: 'filters', icon: Funnel, page: () => <FilterSettings /> },
+  { tab: 'vacation', icon: TreePalm },
+  { tab: 'forwarding', icon: Forward },
+  { tab: 'senders', icon: Ban },
+  { tab: 'deleted', icon: ArchiveRestore },
+  { tab: 'storage', icon: HardDrive, page: () => <StorageSettings /> },
+  { tab: 'security', icon: ShieldCheck },
+];
+
+export function SettingsView(props: { tab?: string }) {
+  const chosen = TABS.find(({ tab }) => tab === props.tab);
+  const shown = chosen ?? TABS[0];
+  const panes = usePaneFocus(chosen !== undefined);
+  return (
+    <div ref={panes} class={chosen ? 'panes settings has-detail' : 'panes settings'}>
+      <div class="pane" tabIndex={-1}>
+        <div class="bar">
+          <DrawerButton />
+          <h1>{text.common.settings}</h1>
+        </div>
+        <nav class="scroller settings-tabs" aria-label={text.settings.sections}>
+          {TABS.map(({ tab, icon: Icon }) => (
+            <Link key={tab} to={{ view: 'settings', tab }} isCurrent={tab === shown?.tab}>
+              <Icon aria-hidden />
+              {names[tab]}
+            </Link>
+          ))}
+        </nav>
+      </div>
+      {shown && (
+        <section key={shown.tab} class="pane" aria-label={names[shown.tab]} tabIndex={-1}>
+          <div class="bar phone-only">
+            <IconButton icon={ArrowLeft} label={text.common.back} onClick={() => navigate({ view: 'settings' })} />
+            <h1>{text.common.settings}</h1>
+          </div>
+          {shown.page ? (
+            <div class="scroller settings-page">
+              <h2>{names[shown.tab]}</h2>
+              {shown.page()}
+            </div>
+          ) : (
+            <AccountFrame tab={shown.tab} title={names[shown.tab]} />
+          )}
+        </section>
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,49 @@
+// A form in a dialog that saves on the server. If that fails, it says why and keeps what the user has typed.
+import type { ComponentChildren } from 'preact';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { text } from '../text';
+import { describeError } from '../text/error';
+import { Button } from './button';
+
+export function DialogForm(props: {
+  class?: string;
+  /** The label of the button, and what it says while `onSubmit` runs. */
+  action?: { idle: string; busy: string };
+  onSubmit: () => Promise<void>;
+  onCancel: () => void;
+  children: ComponentChildren;
+}) {
+  const { idle, busy } = props.action ?? { idle: text.common.save, busy: text.common.saving };
+  const [isBusy, setBusy] = useState(false);
+  const [problem, setProblem] = useState<string>();
+  const buttons = useRef<HTMLDivElement>(null);
+  useLayoutEffect(() => {
+    if (problem) buttons.current?.scrollIntoView({ block: 'nearest' });
+  }, [problem]);
+  const submit = (event: Event) => {
+    event.preventDefault();
+    if (isBusy) return;
+    setBusy(true);
+    setProblem(undefined);
+    props
+      .onSubmit()
+      .catch((error: unknown) => setProblem(describeError(error)))
+      .finally(() => setBusy(false));
+  };
+  return (
+    <form class={`dialog-form ${props.class ?? ''}`} onSubmit={submit}>
+      {props.children}
+      {problem && (
+        <p class="notice bad user-text" role="alert">
+          {problem}
+        </p>
+      )}
+      <div ref={buttons} class="dialog-buttons">
+        <Button onClick={props.onCancel}>{text.common.cancel}</Button>
+        <Button kind="primary" type="submit" aria-disabled={isBusy}>
+          {isBusy ? busy : idle}
+        </Button>
+      </div>
+    </form>
+  );
+}
