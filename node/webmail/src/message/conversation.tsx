@@ -160,7 +160,10 @@ function useScrollTo(id: Id | undefined) {
     let position = 0;
     const observer = new ResizeObserver(() => {
       // A message in the upper third is in view, and so is the subject.
-      if (scroller.scrollTop !== position || target.offsetTop < scroller.clientHeight / 3) return observer.disconnect();
+      if (scroller.scrollTop !== position || target.offsetTop < scroller.clientHeight / 3) {
+        observer.disconnect();
+        return;
+      }
       target.scrollIntoView();
       position = scroller.scrollTop;
     });

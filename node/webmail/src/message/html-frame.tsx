@@ -31,7 +31,8 @@ export function HtmlFrame({ html, options }: { html: string; options: HtmlOption
   const fill = (frame: HTMLIFrameElement) => {
     stop.current?.();
     const inner = openFrame(frame, isPaper ? FRAME_CSS : FRAME_CSS + THEME_CSS);
-    if (!inner) return setFailed(frame.contentDocument?.URL !== 'about:blank');
+    setFailed(!inner && frame.contentDocument?.URL !== 'about:blank');
+    if (!inner) return;
     inner.body = inner.importNode(body, true);
     inner.addEventListener('keydown', handleShortcut);
     inner.addEventListener('click', (event) => followLink(event, inner));
