@@ -1,20 +1,10 @@
-// What the rest of webmail uses of writing.
-import { signal } from '@preact/signals';
-import type { Address, Id } from '../jmap/types';
+// What the rest of webmail uses of writing. The states of a draft, and their invariants, are in `draft.ts`.
+import './compose.css';
 
-/** A stored email by its id, or an attached message by its blob. */
-export type Original = { emailId: Id } | { blobId: Id };
-
-export declare function compose(fields?: { to?: Address[] }): void;
-export declare function composeMailto(url: string): void;
-export declare function reply(original: Original, kind: 'reply' | 'replyAll' | 'forward' | 'forwardAsAttachment'): void;
-export declare function openDraft(emailId: Id): void;
-/** Sends the message of a mailto: URL without a composer, from the identity that is among `recipients`, or else the first. */
-export declare function sendMailto(url: string, recipients: Address[]): Promise<void>;
-/** Saves all open drafts on the server. Resolves to false, within seconds, if some text is only in this browser. */
-export declare function saveDrafts(): Promise<boolean>;
-export const scheduledCount = signal(0);
-export declare function Composers(): null;
-export declare function ScheduledView(): null;
-/** The tab of the settings with names and signatures. */
-export declare function IdentitySettings(): null;
+export { Composers } from './composers';
+export { saveDrafts } from './dock';
+export { IdentitySettings } from './identity-settings';
+export { compose, composeMailto, openDraft, reply } from './open';
+export type { Original } from './original';
+export { scheduledCount, ScheduledView } from './scheduled';
+export { sendMailto } from './send-mailto';

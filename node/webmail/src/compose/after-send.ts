@@ -1,0 +1,63 @@
+// What follows a submission: the mark on the original, the offer to undo, and a refusal that comes late.
+import { onChange } from '../jmap/push';
+import { getAll } from '../jmap/request';
+import type { Id } from '../jmap/types';
+import { coalesced } from '../store/coalesced';
+import { setKeyword } from '../store/email-writes';
+import { text } from '../text';
+import { fullDate } from '../text/format';
+import { run, showToast } from '../ui/toast';
+import type { Content } from './content';
+import { cancel, moveToDrafts, refusalsOf, type SendOrder, type Submission } from './submission';
+
+/** Opens a submitted email as a draft. With `onlyTo`, the others have got it, and the draft is a copy for these. */
+export type Reopen = (emailId: Id, options?: { notice?: string; onlyTo?: string[] }) => Promise<void>;
+
+const messages = text.compose.sending;
+
+export function afterSend(
+  content: Content,
+  order: SendOrder,
+  submission: Submission | undefined,
+  reopen: Reopen,
+): void {
+  if (content.original) run(setKeyword([content.original.id], content.original.keyword, true));
+  const channel = `send ${submission?.id ?? ''}`;
+  if (submission?.undoStatus !== 'pending') {
+    const dismiss = showToast(messages.sent, { channel });
+    if (submission) watchForRefusal(submission, reopen, dismiss);
+    return;
+  }
+  const undo = () => cancel(submission.id).then(() => reopen(submission.emailId));
+  if (order.sendAt) {
+    // The server reports a refusal by mail.
+    showToast(text.compose.later.scheduled(fullDate(order.sendAt)), { channel, undo });
+  } else {
+    const dismiss = showToast(messages.sent, { channel, undo, durationMs: order.undoSeconds * 1000 });
+    watchForRefusal(submission, reopen, dismiss);
+  }
+}
+
+function watchForRefusal({ id, emailId }: Submission, reopen: Reopen, dismissToast: () => void): void {
+  let isDecided = false;
+  const check = coalesced(async () => {
+    if (isDecided) return;
+    const [submission] = await getAll<Submission>('EmailSubmission', [id]);
+    const refusals =
+      submission && submission.undoStatus !== 'canceled' ? refusalsOf(submission) : new Map<string, string>();
+    if (!refusals) return;
+    isDecided = true;
+    stop();
+    if (refusals.size === 0) return;
+    dismissToast();
+    const reasons = [...refusals].map(([email, reply]) => `${email}: ${reply}`).join('; ');
+    if (refusals.size === submission?.envelope.rcptTo.length) {
+      await moveToDrafts(emailId);
+      await reopen(emailId, { notice: messages.refused(reasons) });
+    } else {
+      await reopen(emailId, { notice: messages.partlyRefused(reasons), onlyTo: [...refusals.keys()] });
+    }
+  });
+  const stop = onChange(['EmailSubmission'], () => run(check()));
+  run(check());
+}

@@ -1,0 +1,99 @@
+// What the buttons of a composer do.
+import { connection } from '../jmap/connection';
+import { accountId, MAIL, session } from '../jmap/session';
+import { preferences } from '../preferences';
+import { text } from '../text';
+import { byteSize } from '../text/format';
+import { confirm } from '../ui/dialog';
+import { showToast } from '../ui/toast';
+import { hasFormatting, isBlank, withIdentity, withOtherFormat } from './body';
+import {
+  addressesIn,
+  newAttachment,
+  NOTHING_TYPED,
+  recipientProblem,
+  usedAttachments,
+  type Attachment,
+} from './content';
+import type { Draft } from './draft';
+import { identities } from './identities';
+import { utcDate } from './send-times';
+
+const messages = text.compose;
+const askedAboutSubject = new WeakSet<Draft>();
+
+const identityById = (id: string) => identities().value.find((identity) => identity.id === id);
+
+function isDraftBlank({ content }: Draft): boolean {
+  return isBlank(content.value, identityById(content.value.identityId));
+}
+
+export async function send(draft: Draft, sendAt?: Date): Promise<void> {
+  const content = draft.content.value;
+  const [to, cc, bcc] = [addressesIn(content, 'to'), addressesIn(content, 'cc'), addressesIn(content, 'bcc')];
+  draft.notice.value = recipientProblem(content);
+  if (Object.values(content.typed).some(Boolean)) draft.edit({ to, cc, bcc, typed: NOTHING_TYPED });
+  if (draft.notice.value) return;
+  if (content.subject.trim() === '' && !askedAboutSubject.has(draft)) {
+    askedAboutSubject.add(draft);
+    if (!(await confirm(messages.sending.noSubject, messages.sending.noSubjectQuestion))) return;
+  }
+  const undoSeconds = preferences.undoSendSeconds.value;
+  draft.send({ orderedAtMs: Date.now(), undoSeconds, sendAt: sendAt && utcDate(sendAt) });
+}
+
+export function close(draft: Draft): void {
+  if (isDraftBlank(draft)) {
+    draft.discard(false);
+    return;
+  }
+  if (draft.isDirty.value && connection.value === 'offline') showToast(messages.saving.later);
+  draft.close();
+}
+
+export function discard(draft: Draft): void {
+  const isWorthKeeping = !draft.isUntouched && !isDraftBlank(draft);
+  const uploading = [...draft.uploads.progress.value.keys()];
+  draft.discard(isWorthKeeping);
+  const undo = () => {
+    // It may have been opened again from the list, while the server did not answer.
+    if (['discarding', 'ended'].includes(draft.phase.value.name)) {
+      draft.resume();
+      for (const id of uploading) draft.uploads.start(id);
+    }
+    return Promise.resolve();
+  };
+  if (isWorthKeeping) showToast(messages.discarded, { undo, channel: `discard ${draft.key}` });
+}
+
+export function chooseIdentity(draft: Draft, id: string): void {
+  const [content, identity] = [draft.content.value, identityById(id)];
+  if (identity) draft.edit(withIdentity(content, identityById(content.identityId), identity));
+}
+
+export async function switchFormat(draft: Draft): Promise<void> {
+  const { toPlainText, toPlainTextQuestion } = messages.format;
+  if (hasFormatting(draft.content.value) && !(await confirm(toPlainText, toPlainTextQuestion))) return;
+  draft.edit(withOtherFormat(draft.content.value));
+}
+
+/** Returns `undefined`, and says why, if the message would become too large. */
+export function attach(draft: Draft, file: File, isInline = false): Attachment | undefined {
+  const content = draft.content.value;
+  const limit = session().accounts[accountId()]?.accountCapabilities[MAIL]?.maxSizeAttachmentsPerEmail as number;
+  if (usedAttachments(content).reduce((sum, { size }) => sum + size, file.size) > limit) {
+    const refusal = messages.attachments.tooLarge(file.name, byteSize(file.size), byteSize(limit));
+    const earlier = draft.notice.value ?? '';
+    draft.notice.value = earlier.includes(refusal) ? earlier : `${earlier}\n${refusal}`.trim();
+    return undefined;
+  }
+  const attachment = newAttachment(file, isInline);
+  draft.edit({ attachments: [...content.attachments, attachment] });
+  draft.uploads.start(attachment.id, file);
+  return attachment;
+}
+
+export function removeAttachment(draft: Draft, id: string): void {
+  draft.uploads.cancel(id);
+  draft.edit({ attachments: draft.content.value.attachments.filter((other) => other.id !== id) });
+}

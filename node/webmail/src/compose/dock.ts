@@ -1,0 +1,36 @@
+// The drafts that this tab has open, and which of them is expanded.
+import { signal } from '@preact/signals';
+import { delay } from '../jmap/connection';
+import type { Draft } from './draft';
+
+/** Signing out waits no longer for the server. */
+const SAVE_TIMEOUT_MS = 5_000;
+
+export const drafts = signal<Draft[]>([]);
+/** At most one is expanded. The others are minimised. */
+export const expanded = signal<Draft | undefined>(undefined);
+/** Set while the message for a composer is being read. Unsetting it cancels that. */
+export const opening = signal<object | undefined>(undefined);
+
+export function addDraft(draft: Draft): void {
+  if (!drafts.value.includes(draft)) drafts.value = [...drafts.value, draft];
+}
+
+export function dropDraft(draft: Draft): void {
+  drafts.value = drafts.value.filter((other) => other !== draft);
+  if (expanded.value === draft) expanded.value = undefined;
+}
+
+/** Whether something would stay undone if the tab were closed. */
+export function isUnfinished({ isDirty, phase, uploads }: Draft): boolean {
+  const { name } = phase.value;
+  return name === 'queued' || name === 'submitting' || (name !== 'discarding' && (isDirty.value || uploads.isBusy));
+}
+
+/** Saves all open drafts on the server. Resolves to false, within seconds, if some text is only in this browser. */
+export async function saveDrafts(): Promise<boolean> {
+  // Sending takes two steps.
+  const saving = drafts.value.map((draft) => draft.advance().then(draft.advance));
+  await Promise.race([Promise.all(saving), delay(SAVE_TIMEOUT_MS)]);
+  return !drafts.value.some(isUnfinished);
+}

@@ -1,0 +1,276 @@
+// One open draft: takes its text to the browser's storage and to the server, and sends it.
+//
+// | phase      | what happens                                        | next                                    |
+// |------------|-----------------------------------------------------|-----------------------------------------|
+// | editing    | edits are saved on the server after a pause         | closing, discarding, queued             |
+// | closing    | the last edits and uploads are saved                | ended; editing if that fails            |
+// | discarding | its versions leave Drafts                           | ended; editing by Undo                  |
+// | queued     | waits for uploads, and saves the version to be sent | submitting; editing by request or error |
+// | submitting | submits that version, unless that has happened      | ended; editing if it is refused         |
+// | ended      | the browser has no record of it                     | editing by the Undo of discarding       |
+//
+// Invariants
+// - From the first edit until `ended`, the browser has a record of the draft. A reopened page goes on from there.
+// - Only the tab with the draft's lock acts on the record, and it takes one step at a time.
+// - A version is destroyed only after the record names a newer one, and names the attachments by their blobs in that.
+// - Only the email that `submitting` names is ever submitted, and the record has that phase before the first attempt.
+// - While the outcome of `submitting` is unknown, only the user can leave it, and is warned.
+// - Once it is submitted, the server is responsible. Undo and late refusals start a new draft from the copy in Sent.
+import { batch, signal, type Signal } from '@preact/signals';
+import type { Id } from '../jmap/types';
+import { coalesced } from '../store/coalesced';
+import { text } from '../text';
+import { usedAttachments, type Attachment, type Content } from './content';
+import { lockRecord, removeRecord, writeRecord, type DraftRecord, type Phase } from './local-drafts';
+import { NotSent, reasonOf, submit, type SendOrder, type Submission } from './submission';
+import { Uploads } from './uploads';
+import { createVersion, destroyVersions, isStillDraft, MissingBlobs, removeDraft } from './versions';
+
+/** Writing a long quotation to the storage at each key would slow down typing. */
+const STORE_DELAY_MS = 100;
+const SAVE_PAUSE_MS = 2_000;
+/** Each save copies all attachments, so the pause grows by a second for each megabyte. */
+const ATTACHMENT_BYTES_PER_PAUSE_MS = 1_000;
+
+export interface DraftEvents {
+  /** It is in `editing` again, and should be shown. */
+  onReturn(draft: Draft): void;
+  onEnd(draft: Draft): void;
+  onSubmitted(content: Content, order: SendOrder, submission: Submission | undefined): void;
+}
+
+export class Draft {
+  readonly key: string;
+  readonly content: Signal<Content>;
+  readonly phase: Signal<Phase>;
+  readonly isDirty: Signal<boolean>;
+  readonly savedId: Signal<Id | undefined>;
+  /** False if the browser's storage is full or switched off. */
+  readonly isStored = signal(true);
+  /** What the user should know before going on, such as why it was not sent. */
+  readonly notice = signal<string | undefined>(undefined);
+  /** Why the last step has failed. `advance` tries it again. */
+  readonly failure = signal<string | undefined>(undefined);
+  readonly uploads = new Uploads((id, blobId) => this.finishUpload(id, blobId));
+
+  private obsoleteIds: Id[];
+  private editCount = 0;
+  private isRestored: boolean;
+  private lock: Promise<() => void>;
+  private storeTimer?: ReturnType<typeof setTimeout>;
+  private saveTimer?: ReturnType<typeof setTimeout>;
+
+  /** A record from the storage comes with the function that releases its lock. */
+  constructor(
+    record: DraftRecord,
+    private readonly events: DraftEvents,
+    unlock?: () => void,
+  ) {
+    this.key = record.key;
+    this.content = signal(record.content);
+    this.phase = signal(record.phase.name === 'closing' ? { name: 'editing' } : record.phase);
+    this.isDirty = signal(record.isDirty);
+    this.savedId = signal(record.savedId);
+    this.obsoleteIds = record.obsoleteIds;
+    this.isRestored = Boolean(unlock);
+    this.lock = unlock ? Promise.resolve(unlock) : lockRecord(this.key);
+    if (!this.isUntouched) this.store();
+  }
+
+  get isUntouched(): boolean {
+    return !this.isDirty.value && !this.savedId.value;
+  }
+
+  edit(changes: Partial<Content>): void {
+    if (this.phase.value.name !== 'editing') return;
+    this.change(changes);
+    clearTimeout(this.saveTimer);
+    const bytes = usedAttachments(this.content.value).reduce((sum, { size }) => sum + size, 0);
+    this.saveTimer = setTimeout(() => void this.advance(), SAVE_PAUSE_MS + bytes / ATTACHMENT_BYTES_PER_PAUSE_MS);
+  }
+
+  /** Stores the edits of the last moments now. */
+  flush(): void {
+    if (this.storeTimer !== undefined) this.store();
+  }
+
+  close(): void {
+    if (this.isUntouched) this.end();
+    else this.enter({ name: 'closing' });
+  }
+
+  discard(keepsInTrash: boolean): void {
+    for (const id of this.uploads.progress.value.keys()) this.uploads.cancel(id);
+    if (this.isUntouched) this.end();
+    else this.enter({ name: 'discarding', keepsInTrash });
+  }
+
+  send(order: SendOrder): void {
+    if (this.phase.value.name !== 'editing') return;
+    this.notice.value = undefined;
+    this.enter({ name: 'queued', order });
+  }
+
+  /** Whether `resume` can be offered instead of sending. */
+  get canStopSending(): boolean {
+    return this.phase.value.name === 'queued' || this.failure.value !== undefined;
+  }
+
+  /** Returns to `editing`. The version on the server may be in the Trash, or dated for sending, so it is replaced. */
+  resume(notice = this.phase.value.name === 'submitting' ? text.compose.sending.unconfirmed : undefined): void {
+    if (this.phase.value.name === 'ended') this.lock = lockRecord(this.key);
+    batch(() => {
+      this.notice.value = notice;
+      this.phase.value = { name: 'editing' };
+      this.edit({});
+      this.store();
+      this.events.onReturn(this);
+    });
+  }
+
+  /** Does what the phase demands. It waits for as long as no node answers, and never fails. */
+  readonly advance = coalesced(async () => {
+    this.failure.value = undefined;
+    try {
+      await this.step();
+    } catch (error) {
+      this.handle(error);
+    }
+  });
+
+  private async step(): Promise<void> {
+    if (this.isRestored) await this.checkSavedVersion();
+    const phase = this.phase.value;
+    const isCurrent = () => this.phase.value === phase;
+    switch (phase.name) {
+      case 'editing':
+      case 'closing':
+        if (this.isDirty.value) await this.save();
+        await this.destroyObsolete();
+        if (phase.name === 'closing' && isCurrent() && !this.isDirty.value && !this.uploads.isBusy) this.end();
+        return;
+      case 'discarding':
+        await this.destroyObsolete();
+        await removeDraft(this.key, this.savedId.value, phase.keepsInTrash);
+        if (isCurrent()) this.end();
+        return;
+      case 'queued': {
+        if (this.uploads.isBusy) return;
+        const missing = usedAttachments(this.content.value).find(({ blobId }) => !blobId);
+        if (missing) throw new NotSent(text.compose.sending.refused(text.compose.attachments.failed(missing.name)));
+        const emailId = await this.save(phase.order.sendAt);
+        await this.destroyObsolete();
+        if (isCurrent()) this.enter({ name: 'submitting', order: phase.order, emailId });
+        return;
+      }
+      case 'submitting': {
+        const submission = await submit(phase.emailId, this.content.value, phase.order);
+        this.end();
+        this.events.onSubmitted(this.content.value, phase.order, submission);
+        return;
+      }
+      case 'ended':
+    }
+  }
+
+  /** While the tab was closed, the user may have finished the draft on another device. */
+  private async checkSavedVersion(): Promise<void> {
+    const id = this.savedId.value;
+    const isGone = id !== undefined && !(await isStillDraft(id));
+    this.isRestored = false;
+    const { name } = this.phase.value;
+    if (!isGone || (name !== 'editing' && name !== 'queued')) return;
+    if (name === 'queued' || this.isDirty.value) this.resume(text.compose.saving.changedElsewhere);
+    else this.end();
+  }
+
+  private async save(date?: string): Promise<Id> {
+    const editCount = this.editCount;
+    const { id, blobIds, obsoleteIds } = await createVersion(this.key, this.content.value, this.savedId.value, date);
+    this.obsoleteIds = [...new Set([...this.obsoleteIds, ...obsoleteIds])];
+    batch(() => {
+      const attachments = this.withBlobs((attachment) => blobIds.get(attachment.id) ?? attachment.blobId);
+      this.content.value = { ...this.content.value, attachments };
+      this.savedId.value = id;
+      this.isDirty.value = this.editCount !== editCount;
+    });
+    this.store();
+    return id;
+  }
+
+  private async destroyObsolete(): Promise<void> {
+    if (this.obsoleteIds.length === 0) return;
+    await destroyVersions(this.obsoleteIds);
+    this.obsoleteIds = [];
+    this.store();
+  }
+
+  private handle(error: unknown): void {
+    const { name } = this.phase.value;
+    if (error instanceof MissingBlobs) {
+      const isLost = ({ blobId }: Attachment) => blobId !== undefined && error.blobIds.includes(blobId);
+      const lost = this.content.value.attachments.filter(isLost);
+      this.change({ attachments: this.withBlobs((other) => (isLost(other) ? undefined : other.blobId)) });
+      for (const { id } of lost) {
+        if (this.uploads.hasFile(id)) this.uploads.start(id);
+        else this.finishUpload(id);
+      }
+      void this.advance();
+    } else if (error instanceof NotSent) {
+      this.resume(error.message);
+    } else if (name === 'queued') {
+      this.resume(text.compose.sending.refused(reasonOf(error)));
+    } else {
+      if (name === 'closing' || name === 'discarding') this.resume();
+      this.failure.value = reasonOf(error);
+    }
+  }
+
+  private finishUpload(id: string, blobId?: Id): void {
+    this.change({ attachments: this.withBlobs((other) => (other.id === id ? blobId : other.blobId)) });
+    // A failure must not go unnoticed. In `queued`, the next step reports it.
+    if (!blobId && this.phase.value.name === 'closing') this.resume();
+    if (!this.uploads.isBusy) void this.advance();
+  }
+
+  private withBlobs(blobOf: (attachment: Attachment) => Id | undefined): Attachment[] {
+    return this.content.value.attachments.map((attachment) => ({ ...attachment, blobId: blobOf(attachment) }));
+  }
+
+  private change(changes: Partial<Content>): void {
+    this.editCount++;
+    this.content.value = { ...this.content.value, ...changes };
+    this.isDirty.value = true;
+    this.storeTimer ??= setTimeout(() => this.store(), STORE_DELAY_MS);
+  }
+
+  private enter(phase: Phase): void {
+    clearTimeout(this.saveTimer);
+    this.phase.value = phase;
+    this.store();
+    void this.advance();
+  }
+
+  private store(): void {
+    clearTimeout(this.storeTimer);
+    this.storeTimer = undefined;
+    if (this.phase.value.name === 'ended') return;
+    this.isStored.value = writeRecord({
+      key: this.key,
+      phase: this.phase.value,
+      content: this.content.value,
+      isDirty: this.isDirty.value,
+      savedId: this.savedId.value,
+      obsoleteIds: this.obsoleteIds,
+    });
+  }
+
+  private end(): void {
+    clearTimeout(this.saveTimer);
+    this.events.onEnd(this);
+    this.phase.value = { name: 'ended' };
+    removeRecord(this.key);
+    this.uploads.releaseUrls();
+    void this.lock.then((unlock) => unlock());
+  }
+}

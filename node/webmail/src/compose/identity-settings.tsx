@@ -1,0 +1,114 @@
+// The tab of the settings with the name, the Reply-To and the signature of each identity.
+import { useId, useState } from 'preact/hooks';
+import { checked } from '../jmap/errors';
+import { call } from '../jmap/request';
+import type { Patch, SetResponse } from '../jmap/types';
+import { text } from '../text';
+import { describeError, UserError } from '../text/error';
+import { Button } from '../ui/button';
+import { ErrorState, LoadingState } from '../ui/states';
+import { showToast } from '../ui/toast';
+import { useLoad } from '../ui/use-load';
+import { formatAddress, isValidEmail, parseAddresses } from './addresses';
+import { clean, forMessage, htmlToText } from './clean-html';
+import { identities, loadIdentities, type Identity } from './identities';
+import { textToHtml } from './plain-text';
+import { RichEditor } from './rich-editor';
+
+const messages = text.compose.identities;
+
+export function IdentitySettings() {
+  // The forms start from the server's values, not from those that the browser has kept.
+  const { value, error, reload } = useLoad(() => loadIdentities().then(() => true));
+  if (error !== undefined) return <ErrorState error={error} onRetry={reload} />;
+  if (!value) return <LoadingState />;
+  return (
+    <div class="identities">
+      <p class="faint">{identities().value.length > 0 ? messages.explanation : text.compose.noIdentity}</p>
+      {identities().value.map((identity) => (
+        <IdentityForm key={identity.id} identity={identity} />
+      ))}
+    </div>
+  );
+}
+
+interface Changes {
+  name?: string;
+  replyTo?: string;
+  signature?: string;
+}
+
+async function save({ id }: Identity, { name, replyTo, signature }: Changes): Promise<void> {
+  const patch: Patch = { name: name?.trim() };
+  if (replyTo !== undefined) {
+    const addresses = parseAddresses(replyTo);
+    const invalid = addresses.find(({ email }) => !isValidEmail(email));
+    if (invalid) throw new UserError(text.compose.sending.badAddress(invalid.email));
+    patch.replyTo = addresses.length > 0 ? addresses : null;
+  }
+  if (signature !== undefined) {
+    patch.textSignature = htmlToText(signature);
+    patch.htmlSignature = patch.textSignature || clean(signature).querySelector('img') ? forMessage(signature) : '';
+  }
+  checked(await call<SetResponse>('Identity/set', { update: { [id]: patch } }));
+  await loadIdentities();
+}
+
+function IdentityForm({ identity }: { identity: Identity }) {
+  const [changes, setChanges] = useState<Changes>({});
+  const [problem, setProblem] = useState<string>();
+  const titleId = useId();
+  const change = (added: Changes) => setChanges((old) => ({ ...old, ...added }));
+  const submit = (event: Event) => {
+    event.preventDefault();
+    setProblem(undefined);
+    save(identity, changes).then(
+      () => showToast(messages.saved),
+      (error: unknown) => setProblem(describeError(error)),
+    );
+  };
+  return (
+    <form aria-labelledby={titleId} onSubmit={submit}>
+      <h2 id={titleId} class="user-text">
+        {identity.email}
+      </h2>
+      <label class="field">
+        {messages.name}
+        <input
+          dir="auto"
+          autocomplete="name"
+          value={changes.name ?? identity.name}
+          onInput={(event) => change({ name: event.currentTarget.value })}
+        />
+      </label>
+      <label class="field">
+        {messages.replyTo}
+        <input
+          inputMode="email"
+          autocapitalize="off"
+          placeholder={messages.replyToHint}
+          value={changes.replyTo ?? identity.replyTo?.map(formatAddress).join(', ') ?? ''}
+          onInput={(event) => change({ replyTo: event.currentTarget.value })}
+        />
+      </label>
+      <div class="field">
+        {messages.signature}
+        <div class="identity-signature">
+          <RichEditor
+            label={messages.signature}
+            html={changes.signature ?? (identity.htmlSignature || textToHtml(identity.textSignature))}
+            onChange={(signature) => change({ signature })}
+          />
+        </div>
+      </div>
+      <div>
+        <Button kind="primary" type="submit">
+          {text.common.save}
+        </Button>
+        <p class="compose-problem user-text" role="alert">
+          {problem}
+        </p>
+      </div>
+    </form>
+  );
+}

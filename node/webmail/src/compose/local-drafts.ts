@@ -1,0 +1,54 @@
+// Keeps open drafts in the browser, and makes sure that only one tab works on each.
+import { accountKey } from '../jmap/session';
+import type { Id } from '../jmap/types';
+import { readStored, removeStored, storedKeys, writeStored } from '../storage';
+import type { Content } from './content';
+import type { SendOrder } from './submission';
+
+/** `draft.ts` describes them. */
+export type Phase =
+  | { name: 'editing' | 'closing' | 'ended' }
+  | { name: 'discarding'; keepsInTrash: boolean }
+  | { name: 'queued'; order: SendOrder }
+  | { name: 'submitting'; order: SendOrder; emailId: Id };
+
+export interface DraftRecord {
+  /** Random. It is also the first part of the Message-ID. */
+  key: string;
+  phase: Phase;
+  content: Content;
+  /** Whether `content` is newer than the version on the server. */
+  isDirty: boolean;
+  /** The newest version that the server has confirmed. */
+  savedId?: Id;
+  /** Older versions that are yet to be destroyed. */
+  obsoleteIds: Id[];
+}
+
+const storageKey = (key: string) => accountKey(`draft ${key}`);
+
+/** Returns whether it is stored. If not, the former record goes too: acting on it could send a message again. */
+export function writeRecord(record: DraftRecord): boolean {
+  const isStored = writeStored(storageKey(record.key), record);
+  if (!isStored) removeRecord(record.key);
+  return isStored;
+}
+
+export function readRecord(key: string): DraftRecord | undefined {
+  return readStored(storageKey(key)) as DraftRecord | undefined;
+}
+
+export function removeRecord(key: string): void {
+  removeStored(storageKey(key));
+}
+
+export function recordKeys(): string[] {
+  return storedKeys(storageKey('')).map((key) => key.slice(storageKey('').length));
+}
+
+/** Resolves, with the function that releases the lock, once no other tab has it. Closing the tab releases it too. */
+export function lockRecord(key: string, signal?: AbortSignal): Promise<() => void> {
+  return new Promise((resolve, reject) => {
+    navigator.locks.request(storageKey(key), { signal }, () => new Promise<void>(resolve)).catch(reject);
+  });
+}

@@ -1,0 +1,153 @@
+// The ways in which a draft is opened: new, as a reply, from the server, or from the browser's storage.
+import type { Address, Id } from '../jmap/types';
+import { preferences } from '../preferences';
+import { setKeyword } from '../store/email-writes';
+import { text } from '../text';
+import { run, showToast } from '../ui/toast';
+import { distinct, isSameEmail } from './addresses';
+import { afterSend, type Reopen } from './after-send';
+import { emptyContent, newBody } from './body';
+import { FIELDS, type Content } from './content';
+import { addDraft, drafts, dropDraft, expanded, opening } from './dock';
+import { Draft, type DraftEvents } from './draft';
+import { requireIdentities } from './identities';
+import { lockRecord, readRecord, recordKeys } from './local-drafts';
+import { parseMailto, type Mailto } from './mailto';
+import { draftContent, findOriginal, readMessage, replyContent, type Original, type ReplyKind } from './original';
+import { messageIdOf } from './versions';
+
+/** A page that is being reloaded releases its locks within this time. */
+const LOCK_WAIT_MS = 2_000;
+
+const events: DraftEvents = {
+  onReturn: present,
+  onEnd: (draft) => {
+    if (draft.phase.value.name === 'closing') showToast(text.compose.saving.inDrafts);
+    dropDraft(draft);
+  },
+  onSubmitted: (content, order, submission) => afterSend(content, order, submission, reopenSubmitted),
+};
+
+/** Expands a draft, unless that would take the keyboard from somebody who is typing in another one. */
+function present(draft: Draft): void {
+  addDraft(draft);
+  const isTyping = expanded.value !== draft && document.activeElement?.closest('.composer:not(.composer-loading)');
+  if (!isTyping) expanded.value = draft;
+  else if (draft.notice.value) showToast(draft.notice.value);
+}
+
+function newDraft(content: Content, savedId?: Id): Draft {
+  const key = crypto.randomUUID();
+  return new Draft({ key, phase: { name: 'editing' }, content, isDirty: false, savedId, obsoleteIds: [] }, events);
+}
+
+/** Shows an empty composer meanwhile, so that the first keys are not taken for commands. */
+async function open<T>(load: () => Promise<T>, makeDraft: (loaded: T) => Draft | Promise<Draft | undefined>) {
+  const request = (opening.value = {});
+  try {
+    const loaded = await load();
+    const draft = opening.value === request ? await makeDraft(loaded) : undefined;
+    if (!draft) return;
+    addDraft(draft);
+    expanded.value = draft;
+  } finally {
+    if (opening.value === request) opening.value = undefined;
+  }
+}
+
+function openNew({ body, bcc = [], ...fields }: Partial<Mailto>): void {
+  const isRich = preferences.writesRichText.value;
+  run(
+    open(requireIdentities, ([identity]) =>
+      newDraft({
+        ...emptyContent(identity, isRich),
+        ...fields,
+        bcc: distinct([...bcc, ...(identity.bcc ?? [])]),
+        references: fields.inReplyTo ?? [],
+        body: newBody(identity, isRich, body),
+      }),
+    ),
+  );
+}
+
+export function compose({ to = [] }: { to?: Address[] } = {}): void {
+  openNew({ to: to.map(({ name, email }) => ({ name, email })) });
+}
+
+export function composeMailto(url: string): void {
+  openNew(parseMailto(url));
+}
+
+export function reply(original: Original, kind: ReplyKind): void {
+  const load = () => Promise.all([readMessage(original), requireIdentities()]);
+  run(open(load, ([message, own]) => newDraft(replyContent(message, kind, own, preferences.writesRichText.value))));
+}
+
+async function readDraft(emailId: Id) {
+  const [message, own] = await Promise.all([readMessage({ emailId }), requireIdentities()]);
+  const { original, hasOther } = await findOriginal(message);
+  return { message, hasOther, content: { ...draftContent(message, own), original } };
+}
+
+export function openDraft(emailId: Id): void {
+  const here = drafts.value.find(({ savedId }) => savedId.value === emailId);
+  if (here) {
+    if (editable(here)) expanded.value = here;
+    return;
+  }
+  run(
+    open(
+      () => readDraft(emailId),
+      async ({ message, content }) => {
+        const isItsKey = (key: string) =>
+          readRecord(key)?.savedId === emailId || message.messageId?.[0] === messageIdOf(key);
+        const key = [...drafts.value.map((draft) => draft.key), ...recordKeys()].find(isItsKey);
+        if (key === undefined) return newDraft(content, message.keywords?.$draft && emailId);
+        const draft = drafts.value.find((other) => other.key === key) ?? (await restore(key));
+        if (!draft) showToast(text.compose.openElsewhere);
+        return draft && editable(draft) ? draft : undefined;
+      },
+    ),
+  );
+}
+
+/** Takes back a draft that is being closed. Says so if it is being sent. */
+function editable(draft: Draft): boolean {
+  const { name } = draft.phase.value;
+  if (name === 'closing' || name === 'discarding') draft.resume();
+  else if (name !== 'editing') showToast(text.compose.sending.isUnderWay);
+  return draft.phase.value.name === 'editing';
+}
+
+export const reopenSubmitted: Reopen = async (emailId, { notice, onlyTo } = {}) => {
+  const { content, hasOther } = await readDraft(emailId);
+  if (onlyTo) {
+    const remains = ({ email }: Address) => onlyTo.some((other) => isSameEmail(other, email));
+    for (const field of FIELDS) content[field] = content[field].filter(remains);
+  } else if (content.original && !hasOther) {
+    run(setKeyword([content.original.id], content.original.keyword, false));
+  }
+  const here = drafts.value.find(({ savedId }) => savedId.value === emailId);
+  (here ?? newDraft(content, onlyTo ? undefined : emailId)).resume(notice);
+};
+
+/** Goes on with the drafts that a closed tab has left. */
+export function restoreDrafts(): void {
+  const left = recordKeys().filter((key) => !drafts.value.some((draft) => draft.key === key));
+  for (const key of left) run(restore(key));
+}
+
+async function restore(key: string): Promise<Draft | undefined> {
+  const unlock = await lockRecord(key, AbortSignal.timeout(LOCK_WAIT_MS)).catch(() => undefined);
+  // The tab that had the lock may have finished the draft.
+  const record = unlock && readRecord(key);
+  if (!record) {
+    unlock?.();
+    return undefined;
+  }
+  const draft = new Draft(record, events, unlock);
+  addDraft(draft);
+  if (draft.phase.value.name === 'editing') present(draft);
+  void draft.advance();
+  return draft;
+}

@@ -1,0 +1,191 @@
+// Reads a message, and turns it into the content of a reply, a forward or a reopened draft.
+import { JmapError } from '../jmap/errors';
+import { call, getAll } from '../jmap/request';
+import type { Address, GetResponse, Id, IdSet } from '../jmap/types';
+import type { Thread } from '../store/emails';
+import { mailboxByRole } from '../store/mailboxes';
+import { text } from '../text';
+import { UserError } from '../text/error';
+import { displayName, fullDate } from '../text/format';
+import { formatAddress } from './addresses';
+import { emptyContent, newBody } from './body';
+import { clean, htmlToText, serialize } from './clean-html';
+import { newAttachment, type Attachment, type Content } from './content';
+import type { Identity } from './identities';
+import { quoted, textToHtml } from './plain-text';
+import * as fields from './reply-fields';
+
+/** A stored email by its id, or an attached message by its blob. */
+export type Original = { emailId: Id } | { blobId: Id };
+export type ReplyKind = 'reply' | 'replyAll' | 'forward' | 'forwardAsAttachment';
+
+interface Part {
+  partId: string;
+  blobId: Id;
+  size: number;
+  name: string | null;
+  type: string;
+  charset: string | null;
+  cid: string | null;
+}
+
+/** An attached message has no `id`, `threadId` or `keywords`. */
+export interface Message extends fields.Header, Record<'textBody' | 'htmlBody' | 'attachments', Part[]> {
+  id?: Id | null;
+  threadId: Id | null;
+  keywords: IdSet | null;
+  blobId: Id;
+  size: number;
+  sentAt: string | null;
+  bodyValues: Record<string, { value: string; isHtml?: boolean }>;
+}
+
+const READ_ARGUMENTS = {
+  properties: (
+    'threadId keywords blobId size sentAt from replyTo to cc bcc subject messageId inReplyTo references ' +
+    'textBody htmlBody attachments bodyValues'
+  ).split(' '),
+  bodyProperties: ['partId', 'blobId', 'size', 'name', 'type', 'charset', 'cid'],
+  fetchTextBodyValues: true,
+  fetchHTMLBodyValues: true,
+  sanitizeHtml: true,
+};
+
+export async function readMessage(original: Original): Promise<Message> {
+  if ('emailId' in original) {
+    const { list } = await call<GetResponse<Message>>('Email/get', { ids: [original.emailId], ...READ_ARGUMENTS });
+    if (!list[0]) throw new JmapError('notFound');
+    return list[0];
+  }
+  type Parsed = { parsed: Record<Id, Message> | null };
+  const { parsed } = await call<Parsed>('Email/parse', { blobIds: [original.blobId], ...READ_ARGUMENTS });
+  const message = parsed?.[original.blobId];
+  if (!message) throw new UserError(text.compose.quote.unreadable);
+  return message;
+}
+
+/** The text of a message, and its other parts. Those that the HTML shows are inline, under new Content-IDs. */
+function bodyOf(message: Message, isRich: boolean): { body: string; attachments: Attachment[] } {
+  const values = (isRich ? message.htmlBody : message.textBody).flatMap(
+    (part) => message.bodyValues[part.partId] ?? [],
+  );
+  const media = [...message.htmlBody, ...message.textBody].filter(({ type }) => !type.startsWith('text/'));
+  const parts = [...new Map([...media, ...message.attachments].map((part) => [part.partId, part])).values()];
+  const attachments = parts.map((part) => newAttachment(part));
+  if (!isRich) {
+    const texts = values.map(({ value, isHtml }) => (isHtml ? htmlToText(value) : value));
+    return { body: texts.join('\n'), attachments };
+  }
+  // Each part is cleaned alone, so that none can close an element around it.
+  const html = values.map(({ value, isHtml }) => (isHtml ? serialize(clean(value)) : textToHtml(value.trimEnd())));
+  const fragment = clean(html.join(''));
+  for (const image of fragment.querySelectorAll('img[src^="cid:"]')) {
+    const cid = decoded(image.getAttribute('src')?.slice('cid:'.length) ?? '');
+    const attachment = attachments[parts.findIndex((part) => part.cid === cid)];
+    if (attachment) {
+      attachment.isInline = true;
+      image.setAttribute('src', `cid:${attachment.id}`);
+    } else {
+      image.remove();
+    }
+  }
+  return { body: serialize(fragment), attachments };
+}
+
+function decoded(value: string): string {
+  try {
+    return decodeURIComponent(value);
+  } catch {
+    return value;
+  }
+}
+
+export function replyContent(
+  message: Message,
+  kind: ReplyKind,
+  own: [Identity, ...Identity[]],
+  isRich: boolean,
+): Content {
+  const identity = fields.replyIdentity(message, own) ?? own[0];
+  const isReply = kind === 'reply' || kind === 'replyAll';
+  const content: Content = {
+    ...emptyContent(identity, isRich),
+    subject: (isReply ? fields.replySubject : fields.forwardSubject)(message.subject),
+    references: fields.referencesAfter(message),
+    original: message.id ? { id: message.id, keyword: isReply ? '$answered' : '$forwarded' } : undefined,
+  };
+  if (kind === 'forwardAsAttachment') {
+    const name = `${message.subject?.replace(/[\\/:*?"<>|]/g, '_').trim() || text.compose.attachments.unnamed}.eml`;
+    const attachment = newAttachment({ name, type: 'message/rfc822', size: message.size, blobId: message.blobId });
+    return { ...content, body: newBody(identity, isRich), attachments: [attachment] };
+  }
+  const { body, attachments } = bodyOf(message, isRich);
+  if (kind === 'forward') {
+    const [quoteIntro, header] = [text.compose.quote.forwarded, forwardedHeader(message)];
+    const quote = isRich
+      ? `${textToHtml(`${quoteIntro}\n${header}\n`)}<div>${body}</div>`
+      : `${quoteIntro}\n${header}\n\n${body}`;
+    return { ...content, quoteIntro, body: newBody(identity, isRich, '', quote), attachments };
+  }
+  const author = message.from?.[0] ? displayName(message.from[0]) : text.mail.list.noSender;
+  const quoteIntro = text.compose.quote.wrote(fullDate(message.sentAt ?? ''), author);
+  const quote = isRich
+    ? `${textToHtml(quoteIntro)}<blockquote>${body}</blockquote>`
+    : `${quoteIntro}\n${quoted(body.trimEnd())}\n`;
+  return {
+    ...content,
+    ...fields.replyRecipients(message, own, kind === 'replyAll'),
+    inReplyTo: fields.usableMessageIds(message.messageId),
+    quoteIntro,
+    body: newBody(identity, isRich, '', quote),
+    attachments: attachments.filter(({ isInline }) => isInline),
+  };
+}
+
+function forwardedHeader({ from, to, cc, sentAt, subject }: Message): string {
+  const list = (addresses: Address[] | null) => addresses?.map(formatAddress).join(', ');
+  const lines: [name: string, value: string | null | undefined][] = [
+    [text.compose.from, list(from)],
+    [text.compose.fields.to, list(to)],
+    [text.compose.fields.cc, list(cc)],
+    [text.compose.quote.date, fullDate(sentAt ?? '')],
+    [text.compose.subject, subject],
+  ];
+  return lines.flatMap(([name, value]) => (value ? `${name}: ${value}` : [])).join('\n');
+}
+
+/** A From that is not the user's own is replaced. */
+export function draftContent(message: Message, own: [Identity, ...Identity[]]): Content {
+  const namesakes = own.filter(({ name }) => name === (message.from?.[0]?.name ?? ''));
+  const identity = fields.ownAmong([...namesakes, ...own], message.from ?? []) ?? own[0];
+  const isRich = message.htmlBody.some(({ partId }) => message.bodyValues[partId]?.isHtml);
+  return {
+    ...emptyContent(identity, isRich),
+    ...bodyOf(message, isRich),
+    to: message.to ?? [],
+    cc: message.cc ?? [],
+    bcc: message.bcc ?? [],
+    replyTo: message.replyTo ?? [],
+    subject: message.subject ?? '',
+    inReplyTo: fields.usableMessageIds(message.inReplyTo),
+    references: fields.usableMessageIds(message.references),
+  };
+}
+
+/** The email that a draft answers or forwards, and whether another message in Sent does the same. */
+export async function findOriginal(draft: Message): Promise<{ original?: Content['original']; hasOther?: boolean }> {
+  const messageId = draft.inReplyTo?.[0] ?? draft.references?.at(-1);
+  if (!messageId || !draft.threadId) return {};
+  type Member = Pick<Message, 'messageId' | 'inReplyTo' | 'references'> & { id: Id; mailboxIds: IdSet };
+  const [thread] = await getAll<Thread>('Thread', [draft.threadId]);
+  const properties = ['messageId', 'inReplyTo', 'references', 'mailboxIds'];
+  const members = await getAll<Member>('Email', thread?.emailIds ?? [], { properties });
+  const id = members.find((member) => member.messageId?.includes(messageId))?.id;
+  const hasOther = members.some(
+    ({ mailboxIds, inReplyTo, references }) =>
+      mailboxIds[mailboxByRole('sent')?.id ?? ''] &&
+      references?.at(-1) === messageId &&
+      Boolean(inReplyTo) === Boolean(draft.inReplyTo),
+  );
+  return { original: id ? { id, keyword: draft.inReplyTo ? '$answered' : '$forwarded' } : undefined, hasOther };
+}

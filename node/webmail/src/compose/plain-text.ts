@@ -1,0 +1,107 @@
+// Converts between plain text and the HTML of the editor. No I/O.
+
+/** What the conversion needs of a DOM node. */
+export interface TreeNode {
+  nodeName: string;
+  nodeValue: string | null;
+  childNodes: Iterable<TreeNode>;
+  getAttribute?(name: string): string | null;
+}
+
+/** RFC 3676 4.3. */
+export const SIGNATURE_SEPARATOR = '-- ';
+
+const PARAGRAPH = /^(P|H[1-6])$/;
+const BLOCK = /^(P|H[1-6]|DIV|PRE|TABLE|CAPTION|TR|D[LTD]|LI|CENTER|ADDRESS|ARTICLE|SECTION|HEADER|FOOTER|FIGURE)$/;
+/** Deeper levels stay text. */
+const QUOTE_PREFIX = /^(?:> ?){0,20}/;
+
+export function quoted(value: string): string {
+  const quote = (line: string) => (line === '' || line.startsWith('>') ? `>${line}` : `> ${line}`);
+  return value.split('\n').map(quote).join('\n');
+}
+
+export function textToHtml(value: string): string {
+  let [html, depth] = ['', 0];
+  for (const line of value.split(/\r?\n/)) {
+    const prefix = QUOTE_PREFIX.exec(line)?.[0] ?? '';
+    const level = prefix.replaceAll(' ', '').length;
+    html += level > depth ? '<blockquote>'.repeat(level - depth) : '</blockquote>'.repeat(depth - level);
+    depth = level;
+    const escaped = line
+      .slice(prefix.length)
+      .replace(/[&<>]/g, (character) => `&#${character.charCodeAt(0)};`)
+      .replaceAll('\t', '    ')
+      .replace(/^ | (?= |$)/g, '&nbsp;');
+    html += `<div dir="auto">${escaped || '<br>'}</div>`;
+  }
+  return html + '</blockquote>'.repeat(depth);
+}
+
+export function treeToText(root: TreeNode): string {
+  return linesOf(root, false).join('\n');
+}
+
+function linesOf(root: Pick<TreeNode, 'childNodes'>, isRootPreformatted: boolean): string[] {
+  const lines: string[] = [];
+  let line = '';
+  const breakLine = () => {
+    const plain = line.replaceAll('\u00a0', ' ').replaceAll('\u200b', '');
+    lines.push(plain === SIGNATURE_SEPARATOR ? plain : plain.trimEnd());
+    line = '';
+  };
+  const addBlock = (block: string[] = []) => {
+    if (line !== '') breakLine();
+    for (const added of block) lines.push(added);
+  };
+  const addText = (value: string, isPreformatted: boolean) => {
+    if (!isPreformatted) {
+      const collapsed = value.replace(/[ \t\r\n]+/g, ' ');
+      line += line === '' || /[ \t]/.test(line.slice(-1)) ? collapsed.replace(/^ /, '') : collapsed;
+      return;
+    }
+    for (const [index, piece] of value.split('\n').entries()) {
+      if (index > 0) breakLine();
+      line += piece;
+    }
+  };
+  const visit = (node: TreeNode, isParentPreformatted: boolean): void => {
+    const [name, attribute] = [node.nodeName, (key: string) => node.getAttribute?.(key) ?? ''];
+    const isPreformatted = isParentPreformatted || name === 'PRE' || /white-space[^;]*pre/.test(attribute('style'));
+    if (name === '#text') addText(node.nodeValue ?? '', isPreformatted);
+    else if (name === 'BR') breakLine();
+    else if (name === 'HR') addBlock(['----------']);
+    else if (name === 'IMG') line += attribute('alt') && `[${attribute('alt')}]`;
+    else if (name === 'BLOCKQUOTE') addBlock(quoted(linesOf(node, isPreformatted).join('\n')).split('\n'));
+    else if (name === 'UL' || name === 'OL') addBlock(listLines(node));
+    else {
+      if (BLOCK.test(name)) addBlock();
+      if ((name === 'TD' || name === 'TH') && line !== '') line = `${line.trimEnd()}\t`;
+      const start = line.length;
+      for (const child of node.childNodes) visit(child, isPreformatted);
+      if (name === 'A') line += linkSuffix(attribute('href'), line.slice(start));
+      if (BLOCK.test(name)) addBlock();
+      if (PARAGRAPH.test(name) && lines.at(-1)) lines.push('');
+    }
+  };
+  for (const child of root.childNodes) visit(child, isRootPreformatted);
+  addBlock();
+  while (lines.at(-1) === '') lines.pop();
+  return lines;
+}
+
+function listLines(list: TreeNode): string[] {
+  let number = Number(list.getAttribute?.('start') ?? 1) || 1;
+  return [...list.childNodes].flatMap((item) => {
+    // The editor puts a nested list beside the items.
+    if (item.nodeName !== 'LI') return linesOf({ childNodes: [item] }, false).map((line) => `  ${line}`);
+    const marker = list.nodeName === 'OL' ? `${number++}. ` : '- ';
+    return linesOf(item, false).map((line, index) => (index === 0 ? marker : ' '.repeat(marker.length)) + line);
+  });
+}
+
+/** The target of a link, unless its text says the same. */
+function linkSuffix(href: string, label: string): string {
+  const essence = (url: string) => url.trim().replace(/^(https?:\/\/|mailto:|tel:)|\/$/g, '');
+  return href === '' || essence(href) === essence(label) ? '' : ` <${href.replace(/^mailto:/, '')}>`;
+}

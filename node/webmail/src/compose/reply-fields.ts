@@ -1,0 +1,56 @@
+// Derives the header of a reply or a forward from that of the original (RFC 5322 3.6.3, 3.6.4). No I/O.
+import type { Address } from '../jmap/types';
+import { distinct, isSameEmail } from './addresses';
+
+export type Header = Record<'from' | 'replyTo' | 'to' | 'cc' | 'bcc', Address[] | null> &
+  Record<'messageId' | 'inReplyTo' | 'references', string[] | null> & { subject: string | null };
+
+/** The first and the latest are enough to place a message in its thread. */
+const REFERENCES_MAX = 20;
+
+/** The first of `own` that is among `addresses`. */
+export function ownAmong<T extends { email: string }>(own: T[], addresses: Address[]): T | undefined {
+  return addresses.flatMap(({ email }) => own.filter((other) => isSameEmail(other.email, email)))[0];
+}
+
+/** The identity that wrote the original, or else the one that it was sent to. */
+export function replyIdentity<T extends { email: string }>(header: Header, own: T[]): T | undefined {
+  return ownAmong(
+    own,
+    [header.from, header.to, header.cc, header.bcc].flatMap((list) => list ?? []),
+  );
+}
+
+export function replyRecipients(
+  header: Header,
+  own: { email: string }[],
+  toAll: boolean,
+): { to: Address[]; cc: Address[] } {
+  const [from, to, cc] = [header.from ?? [], header.to ?? [], header.cc ?? []];
+  const authors = header.replyTo?.length ? header.replyTo : from;
+  // A reply to one's own message goes where that went. A web form may send as the user, with a visitor in Reply-To.
+  const isOwn = ownAmong(own, from) !== undefined && distinct(to, own).length > 0;
+  const first = isOwn ? to : authors;
+  const others = distinct(first, own);
+  const main = others.length > 0 ? others : distinct(first);
+  return { to: main, cc: toAll ? distinct([...to, ...cc], [...own, ...main]) : [] };
+}
+
+export function replySubject(subject: string | null): string {
+  return `Re: ${(subject ?? '').replace(/^(\s*(re|aw|sv)(\[\d+\])?\s*:)+/i, '').trim()}`;
+}
+
+export function forwardSubject(subject: string | null): string {
+  return `Fwd: ${(subject ?? '').replace(/^(\s*fwd?\s*:)+/i, '').trim()}`;
+}
+
+export function referencesAfter({ messageId, inReplyTo, references }: Header): string[] {
+  const earlier = references ?? (inReplyTo?.length === 1 ? inReplyTo : []);
+  const all = usableMessageIds([...earlier, ...(messageId ?? [])]);
+  return all.length > REFERENCES_MAX ? [...all.slice(0, 1), ...all.slice(1 - REFERENCES_MAX)] : all;
+}
+
+/** The server refuses a draft with an id that it cannot write. */
+export function usableMessageIds(ids: string[] | null): string[] {
+  return (ids ?? []).filter((id) => /^[^\s\p{C}<>()"\\]{1,240}$/u.test(id));
+}

@@ -1,0 +1,45 @@
+// The conversions between plain text and HTML.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { quoted, textToHtml, treeToText, type TreeNode } from '../../src/compose/plain-text';
+
+/** `tag` may have one attribute, as in `A href=…`. */
+function node(tag: string, ...children: (TreeNode | string)[]): TreeNode {
+  const [, nodeName = '', name, value = null] = /^(\w+)(?: (\w+)=(.*))?$/.exec(tag) ?? [];
+  const childNodes = children.map((child) =>
+    typeof child === 'string' ? { nodeName: '#text', nodeValue: child, childNodes: [] } : child,
+  );
+  return { nodeName, nodeValue: null, childNodes, getAttribute: (wanted) => (wanted === name ? value : null) };
+}
+
+const linesOf = (...children: (TreeNode | string)[]) => treeToText(node('BODY', ...children)).split('\n');
+
+test("the editor's lines stay lines, and the signature keeps its separator", () => {
+  const lines = [node('DIV', 'One ', node('B', ' two'), node('BR')), node('DIV', node('BR')), node('DIV', '--\u00a0')];
+  assert.deepEqual(linesOf(...lines, '\n ', node('DIV', 'Ann\u00a0')), ['One two', '', '-- ', 'Ann']);
+});
+
+test('quotations, lists and tables keep their structure', () => {
+  const quote = node('BLOCKQUOTE', node('P', 'a'), node('BLOCKQUOTE', 'b'));
+  assert.deepEqual(linesOf(quote), ['> a', '>', '>> b']);
+  const list = node('OL', node('LI', 'a', node('BR'), 'b'), node('UL', node('LI', 'c')), '\n', node('LI', 'd'));
+  assert.deepEqual(linesOf(list), ['1. a', '   b', '  - c', '2. d']);
+  assert.deepEqual(linesOf(node('TABLE', node('TR', node('TD', 'a'), node('TD', 'b')), node('TR', 'c'))), [
+    'a\tb',
+    'c',
+  ]);
+  assert.deepEqual(linesOf(node('PRE', ' a\n  b')), [' a', '  b']);
+});
+
+test('a link shows its target once, and an image its description', () => {
+  const links = [node('A href=https://x.org/', 'x.org'), ' ', node('A href=https://x.org/p', 'here')];
+  assert.deepEqual(linesOf(...links, node('IMG alt=plan'), node('IMG')), ['x.org here <https://x.org/p>[plan]']);
+});
+
+test('text stays text in HTML, and its quotations become elements', () => {
+  assert.equal(
+    textToHtml('<b>&  \n> a\n>> b\n').replaceAll(' dir="auto"', ''),
+    '<div>&#60;b&#62;&#38;&nbsp;&nbsp;</div><blockquote><div>a</div><blockquote><div>b</div></blockquote></blockquote><div><br></div>',
+  );
+  assert.equal(quoted('a\n\n> b'), '> a\n>\n>> b');
+});
