@@ -22,8 +22,10 @@ mod second_factor;
 mod sessions;
 mod sign_in;
 mod state;
+mod tab;
 #[cfg(test)]
 mod tests;
+mod webmail;
 
 use std::sync::Arc;
 
@@ -41,15 +43,28 @@ use super::branding::Branding;
 use crate::WebContext;
 use crate::visitor::Visitor;
 
+/// The routes under each origin. They share their limits.
+pub(super) struct Routes {
+    pub(super) of_site: Router,
+    pub(super) of_webmail: Router,
+}
+
 /// `refuses_weak_passwords` is the setting `refuse_weak_passwords` of the cluster file.
-pub(super) fn routes<S>(context: Arc<WebContext>, branding: Arc<Branding>, refuses_weak_passwords: bool) -> Router<S> {
-    Router::new()
+pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_weak_passwords: bool) -> Routes {
+    let state = AccountPageState::new(context, branding, refuses_weak_passwords);
+    let routes = Router::new()
         .route("/account", get(show).post(submit))
         .route("/account/sign-in", get(sign_in::form).post(sign_in::by_password))
         .route("/account/code", post(sign_in::by_code).get(show))
         .route("/account/openid", get(openid::begin))
-        .route(openid::CALLBACK_PATH, get(openid::finish))
-        .with_state(AccountPageState::new(context, branding, refuses_weak_passwords))
+        .route(openid::CALLBACK_PATH, get(openid::finish));
+    Routes {
+        of_site: routes.clone().with_state(state.clone()),
+        of_webmail: routes.merge(webmail::routes()).with_state(AccountPageState {
+            is_webmail: true,
+            ..state
+        }),
+    }
 }
 
 async fn show(State(state): State<AccountPageState>, visitor: Visitor) -> Result<Response> {
@@ -68,6 +83,10 @@ async fn submit(State(state): State<AccountPageState>, visitor: Visitor, fields:
             state.owner(user, account, None, &visitor).await?
         }
     };
+    run_to_completion(Box::pin(owner.serve(fields))).await
+}
+
+async fn run_to_completion(change: impl Future<Output = Response> + Send + 'static) -> Result<Response> {
     // Spawn a task, so that the change is logged even if the client disconnects.
     let internal_error = |_| {
         ErrorPage::new(
@@ -75,7 +94,5 @@ async fn submit(State(state): State<AccountPageState>, visitor: Visitor, fields:
             "Something went wrong on this server.",
         )
     };
-    Ok(tokio::spawn(Box::pin(owner.serve(fields)))
-        .await
-        .map_err(internal_error)?)
+    Ok(tokio::spawn(change).await.map_err(internal_error)?)
 }

@@ -3,7 +3,7 @@
 //! `server` implements HTTP, with the limits of `route_kind`. `service_page` is the service page, `admin` its part for administrators, and `account` the page for
 //! account owners. `lists` has the pages of mailing lists. `jmap` and `dav` have the routes of JMAP and CardDAV, and
 //! `mail_client` the login and the limits of both.
-//! `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
+//! `webmail` serves the web client. `settings` serves mail client configuration, and `mta_sts` the policy for other servers. The templates are in
 //! `node/services/web/templates`.
 //!
 //! Invariants
@@ -36,6 +36,7 @@ mod settings;
 #[cfg(test)]
 mod testing;
 mod visitor;
+mod webmail;
 
 use std::sync::Arc;
 
@@ -79,6 +80,7 @@ struct Site {
     /// The URL of the JMAP session, if this node serves it.
     jmap_url: Option<String>,
     contacts_server: Option<settings::ContactsServer>,
+    webmail_url: Option<String>,
     authority: Authority,
     selftest: Selftest,
     measurement_cache: MeasurementCache<service_page::Measurements>,
@@ -101,7 +103,8 @@ pub fn server(
     let node_context = reports.node.clone();
     let service = &node_context.config.service;
     let port = node.listeners.get(&Listener::Https).map(|listener| listener.port);
-    let http_routes = redirect::routes(port.map(|port| Origin::new(service.all_names(), port)));
+    let names = [service.all_names(), service.webmail_names.clone()].concat();
+    let http_routes = redirect::routes(port.map(|port| Origin::new(names, port)));
     let http_routes = http_routes.merge(acme::routes(acme));
     let https_routes = match port {
         Some(port) => Site::new(context, reports, certificate, node, credentials)?.routes(port),
@@ -133,6 +136,7 @@ impl Site {
             address_book: settings::address_book(&node_context.config, node),
             jmap_url: node_context.config.jmap_url(node),
             contacts_server: settings::contacts_server(&node_context.config, node),
+            webmail_url: node_context.config.webmail_url(node),
             authority: Authority::load(&node.authority())?,
             selftest: Selftest::new(&node.authority())?,
             measurement_cache: MeasurementCache::default(),
@@ -145,26 +149,39 @@ impl Site {
     fn routes(self, port: u16) -> Router {
         let style = (
             [(header::CONTENT_TYPE, "text/css")],
-            include_str!("../templates/style.css"),
+            concat!(
+                include_str!("../templates/colors.css"),
+                include_str!("../templates/style.css")
+            ),
         );
-        let routes = Router::new()
-            .route("/", get(service_page::page))
+        let (node, branding) = (self.node.clone(), self.branding.clone());
+        let service = &node.config.service;
+        let account = account::routes(
+            self.context.clone(),
+            branding.clone(),
+            node.config.refuse_weak_passwords,
+        );
+        // Both origins share these, and with them the limits of each account.
+        let shared = Router::new()
             .route("/style.css", get(style))
-            .route("/ca.crt", get(authority::download))
-            .merge(self.branding.routes())
-            .merge(admin::routes())
-            .merge(account::routes(
-                self.context.clone(),
-                self.branding.clone(),
-                self.node.config.refuse_weak_passwords,
-            ))
-            .merge(lists::routes(self.context.clone(), self.branding.clone()))
+            .merge(branding.routes())
             .merge(jmap::routes(&self.context))
+            .fallback(async || ErrorPage::not_found());
+        let site = Router::new()
+            .route("/", get(service_page::page))
+            .route("/ca.crt", get(authority::download))
+            .merge(admin::routes())
+            .merge(lists::routes(self.context.clone(), branding.clone()))
             .merge(dav::routes(&self.context))
             .merge(settings::routes())
-            .merge(mta_sts::routes(self.node.config.service.mta_sts.as_ref()))
-            .fallback(async || ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))
+            .merge(mta_sts::routes(service.mta_sts.as_ref()))
             .with_state(Arc::new(self));
+        let client = webmail::routes(service.webmail_dir.as_deref(), branding);
+        let routes = webmail::split_by_host(
+            service.webmail_names.clone(),
+            client.merge(account.of_webmail).merge(shared.clone()),
+            site.merge(account.of_site).merge(shared),
+        );
         // Send HSTS only on the standard port: a browser applies the header to all ports of a name, and a demo must not do that
         // to localhost.
         if port != Listener::Https.standard_port() {
@@ -222,6 +239,10 @@ impl ErrorPage {
     fn new(status: StatusCode, text: impl Into<String>) -> Self {
         let (title, text) = (status.canonical_reason().unwrap_or("Error"), text.into());
         Self { status, title, text }
+    }
+
+    fn not_found() -> Self {
+        Self::new(StatusCode::NOT_FOUND, "There is no such page.")
     }
 
     /// Replaces the heading, which by default names the HTTP status.

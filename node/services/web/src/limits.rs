@@ -87,7 +87,7 @@ pub const UNDELETE_CONCURRENCY: usize = 4;
 /// Timeout for an owner's search in deleted mail. An undelete starts no further step after this time.
 pub const UNDELETE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// For how long a sign-in leads back to the page of a mailing list that has asked for it.
+/// For how long a sign-in leads back to the page that has asked for it.
 pub const SIGN_IN_RETURN_TTL: Duration = Duration::from_secs(900);
 /// Threads, posts of a month, members or requests to join on one page of a mailing list.
 pub const LIST_ROWS_PER_PAGE: usize = 50;

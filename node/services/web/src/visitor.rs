@@ -9,6 +9,9 @@ use axum::http::{HeaderMap, Method, StatusCode, header};
 use crate::connection::ClientAddress;
 use crate::{ErrorPage, RequestLimits};
 
+/// A request from a script with the session cookie has to carry this header, with any value. A page of another origin cannot.
+pub(super) const OWN_HEADER: &str = "x-holdfast-request";
+
 /// The sender of a request. Extracting it refuses a form from another site, which could act with its visitor's cookie or use up
 /// the login attempts of that visitor's network.
 pub(super) struct Visitor {

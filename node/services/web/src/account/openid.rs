@@ -37,7 +37,7 @@ fn redirect_uri(visitor: &Visitor) -> String {
 
 pub(super) async fn begin(State(state): State<AccountPageState>, visitor: Visitor) -> Result<Response> {
     let issuer = state.context.auth.issuer().filter(|issuer| issuer.has_web_client());
-    let issuer = issuer.ok_or_else(|| ErrorPage::new(StatusCode::NOT_FOUND, "There is no such page."))?;
+    let issuer = issuer.ok_or_else(ErrorPage::not_found)?;
     if state
         .context
         .directory

@@ -20,6 +20,7 @@ use super::rules::RuleRow;
 use super::second_factor::Setup;
 use super::sessions::SessionRow;
 use super::state::session_cookie;
+use super::tab::Tab;
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
 use crate::limits::ACCOUNT_OVERVIEW_TIMEOUT;
@@ -30,6 +31,11 @@ use crate::render;
 #[template(path = "account/page.html")]
 struct Page {
     branding: Arc<Branding>,
+    is_webmail: bool,
+    /// The only part to show, in a frame of webmail.
+    tab: Option<Tab>,
+    /// Where the forms go.
+    path: String,
     notice: Option<Notice>,
     notice_section: Section,
     address: String,
@@ -78,6 +84,20 @@ impl IntoResponse for Page {
 }
 
 impl Page {
+    fn shows(&self, tab: Tab) -> bool {
+        self.tab.is_none_or(|only| only == tab)
+    }
+
+    /// Whether a frame has nothing to show, because its section cannot be read.
+    fn is_unavailable(&self) -> bool {
+        match self.tab {
+            Some(Tab::Vacation | Tab::Forwarding) => self.filters.is_none(),
+            Some(Tab::Senders) => self.rules.is_none(),
+            Some(Tab::Deleted) => self.undelete_days.is_none(),
+            Some(Tab::Security) | None => false,
+        }
+    }
+
     /// The section with the form of `action`, if the page has it.
     fn section_of(&self, action: Action) -> Section {
         let (section, is_shown) = match action {
@@ -163,7 +183,7 @@ impl Owner {
             .into_response()
     }
 
-    async fn perform(&mut self, fields: &Fields) -> Result<Option<Notice>, Notice> {
+    pub(super) async fn perform(&mut self, fields: &Fields) -> Result<Option<Notice>, Notice> {
         self.check_allowed(fields.action)?;
         let outcome = match fields.action {
             Action::Show | Action::FindDeleted => return Ok(None),
@@ -219,6 +239,10 @@ impl Owner {
         let factor = account.second_factor.as_ref();
         Page {
             branding: self.state.branding.clone(),
+            is_webmail: self.state.is_webmail,
+            tab: self.state.tab,
+            path: (self.state.tab)
+                .map_or_else(|| "/account".to_owned(), |tab| format!("/account/frame/{}", tab.name())),
             notice,
             notice_section: Section::Top,
             address: self.user.address.to_string(),

@@ -19,7 +19,7 @@ use crate::cookie::{Cookie, SESSION_COOKIE};
 use crate::limits::SIGN_IN_RETURN_TTL;
 use crate::visitor::Visitor;
 
-/// The page of a mailing list that has sent the browser here. As a cookie, it outlasts the code and an OpenID provider.
+/// The page of a mailing list or of webmail that has sent the browser here. As a cookie, it outlasts the code and an OpenID provider.
 const NEXT_COOKIE: Cookie = Cookie("next");
 
 #[derive(Deserialize)]
@@ -27,18 +27,30 @@ pub(super) struct Next {
     next: Option<String>,
 }
 
-/// Any other target would let a link lead from our sign-in to another site.
-fn is_list_page(path: &str) -> bool {
-    let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~@+%/?=&".contains(&byte);
-    (path == "/lists" || path.starts_with("/lists/")) && !path.contains("..") && path.bytes().all(is_plain)
-}
+impl AccountPageState {
+    /// Any other target would let a link lead from our sign-in to another site.
+    fn may_lead_to(&self, path: &str) -> bool {
+        let is_plain = |byte: u8| byte.is_ascii_alphanumeric() || b"-._~@+%/?=&".contains(&byte);
+        let is_page = match self.is_webmail {
+            true => path.starts_with('/') && !path.starts_with("//"),
+            false => path == "/lists" || path.starts_with("/lists/"),
+        };
+        is_page && !path.contains("..") && path.bytes().all(is_plain)
+    }
 
-/// Gives the browser its session, and leads to the account or back to a list.
-fn enter(session: &Session, visitor: &Visitor) -> Response {
-    let next = NEXT_COOKIE.get(&visitor.headers);
-    let next = next.filter(|path| is_list_page(path) && !session.record.awaits_code);
-    let cookies = std::iter::once(session_cookie(session)).chain(next.map(|_| NEXT_COOKIE.clear()));
-    (AppendHeaders(cookies), Redirect::to(next.unwrap_or("/account"))).into_response()
+    /// Gives the browser its session, and leads back to where it came from, or else to the account or to webmail.
+    fn enter(&self, session: &Session, visitor: &Visitor) -> Response {
+        let is_complete = !session.record.awaits_code;
+        let next = NEXT_COOKIE.get(&visitor.headers);
+        let next = next.filter(|path| self.may_lead_to(path) && is_complete);
+        let cookies = std::iter::once(session_cookie(session)).chain(next.map(|_| NEXT_COOKIE.clear()));
+        let start = if self.is_webmail && is_complete {
+            "/"
+        } else {
+            "/account"
+        };
+        (AppendHeaders(cookies), Redirect::to(next.unwrap_or(start))).into_response()
+    }
 }
 
 /// Shows the form even to somebody who is signed in, since some changes need a recent sign-in.
@@ -49,7 +61,7 @@ pub(super) async fn form(
 ) -> Response {
     let identity = state.identify(&visitor).await.ok().flatten();
     let address = identity.map(|identity| identity.user.address.to_string());
-    let next = query.next.filter(|path| is_list_page(path));
+    let next = query.next.filter(|path| state.may_lead_to(path));
     let cookie = next.map(|path| NEXT_COOKIE.set(&path, Some(SIGN_IN_RETURN_TTL)));
     (
         AppendHeaders(cookie),
@@ -106,7 +118,7 @@ pub(super) async fn by_code(
         client: visitor.client,
     };
     match state.start_session(&user, sign_in, &visitor).await {
-        Ok(session) => Ok(enter(&session, &visitor)),
+        Ok(session) => Ok(state.enter(&session, &visitor)),
         Err(_) => Err(state
             .code_page(&session, &user, stays_signed_in, Some(Notice::busy()))
             .into()),
@@ -192,7 +204,7 @@ impl AccountPageState {
         let cookie = [session_cookie(&session)];
         Ok(match session.record.awaits_code && !session.record.is_by_openid {
             true => (cookie, self.code_page(&session, user, stays_signed_in, None)).into_response(),
-            false => enter(&session, visitor),
+            false => self.enter(&session, visitor),
         })
     }
 

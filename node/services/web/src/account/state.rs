@@ -14,6 +14,7 @@ use tokio::sync::Semaphore;
 
 use super::form::Fields;
 use super::notice::Notice;
+use super::tab::Tab;
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
 use crate::limits::{RULE_CHANGE_BURST_MAX, RULE_CHANGE_REFILL_PERIOD, UNDELETE_CONCURRENCY};
@@ -29,6 +30,10 @@ pub(super) struct AccountPageState {
     pub(super) sessions: WebSessions,
     pub(super) branding: Arc<Branding>,
     pub(super) refuses_weak_passwords: bool,
+    /// Whether the request is for one of webmail's names.
+    pub(super) is_webmail: bool,
+    /// The part that a frame of webmail asks for.
+    pub(super) tab: Option<Tab>,
     pub(super) undelete_permits: Arc<Semaphore>,
     pub(super) rule_changes: Arc<Mutex<RateLimiter>>,
 }
@@ -45,6 +50,7 @@ pub(super) struct Identity {
 #[template(path = "account/sign_in.html")]
 pub(super) struct SignInPage {
     branding: Arc<Branding>,
+    is_webmail: bool,
     notice: Option<Notice>,
     address: String,
     /// Whether mail clients may log in at an issuer, so that some users have no password.
@@ -79,6 +85,8 @@ impl AccountPageState {
             sessions,
             branding,
             refuses_weak_passwords,
+            is_webmail: false,
+            tab: None,
             undelete_permits: Arc::new(Semaphore::new(UNDELETE_CONCURRENCY)),
             rule_changes: Arc::new(Mutex::new(RateLimiter::new(
                 RULE_CHANGE_BURST_MAX,
@@ -91,6 +99,7 @@ impl AccountPageState {
         let issuer = self.context.auth.issuer();
         SignInPage {
             branding: self.branding.clone(),
+            is_webmail: self.is_webmail,
             notice,
             address: address.to_owned(),
             has_issuer: issuer.is_some(),

@@ -1,6 +1,7 @@
 //! Tests of the account page against an in-memory node.
 
 mod sessions;
+mod webmail;
 
 use std::net::IpAddr;
 
@@ -33,7 +34,7 @@ fn page_state(services: &TestServices) -> AccountPageState {
 /// Sends a request with this form to a node that refuses weak passwords. Each request gets a new state of the page.
 async fn send(services: &TestServices, request: axum::http::request::Builder, form: String) -> Response {
     let AccountPageState { context, branding, .. } = page_state(services);
-    send_to(routes(context, branding, true), request, form).await
+    send_to(routes(context, branding, true).of_site, request, form).await
 }
 
 async fn send_to(routes: Router, request: axum::http::request::Builder, form: String) -> Response {

@@ -6,8 +6,8 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 
 use super::Endpoint;
-use super::login::OWN_HEADER;
 use crate::cookie::SESSION_COOKIE;
+use crate::visitor::OWN_HEADER;
 
 /// Answers a preflight request, or adds the headers to the response of a route.
 pub(super) async fn add(request: Request, next: Next) -> Response {

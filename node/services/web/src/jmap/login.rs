@@ -13,10 +13,7 @@ use mail_model::Secret;
 use super::{Endpoint, Refusal, Result, Service};
 use crate::cookie::SESSION_COOKIE;
 use crate::mail_client::{Denial, client_of};
-use crate::visitor::{is_from_another_site, requested_authority};
-
-/// A request with the session cookie has to carry this header, with any value.
-pub(super) const OWN_HEADER: &str = "x-holdfast-request";
+use crate::visitor::{OWN_HEADER, is_from_another_site, requested_authority};
 
 /// A client that has logged in.
 pub(super) struct Caller {

@@ -1,0 +1,69 @@
+//! What the account page offers only to webmail: its parts as frames, and some forms without a page.
+
+use axum::Router;
+use axum::extract::{Path, State};
+use axum::http::{HeaderValue, StatusCode, header};
+use axum::middleware::map_response;
+use axum::response::{IntoResponse, Response, Result};
+use axum::routing::{get, post};
+
+use super::form::{Action, Fields};
+use super::owner::Owner;
+use super::state::{AccountPageState, Identity};
+use super::tab::Tab;
+use crate::cookie::SESSION_COOKIE;
+use crate::visitor::{OWN_HEADER, Visitor};
+
+const FRAME_POLICY: &str =
+    "default-src 'none'; style-src 'self'; img-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'self'";
+
+pub(super) fn routes() -> Router<AccountPageState> {
+    let allow_framing = async |mut response: Response| {
+        let policy = HeaderValue::from_static(FRAME_POLICY);
+        response.headers_mut().insert(header::CONTENT_SECURITY_POLICY, policy);
+        response
+    };
+    let frame = get(show).post(submit).layer(map_response(allow_framing));
+    Router::new()
+        .route("/account/frame/{tab}", frame)
+        .route("/account/action", post(act))
+}
+
+async fn show(State(state): State<AccountPageState>, Path(tab): Path<Tab>, visitor: Visitor) -> Result<Response> {
+    let tab = Some(tab);
+    super::show(State(AccountPageState { tab, ..state }), visitor).await
+}
+
+async fn submit(
+    State(state): State<AccountPageState>,
+    Path(tab): Path<Tab>,
+    visitor: Visitor,
+    fields: Fields,
+) -> Result<Response> {
+    let tab = Some(tab);
+    super::submit(State(AccountPageState { tab, ..state }), visitor, fields).await
+}
+
+/// Performs a form from a script, and answers with the notice as text. As in JMAP, [`OWN_HEADER`] stands for the form token.
+async fn act(State(state): State<AccountPageState>, visitor: Visitor, fields: Fields) -> Result<Response> {
+    let is_offered = matches!(fields.action, Action::SignOut | Action::SetRule | Action::RemoveRule);
+    if !is_offered || !visitor.headers.contains_key(OWN_HEADER) {
+        return Err((StatusCode::FORBIDDEN, "Use the account page for this.").into());
+    }
+    let identity = state.identify(&visitor).await?;
+    let identity = identity.filter(|identity| !identity.session.record.awaits_code);
+    let Identity { session, user, account } = identity.ok_or((StatusCode::UNAUTHORIZED, "Sign in first."))?;
+    let owner = state.owner(user, account, Some(session), &visitor).await?;
+    super::run_to_completion(Box::pin(owner.act(fields))).await
+}
+
+impl Owner {
+    async fn act(mut self, fields: Fields) -> Response {
+        let notice = Box::pin(self.perform(&fields)).await.unwrap_or_else(Some);
+        let (status, text) = notice.map_or((StatusCode::OK, String::new()), |notice| (notice.status, notice.text));
+        let cookie = self.is_signed_out.then(|| [SESSION_COOKIE.clear()]);
+        // The cache has attachments and inline images.
+        let cache = self.is_signed_out.then_some([("clear-site-data", "\"cache\"")]);
+        (status, cookie, cache, text).into_response()
+    }
+}
