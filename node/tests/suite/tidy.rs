@@ -180,6 +180,7 @@ const RESERVED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("mail-parser", &["mail-message"]),
     ("ldap3", &["directory-sync"]),
     ("calcard", &["jscontact"]),
+    ("ammonia", &["mail-html"]),
     ("smtp-proto", &["smtp-wire"]),
 ];
 

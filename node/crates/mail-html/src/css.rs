@@ -157,6 +157,8 @@ fn append_token(mut text: String, parser: &mut Parser<'_>, token: &Token<'_>, pl
             nested(parser, |parser| urls::css_image(parser.expect_string().ok()?))?
         }
         Token::Function(name) if is_allowed_function(name, place) => format!("{name}({})", content(parser)?),
+        // Some browsers read `u+1url(` as a range and a URL, and cssparser as a number with a unit and a block.
+        Token::ParenthesisBlock if text.ends_with(char::is_alphanumeric) => return None,
         Token::ParenthesisBlock => format!("({})", content(parser)?),
         Token::SquareBracketBlock => format!("[{}]", content(parser)?),
         Token::Ident(_)

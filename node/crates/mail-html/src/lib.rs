@@ -21,7 +21,7 @@ mod tests;
 mod tree_cost;
 mod urls;
 
-/// The HTML exceeds one of the [`limits`].
+/// The HTML exceeds one of the [`limits`], or cannot be sanitised without losing text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the HTML is too large or too complex")]
 pub struct TooComplex;

@@ -12,9 +12,11 @@ pub const HTML_TAG_ATTRIBUTES_MAX: usize = 512;
 pub const HTML_NAMES_MAX: usize = 1_024;
 /// Steps of the tree builder for each byte of the HTML. A step is one look at an open element.
 pub const HTML_STEPS_PER_BYTE: usize = 64;
+/// Bytes that the serialiser searches in the time of one step.
+pub const HTML_SCAN_BYTES_PER_STEP: usize = 128;
 /// Bytes of all tags in the tree for each byte of the HTML. The parser repeats unclosed formatting tags in each later block.
 pub const HTML_TAG_BYTES_PER_BYTE: usize = 4;
-/// Bytes that are added to the size of the HTML for the two limits above, so that a short message may be untidy.
+/// Bytes that are added to the size of the HTML for the limits on steps and tags, so that a short message may be untidy.
 pub const HTML_ALLOWANCE_BYTES: usize = 64 << 10;
 /// Bytes that are parsed between two checks of the limits.
 pub(crate) const HTML_CHUNK_BYTES: usize = 4 << 10;
@@ -25,5 +27,5 @@ const _: () = assert!(0 < CSS_DEPTH_MAX && CSS_DEPTH_MAX <= u8::MAX as u16);
 
 mail_model::limits_table!("mail-html":
     HTML_BYTES_MAX, HTML_DEPTH_MAX, HTML_NODES_MAX, HTML_TAG_ATTRIBUTES_MAX, HTML_NAMES_MAX, HTML_STEPS_PER_BYTE,
-    HTML_TAG_BYTES_PER_BYTE, HTML_ALLOWANCE_BYTES, HTML_CHUNK_BYTES, CSS_DEPTH_MAX,
+    HTML_TAG_BYTES_PER_BYTE, HTML_ALLOWANCE_BYTES, HTML_CHUNK_BYTES, CSS_DEPTH_MAX, HTML_SCAN_BYTES_PER_STEP,
 );

@@ -39,6 +39,13 @@ pub(crate) fn clean(html: &str) -> String {
     with_link_targets(&CLEANER.clean(html).to_string())
 }
 
+/// Whether ammonia drops this HTML element with text that a browser would show. It does so if SVG or MathML has the name, as with
+/// a placeholder `<domain>` that the sender has not escaped.
+pub(crate) fn loses_content(name: &str) -> bool {
+    let mut known = ELEMENTS.split(' ').chain(REMOVED_ELEMENTS.split(' '));
+    !known.any(|known| known == name) && CLEANER.clean(&format!("<{name}>a")).to_string().is_empty()
+}
+
 /// The value that an allowed attribute keeps.
 pub(crate) fn attribute<'a>(name: &str, value: &'a str) -> Option<Cow<'a, str>> {
     match name {

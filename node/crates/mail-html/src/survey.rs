@@ -11,7 +11,7 @@ use html5ever::{LocalName, QualName, TokenizerResult, local_name, ns};
 
 use crate::limits::{HTML_BYTES_MAX, HTML_CHUNK_BYTES, HTML_NAMES_MAX};
 use crate::tree_cost::{Node, Sheet, TreeCost};
-use crate::{TooComplex, attribute_count};
+use crate::{TooComplex, attribute_count, markup};
 
 /// What the first pass has found. Nothing in it is sanitised.
 pub(crate) struct Survey {
@@ -45,7 +45,13 @@ pub(crate) fn survey(mut html: &str) -> Result<Survey, TooComplex> {
         html = rest;
     }
     tokenizer.end();
-    if cost.is_exceeded() {
+    if cost.is_exceeded()
+        || cost
+            .element_names
+            .borrow()
+            .iter()
+            .any(|name| markup::loses_content(name))
+    {
         return Err(TooComplex);
     }
     let mut body_attributes = observer.html_attributes.take();

@@ -83,6 +83,7 @@ fn links_open_a_new_tab_unless_they_name_a_fragment() {
 fn active_content_is_removed() {
     for html in [
         "<script>b()</script>a",
+        "<style>p{a:u+1url(b\"x);background:url(//b.test/);\")}</style>a",
         "<svg><style>b{color:red}</style><a href=//b.test>b</a></svg>a",
         "<form action=//b.test><input name=b><button>a</button></form>",
         "<base href=//b.test><link rel=stylesheet href=//b.test><meta http-equiv=refresh content=0>a",
@@ -108,10 +109,18 @@ fn html_of_more_than_linear_cost_is_refused() {
         format!("<p><b title='{}'>{}", "a".repeat(10_000), "<p>a".repeat(1_000)),
         numbered(1_000, "<b a=N b c d e f>"),
         format!("<select>{}", "<option></option>".repeat(5_000)),
+        "&".repeat(1 << 18),
+        format!("<p title='{}'>", "§".repeat(1 << 17)),
     ];
     for (index, html) in cases.iter().enumerate() {
         assert_eq!(sanitize(html).map(drop), Err(TooComplex), "case {index}");
     }
+}
+
+#[test]
+fn no_unknown_element_takes_text_with_it() {
+    assert_eq!(clean("Log in as <user> now"), "Log in as  now");
+    assert_eq!(sanitize("Log in at <domain> now"), Err(TooComplex));
 }
 
 #[test]

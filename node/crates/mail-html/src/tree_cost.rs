@@ -2,14 +2,16 @@
 
 use std::borrow::Cow;
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use html5ever::tendril::StrTendril;
 use html5ever::tree_builder::{ElementFlags, NodeOrText, QuirksMode, TreeSink};
-use html5ever::{Attribute, QualName, local_name, ns};
+use html5ever::{Attribute, LocalName, QualName, local_name, ns};
 
 use crate::limits::{
-    HTML_ALLOWANCE_BYTES, HTML_DEPTH_MAX, HTML_NODES_MAX, HTML_STEPS_PER_BYTE, HTML_TAG_BYTES_PER_BYTE,
+    HTML_ALLOWANCE_BYTES, HTML_DEPTH_MAX, HTML_NODES_MAX, HTML_SCAN_BYTES_PER_STEP, HTML_STEPS_PER_BYTE,
+    HTML_TAG_BYTES_PER_BYTE,
 };
 
 /// The tree builder compares a new one of these with all that are open, without a call to its sink (HTML 13.2.4.3).
@@ -34,6 +36,8 @@ pub(crate) struct Node {
     weight: usize,
     /// The sum of `weight` over the node and its ancestors.
     path_weight: Cell<usize>,
+    /// The sum of [`escapes`] over its text.
+    escapes: Cell<usize>,
 }
 
 impl Node {
@@ -45,6 +49,7 @@ impl Node {
             depth: Cell::new(0),
             weight: 0,
             path_weight: Cell::new(0),
+            escapes: Cell::new(0),
         }
     }
 
@@ -53,9 +58,16 @@ impl Node {
     }
 }
 
+/// The serialiser searches the rest of a text again after each of these bytes. A CSS escape can become one of the others.
+fn escapes(text: &str) -> usize {
+    text.bytes().filter(|byte| matches!(byte, b'&' | b'\\' | 0xC2)).count()
+}
+
 pub(crate) struct TreeCost {
     document: Rc<Node>,
     pub(crate) sheets: RefCell<Vec<Sheet>>,
+    /// Those of SVG and MathML are left out.
+    pub(crate) element_names: RefCell<BTreeSet<LocalName>>,
     steps_left: Cell<usize>,
     tag_bytes_left: Cell<usize>,
     nodes_left: Cell<usize>,
@@ -69,6 +81,7 @@ impl TreeCost {
         Self {
             document: Node::without_name(),
             sheets: RefCell::default(),
+            element_names: RefCell::default(),
             steps_left: Cell::new(bytes * HTML_STEPS_PER_BYTE),
             tag_bytes_left: Cell::new(bytes * HTML_TAG_BYTES_PER_BYTE),
             nodes_left: Cell::new(HTML_NODES_MAX),
@@ -125,6 +138,14 @@ impl TreeSink for TreeCost {
         let tag_bytes = name.local.len() + 2 + attribute_bytes.sum::<usize>();
         self.charge(&self.tag_bytes_left, tag_bytes);
         self.charge(&self.nodes_left, 1 + attributes.len());
+        let scanned_bytes = attributes.iter().map(|it| escapes(&it.value) * it.value.len());
+        self.charge(
+            &self.steps_left,
+            scanned_bytes.sum::<usize>() / HTML_SCAN_BYTES_PER_STEP,
+        );
+        if name.ns == ns!(html) {
+            self.element_names.borrow_mut().insert(name.local.clone());
+        }
         let mut node = Node::new(name);
         node.is_integration_point = flags.mathml_annotation_xml_integration_point;
         match &*node.name.local {
@@ -159,6 +180,10 @@ impl TreeSink for TreeCost {
             NodeOrText::AppendText(text) => {
                 if let Some(index) = parent.sheet {
                     self.sheets.borrow_mut()[index].text.push_str(&text);
+                } else {
+                    parent.escapes.update(|count| count + escapes(&text));
+                    let scanned_bytes = parent.escapes.get() * text.len();
+                    self.charge(&self.steps_left, scanned_bytes.div_ceil(HTML_SCAN_BYTES_PER_STEP));
                 }
             }
             NodeOrText::AppendNode(node) => {
