@@ -6,7 +6,7 @@ use mail_message::{FieldReader, was_authenticated};
 /// What the node has found out about the author of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum AuthorCheck {
-    /// A user of the site has submitted it, DMARC has passed, or SPF or DKIM has passed for the author's domain or a parent of it.
+    /// DMARC has passed, or SPF or DKIM has passed for the author's domain or a parent of it.
     Confirmed,
     /// DMARC has failed.
     Failed,
@@ -15,11 +15,12 @@ pub enum AuthorCheck {
 }
 
 impl AuthorCheck {
-    /// `None` if the message was not checked.
+    /// `None` if the message was not checked, like one that a user of the site has submitted.
     #[must_use]
     pub fn read(trace: &[u8]) -> Option<Self> {
+        // A login does not vouch for From: a site may allow any address there.
         if was_authenticated(trace) {
-            return Some(Self::Confirmed);
+            return None;
         }
         let mut reader = FieldReader::new(&["Authentication-Results"], usize::MAX);
         reader.push(trace);

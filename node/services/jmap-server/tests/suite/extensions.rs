@@ -24,7 +24,7 @@ fn values(email: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn a_delivered_message_is_sanitised_and_its_logged_in_author_is_confirmed() {
+async fn a_delivered_message_is_sanitised_and_a_login_confirms_no_author() {
     let (node, client) = start().await;
     let message = format!("From: user1@demo.test\nTo: user2@demo.test\nSubject: a\n{HTML}\n");
     let email = client.import(&message, json!({})).await;
@@ -35,10 +35,9 @@ async fn a_delivered_message_is_sanitised_and_its_logged_in_author_is_confirmed(
     let id = text(&recipient.call("Email/query", json!({})).await["ids"][0]);
     let email = sanitized(&recipient, &id).await;
     assert_eq!(values(&email), json!([[SAFE_HTML, true]]));
-    assert_eq!(email[SENDER_CHECK], "confirmed");
     let arguments = json!({"ids": [id], "properties": [SENDER_CHECK]});
     let response = recipient.call("Email/get", arguments).await;
-    assert_eq!(response["list"], json!([{"id": id, SENDER_CHECK: "confirmed"}]));
+    assert_eq!(response["list"], json!([{"id": id, SENDER_CHECK: null}]));
     assert_eq!(recipient.get("Email", &id).await.get(SENDER_CHECK), None);
 }
 
