@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
-/** The first load, with gzip. */
+/** The first load, with gzip. What is imported on demand does not count. */
 const COMPRESSED_BYTES_MAX = 150_000;
 
 if (!process.argv[2]) {
@@ -22,6 +22,7 @@ const { outputFiles, metafile } = await build({
   entryNames: '[name]-[hash]',
   loader: { '.svg': 'copy' },
   bundle: true,
+  splitting: true,
   minify: true,
   format: 'esm',
   target: ['chrome114', 'firefox128', 'safari17'],
@@ -45,16 +46,25 @@ function licences() {
 
 mkdirSync(assets, { recursive: true });
 const names = outputFiles.map((file) => basename(file.path));
+const imports = Object.values(metafile.outputs).flatMap((output) => output.imports);
+const onDemand = imports.filter(({ kind }) => kind === 'dynamic-import').map(({ path }) => basename(path));
 let compressedBytes = 0;
 for (const { path, contents } of outputFiles) {
   const gzipped = gzipSync(contents, { level: 9 });
   writeFileSync(path, contents);
   writeFileSync(`${path}.gz`, gzipped);
   writeFileSync(`${path}.br`, brotliCompressSync(contents, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }));
-  compressedBytes += gzipped.length;
+  if (!onDemand.includes(basename(path))) compressedBytes += gzipped.length;
 }
-const urlOf = (_, extension) => `/assets/${names.find((name) => name.endsWith(`.${extension}`))}`;
-const index = readFileSync('src/index.html', 'utf8').replace(/\/assets\/\*\.(\w+)/g, urlOf);
+const urlOf = (_, extension) =>
+  `/assets/${names.find((name) => /^(main|icon)-/.test(name) && name.endsWith(`.${extension}`))}`;
+// Without a preload, the browser would learn of the code that main shares with such a module a round trip later.
+const preloads = names
+  .filter((name) => name.startsWith('chunk-'))
+  .map((name) => `<link rel="modulepreload" href="/assets/${name}" />`);
+const index = readFileSync('src/index.html', 'utf8')
+  .replace(/\/assets\/\*\.(\w+)/g, urlOf)
+  .replace('<!--preloads-->', preloads.join(''));
 compressedBytes += index.length;
 writeFileSync(join(directory, 'licences.txt'), licences().join('\n'));
 // A running node reads these files, so the page is replaced in one step, before the old assets go.

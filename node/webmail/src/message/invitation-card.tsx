@@ -5,7 +5,7 @@ import { text } from '../text';
 import { withoutBidiControls } from '../text/format';
 import { useLoad } from '../ui/use-load';
 import { Field, Person } from './header';
-import { readInvitation, type Attendee, type Invitation } from './invitation';
+import type { Attendee, Invitation } from './invitation';
 import type { Part } from './message';
 import { PlainText } from './plain-text';
 
@@ -16,6 +16,8 @@ const ATTENDEES_MAX = 20;
 
 async function load({ blobId, charset, size }: Part): Promise<Invitation | undefined> {
   if (size > CALENDAR_BYTES_MAX) return undefined;
+  // The library is a seventh of all code, and most days bring no invitation.
+  const { readInvitation } = await import('./invitation');
   // MIME's default is ASCII, but that of iCalendar is UTF-8.
   return readInvitation(await downloadText(blobId, !charset || /^us-ascii$/i.test(charset) ? 'utf-8' : charset));
 }

@@ -116,14 +116,14 @@ describe('the list', () => {
   });
 
   it('scrolls through thousands, selects them all, and undoes their move', async () => {
-    const [account, file] = [site.account(3), join(site.cluster.directory, 'many.mbox')];
+    const [account, file] = [site.account(3), join(site.cluster.directory, 'many')];
     const entry = (index: number) => {
       const date = new Date(Date.UTC(2020, 0, 10, 0, index)).toUTCString();
       const [weekday = '', day, month, year, time] = date.split(' ');
       return `From a@b.org ${[weekday.slice(0, 3), month, day, time, year].join(' ')}\n${message({ Subject: `Number ${index}.`, Date: date })}\n\n`;
     };
     writeFileSync(file, Array.from({ length: MANY }, (_, index) => entry(index)).join(''));
-    await site.cluster.run('import', account.address, file, '--into', 'INBOX');
+    await site.cluster.run('import', account.address, file, '--map', 'many=INBOX');
     const page = await site.signIn(3);
     await row(page, `Number ${MANY - 1}.`).waitFor();
     await page.getByRole('listbox').press('End');
