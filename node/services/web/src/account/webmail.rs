@@ -6,6 +6,7 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::middleware::map_response;
 use axum::response::{IntoResponse, Response, Result};
 use axum::routing::{get, post};
+use screening::lists::Pattern;
 
 use super::form::{Action, Fields};
 use super::owner::Owner;
@@ -49,6 +50,14 @@ async fn act(State(state): State<AccountPageState>, visitor: Visitor, fields: Fi
     let is_offered = matches!(fields.action, Action::SignOut | Action::SetRule | Action::RemoveRule);
     if !is_offered || !visitor.headers.contains_key(OWN_HEADER) {
         return Err((StatusCode::FORBIDDEN, "Use the account page for this.").into());
+    }
+    // The address comes from a message, whose sender could choose `*@example.org` to have a whole domain blocked.
+    if fields.action == Action::SetRule && !matches!(fields.pattern.parse(), Ok(Pattern::Address(_))) {
+        return Err((
+            StatusCode::UNPROCESSABLE_ENTITY,
+            "This is not the address of one sender.",
+        )
+            .into());
     }
     let identity = state.identify(&visitor).await?;
     let identity = identity.filter(|identity| !identity.session.record.awaits_code);

@@ -65,6 +65,8 @@ async fn script_needs_the_header_and_our_origin_and_has_few_actions() {
         403,
         "account page",
     );
+    let wildcard = block.replace("ads@", "*@");
+    assert_response(&act(own, "same-origin", &wildcard).await, 422, "one sender");
     assert_response(&act(own, "same-origin", block).await, 200, "ads@b.org");
     assert_response(&act(own, "same-origin", "action=sign-out").await, 200, "signed out");
     assert_response(&act(own, "same-origin", block).await, 401, "Sign in");
