@@ -24,11 +24,13 @@ export function announce(isChanged: (type: string) => boolean): void {
 
 /** Listens for as long as the page is open. */
 export async function listenForChanges(): Promise<never> {
-  for (;;) {
-    await listenOnce();
-    await delay(RECONNECT_DELAY_MS);
+  for (let failures = 0; ; failures++) {
+    if (await listenOnce()) failures = 0;
+    await delay(Math.min(RECONNECT_DELAY_MS * 2 ** failures, SILENCE_MAX_MS));
     // An event source does not say why it has failed. This waits for a node, and notices the end of the sign-in.
     while (!(await call('Core/echo', {}).catch(() => false))) await waitForRetry();
+    // Behind a proxy that lets no events through, this polls.
+    if (failures > 0) announce(() => true);
   }
 }
 
@@ -38,15 +40,17 @@ function waitForRetry(): Promise<unknown> {
   return new Promise((resolve) => addEventListener('focus', resolve, { once: true }));
 }
 
-function listenOnce(): Promise<void> {
+/** Resolves when the connection has ended, with whether it was ever open. */
+function listenOnce(): Promise<boolean> {
   const url = expand(session().eventSourceUrl, { types: '*', closeafter: 'no', ping: String(PING_SECONDS) });
   const source = new EventSource(url);
   return new Promise((resolve) => {
     let timer: ReturnType<typeof setTimeout> | undefined;
+    let wasOpen = false;
     const end = () => {
       clearTimeout(timer);
       source.close();
-      resolve();
+      resolve(wasOpen);
     };
     const notify = (isChanged: (type: string) => boolean) => {
       clearTimeout(timer);
@@ -57,7 +61,10 @@ function listenOnce(): Promise<void> {
     source.addEventListener('error', end);
     source.addEventListener('ping', () => notify(() => false));
     // Anything may have changed while there was no connection.
-    source.addEventListener('open', () => notify(() => true));
+    source.addEventListener('open', () => {
+      wasOpen = true;
+      notify(() => true);
+    });
     source.addEventListener('state', (event: MessageEvent<string>) => {
       const { changed } = JSON.parse(event.data) as { changed: Record<string, Record<string, string>> };
       notify((type) => type in (changed[accountId()] ?? {}));

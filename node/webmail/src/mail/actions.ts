@@ -63,7 +63,8 @@ export async function move(state: ListState, target: Mailbox, rows = state.targe
       keywords: keywordsOf(change.email),
     }));
   const write = plan(rows, changesOf).then(changeWithProgress);
-  if (scope.mailboxId !== undefined || scope.discardedIds.includes(target.id)) state.removeRows(rows, write);
+  const isHidden = scope.discardedIds.includes(target.id) && !scope.includesDiscarded;
+  if (scope.mailboxId !== undefined || isHidden) state.removeRows(rows, write);
   state.clearSelection();
   await offerUndo(messages.moved(rows.length, name), write);
 }

@@ -48,7 +48,7 @@ export function ListPane({ state, route }: { state: ListState; route: ListRoute 
 }
 
 function Heading({ state, route }: { state: ListState; route: ListRoute }) {
-  const [total, selected, isSelecting] = [state.list.total.value, state.selection.value.size, state.isSelecting.value];
+  const [total, selected, isSelecting] = [state.list.total.value, state.selection.value.size, state.isSelecting];
   const isAllSelected = selected > 0 && selected >= (total ?? 0);
   const viewItems: MenuItems = [
     {
@@ -114,7 +114,7 @@ function EmptyList({ state, route }: { state: ListState; route: ListRoute }) {
     const widen = () => navigate({ view: 'search', query: `${route.query} in:anywhere` });
     return (
       <EmptyState icon={SearchX} title={text.mail.search.nothing}>
-        {!includesDiscarded && <Button onClick={widen}>{text.mail.search.includeAll}</Button>}
+        {!includesDiscarded && !mailboxId && <Button onClick={widen}>{text.mail.search.includeAll}</Button>}
       </EmptyState>
     );
   }

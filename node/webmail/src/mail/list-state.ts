@@ -20,10 +20,15 @@ export class ListState {
   readonly cursor = signal<{ index: number; threadId?: Id }>({ index: 0 });
   /** By thread. Mail that arrives later is never part of it. */
   readonly selection = signal<ReadonlyMap<Id, Row>>(new Map());
-  readonly isSelecting = signal(false);
+  /** The range whose rows are being read. Its result counts only if nothing has replaced it meanwhile. */
+  private readonly pendingRange = signal<object | undefined>(undefined);
 
   constructor(readonly source: Source) {
     this.list = new ThreadList(source.query);
+  }
+
+  get isSelecting(): boolean {
+    return this.pendingRange.value !== undefined;
   }
 
   get scope(): Scope {
@@ -39,10 +44,12 @@ export class ListState {
     return this.list.indexOf(threadId) ?? Math.max(Math.min(index, (this.list.total.value ?? 0) - 1), 0);
   }
 
-  /** What an action applies to: the selection, or else the open conversation, or else the row under the cursor. */
+  /** What an action applies to: the selection, or else the open conversation, or else the cursor's row if it is in sight. */
   get targets(): Row[] {
+    if (this.isSelecting) return [];
     if (this.selection.value.size > 0) return [...this.selection.value.values()];
     const threadId = this.openThreadId;
+    if (!threadId && !this.list.isShown(this.cursorIndex)) return [];
     const row = this.rowAt(threadId ? this.list.indexOf(threadId) : this.cursorIndex);
     if (row) return [row];
     const emailId = threadId && this.emailsOf(threadId).at(-1)?.id;
@@ -97,6 +104,7 @@ export class ListState {
   toggle(index: number): void {
     const [row, selection] = [this.rowAt(index), new Map(this.selection.value)];
     if (!row) return;
+    this.pendingRange.value = undefined;
     if (!selection.delete(row.threadId)) selection.set(row.threadId, row);
     this.selection.value = selection;
     this.moveCursor(index);
@@ -108,12 +116,13 @@ export class ListState {
     const isWithin = ([index]: [number, Row]) => index >= start && index < start + count;
     let rows = [...this.list.rows.value].filter(isWithin).map(([, row]) => row);
     if (rows.length < count) {
-      this.isSelecting.value = true;
+      const range = (this.pendingRange.value = {});
       try {
         const emails = await readResults(this.list.query, start, count);
+        if (this.pendingRange.value !== range) return;
         rows = emails.map(({ id, threadId }) => ({ emailId: id, threadId }));
       } finally {
-        this.isSelecting.value = false;
+        if (this.pendingRange.value === range) this.pendingRange.value = undefined;
       }
     }
     this.selection.value = new Map([...this.selection.value, ...rows.map((row) => [row.threadId, row] as const)]);
@@ -125,6 +134,7 @@ export class ListState {
   }
 
   clearSelection(): void {
+    this.pendingRange.value = undefined;
     this.selection.value = new Map();
   }
 

@@ -75,7 +75,8 @@ function ListShortcuts({ state }: { state: ListState }) {
     u: () => state.showThread(undefined),
     x: () => state.toggle(state.cursorIndex),
     'Ctrl+a': state.openThreadId ? undefined : () => run(state.selectAll()),
-    Escape: () => (state.selection.value.size > 0 ? state.clearSelection() : state.showThread(undefined)),
+    Escape: () =>
+      state.selection.value.size > 0 || state.isSelecting ? state.clearSelection() : state.showThread(undefined),
   });
   return null;
 }

@@ -4,9 +4,11 @@ import type { EmailChange } from '../store/email-writes';
 import type { EmailState } from '../store/emails';
 
 export interface Scope {
-  /** The folder of the view; `undefined` in a search. */
+  /** The folder of the view; `undefined` in a search of several. */
   mailboxId?: Id;
-  /** Junk and Trash, unless a search includes them. */
+  /** Whether a search includes Junk and Trash. */
+  includesDiscarded?: boolean;
+  /** Junk and Trash. */
   discardedIds: Id[];
   /** Sent and Drafts. */
   ownIds: Id[];
@@ -15,7 +17,11 @@ export interface Scope {
 const isOnlyIn = (email: EmailState, ids: Id[]) => Object.keys(email.mailboxIds).every((id) => ids.includes(id));
 
 /** A conversation spans folders, but Junk and Trash keep to themselves. */
-export function visibleEmails<T extends EmailState>(emails: T[], { mailboxId, discardedIds }: Scope): T[] {
+export function visibleEmails<T extends EmailState>(
+  emails: T[],
+  { mailboxId, discardedIds, includesDiscarded }: Scope,
+): T[] {
+  if (includesDiscarded) return emails;
   if (mailboxId && discardedIds.includes(mailboxId)) return emails.filter((email) => email.mailboxIds[mailboxId]);
   return emails.filter((email) => !isOnlyIn(email, discardedIds));
 }
@@ -27,7 +33,10 @@ export function moveChanges(emails: EmailState[], foundId: Id, targetId: Id, sco
     const inFolder = emails.filter((email) => email.mailboxIds[mailboxId]);
     return inFolder.map((email) => ({ email, mailboxIds: { [mailboxId]: false, [targetId]: true } }));
   }
-  const visible = visibleEmails(emails, scope);
+  // A hit in Junk or Trash stands only for what is there, and a hit elsewhere for the rest.
+  const isDiscarded = (email: EmailState | undefined) => email !== undefined && isOnlyIn(email, scope.discardedIds);
+  const isFoundDiscarded = isDiscarded(emails.find(({ id }) => id === foundId));
+  const visible = emails.filter((email) => isDiscarded(email) === isFoundDiscarded);
   const received = new Set(visible.filter((email) => !isOnlyIn(email, ownIds)));
   const isDiscarding = scope.discardedIds.includes(targetId);
   const moved = visible.filter(

@@ -6,10 +6,12 @@ import { UserError } from '../text/error';
 
 export type Filter = Record<string, unknown>;
 
+export const ANYWHERE = 'anywhere';
+
 export interface Search {
   conditions: Filter[];
-  /** Whether it says where to look. Otherwise Junk and Trash are left out. */
-  namesFolder: boolean;
+  /** Where it says to look: a folder, or `anywhere`. Otherwise Junk and Trash are left out. */
+  place?: Id;
 }
 
 /** A word or a quoted phrase, perhaps after `-` and an operator. Phones type curly quotes. */
@@ -24,12 +26,15 @@ const STATES: Record<string, Filter> = {
 
 /** `findFolder` takes a name in lower case. Throws a `UserError` for a value that an operator does not have. */
 export function parseSearch(query: string, findFolder: (name: string) => Id | undefined): Search {
-  const search: Search = { conditions: [], namesFolder: false };
+  const search: Search = { conditions: [] };
   for (const [term, minus = '', operator = '', phrase, word] of query.matchAll(TERM)) {
     const [name, value] = [operator.toLowerCase(), phrase ?? word ?? ''];
     if (value.trim() === '') continue;
-    if (name === 'in' && !minus) search.namesFolder = true;
-    if (name === 'in' && value.toLowerCase() === 'anywhere') continue;
+    if (name === 'in' && value.toLowerCase() === ANYWHERE) {
+      search.place ??= ANYWHERE;
+      continue;
+    }
+    if (name === 'in' && !minus) search.place = findFolder(value.toLowerCase());
     // What only looks like an operator, such as `https:`, is text.
     const condition = operatorFilter(name, value, findFolder) ?? {
       text: quoted(name ? term.slice(minus.length) : value),

@@ -6,7 +6,7 @@ import { storedSignal } from '../storage';
 import type { EmailQuery } from '../store/email-reads';
 import { folders, inboxId, mailboxByRole, mailboxes } from '../store/mailboxes';
 import type { Scope } from './scope';
-import { parseSearch, type Filter } from './search-query';
+import { ANYWHERE, parseSearch, type Filter } from './search-query';
 
 export type ListRoute = Extract<Route, { view: 'mail' | 'search' }>;
 
@@ -23,7 +23,7 @@ export const showsUnreadOnly = signal(false);
 
 export interface Source {
   query: EmailQuery;
-  /** The folder; `undefined` for a search. */
+  /** `undefined` for a search in several folders. */
   mailboxId?: Id;
   includesDiscarded: boolean;
 }
@@ -37,13 +37,18 @@ export function sourceOf(route: ListRoute): Source | undefined {
     return mailboxId ? { query: queryOf([{ inMailbox: mailboxId }]), mailboxId, includesDiscarded: false } : undefined;
   }
   if (!mailboxes.value) return undefined;
-  const { conditions, namesFolder } = parseSearch(route.query, findFolder);
-  const elsewhere = namesFolder ? [] : [{ inMailboxOtherThan: idsOf('junk', 'trash') }];
-  return { query: queryOf([...conditions, ...elsewhere]), includesDiscarded: namesFolder };
+  const { conditions, place } = parseSearch(route.query, findFolder);
+  const elsewhere = place ? [] : [{ inMailboxOtherThan: idsOf('junk', 'trash') }];
+  const includesDiscarded = place === ANYWHERE;
+  return {
+    query: queryOf([...conditions, ...elsewhere]),
+    mailboxId: includesDiscarded ? undefined : place,
+    includesDiscarded,
+  };
 }
 
 export function scopeOf({ mailboxId, includesDiscarded }: Source): Scope {
-  return { mailboxId, discardedIds: includesDiscarded ? [] : idsOf('junk', 'trash'), ownIds: idsOf('sent', 'drafts') };
+  return { mailboxId, includesDiscarded, discardedIds: idsOf('junk', 'trash'), ownIds: idsOf('sent', 'drafts') };
 }
 
 function queryOf(filters: Filter[]): EmailQuery {

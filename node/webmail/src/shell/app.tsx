@@ -112,6 +112,12 @@ function ConnectionBanner() {
           <span>{text.common.offline}</span>
         </p>
       )}
+      {connection.value === 'restricted' && (
+        <p class="notice bad banner">
+          <CircleAlert aria-hidden />
+          <a href="/account">{text.common.restricted}</a>
+        </p>
+      )}
       {connection.value === 'signedOut' && (
         <p class="notice bad banner">
           <LogIn aria-hidden />

@@ -70,7 +70,7 @@ async function moveFolder({ id, parentId }: Mailbox): Promise<void> {
 async function deleteFolder({ mailbox, hasChildren }: Folder): Promise<void> {
   if (hasChildren) throw new UserError(messages.hasChildren);
   if (!(await confirm(messages.delete, messages.deleteQuestion(mailbox.name, mailbox.totalEmails)))) return;
-  await destroyMailbox(mailbox.id);
+  await destroyMailbox(mailbox.id, mailbox.totalEmails > 0);
   if (route.value.view === 'mail' && route.value.mailboxId === mailbox.id) navigate({ view: 'mail' });
 }
 
@@ -81,8 +81,8 @@ async function markAllRead({ id }: Mailbox): Promise<void> {
 }
 
 async function empty(mailbox: Mailbox): Promise<void> {
-  if (!(await confirm(messages.empty, messages.emptyQuestion(mailboxName(mailbox), mailbox.totalEmails)))) return;
   const emails = await readResults({ filter: { inMailbox: mailbox.id } });
+  if (!(await confirm(messages.empty, messages.emptyQuestion(mailboxName(mailbox), emails.length)))) return;
   await changeWithProgress(emails.map((email) => ({ email, mailboxIds: { [mailbox.id]: false } })));
   showToast(text.mail.actions.destroyed(emails.length));
 }

@@ -6,8 +6,8 @@ import { JmapError } from '../jmap/errors';
 import { announce } from '../jmap/push';
 import { call, chunks } from '../jmap/request';
 import { coreLimit } from '../jmap/session';
-import type { Id, IdSet, Patch, SetResponse } from '../jmap/types';
-import { cachedEmail, changeLocally, type EmailState } from './emails';
+import type { GetResponse, Id, IdSet, Patch, SetResponse } from '../jmap/types';
+import { cachedEmail, changeLocally, STATE_PROPERTIES, type EmailState } from './emails';
 
 /** For each name, whether the email is to have it. */
 type Members = Record<string, boolean>;
@@ -96,15 +96,34 @@ export function patchOf(change: Required<EmailChange>): Patch {
 }
 
 async function send(changes: Required<EmailChange>[]): Promise<void> {
-  const update: Record<Id, Patch> = {};
-  const destroy: Id[] = [];
-  for (const change of changes) {
-    const leavesLastFolder =
-      Object.keys(change.mailboxIds).length > 0 && Object.keys(stateAfter(change).mailboxIds).length === 0;
-    if (leavesLastFolder) destroy.push(change.email.id);
-    else update[change.email.id] = patchOf(change);
+  const isLeaving = (change: Required<EmailChange>) =>
+    Object.keys(change.mailboxIds).length > 0 && Object.keys(stateAfter(change).mailboxIds).length === 0;
+  if (!changes.some(isLeaving)) return set(changes, []);
+  // Another client may have taken an email out of Trash since it was cached, so the server's state decides.
+  for (;;) {
+    const ids = changes.map(({ email }) => email.id);
+    const { list, state } = await call<GetResponse<EmailState>>('Email/get', { ids, properties: STATE_PROPERTIES });
+    const current = new Map(list.map((email) => [email.id, email]));
+    const fresh = changes.flatMap((change) => {
+      const email = current.get(change.email.id);
+      return email ? withoutNoOps({ ...change, email }) : [];
+    });
+    try {
+      return await set(
+        fresh.filter((change) => !isLeaving(change)),
+        fresh.filter(isLeaving),
+        state,
+      );
+    } catch (error) {
+      if (!(error instanceof JmapError && error.type === 'stateMismatch')) throw error;
+    }
   }
-  const { notUpdated, notDestroyed } = await call<SetResponse>('Email/set', { update, destroy });
+}
+
+async function set(updated: Required<EmailChange>[], destroyed: EmailChange[], ifInState?: string): Promise<void> {
+  const update = Object.fromEntries(updated.map((change) => [change.email.id, patchOf(change)]));
+  const destroy = destroyed.map(({ email }) => email.id);
+  const { notUpdated, notDestroyed } = await call<SetResponse>('Email/set', { update, destroy, ifInState });
   // An email that another client has deleted needs no change.
   const error = Object.values({ ...notUpdated, ...notDestroyed }).find(({ type }) => type !== 'notFound');
   if (error) throw new JmapError(error.type, error.description);

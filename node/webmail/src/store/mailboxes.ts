@@ -100,6 +100,7 @@ export async function updateMailbox(id: Id, patch: Patch): Promise<void> {
   await setMailboxes({ update: { [id]: patch } });
 }
 
-export async function destroyMailbox(id: Id): Promise<void> {
-  await setMailboxes({ destroy: [id], onDestroyRemoveEmails: true });
+/** Without `withEmails`, it fails if the folder has any. */
+export async function destroyMailbox(id: Id, withEmails: boolean): Promise<void> {
+  await setMailboxes({ destroy: [id], onDestroyRemoveEmails: withEmails });
 }

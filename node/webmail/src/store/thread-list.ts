@@ -46,6 +46,10 @@ export class ThreadList {
     if (!this.error.peek()) void this.load();
   }
 
+  isShown(index: number): boolean {
+    return index >= this.shown.start && index < this.shown.end;
+  }
+
   refresh(): void {
     this.isStale = true;
     void this.load();
@@ -114,10 +118,9 @@ export class ThreadList {
     const newThreads = new Set(newRows.map((row) => row.threadId));
     // After a change the other rows may have moved. Those on the screen stay until the refresh, so that nothing flickers.
     const hasChanged = queryState !== this.queryState;
-    const isShown = (index: number) => index >= this.shown.start && index < this.shown.end;
     for (const [index, row] of this.rows.peek()) {
       if (rows.has(index) || newThreads.has(row.threadId) || index >= total) continue;
-      if (hasChanged ? isShown(index) : isNear(index)) {
+      if (hasChanged ? this.isShown(index) : isNear(index)) {
         rows.set(index, row);
         this.isStale ||= hasChanged;
       }

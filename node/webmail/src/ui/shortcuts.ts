@@ -34,5 +34,6 @@ export function handleShortcut(event: KeyboardEvent): void {
   const action = active.findLast(({ current }) => current[key])?.current[key];
   if (!action) return;
   event.preventDefault();
-  action();
+  // A key that is held a moment too long must not delete one conversation after another.
+  if (!event.repeat || key === 'j' || key === 'k') action();
 }

@@ -159,6 +159,31 @@ describe('the list', () => {
     await inspect(page, 'list-signed-out');
   });
 
+  it('does not delete for good what another client has taken out of Trash', async () => {
+    const account = site.account(4);
+    await account.deliver(message({ Subject: 'Rescued' }));
+    const [email] = await account.emailsIn<{ id: string }>('Inbox', ['id']);
+    const moveTo = async (name: string) => {
+      const mailboxIds = { [(await account.folder(name))?.id ?? '']: true };
+      await account.call('Email/set', { update: { [email?.id ?? '']: { mailboxIds } } });
+    };
+    await moveTo('Trash');
+    const page = await site.signIn(4);
+    await folder(page, 'Trash').click();
+    await row(page, 'Rescued').locator('.row-check').click();
+    site.balancer.isDown = true;
+    site.balancer.cutConnections();
+    await page.keyboard.press('#');
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete for good' }).click();
+    await moveTo('Archive');
+    site.balancer.isDown = false;
+    await page.getByText('1 message deleted').waitFor();
+    assert.deepEqual(
+      (await account.emailsIn('Archive')).map(({ subject }) => subject),
+      ['Rescued'],
+    );
+  });
+
   it('shows nothing of the former account after somebody else has signed in', async () => {
     await site.account(5).deliver(message({ Subject: 'For the fifth' }));
     const page = await site.signIn(1);

@@ -37,6 +37,10 @@ test('a move from a search keeps own replies in Sent, unless the found one is de
   assert.deepEqual(moved(undefined, 'b', 'trash'), ['a trash', 'b trash', 'd trash']);
 });
 
+test('a hit in Trash stands only for what is there', () => {
+  assert.deepEqual(moved(undefined, 'c', 'archive'), ['c archive']);
+});
+
 test('undo takes back only what the change has done', () => {
   const before = email('a', 'inbox', 'project');
   const [change] = withoutNoOps({

@@ -28,9 +28,9 @@ test('other text is searched as it is', () => {
 });
 
 test('only a named folder brings Junk and Trash in', () => {
-  assert.deepEqual(parse('in:"Old Mail"'), { conditions: [{ inMailbox: 'M7' }], namesFolder: true });
-  assert.deepEqual(parse('in:anywhere'), { conditions: [], namesFolder: true });
-  assert.equal(parse('-in:"old mail"').namesFolder, false);
+  assert.deepEqual(parse('in:"Old Mail"'), { conditions: [{ inMailbox: 'M7' }], place: 'M7' });
+  assert.deepEqual(parse('in:anywhere'), { conditions: [], place: 'anywhere' });
+  assert.equal(parse('-in:"old mail"').place, undefined);
 });
 
 test('a date is the start of that day where the user is', () => {

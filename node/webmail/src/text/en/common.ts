@@ -24,6 +24,7 @@ export const common = {
   reload: 'Reload',
   offline: 'No connection to the server. Trying again… What you write is kept.',
   signedOut: 'Your sign-in has ended. What you were writing is kept in this browser.',
+  restricted: 'To go on, finish a step on your account page.',
   signIn: 'Sign in',
   quota: (used: string, limit: string) => `${used} of ${limit} used`,
   vacationIsOn: 'Vacation reply is on',
