@@ -10,6 +10,9 @@ const EMAIL_LENGTH_MAX = 254;
 /** An address in angle brackets, a comment, a separator, or a word with its quoted strings. */
 const TOKEN = /<[^<>\n]*>|\([^()\n]*\)|[,;\n]|(?:"(?:[^"\\\n]|\\.)*"|[^\s,;<(])+|\S/g;
 
+/** A name and an address, copied from a spreadsheet. */
+const TABLE_ROW = /^([^@\n]+)\t([^\s<>@]+@[^\s<>,;]+)/gm;
+
 export function isValidEmail(email: string): boolean {
   return email.length <= EMAIL_LENGTH_MAX && EMAIL.test(email);
 }
@@ -36,7 +39,8 @@ export function parseAddresses(list: string): Address[] {
   /** The capitalised words before a comma, which may be the first half of `Doe, Jane <jane@example.org>`. */
   let surname: string | undefined;
   let words: string[] = [];
-  for (const token of [...(list.replace(/[^\P{Cc}\n]/gu, ' ').match(TOKEN) ?? []), '\n']) {
+  const withBrackets = list.replace(TABLE_ROW, '$1 <$2>');
+  for (const token of [...(withBrackets.replace(/[^\P{Cc}\n]/gu, ' ').match(TOKEN) ?? []), '\n']) {
     if (/^<.*>$/.test(token)) {
       const name = surname && words.length > 0 ? `${addresses.pop()?.email ?? ''}, ${nameOf(words)}` : nameOf(words);
       // Addresses without a separator may stand before the name, unless the name only repeats the address.
@@ -57,13 +61,13 @@ export function parseAddresses(list: string): Address[] {
   return addresses;
 }
 
-/** Reads `a@example.org b@example.org`, `Ann a@example.org` and `a@example.org (Ann)`. */
+/** Reads `a@example.org b@example.org` and `a@example.org (Ann)`. In `ann lee@example.org` the space may be a slip. */
 function withoutBrackets(words: string[]): Address[] {
   const emails = words.map(bare).filter(isValidEmail);
   const others = words.filter((word) => !isValidEmail(bare(word)));
-  const hasBrokenAddress = others.some((word) => word.includes('@'));
-  if (emails.length === 1 && !hasBrokenAddress) return emails.map((email) => ({ name: nameOf(others) || null, email }));
-  return [...emails, ...(others.length > 0 ? [others.join(' ')] : [])].map((email) => ({ name: null, email }));
+  const isNamed = emails.length === 1 && others.every((word) => /^(".*"|\(.*\))$/.test(word));
+  if (others.length > 0 && !isNamed) return [{ name: null, email: words.join(' ') }];
+  return emails.map((email) => ({ name: nameOf(others) || null, email }));
 }
 
 function bare(word: string): string {

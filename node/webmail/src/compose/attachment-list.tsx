@@ -4,7 +4,7 @@ import { downloadUrl } from '../jmap/blobs';
 import { text } from '../text';
 import { byteSize, withoutBidiControls } from '../text/format';
 import { IconButton } from '../ui/button';
-import { removeAttachment } from './commands';
+import { keepFocus, removeAttachment } from './commands';
 import { usedAttachments, type Attachment } from './content';
 import type { Draft } from './draft';
 
@@ -15,7 +15,7 @@ export function AttachmentList({ draft }: { draft: Draft }) {
   const shown = usedAttachments(draft.content.value).filter(({ isInline, blobId }) => !isInline || !blobId);
   if (shown.length === 0) return null;
   return (
-    <ul class="composer-files" aria-label={messages.list}>
+    <ul class="composer-files" aria-label={messages.list} onClickCapture={keepFocus}>
       {shown.map((attachment) => (
         <Item key={attachment.id} draft={draft} attachment={attachment} />
       ))}
@@ -27,10 +27,6 @@ function Item({ draft, attachment }: { draft: Draft; attachment: Attachment }) {
   const { id, blobId, type, size } = attachment;
   const [name, share] = [withoutBidiControls(attachment.name), draft.uploads.progress.value.get(id)];
   const hasFailed = !blobId && share === undefined;
-  const remove = ({ currentTarget }: Event) => {
-    (currentTarget as Element).closest<HTMLElement>('.composer')?.focus();
-    removeAttachment(draft, id);
-  };
   return (
     <li class={hasFailed ? 'failed' : undefined}>
       {hasFailed ? <CircleAlert aria-hidden /> : <Paperclip aria-hidden />}
@@ -51,7 +47,11 @@ function Item({ draft, attachment }: { draft: Draft; attachment: Attachment }) {
       {hasFailed && draft.uploads.hasFile(id) && (
         <IconButton icon={RotateCw} label={messages.retry(name)} onClick={() => draft.uploads.start(id)} />
       )}
-      <IconButton icon={X} label={(share === undefined ? messages.remove : messages.cancel)(name)} onClick={remove} />
+      <IconButton
+        icon={X}
+        label={(share === undefined ? messages.remove : messages.cancel)(name)}
+        onClick={() => removeAttachment(draft, id)}
+      />
     </li>
   );
 }

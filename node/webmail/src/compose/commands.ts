@@ -93,6 +93,11 @@ export function attach(draft: Draft, file: File, isInline = false): Attachment |
   return attachment;
 }
 
+/** For a click that removes its button. With the focus outside the composer, the next keys would be commands. */
+export function keepFocus({ target }: Event): void {
+  (target as Element).closest('button')?.closest<HTMLElement>('.composer')?.focus();
+}
+
 export function removeAttachment(draft: Draft, id: string): void {
   draft.uploads.cancel(id);
   draft.edit({ attachments: draft.content.value.attachments.filter((other) => other.id !== id) });

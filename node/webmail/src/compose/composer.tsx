@@ -6,7 +6,7 @@ import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { run } from '../ui/toast';
 import { AttachmentList } from './attachment-list';
-import { attach, close, discard, send, switchFormat } from './commands';
+import { attach, close, discard, keepFocus, send, switchFormat } from './commands';
 import { recipientsOf } from './content';
 import { expanded } from './dock';
 import type { Draft } from './draft';
@@ -111,7 +111,7 @@ function imagesOf(draft: Draft): InlineImages {
 function Notices({ draft }: { draft: Draft }) {
   const [notice, failure] = [draft.notice.value, draft.failure.value];
   return (
-    <div class="composer-notices" role="alert">
+    <div class="composer-notices" role="alert" onClickCapture={keepFocus}>
       {notice && (
         <p class="notice bad">
           <CircleAlert aria-hidden />

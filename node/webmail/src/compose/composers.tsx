@@ -4,6 +4,7 @@ import { CircleAlert, X } from 'lucide-preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { connection } from '../jmap/connection';
 import { onChange } from '../jmap/push';
+import { mailboxes } from '../store/mailboxes';
 import { text } from '../text';
 import { Button, IconButton } from '../ui/button';
 import { LoadingState } from '../ui/states';
@@ -13,6 +14,7 @@ import { Composer, titleOf } from './composer';
 import { drafts, expanded, isUnfinished, opening } from './dock';
 import type { Draft } from './draft';
 import { loadIdentities } from './identities';
+import { readRecord } from './local-drafts';
 import { restoreDrafts } from './open';
 import { countScheduled } from './scheduled';
 
@@ -34,17 +36,22 @@ function watchPage(): void {
     flush();
     if (drafts.value.some((draft) => isUnfinished(draft) && !isTextKept(draft))) event.preventDefault();
   });
-  addEventListener('focus', restoreDrafts);
-  restoreDrafts();
 }
 
 /** Text comes back with the page. An upload does not, and a message would not leave until then. */
-function isTextKept({ phase, isStored, uploads }: Draft): boolean {
-  return ['editing', 'closing'].includes(phase.value.name) && isStored.value && !uploads.isBusy;
+function isTextKept({ key, phase, uploads }: Draft): boolean {
+  return ['editing', 'closing'].includes(phase.value.name) && readRecord(key) !== undefined && !uploads.isBusy;
 }
 
 export function Composers() {
   useLayoutEffect(watchPage, []);
+  // Until the first response, the session may be that of the browser's previous user.
+  const isAccountConfirmed = mailboxes.value !== undefined;
+  useLayoutEffect(() => {
+    if (!isAccountConfirmed) return;
+    addEventListener('focus', restoreDrafts);
+    restoreDrafts();
+  }, [isAccountConfirmed]);
   const inPhase = (...names: string[]) => drafts.value.filter(({ phase }) => names.includes(phase.value.name));
   const [editing, sending] = [inPhase('editing'), inPhase('queued', 'submitting')];
   const shown = opening.value ? undefined : editing.find((draft) => draft === expanded.value);

@@ -2,6 +2,7 @@
 import { signal } from '@preact/signals';
 import { delay } from '../jmap/connection';
 import type { Draft } from './draft';
+import { allRecords, isPending } from './local-drafts';
 
 /** Signing out waits no longer for the server. */
 const SAVE_TIMEOUT_MS = 5_000;
@@ -23,8 +24,7 @@ export function dropDraft(draft: Draft): void {
 
 /** Whether something would stay undone if the tab were closed. */
 export function isUnfinished({ isDirty, phase, uploads }: Draft): boolean {
-  const { name } = phase.value;
-  return name === 'queued' || name === 'submitting' || (name !== 'discarding' && (isDirty.value || uploads.isBusy));
+  return isPending({ phase: phase.value, isDirty: isDirty.value }) || uploads.isBusy;
 }
 
 /** Saves all open drafts on the server. Resolves to false, within seconds, if some text is only in this browser. */
@@ -32,5 +32,6 @@ export async function saveDrafts(): Promise<boolean> {
   // Sending takes two steps.
   const saving = drafts.value.map((draft) => draft.advance().then(draft.advance));
   await Promise.race([Promise.all(saving), delay(SAVE_TIMEOUT_MS)]);
-  return !drafts.value.some(isUnfinished);
+  // Signing out also removes the records of other tabs.
+  return !drafts.value.some(isUnfinished) && !allRecords().some(isPending);
 }

@@ -13,10 +13,12 @@
 // - From the first edit until `ended`, the browser has a record of the draft. A reopened page goes on from there.
 // - Only the tab with the draft's lock acts on the record, and it takes one step at a time.
 // - A version is destroyed only after the record names a newer one, and names the attachments by their blobs in that.
+// - If another client has sent, changed or deleted the draft, its versions stay, and the user is told before any sending.
 // - Only the email that `submitting` names is ever submitted, and the record has that phase before the first attempt.
 // - While the outcome of `submitting` is unknown, only the user can leave it, and is warned.
 // - Once it is submitted, the server is responsible. Undo and late refusals start a new draft from the copy in Sent.
 import { batch, signal, type Signal } from '@preact/signals';
+import { ConnectionError } from '../jmap/errors';
 import type { Id } from '../jmap/types';
 import { coalesced } from '../store/coalesced';
 import { text } from '../text';
@@ -24,13 +26,23 @@ import { usedAttachments, type Attachment, type Content } from './content';
 import { lockRecord, removeRecord, writeRecord, type DraftRecord, type Phase } from './local-drafts';
 import { NotSent, reasonOf, submit, type SendOrder, type Submission } from './submission';
 import { Uploads } from './uploads';
-import { createVersion, destroyVersions, isStillDraft, MissingBlobs, removeDraft } from './versions';
+import {
+  createVersion,
+  destroyVersions,
+  isStillDraft,
+  MissingBlobs,
+  removeDraft,
+  VersionGone,
+  type Versions,
+} from './versions';
 
 /** Writing a long quotation to the storage at each key would slow down typing. */
 const STORE_DELAY_MS = 100;
 const SAVE_PAUSE_MS = 2_000;
 /** Each save copies all attachments, so the pause grows by a second for each megabyte. */
 const ATTACHMENT_BYTES_PER_PAUSE_MS = 1_000;
+/** Between rounds of attempts to submit. Meanwhile the user can take the message back. */
+const SUBMIT_PAUSE_MS = 30_000;
 
 export interface DraftEvents {
   /** It is in `editing` again, and should be shown. */
@@ -53,12 +65,14 @@ export class Draft {
   readonly failure = signal<string | undefined>(undefined);
   readonly uploads = new Uploads((id, blobId) => this.finishUpload(id, blobId));
 
+  private versionKey: string;
   private obsoleteIds: Id[];
+  private wasDiscarded = false;
   private editCount = 0;
   private isRestored: boolean;
   private lock: Promise<() => void>;
   private storeTimer?: ReturnType<typeof setTimeout>;
-  private saveTimer?: ReturnType<typeof setTimeout>;
+  private stepTimer?: ReturnType<typeof setTimeout>;
 
   /** A record from the storage comes with the function that releases its lock. */
   constructor(
@@ -71,6 +85,7 @@ export class Draft {
     this.phase = signal(record.phase.name === 'closing' ? { name: 'editing' } : record.phase);
     this.isDirty = signal(record.isDirty);
     this.savedId = signal(record.savedId);
+    this.versionKey = record.versionKey;
     this.obsoleteIds = record.obsoleteIds;
     this.isRestored = Boolean(unlock);
     this.lock = unlock ? Promise.resolve(unlock) : lockRecord(this.key);
@@ -84,9 +99,8 @@ export class Draft {
   edit(changes: Partial<Content>): void {
     if (this.phase.value.name !== 'editing') return;
     this.change(changes);
-    clearTimeout(this.saveTimer);
     const bytes = usedAttachments(this.content.value).reduce((sum, { size }) => sum + size, 0);
-    this.saveTimer = setTimeout(() => void this.advance(), SAVE_PAUSE_MS + bytes / ATTACHMENT_BYTES_PER_PAUSE_MS);
+    this.advanceAfter(SAVE_PAUSE_MS + bytes / ATTACHMENT_BYTES_PER_PAUSE_MS);
   }
 
   /** Stores the edits of the last moments now. */
@@ -121,6 +135,7 @@ export class Draft {
     if (this.phase.value.name === 'ended') this.lock = lockRecord(this.key);
     batch(() => {
       this.notice.value = notice;
+      this.failure.value = undefined;
       this.phase.value = { name: 'editing' };
       this.edit({});
       this.store();
@@ -139,7 +154,7 @@ export class Draft {
   });
 
   private async step(): Promise<void> {
-    if (this.isRestored) await this.checkSavedVersion();
+    if (this.isRestored) await this.endIfOutdated();
     const phase = this.phase.value;
     const isCurrent = () => this.phase.value === phase;
     switch (phase.name) {
@@ -151,7 +166,8 @@ export class Draft {
         return;
       case 'discarding':
         await this.destroyObsolete();
-        await removeDraft(this.key, this.savedId.value, phase.keepsInTrash);
+        await removeDraft(this.versions, phase.keepsInTrash);
+        this.wasDiscarded = true;
         if (isCurrent()) this.end();
         return;
       case 'queued': {
@@ -174,19 +190,21 @@ export class Draft {
   }
 
   /** While the tab was closed, the user may have finished the draft on another device. */
-  private async checkSavedVersion(): Promise<void> {
+  private async endIfOutdated(): Promise<void> {
     const id = this.savedId.value;
     const isGone = id !== undefined && !(await isStillDraft(id));
     this.isRestored = false;
-    const { name } = this.phase.value;
-    if (!isGone || (name !== 'editing' && name !== 'queued')) return;
-    if (name === 'queued' || this.isDirty.value) this.resume(text.compose.saving.changedElsewhere);
-    else this.end();
+    if (isGone && this.phase.value.name === 'editing' && !this.isDirty.value) this.end();
+  }
+
+  private get versions(): Versions {
+    return { key: this.versionKey, knownId: this.savedId.value, wasDiscarded: this.wasDiscarded };
   }
 
   private async save(date?: string): Promise<Id> {
     const editCount = this.editCount;
-    const { id, blobIds, obsoleteIds } = await createVersion(this.key, this.content.value, this.savedId.value, date);
+    const { id, blobIds, obsoleteIds } = await createVersion(this.versions, this.content.value, date);
+    this.wasDiscarded = false;
     this.obsoleteIds = [...new Set([...this.obsoleteIds, ...obsoleteIds])];
     batch(() => {
       const attachments = this.withBlobs((attachment) => blobIds.get(attachment.id) ?? attachment.blobId);
@@ -216,6 +234,11 @@ export class Draft {
         else this.finishUpload(id);
       }
       void this.advance();
+    } else if (error instanceof VersionGone) {
+      this.versionKey = crypto.randomUUID();
+      this.savedId.value = undefined;
+      if (name === 'discarding') this.end();
+      else this.resume(text.compose.saving.changedElsewhere);
     } else if (error instanceof NotSent) {
       this.resume(error.message);
     } else if (name === 'queued') {
@@ -223,6 +246,7 @@ export class Draft {
     } else {
       if (name === 'closing' || name === 'discarding') this.resume();
       this.failure.value = reasonOf(error);
+      if (error instanceof ConnectionError) this.advanceAfter(SUBMIT_PAUSE_MS);
     }
   }
 
@@ -244,8 +268,13 @@ export class Draft {
     this.storeTimer ??= setTimeout(() => this.store(), STORE_DELAY_MS);
   }
 
+  private advanceAfter(ms: number): void {
+    clearTimeout(this.stepTimer);
+    this.stepTimer = setTimeout(() => void this.advance(), ms);
+  }
+
   private enter(phase: Phase): void {
-    clearTimeout(this.saveTimer);
+    clearTimeout(this.stepTimer);
     this.phase.value = phase;
     this.store();
     void this.advance();
@@ -257,6 +286,7 @@ export class Draft {
     if (this.phase.value.name === 'ended') return;
     this.isStored.value = writeRecord({
       key: this.key,
+      versionKey: this.versionKey,
       phase: this.phase.value,
       content: this.content.value,
       isDirty: this.isDirty.value,
@@ -266,7 +296,7 @@ export class Draft {
   }
 
   private end(): void {
-    clearTimeout(this.saveTimer);
+    clearTimeout(this.stepTimer);
     this.events.onEnd(this);
     this.phase.value = { name: 'ended' };
     removeRecord(this.key);

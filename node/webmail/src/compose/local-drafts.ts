@@ -13,8 +13,10 @@ export type Phase =
   | { name: 'submitting'; order: SendOrder; emailId: Id };
 
 export interface DraftRecord {
-  /** Random. It is also the first part of the Message-ID. */
+  /** Random. */
   key: string;
+  /** The first part of the Message-ID. It changes when another client has taken over the versions so far. */
+  versionKey: string;
   phase: Phase;
   content: Content;
   /** Whether `content` is newer than the version on the server. */
@@ -44,6 +46,15 @@ export function removeRecord(key: string): void {
 
 export function recordKeys(): string[] {
   return storedKeys(storageKey('')).map((key) => key.slice(storageKey('').length));
+}
+
+/** Whether the server lacks some of its text, or has not yet taken it for sending. */
+export function isPending({ phase: { name }, isDirty }: Pick<DraftRecord, 'phase' | 'isDirty'>): boolean {
+  return name === 'queued' || name === 'submitting' || (name !== 'discarding' && isDirty);
+}
+
+export function allRecords(): DraftRecord[] {
+  return recordKeys().flatMap((key) => readRecord(key) ?? []);
 }
 
 /** Resolves, with the function that releases the lock, once no other tab has it. Closing the tab releases it too. */

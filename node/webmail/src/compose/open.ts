@@ -11,10 +11,10 @@ import { FIELDS, type Content } from './content';
 import { addDraft, drafts, dropDraft, expanded, opening } from './dock';
 import { Draft, type DraftEvents } from './draft';
 import { requireIdentities } from './identities';
-import { lockRecord, readRecord, recordKeys } from './local-drafts';
+import { allRecords, isPending, lockRecord, readRecord, recordKeys } from './local-drafts';
 import { parseMailto, type Mailto } from './mailto';
 import { draftContent, findOriginal, readMessage, replyContent, type Original, type ReplyKind } from './original';
-import { messageIdOf } from './versions';
+import { isDraft, messageIdOf } from './versions';
 
 /** A page that is being reloaded releases its locks within this time. */
 const LOCK_WAIT_MS = 2_000;
@@ -37,8 +37,8 @@ function present(draft: Draft): void {
 }
 
 function newDraft(content: Content, savedId?: Id): Draft {
-  const key = crypto.randomUUID();
-  return new Draft({ key, phase: { name: 'editing' }, content, isDirty: false, savedId, obsoleteIds: [] }, events);
+  const [key, phase] = [crypto.randomUUID(), { name: 'editing' } as const];
+  return new Draft({ key, versionKey: key, phase, content, isDirty: false, savedId, obsoleteIds: [] }, events);
 }
 
 /** Shows an empty composer meanwhile, so that the first keys are not taken for commands. */
@@ -99,10 +99,17 @@ export function openDraft(emailId: Id): void {
     open(
       () => readDraft(emailId),
       async ({ message, content }) => {
-        const isItsKey = (key: string) =>
-          readRecord(key)?.savedId === emailId || message.messageId?.[0] === messageIdOf(key);
-        const key = [...drafts.value.map((draft) => draft.key), ...recordKeys()].find(isItsKey);
-        if (key === undefined) return newDraft(content, message.keywords?.$draft && emailId);
+        // A version whose creation was not confirmed is known only by its Message-ID.
+        const key = allRecords().find(
+          (record) =>
+            record.savedId === emailId ||
+            (isPending(record) && message.messageId?.[0] === messageIdOf(record.versionKey)),
+        )?.key;
+        if (key === undefined)
+          return newDraft(
+            content,
+            isDraft({ keywords: message.keywords ?? {}, mailboxIds: message.mailboxIds ?? {} }) ? emailId : undefined,
+          );
         const draft = drafts.value.find((other) => other.key === key) ?? (await restore(key));
         if (!draft) showToast(text.compose.openElsewhere);
         return draft && editable(draft) ? draft : undefined;

@@ -29,11 +29,12 @@ interface Part {
   cid: string | null;
 }
 
-/** An attached message has no `id`, `threadId` or `keywords`. */
+/** An attached message has no `id`, `threadId`, `keywords` or `mailboxIds`. */
 export interface Message extends fields.Header, Record<'textBody' | 'htmlBody' | 'attachments', Part[]> {
   id?: Id | null;
   threadId: Id | null;
   keywords: IdSet | null;
+  mailboxIds: IdSet | null;
   blobId: Id;
   size: number;
   sentAt: string | null;
@@ -42,7 +43,7 @@ export interface Message extends fields.Header, Record<'textBody' | 'htmlBody' |
 
 const READ_ARGUMENTS = {
   properties: (
-    'threadId keywords blobId size sentAt from replyTo to cc bcc subject messageId inReplyTo references ' +
+    'threadId keywords mailboxIds blobId size sentAt from replyTo to cc bcc subject messageId inReplyTo references ' +
     'textBody htmlBody attachments bodyValues'
   ).split(' '),
   bodyProperties: ['partId', 'blobId', 'size', 'name', 'type', 'charset', 'cid'],

@@ -15,7 +15,7 @@ export async function sendMailto(url: string, recipients: Address[]): Promise<vo
   const content = { ...emptyContent(ownAmong(own, recipients) ?? own[0], false), ...parseMailto(url) };
   const problem = recipientProblem(content);
   if (problem) throw new UserError(problem);
-  const { id, obsoleteIds } = await createVersion(crypto.randomUUID(), content);
+  const { id, obsoleteIds } = await createVersion({ key: crypto.randomUUID() }, content);
   if (obsoleteIds.length > 0) await destroyVersions(obsoleteIds);
   try {
     await submit(id, content, { orderedAtMs: Date.now(), undoSeconds: 0 });

@@ -12,7 +12,7 @@ import type { GetResponse, Id, Patch, QueryResponse, SetResponse } from '../jmap
 import { text } from '../text';
 import { describeError, UserError } from '../text/error';
 import { recipientsOf, type Content } from './content';
-import { folderId, isDraft, type EmailPlace } from './versions';
+import { folderId, isDraft, PLACE_PROPERTIES, type EmailPlace } from './versions';
 
 /** What the user has asked for. It never changes, so all attempts are equal. */
 export interface SendOrder {
@@ -37,6 +37,8 @@ export class NotSent extends UserError {}
 
 /** The server forgets a submission after three days. Well before that, finding none stops being proof. */
 const ORDER_AGE_MAX_MS = 24 * 3600 * 1000;
+/** Then the user gets the choice to take the message back. */
+const RETRY_PERIOD_MS = 30_000;
 
 /**
  * Safe to repeat at any time. Resolves to `undefined` if the message was sent so long ago that its submission is gone.
@@ -44,7 +46,7 @@ const ORDER_AGE_MAX_MS = 24 * 3600 * 1000;
  */
 export async function submit(emailId: Id, content: Content, order: SendOrder): Promise<Submission | undefined> {
   const toSent = { mailboxIds: { [await folderId('sent')]: true }, 'keywords/$draft': null };
-  return withRetries(async () => {
+  const attempt = async () => {
     let found = await lookUp(emailId);
     if (!found.submission) {
       if (found.email && !found.email.keywords.$draft) return undefined;
@@ -62,6 +64,10 @@ export async function submit(emailId: Id, content: Content, order: SendOrder): P
     // The node may have died between the submission and the move.
     if (isDraft(found.email)) checked(await call<SetResponse>('Email/set', { update: { [emailId]: toSent } }));
     return found.submission;
+  };
+  const timeout = AbortSignal.timeout(RETRY_PERIOD_MS);
+  return withRetries(attempt, timeout).catch((error: unknown) => {
+    throw error === timeout.reason ? new ConnectionError() : error;
   });
 }
 
@@ -71,8 +77,7 @@ async function lookUp(emailId: Id): Promise<{ state: string; submission?: Submis
   const before = batch.add<GetResponse<Submission>>('EmailSubmission/get', { ids: [] });
   const query = batch.add<QueryResponse>('EmailSubmission/query', { filter: { emailIds: [emailId] } });
   const submissions = batch.add<GetResponse<Submission>>('EmailSubmission/get', { '#ids': query.ref('/ids') });
-  const properties = ['keywords', 'mailboxIds'];
-  const emails = batch.add<GetResponse<EmailPlace>>('Email/get', { ids: [emailId], properties });
+  const emails = batch.add<GetResponse<EmailPlace>>('Email/get', { ids: [emailId], properties: PLACE_PROPERTIES });
   await batch.send({ retry: false });
   return { state: before.result().state, submission: submissions.result().list.at(-1), email: emails.result().list[0] };
 }

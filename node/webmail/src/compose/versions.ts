@@ -1,9 +1,10 @@
 // The versions of a draft on the server. An email cannot change, so each save creates a new one.
 //
 // All versions have the draft's Message-ID. That finds those whose creation was never confirmed.
+// Another client may keep the Message-ID when it edits a draft, so nothing is removed once the known version is gone.
 import { withRetries } from '../jmap/connection';
 import { checked, JmapError } from '../jmap/errors';
-import { Batch, call, getAll } from '../jmap/request';
+import { Batch, call, getAll, type Call, type SendOptions } from '../jmap/request';
 import { session } from '../jmap/session';
 import type { GetResponse, Id, IdSet, QueryResponse, Role, SetResponse } from '../jmap/types';
 import { mailboxByRole, requireMailbox } from '../store/mailboxes';
@@ -22,6 +23,8 @@ export interface EmailPlace {
   mailboxIds: IdSet;
 }
 
+export const PLACE_PROPERTIES = ['keywords', 'mailboxIds'];
+
 /** An upload has expired, or the email that held an attachment was deleted. */
 export class MissingBlobs extends Error {
   constructor(readonly blobIds: Id[]) {
@@ -29,22 +32,46 @@ export class MissingBlobs extends Error {
   }
 }
 
-export function messageIdOf(draftKey: string): string {
-  return `${draftKey}@${new URL(`https://${session().username.replace(/.*@/, '')}`).hostname}`;
+/** The known version was sent, deleted or replaced by another client. */
+export class VersionGone extends Error {}
+
+/** What identifies the versions of one draft. */
+export interface Versions {
+  /** The first part of their Message-ID. */
+  key: string;
+  /** The newest that the server has confirmed. It may have another Message-ID. */
+  knownId?: Id;
+  /** Whether the known one was discarded here, and may be in the Trash. */
+  wasDiscarded?: boolean;
+}
+
+export function messageIdOf(key: string): string {
+  return `${key}@${new URL(`https://${session().username.replace(/.*@/, '')}`).hostname}`;
 }
 
 export async function folderId(role: Role): Promise<Id> {
-  return (await withRetries(() => requireMailbox(role))).id;
+  return (mailboxByRole(role) ?? (await withRetries(() => requireMailbox(role)))).id;
 }
 
-/** Creates a version, and destroys none. `date` is the time at which a scheduled message leaves. */
-export async function createVersion(key: string, content: Content, oldId?: Id, date?: string): Promise<Version> {
-  const [draftsId, batch] = [await folderId('drafts'), new Batch()];
+/** Creates a version, and leaves the known one. `date` is the time at which a scheduled message leaves. */
+export async function createVersion(versions: Versions, content: Content, date?: string): Promise<Version> {
+  const draftsId = await folderId('drafts');
+  return withRetries(async () => {
+    // Copies from earlier attempts must not fill the quota. One version always stays.
+    const ids = await findVersions(versions, draftsId, { retry: false });
+    const strays = ids.filter((id) => id !== (versions.knownId ?? ids[0]));
+    if (strays.length > 0) await destroyVersions(strays);
+    return attemptCreation(versions, content, draftsId, date);
+  });
+}
+
+async function attemptCreation(versions: Versions, content: Content, draftsId: Id, date?: string): Promise<Version> {
+  const batch = new Batch();
   const attachments = usedAttachments(content).filter(({ blobId }) => blobId);
   const email = {
     ...emailOf(content, attachments),
     ...(date && { sentAt: date, receivedAt: date }),
-    messageId: [messageIdOf(key)],
+    messageId: [messageIdOf(versions.key)],
     mailboxIds: { [draftsId]: true },
     keywords: { $draft: true, $seen: true },
   };
@@ -54,8 +81,8 @@ export async function createVersion(key: string, content: Content, oldId?: Id, d
     properties: ['attachments'],
     bodyProperties: ['blobId'],
   });
-  const versions = addVersionQuery(batch, key, draftsId, oldId);
-  await batch.send();
+  const found = addVersionQuery(batch, versions.key, draftsId);
+  await batch.send({ retry: false });
   const refusal = set.result().notCreated?.draft as { notFound?: Id[] } | undefined;
   if (refusal?.notFound) throw new MissingBlobs(refusal.notFound);
   const id = checked(set.result()).created?.draft?.id;
@@ -64,7 +91,7 @@ export async function createVersion(key: string, content: Content, oldId?: Id, d
   return {
     id,
     blobIds: new Map(attachments.map((attachment, index) => [attachment.id, blobs[index]?.blobId])),
-    obsoleteIds: versions().filter((other) => other !== id),
+    obsoleteIds: withKnown(found.result().ids, versions).filter((other) => other !== id),
   };
 }
 
@@ -95,18 +122,28 @@ function emailOf(content: Content, attachments: Attachment[]) {
   };
 }
 
-/** Asks for all versions. `knownId` may have another Message-ID, and counts unless another client has sent it. */
-function addVersionQuery(batch: Batch, key: string, draftsId: Id, knownId?: Id): () => Id[] {
-  const filter = { inMailbox: draftsId, hasKeyword: '$draft', header: ['Message-ID', key] };
-  const found = batch.add<QueryResponse>('Email/query', { filter });
-  const known = batch.add<GetResponse<{ id: Id; keywords: IdSet }>>('Email/get', {
-    ids: knownId ? [knownId] : [],
-    properties: ['keywords'],
+function addVersionQuery(batch: Batch, key: string, draftsId: Id): Call<QueryResponse> {
+  return batch.add('Email/query', {
+    filter: { inMailbox: draftsId, hasKeyword: '$draft', header: ['Message-ID', key] },
   });
-  return () => {
-    const drafts = known.result().list.filter(({ keywords }) => keywords.$draft);
-    return [...new Set([...found.result().ids, ...drafts.map(({ id }) => id)])];
-  };
+}
+
+function withKnown(ids: Id[], { knownId }: Versions): Id[] {
+  return knownId && !ids.includes(knownId) ? [...ids, knownId] : ids;
+}
+
+/** The ids of all versions. Throws `VersionGone`. */
+async function findVersions(versions: Versions, draftsId: Id, options?: SendOptions): Promise<Id[]> {
+  const [{ key, knownId, wasDiscarded }, batch] = [versions, new Batch()];
+  const found = addVersionQuery(batch, key, draftsId);
+  const known = batch.add<GetResponse<EmailPlace>>('Email/get', {
+    ids: knownId ? [knownId] : [],
+    properties: PLACE_PROPERTIES,
+  });
+  await batch.send(options);
+  const [email] = known.result().list;
+  if (knownId && !(wasDiscarded ? email?.keywords.$draft : isDraft(email))) throw new VersionGone();
+  return withKnown(found.result().ids, versions);
 }
 
 export async function destroyVersions(ids: Id[]): Promise<void> {
@@ -114,14 +151,12 @@ export async function destroyVersions(ids: Id[]): Promise<void> {
 }
 
 /** Destroys all versions. With `keepsInTrash` the known one goes there instead, and its attachments stay usable. */
-export async function removeDraft(key: string, knownId: Id | undefined, keepsInTrash: boolean): Promise<void> {
-  const batch = new Batch();
-  const versions = addVersionQuery(batch, key, await folderId('drafts'), knownId);
-  await batch.send();
-  const keptId = versions().find((id) => keepsInTrash && id === knownId);
+export async function removeDraft(versions: Versions, keepsInTrash: boolean): Promise<void> {
+  const ids = await findVersions(versions, await folderId('drafts'));
+  const keptId = keepsInTrash ? versions.knownId : undefined;
   await changeVersions({
     update: keptId ? { [keptId]: { mailboxIds: { [await folderId('trash')]: true } } } : {},
-    destroy: versions().filter((id) => id !== keptId),
+    destroy: ids.filter((id) => id !== keptId),
   });
 }
 
@@ -139,5 +174,5 @@ export function isDraft(email: EmailPlace | undefined): boolean {
 export async function isStillDraft(id: Id): Promise<boolean> {
   // This loads the folders.
   await folderId('drafts');
-  return isDraft((await getAll<EmailPlace>('Email', [id], { properties: ['keywords', 'mailboxIds'] }))[0]);
+  return isDraft((await getAll<EmailPlace>('Email', [id], { properties: PLACE_PROPERTIES }))[0]);
 }

@@ -294,6 +294,20 @@ describe('writing', () => {
     await waitForCount(account, 'Trash', 'Notes', 0);
   });
 
+  it('leaves the version of another client alone, and warns before sending', async () => {
+    const [page, account] = [await signIn(5), site.account(5)];
+    await write(page, 'user2@demo.test', 'Shared', 'From here.');
+    await saved(page);
+    const [old] = await account.emailsIn<{ id: string }>('Drafts', ['messageId', 'mailboxIds', 'keywords', 'subject']);
+    const body = { textBody: [{ partId: '1' }], bodyValues: { 1: { value: 'From there.' } } };
+    await account.call('Email/set', { create: { new: { ...old, id: undefined, ...body } }, destroy: [old?.id] });
+    await button(page, 'Send').click();
+    await alert(page, 'Meanwhile this draft was sent, changed or deleted somewhere else.');
+    await button(page, 'Send').click();
+    assert.equal((await onlyOne(site.account(2), 'Inbox', 'Shared')).text, 'From here.');
+    assert.equal((await onlyOne(account, 'Drafts', 'Shared')).text.trim(), 'From there.');
+  });
+
   it('retries, cancels and limits uploads, and sending waits for them', async () => {
     const page = await signIn(1);
     await write(page, 'user2@demo.test', 'Files', 'See these.');

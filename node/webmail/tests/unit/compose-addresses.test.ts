@@ -22,7 +22,7 @@ test('names are read in the forms that mail programs and tables have', () => {
 
 test('what is no address is kept, to be corrected', () => {
   assert.deepEqual(read('bob, Jane <j@x.org>'), ['bob', 'Jane|j@x.org']);
-  assert.deepEqual(read('ann@ a@x.org'), ['a@x.org', 'ann@']);
+  assert.deepEqual(read('john smith@x.org'), ['john smith@x.org']);
   assert.deepEqual(read('Jane Doe'), ['Jane Doe']);
   assert.deepEqual(read('Jane <>'), ['Jane']);
 });
