@@ -108,7 +108,7 @@ async fn site(archive: &str) -> Site {
         logo: None,
     };
     let branding = Branding::load(&site, &context.settings.host);
-    let account = crate::account::routes::<()>(context.clone(), branding.clone(), false);
+    let account = crate::account::routes(context.clone(), branding.clone(), false).of_site;
     Site {
         _node: node,
         routes: routes::<()>(context, branding).merge(account),
