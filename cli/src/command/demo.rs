@@ -98,7 +98,8 @@ pub(super) fn run(global: &Global, demo: &Demo) -> anyhow::Result<ExitCode> {
     };
     let programs = Programs::find()?;
     let demo_dir = DemoDir::lock(&dir)?;
-    let config = demo_dir.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen, demo.alerts)?;
+    let site_name = demo.sample_mail.then_some(sample_mail::SITE_NAME);
+    let config = demo_dir.cluster(&demo.shape(), demo.relay.as_ref(), demo.screen, demo.alerts, site_name)?;
     output::line(&format!("demo in {}", demo_dir.dir().display()))?;
     // Repeating the same command resumes a restored demo.
     let is_not_restored =

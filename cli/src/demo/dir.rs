@@ -77,13 +77,14 @@ impl DemoDir {
     }
 
     /// Loads the existing cluster file, which must match `shape`, or writes a new file. In both cases, applies `relay`,
-    /// `has_screening` and `has_alerts`.
+    /// `has_screening` and `has_alerts`. Only a new file gets `site_name`.
     pub(crate) fn cluster(
         &self,
         shape: &ShapeOptions,
         relay: Option<&Relay>,
         has_screening: bool,
         has_alerts: bool,
+        site_name: Option<&str>,
     ) -> anyhow::Result<ClusterConfig> {
         let file = self.dir.join(CLUSTER_FILE);
         let with_options = |text: &str, base_port| {
@@ -108,7 +109,9 @@ impl DemoDir {
             let config = ClusterConfig::parse(&file, &text)?;
             return self.write(&file, &text).map(|()| config);
         }
-        let text = with_options(&cluster_file(&shape.or_default())?, shape.or_default().base_port);
+        let site = site_name.map(|name| format!("\n[site]\nname = \"{name}\"\n"));
+        let text = cluster_file(&shape.or_default())? + &site.unwrap_or_default();
+        let text = with_options(&text, shape.or_default().base_port);
         let config = ClusterConfig::parse(&file, &text)?;
         if let Some(port) = find_port_in_use(&config) {
             bail!("{port}: choose other ports with --base-port PORT, or stop the program that uses the port");
@@ -240,11 +243,14 @@ mod tests {
             base_port: Some(base),
             ..NO_OPTIONS
         };
-        let error = demo_dir.cluster(&shape, None, false, false).unwrap_err().to_string();
+        let error = demo_dir
+            .cluster(&shape, None, false, false, None)
+            .unwrap_err()
+            .to_string();
         let expected = format!("port {}, for imap of n2", base + 2_143);
         assert!(error.contains(&expected) && error.contains("--base-port"), "{error}");
         drop(holder);
-        assert!(demo_dir.cluster(&shape, None, false, false).is_ok());
+        assert!(demo_dir.cluster(&shape, None, false, false, None).is_ok());
     }
 
     #[test]
@@ -258,19 +264,30 @@ mod tests {
             ..NO_OPTIONS
         };
         assert_eq!(
-            demo_dir.cluster(&five_nodes, None, false, false).unwrap().nodes.len(),
+            demo_dir
+                .cluster(&five_nodes, None, false, false, None)
+                .unwrap()
+                .nodes
+                .len(),
             5
         );
         assert_eq!(
-            demo_dir.cluster(&NO_OPTIONS, None, false, false).unwrap().nodes.len(),
+            demo_dir
+                .cluster(&NO_OPTIONS, None, false, false, None)
+                .unwrap()
+                .nodes
+                .len(),
             5
         );
-        assert!(demo_dir.cluster(&five_nodes, None, false, false).is_ok());
+        assert!(demo_dir.cluster(&five_nodes, None, false, false, None).is_ok());
         let other = ShapeOptions {
             base_port: Some(base + 1),
             ..NO_OPTIONS
         };
-        let error = demo_dir.cluster(&other, None, false, false).unwrap_err().to_string();
+        let error = demo_dir
+            .cluster(&other, None, false, false, None)
+            .unwrap_err()
+            .to_string();
         assert!(error.contains(&format!("has base port {base}")), "{error}");
     }
 
@@ -299,7 +316,7 @@ mod tests {
             base_port: Some(free_base_port()),
             ..NO_OPTIONS
         };
-        let config = demo_dir.cluster(&shape, None, false, false).unwrap();
+        let config = demo_dir.cluster(&shape, None, false, false, None).unwrap();
         let now = std::time::SystemTime::now();
         let prepare =
             |locations: NodeLocations<'_>| Ok((crate::bootstrap::prepare(&config, locations, None, now)?, true));

@@ -32,6 +32,8 @@ use super::accounts::{address, default_name};
 use crate::admin_client::AdminClient;
 use crate::command::{account, level};
 
+/// The laboratory at which the sample mail is set.
+pub(crate) const SITE_NAME: &str = "Larch Hill Optics";
 const STATE_FILE: &str = "sample-mail";
 const DONE: &str = "done";
 
