@@ -1,4 +1,5 @@
 // Compiles TypeScript files and runs them: `npm test -- FILE...`, by default the unit tests. Node.js 18 reads no TypeScript.
+// `WEBMAIL_TEST_NAME` selects tests by a regular expression.
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,6 +7,8 @@ import { build } from 'esbuild';
 
 const unitTests = () => readdirSync('tests/unit').map((name) => join('tests/unit', name));
 const files = process.argv.length > 2 ? process.argv.slice(2) : unitTests();
+
+const only = process.env.WEBMAIL_TEST_NAME ? [`--test-name-pattern=${process.env.WEBMAIL_TEST_NAME}`] : [];
 
 // Within node_modules, so that the compiled files find their packages.
 mkdirSync('node_modules/.cache', { recursive: true });
@@ -16,7 +19,7 @@ try {
     const outfile = join(directory, 'test.mjs');
     const options = { bundle: true, packages: 'external', platform: 'node', format: 'esm', sourcemap: 'inline' };
     await build({ ...options, entryPoints: [file], outfile, loader: { '.css': 'empty' } });
-    const { status } = spawnSync(process.execPath, ['--enable-source-maps', '--test-reporter=spec', outfile], {
+    const { status } = spawnSync(process.execPath, ['--enable-source-maps', '--test-reporter=spec', ...only, outfile], {
       stdio: 'inherit',
     });
     if (status !== 0) failed.push(file);

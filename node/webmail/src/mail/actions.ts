@@ -6,7 +6,7 @@ import type { EmailState } from '../store/emails';
 import { mailboxByRole, mailboxName, requireMailbox, roleOf } from '../store/mailboxes';
 import { text } from '../text';
 import { confirm } from '../ui/dialog';
-import { showToast } from '../ui/toast';
+import { showToast, TOAST_DURATION_MS } from '../ui/toast';
 import { pickFolder } from './folder-picker';
 import type { ListState } from './list-state';
 import { moveChanges, visibleEmails } from './scope';
@@ -31,11 +31,13 @@ export async function offerUndo(message: string, write: Promise<EmailChange[]>):
     await changeWithProgress(await write);
     showToast(text.common.undone);
   };
-  const dismiss = showToast(message, { undo });
+  const dismiss = showToast(message, { undo, durationMs: Infinity });
   await write.catch((error: unknown) => {
     dismiss();
     throw error;
   });
+  // A large change takes longer than a toast lasts.
+  setTimeout(dismiss, TOAST_DURATION_MS);
 }
 
 async function plan(rows: Row[], changesOf: (emails: EmailState[], row: Row) => EmailChange[]): Promise<EmailChange[]> {

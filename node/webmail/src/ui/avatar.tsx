@@ -2,9 +2,10 @@
 
 /** One of 360 hues, always the same for a text. */
 export function hueOf(value: string): number {
-  let hash = 0;
-  for (let index = 0; index < value.length; index++) hash = (hash * 31 + value.charCodeAt(index)) % 360;
-  return hash;
+  // FNV-1a.
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < value.length; index++) hash = Math.imul(hash ^ value.charCodeAt(index), 0x01000193);
+  return (hash >>> 8) % 360;
 }
 
 export function Avatar({ name, email }: { name: string; email: string }) {

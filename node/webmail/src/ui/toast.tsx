@@ -17,21 +17,21 @@ interface Toast extends ToastOptions {
   message: string;
 }
 
-const DURATION_MS = 8_000;
+export const TOAST_DURATION_MS = 8_000;
 const ERROR_CHANNEL = 'error';
 
 const toasts = signal<Toast[]>([]);
 
 /** Returns the function that dismisses it. */
 export function showToast(message: string, options: ToastOptions = {}): () => void {
-  const [toast, durationMs] = [{ ...options, message }, options.durationMs ?? DURATION_MS];
+  const [toast, durationMs] = [{ ...options, message }, options.durationMs ?? TOAST_DURATION_MS];
   toasts.value = [...toasts.value.filter(({ channel }) => channel !== options.channel), toast];
   if (Number.isFinite(durationMs)) setTimeout(() => dismiss(toast), durationMs);
   return () => dismiss(toast);
 }
 
 export function showError(error: unknown): void {
-  showToast(describeError(error), { channel: ERROR_CHANNEL, durationMs: 2 * DURATION_MS });
+  showToast(describeError(error), { channel: ERROR_CHANNEL, durationMs: 2 * TOAST_DURATION_MS });
 }
 
 /** Lets something that the user has started run on its own. If it fails, a toast says why. */

@@ -22,7 +22,7 @@ describe('the list', () => {
 
   it('looks right in light and dark, and on a phone', async () => {
     const page = await site.signIn(1);
-    await row(page, 'Welcome').waitFor();
+    await row(page, 'Welcome to').waitFor();
     await page
       .getByRole('option')
       .filter({ has: page.locator('.row-count') })
@@ -38,9 +38,9 @@ describe('the list', () => {
     await inspect(page, 'list-shortcuts');
 
     const phone = await site.signIn(1, PHONE);
-    await row(phone, 'Welcome').waitFor();
+    await row(phone, 'Welcome to').waitFor();
     await inspect(phone, 'list-phone');
-    await row(phone, 'Welcome').tap();
+    await row(phone, 'Welcome to').tap();
     await button(phone, 'Back').tap();
     await button(phone, 'Show folders').tap();
     await inspect(phone, 'list-phone-folders');

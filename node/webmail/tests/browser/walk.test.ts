@@ -10,7 +10,7 @@ describe('a walk through webmail', () => {
 
   it('i27: reads new mail, answers it while the node dies, archives it and signs out', async () => {
     const [page, colleague] = [await site.signIn(1), site.account(2)];
-    await row(page, 'Welcome').waitFor();
+    await row(page, 'Welcome to').waitFor();
     await inspect(page, 'walk-inbox');
 
     const fields = { From: colleague.address, Subject: 'Lunch <b>today</b>?', 'Content-Type': 'text/html' };
