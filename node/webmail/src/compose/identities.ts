@@ -17,6 +17,7 @@ export interface Identity {
   bcc: Address[] | null;
   textSignature: string;
   htmlSignature: string;
+  mayDelete: boolean;
 }
 
 let known: Signal<Identity[]> | undefined;

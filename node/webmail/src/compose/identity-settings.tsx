@@ -1,4 +1,5 @@
 // The tab of the settings with the name, the Reply-To and the signature of each identity.
+import { Plus } from 'lucide-preact';
 import { useId, useState } from 'preact/hooks';
 import { checked } from '../jmap/errors';
 import { call } from '../jmap/request';
@@ -6,8 +7,9 @@ import type { Patch, SetResponse } from '../jmap/types';
 import { text } from '../text';
 import { describeError, UserError } from '../text/error';
 import { Button } from '../ui/button';
+import { confirm, prompt } from '../ui/dialog';
 import { ErrorState, LoadingState } from '../ui/states';
-import { showToast } from '../ui/toast';
+import { run, showToast } from '../ui/toast';
 import { useLoad } from '../ui/use-load';
 import { formatAddress, isValidEmail, parseAddresses } from './addresses';
 import { clean, forMessage, htmlToText } from './clean-html';
@@ -28,8 +30,29 @@ export function IdentitySettings() {
       {identities().value.map((identity) => (
         <IdentityForm key={identity.id} identity={identity} />
       ))}
+      <Button icon={Plus} onClick={() => run(add())}>
+        {messages.add}
+      </Button>
     </div>
   );
+}
+
+/** The server lists the account's own addresses. One with a send-as right, or a `+detail`, has to be added. */
+async function add(): Promise<void> {
+  const email = await prompt(messages.add, messages.address);
+  if (!email) return;
+  if (!isValidEmail(email)) throw new UserError(text.compose.sending.badAddress(email));
+  const create = { new: { email, name: identities().value[0]?.name ?? '' } };
+  const response = await call<SetResponse>('Identity/set', { create }, { retry: false });
+  if (response.notCreated?.new?.type === 'forbiddenFrom') throw new UserError(messages.forbidden(email));
+  checked(response);
+  await loadIdentities();
+}
+
+async function remove({ id, email }: Identity): Promise<void> {
+  if (!(await confirm(text.common.delete, messages.deleteQuestion(email)))) return;
+  checked(await call<SetResponse>('Identity/set', { destroy: [id] }, { retry: false }));
+  await loadIdentities();
 }
 
 interface Changes {
@@ -102,9 +125,12 @@ function IdentityForm({ identity }: { identity: Identity }) {
         </div>
       </div>
       <div>
+        <div class="identity-buttons">
         <Button kind="primary" type="submit">
           {text.common.save}
         </Button>
+        {identity.mayDelete && <Button onClick={() => run(remove(identity))}>{text.common.delete}</Button>}
+        </div>
         <p class="compose-problem user-text" role="alert">
           {problem}
         </p>

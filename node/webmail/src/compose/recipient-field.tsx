@@ -153,6 +153,9 @@ function moveBetweenChips(event: KeyboardEvent): void {
 
 function Chip({ address, onEdit, onRemove }: { address: Address; onEdit: () => void; onRemove: () => void }) {
   const [isValid, full] = [isValidEmail(address.email), withoutBidiControls(formatAddress(address))];
+  // A name alone would hide where a reply really goes.
+  const [name, email] = [displayName(address), withoutBidiControls(address.email)];
+  const label = name === email ? email : `${name} ${email}`;
   const onKeyDown = (event: KeyboardEvent) => {
     if (event.key !== 'Backspace' && event.key !== 'Delete') return;
     event.preventDefault();
@@ -166,16 +169,12 @@ function Chip({ address, onEdit, onRemove }: { address: Address; onEdit: () => v
         class="recipient-name truncate"
         tabIndex={-1}
         title={full}
-        aria-label={isValid ? messages.edit(full) : messages.editInvalid(full)}
+        aria-label={isValid ? messages.edit(label) : messages.editInvalid(label)}
         onClick={onEdit}
       >
-        {/* A name alone would hide where a reply really goes. */}
-        <bdi>{displayName(address)}</bdi>
-        {address.name && address.name !== address.email && (
-          <bdi class="faint">{withoutBidiControls(address.email)}</bdi>
-        )}
+        <bdi>{name}</bdi> {name !== email && <bdi class="faint">{email}</bdi>}
       </button>
-      <button type="button" tabIndex={-1} aria-label={messages.remove(full)} onClick={onRemove}>
+      <button type="button" tabIndex={-1} aria-label={messages.remove(label)} onClick={onRemove}>
         <X aria-hidden />
       </button>
     </span>

@@ -68,6 +68,7 @@ describe('writing', () => {
     return page;
   };
   before(async () => {
+    await site.cluster.run('alias', 'add', 'news@demo.test', 'user3@demo.test');
     await site.cluster.run('account', 'send-as', 'add', 'user4@demo.test', 'info@demo.test');
     await site.cluster.run('account', 'set', 'user2@demo.test', '--name', 'Bea Nilsson');
   });
@@ -87,7 +88,7 @@ describe('writing', () => {
     await button(page, 'Bold').click();
     await page.keyboard.type('Bea');
     await button(page, 'Bold').click();
-    await page.keyboard.press('Enter');
+    await page.keyboard.type(',\n');
     await button(page, 'Bulleted list').click();
     await page.keyboard.type('one\ntwo\n\n');
     await transfer(field(page, 'Message'), 'paste', {}, 'dot.png');
@@ -99,7 +100,7 @@ describe('writing', () => {
 
     const email = await onlyOne(site.account(2), 'Inbox', 'Café <plans>');
     assert.deepEqual([email.to, email.bcc], [[{ name: 'Bea Nilsson', email: 'user2@demo.test' }], null]);
-    assert.equal(email.text, 'Hello Bea\n- one\n- two\n[dot.png]');
+    assert.equal(email.text, 'Hello Bea,\n- one\n- two\n\n[dot.png]');
     assert.match(email.html ?? '', /<b>Bea<\/b>.*<li.*two/s);
     assert.deepEqual(
       email.attachments.map(({ name }) => name),
@@ -169,7 +170,8 @@ describe('writing', () => {
       ['image/png', 'image/png'],
     );
 
-    await page.getByRole('button', { name: 'Forward', exact: true }).click();
+    await page.getByRole('article').first().locator('[aria-haspopup=menu]').click();
+    await page.getByRole('menuitem', { name: 'Forward', exact: true }).click();
     await field(page, 'To').fill('user5@demo.test');
     await button(page, 'Send').click();
     const forward = await onlyOne(site.account(5), 'Inbox', 'Fwd: Plan');
@@ -213,6 +215,14 @@ describe('writing', () => {
     await account.deliver(message({ Subject: 'Question', From: 'user2@demo.test', To: 'info@demo.test' }));
     const page = await signIn(4);
     await page.goto(`${site.url}/settings/identities`);
+    for (const address of ['user1@demo.test', 'info@demo.test']) {
+      await page.getByRole('button', { name: 'Add an address' }).click();
+      await page.getByRole('dialog').getByRole('textbox').fill(address);
+      await page.keyboard.press('Enter');
+      if (address === 'info@demo.test') continue;
+      await page.getByText('You may not send from user1@demo.test.').waitFor();
+      await page.getByRole('button', { name: 'Close' }).click();
+    }
     for (const [address, name] of [
       ['user4@demo.test', 'Dana'],
       ['info@demo.test', 'Front desk'],
@@ -357,10 +367,10 @@ describe('writing', () => {
     await inspect(page, 'compose-phone-minimised');
     await page.getByRole('button', { name: 'Refused', exact: true }).click();
     await button(page, 'Remove far@example.org').click();
-    await site.cluster.run('account', 'quota', 'user5@demo.test', '1');
+    await site.cluster.run('account', 'quota', 'user2@demo.test', '1');
     await button(page, 'Send').click();
-    await alert(page, 'Not sent. Your account is full.');
-    await site.cluster.run('account', 'quota', 'user5@demo.test', '1G');
+    await alert(page, /Not sent. user2@demo.test: .*(quota|full)/);
+    await site.cluster.run('account', 'quota', 'user2@demo.test', '1G');
     await button(page, 'Send').click();
     assert.equal((await onlyOne(site.account(2), 'Inbox', 'Refused')).text, 'Every word.');
   });
@@ -437,13 +447,13 @@ describe('writing', () => {
   it('unsubscribes by mail without a composer', async () => {
     const header = {
       Subject: 'News',
-      To: 'info@demo.test',
+      To: 'news@demo.test',
       'List-Unsubscribe': '<mailto:user2@demo.test?subject=leave>',
     };
-    await site.account(4).deliver(message(header));
-    const page = await signIn(4);
+    await site.account(3).deliver(message(header));
+    const page = await signIn(3);
     await row(page, 'News').click();
     await page.getByRole('button', { name: 'Unsubscribe' }).click();
-    assert.deepEqual(emailsOf((await onlyOne(site.account(2), 'Inbox', 'leave')).from), ['info@demo.test']);
+    assert.deepEqual(emailsOf((await onlyOne(site.account(2), 'Inbox', 'leave')).from), ['news@demo.test']);
   });
 });

@@ -106,7 +106,11 @@ export const compose = {
     cancelQuestion: 'The copy of this message was deleted, so it cannot become a draft again.',
   },
   identities: {
-    explanation: 'You can send from these addresses. An administrator can add more.',
+    explanation: 'You can send from these addresses.',
+    add: 'Add an address',
+    address: 'An address that you may send from',
+    forbidden: (address: string) => `You may not send from ${address}. An administrator can allow it.`,
+    deleteQuestion: (address: string) => `Remove ${address} and its signature from this list?`,
     name: 'Your name',
     replyTo: 'Replies go to',
     replyToHint: 'This address',
