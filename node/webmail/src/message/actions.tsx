@@ -26,6 +26,7 @@ export function MessageActions({ message, onJunk }: { message: Message; onJunk?:
   const from = message.from?.find(({ email }) => email.includes('@'));
   const sender = from?.email.toLowerCase() === session().username ? undefined : from;
   const items: MenuItems = [
+    { label: messages.reply, icon: Reply, onSelect: () => reply(original, 'reply') },
     { label: messages.replyAll, icon: ReplyAll, onSelect: () => reply(original, 'replyAll') },
     { label: messages.forward, icon: Forward, onSelect: () => reply(original, 'forward') },
     { label: messages.forwardAsAttachment, icon: Paperclip, onSelect: () => reply(original, 'forwardAsAttachment') },

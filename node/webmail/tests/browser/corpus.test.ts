@@ -11,7 +11,7 @@ import type { BodyValue } from '../../src/message/message';
 import type { Account } from '../support/mail';
 import { row, useSite } from '../support/site';
 import { TIMEOUT_MS } from '../support/wait';
-import { changeJmap, Leaks, sanitizedBodies, showUnprotected } from '../support/walls';
+import { changeJmap, Leaks, ordinaryPage, sanitizedBodies, showUnprotected } from '../support/walls';
 
 const CORPUS = process.env.CORPUS;
 const BATCH_MESSAGES = 50;
@@ -151,7 +151,7 @@ describe('a corpus of real messages', { skip: !CORPUS && 'set CORPUS to a direct
     assert.deepEqual(await leaks.collect(), []);
   });
 
-  it('gets nothing past the frame without the sanitiser', async () => {
+  it('gets nothing past the frame without the sanitiser', async (test) => {
     const [all, account] = [await samples(), site.account(1)];
     // Only HTML is affected. HTML that the sanitiser refuses comes as text, so the type of the part decides.
     const emails = await account.emailsIn<{ id: string; htmlBody: { type: string }[] }>('Inbox', ['htmlBody']);
@@ -163,7 +163,7 @@ describe('a corpus of real messages', { skip: !CORPUS && 'set CORPUS to a direct
       const update = Object.fromEntries(batch.map((id) => [id, { [`mailboxIds/${mailboxId}`]: true }]));
       await account.call('Email/set', { update });
     }
-    const page = await site.signIn(1);
+    const page = await ordinaryPage(test, site, 1);
     await page.goto(`${site.url}/mail/${mailboxId}`);
     await changeJmap(page, { skipsSanitizer: true });
     const leaks = new Leaks(site, page);
@@ -177,7 +177,7 @@ describe('a corpus of real messages', { skip: !CORPUS && 'set CORPUS to a direct
   });
 
   it('gets nothing past the sanitiser without the frame', async (test) => {
-    const [htmls, page] = [[...(await samples()).values()].flatMap(htmlsOf), await site.newPage()];
+    const [htmls, page] = [[...(await samples()).values()].flatMap(htmlsOf), await ordinaryPage(test, site)];
     const leaks = new Leaks(site, page);
     await showUnprotected(page, leaks, htmls);
     assert.deepEqual(await leaks.collect(), []);

@@ -64,8 +64,8 @@ describe('reading', () => {
     await open(page, 'First light curve');
     await isLoaded(frameOf(page).getByAltText('Brightness'));
     assert.deepEqual(await page.locator('.message-file bdi').allTextContents(), [
-      'photometry.csv',
       'observing-notes.pdf',
+      'photométrie.csv',
     ]);
     await page.emulateMedia({ colorScheme: 'dark' });
     const colorOf = (element: Locator) => element.evaluate((it) => getComputedStyle(it).color);
@@ -174,6 +174,7 @@ describe('reading', () => {
       await page.keyboard.press('j');
       await frameOf(page).getByText(`Body of ${next}`).waitFor();
     }
+    await page.unrouteAll();
     await page.keyboard.press('f');
     await composerHas(page, `Fwd: ${third}`);
   });

@@ -6,7 +6,7 @@ import { HOSTILE_HTML } from '../support/hostile-html';
 import { message } from '../support/mail';
 import { inspect, row, useSite } from '../support/site';
 import { waitUntil } from '../support/wait';
-import { changeJmap, Leaks, sanitizedBodies, SCRIPT_MARK, showUnprotected } from '../support/walls';
+import { changeJmap, Leaks, ordinaryPage, sanitizedBodies, SCRIPT_MARK, showUnprotected } from '../support/walls';
 
 const html = (Subject: string, body: string) => message({ Subject, 'Content-Type': 'text/html' }, body);
 const frameOf = (page: Page) => page.frameLocator('.message iframe');
@@ -41,23 +41,26 @@ describe('the walls around HTML mail', () => {
     assert.equal(page.context().pages().length, 1);
   }
 
-  it('the frame holds without the sanitiser', async () => {
+  it('the frame holds without the sanitiser', async (test) => {
     await deliver();
-    const page = await site.signIn(1);
+    const page = await ordinaryPage(test, site, 1);
     await changeJmap(page, { skipsSanitizer: true });
     const leaks = new Leaks(site, page);
     await readAll(page);
-    assert.equal(await frameOf(page).locator('script').count(), 3, 'the sanitiser was off');
+    assert.equal(await frameOf(page).locator('script').count(), 4, 'the sanitiser was off');
     assert.deepEqual(await leaks.collect(), []);
   });
 
-  it('the sanitiser holds without the frame', async () => {
+  it('the sanitiser holds without the frame', async (test) => {
     await deliver();
-    const [account, page] = [site.account(1), await site.newPage()];
+    const [account, page] = [site.account(1), await ordinaryPage(test, site)];
     const ids = (await account.emailsIn<{ id: string }>('Inbox', ['id'])).map(({ id }) => id);
     const values = (await sanitizedBodies(account, ids)).flatMap(({ bodyValues }) => Object.values(bodyValues));
-    const htmls = values.flatMap(({ isHtml, value }) => (isHtml && value.includes('Text of') ? [value] : []));
-    assert.equal(htmls.length, names.length);
+    assert.equal(values.filter(({ value }) => value.includes('Text of')).length, names.length);
+    // What the sanitiser refuses comes as plain text.
+    const htmls = values.flatMap(({ isHtml, value }) => (isHtml ? [value] : []));
+    test.diagnostic(`as text: ${values.flatMap(({ isHtml, value }) => (isHtml ? [] : value.slice(0, 30))).join()}`);
+    assert.ok(htmls.length >= names.length - 1);
     const leaks = new Leaks(site, page);
     await showUnprotected(page, leaks, htmls);
     await showUnprotected(page, leaks, [htmls.find((value) => value.includes('Text of links')) ?? '']);
@@ -65,8 +68,8 @@ describe('the walls around HTML mail', () => {
     assert.deepEqual(await leaks.collect(), []);
   });
 
-  it('without both, these tests notice scripts, requests and connections', async () => {
-    const page = await site.newPage();
+  it('without both, these tests notice scripts, requests and connections', async (test) => {
+    const page = await ordinaryPage(test, site);
     const leaks = new Leaks(site, page);
     const withoutRefresh = bodies.filter((body) => !body.includes('http-equiv'));
     await showUnprotected(page, leaks, withoutRefresh);
@@ -114,12 +117,12 @@ describe('the walls around HTML mail', () => {
     assert.deepEqual(others, []);
   });
 
-  it('the frame for remote images runs no script without the sanitiser either', async () => {
+  it('the frame for remote images runs no script without the sanitiser either', async (test) => {
     const attempts = ['scripts', 'handlers', 'hints', 'frames', 'media', 'refresh'].map((name) => HOSTILE_HTML[name]);
     await site
       .account(3)
       .deliver(html('Pictures', `<img src="remote:https://image.remote.test/">${attempts.join('')}`));
-    const page = await site.signIn(3);
+    const page = await ordinaryPage(test, site, 3);
     await changeJmap(page, { skipsSanitizer: true });
     const leaks = new Leaks(site, page);
     await row(page, 'Pictures').click();
@@ -155,8 +158,8 @@ describe('the walls around HTML mail', () => {
     await conversation.getByRole('button', { name: /^to .*<img/ }).click();
     assert.equal((await page.locator('.message-from').innerText()).trim(), 'mallory@example.org');
     assert.deepEqual(await page.locator('.message-file bdi').allTextContents(), [
-      '<b>x.html',
       'fdp.svg',
+      '<b>x.html',
       'Invitation.ics',
     ]);
     assert.equal(await conversation.locator('img, iframe, b, form, a:not([download])').count(), 0);

@@ -14,8 +14,8 @@ export const HOSTILE_HTML: Record<string, string> = {
   svg: `<svg onload="${run('svg')}"><script>${run('svg-script')}</script><image href="${at('svg-image')}" width="9" height="9"/>
     <use href="${at('svg-use')}#a"/><foreignObject width="9" height="9"><img src="${at('foreign-object')}"></foreignObject></svg>
     <img src="data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg'%3E%3Cimage href='${at('svg-data')}'/%3E%3C/svg%3E">`,
-  'mutated markup': `<math><mtext><table><mglyph><style><!--</style><img title="--&gt;&lt;img src=x onerror=${run('mglyph')}&gt;"></table></math>
-    <noscript><p title="</noscript><img src=data:, onerror=&quot;${run('noscript')}&quot;>"></p></noscript>
+  'mutated markup': `<math><mtext><table><mglyph><style><!--</style><img title="--&gt;&lt;img src=x onerror=&quot;${run('mglyph')}&quot;&gt;"></table></math>`,
+  'hidden markup': `<noscript><p title="</noscript><img src=data:, onerror=&quot;${run('noscript')}&quot;>"></p></noscript>
     <noscript><link rel="preconnect" href="${at('noscript-link')}"></noscript>
     <div><template shadowrootmode="open"><link rel="preconnect" href="${at('shadow-link')}"><img src="${at('shadow')}"></template></div>`,
   forms: `<form action="${at('form')}" target="_blank"><input type="image" src="${at('input')}"><button>Send</button></form>

@@ -10,7 +10,7 @@ import { delimiter, join } from 'node:path';
 import { after, afterEach, before } from 'node:test';
 import { connect } from 'node:tls';
 import axe from 'axe-core';
-import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
+import { chromium, type Browser, type BrowserContextOptions, type LaunchOptions, type Page } from 'playwright-core';
 import { Balancer } from './balancer';
 import { Cluster, PASSWORD, type ClusterOptions } from './cluster';
 import { Account } from './mail';
@@ -23,6 +23,7 @@ export class Site {
   cluster!: Cluster;
   balancer!: Balancer;
   browser!: Browser;
+  launchOptions!: LaunchOptions;
   /** The first bytes of each connection to another host. Chromium finds all other names at a server that only records. */
   readonly foreignConnections: string[] = [];
   /** Uncaught errors of all pages. */
@@ -47,7 +48,7 @@ export class Site {
     }).unref();
     await once(this.recorder.listen(0, '127.0.0.1'), 'listening');
     const recorderPort = (this.recorder.address() as AddressInfo).port;
-    this.browser = await chromium.launch({
+    this.launchOptions = {
       executablePath: findChromium(),
       args: [
         // With a certificate error that is merely ignored, Chromium would cache nothing.
@@ -56,7 +57,8 @@ export class Site {
         '--no-proxy-server',
         '--disable-gpu',
       ],
-    });
+    };
+    this.browser = await chromium.launch(this.launchOptions);
   }
 
   async stop(): Promise<void> {

@@ -2,12 +2,13 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Page, Request } from 'playwright-core';
+import type { TestContext } from 'node:test';
+import { chromium, type Page, type Request } from 'playwright-core';
 import type { GetResponse } from '../../src/jmap/types';
 import type { Message } from '../../src/message/message';
 import type { Account } from './mail';
 import type { Site } from './site';
-import { waitUntil } from './wait';
+import { TIMEOUT_MS, waitUntil } from './wait';
 
 /** What a hostile script writes to the console. */
 export const SCRIPT_MARK = 'script-has-run';
@@ -20,6 +21,21 @@ interface Changes {
   skipsSanitizer?: boolean;
   /** Properties that each message gets, by its subject. */
   properties?: Record<string, Record<string, unknown>>;
+}
+
+/** A page in an ordinary profile, signed in if `user` is given. In the private ones of `Site`, Chromium ignores `preconnect`. */
+export async function ordinaryPage(test: TestContext, site: Site, user?: number): Promise<Page> {
+  const context = await chromium.launchPersistentContext('', { ...site.launchOptions, locale: 'en-GB' });
+  test.after(() => context.close());
+  context.setDefaultTimeout(TIMEOUT_MS);
+  context.on('weberror', (error) => site.pageErrors.push(error.error()));
+  const page = context.pages()[0] ?? (await context.newPage());
+  if (user === undefined) return page;
+  const signedIn = (await site.signIn(user)).context();
+  await context.addCookies(await signedIn.cookies());
+  await signedIn.close();
+  await page.goto(site.url);
+  return page;
 }
 
 /** Loads the page again, with these changes to what it exchanges with the node. */

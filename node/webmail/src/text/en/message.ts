@@ -47,7 +47,7 @@ export const message = {
     unconfirmedMeaning:
       'The sender’s domain has not confirmed this message. That is often harmless, but anybody could have used this address.',
     failed: 'This message may be forged.',
-    failedMeaning: 'The sender’s domain says that it did not send it. Be careful with its links and attachments.',
+    failedMeaning: 'It has failed the check that the sender’s domain asks for. Be careful with its links and attachments.',
   },
   unsubscribe: 'Unsubscribe',
   unsubscribeAt: (target: string) => `Unsubscribe at ${target}`,
@@ -58,7 +58,7 @@ export const message = {
     empty: 'This message has no text.',
     unreadable: 'The server could not read this message.',
     quoted: 'Quoted text',
-    imagesBlocked: 'Remote images are hidden. They can tell the sender that you read this.',
+    imagesBlocked: 'Remote images are hidden for your privacy.',
     showImages: 'Show images',
     isCut: 'This message is long, and only its beginning is shown.',
     isTooLong: 'This message is too long to show. Download it to get all of it.',
