@@ -32,8 +32,12 @@ export interface Draft {
   addresses: PostalEntry[];
 }
 
+let lastKeyMs = 0;
+
+/** The server lists entries by their keys. Each new key sorts last, so the first address stays the one that is written to. */
 export function newKey(): Id {
-  return crypto.getRandomValues(new Uint32Array(1)).join();
+  lastKeyMs = Math.max(Date.now(), lastKeyMs + 1);
+  return `z${lastKeyMs.toString(36)}`;
 }
 
 export function newEntry(value = ''): Entry {

@@ -79,7 +79,7 @@ function ImportForm(props: { books: Book[]; initialBook: Id; close: (report?: Re
           <legend>
             <span role="alert">{messages.chooseCharset}</span>
           </legend>
-          {Object.entries(samples).map(([label, sample]) => (
+          {mostLikelyFirst(samples).map(([label, sample]) => (
             <label key={label} class="check contacts-charset">
               <input type="radio" name="charset" required onChange={() => setCharset(label)} />
               <bdi class="user-text">{sample}</bdi>
@@ -90,6 +90,12 @@ function ImportForm(props: { books: Book[]; initialBook: Id; close: (report?: Re
       )}
     </DialogForm>
   );
+}
+
+/** Several charsets may read the same in the sample. Most old address books are in windows-1252. */
+function mostLikelyFirst(samples: Record<string, string>): [label: string, sample: string][] {
+  const rank = ([label]: [string, string]) => Number(label !== 'windows-1252');
+  return Object.entries(samples).sort((a, b) => rank(a) - rank(b));
 }
 
 function Result({ report, close }: { report: Report; close: () => void }) {

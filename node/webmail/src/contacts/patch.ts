@@ -3,17 +3,8 @@
 // The patch names only what the user has changed. So it keeps what the editor does not show, and what another client has
 // changed while the editor was open.
 import type { Id, Patch } from '../jmap/types';
-import type { Card, Component, Composed, Kind, Labelled } from './card';
-import {
-  isBirthdayChanged,
-  joinedName,
-  kindsOf,
-  newKey,
-  POSTAL_PARTS,
-  type Draft,
-  type Entry,
-  type PostalEntry,
-} from './draft';
+import { componentText, type Card, type Component, type Composed, type Kind, type Labelled } from './card';
+import { isBirthdayChanged, kindsOf, newKey, POSTAL_PARTS, type Draft, type Entry, type PostalEntry } from './draft';
 
 type Stored = Omit<Card, 'id'>;
 /** For each key of a map, the members that change, or `null` to remove the entry. */
@@ -76,7 +67,9 @@ function namePatch(stored: Composed | undefined, before: Draft, after: Draft): P
   for (const kind of changed) components = withComponent(components, kind, [kind], after[kind]);
   // Without a full name the server derives one, which also has the titles and middle names.
   const staysDerived = stored !== undefined && stored.full === undefined;
-  const full = after.full.trim() || (staysDerived ? '' : joinedName(after));
+  const parts = ['given', 'surname'].map((kind) => componentText({ components }, [kind]));
+  const written = after.full !== '' && after.full === before.full ? stored?.full : after.full.trim();
+  const full = written || (staysDerived ? '' : parts.join(' ').trim());
   if (!full && components.length === 0) return stored ? { name: null } : {};
   const members = { components: components.length > 0 ? components : null, full: full || null };
   return stored ? objectPatch('name', members) : { name: withoutNulls(members) };

@@ -1,6 +1,6 @@
 // A form in a dialog that saves on the server. If that fails, it says why and keeps what the user has typed.
 import type { ComponentChildren } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { text } from '../text';
 import { describeError } from '../text/error';
 import { Button } from './button';
@@ -16,10 +16,6 @@ export function DialogForm(props: {
   const { idle, busy } = props.action ?? { idle: text.common.save, busy: text.common.saving };
   const [isBusy, setBusy] = useState(false);
   const [problem, setProblem] = useState<string>();
-  const buttons = useRef<HTMLDivElement>(null);
-  useLayoutEffect(() => {
-    if (problem) buttons.current?.scrollIntoView({ block: 'nearest' });
-  }, [problem]);
   const submit = (event: Event) => {
     event.preventDefault();
     if (isBusy) return;
@@ -33,16 +29,18 @@ export function DialogForm(props: {
   return (
     <form class={`dialog-form ${props.class ?? ''}`} onSubmit={submit}>
       {props.children}
-      {problem && (
-        <p class="notice bad user-text" role="alert">
-          {problem}
-        </p>
-      )}
-      <div ref={buttons} class="dialog-buttons">
-        <Button onClick={props.onCancel}>{text.common.cancel}</Button>
-        <Button kind="primary" type="submit" aria-disabled={isBusy}>
-          {isBusy ? busy : idle}
-        </Button>
+      <div class="dialog-footer">
+        {problem && (
+          <p class="notice bad user-text" role="alert">
+            {problem}
+          </p>
+        )}
+        <div class="dialog-buttons">
+          <Button onClick={props.onCancel}>{text.common.cancel}</Button>
+          <Button kind="primary" type="submit" aria-disabled={isBusy}>
+            {isBusy ? busy : idle}
+          </Button>
+        </div>
       </div>
     </form>
   );

@@ -1,14 +1,10 @@
 // How a card reads, what the editor makes of the user's changes, and the order of suggestions.
 import assert from 'node:assert/strict';
-import { webcrypto } from 'node:crypto';
 import { test } from 'node:test';
 import { addressesOf, dateText, postalText, titleOf, type Card } from '../../src/contacts/card';
-import { draftFor, draftOf, problemOf, type Draft } from '../../src/contacts/draft';
+import { draftFor, draftOf, newKey, problemOf, type Draft } from '../../src/contacts/draft';
 import { patchOf } from '../../src/contacts/patch';
 import { rankAddresses } from '../../src/contacts/ranking';
-
-// Node.js 18 has no global of this name.
-if (!('crypto' in globalThis)) Object.assign(globalThis, { crypto: webcrypto });
 
 const ann: Card = {
   id: 'ann',
@@ -93,6 +89,16 @@ test('a new surname keeps the other parts of the name, and changes the full name
       'name/components': [{ kind: 'surname', value: 'Kim' }, ...(ann.name?.components?.slice(1) ?? [])],
     },
   );
+});
+
+test('a new surname keeps the given name that another client has stored meanwhile', () => {
+  const current = { ...ann, name: { full: 'Anna', components: [{ kind: 'given', value: 'Anna' }] } };
+  assert.equal(edited((draft) => (draft.surname = 'Kim'), current)['name/full'], 'Anna Kim');
+});
+
+test('new entries sort in the order in which they were added', () => {
+  const keys = Array.from({ length: 50 }, newKey);
+  assert.deepEqual([...new Set(keys)].sort(), keys);
 });
 
 test('a patch names single members of entries', () => {

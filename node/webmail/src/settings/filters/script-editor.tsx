@@ -13,7 +13,7 @@ const messages = text.settings.scripts;
 export async function editScript(script?: Script): Promise<void> {
   const source = script ? await loadSource(script) : '';
   await openDialog(
-    script ? messages.edit : messages.create,
+    script ? messages.titleOf(script.name) : messages.create,
     (close) => <ScriptEditor script={script} initial={source} close={() => close()} />,
     { isWide: true },
   );
@@ -55,18 +55,19 @@ function ScriptEditor({ script, initial, close }: { script?: Script; initial: st
   return (
     <DialogForm onSubmit={save} onCancel={close}>
       {isGenerated && <p class="notice warning">{messages.generatedWarning}</p>}
-      <label class="field">
-        {messages.name}
-        <input
-          value={name}
-          dir="auto"
-          autocomplete="off"
-          readOnly={script !== undefined}
-          autofocus={!script}
-          required
-          onInput={(event) => setName(event.currentTarget.value)}
-        />
-      </label>
+      {!script && (
+        <label class="field">
+          {messages.name}
+          <input
+            value={name}
+            dir="auto"
+            autocomplete="off"
+            autofocus
+            required
+            onInput={(event) => setName(event.currentTarget.value)}
+          />
+        </label>
+      )}
       <label class="field">
         {messages.source}
         <textarea

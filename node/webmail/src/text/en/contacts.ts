@@ -60,7 +60,7 @@ export const contacts = {
     country: 'Country',
     day: 'Day',
     month: 'Month',
-    year: 'Year (optional)',
+    year: 'Year',
   },
   kinds: { '': 'Other', work: 'Work', private: 'Home', mobile: 'Mobile' },
   add: { emails: 'Add an email address', phones: 'Add a phone number', addresses: 'Add a postal address' },

@@ -126,6 +126,7 @@ export const settings = {
     create: 'New script',
     show: 'Show the script',
     edit: 'Edit script',
+    titleOf: (name: string) => `Script “${name}”`,
     name: 'Name',
     source: 'Script',
     active: 'active',
