@@ -18,6 +18,7 @@ process.chdir(fileURLToPath(new URL('..', import.meta.url)));
 
 const { outputFiles, metafile } = await build({
   entryPoints: ['src/main.tsx', 'src/icon.svg'],
+  absWorkingDir: process.cwd(),
   outdir: assets,
   entryNames: '[name]-[hash]',
   loader: { '.svg': 'copy' },
