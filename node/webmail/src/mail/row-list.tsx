@@ -51,7 +51,11 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
     anchor.current = { threadId: rows.get(first)?.threadId, index: first };
   });
 
-  const [cursor, cursorIndex] = [state.cursor.value, state.cursorIndex];
+  const [cursor, cursorIndex, openIndex] = [
+    state.cursor.value,
+    state.cursorIndex,
+    state.list.indexOf(state.openThreadId),
+  ];
   useLayoutEffect(() => {
     const top = cursorIndex * rowHeight;
     if (top < offset) scrollTo(top);
@@ -94,6 +98,8 @@ export function RowList({ state, total }: { state: ListState; total: number }) {
             key={rows.get(index)?.threadId ?? index}
             state={state}
             index={index}
+            hasCursor={index === cursorIndex}
+            isOpen={index === openIndex}
             top={index * rowHeight - (scale === 1 ? 0 : offset - scrollTop)}
           />
         ))}

@@ -19,7 +19,16 @@ const LABELS_MAX = 2;
 
 export const rowId = (index: number) => `row-${index}`;
 
-export function ThreadRow({ state, index, top }: { state: ListState; index: number; top: number }) {
+interface RowProps {
+  state: ListState;
+  index: number;
+  top: number;
+  /** As props, these render only two rows again when the user goes to the next one. */
+  hasCursor: boolean;
+  isOpen: boolean;
+}
+
+export function ThreadRow({ state, index, top, hasCursor, isOpen }: RowProps) {
   const row = state.rowAt(index);
   const place = {
     id: rowId(index),
@@ -57,7 +66,7 @@ export function ThreadRow({ state, index, top }: { state: ListState; index: numb
       run(move(state, target, rows)),
     );
   };
-  const classes = ['row', isUnread && 'unread', isFlagged && 'flagged', index === state.cursorIndex && 'cursor'];
+  const classes = ['row', isUnread && 'unread', isFlagged && 'flagged', hasCursor && 'cursor'];
   // An option cannot contain controls. The keyboard and the toolbar have the same actions as the check box and the flag.
   return (
     <div
@@ -65,7 +74,7 @@ export function ThreadRow({ state, index, top }: { state: ListState; index: numb
       class={classes.filter(Boolean).join(' ')}
       role="option"
       aria-selected={isSelected}
-      aria-current={row.threadId === state.openThreadId || undefined}
+      aria-current={isOpen || undefined}
       draggable
       onClick={onClick}
       onPointerEnter={() => state.prefetch(index)}

@@ -1,4 +1,5 @@
 // One folder in the sidebar: a link, its unread count, its menu, and a target for dragged conversations.
+import { computed } from '@preact/signals';
 import { ChevronRight, Ellipsis } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { dropOn, isOwnDrag } from '../mail/drag';
@@ -9,6 +10,8 @@ import { text } from '../text';
 import { IconButton, Link } from '../ui/button';
 import { Menu } from '../ui/menu';
 import { folderMenu } from './folder-menu';
+
+const currentId = computed(() => (route.value.view === 'mail' ? (route.value.mailboxId ?? inboxId()) : undefined));
 
 export function FolderItem({
   folder,
@@ -22,7 +25,7 @@ export function FolderItem({
   const { mailbox, depth, hasChildren } = folder;
   const [isDropTarget, setDropTarget] = useState(false);
   const [name, role] = [mailboxName(mailbox), roleOf(mailbox.id)];
-  const isCurrent = route.value.view === 'mail' && (route.value.mailboxId ?? inboxId()) === mailbox.id;
+  const isCurrent = currentId.value === mailbox.id;
   const count = role === 'drafts' ? mailbox.totalEmails : role === 'trash' ? 0 : mailbox.unreadEmails;
   const onDragOver = (event: DragEvent) => {
     if (!isOwnDrag(event) || isCurrent || !mailbox.myRights.mayAddItems) return;

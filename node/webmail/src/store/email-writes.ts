@@ -41,14 +41,16 @@ export async function changeEmails(
     }
   });
   queue = sending.catch(() => undefined);
-  try {
-    await sending;
-  } finally {
-    answered();
-    pendingWrites.value--;
-    // Push says nothing about a change that was refused, and a response that came meanwhile was ignored in part.
-    announce((type) => type === 'Email' || type === 'Mailbox');
-  }
+  await sending
+    .finally(() => {
+      answered();
+      pendingWrites.value--;
+    })
+    .catch((error: unknown) => {
+      // Push says nothing about a change that was refused, so the screen would go on showing it.
+      announce((type) => type === 'Email');
+      throw error;
+    });
   return effective.map(inverse);
 }
 
