@@ -13,7 +13,8 @@ type MapChanges = Record<Id, Patch | null>;
 /** `before` is what the editor has shown at first, and `card` is what the server has now. For `{}` the patch is a new card. */
 export function patchOf(card: Stored, before: Draft, after: Draft): Patch {
   const single = (map: object | undefined, field: 'nickname' | 'title' | 'note', member: string): MapChanges => {
-    const [key, value] = [Object.keys(map ?? {})[0] ?? newKey(), after[field].trim()];
+    // If the editor has shown none, the card's first one is another client's.
+    const [key, value] = [(before[field] && Object.keys(map ?? {})[0]) || newKey(), after[field].trim()];
     return before[field] === after[field] ? {} : { [key]: value ? { [member]: value } : null };
   };
   const maps = {

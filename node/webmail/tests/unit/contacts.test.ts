@@ -17,7 +17,7 @@ const ann: Card = {
     ],
   },
   organizations: { o: { name: 'Lab', units: [{ name: 'Optics' }] } },
-  emails: { home: { address: 'ann@example.net', label: 'Old' }, work: { address: 'ann@example.org', pref: 1 } },
+  emails: { own: { address: 'ann@example.net', label: 'Old' }, work: { address: 'ann@example.org', pref: 1 } },
   phones: { p: { number: '1', contexts: { work: true }, features: { voice: true } } },
   addresses: {
     a: {
@@ -96,6 +96,11 @@ test('a new surname keeps the given name that another client has stored meanwhil
   assert.equal(edited((draft) => (draft.surname = 'Kim'), current)['name/full'], 'Anna Kim');
 });
 
+test('a new note keeps the one that another client has added meanwhile', () => {
+  const patch = edited((draft) => (draft.note = 'Mine'), { ...ann, notes: { other: { note: 'Theirs' } } });
+  assert.match(Object.keys(patch).join(), /^notes\/z\w+$/);
+});
+
 test('new entries sort in the order in which they were added', () => {
   const keys = Array.from({ length: 50 }, newKey);
   assert.deepEqual([...new Set(keys)].sort(), keys);
@@ -110,7 +115,7 @@ test('a patch names single members of entries', () => {
     draft.year = '1972';
   });
   assert.deepEqual(patch, {
-    'emails/home/address': 'may@example.net',
+    'emails/own/address': 'may@example.net',
     'emails/work': null,
     'emails/new': { address: 'a@example.com', contexts: { private: true } },
     'phones/p/features': { voice: true, mobile: true },

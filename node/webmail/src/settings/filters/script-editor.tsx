@@ -43,6 +43,8 @@ function ScriptEditor({ script, initial, close }: { script?: Script; initial: st
     });
   const save = async () => {
     try {
+      // ManageSieve stores any bytes, and those that are not UTF-8 were replaced when the script was read.
+      if (source !== initial && source.includes('\ufffd')) throw new UserError(messages.notUtf8);
       if (withCrLf(source) !== withCrLf(initial)) await store();
       close();
     } catch (error) {

@@ -138,6 +138,7 @@ export const settings = {
     deleteQuestion: (name: string) => `Delete the script “${name}” for good?`,
     generatedWarning: 'The rule editor writes this script. If you change it here, you can only edit it as text.',
     invalid: (cause: string) => `The script is not valid: ${cause}`,
+    notUtf8: 'This script is not in UTF-8. Type the characters that show as \ufffd again, then save.',
     nameIsTaken: 'You already have a script of this name.',
     changed: 'This script was changed or deleted elsewhere meanwhile. Save again to store your version.',
   },
