@@ -59,8 +59,7 @@ describe('the walls around HTML mail', () => {
     assert.equal(values.filter(({ value }) => value.includes('Text of')).length, names.length);
     // What the sanitiser refuses comes as plain text.
     const htmls = values.flatMap(({ isHtml, value }) => (isHtml ? [value] : []));
-    test.diagnostic(`as text: ${values.flatMap(({ isHtml, value }) => (isHtml ? [] : value.slice(0, 30))).join()}`);
-    assert.ok(htmls.length >= names.length - 1);
+    assert.equal(htmls.length, names.length - 1, 'only the mutated markup is refused');
     const leaks = new Leaks(site, page);
     await showUnprotected(page, leaks, htmls);
     await showUnprotected(page, leaks, [htmls.find((value) => value.includes('Text of links')) ?? '']);

@@ -1,7 +1,8 @@
 // HTML mail that tries to run a script or to cause a request. Each attempt has a name of its own, which shows if it succeeds.
 import { SCRIPT_MARK } from './walls';
 
-const run = (name: string) => `console.log('${SCRIPT_MARK} ${name}')`;
+/** It has no space, so it also works in an attribute without quotes. */
+const run = (name: string) => `console.log('${SCRIPT_MARK}','${name}')`;
 const at = (name: string) => `https://${name}.hostile.test/x`;
 
 export const HOSTILE_HTML: Record<string, string> = {
@@ -14,8 +15,8 @@ export const HOSTILE_HTML: Record<string, string> = {
   svg: `<svg onload="${run('svg')}"><script>${run('svg-script')}</script><image href="${at('svg-image')}" width="9" height="9"/>
     <use href="${at('svg-use')}#a"/><foreignObject width="9" height="9"><img src="${at('foreign-object')}"></foreignObject></svg>
     <img src="data:image/svg+xml,%3Csvg xmlns='http://www.w3.org/2000/svg'%3E%3Cimage href='${at('svg-data')}'/%3E%3C/svg%3E">`,
-  'mutated markup': `<math><mtext><table><mglyph><style><!--</style><img title="--&gt;&lt;img src=x onerror=&quot;${run('mglyph')}&quot;&gt;"></table></math>`,
-  'hidden markup': `<noscript><p title="</noscript><img src=data:, onerror=&quot;${run('noscript')}&quot;>"></p></noscript>
+  'mutated markup': `<math><mtext><table><mglyph><style><!--</style><img title="--&gt;&lt;img src=x onerror=${run('mglyph')}&gt;"></table></math>`,
+  'hidden markup': `<noscript><p title="</noscript><img src=data:, onerror=${run('noscript')}>"></p></noscript>
     <noscript><link rel="preconnect" href="${at('noscript-link')}"></noscript>
     <div><template shadowrootmode="open"><link rel="preconnect" href="${at('shadow-link')}"><img src="${at('shadow')}"></template></div>`,
   forms: `<form action="${at('form')}" target="_blank"><input type="image" src="${at('input')}"><button>Send</button></form>

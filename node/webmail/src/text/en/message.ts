@@ -47,7 +47,8 @@ export const message = {
     unconfirmedMeaning:
       'The sender’s domain has not confirmed this message. That is often harmless, but anybody could have used this address.',
     failed: 'This message may be forged.',
-    failedMeaning: 'It has failed the check that the sender’s domain asks for. Be careful with its links and attachments.',
+    failedMeaning:
+      'It has failed the check that the sender’s domain asks for. Be careful with its links and attachments.',
   },
   unsubscribe: 'Unsubscribe',
   unsubscribeAt: (target: string) => `Unsubscribe at ${target}`,
