@@ -126,10 +126,10 @@ function IdentityForm({ identity }: { identity: Identity }) {
       </div>
       <div>
         <div class="identity-buttons">
-        <Button kind="primary" type="submit">
-          {text.common.save}
-        </Button>
-        {identity.mayDelete && <Button onClick={() => run(remove(identity))}>{text.common.delete}</Button>}
+          <Button kind="primary" type="submit">
+            {text.common.save}
+          </Button>
+          {identity.mayDelete && <Button onClick={() => run(remove(identity))}>{text.common.delete}</Button>}
         </div>
         <p class="compose-problem user-text" role="alert">
           {problem}

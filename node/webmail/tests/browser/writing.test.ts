@@ -100,7 +100,7 @@ describe('writing', () => {
 
     const email = await onlyOne(site.account(2), 'Inbox', 'Café <plans>');
     assert.deepEqual([email.to, email.bcc], [[{ name: 'Bea Nilsson', email: 'user2@demo.test' }], null]);
-    assert.equal(email.text, 'Hello Bea,\n- one\n- two\n\n[dot.png]');
+    assert.equal(email.text, 'Hello Bea,\n- one\n- two\n[dot.png]');
     assert.match(email.html ?? '', /<b>Bea<\/b>.*<li.*two/s);
     assert.deepEqual(
       email.attachments.map(({ name }) => name),
