@@ -25,6 +25,8 @@ describe('the walls around HTML mail', () => {
 
   /** Opens and prints each message, and clicks its hostile links. */
   async function readAll(page: Page): Promise<void> {
+    // The list renders only the rows in view, and mail of the same second is in any order.
+    await page.setViewportSize({ width: 1100, height: 200 + names.length * 80 });
     for (const name of [...names].reverse()) {
       await row(page, `[${name}]`).click();
       await frameOf(page).getByText(`Text of ${name}`).waitFor();
