@@ -1,4 +1,5 @@
 // Reads a message, and turns it into the content of a reply, a forward or a reopened draft.
+import { contentIdOf } from '../jmap/image-urls';
 import { JmapError } from '../jmap/errors';
 import { call, getAll } from '../jmap/request';
 import type { Address, GetResponse, Id, IdSet } from '../jmap/types';
@@ -81,7 +82,7 @@ function bodyOf(message: Message, isRich: boolean): { body: string; attachments:
   const html = values.map(({ value, isHtml }) => (isHtml ? serialize(clean(value)) : textToHtml(value.trimEnd())));
   const fragment = clean(html.join(''));
   for (const image of fragment.querySelectorAll('img[src^="cid:"]')) {
-    const cid = decoded(image.getAttribute('src')?.slice('cid:'.length) ?? '');
+    const cid = contentIdOf(image.getAttribute('src') ?? '');
     const attachment = attachments[parts.findIndex((part) => part.cid === cid)];
     if (attachment) {
       attachment.isInline = true;
@@ -91,14 +92,6 @@ function bodyOf(message: Message, isRich: boolean): { body: string; attachments:
     }
   }
   return { body: serialize(fragment), attachments };
-}
-
-function decoded(value: string): string {
-  try {
-    return decodeURIComponent(value);
-  } catch {
-    return value;
-  }
 }
 
 export function replyContent(

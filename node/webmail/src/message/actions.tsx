@@ -37,7 +37,8 @@ export function MessageActions({ message, onJunk }: { message: Message; onJunk?:
   ];
   if (sender) {
     items.push('separator', { label: messages.addContact, icon: UserPlus, onSelect: () => showOrAddContact(sender) });
-    if (message.id !== null)
+    // As a rule, `*@example.org` would stand for the whole domain.
+    if (message.id !== null && !/^[*.@]/.test(sender.email))
       items.push({ label: messages.block, icon: Ban, onSelect: () => run(block(sender.email, onJunk)) });
   }
   return (

@@ -44,6 +44,7 @@ export function MessageBody({ message }: { message: Message }) {
           </Button>
         </p>
       )}
+      {contents.isSimplified && <p class="notice message-notice is-quiet">{messages.isSimplified}</p>}
       {contents.invitation && <InvitationCard part={contents.invitation} />}
       {sections.map((section) =>
         section.kind === 'html' ? (

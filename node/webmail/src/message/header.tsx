@@ -86,6 +86,7 @@ export function Person({ address }: { address: Address }) {
   return (
     <span class="message-person">
       {name !== email && <bdi class="message-name truncate">{name}</bdi>}{' '}
+      {!email && name.includes('@') && <span class="faint">{messages.header.noAddress}</span>}
       {email && (
         <button
           type="button"

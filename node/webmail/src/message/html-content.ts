@@ -1,6 +1,6 @@
 // Prepares the HTML of a message for its frame. All of this happens in a document that loads and runs nothing.
 import { text } from '../text';
-import { contentIdOf, REMOTE_PREFIX, replaceCss, replaceImageUrls } from './image-urls';
+import { contentIdOf, REMOTE_PREFIX, replaceCss, replaceImageUrls } from '../jmap/image-urls';
 import type { Part } from './message';
 import { partUrl } from './part-url';
 

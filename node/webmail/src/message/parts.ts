@@ -1,5 +1,5 @@
 // Sorts the parts of a message into what is shown as its body, and what is offered as a file. No I/O.
-import { contentIdOf, REMOTE_PREFIX } from './image-urls';
+import { contentIdOf, REMOTE_PREFIX } from '../jmap/image-urls';
 import type { Message, Part } from './message';
 
 /** SVG is missing on purpose: it is a document. */
@@ -19,6 +19,8 @@ export interface Contents {
   invitation?: Part;
   hasRemoteImages: boolean;
   isTruncated: boolean;
+  /** Whether the node's sanitiser has refused some HTML, and given its text. */
+  isSimplified: boolean;
 }
 
 export const isRaster = ({ type }: Part) => RASTER_TYPES.test(type);
@@ -41,6 +43,7 @@ export function contentsOf({
     invitation: parts.find(isCalendar),
     hasRemoteImages: htmls.some((html) => html.includes(`${REMOTE_PREFIX}https:`)),
     isTruncated: Object.values(bodyValues).some(({ isTruncated }) => isTruncated),
+    isSimplified: htmlBody.some(({ type, partId }) => type === 'text/html' && bodyValues[partId]?.isHtml === false),
   };
   for (const part of parts) {
     const [body, { cid }] = [bodyValues[part.partId], part];

@@ -8,7 +8,7 @@ import { byteSize, displayName, fullDate, withoutBidiControls } from '../text/fo
 import { frameSource, openFrame, SANDBOX, showsRemoteImages } from './frame';
 import { Field } from './header';
 import { CONTENT_CSS, prepareHtml, type HtmlOptions } from './html-content';
-import { ADDRESS_FIELDS, readWhole, type Message } from './message';
+import { ADDRESS_FIELDS, readWhole, SENDER_CHECK, type Message } from './message';
 import { fileName, partUrl } from './part-url';
 import { contentsOf } from './parts';
 import { PlainText } from './plain-text';
@@ -18,13 +18,14 @@ const IMAGES_TIMEOUT_MS = 10_000;
 const PRINT_CSS = `
 body { margin: 0; font: 10.5pt/1.45 system-ui, sans-serif; overflow-wrap: anywhere }
 h1 { margin: 0; font-size: 14pt }
+h2 { font-size: inherit }
 dl { display: grid; grid-template-columns: auto 1fr; gap: 0 1em; margin: 1.2em 0; padding-top: .8em; border-top: 1px solid #999; break-inside: avoid; break-after: avoid }
 dt { color: #555; white-space: nowrap }
 dd { margin: 0 }
 p { margin: .6em 0; white-space: pre-wrap; unicode-bidi: plaintext }
 blockquote { margin: 0; padding-inline-start: .75em; border-inline-start: 2px solid #bbb }
 img { max-width: 100% }
-.html { position: relative; overflow-y: clip; overflow-wrap: break-word }`;
+.html { contain: layout; overflow-y: clip; overflow-wrap: break-word }`;
 
 /** It stays until the next one, since some browsers return from `print()` before they have printed. */
 let lastFrame: HTMLIFrameElement | undefined;
@@ -63,7 +64,7 @@ export async function printMessages(truncated: Message[]): Promise<void> {
 }
 
 function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boolean }) {
-  const { sections, files, embedded } = contentsOf(message);
+  const { sections, files, embedded, isTruncated } = contentsOf(message);
   const { header } = text.message;
   return (
     <article>
@@ -78,6 +79,7 @@ function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boo
           {files.map((part) => `${fileName(part)} (${byteSize(part.size)})`).join(', ')}
         </Field>
       </dl>
+      {message[SENDER_CHECK] === 'failed' && <h2>{text.message.sender.failed}</h2>}
       {sections.map((section) => (
         <Fragment key={section.part.partId}>
           {section.kind === 'text' && <PlainText value={section.text} part={section.part} />}
@@ -87,6 +89,7 @@ function PrintedMessage({ message, isRemote }: { message: Message; isRemote: boo
           )}
         </Fragment>
       ))}
+      {isTruncated && <h2>{text.message.body.isTooLong}</h2>}
     </article>
   );
 }

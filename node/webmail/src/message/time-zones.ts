@@ -84,7 +84,9 @@ function isOrdinary(zone: ICAL.Component): boolean {
         .join(';'),
     );
   const isCounted = observances.length > 0 && observances.length <= OBSERVANCES_MAX && rules.length <= RULES_MAX;
-  return isCounted && rules.every(isYearly);
+  // In any other component, a time may name this same zone, and the library recurses without end.
+  const areKnown = observances.every(({ name }) => name === 'standard' || name === 'daylight');
+  return isCounted && areKnown && rules.every(isYearly);
 }
 
 /** By the browser's own database of zones. */

@@ -1,7 +1,8 @@
 // The button that leaves a mailing list.
 import { useState } from 'preact/hooks';
-import { sendMailto } from '../compose';
+import { parseMailto, sendMailto } from '../compose';
 import { text } from '../text';
+import { confirm } from '../ui/dialog';
 import { run, showToast } from '../ui/toast';
 import type { Message } from './message';
 import { unsubscriptionOf } from './unsubscription';
@@ -14,6 +15,10 @@ export function Unsubscribe({ message }: { message: Message }) {
   const control = { class: 'message-unsubscribe', title: text.message.unsubscribeAt(target) };
   const newTab = { target: '_blank', rel: 'noopener noreferrer' };
   const send = async () => {
+    // The sender has chosen the address and the text, and the message goes out in the user's name (RFC 2369 5).
+    const { subject, body } = parseMailto(url);
+    const question = text.message.unsubscribeQuestion(target, `${subject} ${body}`.trim());
+    if (!(await confirm(text.message.unsubscribe, question))) return;
     setSent(true);
     await sendMailto(url, [...(message.to ?? []), ...(message.cc ?? [])]).catch((error: unknown) => {
       setSent(false);

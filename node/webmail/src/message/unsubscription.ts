@@ -17,7 +17,10 @@ export function unsubscriptionOf(message: Fields, ownHost: string): Unsubscripti
   const urls = (message['header:List-Unsubscribe:asURLs'] ?? []).flatMap((url) => parseUrl(url) ?? []);
   const links = urls.filter(({ protocol, hostname }) => /^https?:$/.test(protocol) && hostname !== ownHost);
   const secure = links.find(({ protocol }) => protocol === 'https:');
-  if (secure && message['header:List-Unsubscribe-Post']?.trim().toLowerCase() === 'list-unsubscribe=one-click') {
+  const isOneClick = message['header:List-Unsubscribe-Post']?.trim().toLowerCase() === 'list-unsubscribe=one-click';
+  // A form for another host of our own domain would have that host's cookies, and could act there as the user.
+  const isOwnDomain = secure && domainOf(secure.hostname) === domainOf(ownHost);
+  if (secure && isOneClick && !isOwnDomain && message[SENDER_CHECK] !== 'unconfirmed') {
     return { kind: 'post', url: secure.href, target: secure.hostname };
   }
   const link = secure ?? links[0];
@@ -26,7 +29,12 @@ export function unsubscriptionOf(message: Fields, ownHost: string): Unsubscripti
   );
 }
 
-/** The user does not see the message, so it goes to one address only. */
+/** The last two labels. Under a suffix such as `ac.uk` that takes too many hosts for ours, which costs only the one click. */
+function domainOf(host: string): string {
+  return host.replace(/\.$/, '').split('.').slice(-2).join('.');
+}
+
+/** It goes to one address only. */
 function byMail({ protocol, pathname, search }: URL): Unsubscription | undefined {
   const address = pathname.replace(/%(2b|3d|40)/gi, decodeURIComponent);
   if (protocol !== 'mailto:' || !/^[\w.+=-]+@[a-z\d.-]+$/i.test(address)) return undefined;

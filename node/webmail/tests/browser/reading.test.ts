@@ -281,6 +281,8 @@ describe('reading', () => {
 
     await open(page, 'By mail');
     await button(page, 'Unsubscribe').click();
+    const question = page.getByRole('dialog').filter({ hasText: 'Send “Leave now” to user3@demo.test?' });
+    await question.getByRole('button', { name: 'Unsubscribe' }).click();
     await waitUntil('the request has arrived', async () =>
       (await site.account(3).emailsIn('Inbox')).some(({ subject }) => subject === 'Leave now'),
     );

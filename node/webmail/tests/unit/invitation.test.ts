@@ -40,6 +40,13 @@ test('an unknown zone is named, and a rule that would never end is not expanded'
   assert.match(read(['DTSTART:20260701T180000']).when, /18:00$/);
 });
 
+test('a zone that refers to itself is not expanded', () => {
+  const lines = zone('FREQ=YEARLY;BYDAY=-1SU;BYMONTH=3').map((line) =>
+    line.replace('DAYLIGHT', 'X').replace('DTSTART:', 'DTSTART;TZID=Custom:'),
+  );
+  assert.match(read(['DTSTART;TZID=Custom:20260701T180000'], lines).when, /18:00 \(time zone Custom\)/);
+});
+
 test('whole days end on the day before DTEND', () => {
   const days = (end: string) => read(['DTSTART;VALUE=DATE:20260701', `DTEND;VALUE=DATE:${end}`]).when;
   assert.match(days('20260702'), /^Wed,? 1 Jul 2026, all day$/);

@@ -99,6 +99,7 @@ test('unsubscribing prefers one click, then mail to one address, then a link', (
   };
   const oneClick = ' List-Unsubscribe=One-Click';
   assert.equal(choose(['mailto:a@b.org', 'https://b.org/x'], oneClick), 'post https://b.org/x');
+  assert.equal(choose(['https://intranet.own.org/x'], oneClick), 'link https://intranet.own.org/x');
   assert.equal(choose(['http://b.org/x'], oneClick), 'link http://b.org/x');
   assert.equal(
     choose(['https://b.org/', 'mailto:a%2Bx@b.org?cc=c@d.org&subject=go']),

@@ -38,6 +38,7 @@ export const message = {
       names.length === 0 ? 'no recipient' : `to ${names.join(', ')}${others > 0 ? ` and ${others} more` : ''}`,
     writeTo: (address: string) => `Write to ${address}`,
     fields: { from: 'From', sender: 'Sent by', replyTo: 'Reply to', to: 'To', cc: 'Cc', bcc: 'Bcc' },
+    noAddress: '(no address)',
     date: 'Date',
     subject: 'Subject',
     attachments: 'Attachments',
@@ -52,6 +53,8 @@ export const message = {
   },
   unsubscribe: 'Unsubscribe',
   unsubscribeAt: (target: string) => `Unsubscribe at ${target}`,
+  unsubscribeQuestion: (address: string, content: string) =>
+    content ? `Send “${content}” to ${address}?` : `Send an empty message to ${address}?`,
   unsubscribed: (address: string) => `Request to unsubscribe sent to ${address}`,
   body: {
     frame: 'Text of the message',
@@ -61,6 +64,7 @@ export const message = {
     quoted: 'Quoted text',
     imagesBlocked: 'Remote images are hidden for your privacy.',
     showImages: 'Show images',
+    isSimplified: 'The layout of this message cannot be shown safely, so this is only its text.',
     isCut: 'This message is long, and only its beginning is shown.',
     isTooLong: 'This message is too long to show. Download it to get all of it.',
     showAll: 'Show all',
