@@ -8,7 +8,8 @@ import { signInUrl } from './account';
 import { connection } from './jmap/connection';
 import { listenForChanges, onChange } from './jmap/push';
 import { forgetSession, openSession } from './jmap/session';
-import { followHistory } from './router';
+import { preloadList } from './mail/mail-view';
+import { followHistory, route } from './router';
 import { App } from './shell/app';
 import { pendingWrites } from './store/email-writes';
 import { loadMailboxes, mailboxes } from './store/mailboxes';
@@ -32,8 +33,10 @@ function Starting() {
 async function start(root: Element): Promise<void> {
   followHistory();
   effect(leaveIfRefused);
+  const opening = openSession();
   render(<Starting />, root);
-  await openSession();
+  await opening;
+  preloadList(route.value);
   const firstFolders = loadMailboxes();
   render(<App />, root);
   addEventListener('keydown', handleShortcut);

@@ -1,5 +1,6 @@
 // The view of a folder or a search: the list beside the open conversation.
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks';
+import type { Route } from '../router';
 import { text } from '../text';
 import { DrawerButton } from '../ui/drawer';
 import { useShortcuts } from '../ui/shortcuts';
@@ -14,6 +15,22 @@ import { sourceOf, type ListRoute, type Source } from './source';
 import { ThreadPane } from './thread-pane';
 import './list.css';
 
+let preloaded: ListState | undefined;
+
+/** Requests the first rows of a folder, so that they are on their way while the page is rendered. */
+export function preloadList(route: Route): void {
+  const source = route.view === 'mail' && sourceOf(route);
+  if (source) preloaded = new ListState(source);
+}
+
+function takeList(source: Source): ListState {
+  const state = preloaded;
+  preloaded = undefined;
+  if (state && JSON.stringify(state.source) === JSON.stringify(source)) return state;
+  state?.list.close();
+  return new ListState(source);
+}
+
 export function MailView({ route }: { route: ListRoute }) {
   let source: Source | undefined;
   let error: unknown;
@@ -23,7 +40,7 @@ export function MailView({ route }: { route: ListRoute }) {
     error = refusal;
   }
   const key = JSON.stringify(source ?? null);
-  const state = useMemo(() => source && new ListState(source), [key]);
+  const state = useMemo(() => source && takeList(source), [key]);
   useLayoutEffect(() => () => state?.list.close(), [state]);
 
   // On a phone one pane hides the other, and the focus must not stay in the hidden one.

@@ -111,11 +111,9 @@ async function send(changes: Required<EmailChange>[]): Promise<void> {
       return email ? withoutNoOps({ ...change, email }) : [];
     });
     try {
-      return await set(
-        fresh.filter((change) => !isLeaving(change)),
-        fresh.filter(isLeaving),
-        state,
-      );
+      const updated = fresh.filter((change) => !isLeaving(change));
+      await set(updated, fresh.filter(isLeaving), state);
+      return;
     } catch (error) {
       if (!(error instanceof JmapError && error.type === 'stateMismatch')) throw error;
     }

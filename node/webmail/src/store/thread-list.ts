@@ -27,7 +27,7 @@ export class ThreadList {
   private isStale = false;
   private isLoading = false;
   /** Removals that the server has not confirmed. A response from meanwhile would bring their rows back. */
-  private removals: Promise<unknown> = Promise.resolve();
+  private removals: Promise<unknown> | undefined;
   private readonly closing = new AbortController();
   private readonly unsubscribe = onChange(['Email'], () => this.refresh());
 
@@ -83,7 +83,7 @@ export class ThreadList {
     try {
       while (this.nextWindow()) {
         const removals = this.removals;
-        await removals;
+        if (removals) await removals;
         const [window, isRefresh] = [this.nextWindow(), this.isStale && this.rows.peek().has(this.shown.start)];
         if (!window || removals !== this.removals) continue;
         this.isStale = false;

@@ -7,9 +7,10 @@ export const TIMEOUT_MS = Number(process.env.WEBMAIL_TEST_TIMEOUT_MS ?? 60_000);
 
 /** Returns the first result of `check` that is truthy. */
 export async function waitUntil<T>(what: string, check: () => T | Promise<T>): Promise<NonNullable<T>> {
-  for (const end = Date.now() + TIMEOUT_MS; Date.now() < end; await sleep(100)) {
+  for (const end = Date.now() + TIMEOUT_MS; Date.now() < end;) {
     const result = await check();
     if (result) return result;
+    await sleep(100);
   }
   throw new Error(`timed out waiting until ${what}`);
 }
