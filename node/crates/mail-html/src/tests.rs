@@ -146,6 +146,11 @@ proptest! {
         start in prop::sample::select(vec!["", "<style>p{a:", "<p style='a:"]),
         pieces in prop::collection::vec(prop::sample::select(Vec::from_iter(PIECES.split('|'))), 0..24),
     ) {
-        clean(&format!("{start}{}'>", pieces.concat()));
+        let html = format!("{start}{}'>", pieces.concat());
+        match sanitize(&html) {
+            Ok(output) => assert_safe(&output),
+            // Outside of MathML, ammonia would drop it with its text.
+            Err(TooComplex) => prop_assert!(html.contains("<mtext>")),
+        }
     }
 }
