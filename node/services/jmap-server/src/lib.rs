@@ -12,6 +12,7 @@
 
 mod blob;
 mod call;
+mod capability;
 mod changes;
 mod concurrency;
 mod contacts;

@@ -7,9 +7,9 @@ use jmap_wire::{
 use serde_json::{Value, json};
 
 use crate::call::Call;
+use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::concurrency::RequestMemory;
 use crate::error::{Failure, Result};
-use crate::session::{CONTACTS, CORE, EXTENSIONS, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::{
     Jmap, User, blob, changes, contacts, email, identity, mailbox, quota, sieve_script, submission, thread, vacation,
 };

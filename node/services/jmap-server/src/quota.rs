@@ -6,10 +6,10 @@ use mailstore::record::ChangeKind;
 use serde_json::json;
 
 use crate::call::Call;
+use crate::capability::{CONTACTS, MAIL};
 use crate::changes::{ChangesArguments, removed_and_affected};
 use crate::error::{Failure, Result};
 use crate::list_query::{Queryable, Test, any_id, respond_to_get};
-use crate::session::{CONTACTS, MAIL};
 
 const ID: &str = "storage";
 /// A constant, because the state does not cover it.

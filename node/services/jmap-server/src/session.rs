@@ -8,21 +8,12 @@ use mailstore::limits::{MAILBOXES_PER_EMAIL, SCRIPTS_PER_ACCOUNT};
 use people_book::PeopleBook;
 use serde_json::{Value, json};
 
+use crate::capability::{CONTACTS, CORE, EXTENSIONS, MAIL, QUOTA, SIEVE, SUBMISSION, VACATION};
 use crate::contacts::PEOPLE_ACCOUNT;
 use crate::limits::{
     JMAP_CONCURRENT_REQUESTS_MAX, JMAP_CONCURRENT_UPLOADS_MAX, JMAP_MAILBOX_NAME_BYTES_MAX, JMAP_SEND_DELAY_MAX,
 };
 use crate::{Jmap, User, email, state};
-
-pub(crate) const CORE: &str = "urn:ietf:params:jmap:core";
-pub(crate) const MAIL: &str = "urn:ietf:params:jmap:mail";
-pub(crate) const SUBMISSION: &str = "urn:ietf:params:jmap:submission";
-pub(crate) const VACATION: &str = "urn:ietf:params:jmap:vacationresponse";
-pub(crate) const QUOTA: &str = "urn:ietf:params:jmap:quota";
-pub(crate) const SIEVE: &str = "urn:ietf:params:jmap:sieve";
-pub(crate) const CONTACTS: &str = "urn:ietf:params:jmap:contacts";
-/// What Holdfast adds to the standard methods (RFC 8620 1.8).
-pub(crate) const EXTENSIONS: &str = "https://holdfast.invalid/jmap/extensions";
 
 /// 9999-12-30, the last day that every time zone can show.
 const LAST_RELEASE_TIME: UtcDate = UtcDate(253_402_128_000);

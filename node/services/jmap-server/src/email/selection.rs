@@ -4,8 +4,8 @@ use jmap_email::{Projection, ProjectionArgs};
 use jmap_wire::{Arguments, MethodError, UnsignedInt};
 
 use crate::call::Call;
+use crate::capability::EXTENSIONS;
 use crate::error::Result;
-use crate::session::EXTENSIONS;
 
 /// The property that says what the node has recorded about the author.
 pub(super) const SENDER_CHECK: &str = "holdfast.invalid:senderCheck";
