@@ -75,7 +75,7 @@ for (const name of readdirSync(assets)) {
   if (!names.includes(name.replace(/\.(gz|br)$/, ''))) rmSync(join(assets, name));
 }
 
-console.log(`webmail: ${Math.round(compressedBytes / 1000)} kB compressed, in ${directory}`);
+console.log(`built webmail: ${Math.round(compressedBytes / 1000)} kB compressed, in ${directory}`);
 if (compressedBytes > COMPRESSED_BYTES_MAX) {
   console.error(`That is more than ${COMPRESSED_BYTES_MAX / 1000} kB.`);
   process.exit(1);
