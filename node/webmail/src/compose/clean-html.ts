@@ -20,7 +20,7 @@ const STYLES =
 /** A negative length, or any function but a color. */
 const UNSAFE_VALUE = /(^|\s)-[\d.]|(?<!rgba?|hsla?)\(/;
 const DATA_IMAGE = /^data:image\/(png|jpeg|gif|webp);base64,/i;
-/** Other mail programs draw no line beside a quotation by themselves. */
+/** Other mail clients draw no line beside a quotation by themselves. */
 const QUOTE_STYLE = 'margin: 0 0 0 0.8ex; border-left: 2px solid #ccc; padding-left: 1ex';
 
 /** The nodes belong to a document without a window, so they load nothing. Images have their real sources. */

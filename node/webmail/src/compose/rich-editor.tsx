@@ -102,7 +102,7 @@ function htmlOf(editor: Squire): string {
   return root.innerHTML.replace(root.querySelector('.squire-image-resize-container')?.outerHTML ?? '', '');
 }
 
-/** Many mail programs do not show `data:` URLs. */
+/** Many mail clients do not show `data:` URLs. */
 function replaceDataImages(fragment: DocumentFragment, add: (file: File) => Record<string, string> | undefined): void {
   for (const image of fragment.querySelectorAll('img[src^="data:"]')) {
     const file = fileOf(image.getAttribute('src') ?? '');

@@ -38,7 +38,7 @@ export async function openSession(): Promise<void> {
   if (!current) await refreshSession();
 }
 
-/** Reads the session again. If somebody else has signed in meanwhile, the page starts anew. */
+/** Reads the session again. If somebody else has signed in meanwhile, the page reloads. */
 export function refreshSession(): Promise<void> {
   return (refreshing ??= fetchSession().finally(() => (refreshing = undefined)));
 }

@@ -1,4 +1,4 @@
-// What the user can do with conversations. All but deleting for good can be undone.
+// What the user can do with conversations. All but deleting permanently can be undone.
 import type { Id, Mailbox, Role } from '../jmap/types';
 import { readThreadStates, type Row } from '../store/email-reads';
 import { changeEmails, type EmailChange } from '../store/email-writes';
@@ -82,7 +82,7 @@ export async function moveToChosenFolder(state: ListState): Promise<void> {
   if (target) await move(state, target, rows);
 }
 
-/** Moves to Trash. From there, it deletes for good. */
+/** Moves to Trash. From there, it deletes permanently. */
 export async function remove(state: ListState): Promise<void> {
   const [rows, { mailboxId }] = [state.targets, state.source];
   if (!mailboxId || roleOf(mailboxId) !== 'trash') return moveToRole(state, 'trash');

@@ -25,7 +25,7 @@ export function prefetchConversation(emails: CachedEmail[]): void {
   messageCache.prefetch(initiallyExpanded(emails));
 }
 
-/** `emails` is oldest first and never empty. It is mounted anew for each thread. `labels` go beside the subject. */
+/** `emails` is oldest first and never empty. It is mounted again for each thread. `labels` go beside the subject. */
 export function Conversation(props: { emails: CachedEmail[]; labels: ComponentChildren; onJunk: () => Promise<void> }) {
   const { emails } = props;
   const { items, isExpanded, setExpanded, show } = useFolding(emails);

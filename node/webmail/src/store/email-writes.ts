@@ -12,7 +12,7 @@ import { cachedEmail, changeLocally, STATE_PROPERTIES, type EmailState } from '.
 /** For each name, whether the email is to have it. */
 type Members = Record<string, boolean>;
 
-/** An email that ends up in no folder is deleted for good. */
+/** An email that ends up in no folder is deleted permanently. */
 export interface EmailChange {
   email: EmailState;
   mailboxIds?: Members;

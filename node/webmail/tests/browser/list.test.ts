@@ -84,7 +84,7 @@ describe('the list', () => {
     await folder(page, 'Trash').click();
     await row(page, 'Third').click();
     await page.keyboard.press('#');
-    await page.getByRole('dialog').getByRole('button', { name: 'Delete for good' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete permanently' }).click();
     await holds(account, 'Trash', 0);
     await inspect(page, 'list-empty');
     await folder(page, 'to read').click();
@@ -159,7 +159,7 @@ describe('the list', () => {
     await inspect(page, 'list-signed-out');
   });
 
-  it('does not delete for good what another client has taken out of Trash', async () => {
+  it('does not delete permanently what another client has taken out of Trash', async () => {
     const account = site.account(4);
     await account.deliver(message({ Subject: 'Rescued' }));
     const [email] = await account.emailsIn<{ id: string }>('Inbox', ['id']);
@@ -174,7 +174,7 @@ describe('the list', () => {
     site.balancer.isDown = true;
     site.balancer.cutConnections();
     await page.keyboard.press('#');
-    await page.getByRole('dialog').getByRole('button', { name: 'Delete for good' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Delete permanently' }).click();
     await moveTo('Archive');
     site.balancer.isDown = false;
     await page.getByText('1 message deleted').waitFor();

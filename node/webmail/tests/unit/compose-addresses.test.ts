@@ -11,7 +11,7 @@ test('commas, semicolons, lines and spaces separate addresses', () => {
   assert.deepEqual(read(' a@x.org, b@x.org;c@x.org\r\nd@x.org e@x.org,,\n'), expected);
 });
 
-test('names are read in the forms that mail programs and tables have', () => {
+test('names are read in the forms that mail clients and tables have', () => {
   assert.deepEqual(read('"Doe, Jane" <j@x.org>, Rick Roe <r@x.org>'), ['Doe, Jane|j@x.org', 'Rick Roe|r@x.org']);
   assert.deepEqual(read('Doe, Jane <j@x.org>; Roe, Rick <r@x.org>'), ['Doe, Jane|j@x.org', 'Roe, Rick|r@x.org']);
   assert.deepEqual(read('Jane Doe\tj@x.org\nr@x.org (Rick)'), ['Jane Doe|j@x.org', 'Rick|r@x.org']);

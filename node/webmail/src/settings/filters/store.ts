@@ -92,7 +92,7 @@ export function copyName(scripts: Script[]): string {
   }
 }
 
-/** Writes an edited script anew from its rules. That waits until another script has its text. */
+/** Writes an edited script again from its rules. That waits until another script has its text. */
 export async function restoreRules(): Promise<void> {
   const hasCopy = ({ scripts, own }: Filters) => scripts.some((it) => it !== own && it.blobId === own?.blobId);
   await changeScripts(async (scripts) => {

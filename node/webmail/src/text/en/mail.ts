@@ -25,7 +25,7 @@ export const mail = {
     markRead: 'Mark all as read',
     markedRead: (messages: number) => `${count(messages, 'message')} marked as read`,
     empty: 'Empty folder',
-    emptyQuestion: (name: string, messages: number) => `Delete ${count(messages, 'message')} in ${name} for good?`,
+    emptyQuestion: (name: string, messages: number) => `Delete ${count(messages, 'message')} in ${name} permanently?`,
     delete: 'Delete folder',
     deleteQuestion: (name: string, messages: number) =>
       messages === 0
@@ -88,9 +88,9 @@ export const mail = {
     label: 'Actions',
     archive: 'Archive',
     delete: 'Delete',
-    destroy: 'Delete for good',
+    destroy: 'Delete permanently',
     destroyQuestion: (number: number) =>
-      `Delete ${number === 1 ? 'this conversation' : count(number, 'conversation')} for good?`,
+      `Delete ${number === 1 ? 'this conversation' : count(number, 'conversation')} permanently?`,
     junk: 'Report as Junk',
     notJunk: 'Not Junk',
     move: 'Move to a folder',

@@ -135,7 +135,7 @@ export const settings = {
     activateQuestion: (name: string, old: string) => `“${name}” will filter your mail in place of “${old}”.`,
     deactivate: 'Deactivate',
     delete: 'Delete script',
-    deleteQuestion: (name: string) => `Delete the script “${name}” for good?`,
+    deleteQuestion: (name: string) => `Delete the script “${name}” permanently?`,
     generatedWarning: 'The rule editor writes this script. If you change it here, you can only edit it as text.',
     invalid: (cause: string) => `The script is not valid: ${cause}`,
     notUtf8: 'This script is not in UTF-8. Type the characters that show as \ufffd again, then save.',
