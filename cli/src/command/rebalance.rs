@@ -25,9 +25,9 @@ pub(super) struct Rebalance {
 
 #[derive(Clone, Copy, ValueEnum)]
 enum PaceName {
-    /// One move at a time in the whole cluster
+    /// One move or swap at a time in the whole cluster
     Slow,
-    /// One move at a time for each shelf, and two for each node
+    /// One move or swap at a time for each shelf, and two for each node
     Normal,
     /// Four moves at a time for each shelf, and eight for each node
     Fast,

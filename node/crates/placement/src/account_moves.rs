@@ -56,7 +56,7 @@ impl PlannerInput<'_> {
         loop {
             let earlier_moves = moves.len();
             for shelf in search.uneven_shelves() {
-                if moves.len() < ACCOUNT_MOVES_MAX && search.is_uneven(shelf) {
+                if moves.len() < ACCOUNT_MOVES_MAX && search.shelves[shelf].is_uneven() {
                     moves.extend(search.improve(shelf));
                 }
             }
@@ -138,20 +138,10 @@ impl<'a> Search<'a> {
         class.insert((sort_key(group.pressure), id));
     }
 
-    /// A shelf's distance from an even fill, as a fraction of that.
-    fn deviation(&self, index: usize) -> f64 {
-        let shelf = &self.shelves[index];
-        (shelf.fill() - shelf.even_fill).abs() / shelf.even_fill.max(f64::MIN_POSITIVE)
-    }
-
-    fn is_uneven(&self, index: usize) -> bool {
-        self.deviation(index) * 100.0 > f64::from(EVEN_GAP_PERCENT)
-    }
-
     /// The most uneven first.
     fn uneven_shelves(&self) -> Vec<usize> {
-        let mut indexes = Vec::from_iter((0..self.shelves.len()).filter(|index| self.is_uneven(*index)));
-        indexes.sort_by_key(|index| std::cmp::Reverse(sort_key(self.deviation(*index))));
+        let mut indexes = Vec::from_iter((0..self.shelves.len()).filter(|index| self.shelves[*index].is_uneven()));
+        indexes.sort_by_key(|index| std::cmp::Reverse(sort_key(self.shelves[*index].deviation())));
         indexes
     }
 

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::GroupId;
 
 use crate::assignment::Groups;
-use crate::limits::REPLICA_BYTES_MIN;
+use crate::limits::{EVEN_GAP_PERCENT, REPLICA_BYTES_MIN};
 use crate::required_moves::{PlacementView, ShelfUse};
 use crate::sites::ShelfSite;
 
@@ -32,6 +32,15 @@ impl ShelfFill<'_> {
     /// The bytes above an even fill; negative below it.
     pub(crate) fn excess_bytes(&self) -> f64 {
         self.bytes as f64 - self.even_fill * self.weight()
+    }
+
+    /// The distance from an even fill, as a fraction of that.
+    pub(crate) fn deviation(&self) -> f64 {
+        (self.fill() - self.even_fill).abs() / self.even_fill.max(f64::MIN_POSITIVE)
+    }
+
+    pub(crate) fn is_uneven(&self) -> bool {
+        self.deviation() * 100.0 > f64::from(EVEN_GAP_PERCENT)
     }
 }
 

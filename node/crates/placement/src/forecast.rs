@@ -64,7 +64,7 @@ impl PlannerInput<'_> {
             let mut plan = view.required_moves_up_to(&BTreeSet::new(), usize::MAX);
             if plan.moves.is_empty() {
                 plan.moves
-                    .extend(balancing_moves(&view, groups.clone(), Threshold::RUNNING));
+                    .extend(balancing_moves(&view, groups.clone(), Threshold::RUNNING).flatten());
             }
             unplaceable = plan.unplaceable;
             if plan.moves.is_empty() {

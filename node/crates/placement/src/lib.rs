@@ -41,6 +41,7 @@ mod seating;
 mod sites;
 mod situation;
 mod succession;
+mod swap;
 #[cfg(test)]
 mod testing;
 

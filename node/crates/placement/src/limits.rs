@@ -44,6 +44,10 @@ pub const EVEN_GAP_PERCENT: u32 = 4;
 pub const AUTOMATIC_GAP_PERCENT: u32 = 10;
 /// A replica with a smaller part of its shelf's bytes does not move for balance.
 pub const MOVED_REPLICA_PERMILLE_MIN: u64 = 1;
+/// An uneven shelf with up to this many replicas may swap one of them for a replica of another size.
+pub const SWAP_SHELF_REPLICAS_MAX: usize = 4;
+/// A swap must remove this much of the imbalance that its shelf causes.
+pub const SWAP_GAIN_PERCENT_MIN: u32 = 10;
 /// Moves of accounts that one plan proposes.
 pub const ACCOUNT_MOVES_MAX: usize = 1_000;
 /// Groups with which the search for a move of an account pairs each group of an uneven shelf.
@@ -72,4 +76,5 @@ mail_model::limits_table!("placement":
     BALANCE_FAILURE_BACKOFF_MS as "BALANCE_AFTER_FAILURE_MS", REPLICA_BYTES_MIN, EVEN_GAP_PERCENT,
     AUTOMATIC_GAP_PERCENT, MOVED_REPLICA_PERMILLE_MIN, ACCOUNT_MOVES_MAX, ACCOUNT_MOVE_PARTNERS_MAX,
     ACCOUNT_MOVE_PERMILLE_MIN, BALANCE_MARGIN_PERCENT, COMPRESSION_RATIO_MAX, UNRECORDED_CHANGE_PERCENT_MAX,
+    SWAP_SHELF_REPLICAS_MAX, SWAP_GAIN_PERCENT_MIN,
 );

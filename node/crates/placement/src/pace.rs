@@ -17,7 +17,7 @@ use crate::succession::is_changing;
 #[cbor(index_only)]
 #[serde(rename_all = "lowercase")]
 pub enum Pace {
-    /// One move at a time in the cluster. Automatic rebalancing never goes faster.
+    /// One move or swap at a time in the cluster. Automatic rebalancing never goes faster.
     #[n(0)]
     Slow,
     /// One move to or from each shelf, and [`NORMAL_MOVES_PER_NODE_MAX`] for each node.
@@ -54,25 +54,28 @@ struct ActiveMoves {
 }
 
 impl Pace {
-    /// Returns the longest prefix of `moves` that may start now. Later moves depend on earlier moves, so none is skipped.
-    pub(crate) fn admit(self, view: &PlacementView<'_>, moves: impl Iterator<Item = Move>) -> Vec<Move> {
+    /// Returns the longest prefix of `steps` that may start now. Later moves depend on earlier moves, so none is skipped. The two
+    /// moves of a swap start together, and do not count against each other.
+    pub(crate) fn admit(self, view: &PlacementView<'_>, steps: impl Iterator<Item = Vec<Move>>) -> Vec<Move> {
         let mut active_moves = ActiveMoves::default();
         for MoveInProgress { group, from, to } in moves_in_progress(view.groups) {
             active_moves.add(group, [from.unwrap_or(to), to]);
         }
-        let admitted = moves.map_while(|candidate| {
-            let (group, endpoints) = (
-                candidate.from.group,
-                [candidate.from.place, view.site(candidate.to)?.place()],
-            );
-            let is_stable = !is_changing(&view.groups[&group], group);
-            let may_begin = is_stable
-                && view.use_of(candidate.to) == ShelfUse::Open
-                && active_moves.has_capacity(self, group, endpoints);
-            active_moves.add(group, endpoints);
-            may_begin.then_some(candidate)
+        let admitted = steps.map_while(|step| {
+            let mut starting = Vec::new();
+            for Move { from, to, .. } in &step {
+                let (group, endpoints) = (from.group, [from.place, view.site(*to)?.place()]);
+                let may_begin = !is_changing(&view.groups[&group], group)
+                    && view.use_of(*to) == ShelfUse::Open
+                    && active_moves.has_capacity(self, group, endpoints);
+                starting.push(may_begin.then_some((group, endpoints))?);
+            }
+            for (group, endpoints) in starting {
+                active_moves.add(group, endpoints);
+            }
+            Some(step)
         });
-        admitted.collect()
+        admitted.flatten().collect()
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod bytes;
 mod classes;
+mod swaps;
 
 use std::time::{Duration, Instant};
 
@@ -78,8 +79,8 @@ impl Cluster {
         self.next_replica = next.0;
     }
 
-    /// Puts each mail group on random shelves in three racks.
-    fn scatter(&mut self, groups: u32) {
+    /// Puts the replicas of each mail group on random shelves in different racks.
+    fn scatter(&mut self, groups: u32, replicas: usize) {
         // Bootstrap tries every shelf as the first, so pass it only one shelf per node.
         let all_sites = self.spots.clone();
         self.spots.dedup_by_key(|spot| spot.node);
@@ -88,7 +89,7 @@ impl Cluster {
         let template_row = self.groups[&GroupId::SYSTEM][0];
         for group in (1..=groups).map(GroupId) {
             let mut racks = BTreeSet::new();
-            while racks.len() < 3 {
+            while racks.len() < replicas {
                 let index = self.random_below(self.spots.len());
                 if racks.insert(self.spots[index].labels.rack.clone()) {
                     let place = self.spots[index].place();
@@ -336,7 +337,7 @@ fn a_hundred_nodes_of_24_shelves_become_even() {
     for groups in [1_000, 10_000] {
         let mut cluster = Cluster::default();
         (0..90).for_each(|node| cluster.add_node(&[1; 24], Some(node % 10)));
-        cluster.scatter(groups);
+        cluster.scatter(groups, 3);
         let forecast = cluster.apply_all_moves("90 nodes filled at random");
         cluster.assert_even(&forecast);
         (0..10).for_each(|rack| cluster.add_node(&[1; 24], Some(rack)));
@@ -358,7 +359,7 @@ fn a_hundred_nodes_of_24_shelves_become_even() {
 fn a_hundred_nodes_in_three_unequal_racks_become_even_within_each_rack() {
     let mut cluster = Cluster::default();
     (0..100).for_each(|node| cluster.add_node(&[1; 24], Some((node % 5).min(2))));
-    cluster.scatter(10_000);
+    cluster.scatter(10_000, 3);
     for (shelf, (_, after)) in cluster.apply_all_moves("racks of 20, 20 and 60 nodes").loads {
         let is_large = cluster.site(shelf).labels.rack.as_deref() == Some("2");
         assert!(if is_large { 6..=7 } else { 20..=21 }.contains(&after), "{after}");

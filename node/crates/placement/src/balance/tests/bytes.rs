@@ -34,7 +34,7 @@ impl Cluster {
     }
 
     /// Gives each group accounts of 10 MiB to 5 GiB. Each power of two in that range is about half as common as the one before.
-    fn add_accounts(&mut self, per_group: u64) -> Vec<AccountSize> {
+    pub(super) fn add_accounts(&mut self, per_group: u64) -> Vec<AccountSize> {
         let groups = self.groups.len() as u64 - 1;
         let accounts = Vec::from_iter((0..groups * per_group).map(|number| AccountSize {
             account: AccountId(number),
@@ -65,7 +65,7 @@ impl Cluster {
     }
 
     /// The largest distance of a shelf or node from an even fill, in percent.
-    fn deviation<K: Ord>(&self, key: impl Fn(&ShelfSite) -> K) -> f64 {
+    pub(super) fn deviation<K: Ord>(&self, key: impl Fn(&ShelfSite) -> K) -> f64 {
         let shares = self.shares(key).into_iter();
         shares.fold(0.0, |worst, (actual, even)| {
             (100.0 * (actual / even - 1.0).abs()).max(worst)
@@ -102,7 +102,7 @@ impl Cluster {
                     *bytes = bytes.checked_add_signed(sign * account.bytes as i64).unwrap();
                 }
                 account.group = proposal.to;
-                copied_bytes += 3 * account.bytes;
+                copied_bytes += self.groups[&account.group].len() as u64 * account.bytes;
             }
             let (shelves, nodes) = (self.deviation(|site| site.shelf), self.deviation(|site| site.node));
             println!(
@@ -126,31 +126,38 @@ fn unequal_cluster(seed: u64, nodes: usize, groups: u32) -> Cluster {
     cluster
 }
 
-fn hundred_nodes(groups: u32, accounts_per_group: u64) -> (Cluster, Vec<AccountSize>) {
+/// Follows the plans of a cluster with 200,000 accounts. Also returns the copied bytes, as a multiple of those that were missing.
+fn balanced_hundred_nodes(groups: u32, replicas: usize) -> (Cluster, f64) {
     let mut cluster = Cluster::default();
     (0..100).for_each(|node| cluster.add_node(&[1; 24], Some(node % 10)));
-    cluster.scatter(groups);
+    cluster.scatter(groups, replicas);
     cluster.measure_shelves(&[100 * GIB, 200 * GIB, 400 * GIB]);
-    let accounts = cluster.add_accounts(accounts_per_group);
-    (cluster, accounts)
-}
-
-#[test]
-fn a_hundred_nodes_of_24_unequal_shelves_fill_evenly() {
-    let (mut cluster, mut accounts) = hundred_nodes(10_000, 20);
+    let mut accounts = cluster.add_accounts(200_000 / u64::from(groups));
     let missing_bytes = cluster.missing_bytes();
     let copied = cluster.follow_plans(&mut accounts) / missing_bytes;
-    println!("10000 groups: copied {copied:.2} times the bytes that were missing");
-    assert!(cluster.deviation(|site| site.shelf) <= 5.0 && copied <= 1.5);
+    println!("{groups} groups of {replicas}: copied {copied:.2} times the bytes that were missing");
+    (cluster, copied)
 }
 
-/// Most shelves have one replica, and a small shelf's share is half of one. Only the nodes can come close to even.
+/// A cluster can have 1,023 groups. With more, the planner needs no swaps, and copies much less.
 #[test]
-fn a_hundred_nodes_with_few_groups_become_more_even() {
-    let (mut cluster, _) = hundred_nodes(1_000, 200);
-    let missing_bytes = cluster.missing_bytes();
-    let copied_bytes = cluster.follow_plans(&mut []);
-    assert!(cluster.missing_bytes() < missing_bytes / 2.0 && copied_bytes <= 1.5 * missing_bytes);
+fn a_hundred_nodes_of_24_unequal_shelves_fill_evenly() {
+    for (groups, replicas, copied_max) in [(1_023, 5, 2.75), (10_000, 3, 1.25)] {
+        let (cluster, copied) = balanced_hundred_nodes(groups, replicas);
+        assert!(cluster.deviation(|site| site.shelf) <= 5.0 && copied <= copied_max);
+    }
+}
+
+/// Most shelves have one replica. Its group must then fit all three of its shelves exactly, which fails for a few groups.
+#[test]
+fn a_hundred_nodes_with_one_replica_on_most_shelves_fill_nearly_all_evenly() {
+    let (cluster, copied) = balanced_hundred_nodes(1_023, 3);
+    let shares = cluster.shares(|site| site.shelf).into_iter();
+    let uneven = shares
+        .filter(|(actual, even)| (actual / even - 1.0).abs() > 0.05)
+        .count();
+    println!("{uneven} shelves are over 5 % from an even fill");
+    assert!(uneven <= 24 && cluster.deviation(|site| site.node) <= 2.0 && copied <= 3.5);
 }
 
 #[test]
