@@ -9,8 +9,8 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use cluster_directory::testing::{address, bootstrap_command, credential, domain, empty_group_at, mark};
-use cluster_directory::{ActivateAccount, AddAccount, AddDomain, BootstrapCluster, Directory, NewAccount};
+use cluster_directory::testing::{add_active_account, bootstrap_with_domain, empty_group_at};
+use cluster_directory::{Directory, NewAccount};
 use futures::future::join;
 use mail_model::{Level, ScriptName};
 use mailstore::Mailstore;
@@ -87,22 +87,9 @@ impl Cluster<'_> {
 
     async fn add_accounts(&self) -> Vec<NewAccount> {
         let (directory, mut accounts) = (&self.directory, Vec::new());
-        let bootstrap = BootstrapCluster {
-            level: mark(Level::MAX_SUPPORTED.0),
-            ..bootstrap_command()
-        };
-        directory.change(bootstrap).await.expect("the directory is empty");
-        let domain = domain("demo.test");
-        directory.change(AddDomain { domain }).await.expect("a new domain");
+        bootstrap_with_domain(directory, "demo.test").await;
         for (user, source) in SCRIPTS {
-            let added = directory.add_account(AddAccount {
-                address: address(&format!("{user}@demo.test")),
-                credentials: vec![credential("secret")],
-                quota_bytes: None,
-            });
-            let new = added.await.expect("a new address");
-            let activated = directory.change(ActivateAccount { account: new.account });
-            activated.await.expect("the account exists");
+            let new = add_active_account(directory, &format!("{user}@demo.test")).await;
             let account = self.store(0).account(new.account, new.group);
             account.ensure(None).await.expect("there is no fault yet");
             let name = ScriptName::new("main").expect("a valid name");

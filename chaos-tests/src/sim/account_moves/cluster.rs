@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use account_move::{MoveWorker, Mover};
-use cluster_directory::testing::{address, bootstrap_command, credential, domain, mark};
-use cluster_directory::{ActivateAccount, AddAccount, AddDomain, BootstrapCluster, Directory, NewAccount};
-use mail_model::{GroupId, Level};
+use cluster_directory::testing::{add_active_account, bootstrap_with_domain};
+use cluster_directory::{Directory, NewAccount};
+use mail_model::GroupId;
 use mailstore::{Account, MailMachine, Mailstore};
 use node_base::events::EventKind;
 use node_base::worker::Worker;
@@ -139,25 +139,12 @@ async fn add_accounts(world: &World) -> Vec<NewAccount> {
     let (_, replicator) = world.machines[0].replicator().expect("the node is running");
     let client = Arc::new(replicator);
     let (directory, store) = (Directory::new(client.clone()), Mailstore::new(client));
-    let bootstrap = BootstrapCluster {
-        level: mark(Level::MAX_SUPPORTED.0),
-        ..bootstrap_command()
-    };
-    directory.change(bootstrap).await.expect("the directory is empty");
-    let domain = domain("demo.test");
-    directory.change(AddDomain { domain }).await.expect("a new domain");
+    bootstrap_with_domain(&directory, "demo.test").await;
     let mut accounts = Vec::new();
     for user in USERS {
-        let added = directory.add_account(AddAccount {
-            address: address(user),
-            credentials: vec![credential("secret")],
-            quota_bytes: None,
-        });
-        let new = added.await.expect("a new address");
+        let new = add_active_account(&directory, user).await;
         let account = store.account(new.account, new.group);
         account.ensure(None).await.expect("there is no fault yet");
-        let activated = directory.change(ActivateAccount { account: new.account });
-        activated.await.expect("the account exists");
         accounts.push(new);
     }
     accounts

@@ -15,6 +15,7 @@ use super::command::{
     ActivateAccount, AddAccount, AddAddress, AddAlias, AddDomain, BootstrapCluster, ChangeReply, DirectoryCommand,
     NewNode, NewReplica, NewShelf, ReportVersion,
 };
+use super::front::{Directory, NewAccount};
 use super::machine::DirectoryMachine;
 use super::query::{LoginRecord, LoginReply, Recipient, Reply, Request, Resolution, Topology};
 use super::record::{self, Account, Credential, Policy, Target};
@@ -211,6 +212,36 @@ pub fn version_report(node: u8, supported: u32) -> ReportVersion {
 
 /// A client of the system group in memory, into which a test can inject faults.
 pub type SystemGroup = Arc<FaultyGroups<MemoryGroups<DirectoryMachine>>>;
+
+/// Bootstraps an empty directory at the highest level, and adds a domain.
+///
+/// # Panics
+/// When the directory refuses that.
+pub async fn bootstrap_with_domain(directory: &Directory, name: &str) {
+    let bootstrap = BootstrapCluster {
+        level: mark(Level::MAX_SUPPORTED.0),
+        ..bootstrap_command()
+    };
+    directory.change(bootstrap).await.expect("the directory is empty");
+    let domain = domain(name);
+    directory.change(AddDomain { domain }).await.expect("a new domain");
+}
+
+/// Adds an account with the password `secret`. The caller creates it in its mail group.
+///
+/// # Panics
+/// When the directory refuses that.
+pub async fn add_active_account(directory: &Directory, name: &str) -> NewAccount {
+    let added = directory.add_account(AddAccount {
+        address: address(name),
+        credentials: vec![credential("secret")],
+        quota_bytes: None,
+    });
+    let new = added.await.expect("a new address");
+    let activated = directory.change(ActivateAccount { account: new.account });
+    activated.await.expect("the account exists");
+    new
+}
 
 /// The system group before bootstrap.
 #[must_use]

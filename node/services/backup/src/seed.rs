@@ -210,3 +210,30 @@ fn expect_done(group: GroupId, reply: &[u8]) -> anyhow::Result<()> {
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+    use cluster_directory::testing::{add_active_account, bootstrap_with_domain, empty_group_at};
+    use cluster_directory::{AccountMoveStep, ChangeAccountMove};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn account_is_not_created_in_a_group_whose_backup_may_end_before_its_arrival() {
+        let (directory, source, target) = (
+            Directory::new(empty_group_at(Level::MAX_SUPPORTED)),
+            GroupId(1),
+            GroupId(2),
+        );
+        bootstrap_with_domain(&directory, "a.org").await;
+        let account = add_active_account(&directory, "ann@a.org").await.account;
+        for (step, expected) in [
+            (AccountMoveStep::Start(target), &[source][..]),
+            (AccountMoveStep::Switch(source, target), &[]),
+        ] {
+            directory.change(ChangeAccountMove { account, step }).await.unwrap();
+            let groups = accounts_of(&directory).await.unwrap().into_keys();
+            assert_eq!(Vec::from_iter(groups), expected);
+        }
+    }
+}

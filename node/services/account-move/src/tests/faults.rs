@@ -2,6 +2,7 @@
 
 use cluster_directory::AccountMoveStep::Start;
 use cluster_directory::MoveStage;
+use mailstore::command::{EnsureAccount, Reopen, Reopened};
 use mailstore::record::MoveState;
 use mailstore::testing::{ONE, TWO, message};
 use node_base::events::EventKind;
@@ -209,4 +210,23 @@ async fn rows_that_a_recovered_source_has_lost_do_not_come_back_from_the_target(
     repair(&copy).await;
     copy.check().await;
     assert_eq!((copy.home().await, mail(&copy.handle().await).await), (ONE, before));
+}
+
+#[tokio::test(start_paused = true)]
+async fn restored_source_creates_no_empty_account_although_an_older_directory_names_it() {
+    let (world, history) = moved_with_new_mail().await;
+    world.advance().await.unwrap();
+    let mut logs = world.logs();
+    logs[0].truncate(history[0][0]);
+    let copy = World::with_logs(world.account, logs);
+    let (account, quota_bytes) = (copy.account, None);
+    let reopen = Reopen {
+        skip_count: 10,
+        accounts: vec![EnsureAccount { account, quota_bytes }],
+    };
+    let groups = copy.groups.mail.inner();
+    let effects = groups.replica(ONE, |replica| replica.apply_payload(reopen.into_payload(), None));
+    assert_eq!(Reopened::from_reply(&effects.reply), Some(Reopened::default()));
+    repair(&copy).await;
+    assert_eq!(mail(&copy.handle().await).await, mail(&world.handle().await).await);
 }

@@ -5,10 +5,9 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use bytes::Bytes;
-use cluster_directory::testing::{address, bootstrap_command, domain, mark};
+use cluster_directory::testing::{add_active_account, bootstrap_with_domain};
 use cluster_directory::{
-    AccountMove, AccountMoveStep, ActivateAccount, AddAccount, AddDomain, BootstrapCluster, ChangeAccountMove,
-    ChangeError, Directory, DirectoryMachine, Read,
+    AccountMove, AccountMoveStep, ChangeAccountMove, ChangeError, Directory, DirectoryMachine, Read,
 };
 use mail_model::{AccountId, BlobId, FlagSet, GroupId, Level, MailboxName, Uid};
 use mailstore::front::{Freshness, NewMessage, SelectMode};
@@ -124,14 +123,7 @@ impl World {
     /// The account is in group 1, with two small messages and a large one.
     pub(super) async fn new() -> Self {
         let mut world = Self::with_logs(AccountId(0), Logs::default());
-        let (directory, level) = (&world.directory, mark(Level::MAX_SUPPORTED.0));
-        let bootstrap = BootstrapCluster {
-            level,
-            ..bootstrap_command()
-        };
-        directory.change(bootstrap).await.unwrap();
-        let domain = domain("a.org");
-        directory.change(AddDomain { domain }).await.unwrap();
+        bootstrap_with_domain(&world.directory, "a.org").await;
         world.account = world.add_account("ann@a.org").await;
         assert_eq!(world.home().await, ONE);
         for bytes in [message(1), incompressible_bytes(PIECE_BYTES + 1), message(2)] {
@@ -141,16 +133,9 @@ impl World {
     }
 
     pub(super) async fn add_account(&self, name: &str) -> AccountId {
-        let command = AddAccount {
-            address: address(name),
-            credentials: Vec::new(),
-            quota_bytes: None,
-        };
-        let new = self.directory.add_account(command).await.unwrap();
+        let new = add_active_account(&self.directory, name).await;
         self.store.account(new.account, new.group).ensure(None).await.unwrap();
-        let account = new.account;
-        self.directory.change(ActivateAccount { account }).await.unwrap();
-        account
+        new.account
     }
 
     pub(super) fn with_logs(account: AccountId, [system, one, two]: Logs) -> Self {

@@ -90,7 +90,7 @@ fn source(log: &mut Recorder) {
     log.wait(2 * DEDUP_WINDOW_MS);
     assert_eq!(log.expect_ok(Sweep).items_handled, 1);
     let (skip_count, accounts) = (10, vec![ensure(ANN, None)]);
-    assert_eq!(log.expect_ok(Reopen { skip_count, accounts }).created, []);
+    log.expect_ok(Reopen { skip_count, accounts });
 
     log.describe("repairs");
     log.change_move(version, MoveStep::Resume);
