@@ -503,8 +503,8 @@ async fn check_blobs(world: &Arc<World>, group: GroupId, items: &[Item]) -> Resu
                 continue;
             };
             let read = replicator.read_blob(blob, Duration::from_secs(10)).await;
-            let (_, bytes) = read.map_err(|error| violation(error.to_string()))?;
-            if bytes != client::body(item.value) {
+            let piece = read.map_err(|error| violation(error.to_string()))?;
+            if piece.plain != client::body(item.value) {
                 return Err(violation("other bytes".to_owned()));
             }
         }

@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex, ReplicaId};
-use shelf::piece::PieceSummary;
+use shelf::piece::{self, PieceError, PieceSummary};
 use shelf::{ShelfError, StateTxn, StateView};
 use tokio::sync::mpsc::{self, Sender};
 
@@ -228,8 +228,27 @@ impl Feed {
     }
 }
 
-/// A piece's summary and plain bytes.
-pub type CheckedPiece = (PieceSummary, Bytes);
+/// A piece whose plain bytes match the BLAKE3 in its record.
+#[derive(Clone, Debug)]
+pub struct CheckedPiece {
+    /// The record's header.
+    pub summary: PieceSummary,
+    /// The plain bytes.
+    pub plain: Bytes,
+    /// The stored record. Another group can store it without compressing the piece again.
+    pub record: Bytes,
+}
+
+impl CheckedPiece {
+    /// Decodes and checks a stored record.
+    ///
+    /// # Errors
+    /// See [`piece::decode`].
+    pub fn decode(record: Bytes) -> Result<Self, PieceError> {
+        let (summary, plain) = piece::decode(&record)?;
+        Ok(Self { summary, plain, record })
+    }
+}
 
 /// The client through which a node writes and reads groups for its sessions, wherever the replicas are. Each method gives one
 /// guarantee.
@@ -258,7 +277,7 @@ pub trait GroupClient: Send + Sync + 'static {
         within: Duration,
     ) -> BoxFuture<'_, Result<QueryReply, ReadError>>;
 
-    /// The plain bytes of one piece, checked against the BLAKE3 in its record.
+    /// Reads and checks one piece.
     fn read_blob(&self, id: BlobId, within: Duration) -> BoxFuture<'_, Result<CheckedPiece, ReadError>>;
 
     /// Reads and checks several pieces of a group at once, from local replicas only. For a `None` result, call

@@ -17,7 +17,7 @@ use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeI
 use mailstore::MailMachine;
 use replication::{
     Applied, BaseLoader, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError,
-    Replay, ReplayError, ShelfError, StateMachine, Token, piece,
+    Replay, ReplayError, ShelfError, StateMachine, Token,
 };
 use shelf::{OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tempfile::TempDir;
@@ -291,7 +291,7 @@ impl GroupClient for Past {
                 Err(error) if error.is_archive_fault() => None,
                 Err(error) => return Err(unavailable(id.group, error)),
             };
-            let piece = record.and_then(|record| piece::decode(&record).ok());
+            let piece = record.and_then(|record| CheckedPiece::decode(record).ok());
             piece.ok_or(ReadError::Damaged(id))
         })
     }
@@ -303,7 +303,7 @@ impl GroupClient for Past {
                 Err(_) => None,
             };
             let records = records.unwrap_or_else(|| vec![None; indexes.len()]).into_iter();
-            records.map(|record| piece::decode(&record?).ok()).collect()
+            records.map(|record| CheckedPiece::decode(record?).ok()).collect()
         })
     }
 

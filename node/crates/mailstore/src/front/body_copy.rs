@@ -1,14 +1,14 @@
-//! Copies the pieces of a body from one group to another, without parsing the message again.
+//! Copies the pieces of a body from one group to another, without parsing or compressing them again.
 //!
 //! Invariant: each piece is verified against its checksum in the source's rows, and the target checks the body's hash (DESIGN P3).
 
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LogIndex};
-use replication::piece::{self, EncodedPiece, PiecePosition};
+use replication::piece::PiecePosition;
 
 use super::body_reader::piece_position;
-use super::body_writer::{piece_error, upload_command};
+use super::body_writer::upload_command;
 use super::{Body, Mailstore, StoreError};
 use crate::id::UploadId;
 use crate::limits::{COMMAND_TIMEOUT, PIECES_IN_FLIGHT, READ_TIMEOUT};
@@ -25,7 +25,7 @@ impl Mailstore {
     ) -> Result<(BodySource, Option<Bytes>), StoreError> {
         let facts = row.facts;
         if let [piece] = &row.pieces[..] {
-            let record = self.encoded_piece(from, piece, PiecePosition::Whole).await?.record;
+            let record = self.piece(from, piece, PiecePosition::Whole).await?.record;
             return Ok((BodySource::Inline { facts, structure }, Some(record)));
         }
         let (upload, pieces) = (UploadId::random(), u32::try_from(row.pieces.len()).unwrap_or(u32::MAX));
@@ -73,21 +73,11 @@ impl Mailstore {
     ) -> Result<(), StoreError> {
         let count = pieces.len();
         let copies = stream::iter((0..).zip(pieces)).map(|(number, piece): (u32, Piece)| async move {
-            let encoded = self.encoded_piece(from, &piece, piece_position(number, count)).await?;
-            let command = upload_command(upload, number, &encoded.summary);
-            let uploaded = self.run(to, command, Some(encoded.record), COMMAND_TIMEOUT).await;
+            let checked = self.piece(from, &piece, piece_position(number, count)).await?;
+            let command = upload_command(upload, number, &checked.summary);
+            let uploaded = self.run(to, command, Some(checked.record), COMMAND_TIMEOUT).await;
             uploaded.map(drop).map_err(StoreError::into_upload_error)
         });
         copies.buffer_unordered(PIECES_IN_FLIGHT).boxed().try_collect().await
-    }
-
-    async fn encoded_piece(
-        &self,
-        group: GroupId,
-        piece: &Piece,
-        position: PiecePosition,
-    ) -> Result<EncodedPiece, StoreError> {
-        let plain = self.piece(group, piece, position).await?;
-        piece::encode(&plain, position).map_err(|error| piece_error(&error))
     }
 }

@@ -100,7 +100,7 @@ impl Account {
         let mut blobs = self.store().client().read_blobs(group, blob_ids).await.into_iter();
         let verified_bodies = pieces
             .into_iter()
-            .map(|piece| verify_piece(&piece?, PiecePosition::Whole, blobs.next()??));
+            .map(|piece| Some(verify_piece(&piece?, PiecePosition::Whole, blobs.next()??)?.plain));
         verified_bodies.collect()
     }
 
@@ -180,7 +180,7 @@ impl Mailstore {
         let pieces = stream::iter(pieces_in_range).map(move |(piece, position, start, stored_start)| {
             let (store, source, edits) = (store.clone(), source.clone(), edits.clone());
             async move {
-                let plain = match store.piece(source.group, &piece, position).await {
+                let CheckedPiece { plain, .. } = match store.piece(source.group, &piece, position).await {
                     Err(StoreError::Expunged) => Box::pin(source.moved_piece(piece, position)).await?,
                     read => read?,
                 };
@@ -201,7 +201,7 @@ impl Mailstore {
         group: GroupId,
         piece: &Piece,
         position: PiecePosition,
-    ) -> Result<Bytes, StoreError> {
+    ) -> Result<CheckedPiece, StoreError> {
         let id = BlobId {
             group,
             index: piece.blob,
@@ -215,7 +215,7 @@ impl Mailstore {
 
 impl PieceSource {
     /// Reads a piece that its group has freed from the group that has the message now, if that is another one.
-    async fn moved_piece(&self, piece: Piece, position: PiecePosition) -> Result<Bytes, StoreError> {
+    async fn moved_piece(&self, piece: Piece, position: PiecePosition) -> Result<CheckedPiece, StoreError> {
         let (account, mailbox, uid) = self.message.as_ref().ok_or(StoreError::Expunged)?;
         let details = account.current_details(*mailbox, *uid).await?;
         let number = match position {
@@ -241,14 +241,14 @@ pub(super) fn piece_position(number: u32, count: usize) -> PiecePosition {
     }
 }
 
-/// Returns the bytes of a verified piece if its record also matches the metadata.
-pub(super) fn verify_piece(piece: &Piece, place: PiecePosition, (found, plain): CheckedPiece) -> Option<Bytes> {
+/// Returns a checked piece if its record also matches the metadata.
+pub(super) fn verify_piece(piece: &Piece, place: PiecePosition, found: CheckedPiece) -> Option<CheckedPiece> {
     let expected = PieceSummary {
         position: place,
         plain_len: piece.plain_len,
         value: piece.checksum,
     };
-    (found == expected).then_some(plain)
+    (found.summary == expected).then_some(found)
 }
 
 /// Returns the part of `bytes` that lies in `range`, or `None` if it is empty. `start` is the offset of `bytes`.

@@ -247,7 +247,7 @@ pub(super) fn upload_command(upload: UploadId, number: u32, summary: &PieceSumma
     }
 }
 
-pub(super) fn piece_error(error: &PieceError) -> StoreError {
+fn piece_error(error: &PieceError) -> StoreError {
     StoreError::Inconsistent(error.to_string())
 }
 

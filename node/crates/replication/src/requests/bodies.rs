@@ -96,25 +96,24 @@ impl<C: GroupTypes> Requests<C> {
     /// Reads a blob's plain bytes from a local replica, or else from another node. Repairs local copies found to be damaged.
     pub(crate) async fn read_blob(&self, id: BlobId, deadline: Deadline<C>) -> Result<CheckedPiece, ReadError> {
         let mut damaged_replicas = Vec::new();
-        let (record, piece) = match self.find_local_blob(id, &mut damaged_replicas).await {
+        let piece = match self.find_local_blob(id, &mut damaged_replicas).await {
             Some(found) => found,
             None => {
                 let record = self.fetch_blob(id.group, id.index, deadline.remaining()).await?;
-                let piece = piece::decode(&record).map_err(|error| ReadError::Unavailable {
+                CheckedPiece::decode(record).map_err(|error| ReadError::Unavailable {
                     group: id.group,
                     reason: format!("blob {id}: {error}"),
-                })?;
-                (record, piece)
+                })?
             }
         };
         for replica in damaged_replicas {
-            replica.repair_blob(id.index, record.clone());
+            replica.repair_blob(id.index, piece.record.clone());
         }
         Ok(piece)
     }
 
-    /// The first intact local record of a blob, and its decoded piece. Adds replicas with a damaged copy to `damaged`.
-    async fn find_local_blob(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<(Bytes, CheckedPiece)> {
+    /// The first intact local copy of a blob. Adds replicas with a damaged copy to `damaged`.
+    async fn find_local_blob(&self, id: BlobId, damaged: &mut Vec<Arc<Replica<C>>>) -> Option<CheckedPiece> {
         for replica in self.replicas.of_group(id.group) {
             let task_replica = replica.clone();
             let shelf = replica.machine().store().shelf();
@@ -123,8 +122,8 @@ impl<C: GroupTypes> Requests<C> {
                 continue;
             };
             match read {
-                Ok(Some(record)) => match piece::decode(&record) {
-                    Ok(piece) => return Some((record, piece)),
+                Ok(Some(record)) => match CheckedPiece::decode(record) {
+                    Ok(piece) => return Some(piece),
                     Err(error @ PieceError::Unknown { .. }) => {
                         tracing::error!(blob = %id, replica = %replica.id(), %error, "blob was written by a later version");
                     }
@@ -158,7 +157,7 @@ impl<C: GroupTypes> Requests<C> {
         shelf.bulk().record_user_activity();
         let read = shelf.run_io(move || {
             let records = task_replica.machine().store().blobs(&indexes)?;
-            let pieces = records.into_iter().map(|record| piece::decode(&record?).ok());
+            let pieces = records.into_iter().map(|record| CheckedPiece::decode(record?).ok());
             Ok(pieces.collect())
         });
         let read = self.with_local_timeout(replica.place(), read).await;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use mail_model::{BlobId, GroupId, Level, LogIndex};
-use shelf::{StateView, piece};
+use shelf::StateView;
 use tokio::sync::mpsc::Sender;
 
 use super::{MemoryReplica, lock};
@@ -107,7 +107,7 @@ impl<M: StateMachine> GroupClient for MemoryGroups<M> {
         let group = self.group(id.group);
         let is_live = group.replica.live_blobs().binary_search(&id.index).is_ok();
         let record = group.replica.blobs.get(&id.index.0).filter(|_| is_live);
-        let piece = record.map(|record| piece::decode(record).expect("a good piece"));
+        let piece = record.map(|record| CheckedPiece::decode(record.clone()).expect("a good piece"));
         Box::pin(ready(piece.ok_or(ReadError::NoSuchBlob(id))))
     }
 

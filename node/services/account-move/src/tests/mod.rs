@@ -2,4 +2,5 @@
 
 mod faults;
 mod moves;
+mod restores;
 mod world;

@@ -42,10 +42,10 @@ pub(super) struct MailboxDeletion {
 
 /// All mail that an account retains for undelete, oldest deletion first.
 #[derive(Default)]
-pub(super) struct RetainedMail {
+pub(in crate::front) struct RetainedMail {
     pub(super) locations: Vec<MailboxLocation>,
     pub(super) mailbox_deletions: BTreeMap<MailboxId, MailboxDeletion>,
-    pub(super) mail: Vec<DeletedMail>,
+    pub(in crate::front) mail: Vec<DeletedMail>,
 }
 
 impl Account {
@@ -58,7 +58,7 @@ impl Account {
         self.query(freshness, GetDeleted { account, from }).await
     }
 
-    pub(super) async fn retained_mail(&self) -> Result<RetainedMail, StoreError> {
+    pub(in crate::front) async fn retained_mail(&self) -> Result<RetainedMail, StoreError> {
         let (mut retained, mut location_indexes) = (RetainedMail::default(), BTreeMap::new());
         let (mut next, mut freshness) = (Some((ModSeq(0), 0)), Freshness::Latest);
         while let Some(from) = next {

@@ -1,14 +1,14 @@
 //! The bodies of restored messages. A body that is still intact in the group is shared. Any other is copied from the backup piece
-//! by piece, and is not parsed again.
+//! by piece, and is neither parsed nor compressed again.
 //!
 //! Invariant: every piece is verified against the checksum in its message's metadata (DESIGN P3).
 
-use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
-use replication::piece::{self, PiecePosition};
+use replication::CheckedPiece;
+use replication::piece::PiecePosition;
 
-use crate::command::UploadPiece;
 use crate::front::body_reader::{piece_position, verify_piece};
+use crate::front::body_writer::upload_command;
 use crate::front::{Account, Freshness, StoreError};
 use crate::id::UploadId;
 use crate::limits::{APPENDS_IN_FLIGHT, RESTORE_READ_BYTES};
@@ -50,18 +50,23 @@ fn read_batches(messages: &[Details], is_chosen: impl Fn(usize) -> bool) -> Vec<
 
 impl Account {
     /// Prepares the bodies of messages from `backup` for a command of this account. `None` for a body that the backup lacks.
+    /// `located` has the same messages, with the bodies to look for in the group (`moved_bodies.rs`).
     pub(super) async fn body_sources(
         &self,
         backup: &Account,
         messages: &[Details],
+        located: &[Details],
     ) -> Result<Vec<Option<BodySource>>, StoreError> {
-        let is_intact_locally = self.has_intact_bodies(messages).await?;
+        let is_intact_locally = self.has_intact_bodies(located).await?;
         let mut uploads: Vec<_> = messages.iter().map(|_| Some(UploadId::random())).collect();
         for batch in read_batches(messages, |index| !is_intact_locally[index]) {
             let mut pieces = Vec::new();
-            for (to_read, plain) in batch.iter().zip(backup.read_batch(&batch).await?) {
-                match uploads[to_read.message_index].zip(plain) {
-                    Some((upload, plain)) => pieces.push(self.upload_piece(upload, *to_read, plain)),
+            for (to_read, piece) in batch.iter().zip(backup.read_batch(&batch).await?) {
+                match uploads[to_read.message_index].zip(piece) {
+                    Some((upload, piece)) => {
+                        let command = upload_command(upload, to_read.number, &piece.summary);
+                        pieces.push(self.run(command, Some(piece.record)));
+                    }
                     // Sweeps free the pieces that were already uploaded.
                     None => uploads[to_read.message_index] = None,
                 }
@@ -81,12 +86,7 @@ impl Account {
                     structure: details.summary.structure.clone()?,
                 }),
             };
-        Ok(messages
-            .iter()
-            .zip(is_intact_locally)
-            .zip(uploads)
-            .map(source)
-            .collect())
+        Ok(located.iter().zip(is_intact_locally).zip(uploads).map(source).collect())
     }
 
     /// Which of these bodies are intact in the group. Reads them, because corruption may be the reason for the restore.
@@ -110,21 +110,21 @@ impl Account {
         mut is_present: Vec<bool>,
     ) -> Result<Vec<bool>, StoreError> {
         for batch in read_batches(messages, |at| is_present[at]) {
-            for (to_read, plain) in batch.iter().zip(self.read_batch(&batch).await?) {
-                is_present[to_read.message_index] &= plain.is_some();
+            for (to_read, piece) in batch.iter().zip(self.read_batch(&batch).await?) {
+                is_present[to_read.message_index] &= piece.is_some();
             }
         }
         Ok(is_present)
     }
 
-    /// Reads uncompressed pieces from this account's group; `None` for a missing or corrupt one.
-    async fn read_batch(&self, batch: &[PieceToRead]) -> Result<Vec<Option<Bytes>>, StoreError> {
+    /// Reads pieces from this account's group; `None` for a missing or corrupt one.
+    async fn read_batch(&self, batch: &[PieceToRead]) -> Result<Vec<Option<CheckedPiece>>, StoreError> {
         let blobs = batch.iter().map(|to_read| to_read.piece.blob).collect();
         let batch_results = self.store().client().read_blobs(self.group(), blobs).await;
         let mut reads = Vec::with_capacity(batch.len());
         for (to_read, read) in batch.iter().zip(batch_results) {
-            let plain = read.and_then(|read| verify_piece(&to_read.piece, to_read.position, read));
-            reads.push(self.retry_missing_piece(*to_read, plain));
+            let piece = read.and_then(|read| verify_piece(&to_read.piece, to_read.position, read));
+            reads.push(self.retry_missing_piece(*to_read, piece));
         }
         stream::iter(reads)
             .buffered(APPENDS_IN_FLIGHT)
@@ -137,26 +137,14 @@ impl Account {
     async fn retry_missing_piece(
         &self,
         to_read: PieceToRead,
-        plain: Option<Bytes>,
-    ) -> Result<Option<Bytes>, StoreError> {
-        if plain.is_some() {
-            return Ok(plain);
+        piece: Option<CheckedPiece>,
+    ) -> Result<Option<CheckedPiece>, StoreError> {
+        if piece.is_some() {
+            return Ok(piece);
         }
         match self.store().piece(self.group(), &to_read.piece, to_read.position).await {
             Err(StoreError::Expunged | StoreError::Damaged(_) | StoreError::Inconsistent(_)) => Ok(None),
             read => read.map(Some),
         }
-    }
-
-    async fn upload_piece(&self, upload: UploadId, to_read: PieceToRead, plain: Bytes) -> Result<(), StoreError> {
-        let encoded =
-            piece::encode(&plain, to_read.position).map_err(|error| StoreError::Inconsistent(error.to_string()))?;
-        let command = UploadPiece {
-            upload,
-            index: to_read.number,
-            plain_len: encoded.summary.plain_len,
-            checksum: encoded.summary.value,
-        };
-        self.run(command, Some(encoded.record)).await
     }
 }

@@ -9,6 +9,7 @@ mod contacts;
 mod identities;
 mod mailing_list;
 mod metadata;
+mod moved_bodies;
 mod scripts;
 mod select;
 mod size;
@@ -75,6 +76,7 @@ impl Account {
         mut progress: impl FnMut(RestoreProgress),
     ) -> Result<(), StoreError> {
         let (mut previous_step, restored_folder) = (selection.previous_step, selection.restored_folder);
+        let mut moved_bodies = with_retries(|| self.moved_bodies()).await?;
         for (folder_index, folder) in selection.folders.iter().enumerate() {
             if folder.exists && folder.uids.is_empty() && restored_folder.is_none() {
                 continue;
@@ -102,11 +104,12 @@ impl Account {
                     let mut messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
                     while !messages.is_empty() {
                         let batch: Vec<_> = messages.drain(..restoring.batch_len(&messages)).collect();
-                        let bytes = with_retries(|| self.bytes_to_store(&batch)).await?;
+                        let located = Vec::from_iter(batch.iter().map(|message| moved_bodies.locate(message)));
+                        let bytes = with_retries(|| self.bytes_to_store(&located)).await?;
                         space.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
                         let step = RestoreStep::random();
                         let (restored, missing_bodies) =
-                            with_retries(|| restoring.step(&batch, previous_step, step)).await?;
+                            with_retries(|| restoring.step(&batch, &located, previous_step, step)).await?;
                         previous_step = Some(step);
                         progress(RestoreProgress {
                             folder: folder_index,
@@ -165,12 +168,13 @@ impl FolderRestore<'_> {
     async fn step(
         &self,
         messages: &[Details],
+        located: &[Details],
         previous_step: Option<RestoreStep>,
         step: RestoreStep,
     ) -> Result<(Amount, Vec<Details>), StoreError> {
         // If the account moves meanwhile, the next attempt finds its bodies in the new group.
         let account = self.account.reopened();
-        let sources = account.body_sources(self.backup, messages).await?;
+        let sources = account.body_sources(self.backup, messages, located).await?;
         let (mut items, mut restored, mut missing_bodies) = (Vec::new(), Amount::default(), Vec::new());
         for (message, source) in messages.iter().zip(sources) {
             match source {
