@@ -29,7 +29,7 @@ enum PaceName {
     Slow,
     /// One move or swap at a time for each shelf, and two for each node
     Normal,
-    /// Four moves at a time for each shelf, and eight for each node
+    /// Four moves or swaps at a time for each shelf, and eight for each node
     Fast,
 }
 

@@ -7,12 +7,12 @@
 //! Invariants
 //! - No move changes the failure domains that a group's voters share, takes a replica out of its class, or overfills a shelf.
 //! - Each move or swap lowers the sum of bytes² / weight over all shelves, so balancing terminates.
-//! - A move reverses at most half of the gap between two shelves. A replica therefore returns only after much growth.
+//! - A move or swap reverses at most half of the gap between two shelves. A replica therefore returns only after much growth.
 //!
 //! Must not know: time, and which moves are in progress. The module sees the groups as they will be after those moves.
 
 use std::collections::BTreeSet;
-use std::mem;
+use std::{iter, mem};
 
 use crate::assignment::{Assignment, Groups};
 use crate::balance::{Balance, is_as_safe, relocate};
@@ -71,11 +71,11 @@ struct ByteBalance<'a> {
     sources: BTreeSet<(u64, usize)>,
     /// Indexes of open shelves by their fill.
     targets: BTreeSet<(u64, usize)>,
-    /// Indexes of the shelves that need a swap, by their deviation. A shelf that finds none is left out likewise.
+    /// Indexes of the shelves that need a swap, by their deviation. A shelf that finds none is left out until all others have been tried.
     uneven: BTreeSet<(u64, usize)>,
     /// Whether a shelf that found no move may have got one since.
     has_moved: bool,
-    /// The same for swaps.
+    /// Whether a shelf that found no swap may have got one since.
     has_swapped: bool,
 }
 
@@ -162,7 +162,8 @@ impl<'a> ByteBalance<'a> {
     fn swap_of_most_uneven(&mut self) -> Option<[Relocation; 2]> {
         self.uneven.last()?;
         let search = SwapSearch::new(self.view, &self.groups, &self.shelves);
-        std::iter::from_fn(|| self.uneven.pop_last()).find_map(|(_, index)| search.best_swap(index))
+        let mut uneven = iter::from_fn(|| self.uneven.pop_last());
+        uneven.find_map(|(_, index)| search.best_swap(index, self.threshold.size_factor))
     }
 
     fn move_from_fullest(&mut self) -> Option<Relocation> {

@@ -58,13 +58,17 @@ impl PlannerInput<'_> {
     #[must_use]
     pub fn forecast(&self, recently_full: &BTreeSet<ShelfId>, wall_ms: u64) -> Forecast {
         let (mut uses, mut groups) = (self.expected_uses(recently_full), groups_after_moves(self.groups));
-        let (mut moves, mut unplaceable) = (Vec::new(), Vec::new());
+        let (mut moves, mut unplaceable) = (Vec::<Move>::new(), Vec::new());
+        let mut first_step_len = 1;
         for _ in 0..FORECAST_ROUNDS_MAX {
             let view = PlacementView::new(self.sites, &groups, &uses, self.capacity);
             let mut plan = view.required_moves_up_to(&BTreeSet::new(), usize::MAX);
             if plan.moves.is_empty() {
-                plan.moves
-                    .extend(balancing_moves(&view, groups.clone(), Threshold::RUNNING).flatten());
+                let steps = Vec::from_iter(balancing_moves(&view, groups.clone(), Threshold::RUNNING));
+                if moves.is_empty() {
+                    first_step_len = steps.first().map_or(0, Vec::len);
+                }
+                plan.moves = steps.concat();
             }
             unplaceable = plan.unplaceable;
             if plan.moves.is_empty() {
@@ -82,11 +86,8 @@ impl PlannerInput<'_> {
             filling.for_each(|entry| *entry = ShelfUse::Closed);
         }
         let is_suspect = |shelf: &ShelfId| self.shelves.get(shelf).is_some_and(|condition| condition.is_unfit);
-        let probation = moves
-            .first()
-            .map(|next| next.to)
-            .filter(is_suspect)
-            .map(BalanceBlocker::Probation);
+        let mut next_targets = moves.iter().take(first_step_len).map(|next| next.to);
+        let probation = next_targets.find(is_suspect).map(BalanceBlocker::Probation);
         Forecast {
             in_progress: moves_in_progress(self.groups).collect(),
             blocker: balance_blocker(self, wall_ms).or(probation),

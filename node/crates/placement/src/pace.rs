@@ -49,6 +49,8 @@ pub enum BalanceBlocker {
 #[derive(Default)]
 struct ActiveMoves {
     groups: BTreeSet<GroupId>,
+    /// The shelves that replicas are leaving. The plan counts their space as free, which it is not yet.
+    sources: BTreeSet<ShelfId>,
     shelves: BTreeMap<ShelfId, usize>,
     nodes: BTreeMap<NodeId, usize>,
 }
@@ -82,7 +84,9 @@ impl Pace {
 impl ActiveMoves {
     fn add(&mut self, group: GroupId, endpoints: [ReplicaPlace; 2]) {
         self.groups.insert(group);
-        for shelf in BTreeSet::from(endpoints.map(|end| end.shelf)) {
+        let [from, to] = endpoints.map(|end| end.shelf);
+        self.sources.extend((from != to).then_some(from));
+        for shelf in BTreeSet::from([from, to]) {
             *self.shelves.entry(shelf).or_default() += 1;
         }
         for node in BTreeSet::from(endpoints.map(|end| end.node)) {
@@ -100,6 +104,6 @@ impl ActiveMoves {
             self.shelves.get(&end.shelf).is_none_or(|moves| *moves < per_shelf)
                 && self.nodes.get(&end.node).is_none_or(|moves| *moves < per_node)
         };
-        !self.groups.contains(&group) && endpoints.iter().all(is_free)
+        !self.groups.contains(&group) && !self.sources.contains(&endpoints[1].shelf) && endpoints.iter().all(is_free)
     }
 }

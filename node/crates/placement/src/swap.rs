@@ -63,8 +63,9 @@ impl<'a> SwapSearch<'a> {
         }
     }
 
-    /// The most useful swap of a replica on the shelf with this index.
-    pub(crate) fn best_swap(&self, index: usize) -> Option<[Relocation; 2]> {
+    /// The most useful swap of a replica on the shelf with this index. It shifts at most `size_factor` times the bytes that make
+    /// the two shelves equal.
+    pub(crate) fn best_swap(&self, index: usize, size_factor: f64) -> Option<[Relocation; 2]> {
         let shelf = &self.shelves[index];
         // The part of the sum that would vanish if this shelf became even.
         let gain_max = shelf.excess_bytes().powi(2) / shelf.weight();
@@ -74,8 +75,10 @@ impl<'a> SwapSearch<'a> {
                 let partner = &self.shelves[other.shelf];
                 let shifted_bytes = own.bytes as f64 - other.bytes as f64;
                 let gap_per_byte = 1.0 / shelf.weight() + 1.0 / partner.weight();
-                let gain = shifted_bytes * (2.0 * (shelf.fill() - partner.fill()) - shifted_bytes * gap_per_byte);
+                let (gap, gap_change) = (shelf.fill() - partner.fill(), shifted_bytes * gap_per_byte);
+                let gain = shifted_bytes * (2.0 * gap - gap_change);
                 if gain > best_gain
+                    && gap_change.abs() <= size_factor * gap.abs()
                     && let Some((first, second)) = self.replace(other, own).zip(self.replace(own, other))
                 {
                     (best_gain, best) = (gain, Some([first, second]));

@@ -51,6 +51,8 @@ fn neither_move_starts_while_one_shelf_is_on_probation() {
         cluster.apply_rebalance_command(RebalanceCommand::Start(Some(Pace::Fast)));
         assert_eq!(cluster.run_new_planner(), []);
         assert!(cluster.rebalance.is_active());
+        let blocker = BalanceBlocker::Probation(ShelfId(id(shelf)));
+        assert_eq!(cluster.forecast().blocker, Some(blocker));
     }
 }
 
@@ -58,6 +60,13 @@ fn neither_move_starts_while_one_shelf_is_on_probation() {
 fn a_swap_starts_no_automatic_rebalance() {
     let mut planner = Planner::new(REPLACE_DELAY, START);
     assert_eq!(crossed().run_planner(&mut planner, REPLACE_DELAY), []);
+}
+
+#[test]
+fn no_swap_only_reverses_a_gap() {
+    let mut cluster = crossed();
+    cluster.measure_shelves(&[100 * GIB, 105 * GIB]);
+    assert_eq!(cluster.forecast().moves, []);
 }
 
 #[test]
@@ -122,4 +131,24 @@ fn swaps_halve_the_imbalance_of_few_groups_on_many_shelves() {
     }
     // Single moves alone end at 28 %.
     assert!(deviations / 20.0 <= 14.0, "{deviations}");
+}
+
+/// The plan counts a shelf's space as if its replicas had left already.
+#[test]
+fn no_replica_goes_to_a_shelf_that_an_earlier_move_has_yet_to_leave() {
+    let mut cluster = crossed();
+    cluster.add_node(&[1], None);
+    let (input, uses) = (cluster.planner_input(), (0..3).map(|shelf| ShelfId(id(shelf))));
+    let uses = uses.map(|shelf| (shelf, ShelfUse::Open)).collect();
+    let step = |group, to| {
+        vec![Move {
+            from: cluster.groups[&GroupId(group)][0],
+            to: ShelfId(id(to)),
+            reason: MoveReason::Spread,
+        }]
+    };
+    for (second_target, admitted) in [(0, 1), (2, 2)] {
+        let steps = [step(1, 2), step(2, second_target)].into_iter();
+        assert_eq!(Pace::Fast.admit(&input.view(&uses), steps).len(), admitted);
+    }
 }
