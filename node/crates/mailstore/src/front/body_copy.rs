@@ -5,6 +5,7 @@
 use bytes::Bytes;
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::{GroupId, LogIndex};
+use replication::CheckedPiece;
 use replication::piece::PiecePosition;
 
 use super::body_reader::piece_position;
@@ -73,9 +74,9 @@ impl Mailstore {
     ) -> Result<(), StoreError> {
         let count = pieces.len();
         let copies = stream::iter((0..).zip(pieces)).map(|(number, piece): (u32, Piece)| async move {
-            let checked = self.piece(from, &piece, piece_position(number, count)).await?;
-            let command = upload_command(upload, number, &checked.summary);
-            let uploaded = self.run(to, command, Some(checked.record), COMMAND_TIMEOUT).await;
+            let CheckedPiece { summary, record, .. } = self.piece(from, &piece, piece_position(number, count)).await?;
+            let command = upload_command(upload, number, &summary);
+            let uploaded = self.run(to, command, Some(record), COMMAND_TIMEOUT).await;
             uploaded.map(drop).map_err(StoreError::into_upload_error)
         });
         copies.buffer_unordered(PIECES_IN_FLIGHT).boxed().try_collect().await

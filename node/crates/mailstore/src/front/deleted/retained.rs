@@ -42,10 +42,10 @@ pub(super) struct MailboxDeletion {
 
 /// All mail that an account retains for undelete, oldest deletion first.
 #[derive(Default)]
-pub(in crate::front) struct RetainedMail {
+pub(super) struct RetainedMail {
     pub(super) locations: Vec<MailboxLocation>,
     pub(super) mailbox_deletions: BTreeMap<MailboxId, MailboxDeletion>,
-    pub(in crate::front) mail: Vec<DeletedMail>,
+    pub(super) mail: Vec<DeletedMail>,
 }
 
 impl Account {
@@ -58,7 +58,14 @@ impl Account {
         self.query(freshness, GetDeleted { account, from }).await
     }
 
-    pub(in crate::front) async fn retained_mail(&self) -> Result<RetainedMail, StoreError> {
+    /// All retained messages, with the mailboxes that they were in.
+    pub(in crate::front) async fn retained_messages(&self) -> Result<Vec<(MailboxId, DeletedMessage)>, StoreError> {
+        let RetainedMail { locations, mail, .. } = self.retained_mail().await?;
+        let with_mailbox = |mail: DeletedMail| (locations[mail.location_index].mailbox, mail.message);
+        Ok(mail.into_iter().map(with_mailbox).collect())
+    }
+
+    pub(super) async fn retained_mail(&self) -> Result<RetainedMail, StoreError> {
         let (mut retained, mut location_indexes) = (RetainedMail::default(), BTreeMap::new());
         let (mut next, mut freshness) = (Some((ModSeq(0), 0)), Freshness::Latest);
         while let Some(from) = next {

@@ -18,6 +18,7 @@ mod unreadable;
 use mail_model::{FlagSet, GroupId, Keyword, Level, MailboxId, SystemFlags, Uid};
 
 pub use self::metadata::RestoredEntries;
+use self::moved_bodies::MovedBodies;
 pub use self::select::{RestoreError, RestoreFilter, RestoreFolder, RestoreMode, RestoreSelection};
 pub use self::size::RestoreSpace;
 pub use self::unreadable::Unreadable;
@@ -76,7 +77,7 @@ impl Account {
         mut progress: impl FnMut(RestoreProgress),
     ) -> Result<(), StoreError> {
         let (mut previous_step, restored_folder) = (selection.previous_step, selection.restored_folder);
-        let mut moved_bodies = with_retries(|| self.moved_bodies()).await?;
+        let mut moved_bodies = MovedBodies::default();
         for (folder_index, folder) in selection.folders.iter().enumerate() {
             if folder.exists && folder.uids.is_empty() && restored_folder.is_none() {
                 continue;
@@ -104,7 +105,7 @@ impl Account {
                     let mut messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
                     while !messages.is_empty() {
                         let batch: Vec<_> = messages.drain(..restoring.batch_len(&messages)).collect();
-                        let located = Vec::from_iter(batch.iter().map(|message| moved_bodies.locate(message)));
+                        let located = moved_bodies.locate(self, folder.id, &batch).await?;
                         let bytes = with_retries(|| self.bytes_to_store(&located)).await?;
                         space.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
                         let step = RestoreStep::random();

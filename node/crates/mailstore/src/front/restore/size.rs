@@ -3,6 +3,7 @@
 
 use mail_model::GroupId;
 
+use super::moved_bodies::MovedBodies;
 use super::{RestoreSelection, with_retries};
 use crate::front::{Account, StoreError};
 use crate::limits::{DETAILS_PER_QUERY, RESTORED_ROW_BYTES};
@@ -20,12 +21,13 @@ impl Account {
     /// # Errors
     /// See [`StoreError`].
     pub async fn bytes_to_restore(&self, backup: &Account, selection: &RestoreSelection) -> Result<u64, StoreError> {
-        let mut bytes = selection.contacts.stored_bytes();
+        let (mut bytes, mut moved_bodies) = (selection.contacts.stored_bytes(), MovedBodies::default());
         for folder in &selection.folders {
             for mut remaining_uids in folder.uids.chunks(DETAILS_PER_QUERY) {
                 while !remaining_uids.is_empty() {
                     let messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
-                    bytes += with_retries(|| self.bytes_to_store(&messages)).await?;
+                    let located = moved_bodies.locate(self, folder.id, &messages).await?;
+                    bytes += with_retries(|| self.bytes_to_store(&located)).await?;
                 }
             }
         }
