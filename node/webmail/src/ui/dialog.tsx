@@ -34,20 +34,49 @@ export function Dialogs() {
   return dialogs.value.map(({ key, content }) => <Fragment key={key}>{content}</Fragment>);
 }
 
-/** The element with `autofocus` gets the focus. */
+/** What the forms in a dialog hold. A control outside a form acts at once, so it has nothing to lose. */
+function formValues(dialog: HTMLDialogElement | null): string {
+  const fields = dialog?.querySelectorAll<HTMLInputElement>('form :is(input, select, textarea)') ?? [];
+  return JSON.stringify(Array.from(fields, ({ value, checked }) => [value, checked]));
+}
+
+/** The element with `autofocus` gets the focus. Escape and the close button ask before they discard changes. */
 export function Dialog(props: { title: string; isWide?: boolean; onClose: () => void; children: ComponentChildren }) {
   const [ref, titleId] = [useRef<HTMLDialogElement>(null), useId()];
+  const initialValues = useRef('');
   useLayoutEffect(() => {
     const dialog = ref.current;
     dialog?.showModal();
+    initialValues.current = formValues(dialog);
     // Closing returns the focus to where it was.
     return () => dialog?.close();
   }, []);
+  const dismiss = async () => {
+    const dialog = ref.current;
+    if (dialog && formValues(dialog) !== initialValues.current) {
+      // The browser may have closed it already, as for the back gesture of a phone.
+      if (!dialog.open) dialog.showModal();
+      if (!(await confirm(text.common.discardChanges, text.common.discardQuestion))) return;
+    }
+    props.onClose();
+  };
+  // The `cancel` event would not do: a page cannot prevent it twice in a row.
+  const onKeyDown = (event: KeyboardEvent) => {
+    if (event.key !== 'Escape' || event.isComposing) return;
+    event.preventDefault();
+    void dismiss();
+  };
   return (
-    <dialog ref={ref} class={props.isWide ? 'dialog wide' : 'dialog'} aria-labelledby={titleId} onClose={props.onClose}>
+    <dialog
+      ref={ref}
+      class={props.isWide ? 'dialog wide' : 'dialog'}
+      aria-labelledby={titleId}
+      onKeyDown={onKeyDown}
+      onClose={() => void dismiss()}
+    >
       <div class="dialog-title">
         <h2 id={titleId}>{props.title}</h2>
-        <IconButton icon={X} label={text.common.close} onClick={props.onClose} />
+        <IconButton icon={X} label={text.common.close} onClick={() => void dismiss()} />
       </div>
       {props.children}
     </dialog>

@@ -45,6 +45,32 @@ describe('contacts', () => {
     return page;
   };
 
+  it('asks before it closes an editor with changes', async () => {
+    const page = await open(1);
+    const editor = page.getByRole('dialog', { name: 'New contact' });
+    const question = page.getByRole('dialog', { name: 'Discard changes' });
+    await button(page, 'New contact').click();
+    await field(page, 'First name').fill('Ann');
+    await field(page, 'First name').fill('');
+    await page.keyboard.press('Escape');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+
+    await button(page, 'New contact').click();
+    await field(page, 'Last name').fill('Lee');
+    const escape = () => page.keyboard.press('Escape');
+    const closeByBrowser = () => editor.evaluate((dialog: HTMLDialogElement) => dialog.close());
+    for (const dismiss of [escape, escape, escape, closeByBrowser]) {
+      await dismiss();
+      await question.waitFor();
+      await escape();
+      await question.waitFor({ state: 'detached' });
+    }
+    assert.equal(await field(page, 'Last name').inputValue(), 'Lee');
+    await editor.getByRole('button', { name: 'Close' }).click();
+    await button(page, 'Discard changes').click();
+    await editor.waitFor({ state: 'detached' });
+  });
+
   it('creates, shows and deletes a contact', async () => {
     const page = await open(1);
     await page.getByText('No contacts yet').waitFor();

@@ -11,6 +11,8 @@ export const common = {
   back: 'Back',
   cancel: 'Cancel',
   close: 'Close',
+  discardChanges: 'Discard changes',
+  discardQuestion: 'Your changes are not saved. They are lost if you close this now.',
   delete: 'Delete',
   save: 'Save',
   saving: 'Saving…',
