@@ -5,6 +5,7 @@ import './ui/layout.css';
 import { effect } from '@preact/signals';
 import { render } from 'preact';
 import { signInUrl } from './account';
+import { removeExpiredRecords } from './compose';
 import { connection } from './jmap/connection';
 import { listenForChanges, onChange } from './jmap/push';
 import { forgetSession, openSession } from './jmap/session';
@@ -32,6 +33,7 @@ function Starting() {
 
 async function start(root: Element): Promise<void> {
   followHistory();
+  await removeExpiredRecords();
   effect(leaveIfRefused);
   const opening = openSession();
   render(<Starting />, root);

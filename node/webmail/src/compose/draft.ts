@@ -10,7 +10,8 @@
 // | ended      | the browser has no record of it                     | editing by the Undo of discarding       |
 //
 // Invariants
-// - From the first edit until `ended`, the browser has a record of the draft. A reopened page goes on from there.
+// - From the first edit until `ended`, the browser has a record of the draft. A reopened page goes on from there,
+//   unless the record has expired.
 // - Only the tab with the draft's lock acts on the record, and it takes one step at a time.
 // - A version is destroyed only after the record names a newer one, and names the attachments by their blobs in that.
 // - If another client has sent, changed or deleted the draft, its versions stay, and the user is told before any sending.

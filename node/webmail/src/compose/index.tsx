@@ -4,6 +4,7 @@ import './compose.css';
 export { Composers } from './composers';
 export { saveDrafts } from './dock';
 export { IdentitySettings } from './identity-settings';
+export { removeExpiredRecords } from './local-drafts';
 export { parseMailto } from './mailto';
 export { compose, composeMailto, openDraft, reply } from './open';
 export type { Original } from './original';

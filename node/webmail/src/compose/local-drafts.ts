@@ -1,5 +1,5 @@
 // Keeps open drafts in the browser, and makes sure that only one tab works on each.
-import { accountKey } from '../jmap/session';
+import { accountId, accountKey } from '../jmap/session';
 import type { Id } from '../jmap/types';
 import { readStored, removeStored, storedKeys, writeStored } from '../storage';
 import type { Content } from './content';
@@ -27,21 +27,46 @@ export interface DraftRecord {
   obsoleteIds: Id[];
 }
 
+/** Records of older releases lack both fields. */
+interface StoredRecord extends DraftRecord {
+  /** The storage key has only the address, which may pass to another account. */
+  accountId?: Id;
+  storedAtMs?: number;
+}
+
+/** A sign-in that ends by itself leaves its records behind. Their owner has this long to come back. */
+const RECORD_AGE_MS_MAX = 7 * 24 * 60 * 60 * 1000;
+
 const storageKey = (key: string) => accountKey(`draft ${key}`);
+const RECORD_OF_ANY_ACCOUNT = / draft [\da-f-]+$/;
 
 /** Returns whether it is stored. If not, the former record goes too: acting on it could send a message again. */
 export function writeRecord(record: DraftRecord): boolean {
-  const isStored = writeStored(storageKey(record.key), record);
+  const stored: StoredRecord = { ...record, accountId: accountId(), storedAtMs: Date.now() };
+  const isStored = writeStored(storageKey(record.key), stored);
   if (!isStored) removeRecord(record.key);
   return isStored;
 }
 
 export function readRecord(key: string): DraftRecord | undefined {
-  return readStored(storageKey(key)) as DraftRecord | undefined;
+  const stored = readStored(storageKey(key)) as StoredRecord | undefined;
+  return (stored?.accountId ?? accountId()) === accountId() ? stored : undefined;
 }
 
 export function removeRecord(key: string): void {
   removeStored(storageKey(key));
+}
+
+/** Removes the old records of all accounts, unless a tab has them open. It needs no session. */
+export async function removeExpiredRecords(): Promise<void> {
+  for (const name of storedKeys('').filter((name) => RECORD_OF_ANY_ACCOUNT.test(name))) {
+    await navigator.locks.request(name, { ifAvailable: true }, (lock) => {
+      const stored = lock && (readStored(name) as StoredRecord | undefined);
+      if (!stored) return;
+      if (stored.storedAtMs === undefined) writeStored(name, { ...stored, storedAtMs: Date.now() });
+      else if (Date.now() - stored.storedAtMs > RECORD_AGE_MS_MAX) removeStored(name);
+    });
+  }
 }
 
 export function recordKeys(): string[] {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
+import { PASSWORD } from '../support/cluster';
 import {
   button,
   composer,
@@ -442,6 +443,36 @@ describe('writing', () => {
       [await stored(account, 'Sent', 'Reminder'), await stored(site.account(2), 'Inbox', 'Reminder')],
       [[], []],
     );
+  });
+
+  it('keeps a draft after the sign-in has ended, for 7 days and for its account only', async () => {
+    const page = await signIn(4);
+    const changeUser = async (user: number) => {
+      await page.context().clearCookies();
+      await page.goto(site.url);
+      await page.getByLabel('Your mail address').fill(site.account(user).address);
+      await page.getByLabel('Your password').fill(PASSWORD);
+      await page.getByRole('button', { name: 'Sign in' }).click();
+      await page.locator('.folder').first().waitFor();
+    };
+    const startAfterDays = async (days: number) => {
+      await page.clock.setFixedTime(Date.now() + days * 24 * 60 * 60 * 1000);
+      await page.reload();
+      await page.locator('.folder').first().waitFor();
+    };
+    await write(page, 'user2@demo.test', 'Private', 'Not for others');
+    await changeUser(5);
+    await startAfterDays(6);
+    assert.equal((await localDrafts(page)).length, 1);
+    assert.equal(await composer(page).count(), 0);
+
+    await startAfterDays(0);
+    await changeUser(4);
+    await field(page, 'Message').getByText('Not for others').waitFor();
+
+    await changeUser(5);
+    await startAfterDays(8);
+    assert.deepEqual(await localDrafts(page), []);
   });
 
   it('unsubscribes by mail without a composer', async () => {

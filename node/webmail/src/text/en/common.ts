@@ -25,7 +25,7 @@ export const common = {
   crashed: 'Webmail has run into an error',
   reload: 'Reload',
   offline: 'No connection to the server. Trying again… What you write is kept.',
-  signedOut: 'Your sign-in has ended. What you were writing is kept in this browser.',
+  signedOut: 'Your sign-in has ended. What you were writing is kept in this browser for 7 days.',
   restricted: 'To go on, finish a step on your account page.',
   signIn: 'Sign in',
   signInAgain: 'Sign in again (new tab)',
