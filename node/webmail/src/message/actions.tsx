@@ -1,6 +1,6 @@
 // The reply button and the menu of one message.
 import { Ban, Code, Download, Ellipsis, Forward, Paperclip, Printer, Reply, ReplyAll, UserPlus } from 'lucide-preact';
-import { blockSender, unblockSender } from '../account';
+import { blockSender } from '../account';
 import { reply, type Original } from '../compose';
 import { showOrAddContact } from '../contacts';
 import { downloadText, downloadUrl } from '../jmap/blobs';
@@ -52,13 +52,15 @@ export function MessageActions({ message, onJunk }: { message: Message; onJunk?:
 async function block(address: string, onJunk?: () => Promise<void>): Promise<void> {
   // It acts on the open conversation, which may be another one after a round trip.
   if (onJunk) run(onJunk());
-  await blockSender(address);
-  const shown = withoutBidiControls(address);
-  const undo = async () => {
-    await unblockSender(address);
-    showToast(messages.unblocked(shown), { channel: 'block' });
-  };
-  showToast(messages.blocked(shown), { undo, channel: 'block' });
+  const outcome = await blockSender(address);
+  const [shown, channel] = [withoutBidiControls(address), 'block'];
+  if (outcome === 'alreadyBlocked') {
+    showToast(messages.alreadyBlocked(shown), { channel });
+    return;
+  }
+  const { undo } = outcome;
+  const confirmUndo = () => showToast(messages.unblocked(shown), { channel });
+  showToast(messages.blocked(shown), { undo: undo && (() => undo().then(confirmUndo)), channel });
 }
 
 function download({ blobId, subject }: Message): void {

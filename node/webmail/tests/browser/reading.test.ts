@@ -328,5 +328,32 @@ describe('reading', () => {
     await page.getByText('is no longer blocked').waitFor();
     assert.doesNotMatch(await rules(), /ann@example\.org/);
     await isIn('Junk', 'Buy this');
+
+    for (const [effect, words] of Object.entries({
+      junk: 'goes to Junk',
+      deny: 'is refused',
+      allow: 'is not treated as spam',
+    })) {
+      const From = `${effect}@example.org`;
+      await account.deliver(message({ From, Subject: `Rule ${effect}` }));
+      await page.goto(`${site.url}/account/frame/senders`);
+      await page.getByText('Add a rule').click();
+      await page.getByLabel('Address or domain').fill(From);
+      await page.getByLabel('Its mail').selectOption(effect);
+      await button(page, 'Add the rule').click();
+      await page.getByRole('rowheader', { name: From }).waitFor();
+      await page.goto(site.url);
+      await open(page, `Rule ${effect}`);
+      await choose(page, 'Block the sender');
+      const notice = page.locator('.toast', { hasText: From });
+      if (effect === 'allow') {
+        await button(notice, 'Undo').click();
+        await notice.getByText('is no longer blocked').waitFor();
+      } else {
+        await notice.getByText('is already blocked').waitFor();
+        assert.equal(await button(notice, 'Undo').count(), 0);
+      }
+      assert.ok((await rules()).includes(`${From}</bdi></th><td>${words}<`), `the rule still says: ${words}`);
+    }
   });
 });

@@ -32,6 +32,7 @@ export const message = {
   addContact: 'Add to contacts',
   block: 'Block the sender',
   blocked: (address: string) => `New mail from ${address} goes to Junk`,
+  alreadyBlocked: (address: string) => `${address} is already blocked`,
   unblocked: (address: string) => `${address} is no longer blocked`,
   header: {
     recipients: (names: string[], others: number) =>
