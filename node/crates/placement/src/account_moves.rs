@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{AccountId, GroupId, ShelfId};
 
 use crate::capacity::Capacity;
-use crate::fills::{ShelfFill, counted_bytes, shelf_fills, sort_key};
+use crate::fills::{ShelfFill, balance_gain, counted_bytes, shelf_fills, sort_key};
 use crate::forecast::Forecast;
 use crate::limits::{ACCOUNT_MOVE_PARTNERS_MAX, ACCOUNT_MOVE_PERMILLE_MIN, ACCOUNT_MOVES_MAX, EVEN_GAP_PERCENT};
 use crate::required_moves::PlacementView;
@@ -197,7 +197,7 @@ impl<'a> Search<'a> {
         let first_larger = (source.accounts).partition_point(|account| (account.bytes as f64) < ideal_bytes);
         let candidates = (first_larger.saturating_sub(1)..=first_larger).filter_map(|account| {
             let bytes = source.accounts.get(account)?.bytes;
-            let gain = bytes as f64 * (2.0 * gap - bytes as f64 * gap_per_byte);
+            let gain = balance_gain(bytes as f64, gap, gap_per_byte);
             (useful_bytes.contains(&(bytes as f64)) && self.can_move(from, to, bytes)).then_some(Candidate {
                 from,
                 account,

@@ -15,7 +15,7 @@ use std::collections::BTreeSet;
 use std::{iter, mem};
 
 use crate::assignment::{Assignment, Groups};
-use crate::balance::{Balance, is_as_safe, relocate};
+use crate::balance::{Balance, relocate};
 use crate::fills::{ShelfFill, counted_bytes, shelf_fills, sort_key};
 use crate::limits::{AUTOMATIC_GAP_PERCENT, EVEN_GAP_PERCENT, MOVED_REPLICA_PERMILLE_MIN};
 use crate::required_moves::{Move, MoveReason, PlacementView};
@@ -207,10 +207,8 @@ impl<'a> ByteBalance<'a> {
             };
             let small_enough = replicas.iter().take_while(|(bytes, ..)| *bytes <= bytes_max);
             let movable = small_enough.filter(|(bytes, row, neighbours)| {
-                !target.groups.contains(&row.group)
-                    && capacity.may_balance_up_to(target.site.shelf, target.bytes + bytes, used_part)
-                    && capacity.keeps_class(row.group, source.site.shelf, target.site.shelf)
-                    && is_as_safe(neighbours, source.site, target.site)
+                capacity.may_balance_up_to(target.site.shelf, target.bytes + bytes, used_part)
+                    && target.may_receive(capacity, row.group, neighbours, source.site)
             });
             let (_, best, _) = movable.min_by_key(|(bytes, ..)| bytes.abs_diff(ideal_bytes as u64))?;
             Some((**best, index))

@@ -5,8 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::GroupId;
 
 use crate::assignment::Groups;
+use crate::balance::is_as_safe;
+use crate::capacity::Capacity;
 use crate::limits::{EVEN_GAP_PERCENT, REPLICA_BYTES_MIN};
-use crate::required_moves::{PlacementView, ShelfUse};
+use crate::required_moves::{Neighbours, PlacementView, ShelfUse};
 use crate::sites::ShelfSite;
 
 /// One shelf with its mail groups.
@@ -42,6 +44,24 @@ impl ShelfFill<'_> {
     pub(crate) fn is_uneven(&self) -> bool {
         self.deviation() * 100.0 > f64::from(EVEN_GAP_PERCENT)
     }
+
+    /// Whether the replica of `group` on `source` may move here without harming its safety or class. Space is not checked.
+    pub(crate) fn may_receive(
+        &self,
+        capacity: &Capacity,
+        group: GroupId,
+        neighbours: &Neighbours<'_>,
+        source: &ShelfSite,
+    ) -> bool {
+        !self.groups.contains(&group)
+            && capacity.keeps_class(group, source.shelf, self.site.shelf)
+            && is_as_safe(neighbours, source, self.site)
+    }
+}
+
+/// How much the sum of bytes² / weight falls when `bytes` move across a gap in fill, which each byte narrows by `gap_per_byte`.
+pub(crate) fn balance_gain(bytes: f64, gap: f64, gap_per_byte: f64) -> f64 {
+    bytes * (2.0 * gap - bytes * gap_per_byte)
 }
 
 /// The bytes that a replica of a group with this much mail counts as.

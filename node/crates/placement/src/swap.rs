@@ -10,8 +10,7 @@
 use mail_model::GroupId;
 
 use crate::assignment::{Assignment, Groups};
-use crate::balance::is_as_safe;
-use crate::fills::{ShelfFill, counted_bytes};
+use crate::fills::{ShelfFill, balance_gain, counted_bytes};
 use crate::limits::{SWAP_GAIN_PERCENT_MIN, SWAP_SHELF_REPLICAS_MAX};
 use crate::required_moves::PlacementView;
 
@@ -75,10 +74,10 @@ impl<'a> SwapSearch<'a> {
                 let partner = &self.shelves[other.shelf];
                 let shifted_bytes = own.bytes as f64 - other.bytes as f64;
                 let gap_per_byte = 1.0 / shelf.weight() + 1.0 / partner.weight();
-                let (gap, gap_change) = (shelf.fill() - partner.fill(), shifted_bytes * gap_per_byte);
-                let gain = shifted_bytes * (2.0 * gap - gap_change);
+                let gap = shelf.fill() - partner.fill();
+                let gain = balance_gain(shifted_bytes, gap, gap_per_byte);
                 if gain > best_gain
-                    && gap_change.abs() <= size_factor * gap.abs()
+                    && shifted_bytes.abs() * gap_per_byte <= size_factor * gap.abs()
                     && let Some((first, second)) = self.replace(other, own).zip(self.replace(own, other))
                 {
                     (best_gain, best) = (gain, Some([first, second]));
@@ -97,12 +96,10 @@ impl<'a> SwapSearch<'a> {
             target.bytes + arriving.bytes,
             capacity.used_part(source.site.shelf, source.bytes),
         );
-        let is_allowed = !target.groups.contains(&arriving.group)
-            && capacity.can_hold(target.site.shelf, peak_bytes)
+        let is_allowed = capacity.can_hold(target.site.shelf, peak_bytes)
             && (arriving.bytes < leaving.bytes
                 || capacity.may_balance_up_to(target.site.shelf, peak_bytes - leaving.bytes, used_part))
-            && capacity.keeps_class(arriving.group, source.site.shelf, target.site.shelf)
-            && is_as_safe(&self.view.neighbours(rows, from), source.site, target.site);
+            && target.may_receive(capacity, arriving.group, &self.view.neighbours(rows, from), source.site);
         is_allowed.then_some(Relocation {
             from: *from,
             source: arriving.shelf,

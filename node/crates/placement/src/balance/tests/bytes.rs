@@ -127,23 +127,45 @@ fn unequal_cluster(seed: u64, nodes: usize, groups: u32) -> Cluster {
 }
 
 /// Follows the plans of a cluster with 200,000 accounts. Also returns the copied bytes, as a multiple of those that were missing.
-fn balanced_hundred_nodes(groups: u32, replicas: usize) -> (Cluster, f64) {
-    let mut cluster = Cluster::default();
+fn balanced_hundred_nodes(groups: u32, replicas: usize, seed: u64) -> (Cluster, f64) {
+    let mut cluster = Cluster {
+        dice: seed,
+        ..Cluster::default()
+    };
     (0..100).for_each(|node| cluster.add_node(&[1; 24], Some(node % 10)));
     cluster.scatter(groups, replicas);
     cluster.measure_shelves(&[100 * GIB, 200 * GIB, 400 * GIB]);
     let mut accounts = cluster.add_accounts(200_000 / u64::from(groups));
     let missing_bytes = cluster.missing_bytes();
     let copied = cluster.follow_plans(&mut accounts) / missing_bytes;
-    println!("{groups} groups of {replicas}: copied {copied:.2} times the bytes that were missing");
+    let (worst, uneven) = (cluster.deviation(|site| site.shelf), uneven_shelves(&cluster));
+    println!("{groups} × {replicas}, seed {seed}: worst shelf {worst:.1} %, {uneven} over 5 %, copied {copied:.2} ×");
     (cluster, copied)
+}
+
+/// How many shelves are over 5 % from an even fill.
+fn uneven_shelves(cluster: &Cluster) -> usize {
+    let shares = cluster.shares(|site| site.shelf).into_iter();
+    shares
+        .filter(|(actual, even)| (actual / even - 1.0).abs() > 0.05)
+        .count()
+}
+
+/// Prints the figures of `docs/developer/shelves.md`. The limits of swaps were chosen with the seeds below 10.
+#[test]
+fn a_hundred_nodes_fill_nearly_all_shelves_evenly_with_other_seeds() {
+    for (groups, replicas) in [(1_023, 5), (1_023, 3), (10_000, 3)] {
+        for seed in 10..20 {
+            assert!(uneven_shelves(&balanced_hundred_nodes(groups, replicas, seed).0) <= 24);
+        }
+    }
 }
 
 /// A cluster can have 1,023 groups. With more, the planner needs no swaps, and copies much less.
 #[test]
 fn a_hundred_nodes_of_24_unequal_shelves_fill_evenly() {
     for (groups, replicas, copied_max) in [(1_023, 5, 2.75), (10_000, 3, 1.25)] {
-        let (cluster, copied) = balanced_hundred_nodes(groups, replicas);
+        let (cluster, copied) = balanced_hundred_nodes(groups, replicas, 0);
         assert!(cluster.deviation(|site| site.shelf) <= 5.0 && copied <= copied_max);
     }
 }
@@ -151,13 +173,8 @@ fn a_hundred_nodes_of_24_unequal_shelves_fill_evenly() {
 /// Most shelves have one replica. Its group must then fit all three of its shelves exactly, which fails for a few groups.
 #[test]
 fn a_hundred_nodes_with_one_replica_on_most_shelves_fill_nearly_all_evenly() {
-    let (cluster, copied) = balanced_hundred_nodes(1_023, 3);
-    let shares = cluster.shares(|site| site.shelf).into_iter();
-    let uneven = shares
-        .filter(|(actual, even)| (actual / even - 1.0).abs() > 0.05)
-        .count();
-    println!("{uneven} shelves are over 5 % from an even fill");
-    assert!(uneven <= 24 && cluster.deviation(|site| site.node) <= 2.0 && copied <= 3.5);
+    let (cluster, copied) = balanced_hundred_nodes(1_023, 3, 0);
+    assert!(uneven_shelves(&cluster) <= 24 && cluster.deviation(|site| site.node) <= 2.0 && copied <= 3.5);
 }
 
 #[test]

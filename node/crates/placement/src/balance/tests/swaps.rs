@@ -110,6 +110,25 @@ fn a_swap_takes_no_replica_out_of_its_class() {
     }
 }
 
+/// On one node all shelves are equally safe, so no other rule forbids the move or the swap.
+#[test]
+fn no_shelf_gets_a_second_replica_of_a_group() {
+    let mut cluster = Cluster::default();
+    cluster.add_node(&[1, 1], None);
+    cluster.bootstrap(0);
+    let template_row = cluster.groups[&GroupId::SYSTEM][0];
+    for (group, shelf) in [(1, 0), (1, 1), (2, 1)] {
+        cluster.add_row(Assignment {
+            group: GroupId(group),
+            place: cluster.spots[shelf].place(),
+            ..template_row
+        });
+    }
+    cluster.measure_shelves(&[100 * GIB, 400 * GIB]);
+    cluster.set_group_bytes(|group| if group == GroupId(1) { 30 * GIB } else { 20 * GIB });
+    assert_eq!(cluster.forecast().moves, []);
+}
+
 /// `Cluster::run` checks each move's safety, and that the moves end although the leader changes after each.
 #[test]
 fn swaps_halve_the_imbalance_of_few_groups_on_many_shelves() {
