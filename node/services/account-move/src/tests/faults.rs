@@ -192,8 +192,34 @@ async fn account_that_no_group_has_starts_empty_with_an_event() {
     assert_eq!(*lock(&copy.events), [EventKind::AccountCopyLost]);
 }
 
+/// Applies what a mail group applies first after a restore of the cluster.
+fn reopen(world: &World, group: mail_model::GroupId, accounts: Vec<EnsureAccount>) -> Option<Reopened> {
+    let reopen = Reopen {
+        skip_count: 10,
+        accounts,
+    };
+    let groups = world.groups.mail.inner();
+    let effects = groups.replica(group, |replica| replica.apply_payload(reopen.into_payload(), None));
+    Reopened::from_reply(&effects.reply)
+}
+
 #[tokio::test(start_paused = true)]
 async fn rows_that_a_recovered_source_has_lost_do_not_come_back_from_the_target() {
+    check_lost_rows_stay_lost(|world| world.recover(ONE)).await;
+}
+
+#[tokio::test(start_paused = true)]
+async fn rows_that_a_restored_source_lacks_do_not_come_back_from_the_target() {
+    check_lost_rows_stay_lost(|world| {
+        for group in [ONE, TWO] {
+            reopen(world, group, Vec::new()).unwrap();
+        }
+    })
+    .await;
+}
+
+/// Cuts a message that the target already has from the log of the source. `start` applies the first commands after that loss.
+async fn check_lost_rows_stay_lost(start: impl FnOnce(&World)) {
     let world = World::new().await;
     let before = mail(&world.handle().await).await;
     world.request(Start(TWO)).await.unwrap();
@@ -206,7 +232,7 @@ async fn rows_that_a_recovered_source_has_lost_do_not_come_back_from_the_target(
     let mut logs = world.logs();
     logs[1].truncate(source_length);
     let copy = World::with_logs(world.account, logs);
-    copy.recover(ONE);
+    start(&copy);
     repair(&copy).await;
     copy.check().await;
     assert_eq!((copy.home().await, mail(&copy.handle().await).await), (ONE, before));
@@ -220,13 +246,8 @@ async fn restored_source_creates_no_empty_account_although_an_older_directory_na
     logs[0].truncate(history[0][0]);
     let copy = World::with_logs(world.account, logs);
     let (account, quota_bytes) = (copy.account, None);
-    let reopen = Reopen {
-        skip_count: 10,
-        accounts: vec![EnsureAccount { account, quota_bytes }],
-    };
-    let groups = copy.groups.mail.inner();
-    let effects = groups.replica(ONE, |replica| replica.apply_payload(reopen.into_payload(), None));
-    assert_eq!(Reopened::from_reply(&effects.reply), Some(Reopened::default()));
+    let reopened = reopen(&copy, ONE, vec![EnsureAccount { account, quota_bytes }]);
+    assert_eq!(reopened, Some(Reopened::default()));
     repair(&copy).await;
     assert_eq!(mail(&copy.handle().await).await, mail(&world.handle().await).await);
 }
