@@ -156,7 +156,7 @@ fn uneven_shelves(cluster: &Cluster) -> usize {
 fn a_hundred_nodes_fill_nearly_all_shelves_evenly_with_other_seeds() {
     for (groups, replicas) in [(1_023, 5), (1_023, 3), (10_000, 3)] {
         for seed in 10..20 {
-            assert!(uneven_shelves(&balanced_hundred_nodes(groups, replicas, seed).0) <= 24);
+            assert!(uneven_shelves(&balanced_hundred_nodes(groups, replicas, seed).0) <= 5);
         }
     }
 }
@@ -174,7 +174,7 @@ fn a_hundred_nodes_of_24_unequal_shelves_fill_evenly() {
 #[test]
 fn a_hundred_nodes_with_one_replica_on_most_shelves_fill_nearly_all_evenly() {
     let (cluster, copied) = balanced_hundred_nodes(1_023, 3, 0);
-    assert!(uneven_shelves(&cluster) <= 24 && cluster.deviation(|site| site.node) <= 2.0 && copied <= 3.5);
+    assert!(uneven_shelves(&cluster) <= 5 && cluster.deviation(|site| site.node) <= 2.0 && copied <= 3.5);
 }
 
 #[test]
