@@ -106,11 +106,11 @@ impl Account {
                     while !messages.is_empty() {
                         let batch: Vec<_> = messages.drain(..restoring.batch_len(&messages)).collect();
                         let located = moved_bodies.locate(self, folder.id, &batch).await?;
-                        let bytes = located.bytes_to_store();
+                        let bytes = with_retries(|| self.bytes_to_store(&located)).await?;
                         space.reserve(self.group(), bytes).await.map_err(StoreError::NoSpace)?;
                         let step = RestoreStep::random();
                         let (restored, missing_bodies) =
-                            with_retries(|| restoring.step(&batch, &located.messages, previous_step, step)).await?;
+                            with_retries(|| restoring.step(&batch, &located, previous_step, step)).await?;
                         previous_step = Some(step);
                         progress(RestoreProgress {
                             folder: folder_index,

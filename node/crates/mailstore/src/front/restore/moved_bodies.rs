@@ -15,13 +15,6 @@ use crate::rejection::Rejection;
 /// A message's size with its prefix, and its INTERNALDATE in seconds.
 type SizeAndDate = (u32, i64);
 
-/// Messages of the backup, with the ids and pieces that their bodies may have in the account's group now.
-pub(super) struct LocatedMessages {
-    pub(super) messages: Vec<Details>,
-    /// For each message, whether the group has its body.
-    pub(super) has_bodies: Vec<bool>,
-}
-
 /// The bodies of an account's deleted mail. They are read when a body of the backup is first missing in the group.
 #[derive(Default)]
 pub(super) struct MovedBodies {
@@ -43,21 +36,18 @@ struct IdenticalBodies {
 }
 
 impl MovedBodies {
-    /// Looks in the account's group for the bodies of these messages of a mailbox in the backup.
+    /// These messages of a mailbox in the backup, with the ids and pieces that their bodies may have in the account's group now.
     pub(super) async fn locate(
         &mut self,
         account: &Account,
         mailbox: MailboxId,
         messages: &[Details],
-    ) -> Result<LocatedMessages, StoreError> {
-        let mut located = LocatedMessages {
-            messages: messages.to_vec(),
-            has_bodies: with_retries(|| account.has_bodies(messages)).await?,
-        };
-        for (message, has_body) in located.messages.iter_mut().zip(&mut located.has_bodies) {
-            if !*has_body && let Some(body) = self.find(account, mailbox, message).await? {
+    ) -> Result<Vec<Details>, StoreError> {
+        let mut located = messages.to_vec();
+        let has_bodies = with_retries(|| account.has_bodies(messages)).await?;
+        for (message, has_body) in located.iter_mut().zip(has_bodies) {
+            if !has_body && let Some(body) = self.find(account, mailbox, message).await? {
                 (message.summary.hot.body, message.body) = body;
-                *has_body = true;
             }
         }
         Ok(located)

@@ -3,8 +3,8 @@
 
 use mail_model::GroupId;
 
-use super::RestoreSelection;
-use super::moved_bodies::{LocatedMessages, MovedBodies};
+use super::moved_bodies::MovedBodies;
+use super::{RestoreSelection, with_retries};
 use crate::front::{Account, StoreError};
 use crate::limits::{DETAILS_PER_QUERY, RESTORED_ROW_BYTES};
 use crate::query::Details;
@@ -26,22 +26,21 @@ impl Account {
             for mut remaining_uids in folder.uids.chunks(DETAILS_PER_QUERY) {
                 while !remaining_uids.is_empty() {
                     let messages = backup.next_details(folder.id, &mut remaining_uids, true).await?;
-                    bytes += moved_bodies.locate(self, folder.id, &messages).await?.bytes_to_store();
+                    let located = moved_bodies.locate(self, folder.id, &messages).await?;
+                    bytes += with_retries(|| self.bytes_to_store(&located)).await?;
                 }
             }
         }
         Ok(bytes)
     }
-}
 
-impl LocatedMessages {
-    /// Like [`Account::bytes_to_restore`], for these messages.
-    pub(super) fn bytes_to_store(&self) -> u64 {
-        let size = |(message, &is_shared): (&Details, &bool)| {
+    /// Like [`Account::bytes_to_restore`], for at most [`DETAILS_PER_QUERY`] messages from the backup.
+    pub(super) async fn bytes_to_store(&self, messages: &[Details]) -> Result<u64, StoreError> {
+        let size = |(message, is_shared): (&Details, bool)| {
             let structure = message.summary.structure.as_ref().map_or(0, |row| row.bytes.len());
             let body = message.body.facts.size + structure as u64;
             RESTORED_ROW_BYTES + message.cold.prefix.len() as u64 + if is_shared { 0 } else { body }
         };
-        self.messages.iter().zip(&self.has_bodies).map(size).sum()
+        Ok(messages.iter().zip(self.has_bodies(messages).await?).map(size).sum())
     }
 }
