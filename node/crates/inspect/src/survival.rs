@@ -7,7 +7,7 @@
 //!   same. A voter that is down and abandoned counts as destroyed.
 //! - Losing a node loses all its shelves.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fmt;
 
 use cluster_config::admin::group_list;
@@ -87,14 +87,18 @@ impl SurvivableFailures {
             };
         }
         let voters = || groups.iter().map(|(_, voters)| voters);
-        let live = voters().flatten().filter(|voter| voter.is_live);
-        let shelves: BTreeSet<ShelfName> = live.map(|voter| (voter.node.as_str(), voter.shelf.as_str())).collect();
-        let nodes: BTreeSet<&str> = shelves.iter().map(|(node, _)| *node).collect();
-        let survives = |is_lost: &dyn Fn(ShelfName) -> bool| voters().all(|voters| keeps_majority(voters, is_lost));
-        let (good_nodes, bad_nodes): (Vec<&str>, Vec<&str>) =
-            nodes.iter().partition(|lost| survives(&|(node, _)| node == **lost));
+        // Whether all groups survive the loss of each node and shelf that has a running voter.
+        let (mut nodes, mut shelves) = (BTreeMap::<&str, bool>::new(), BTreeMap::<ShelfName, bool>::new());
+        for voters in voters() {
+            for voter in voters.iter().filter(|voter| voter.is_live) {
+                let lost = (voter.node.as_str(), voter.shelf.as_str());
+                *nodes.entry(lost.0).or_insert(true) &= keeps_majority(voters, &|(node, _)| node == lost.0);
+                *shelves.entry(lost).or_insert(true) &= keeps_majority(voters, &|shelf| shelf == lost);
+            }
+        }
+        let (good_nodes, bad_nodes): (Vec<&str>, Vec<&str>) = nodes.keys().partition(|node| nodes[*node]);
         let (good_shelves, bad_shelves): (Vec<ShelfName>, Vec<ShelfName>) =
-            shelves.iter().partition(|lost| survives(&|shelf| shelf == **lost));
+            shelves.keys().partition(|shelf| shelves[*shelf]);
         let shelf_labels =
             |places: Vec<ShelfName>| places.iter().map(|(node, shelf)| format!("{node}/{shelf}")).collect();
         let owned = |names: Vec<&str>| names.into_iter().map(str::to_owned).collect();

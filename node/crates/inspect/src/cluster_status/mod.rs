@@ -184,7 +184,8 @@ impl ClusterStatus {
             .max_by_key(|seats| seats.as_of);
         numbers.extend(seats.iter().flat_map(|seats| &seats.groups));
         let isolated = isolated_nodes(&reports().collect::<Vec<_>>());
-        let status_of = |number| group_status(number, reports(), &isolated);
+        let mut rows = rows_by_group(reports(), &isolated);
+        let status_of = |number| group_status(number, &rows.remove(&number).unwrap_or_default());
         let groups: Vec<GroupStatus> = numbers.into_iter().map(status_of).collect();
         let survival = Survival::of(&groups.iter().flat_map(GroupStatus::voters).collect::<Vec<_>>());
         let resizing = seats.and_then(|seats| Resizing::of(seats.goal, &groups));
@@ -428,18 +429,24 @@ fn isolation_reason(unreachable_from: &[String]) -> String {
     )
 }
 
-/// The status of a group, from the view of its most up-to-date replica.
-fn group_status<'a>(
-    number: u32,
+/// The reported replicas of each group, each with whether it runs and is reachable.
+fn rows_by_group<'a>(
     reports: impl Iterator<Item = &'a NodeReport>,
     isolated: &BTreeMap<String, Vec<String>>,
-) -> GroupStatus {
-    let rows = reports.flat_map(|report| {
+) -> BTreeMap<u32, Vec<(bool, &'a ReplicaRow)>> {
+    let mut by_group: BTreeMap<u32, Vec<_>> = BTreeMap::new();
+    for report in reports {
         let is_reachable = !isolated.contains_key(&report.node);
-        let of_group = report.replicas.iter().filter(|row| row.group == number);
-        of_group.map(move |row| (is_reachable && row.stopped.is_none(), row))
-    });
-    let rows: Vec<(bool, &ReplicaRow)> = rows.collect();
+        for row in &report.replicas {
+            let is_live = is_reachable && row.stopped.is_none();
+            by_group.entry(row.group).or_default().push((is_live, row));
+        }
+    }
+    by_group
+}
+
+/// The status of a group, from the view of its most up-to-date replica.
+fn group_status(number: u32, rows: &[(bool, &ReplicaRow)]) -> GroupStatus {
     let live = rows.iter().filter(|(is_live, _)| *is_live);
     let live: BTreeMap<u64, &ReplicaRow> = live.map(|(_, row)| (row.replica, *row)).collect();
     let most_current = rows
