@@ -8,7 +8,7 @@ use minicbor::{Decode, Encode};
 use crate::codec::{self, CodecError};
 
 /// The topic under which `apply` announces each new summary of the outbound queue. No account has this id.
-pub(crate) const OUTBOUND_TOPIC: u64 = u64::MAX;
+pub(crate) const OUTBOUND_TOPIC: u64 = replication::GROUP_TOPIC;
 
 /// The event of an account that leaves or enters a group. It is no [`AccountEvent`], so subscribers read everything again.
 pub(crate) const RELOCATED_EVENT: &[u8] = &[];

@@ -250,6 +250,9 @@ impl CheckedPiece {
     }
 }
 
+/// The topic that every node follows in every group, for background work. Its long polls delay no other topic.
+pub const GROUP_TOPIC: u64 = u64::MAX;
+
 /// The client through which a node writes and reads groups for its sessions, wherever the replicas are. Each method gives one
 /// guarantee.
 ///

@@ -53,8 +53,8 @@ mod types;
 mod watched;
 
 pub use api::{
-    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, FeedEvent, GroupClient,
-    ProposeError, QueryReply, ReadError, StateMachine, Token,
+    Applied, AppliedAt, BoxFuture, CheckedPiece, Command, DirectoryRetiredReplicas, Feed, FeedEvent, GROUP_TOPIC,
+    GroupClient, ProposeError, QueryReply, ReadError, StateMachine, Token,
 };
 pub use archiving::{
     BackupReadError, BackupReader, BaseLoader, CommittedEntries, Rebootstrap, Replay, ReplayError, ReplicaSeeder,

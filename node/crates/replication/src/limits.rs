@@ -101,7 +101,7 @@ const _: () = assert!(
         && ROLL_CALL_TIMEOUT_MS < HEARTBEAT_MS
 );
 
-/// Maximum groups per request frame.
+/// Maximum groups or replicas per request frame.
 pub const GROUPS_PER_FRAME_MAX: usize = 256;
 /// How long a read waits for an exchange shared with other groups before it sends its own request, in milliseconds.
 pub const SHARED_READ_TIMEOUT_MS: u64 = 200;
@@ -185,9 +185,9 @@ pub const LOCAL_READ_TIMEOUT_MS: u64 = 1_000;
 pub const LONG_POLL_TIMEOUT_MS: u64 = 20_000;
 /// The long-poll timeout while other polls are queued, in milliseconds.
 pub const LONG_POLL_BUSY_TIMEOUT_MS: u64 = 2_000;
-/// Maximum concurrent long polls per node.
+/// Maximum concurrent long polls per node: once for [`crate::GROUP_TOPIC`], and once for all other topics.
 pub const LONG_POLLS_MAX: usize = 512;
-const _: () = assert!(2 * LONG_POLLS_MAX <= crate::quic::limits::LOG.calls_max);
+const _: () = assert!(4 * LONG_POLLS_MAX <= crate::quic::limits::LOG.calls_max);
 
 /// Bytes of log that a replica retains for unavailable followers, so that a short outage needs no snapshot. A leader retains
 /// twice as much while a follower needs it.

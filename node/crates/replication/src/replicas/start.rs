@@ -21,7 +21,7 @@ use shelf::{ReplicaState, ReplicaStore, Shelf, ShelfError};
 use super::replica::ReplicaContext;
 use super::{PeerBlobs, Replica, Replicas};
 use crate::api::{DirectoryRetiredReplicas, StateMachine};
-use crate::limits::STARTUP_QUERY_TIMEOUT_MS;
+use crate::limits::{GROUPS_PER_FRAME_MAX, STARTUP_QUERY_TIMEOUT_MS};
 use crate::peers::Outgoing;
 use crate::raft::seen::{DurablePosition, SeenPosition};
 use crate::raft::{durably, state_rows};
@@ -293,16 +293,17 @@ impl<C: GroupTypes> Replicas<C> {
         replica_ids: Vec<ReplicaId>,
         are_running: bool,
     ) -> BTreeMap<ReplicaId, SeenPosition> {
-        let frame = rpc::write_request(
-            &RequestRow::Seen {
-                replicas: replica_ids,
-                are_running,
-            },
-            &[],
-        );
+        // The answer for thousands of replicas would not fit one frame. A question about none still learns of a recovery.
+        let batches = (replica_ids.chunks(GROUPS_PER_FRAME_MAX)).chain(replica_ids.is_empty().then_some(&[][..]));
+        let frames = Vec::from_iter(batches.map(|batch| {
+            let replicas = batch.to_vec();
+            rpc::write_request(&RequestRow::Seen { replicas, are_running }, &[])
+        }));
         let timeout = Duration::from_millis(STARTUP_QUERY_TIMEOUT_MS);
-        let requests = nodes.into_iter().map(|node| {
-            let frame = frame.clone();
+        let calls = nodes
+            .iter()
+            .flat_map(|node| frames.iter().map(|frame| (*node, frame.clone())));
+        let requests = Vec::from_iter(calls).into_iter().map(|(node, frame)| {
             // The transport also enforces the timeout, but start-up must not depend on the transport for that.
             async move { C::timeout(timeout, self.peers.call(node, Class::Vote, frame, timeout)).await }
         });

@@ -9,7 +9,7 @@ use openraft::type_config::TypeConfigExt;
 use tokio::sync::mpsc::Sender;
 
 use super::Requests;
-use crate::api::{Feed, FeedEvent, Token};
+use crate::api::{Feed, FeedEvent, GROUP_TOPIC, Token};
 use crate::limits::{ATTEMPT_TIMEOUT_MS, LONG_POLL_BUSY_TIMEOUT_MS, LONG_POLL_TIMEOUT_MS, RETRY_MS_MAX};
 use crate::rpc::{self, ReplyRow, RequestRow, refused};
 use crate::transport::Class;
@@ -62,13 +62,16 @@ impl<C: GroupTypes> Requests<C> {
 
     /// Long-polls another node for a topic's events. Events between two polls may be lost.
     async fn next_events(&self, group: GroupId, topic: u64, poll_number: usize) -> Result<Vec<FeedEvent>, String> {
-        let permit = self.long_poll_permits.acquire().await;
-        let _permit = permit.map_err(|error| error.to_string())?;
+        let permits = match topic {
+            GROUP_TOPIC => &self.group_poll_permits,
+            _ => &self.long_poll_permits,
+        };
+        let _permit = permits.acquire().await.map_err(|error| error.to_string())?;
         let wait_ms = match poll_number {
             // The first poll only locates a node and returns immediately, so that earlier changes are noticed without waiting for
             // the next event.
             0 => 0,
-            _ if self.long_poll_permits.available_permits() == 0 => LONG_POLL_BUSY_TIMEOUT_MS,
+            _ if permits.available_permits() == 0 => LONG_POLL_BUSY_TIMEOUT_MS,
             _ => LONG_POLL_TIMEOUT_MS,
         };
         let row = RequestRow::Follow {

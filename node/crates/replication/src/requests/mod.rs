@@ -56,6 +56,8 @@ pub(crate) struct Requests<C: GroupTypes> {
     shared_reads: SharedReads,
     /// Limits long polls at other nodes, so that they leave call slots for other requests.
     long_poll_permits: Semaphore,
+    /// The same for [`crate::GROUP_TOPIC`]. A large cluster has thousands of these polls, which would delay those of sessions.
+    group_poll_permits: Semaphore,
 }
 
 impl<C: GroupTypes> Requests<C> {
@@ -67,6 +69,7 @@ impl<C: GroupTypes> Requests<C> {
             read_indexes: ReadIndexes::default(),
             shared_reads: SharedReads::default(),
             long_poll_permits: Semaphore::new(LONG_POLLS_MAX),
+            group_poll_permits: Semaphore::new(LONG_POLLS_MAX),
             peers,
             replicas,
         }
