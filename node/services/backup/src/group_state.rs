@@ -3,6 +3,7 @@
 //! Invariant: losing this state costs only time. Reports are derived from its difference to the directory, so a lost report is
 //! sent again.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_directory::limits::BACKUP_ERROR_BYTES_MAX;
@@ -123,7 +124,8 @@ impl GroupState {
     /// Collects the jobs' progress and cancels obsolete jobs. Returns the log task and the base task to start.
     pub(super) fn update(
         &mut self,
-        (state, group): (&BackupState, GroupId),
+        (state, all_groups): (&BackupState, &Arc<[GroupId]>),
+        group: GroupId,
         (node, readers): (NodeId, &[BackupReader]),
         now_ms: u64,
     ) -> [Option<Task>; 2] {
@@ -179,7 +181,7 @@ impl GroupState {
         let base = (inputs.wants_base(waited) && self.base.time_since_start() >= BACKUP_CHECK_INTERVAL).then(|| {
             Task::Base(Box::new(BaseTask {
                 row: row.clone(),
-                groups: state.groups.keys().copied().collect(),
+                groups: all_groups.clone(),
                 accepts_gap: inputs.accepts_gap(),
             }))
         });

@@ -51,7 +51,8 @@ pub(super) enum Task {
 /// See [`Task::Base`].
 pub(super) struct BaseTask {
     pub(super) row: GroupBackup,
-    pub(super) groups: Vec<GroupId>,
+    /// All groups of the cluster. Shared, because each round builds a task for every due group and starts only a few.
+    pub(super) groups: Arc<[GroupId]>,
     pub(super) accepts_gap: bool,
 }
 
@@ -264,7 +265,7 @@ impl JobRunner {
         let report_progress = |bytes| self.update_progress(|it| it.added_bytes = log_bytes + bytes);
         let base = BackupBase {
             added_bytes: log_bytes
-                + archive_base(reader, &writer, state, task.groups, ends_gap, report_progress).await?,
+                + archive_base(reader, &writer, state, task.groups.to_vec(), ends_gap, report_progress).await?,
             position,
             level,
             run_ms: self.run_ms,

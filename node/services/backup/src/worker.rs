@@ -223,12 +223,13 @@ fn start_jobs(
     now_ms: u64,
 ) {
     let (mut logs, mut bases) = (Vec::new(), Vec::new());
+    let all_groups = Arc::from_iter(state.groups.keys().copied());
     for &group in state.groups.keys() {
         let (group_state, readers) = (
             group_states.entry(group).or_default(),
             context.local.replicator.backup_readers(group),
         );
-        let [log, base] = group_state.update((state, group), (context.local.id, &readers), now_ms);
+        let [log, base] = group_state.update((state, &all_groups), group, (context.local.id, &readers), now_ms);
         let rank = readers.first().map(replication::BackupReader::rank);
         logs.extend(log.map(|task| ((rank, group_state.log.started_at, group), readers.clone(), task)));
         bases.extend(base.map(|task| ((rank, group_state.base.started_at, group), readers, task)));
