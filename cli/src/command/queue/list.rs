@@ -1,14 +1,16 @@
 //! `holdfast queue list` and `queue show`.
 
+use std::pin::pin;
 use std::process::ExitCode;
 
 use anyhow::ensure;
 use cluster_config::admin::{ListQueue, QueueFilter, QueueReason, QueueRow};
+use futures::{StreamExt, TryStreamExt, stream};
 
 use super::NO_SUCH_MAIL;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, check, note};
-use crate::limits::TERMINAL_QUEUE_ROWS_MAX;
+use crate::limits::{TERMINAL_QUEUE_ROWS_MAX, USAGE_CALL_CONCURRENCY};
 use crate::output::{self, Cell, Rows};
 
 /// The queued mail that a filter selects.
@@ -104,20 +106,25 @@ pub(super) fn show(global: &Global, client: &AdminClient, filter: &QueueFilter) 
 
 /// Fetches the queued mail that `filter` selects. Without `all`, fetches only one page per group.
 pub(super) async fn fetch(client: &AdminClient, filter: &QueueFilter, all: bool) -> anyhow::Result<Listing> {
-    let (mut rows, mut truncated, mut undeliverable) = (Vec::new(), Vec::new(), 0);
-    for group in check::mail_groups(client).await? {
+    let fetch_group = async |group| {
         let (filter, after) = (filter.clone(), None);
-        let mut call = ListQueue { group, filter, after };
+        let (mut call, mut rows) = (ListQueue { group, filter, after }, Vec::new());
         loop {
-            let page = client.call_any(&call).await?;
-            rows.extend(page.rows);
-            call.after = page.next.filter(|_| all);
+            let mut page = client.call_any(&call).await?;
+            rows.append(&mut page.rows);
+            call.after = page.next.take().filter(|_| all);
             if call.after.is_none() {
-                truncated.extend(page.more.then_some(group));
-                undeliverable += page.undeliverable;
-                break;
+                return anyhow::Ok((group, rows, page));
             }
         }
+    };
+    let groups = stream::iter(check::mail_groups(client).await?);
+    let mut answers = pin!(groups.map(fetch_group).buffered(USAGE_CALL_CONCURRENCY));
+    let (mut rows, mut truncated, mut undeliverable) = (Vec::new(), Vec::new(), 0);
+    while let Some((group, group_rows, last_page)) = answers.try_next().await? {
+        rows.extend(group_rows);
+        truncated.extend(last_page.more.then_some(group));
+        undeliverable += last_page.undeliverable;
     }
     // An older node ignores the filter.
     rows.retain(|row| filter.selects(row));
