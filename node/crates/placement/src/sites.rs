@@ -216,16 +216,17 @@ impl<'a> LoadTable<'a> {
     /// Shelves for the voters of one group.
     fn choose_voter_shelves(&self, voters: usize) -> Vec<usize> {
         let mut best: Option<(SharedDomains, Vec<usize>)> = None;
-        let mut start_indexes: Vec<usize> = (0..self.sites.len()).collect();
-        start_indexes.sort_by_key(|index| self.load_key(*index));
-        for first in start_indexes {
+        let mut by_load: Vec<usize> = (0..self.sites.len()).collect();
+        by_load.sort_by_cached_key(|index| self.load_key(*index));
+        // Of the shelves in the same failure domains, only the least loaded starts a search.
+        let mut tried = BTreeSet::new();
+        let is_new = |index: &usize| tried.insert((self.sites[*index].node, &self.sites[*index].labels));
+        for first in by_load.iter().copied().filter(is_new) {
             let mut chosen = vec![first];
             let mut shared = SharedDomains::default();
             while chosen.len() < voters {
-                let candidates = (0..self.sites.len()).filter(|index| !chosen.contains(index));
-                let Some(next) =
-                    candidates.min_by_key(|index| (self.shared_domains(*index, &chosen), self.load_key(*index)))
-                else {
+                let candidates = by_load.iter().copied().filter(|index| !chosen.contains(index));
+                let Some(next) = candidates.min_by_key(|index| self.shared_domains(*index, &chosen)) else {
                     break;
                 };
                 shared = shared.plus(self.shared_domains(next, &chosen));
