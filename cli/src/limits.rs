@@ -95,6 +95,9 @@ pub const MISSING_REPLICA_TIMEOUT: Duration = Duration::from_secs(5);
 /// Groups that are recovered concurrently. Each recovery uses a connection, and a node accepts 16 connections per client.
 pub const GROUP_RECOVERY_CONCURRENCY: usize = 12;
 
+/// With fewer replicas for each shelf, a plan that proposes moves of accounts also suggests more groups.
+pub const EVEN_FILL_REPLICAS_PER_SHELF_MIN: usize = 3;
+
 /// Maximum groups named when they have not adopted a level yet; above that, only their number is shown.
 pub const LISTED_GROUPS_MAX: usize = 10;
 /// Timeout for groups to adopt a level. Each group does so automatically once it has a leader.
@@ -215,6 +218,7 @@ mail_model::limits_table!("cli":
     MISSING_REPLICA_TIMEOUT as "MISSING_AWAITED", BACKUP_POLL_INTERVAL as "BACKUP_LOOK_EVERY",
     BACKUP_ERROR_TIMEOUT as "BACKUP_ERROR_AWAITED", BACKUP_STALL_TIMEOUT as "BACKUP_SILENCE_AWAITED",
     QUOTA_UPDATE_CONCURRENCY as "ACCOUNTS_TOLD_AT_ONCE", GROUP_RECOVERY_CONCURRENCY as "GROUPS_AT_ONCE",
+    EVEN_FILL_REPLICAS_PER_SHELF_MIN,
     LISTED_GROUPS_MAX as "GROUPS_NAMED_MAX", LEVEL_ADOPTION_TIMEOUT as "TAKEN_UP_WITHIN",
     RESTART_TIMEOUT as "RESTARTED_WITHIN", LEADER_TRANSFER_TIMEOUT as "HAND_OVER_WITHIN",
     LEADER_TRANSFER_POLL_INTERVAL as "HAND_OVER_LOOK_EVERY", POLL_INTERVAL as "LOOK_EVERY",

@@ -17,13 +17,16 @@ use serde::{Deserialize, Serialize};
 
 use crate::config::ClusterConfig;
 use crate::id_text;
+use crate::limits::{INITIAL_SHELVES_MAX, VERSION_1_ROWS_MAX};
 use crate::name::Name;
 use crate::restored::RestorePlan;
 
 /// Name of the plan's file in a node's state directory.
 pub const PLAN_FILE: &str = "founding.toml";
 
-const VERSION: u32 = 1;
+/// Version 2 has the keys of version 1. It marks a plan that needs level 21: an older release must not start with it, because its
+/// replica of the directory would reject the bootstrap that the others accept.
+const VERSION: u32 = 2;
 
 /// The layout that a cluster is bootstrapped with.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -163,11 +166,16 @@ pub enum PlanError {
     #[error("the bootstrap plan is damaged: {0}")]
     Syntax(String),
     /// A newer release wrote the plan.
-    #[error("the bootstrap plan has version {0}, this release supports version {VERSION}")]
+    #[error("the bootstrap plan has version {0}, this release supports versions up to {VERSION}")]
     Version(u32),
     /// The plan is inconsistent.
     #[error("the bootstrap plan is not consistent: {0}")]
     Inconsistent(String),
+    /// The directory would reject the plan.
+    #[error(
+        "a new cluster can have {INITIAL_SHELVES_MAX} shelves, not {0}: add the others later, with holdfast shelf add"
+    )]
+    TooManyShelves(usize),
 }
 
 impl PlanError {
@@ -176,7 +184,7 @@ impl PlanError {
     pub fn read_kind(&self) -> Option<io::ErrorKind> {
         match self {
             Self::Read { kind, .. } => Some(*kind),
-            Self::Syntax(_) | Self::Version(_) | Self::Inconsistent(_) => None,
+            Self::Syntax(_) | Self::Version(_) | Self::Inconsistent(_) | Self::TooManyShelves(_) => None,
         }
     }
 }
@@ -190,7 +198,7 @@ impl BootstrapPlan {
     /// Builds a plan.
     ///
     /// # Errors
-    /// When the parts are inconsistent.
+    /// When the parts are inconsistent, or there are too many shelves.
     pub fn new(
         (cluster, name): (ClusterId, &Name),
         sealed_authority_key: String,
@@ -198,8 +206,10 @@ impl BootstrapPlan {
         groups: Vec<BootstrapGroup>,
         next_replica: ReplicaId,
     ) -> Result<Self, PlanError> {
+        let shelves = nodes.iter().map(|node| node.shelves.len()).sum();
+        let is_large = groups.len().max(shelves) > VERSION_1_ROWS_MAX;
         let plan = Self {
-            version: VERSION,
+            version: if is_large { VERSION } else { 1 },
             cluster,
             name: name.to_string(),
             next_replica,
@@ -234,7 +244,7 @@ impl BootstrapPlan {
         let syntax = |error: toml::de::Error| PlanError::Syntax(error.to_string().trim_end().to_owned());
         // Check the version first, since a later version may have other keys.
         let VersionHeader { version } = toml::from_str(text).map_err(syntax)?;
-        if version != VERSION {
+        if !(1..=VERSION).contains(&version) {
             return Err(PlanError::Version(version));
         }
         let plan: Self = toml::from_str(text).map_err(syntax)?;
@@ -312,6 +322,9 @@ impl BootstrapPlan {
                 }
                 locations.insert((node.id, shelf.id));
             }
+        }
+        if shelves.len() > INITIAL_SHELVES_MAX {
+            return Err(PlanError::TooManyShelves(shelves.len()));
         }
         Ok(locations)
     }

@@ -24,8 +24,14 @@ pub const SHELF_WEIGHT_MAX: u32 = 10_000;
 
 /// Default number of mail groups: enough for a handful of nodes.
 pub const GROUPS_DEFAULT: u32 = 16;
-/// Maximum number of mail groups. Slow timers support a few hundred replicas per node (DESIGN D1).
-pub const GROUPS_MAX: u32 = 1_024;
+/// Maximum number of mail groups.
+pub const GROUPS_MAX: u32 = 4_096;
+/// Maximum shelves with which a cluster starts. More can be added later.
+pub const INITIAL_SHELVES_MAX: usize = 4_096;
+/// Maximum shelves, and maximum groups including the system group, in a bootstrap plan that releases before level 21 can use.
+pub const VERSION_1_ROWS_MAX: usize = 1_024;
+/// Replicas for each node, on average, above which `holdfast config check` warns and `holdfast group resize` needs `--accept-risk`.
+pub const REPLICAS_PER_NODE_MAX: usize = 1_024;
 
 /// Default message size limit, in bytes.
 pub const MESSAGE_BYTES_DEFAULT: u64 = 64 << 20;
@@ -211,6 +217,7 @@ const _: () = assert!(DEMO_PORT_STEP > 995, "the ports of two demo nodes must no
 
 mail_model::limits_table!("cluster-config":
     FILE_BYTES_MAX, NAME_BYTES_MAX, NODES_MAX, SHELVES_PER_NODE_MAX, GROUPS_DEFAULT, GROUPS_MAX, MESSAGE_BYTES_DEFAULT,
+    INITIAL_SHELVES_MAX, VERSION_1_ROWS_MAX, REPLICAS_PER_NODE_MAX,
     MESSAGE_SIZE_LIMIT_MIN_BYTES as "MESSAGE_BYTES_LOW", DELIVERY_LOG_DAYS_DEFAULT, DELIVERY_LOG_DAYS_MAX,
     REMOVED_MAIL_DAYS_DEFAULT, REMOVED_MAIL_DAYS_MAX, SHELF_FULL_PERCENT_DEFAULT,
     SHELF_FULL_PERCENT_MIN as "SHELF_FULL_PERCENT_LOW", SHELF_FULL_PERCENT_MAX as "SHELF_FULL_PERCENT_HIGH",

@@ -7,7 +7,7 @@ use placement::{Pace, RebalanceState};
 use super::config::counted;
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::limits::PLANNED_MOVE_ROWS_MAX;
+use crate::limits::{EVEN_FILL_REPLICAS_PER_SHELF_MIN, PLANNED_MOVE_ROWS_MAX};
 use crate::output::{self, Cell, Rows};
 use crate::shell;
 
@@ -258,6 +258,13 @@ fn summary(report: &PlanReport) -> Vec<String> {
     }
     if !report.account_moves.is_empty() {
         lines.push("No account moves by itself. Run the proposed commands once the replicas have moved.".to_owned());
+        let replicas: usize = report.shelves.iter().map(|row| row.planned).sum();
+        let shelves = report.shelves.iter().filter(|row| row.closed.is_none()).count();
+        if replicas < EVEN_FILL_REPLICAS_PER_SHELF_MIN * shelves {
+            lines.push(format!(
+                "{replicas} replicas may be too few to fill {shelves} shelves evenly. To add some: holdfast group resize --groups N"
+            ));
+        }
     }
     lines
 }
@@ -278,6 +285,22 @@ mod tests {
         };
         assert_eq!(command("a$b@a.org"), "holdfast account move 'a$b@a.org' --to-group 7");
         assert!(command("-a@a.org").starts_with("holdfast account move --to-group 7 -- "));
+    }
+
+    #[test]
+    fn summary_suggests_more_groups_if_shelves_have_few_replicas() {
+        for (planned, suggests) in [(2, true), (3, false)] {
+            let shelf = ShareRow {
+                planned,
+                ..ShareRow::default()
+            };
+            let report = PlanReport {
+                shelves: vec![shelf; 6],
+                account_moves: vec![ProposalRow::default()],
+                ..PlanReport::default()
+            };
+            assert_eq!(summary(&report).concat().contains("group resize"), suggests);
+        }
     }
 
     #[test]

@@ -603,6 +603,22 @@ fn check_says_how_to_certify_a_name_of_webmail_that_was_added_later() {
 }
 
 #[test]
+fn check_warns_of_more_groups_than_the_nodes_should_run() {
+    let site = Fixture::with_size(3, 1);
+    let text = fs::read_to_string(&site.config.file).unwrap();
+    let line = format!("groups = {}", site.config.groups);
+    for (groups, has_warning) in [(1_024, false), (1_025, true)] {
+        fs::write(
+            &site.config.file,
+            text.replacen(&line, &format!("groups = {groups}"), 1),
+        )
+        .unwrap();
+        let stdout = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
+        assert_eq!(stdout.contains("may overload it"), has_warning, "{stdout}");
+    }
+}
+
+#[test]
 fn check_warns_of_an_mta_sts_policy_without_a_public_certificate() {
     let site = Fixture::with_size(3, 1);
     let text = fs::read_to_string(&site.config.file).unwrap();

@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use cluster_config::keys::KeyEntry;
+use cluster_config::limits::{GROUPS_MAX, INITIAL_SHELVES_MAX, NODES_MAX};
 use cluster_config::{
     BootstrapGroup, BootstrapPlan, ClusterConfig, INVENTORY_FILE, Inventory, NodeEndpoint, NodePlan, PlanError,
     RemovedNodeEntry, Role, ShelfPlan,
@@ -45,8 +46,8 @@ fn plan_round_trips_through_its_file() {
     let text = plan.to_toml().unwrap();
     assert_eq!(BootstrapPlan::from_toml(&text).unwrap(), plan);
 
-    let newer_version = text.replacen("version = 1", "version = 2\nnovelty = 1", 1);
-    assert_eq!(BootstrapPlan::from_toml(&newer_version), Err(PlanError::Version(2)));
+    let newer_version = text.replacen("version = 1", "version = 3\nnovelty = 1", 1);
+    assert_eq!(BootstrapPlan::from_toml(&newer_version), Err(PlanError::Version(3)));
     let unknown_key = text.replacen("version = 1", "version = 1\nnovelty = 1", 1);
     assert!(matches!(
         BootstrapPlan::from_toml(&unknown_key),
@@ -58,6 +59,42 @@ fn plan_round_trips_through_its_file() {
     ));
     let dir = tempfile::tempdir().unwrap();
     assert!(matches!(BootstrapPlan::load(dir.path()), Err(PlanError::Read { .. })));
+}
+
+#[test]
+fn the_largest_plan_can_be_loaded_and_one_more_shelf_is_refused() {
+    let shelf = |number: usize| ShelfPlan {
+        id: ShelfId((number as u128).to_be_bytes()),
+        name: format!("shelf{number}"),
+        labels: Labels {
+            rack: Some(format!("r{}", number % 16)),
+            ..Labels::default()
+        },
+    };
+    let mut nodes = Vec::from_iter((0..NODES_MAX).map(|number| NodePlan {
+        id: NodeId((number as u128).to_be_bytes()),
+        name: format!("n{number}"),
+        shelves: (number..INITIAL_SHELVES_MAX).step_by(NODES_MAX).map(shelf).collect(),
+    }));
+    let mut next = ReplicaId(1);
+    let groups = BootstrapGroup::place(&nodes, GROUPS_MAX, 3, &mut next);
+    let (plan, dir) = (new_plan(&nodes, &groups, next).unwrap(), tempfile::tempdir().unwrap());
+    std::fs::write(dir.path().join(cluster_config::PLAN_FILE), plan.to_toml().unwrap()).unwrap();
+    assert!(BootstrapPlan::load(dir.path()).unwrap() == plan);
+
+    nodes[0].shelves.push(shelf(INITIAL_SHELVES_MAX));
+    let error = new_plan(&nodes, &groups, next).err();
+    assert_eq!(error, Some(PlanError::TooManyShelves(INITIAL_SHELVES_MAX + 1)));
+}
+
+#[test]
+fn only_a_plan_that_older_releases_cannot_apply_has_version_2() {
+    for (mail_groups, version) in [(1_023, 1), (1_024, 2)] {
+        let (nodes, mut next) = ([node(1)], ReplicaId(1));
+        let groups = BootstrapGroup::place(&nodes, mail_groups, 1, &mut next);
+        let text = new_plan(&nodes, &groups, next).unwrap().to_toml().unwrap();
+        assert!(text.starts_with(&format!("version = {version}\n")));
+    }
 }
 
 #[test]

@@ -48,6 +48,8 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
     wait_for_voters(&cluster, &[3, 3]);
     eventually(&cluster, "status", 0, "any one node");
 
+    expect(&cluster, "group resize --groups 4097", 1, "at most 4096");
+    expect(&cluster, "group resize --groups 1025", 1, "would run 1025 replicas");
     expect(&cluster, "group resize --replicas 5 --groups 2", 0, "mail groups: 2");
     wait_for_voters(&cluster, &[5, 5, 5]);
     let added = cluster.tool_with_stdin(

@@ -21,7 +21,8 @@ pub(in crate::command) struct Resize {
     /// The total number of mail groups. New accounts go to the new groups; no group can be removed
     #[arg(long, value_name = "N", group = "goal")]
     groups: Option<usize>,
-    /// Allow fewer replicas or voters, although the cluster then survives fewer failures
+    /// Allow fewer replicas or voters, although the cluster then survives fewer failures. Also allow more groups than the nodes
+    /// should run
     #[arg(long)]
     accept_risk: bool,
 }

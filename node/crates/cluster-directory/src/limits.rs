@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
+use placement::limits::{REPLICATION_MAX, VOTERS_MAX};
 use replication::limits::PAYLOAD_BYTES_MAX;
 
 /// Maximum addresses of one account. Real accounts have a handful; the account's record is read at every login.
@@ -137,16 +138,28 @@ pub const DKIM_KEY_RETENTION_MS: u64 = 7 * 86_400_000;
 /// Bytes of the name of a release, such as `0.1.0`.
 pub const RELEASE_NAME_BYTES_MAX: usize = 64;
 
-/// Nodes, shelves and groups at bootstrap; the limit applies to each separately.
+/// Nodes at bootstrap. Below level 21 also shelves at bootstrap, and groups including the system group.
 pub const BOOTSTRAP_ROWS_MAX: usize = 1_024;
 
-/// Replicas at bootstrap.
+/// Replicas at bootstrap, below level 21.
 pub const BOOTSTRAP_REPLICAS_MAX: usize = 8_192;
+
+/// Mail groups, from level 21 on. An even fill of 100 nodes with 24 shelves each takes about 2,400.
+pub const MAIL_GROUPS_MAX: usize = 4_096;
+
+/// Shelves at bootstrap, from level 21 on.
+pub const LARGE_BOOTSTRAP_SHELVES_MAX: usize = 4_096;
+
+/// Replicas at bootstrap, from level 21 on. A restore bootstraps all groups of the former cluster, and each node has a replica
+/// of the system group.
+pub const LARGE_BOOTSTRAP_REPLICAS_MAX: usize = MAIL_GROUPS_MAX * REPLICATION_MAX + BOOTSTRAP_ROWS_MAX;
 
 /// Rows of replicas. Below level 4 the rows of retired replicas are never deleted, so at least half are reserved for successors.
 pub const REPLICAS_MAX: usize = 65_536;
 
 const _: () = assert!(BOOTSTRAP_REPLICAS_MAX * 2 <= REPLICAS_MAX);
+const _: () = assert!((MAIL_GROUPS_MAX * VOTERS_MAX + LIFETIME_NODES_MAX) * 2 <= REPLICAS_MAX);
+const _: () = assert!(LARGE_BOOTSTRAP_SHELVES_MAX <= LIFETIME_SHELVES_MAX);
 
 /// The number of account, group and replica ids that are skipped after the directory is recovered without its last entries. It
 /// exceeds the number of ids that those entries can have allocated.
@@ -226,13 +239,8 @@ pub const CHANGE_TIMEOUT: Duration = Duration::from_secs(15);
 /// The maximum encoded size of an address, including framing.
 const ADDRESS_ENCODED_MAX: usize = LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 16;
 
-/// The maximum encoded size of a node, shelf or replica.
-const BOOTSTRAP_ROW_ENCODED_MAX: usize = NAME_BYTES_MAX + 2 * 17 + 16;
-
 const _: () = assert!(ALIAS_TARGETS_MAX * ADDRESS_ENCODED_MAX < PAYLOAD_BYTES_MAX);
 const _: () = assert!(CREDENTIALS_MAX * (SCHEME_BYTES_MAX + CREDENTIAL_BYTES_MAX + 16) < PAYLOAD_BYTES_MAX);
-const _: () =
-    assert!(3 * BOOTSTRAP_ROWS_MAX * BOOTSTRAP_ROW_ENCODED_MAX + BOOTSTRAP_REPLICAS_MAX * 40 < PAYLOAD_BYTES_MAX);
 const _: () = assert!(EVENTS_BATCH_MAX * (EVENT_EVIDENCE_MAX + 2) * (EVENT_LINE_BYTES_MAX + 8) < PAYLOAD_BYTES_MAX);
 const _: () = assert!((EVENTS_BATCH_MAX as u64) < EVENT_DEDUP_WINDOW && EVENT_DEDUP_WINDOW < JOURNAL_EVENTS_MAX);
 const _: () = assert!(ANNOUNCEMENTS_MAX * (ANNOUNCEMENT_BYTES_MAX + 32) < PAGE_BYTES_MAX);
@@ -285,7 +293,7 @@ mail_model::limits_table!("mailstore: directory":
     ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX, BACKUP_DESTINATION_BYTES_MAX as "BACKUP_PLACE_BYTES_MAX", BACKUP_DAYS_MAX,
     BACKUP_LOG_INTERVAL_S_MAX as "BACKUP_LOG_EVERY_S_MAX", BACKUP_ERROR_BYTES_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX,
     LIST_HITS_BATCH_MAX as "LIST_HITS_AT_ONCE_MAX", PERSON_TEXT_BYTES_MAX, LOGINS_BATCH_MAX,
-    MOVE_ERROR_CHARS_MAX,
+    MOVE_ERROR_CHARS_MAX, MAIL_GROUPS_MAX, LARGE_BOOTSTRAP_SHELVES_MAX, LARGE_BOOTSTRAP_REPLICAS_MAX,
     CLASS_NAME_BYTES_MAX, DOMAIN_CLASSES_MAX, MEASURED_DOMAINS_MAX, USAGE_HISTORY_DAYS, GROWTH_DAYS_MIN,
     GROWTH_INTERVAL_MS_MIN,
     OLD_SERVER_BYTES_MAX, TRANSFER_BYTES_MAX, ENTRY_NAME_BYTES_MAX, TEAM_ACCOUNTS_MAX, TEAM_TEAMS_MAX, TEAM_ADDRESSES_MAX,

@@ -158,6 +158,39 @@ pub fn rebootstrap_command() -> crate::RebootstrapCluster {
     }
 }
 
+/// A cluster at level 21 with the longest names and ids. Each mail group has three replicas, and the system group one for each node.
+#[must_use]
+pub fn large_bootstrap_command(nodes: usize, shelves: usize, mail_groups: usize) -> BootstrapCluster {
+    let id = |number: usize| (number as u128).to_be_bytes();
+    let name = |number: usize| format!("{number:0width$}", width = crate::limits::NAME_BYTES_MAX);
+    let node = |number| NewNode {
+        id: NodeId(id(number)),
+        name: name(number),
+    };
+    let shelf = |number| NewShelf {
+        id: ShelfId(id(number)),
+        node: NodeId(id(number % nodes)),
+        name: name(number),
+    };
+    let mail_groups = Vec::from_iter((1 << 30..).map(GroupId).take(mail_groups));
+    let mail_replicas = mail_groups.iter().flat_map(|group| [*group; 3]);
+    let replicas = std::iter::repeat_n(GroupId::SYSTEM, nodes).chain(mail_replicas);
+    let replicas = replicas.enumerate().map(|(number, group)| NewReplica {
+        id: ReplicaId((1 << 60) + number as u64),
+        group,
+        shelf: ShelfId(id(number % shelves)),
+        learner: group == GroupId::SYSTEM && number >= 5,
+    });
+    BootstrapCluster {
+        nodes: (0..nodes).map(node).collect(),
+        shelves: (0..shelves).map(shelf).collect(),
+        groups: [&[GroupId::SYSTEM], &mail_groups[..]].concat(),
+        replicas: replicas.collect(),
+        level: mark(Level::LARGE_CLUSTERS.0),
+        ..bootstrap_command()
+    }
+}
+
 /// A command that adds a node with one shelf, numbered like those of [`bootstrap_command`].
 #[must_use]
 pub fn add_node_command(n: u8) -> crate::AddNode {

@@ -118,6 +118,10 @@ const LEVELS: &[LevelInfo] = &[
         release: "0.21.0",
         summary: "holdfast account move, classes of shelves, balancing by bytes, and the history that holdfast capacity shows",
     },
+    LevelInfo {
+        release: "0.22.0",
+        summary: "up to 4,096 mail groups, and restores to up to 4,096 shelves",
+    },
 ];
 
 impl Level {
@@ -202,6 +206,9 @@ impl Level {
 
     /// From this level on, the directory stores the sizes of groups and shelves, their history, and classes of shelves.
     pub const CAPACITY: Self = Self(20);
+
+    /// From this level on, a cluster can have more than 1,023 mail groups, and can start with more than 1,024 shelves.
+    pub const LARGE_CLUSTERS: Self = Self(21);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]

@@ -55,6 +55,12 @@ const _: () = assert!(
         < net::limits::ADMIN_REQUEST_TIMEOUT.as_secs()
 );
 
+// The directory accepts every cluster that `holdfast init` plans.
+const _: () = assert!(cluster_config::limits::VERSION_1_ROWS_MAX == cluster_directory::limits::BOOTSTRAP_ROWS_MAX);
+const _: () = assert!(cluster_config::limits::GROUPS_MAX as usize == cluster_directory::limits::MAIL_GROUPS_MAX);
+const _: () =
+    assert!(cluster_config::limits::INITIAL_SHELVES_MAX == cluster_directory::limits::LARGE_BOOTSTRAP_SHELVES_MAX);
+
 /// How often the journal records that an administrator is still importing or exporting an account's mail.
 pub const TRANSFER_AUDIT_INTERVAL: Duration = Duration::from_secs(600);
 

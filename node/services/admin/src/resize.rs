@@ -1,13 +1,18 @@
 //! Sets the number of groups, and the number of replicas in each group.
 
+use std::collections::BTreeSet;
+
 use cluster_config::admin::{ResizeGroups, SeatGoalRow};
-use cluster_directory::{ChangeError, Rejection, SetSeats};
-use mail_model::GroupId;
+use cluster_config::limits::REPLICAS_PER_NODE_MAX;
+use cluster_directory::limits::{BOOTSTRAP_ROWS_MAX, MAIL_GROUPS_MAX};
+use cluster_directory::{ChangeError, Rejection, SetSeats, Topology};
+use mail_model::{GroupId, Level};
 use membership::limits::PLACEMENT_INTERVAL;
 use placement::{SeatGoal, voter_count};
 use tokio::time::timeout;
 
 use super::failure::ApiError;
+use super::level::ensure_level;
 use super::{CallContext, inventory};
 
 pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<SeatGoalRow, ApiError> {
@@ -26,6 +31,12 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
         groups: requested.groups,
     };
     let accept_risk = call.accept_risk;
+    if goal.groups.is_some_and(is_large) {
+        ensure_level(&node, Level::LARGE_CLUSTERS).await?;
+    }
+    if !accept_risk {
+        ensure_enough_nodes(&topology, goal.or(current_goal))?;
+    }
     match directory.change(SetSeats { goal, accept_risk }).await {
         Ok(_) => {
             // The next `holdfast status` should show the new goal.
@@ -42,4 +53,30 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
         ))),
         Err(error) => Err(error.into()),
     }
+}
+
+/// Whether a cluster can have this many mail groups only from [`Level::LARGE_CLUSTERS`] on.
+fn is_large(groups: usize) -> bool {
+    (BOOTSTRAP_ROWS_MAX..=MAIL_GROUPS_MAX).contains(&groups)
+}
+
+/// Refuses a goal that adds more replicas than the nodes should run. Earlier releases accepted every goal with fewer groups.
+fn ensure_enough_nodes(topology: &Topology, goal: SeatGoal) -> Result<(), ApiError> {
+    let last_group = topology.open_mail_groups().last();
+    let voters = last_group.map_or(1, |group| voter_count(&topology.assignments(), group.id));
+    let size = |goal: SeatGoal| {
+        let groups = goal.groups.unwrap_or_else(|| topology.open_mail_groups().count());
+        (groups, groups.saturating_mul(goal.replicas.unwrap_or(voters)))
+    };
+    let ((groups, replicas), (_, former_replicas)) = (size(goal), size(topology.seats.goal));
+    let shelves = topology.shelves.iter().filter(|info| !info.record.drained);
+    let nodes = BTreeSet::from_iter(shelves.map(|info| info.record.node)).len();
+    let per_node = replicas.div_ceil(nodes.max(1));
+    if is_large(groups) && replicas > former_replicas && per_node > REPLICAS_PER_NODE_MAX {
+        return Err(ApiError::refused(format_args!(
+            "each node would run {per_node} replicas, which may overload it, and no group can be removed. Nothing was changed. \
+             Stay within {REPLICAS_PER_NODE_MAX} replicas for each node, or add --accept-risk"
+        )));
+    }
+    Ok(())
 }

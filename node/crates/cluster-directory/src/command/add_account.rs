@@ -12,7 +12,7 @@ use super::{
 };
 use crate::group_choice::{self, Candidate};
 use crate::key;
-use crate::limits::BOOTSTRAP_ROWS_MAX;
+use crate::limits::MAIL_GROUPS_MAX;
 use crate::record::{Account, AccountState, Cluster, Credential, Group, LoginRules};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
@@ -144,7 +144,7 @@ impl AddAccount {
 
 /// Below level 20 there are neither classes nor measurements, so this is the open mail group with the fewest accounts.
 fn choose_group(rows: &dyn Rows, account: AccountId, domain: &Domain) -> Result<(GroupId, Group), CommandError> {
-    let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), BOOTSTRAP_ROWS_MAX)?;
+    let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), 1 + MAIL_GROUPS_MAX)?;
     let numbered = groups
         .into_iter()
         .filter_map(|(row, group)| Some((GroupId(key::last_u32(&row)?), group)));

@@ -10,7 +10,8 @@ use replication::{AppliedAt, StateTxn};
 use super::{ChangeReply, ensure_policy_text};
 use crate::key;
 use crate::limits::{
-    BOOTSTRAP_REPLICAS_MAX, BOOTSTRAP_ROWS_MAX, NAME_BYTES_MAX, RELEASE_NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX,
+    BOOTSTRAP_REPLICAS_MAX, BOOTSTRAP_ROWS_MAX, LARGE_BOOTSTRAP_REPLICAS_MAX, LARGE_BOOTSTRAP_SHELVES_MAX,
+    MAIL_GROUPS_MAX, NAME_BYTES_MAX, RELEASE_NAME_BYTES_MAX, SEALED_KEY_BYTES_MAX,
 };
 use crate::record::{AuthorityKey, Cluster, Group, Node, Policy, Replica, Shelf};
 use crate::rejection::{CommandError, Rejection};
@@ -119,7 +120,8 @@ impl BootstrapCluster {
                 Err(Rejection::AlreadyBootstrapped { cluster }.into())
             };
         }
-        self.check().map_err(|reason| Rejection::InvalidBootstrap { reason })?;
+        self.check(self.level.level)
+            .map_err(|reason| Rejection::InvalidBootstrap { reason })?;
         ensure_policy_text(&self.initial_policy().time_zone.unwrap_or_default())?;
         self.write(txn, applied);
         Ok(ChangeReply::Done)
@@ -136,13 +138,31 @@ impl BootstrapCluster {
         }
     }
 
-    pub(super) fn check(&self) -> Result<(), String> {
-        let counts = [self.nodes.len(), self.shelves.len(), self.groups.len()];
-        if counts.iter().any(|count| *count > BOOTSTRAP_ROWS_MAX) || self.replicas.len() > BOOTSTRAP_REPLICAS_MAX {
-            return Err(format!(
-                "at most {BOOTSTRAP_ROWS_MAX} nodes, shelves and groups each, and {BOOTSTRAP_REPLICAS_MAX} replicas"
-            ));
+    fn check_size(&self, level: Level) -> Result<(), String> {
+        let (nodes, shelves, groups) = (self.nodes.len(), self.shelves.len(), self.groups.len());
+        if level < Level::LARGE_CLUSTERS {
+            if nodes.max(shelves).max(groups) > BOOTSTRAP_ROWS_MAX || self.replicas.len() > BOOTSTRAP_REPLICAS_MAX {
+                return Err(format!(
+                    "at most {BOOTSTRAP_ROWS_MAX} nodes, shelves and groups each, and {BOOTSTRAP_REPLICAS_MAX} replicas"
+                ));
+            }
+            return Ok(());
         }
+        let counts = [
+            ("nodes", nodes, BOOTSTRAP_ROWS_MAX),
+            ("shelves", shelves, LARGE_BOOTSTRAP_SHELVES_MAX),
+            ("mail groups", groups.saturating_sub(1), MAIL_GROUPS_MAX),
+            ("replicas", self.replicas.len(), LARGE_BOOTSTRAP_REPLICAS_MAX),
+        ];
+        match counts.into_iter().find(|(_, count, max)| count > max) {
+            Some((what, count, max)) => Err(format!("it has {count} {what}, and the limit is {max}")),
+            None => Ok(()),
+        }
+    }
+
+    /// Checks the command for a cluster at this level.
+    pub(super) fn check(&self, level: Level) -> Result<(), String> {
+        self.check_size(level)?;
         let key_bytes = self.sealed_authority_key.as_ref().map_or(0, String::len);
         if key_bytes > SEALED_KEY_BYTES_MAX {
             return Err(format!(
@@ -278,8 +298,11 @@ fn ensure_distinct<T: Ord>(what: &str, ids: impl Iterator<Item = T>) -> Result<B
 
 #[cfg(test)]
 mod tests {
+    use replication::limits::PAYLOAD_BYTES_MAX;
+
     use super::*;
-    use crate::testing::{Replica as TestReplica, bootstrap_command};
+    use crate::testing::{Replica as TestReplica, bootstrap_command, domain, large_bootstrap_command};
+    use crate::{AddDomain, DirectoryCommand, SetClass};
 
     #[test]
     fn bootstrap_is_idempotent() {
@@ -350,6 +373,30 @@ mod tests {
             };
             assert!(reason.contains(expected), "{reason}");
         }
+    }
+
+    #[test]
+    fn the_largest_cluster_fits_one_command_and_uses_its_last_group() {
+        let mut command = large_bootstrap_command(BOOTSTRAP_ROWS_MAX, LARGE_BOOTSTRAP_SHELVES_MAX, MAIL_GROUPS_MAX);
+        command.sealed_authority_key = Some("x".repeat(SEALED_KEY_BYTES_MAX));
+        assert_eq!(command.replicas.len(), LARGE_BOOTSTRAP_REPLICAS_MAX);
+        assert!(DirectoryCommand::from(command.clone()).to_payload().len() < PAYLOAD_BYTES_MAX);
+
+        let mut directory = TestReplica::new();
+        directory.apply_ok(command.clone());
+        let mut directory = directory.at_level(Level::LARGE_CLUSTERS);
+        assert_eq!(directory.topology().open_mail_groups().count(), MAIL_GROUPS_MAX);
+        directory.apply_ok(AddDomain {
+            domain: domain("a.org"),
+        });
+        directory.apply_ok(SetClass {
+            class: Some("last".to_owned()),
+            shelves: vec![command.shelves[0].id],
+            groups: Vec::from_iter(command.groups.last().copied()),
+            domains: vec![domain("a.org")],
+        });
+        directory.add_active_account("ann@a.org");
+        assert_eq!(Some(&directory.recipients("ann@a.org")[0].group), command.groups.last());
     }
 
     #[test]

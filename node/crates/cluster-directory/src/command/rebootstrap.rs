@@ -63,7 +63,7 @@ impl RebootstrapCluster {
         let groups = rows::list::<Group>(txn, &KeyRange::prefix(key::GROUPS), usize::MAX)?;
         let groups = groups.iter().filter_map(|(row, _)| key::last_u32(row).map(GroupId));
         let open_groups = groups.filter(|group| !forming.contains(group)).collect();
-        self.check(&cluster, &open_groups)
+        self.check(&cluster, &open_groups, applied.level)
             .map_err(|reason| Rejection::InvalidBootstrap { reason })?;
 
         let keys = WRAPPED_KEY_TABLES.iter().filter(|_| !self.keeps_keys);
@@ -90,9 +90,9 @@ impl RebootstrapCluster {
         Ok(ChangeReply::Done)
     }
 
-    fn check(&self, former: &Cluster, open_groups: &BTreeSet<GroupId>) -> Result<(), String> {
+    fn check(&self, former: &Cluster, open_groups: &BTreeSet<GroupId>, level: Level) -> Result<(), String> {
         let bootstrap = &self.bootstrap;
-        bootstrap.check()?;
+        bootstrap.check(level)?;
         if bootstrap.cluster == former.id {
             return Err("it has the id of the former cluster".to_owned());
         }

@@ -1,13 +1,13 @@
 //! SetSeats: an administrator sets the target number of mail groups, and of voters in each group.
 
-use mail_model::GroupId;
+use mail_model::{GroupId, Level};
 use minicbor::{Decode, Encode};
 use placement::limits::VOTERS_MAX;
 use placement::{SeatGoal, Seats, by_group, mail_group_count, voter_count};
 use replication::{AppliedAt, StateTxn};
 
 use super::{ChangeReply, ensure_growth_level};
-use crate::limits::BOOTSTRAP_ROWS_MAX;
+use crate::limits::{BOOTSTRAP_ROWS_MAX, MAIL_GROUPS_MAX};
 use crate::query::{self, Topology};
 use crate::rejection::{CommandError, Rejection};
 use crate::{key, rows};
@@ -46,7 +46,7 @@ impl SetSeats {
         }
         let mut goal = self.goal.or(old_goal);
         if let Some(target) = self.goal.groups {
-            ensure_groups(mail_group_count(&groups), target)?;
+            ensure_groups(mail_group_count(&groups), target, applied.level)?;
             let mail_group_counts = counts().filter(|(group, _)| *group != GroupId::SYSTEM);
             goal.replicas
                 .get_or_insert(mail_group_counts.map(|(_, current)| current).max().unwrap_or(1));
@@ -69,23 +69,26 @@ fn ensure_voters(topology: &Topology, voters: usize) -> Result<(), CommandError>
     Ok(())
 }
 
-fn ensure_groups(current: usize, target: usize) -> Result<(), CommandError> {
+fn ensure_groups(current: usize, target: usize, level: Level) -> Result<(), CommandError> {
     if target < current {
         return Err(unreachable_goal(format!(
             "the cluster has {current} mail groups, and none can be removed"
         )));
     }
-    // Readers of the directory load at most this many groups, including the system group.
-    if target >= BOOTSTRAP_ROWS_MAX {
-        return Err(Rejection::too_many("mail groups", BOOTSTRAP_ROWS_MAX - 1).into());
+    // A restore must be able to bootstrap all groups.
+    let groups_max = if level >= Level::LARGE_CLUSTERS {
+        MAIL_GROUPS_MAX
+    } else {
+        BOOTSTRAP_ROWS_MAX - 1
+    };
+    if target > groups_max {
+        return Err(Rejection::too_many("mail groups", groups_max).into());
     }
     Ok(())
 }
 
 #[cfg(test)]
 mod tests {
-    use mail_model::Level;
-
     use super::*;
     use crate::testing::Replica;
 

@@ -9,7 +9,7 @@ use replication::{DirectoryRetiredReplicas, KeyRange, ReplicaPlace, ShelfError};
 
 use crate::group_choice::{self, Candidate};
 use crate::key;
-use crate::limits::{BOOTSTRAP_ROWS_MAX, LIFETIME_NODES_MAX, LIFETIME_SHELVES_MAX, REPLICAS_MAX};
+use crate::limits::{LIFETIME_NODES_MAX, LIFETIME_SHELVES_MAX, MAIL_GROUPS_MAX, REPLICAS_MAX};
 use crate::record::{self, Cluster, FloatingTerm, Group, Node, RemovedNode, RemovedShelf, Replica, Shelf};
 use crate::rows::{self, Rows};
 
@@ -219,7 +219,7 @@ pub(crate) fn topology(rows: &dyn Rows) -> Result<Option<Topology>, ShelfError> 
         let id = ShelfId(key::last_id(row)?);
         Some(ShelfInfo { id, record })
     })?;
-    let groups = read_table(rows, key::GROUPS, BOOTSTRAP_ROWS_MAX, |row, record| {
+    let groups = read_table(rows, key::GROUPS, 1 + MAIL_GROUPS_MAX, |row, record| {
         let id = GroupId(key::last_u32(row)?);
         Some(GroupInfo { id, record })
     })?;

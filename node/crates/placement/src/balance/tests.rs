@@ -86,8 +86,13 @@ impl Cluster {
         self.spots.dedup_by_key(|spot| spot.node);
         self.bootstrap(0);
         self.spots = all_sites;
+        self.scatter_up_to(groups, replicas);
+    }
+
+    /// Adds mail groups on random shelves, until the cluster has this many.
+    fn scatter_up_to(&mut self, groups: u32, replicas: usize) {
         let template_row = self.groups[&GroupId::SYSTEM][0];
-        for group in (1..=groups).map(GroupId) {
+        for group in (self.groups.len() as u32..=groups).map(GroupId) {
             let mut racks = BTreeSet::new();
             while racks.len() < replicas {
                 let index = self.random_below(self.spots.len());

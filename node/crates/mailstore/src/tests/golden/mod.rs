@@ -35,6 +35,7 @@ mod level_19;
 mod level_2;
 mod level_20_capacity;
 mod level_20_moves;
+mod level_21;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -175,6 +176,8 @@ const LOGS: &[(&str, &str)] = &[
     ("level-20/mail-move-source", "728ef8a78ab6753f"),
     ("level-20/mail-move-target", "262c16eda1d7efa6"),
     ("level-20/directory-account-moves", "2e193355ee824be9"),
+    ("level-21/directory-seats", "61d7aa682c1583bb"),
+    ("level-21/directory-large-cluster", "ac722d5ae57b837b"),
 ];
 
 /// A script that records a log.
@@ -202,6 +205,7 @@ const OUTDATED: &[(&str, Level)] = &[
     ("level-0/directory-accounts", Level(15)),
     ("level-0/directory-random", Level(15)),
     ("level-14/mail-scripts", Level(17)),
+    ("level-4/directory-seats", Level(20)),
 ];
 
 /// The levels at which a log is valid: the level of its folder, and all later levels.
@@ -359,6 +363,7 @@ fn every_script_has_its_log() {
         .chain(level_19::SCRIPTS)
         .chain(level_0::AT_LEVEL_16)
         .chain(level_20_moves::SCRIPTS)
+        .chain(level_21::SCRIPTS)
     {
         if log::path(name).exists() {
             missing.extend((!listed_names.contains(name)).then(|| format!("{name}: not in the list of logs")));

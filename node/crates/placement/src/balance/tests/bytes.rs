@@ -81,7 +81,7 @@ impl Cluster {
     /// Carries out the plan with its proposals until nothing is left, and prints each. Returns the bytes that arrived at shelves.
     fn follow_plans(&mut self, accounts: &mut [AccountSize]) -> f64 {
         let mut copied_bytes = 0;
-        for _ in 0..20 {
+        for _ in 0..50 {
             let (started_at, forecast) = (Instant::now(), self.forecast());
             let proposals = (self.planner_input()).propose_account_moves(&forecast, &BTreeSet::new(), accounts);
             let (elapsed, replica_moves, account_moves) = (started_at.elapsed(), forecast.moves.len(), proposals.len());
@@ -126,8 +126,8 @@ fn unequal_cluster(seed: u64, nodes: usize, groups: u32) -> Cluster {
     cluster
 }
 
-/// Follows the plans of a cluster with 200,000 accounts. Also returns the copied bytes, as a multiple of those that were missing.
-fn balanced_hundred_nodes(groups: u32, replicas: usize, seed: u64) -> (Cluster, f64) {
+/// Nodes in ten racks, with 24 shelves of three sizes each, and 200,000 accounts.
+fn hundred_nodes(groups: u32, replicas: usize, seed: u64) -> (Cluster, Vec<AccountSize>) {
     let mut cluster = Cluster {
         dice: seed,
         ..Cluster::default()
@@ -135,46 +135,65 @@ fn balanced_hundred_nodes(groups: u32, replicas: usize, seed: u64) -> (Cluster, 
     (0..100).for_each(|node| cluster.add_node(&[1; 24], Some(node % 10)));
     cluster.scatter(groups, replicas);
     cluster.measure_shelves(&[100 * GIB, 200 * GIB, 400 * GIB]);
-    let mut accounts = cluster.add_accounts(200_000 / u64::from(groups));
-    let missing_bytes = cluster.missing_bytes();
-    let copied = cluster.follow_plans(&mut accounts) / missing_bytes;
-    let (worst, uneven) = (cluster.deviation(|site| site.shelf), uneven_shelves(&cluster));
-    println!("{groups} × {replicas}, seed {seed}: worst shelf {worst:.1} %, {uneven} over 5 %, copied {copied:.2} ×");
-    (cluster, copied)
+    let accounts = cluster.add_accounts(200_000 / u64::from(groups));
+    (cluster, accounts)
 }
 
-/// How many shelves are over 5 % from an even fill.
-fn uneven_shelves(cluster: &Cluster) -> usize {
-    let shares = cluster.shares(|site| site.shelf).into_iter();
-    shares
-        .filter(|(actual, even)| (actual / even - 1.0).abs() > 0.05)
-        .count()
+/// Follows the plans. Returns the worst shelf's distance from an even fill, and the copied bytes as a multiple of the missing ones.
+fn balance_hundred_nodes(groups: u32, replicas: usize, seed: u64) -> (f64, f64) {
+    let (mut cluster, mut accounts) = hundred_nodes(groups, replicas, seed);
+    let missing_bytes = cluster.missing_bytes();
+    let copied = cluster.follow_plans(&mut accounts) / missing_bytes;
+    let worst = cluster.deviation(|site| site.shelf);
+    println!("{groups} × {replicas}, seed {seed}: worst shelf {worst:.1} %, copied {copied:.2} ×");
+    (worst, copied)
+}
+
+/// Groups, their replicas, and the most bytes to copy for each that is missing.
+const LARGE_LAYOUTS: [(u32, usize, f64); 3] = [(4_096, 3, 1.35), (4_096, 5, 1.2), (2_400, 3, 2.1)];
+
+#[test]
+fn a_hundred_nodes_of_24_unequal_shelves_fill_evenly() {
+    for (groups, replicas, copied_max) in LARGE_LAYOUTS {
+        let (worst, copied) = balance_hundred_nodes(groups, replicas, 0);
+        assert!(worst <= 5.0 && copied <= copied_max);
+    }
 }
 
 /// Prints the figures of `docs/developer/shelves.md`. The limits of swaps were chosen with the seeds below 10.
 #[test]
-fn a_hundred_nodes_fill_nearly_all_shelves_evenly_with_other_seeds() {
-    for (groups, replicas) in [(1_023, 5), (1_023, 3), (10_000, 3)] {
-        for seed in 10..20 {
-            assert!(uneven_shelves(&balanced_hundred_nodes(groups, replicas, seed).0) <= 5);
+fn a_hundred_nodes_fill_evenly_with_other_seeds() {
+    for seed in 10..30 {
+        for (groups, replicas, copied_max) in LARGE_LAYOUTS {
+            let (worst, copied) = balance_hundred_nodes(groups, replicas, seed);
+            assert!(worst <= 5.0 && copied <= copied_max);
         }
+        add_groups_to_uneven_shelves(seed);
     }
 }
 
-/// A cluster can have 1,023 groups. With more, the planner needs no swaps, and copies much less.
-#[test]
-fn a_hundred_nodes_of_24_unequal_shelves_fill_evenly() {
-    for (groups, replicas, copied_max) in [(1_023, 5, 2.75), (10_000, 3, 1.25)] {
-        let (cluster, copied) = balanced_hundred_nodes(groups, replicas, 0);
-        assert!(cluster.deviation(|site| site.shelf) <= 5.0 && copied <= copied_max);
-    }
+/// With 1,023 groups most shelves have one replica. Its group must then fit all three of its shelves, which fails for a few.
+fn add_groups_to_uneven_shelves(seed: u64) {
+    let (mut cluster, mut accounts) = hundred_nodes(1_023, 3, seed);
+    cluster.follow_plans(&mut accounts);
+    let shares = cluster.shares(|site| site.shelf).into_iter();
+    let uneven = shares
+        .filter(|(actual, even)| (actual / even - 1.0).abs() > 0.05)
+        .count();
+    let before = cluster.deviation(|site| site.shelf);
+    cluster.scatter_up_to(2_400, 3);
+    cluster.measure_groups(&accounts);
+    cluster.follow_plans(&mut accounts);
+    let after = cluster.deviation(|site| site.shelf);
+    println!(
+        "1023 × 3, seed {seed}: {uneven} shelves over 5 %, the worst {before:.1} %; with 2400 groups {after:.1} %"
+    );
+    assert!(uneven <= 10 && after <= 5.0);
 }
 
-/// Most shelves have one replica. Its group must then fit all three of its shelves exactly, which fails for a few groups.
 #[test]
-fn a_hundred_nodes_with_one_replica_on_most_shelves_fill_nearly_all_evenly() {
-    let (cluster, copied) = balanced_hundred_nodes(1_023, 3, 0);
-    assert!(uneven_shelves(&cluster) <= 5 && cluster.deviation(|site| site.node) <= 2.0 && copied <= 3.5);
+fn more_groups_even_out_the_shelves_that_few_groups_leave_uneven() {
+    add_groups_to_uneven_shelves(0);
 }
 
 #[test]

@@ -4,7 +4,7 @@ mod deletion_limits;
 mod machines;
 mod rebalance;
 mod recent;
-mod seats;
+pub(super) mod seats;
 
 use super::{Script, level_0};
 

@@ -12,7 +12,7 @@ use crate::tests::golden::log::Machine::Directory;
 use crate::tests::golden::recorder::Recorder;
 
 pub(super) const SCRIPTS: &[Script] = &[
-    ("level-4/directory-seats", Directory, seats),
+    ("level-4/directory-seats", Directory, |log| seats(log, 1_024)),
     ("level-4/directory-forming", Directory, forming),
 ];
 
@@ -72,13 +72,13 @@ fn add_account(log: &mut Recorder, name: &str) {
     });
 }
 
-fn seats(log: &mut Recorder) {
+pub(in crate::tests::golden) fn seats(log: &mut Recorder, too_many_groups: usize) {
     log.expect_changed(bootstrap_command());
     log.expect_changed(AddDomain {
         domain: domain("a.org"),
     });
     log.describe("goals");
-    for (replicas, groups) in [(1, 2), (2, 2), (5, 2), (3, 1), (3, 1_024)] {
+    for (replicas, groups) in [(1, 2), (2, 2), (5, 2), (3, 1), (3, too_many_groups)] {
         log.expect_unchanged(set(Some(replicas), Some(groups), false));
     }
     log.expect_changed(set(None, Some(3), false));
