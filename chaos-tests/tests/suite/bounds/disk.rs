@@ -51,25 +51,24 @@ struct Rig {
 }
 
 impl Rig {
-    /// Creates a cluster whose nodes, once restarted, use the production thresholds for full shelves instead of the demo's.
+    /// Creates a cluster that uses the production thresholds for full shelves instead of the demo's. Every shelf is on a small file
+    /// system of its own, since the machine's disk may itself be above those thresholds.
     fn new() -> Self {
-        let cluster = Cluster::start(THREE_NODES);
+        let mut cluster = Cluster::start(THREE_NODES);
         let path = cluster.dir().join("cluster.toml");
         let file = fs::read_to_string(&path).expect("the cluster file exists");
         let usual = file.replace("shelf_full_percent = 99", "shelf_full_percent = 95");
         assert_ne!(usual, file);
         fs::write(&path, usual).expect("writes");
-        Self { cluster }
-    }
-
-    /// Starts a node again with its shelf on a small file system.
-    fn shrink(&mut self, node: u16) {
-        let shelf = self.cluster.node_dir(node).join("shelf1");
-        self.cluster.kill(node);
         let wrapper = ["unshare", "--mount", "--map-root-user", "sh", "-c", SMALL_FS_WRAPPER].map(OsStr::new);
-        let wrapper = [&wrapper[..], &[shelf.as_os_str()]].concat();
-        self.cluster.start_node_under(node, &wrapper);
-        self.cluster.wait_until_up(node);
+        for node in 1..=THREE_NODES.nodes {
+            let shelf = cluster.node_dir(node).join("shelf1");
+            cluster.kill(node);
+            cluster.start_node_under(node, &[&wrapper[..], &[shelf.as_os_str()]].concat());
+            cluster.wait_until_up(node);
+        }
+        cluster.wait_for_leaders();
+        Self { cluster }
     }
 
     /// The file that fills a node's shelf. It is foreign data, as when backups land on the wrong disk.
@@ -188,8 +187,6 @@ fn full_system_disk_keeps_shelves_in_use_and_reports_refused_new_ones() {
 #[test]
 fn completely_full_shelf_stops_and_resumes_when_space_is_freed() {
     let mut rig = Rig::new();
-    rig.shrink(2);
-    rig.cluster.wait_for_leaders();
     let background = BackgroundClient::start(&rig.cluster, 1);
     rig.fill(2, 100);
     // The space reserved for the shelf's log is freed when the shelf stops, and may be enough for it to resume.
@@ -205,11 +202,7 @@ fn completely_full_shelf_stops_and_resumes_when_space_is_freed() {
 
 #[test]
 fn full_shelves_reject_new_mail_but_allow_deletion() {
-    let mut rig = Rig::new();
-    for node in [2, 3] {
-        rig.shrink(node);
-    }
-    rig.cluster.wait_for_leaders();
+    let rig = Rig::new();
     rig.deliver_until("at first there is room", Result::is_ok);
     rig.deliver_until("and for two", Result::is_ok);
 
@@ -264,12 +257,7 @@ fn full_shelves_reject_new_mail_but_allow_deletion() {
 
 #[test]
 fn restore_is_refused_before_a_remote_shelf_would_drop_deleted_mail() {
-    let mut rig = Rig::new();
-    rig.shrink(2);
-    rig.cluster.stop_node(1);
-    rig.cluster.start_node(1);
-    rig.cluster.wait_until_up(1);
-    rig.cluster.wait_for_leaders();
+    let rig = Rig::new();
     let (cluster, destination) = (&rig.cluster, rig.cluster.dir().with_file_name("archive"));
     let destination = destination.to_str().expect("UTF-8");
     let users = [("user1@demo.test", 20 << 20), ("user2@demo.test", 1)];
