@@ -29,7 +29,8 @@ use super::query::{
     LoginRecord, LoginReply, Page, RemovedSummary, Reply, Request, Resolution, Route, Topology,
 };
 use super::record::{
-    self, Account, Announcement, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, SecretName, SendAsState,
+    self, Account, Announcement, Cluster, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, SecretName,
+    SendAsState,
 };
 use super::rejection::Rejection;
 
@@ -341,13 +342,27 @@ impl Directory {
         }
     }
 
+    /// The cluster's own record; `None` before bootstrap. From [`Level::LARGE_CLUSTERS`] on this reads a single row. Older
+    /// releases can answer only with the whole topology.
+    ///
+    /// # Errors
+    /// When the directory cannot answer.
+    pub async fn cluster(&self, read: Read) -> Result<Option<Cluster>, Unavailable> {
+        if self.client.level(GroupId::SYSTEM) < Level::LARGE_CLUSTERS {
+            return Ok(self.topology(read).await?.map(|topology| topology.cluster));
+        }
+        match self.query(&Request::Cluster, read).await? {
+            Reply::Cluster(cluster) => Ok(cluster),
+            other => Err(unexpected_reply(&other)),
+        }
+    }
+
     /// The level of the cluster.
     ///
     /// # Errors
     /// When the directory cannot answer.
     pub async fn level(&self, read: Read) -> Result<Level, Unavailable> {
-        let topology = self.topology(read).await?;
-        Ok(topology.map_or(Level::FIRST, |topology| topology.cluster.level))
+        Ok(self.cluster(read).await?.map_or(Level::FIRST, |cluster| cluster.level))
     }
 
     /// An account by its id; `None` also for a removed one.

@@ -44,8 +44,7 @@ impl ScramOffer {
         lacking: &mut Option<BTreeSet<AccountId>>,
     ) -> Result<bool, Unavailable> {
         if lacking.is_none() {
-            let topology = directory.topology(Read::Local).await?;
-            let Some(cluster) = topology.map(|topology| topology.cluster) else {
+            let Some(cluster) = directory.cluster(Read::Local).await? else {
                 return Ok(false);
             };
             if cluster.level < Level::APP_PASSWORDS {

@@ -76,8 +76,7 @@ impl BackupWorker {
     async fn wait_for_level(&self) {
         let Self(local, directory, _) = self;
         while !local.machines.has_reached(Level::BACKUP) {
-            if matches!(directory.topology(Read::Local).await, Ok(Some(topology)) if topology.cluster.level < Level::BACKUP)
-            {
+            if matches!(directory.cluster(Read::Local).await, Ok(Some(cluster)) if cluster.level < Level::BACKUP) {
                 local.replicator.hold_logs(BTreeMap::new(), BTreeSet::new());
                 return local.machines.wait_for_level(Level::BACKUP).await;
             }

@@ -103,7 +103,7 @@ impl Worker for ZoneFollower {
     const NAME: &'static str = "time-zone";
 
     async fn work(&self) {
-        while !matches!(self.directory.topology(Read::Local).await, Ok(Some(_))) {
+        while !matches!(self.directory.cluster(Read::Local).await, Ok(Some(_))) {
             sleep(TIME_ZONE_STARTUP_POLL_INTERVAL).await;
         }
         let mut reported_missing = None;

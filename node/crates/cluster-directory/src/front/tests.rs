@@ -1,10 +1,12 @@
 //! Tests of the client handle against a replica in memory.
 
+use mail_model::ReplicaId;
 use replication::testing::Fault;
 
-use super::super::command::{ActivateAccount, AddAccount, AddAlias, DisableAccount, RemoveAccount};
+use super::super::command::{ActivateAccount, AddAccount, AddAlias, BootstrapCluster, DisableAccount, RemoveAccount};
+use super::super::key;
 use super::super::record::Target;
-use super::super::testing::{Replica, SystemGroup, address, mark, version_report};
+use super::super::testing::{Replica, SystemGroup, address, bootstrap_command, mark, version_report};
 use super::*;
 
 fn with_ann() -> (SystemGroup, Directory, AccountId) {
@@ -145,6 +147,31 @@ async fn level_upgrade_proceeds_group_by_group() {
     directory.record_group_level(GroupId(1), level).await.unwrap();
     let topology = directory.topology(Read::Fresh).await.unwrap().unwrap();
     assert_eq!(topology.groups_below_level(), [0, 2].map(GroupId));
+}
+
+/// A directory whose topology cannot be read, so that a query for it panics.
+fn with_unreadable_topology(level: Level) -> Directory {
+    let mut replica = Replica::new().at_level(level);
+    replica.apply_ok(BootstrapCluster {
+        level: mark(level.0),
+        ..bootstrap_command()
+    });
+    replica.memory.damage(key::replica(ReplicaId(1)), Some(Vec::new()));
+    Directory::new(replica.into_group())
+}
+
+#[tokio::test]
+async fn level_of_a_large_cluster_is_read_without_the_topology() {
+    let directory = with_unreadable_topology(Level::LARGE_CLUSTERS);
+    for read in [Read::Local, Read::Fresh] {
+        assert_eq!(directory.level(read).await, Ok(Level::LARGE_CLUSTERS));
+    }
+}
+
+#[tokio::test]
+#[should_panic(expected = "readable")]
+async fn level_is_read_with_the_topology_while_older_releases_may_answer() {
+    let _ = with_unreadable_topology(Level::CAPACITY).level(Read::Local).await;
 }
 
 #[tokio::test]

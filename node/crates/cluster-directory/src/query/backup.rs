@@ -43,9 +43,13 @@ pub(crate) fn backup(rows: &dyn Rows) -> Result<Option<BackupState>, ShelfError>
         let forming = rows::seats(rows)?.forming;
         let groups = rows::list::<Group>(rows, &KeyRange::prefix(key::GROUPS), usize::MAX)?;
         let groups = groups.iter().filter_map(|(row, _)| key::last_u32(row).map(GroupId));
-        for group in groups.filter(|group| !forming.contains(group)) {
-            let row = rows::read(rows, &key::group_backup(group))?;
-            state.groups.insert(group, row.unwrap_or_default());
+        let open_groups = groups.filter(|group| !forming.contains(group));
+        state.groups = open_groups.map(|group| (group, GroupBackup::default())).collect();
+        // One scan is much faster than a lookup for each of thousands of groups.
+        for (row, progress) in rows::list(rows, &KeyRange::prefix(key::GROUP_BACKUPS), usize::MAX)? {
+            if let Some(slot) = key::last_u32(&row).and_then(|group| state.groups.get_mut(&GroupId(group))) {
+                *slot = progress;
+            }
         }
     }
     Ok(Some(state))

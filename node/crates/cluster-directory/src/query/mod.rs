@@ -139,6 +139,9 @@ pub(super) enum Request {
     /// Lists the outbound settings of the accounts after this account id. From level 7 on.
     #[n(45)]
     OutboundSettingsPage(#[n(0)] Option<AccountId>),
+    /// From level 21 on.
+    #[n(210)]
+    Cluster,
     /// From level 20 on.
     #[n(200)]
     Growth,
@@ -246,6 +249,8 @@ pub(super) enum Reply {
     OutboundSettings(#[n(0)] OutboundSettings),
     #[n(45)]
     OutboundSettingsPage(#[n(0)] Page<(AccountId, OutboundSettings)>),
+    #[n(210)]
+    Cluster(#[n(0)] Option<record::Cluster>),
     #[n(200)]
     Growth(#[n(0)] Growth),
     #[n(201)]
@@ -349,6 +354,7 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::SyncReport => Reply::SyncReport(rows::read(view, key::SYNC_REPORT)?),
         Request::Growth => Reply::Growth(growth::growth(view)?),
         Request::DomainClasses => Reply::DomainClasses(rows::domain_classes(view)?),
+        Request::Cluster => Reply::Cluster(rows::cluster(view)?),
         Request::Topology => Reply::Topology(topology(view)?),
         Request::AuthorityKey => Reply::AuthorityKey(rows::authority_key(view)?),
         Request::Announcements => Reply::Announcements(rows::announcements(view)?.list),
