@@ -521,8 +521,9 @@ impl<C: Runtime> GroupClient for Replicator<C> {
     }
 
     fn mail_groups(&self) -> Vec<GroupId> {
-        let groups = self.node.replicas.plans.all().into_iter().map(|plan| plan.group);
-        groups.filter(|group| *group != GroupId::SYSTEM).collect()
+        let mut groups = self.node.replicas.plans.groups();
+        groups.retain(|group| *group != GroupId::SYSTEM);
+        groups
     }
 
     fn leads(&self, group: GroupId) -> bool {

@@ -247,6 +247,12 @@ impl Mailstore {
         groups.filter(|group| client.leads(*group)).collect()
     }
 
+    /// Whether this node leads a group now.
+    #[must_use]
+    pub fn leads(&self, group: GroupId) -> bool {
+        self.client().leads(group)
+    }
+
     /// Permanently erases one batch of a removed account's mail. Returns whether nothing is left. Safe to retry.
     ///
     /// # Errors

@@ -95,7 +95,7 @@ impl OutboundQueue {
     /// Whether this node leads that group now.
     #[must_use]
     pub fn is_led_locally(&self) -> bool {
-        self.store.client().leads(self.group)
+        self.store.leads(self.group)
     }
 
     /// Whether this node knows that the group is at [`Level::FORWARDING`].

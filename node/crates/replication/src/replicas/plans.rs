@@ -36,6 +36,11 @@ impl Plans {
         self.read().values().cloned().collect()
     }
 
+    /// The groups that have a plan, in ascending order.
+    pub(crate) fn groups(&self) -> Vec<GroupId> {
+        self.read().keys().copied().collect()
+    }
+
     /// The planned members of a group, with their locations.
     pub(crate) fn members(&self, group: GroupId) -> MemberList {
         let to_members =

@@ -92,22 +92,28 @@ impl Transaction {
     /// arrives, so a group with a quorum must be chosen now.
     pub(super) async fn queueing_group(&self) -> Option<GroupId> {
         let (originator, store) = (self.originator()?, &self.context.store);
-        let groups = store.outbound_groups();
         let preferred_group = match self.relayer() {
             Some(Relayer::Account(_, group)) => group,
-            _ => *groups.iter().max_by_key(|group| weight(&originator, **group))?,
+            _ => (store.outbound_groups().into_iter()).max_by_key(|group| weight(&originator, *group))?,
         };
-        if !self.may_fail_over || self.declared_bytes.is_some_and(|bytes| bytes < PIECE_BYTES as u64 / 2) {
+        let is_small = self.declared_bytes.is_some_and(|bytes| bytes < PIECE_BYTES as u64 / 2);
+        if !self.may_fail_over || is_small || self.has_quorum(preferred_group).await {
             return Some(preferred_group);
         }
-        let mut others: Vec<_> = groups.into_iter().filter(|group| *group != preferred_group).collect();
-        others.sort_by_key(|group| !store.outbound(*group).is_led_locally());
-        for group in [preferred_group].into_iter().chain(others).take(1 + ENQUEUE_GROUPS_MAX) {
-            if let Ok(Ok(())) = timeout(QUOTA_CHECK_TIMEOUT, store.outbound(group).catch_up()).await {
+        let mut others = store.outbound_groups();
+        others.retain(|group| *group != preferred_group);
+        others.sort_by_cached_key(|group| !store.outbound(*group).is_led_locally());
+        for group in others.into_iter().take(ENQUEUE_GROUPS_MAX) {
+            if self.has_quorum(group).await {
                 return Some(group);
             }
         }
         Some(preferred_group)
+    }
+
+    async fn has_quorum(&self, group: GroupId) -> bool {
+        let queue = self.context.store.outbound(group);
+        matches!(timeout(QUOTA_CHECK_TIMEOUT, queue.catch_up()).await, Ok(Ok(())))
     }
 
     /// Builds what the store queues for other sites; `None` if nothing is outgoing. `quotas` has the quota results of the

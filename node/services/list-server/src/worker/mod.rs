@@ -113,7 +113,7 @@ impl ListWorker {
 
 impl Lists {
     async fn run(self, account: Account, turns: Arc<Semaphore>) {
-        while self.context.store.led_groups().contains(&account.group()) {
+        while self.context.store.leads(account.group()) {
             let turn = turns.acquire().await;
             let outcome = Box::pin(self.take_turn(&account)).await;
             drop(turn);
