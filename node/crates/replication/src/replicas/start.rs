@@ -295,18 +295,17 @@ impl<C: GroupTypes> Replicas<C> {
     ) -> BTreeMap<ReplicaId, SeenPosition> {
         // The answer for thousands of replicas would not fit one frame. A question about none still learns of a recovery.
         let batches = (replica_ids.chunks(GROUPS_PER_FRAME_MAX)).chain(replica_ids.is_empty().then_some(&[][..]));
-        let frames = Vec::from_iter(batches.map(|batch| {
-            let replicas = batch.to_vec();
-            rpc::write_request(&RequestRow::Seen { replicas, are_running }, &[])
-        }));
         let timeout = Duration::from_millis(STARTUP_QUERY_TIMEOUT_MS);
-        let calls = nodes
-            .iter()
-            .flat_map(|node| frames.iter().map(|frame| (*node, frame.clone())));
-        let requests = Vec::from_iter(calls).into_iter().map(|(node, frame)| {
-            // The transport also enforces the timeout, but start-up must not depend on the transport for that.
-            async move { C::timeout(timeout, self.peers.call(node, Class::Vote, frame, timeout)).await }
-        });
+        let mut requests = Vec::new();
+        for batch in batches {
+            let replicas = batch.to_vec();
+            let frame = rpc::write_request(&RequestRow::Seen { replicas, are_running }, &[]);
+            for &node in &nodes {
+                let call = self.peers.call(node, Class::Vote, frame.clone(), timeout);
+                // The transport also enforces the timeout, but start-up must not depend on the transport for that.
+                requests.push(async move { C::timeout(timeout, call).await });
+            }
+        }
         let mut latest: BTreeMap<ReplicaId, SeenPosition> = BTreeMap::new();
         for answer in join_all(requests).await {
             let Ok(Ok(reply)) = answer else { continue };
