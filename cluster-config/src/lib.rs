@@ -31,6 +31,7 @@ pub mod mta_sts;
 mod name;
 mod network;
 mod new_address;
+mod node_load;
 mod oauth;
 mod outbound;
 mod page;
@@ -71,6 +72,7 @@ pub use mail_role::MailRole;
 pub use name::{InvalidName, Name};
 pub use network::{InvalidNetwork, Network, Networks};
 pub use new_address::{UnusableAddress, new_address};
+pub use node_load::excessive_replicas_per_node;
 pub use oauth::{KeySource, OauthConfig, OpenidClient};
 pub use outbound::{
     DkimConfig, OutboundConfig, SenderConfig, Smarthost, SmarthostLogin, SmarthostOauth, SmarthostSecret, SmarthostTls,

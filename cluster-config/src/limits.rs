@@ -30,7 +30,7 @@ pub const GROUPS_MAX: u32 = 4_096;
 pub const INITIAL_SHELVES_MAX: usize = 4_096;
 /// Maximum shelves, and maximum groups including the system group, in a bootstrap plan that releases before level 21 can use.
 pub const VERSION_1_ROWS_MAX: usize = 1_024;
-/// Replicas for each node, on average, above which `holdfast config check` warns and `holdfast group resize` needs `--accept-risk`.
+/// Replicas for each node, on average, above which the tool warns, and `holdfast group resize` needs `--accept-risk`.
 pub const REPLICAS_PER_NODE_MAX: usize = 1_024;
 
 /// Default message size limit, in bytes.

@@ -141,4 +141,7 @@ pub struct BackupSurvey {
     /// An id above those of all former replicas.
     #[serde(with = "number_text::replica")]
     pub first_replica: ReplicaId,
+    /// The level of the directory at the restore point. 0 if the node binary is older than level 21.
+    #[serde(default)]
+    pub level: u32,
 }

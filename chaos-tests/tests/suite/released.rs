@@ -216,6 +216,14 @@ fn raise_level(cluster: &Cluster) {
     };
     let level = cluster.tool_json(&["upgrade", "status"])["level"].as_u64();
     assert_eq!(keys() == 0, level < Some(Level::NODE_KEYS.0.into()));
+    if level < Some(Level::LARGE_CLUSTERS.0.into()) {
+        let is_refused = || {
+            let stderr = cluster.tool(&["group", "resize", "--groups", "1024"]).stderr;
+            let stderr = String::from_utf8_lossy(&stderr).into_owned();
+            stderr.contains("this needs level 21").then_some(()).ok_or(stderr)
+        };
+        retry_while_temporary(|_| true, is_refused).expect("the refusal names the level");
+    }
     assert_eq!(cluster.finish_upgrade(), u64::from(Level::MAX_SUPPORTED.0));
     let are_keys_registered = || (keys() == cluster.nodes().count()).then_some(()).ok_or(());
     retry_while_temporary(|()| true, are_keys_registered).expect("each node enters its key");

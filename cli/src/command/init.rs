@@ -8,9 +8,10 @@ use anyhow::Context;
 use cluster_config::{ClusterConfig, PolicyPlan};
 use serde::Serialize;
 
-use super::Global;
 use super::backup::rebuild::Summary;
+use super::config::too_many_groups_warning;
 use super::size::{self, Size};
+use super::{Global, note};
 use crate::bootstrap;
 use crate::bootstrap::{NodeLocations, PlannedCluster};
 use crate::output;
@@ -70,6 +71,9 @@ pub(super) fn run(global: &Global, init: &Init) -> anyhow::Result<()> {
         bundles: &bundles,
     };
     size::warn_if_no_unit(Some(init.default_quota));
+    if let Some(warning) = too_many_groups_warning(&config, config.groups as usize) {
+        note(&warning);
+    }
     let bootstrap = bootstrap::prepare(&config, locations, init.default_quota.limit(), now)
         .context("the cluster was not created")?;
     complete(global, &config, (bootstrap, None), true)

@@ -603,7 +603,7 @@ fn check_says_how_to_certify_a_name_of_webmail_that_was_added_later() {
 }
 
 #[test]
-fn check_warns_of_more_groups_than_the_nodes_should_run() {
+fn check_and_init_warn_of_more_groups_than_the_nodes_should_run() {
     let site = Fixture::with_size(3, 1);
     let text = fs::read_to_string(&site.config.file).unwrap();
     let line = format!("groups = {}", site.config.groups);
@@ -616,6 +616,8 @@ fn check_warns_of_more_groups_than_the_nodes_should_run() {
         let stdout = String::from_utf8(site.holdfast(&["config", "check"]).stdout).unwrap();
         assert_eq!(stdout.contains("may overload it"), has_warning, "{stdout}");
     }
+    let stderr = String::from_utf8(site.holdfast(&["init"]).stderr).unwrap();
+    assert!(stderr.contains("runs 1025 replicas, which may overload it"), "{stderr}");
 }
 
 #[test]

@@ -61,20 +61,28 @@ fn plan_round_trips_through_its_file() {
     assert!(matches!(BootstrapPlan::load(dir.path()), Err(PlanError::Read { .. })));
 }
 
-#[test]
-fn the_largest_plan_can_be_loaded_and_one_more_shelf_is_refused() {
-    let shelf = |number: usize| ShelfPlan {
+fn numbered_shelf(number: usize) -> ShelfPlan {
+    ShelfPlan {
         id: ShelfId((number as u128).to_be_bytes()),
         name: format!("shelf{number}"),
         labels: Labels {
             rack: Some(format!("r{}", number % 16)),
             ..Labels::default()
         },
-    };
-    let mut nodes = Vec::from_iter((0..NODES_MAX).map(|number| NodePlan {
-        id: NodeId((number as u128).to_be_bytes()),
-        name: format!("n{number}"),
-        shelves: (number..INITIAL_SHELVES_MAX).step_by(NODES_MAX).map(shelf).collect(),
+    }
+}
+
+#[test]
+fn the_largest_plan_can_be_loaded_and_one_more_shelf_is_refused() {
+    let mut nodes = Vec::from_iter((0..NODES_MAX).map(|number| {
+        NodePlan {
+            id: NodeId((number as u128).to_be_bytes()),
+            name: format!("n{number}"),
+            shelves: (number..INITIAL_SHELVES_MAX)
+                .step_by(NODES_MAX)
+                .map(numbered_shelf)
+                .collect(),
+        }
     }));
     let mut next = ReplicaId(1);
     let groups = BootstrapGroup::place(&nodes, GROUPS_MAX, 3, &mut next);
@@ -82,15 +90,16 @@ fn the_largest_plan_can_be_loaded_and_one_more_shelf_is_refused() {
     std::fs::write(dir.path().join(cluster_config::PLAN_FILE), plan.to_toml().unwrap()).unwrap();
     assert!(BootstrapPlan::load(dir.path()).unwrap() == plan);
 
-    nodes[0].shelves.push(shelf(INITIAL_SHELVES_MAX));
+    nodes[0].shelves.push(numbered_shelf(INITIAL_SHELVES_MAX));
     let error = new_plan(&nodes, &groups, next).err();
     assert_eq!(error, Some(PlanError::TooManyShelves(INITIAL_SHELVES_MAX + 1)));
 }
 
 #[test]
 fn only_a_plan_that_older_releases_cannot_apply_has_version_2() {
-    for (mail_groups, version) in [(1_023, 1), (1_024, 2)] {
-        let (nodes, mut next) = ([node(1)], ReplicaId(1));
+    for (mail_groups, shelves, version) in [(1_023, 1, 1), (1_024, 1, 2), (1, 1_024, 1), (1, 1_025, 2)] {
+        let (mut nodes, mut next) = ([node(1)], ReplicaId(1));
+        nodes[0].shelves = (0..shelves).map(numbered_shelf).collect();
         let groups = BootstrapGroup::place(&nodes, mail_groups, 1, &mut next);
         let text = new_plan(&nodes, &groups, next).unwrap().to_toml().unwrap();
         assert!(text.starts_with(&format!("version = {version}\n")));

@@ -11,12 +11,15 @@ use backup_archive::destination::Address;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::ClusterConfig;
+use cluster_config::limits::VERSION_1_ROWS_MAX;
 use cluster_config::restored::{BackupSource, BackupSurvey, SurveyRequest};
+use mail_model::Level;
 use serde::Serialize;
 
 use super::access::{ArchiveKey, KeyOption, LocationOptions};
 use super::replay::run_node_binary;
 use crate::bootstrap::{ClusterDraft, NodeLocations, PlannedCluster, RecoveryKey};
+use crate::command::config::too_many_groups_warning;
 use crate::command::mailbox::deleted::counted;
 use crate::command::{Global, init, moment, note};
 use crate::exit::NEEDS_ATTENTION;
@@ -168,6 +171,8 @@ impl RestoreSource<'_> {
             heir: draft.new_cluster_keys(),
         };
         let survey = survey(global, &request)?;
+        let shelves = config.nodes.iter().map(|node| node.shelves.len()).sum();
+        ensure_shelves_fit_level(shelves, Level(survey.level))?;
         let summary = Summary::from_survey(&survey);
         if let Some(row) = summary
             .groups
@@ -190,6 +195,9 @@ impl RestoreSource<'_> {
         if !(global.json || global.quiet) {
             summary.show(config, is_key_new)?;
         }
+        if let Some(warning) = too_many_groups_warning(config, summary.mail_groups()) {
+            note(&warning);
+        }
         let planned_cluster = draft.plan_restored(survey, &request.source);
         Ok(PreparedRestore {
             founding: planned_cluster.context("the cluster was not created")?,
@@ -197,6 +205,16 @@ impl RestoreSource<'_> {
             summary,
         })
     }
+}
+
+/// Refuses more shelves than the restored directory accepts at its level. The nodes would fail only while they create their shelves.
+fn ensure_shelves_fit_level(shelves: usize, level: Level) -> anyhow::Result<()> {
+    ensure!(
+        level >= Level::LARGE_CLUSTERS || shelves <= VERSION_1_ROWS_MAX,
+        "no cluster was created: a backup of level {level} can be restored on up to {VERSION_1_ROWS_MAX} shelves, not {shelves}. \
+         Add the others later, with holdfast shelf add"
+    );
+    Ok(())
 }
 
 /// Runs the node binary to read the backup.
@@ -224,6 +242,10 @@ impl Summary {
         }
     }
 
+    fn mail_groups(&self) -> usize {
+        self.groups.len().saturating_sub(1)
+    }
+
     /// Describes what the backup lacks, one sentence per loss.
     fn losses(&self) -> impl Iterator<Item = String> {
         self.groups.iter().flat_map(|row| {
@@ -242,7 +264,7 @@ impl Summary {
     }
 
     fn show(&self, config: &ClusterConfig, is_key_new: bool) -> std::io::Result<()> {
-        let mail_groups = self.groups.len().saturating_sub(1);
+        let mail_groups = self.mail_groups();
         let mut lines = vec![format!("the backup is of cluster {}", self.former_cluster)];
         lines.extend(self.groups.iter().map(|row| {
             let (group, time) = (row.group, output::time(row.time_ms));
@@ -262,5 +284,16 @@ impl Summary {
             }
         });
         lines.iter().try_for_each(|line| output::line(line))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn backup_from_below_level_21_is_refused_on_too_many_shelves() {
+        let fits = |shelves, level| ensure_shelves_fit_level(shelves, Level(level)).is_ok();
+        assert_eq!([fits(1_024, 20), fits(1_025, 20), fits(1_025, 21)], [true, false, true]);
     }
 }

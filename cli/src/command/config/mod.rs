@@ -7,9 +7,9 @@ use std::process::ExitCode;
 use std::time::{Duration, SystemTime};
 
 use clap::Subcommand;
-use cluster_config::limits::{REPLICAS_PER_NODE_MAX, VERSION_1_ROWS_MAX};
 use cluster_config::{
-    BootstrapPlan, CertificateError, ClusterConfig, Inventory, PLAN_FILE, Setting, check_service_certificate, text,
+    BootstrapPlan, CertificateError, ClusterConfig, Inventory, PLAN_FILE, Setting, check_service_certificate,
+    excessive_replicas_per_node, text,
 };
 
 use serde::Serialize;
@@ -142,20 +142,19 @@ fn warnings(config: &ClusterConfig, validity_left: Option<Duration>) -> Vec<Stri
             .and_then(|oauth| oauth.warning())
             .map(str::to_owned),
     );
-    lines.extend(too_many_groups_warning(config));
+    lines.extend(too_many_groups_warning(config, config.groups as usize));
     lines.extend(untrusted_policy_warning(config));
     lines.extend(webmail_certificate_warning(config));
     lines.extend(config.settings.iter().filter_map(likely_typo_warning));
     lines
 }
 
-/// Warns of more groups than the nodes should run. Earlier releases had fewer groups, and did not warn.
-fn too_many_groups_warning(config: &ClusterConfig) -> Option<String> {
-    let groups = config.groups as usize;
-    let replicas = (groups * config.replication).div_ceil(config.nodes.len().max(1));
-    (groups >= VERSION_1_ROWS_MAX && replicas > REPLICAS_PER_NODE_MAX).then(|| {
-        format!("with {groups} groups each node runs {replicas} replicas, which may overload it; no group can be removed later")
-    })
+/// Warns if a cluster that starts with this many mail groups would overload its nodes.
+pub(super) fn too_many_groups_warning(config: &ClusterConfig, groups: usize) -> Option<String> {
+    let replicas = excessive_replicas_per_node(groups, config.replication, config.nodes.len())?;
+    Some(format!(
+        "with {groups} groups each node runs {replicas} replicas, which may overload it; no group can be removed later"
+    ))
 }
 
 /// Warns of an MTA-STS policy that is served with a certificate of the cluster's own CA.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use cluster_config::admin::{ResizeGroups, SeatGoalRow};
+use cluster_config::excessive_replicas_per_node;
 use cluster_config::limits::REPLICAS_PER_NODE_MAX;
 use cluster_directory::limits::{BOOTSTRAP_ROWS_MAX, MAIL_GROUPS_MAX};
 use cluster_directory::{ChangeError, Rejection, SetSeats, Topology};
@@ -16,6 +17,9 @@ use super::level::ensure_level;
 use super::{CallContext, inventory};
 
 pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<SeatGoalRow, ApiError> {
+    if call.goal.groups.is_some_and(is_large) {
+        ensure_level(&node, Level::LARGE_CLUSTERS).await?;
+    }
     let directory = &node.directory;
     let topology = inventory::changeable_topology(&node).await?;
     let (requested, current_goal) = (call.goal, topology.seats.goal);
@@ -31,9 +35,6 @@ pub(super) async fn resize(node: CallContext, call: ResizeGroups) -> Result<Seat
         groups: requested.groups,
     };
     let accept_risk = call.accept_risk;
-    if goal.groups.is_some_and(is_large) {
-        ensure_level(&node, Level::LARGE_CLUSTERS).await?;
-    }
     if !accept_risk {
         ensure_enough_nodes(&topology, goal.or(current_goal))?;
     }
@@ -60,23 +61,59 @@ fn is_large(groups: usize) -> bool {
     (BOOTSTRAP_ROWS_MAX..=MAIL_GROUPS_MAX).contains(&groups)
 }
 
-/// Refuses a goal that adds more replicas than the nodes should run. Earlier releases accepted every goal with fewer groups.
+/// Refuses a goal that adds replicas beyond what the nodes should run.
 fn ensure_enough_nodes(topology: &Topology, goal: SeatGoal) -> Result<(), ApiError> {
     let last_group = topology.open_mail_groups().last();
     let voters = last_group.map_or(1, |group| voter_count(&topology.assignments(), group.id));
     let size = |goal: SeatGoal| {
         let groups = goal.groups.unwrap_or_else(|| topology.open_mail_groups().count());
-        (groups, groups.saturating_mul(goal.replicas.unwrap_or(voters)))
+        (groups, goal.replicas.unwrap_or(voters))
     };
-    let ((groups, replicas), (_, former_replicas)) = (size(goal), size(topology.seats.goal));
+    let ((groups, replicas), (former_groups, former_replicas)) = (size(goal), size(topology.seats.goal));
+    // The directory refuses more groups than any cluster can have, with a better reason.
+    if groups > MAIL_GROUPS_MAX || groups.saturating_mul(replicas) <= former_groups * former_replicas {
+        return Ok(());
+    }
     let shelves = topology.shelves.iter().filter(|info| !info.record.drained);
     let nodes = BTreeSet::from_iter(shelves.map(|info| info.record.node)).len();
-    let per_node = replicas.div_ceil(nodes.max(1));
-    if is_large(groups) && replicas > former_replicas && per_node > REPLICAS_PER_NODE_MAX {
-        return Err(ApiError::refused(format_args!(
+    match excessive_replicas_per_node(groups, replicas, nodes) {
+        None => Ok(()),
+        Some(per_node) => Err(ApiError::refused(format_args!(
             "each node would run {per_node} replicas, which may overload it, and no group can be removed. Nothing was changed. \
              Stay within {REPLICAS_PER_NODE_MAX} replicas for each node, or add --accept-risk"
-        )));
+        ))),
     }
-    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use cluster_directory::testing::{empty_group, large_bootstrap_command};
+    use cluster_directory::{Directory, Read};
+
+    use super::*;
+
+    /// Whether a cluster with three replicas of each group accepts another number of replicas.
+    async fn accepts_replicas((nodes, groups): (usize, usize), replicas: usize) -> bool {
+        let directory = Directory::new(empty_group());
+        let bootstrap = large_bootstrap_command(nodes, 2 * nodes, groups);
+        directory.change(bootstrap).await.unwrap();
+        let topology = directory.topology(Read::Local).await.unwrap().unwrap();
+        let goal = SeatGoal {
+            replicas: Some(replicas),
+            ..SeatGoal::default()
+        };
+        ensure_enough_nodes(&topology, goal).is_ok()
+    }
+
+    #[tokio::test]
+    async fn more_replicas_of_existing_groups_need_enough_nodes() {
+        assert!(!accepts_replicas((4, 1_024), 5).await);
+        assert!(accepts_replicas((5, 1_024), 5).await);
+    }
+
+    #[tokio::test]
+    async fn overloaded_cluster_may_keep_or_shed_replicas() {
+        assert!(accepts_replicas((3, 4_096), 3).await);
+        assert!(accepts_replicas((3, 4_096), 1).await);
+    }
 }

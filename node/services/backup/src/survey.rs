@@ -18,7 +18,7 @@ use mailstore::limits::RECOVERY_COUNTER_SKIP;
 use membership::keys::inherit;
 use node_base::clock::now_ms;
 use node_base::limits::BLOCK_CACHE_BYTES;
-use replication::timeline_of;
+use replication::{GroupClient, timeline_of};
 use shelf::SharedPool;
 
 use super::missing::lost_bodies;
@@ -59,7 +59,8 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
         anyhow::Ok((Arc::new(past), planned_group, ends_early))
     };
     let (past, system, ends_early) = Box::pin(open(GroupId::SYSTEM)).await?;
-    let directory = Directory::new(Arc::new(Past::new([past])));
+    let past = Arc::new(Past::new([past]));
+    let (level, directory) = (past.level(GroupId::SYSTEM), Directory::new(past));
     let topology = directory.topology(Read::Local).await?;
     let topology = topology.context("the directory of the backup is empty")?;
     let secret = directory
@@ -96,6 +97,7 @@ async fn read(request: &SurveyRequest, scratch: &Path) -> anyhow::Result<BackupS
             groups,
         },
         losses,
+        level: level.0,
         first_replica: ReplicaId(
             topology.cluster.next_replica.0 + u64::from(cluster_directory::limits::RECOVERY_ID_GAP),
         ),
