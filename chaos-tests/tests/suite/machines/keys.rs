@@ -209,7 +209,9 @@ fn a_new_certificate_replaces_the_key(cluster: &mut Cluster) {
 }
 
 fn keys_of_refused_node_are_rejected(cluster: &Cluster) {
-    let client = MailClient::wait_for_resumption(cluster, 3, 1);
+    // A handshake that overlaps the rotation resumes with the old key and gets a ticket under the new one. That can happen to only
+    // one of two clients.
+    let clients = [(); 2].map(|()| MailClient::wait_for_resumption(cluster, 3, 1));
     eventually(cluster, "node refuse n3 --accept-risk", 0, "is refused");
     wait_until("n3 stops", || !cluster.is_running(3));
     assert!(is_accepted_by_admin_port(
@@ -218,7 +220,9 @@ fn keys_of_refused_node_are_rejected(cluster: &Cluster) {
         "admin"
     ));
     assert!(!is_accepted_by_admin_port(cluster, &cluster.node_dir(3), "node"));
-    wait_until("n1 has other ticket keys", || !client.resumes(cluster, 1));
+    wait_until("n1 has other ticket keys", || {
+        !clients.iter().all(|client| client.resumes(cluster, 1))
+    });
     MailClient::wait_for_resumption(cluster, 1, 2);
 }
 
