@@ -122,6 +122,10 @@ const LEVELS: &[LevelInfo] = &[
         release: "0.22.0",
         summary: "up to 4,096 mail groups, and restores to up to 4,096 shelves",
     },
+    LevelInfo {
+        release: "0.23.0",
+        summary: "restored folders in JMAP and webmail, and keeping replaced drafts and a migration's deletions apart from deleted mail",
+    },
 ];
 
 impl Level {
@@ -209,6 +213,12 @@ impl Level {
 
     /// From this level on, a cluster can have more than 1,023 mail groups, and can start with more than 1,024 shelves.
     pub const LARGE_CLUSTERS: Self = Self(21);
+
+    /// From this level on, replaced drafts and the deletions of a migration do not count as mail that its owner deleted.
+    pub const DELETION_KINDS: Self = Self(22);
+
+    /// From this level on, JMAP shows the restored folders that IMAP shows.
+    pub const RESTORED_FOLDERS_IN_JMAP: Self = Self(22);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
