@@ -66,6 +66,7 @@ impl SourceOptions {
             map: FolderMap {
                 renamed: self.map.clone(),
                 excluded: self.exclude.clone(),
+                into: None,
             },
             ..CopyOptions::default()
         }

@@ -45,6 +45,7 @@ impl Source for SampleSource {
         let folders = FOLDERS.iter().map(|&(name, special_use)| SourceFolder {
             name: name.split('/').map(str::to_owned).collect(),
             special_use,
+            view: None,
         });
         Ok(Catalog {
             folders: folders.collect(),

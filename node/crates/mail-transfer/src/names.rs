@@ -17,6 +17,8 @@ pub struct FolderMap {
     pub renamed: Vec<(String, String)>,
     /// The names in the source that are not copied.
     pub excluded: Vec<String>,
+    /// The folder below which all others go, after renaming. Messages that the account has outside it count as absent.
+    pub into: Option<MailboxName>,
 }
 
 /// A folder that is copied.
@@ -135,6 +137,7 @@ mod tests {
         let folder = |name: &&str| SourceFolder {
             name: name.split('|').map(str::to_owned).collect(),
             special_use: None,
+            view: None,
         };
         let mut named = name_folders(&Vec::from_iter(folders.iter().map(folder)), map);
         named.sort_by_key(|folder| folder.index);
@@ -170,6 +173,7 @@ mod tests {
         let map = FolderMap {
             renamed: vec![pair("mail", ""), pair("mail/sent-mail", "Sent"), pair("INBOX/", "")],
             excluded: vec!["mail/tmp".to_owned()],
+            into: None,
         };
         let folders = [
             "mail|a b",

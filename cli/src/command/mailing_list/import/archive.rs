@@ -203,6 +203,7 @@ impl Source for NewPosts {
         let folder = SourceFolder {
             name: vec![ARCHIVE_FOLDER.to_owned()],
             special_use: None,
+            view: None,
         };
         Ok(Catalog {
             folders: vec![folder],

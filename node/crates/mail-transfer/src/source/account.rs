@@ -73,6 +73,7 @@ impl Source for AccountSource<'_> {
         let folders = self.folders.iter().map(|folder| SourceFolder {
             name: levels(&folder.name),
             special_use: folder.special_use,
+            view: None,
         });
         Ok(Catalog {
             folders: folders.collect(),

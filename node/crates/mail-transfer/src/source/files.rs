@@ -56,6 +56,7 @@ impl Source for FileSource {
         let folders = self.folders.iter().map(|folder| SourceFolder {
             name: folder.name.clone(),
             special_use: folder.special_use,
+            view: None,
         });
         let mut problems = Vec::from_iter(store.problems.into_iter().map(Problem::from));
         if let Some(first) = store.ignored.first() {

@@ -213,6 +213,7 @@ impl Source for ImapSource {
         let folders = self.folders.iter().map(|folder| SourceFolder {
             name: folder.name.clone(),
             special_use: folder.special_use,
+            view: None,
         });
         Ok(Catalog {
             folders: folders.collect(),

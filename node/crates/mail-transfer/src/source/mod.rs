@@ -62,6 +62,18 @@ pub struct SourceFolder {
     pub name: Vec<String>,
     /// Its special use, if the source records that.
     pub special_use: Option<SpecialUse>,
+    /// Set if the folder shows messages of other folders. Only the messages that no other folder has are copied from it.
+    pub view: Option<View>,
+}
+
+/// A folder that shows messages of other folders, as Gmail has them (RFC 6154, RFC 8457). Views are read in this order, after the
+/// other folders.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum View {
+    /// `\All`: nearly every message. Archived mail is in no other folder.
+    All,
+    /// `\Flagged` or `\Important`: some messages of other folders.
+    Subset,
 }
 
 /// The messages to read.

@@ -102,6 +102,7 @@ impl Source for FakeServer {
         let folder = |name: &String| SourceFolder {
             name: name.split('/').map(str::to_owned).collect(),
             special_use: None,
+            view: None,
         };
         Ok(Catalog {
             folders: self.folders.keys().map(folder).collect(),
