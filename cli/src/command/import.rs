@@ -3,30 +3,34 @@
 //! Invariant: an account that had no mail takes no logins and no mail until its import is complete. Otherwise a mail client would
 //! take the missing messages for deleted ones, and new mail would use up UIDs.
 
+use std::path::Path;
 use std::process::ExitCode;
 
 use cluster_config::admin::{RenewImport, SetImporting};
+use mail_model::{Address, InternalDate};
+use mail_transfer::source::Problem;
 use mail_transfer::{CopyOptions, Error, Progress, Report};
 
-use super::Global;
-use super::transfer::endpoint::from_call_error;
-use super::transfer::source::SourceOptions;
+use super::transfer::accounts::Person;
+use super::transfer::endpoint::{RemoteEndpoint, from_call_error};
+use super::transfer::source::{SourceOptions, Sources};
 use super::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
+use super::{Global, sieve};
 use crate::admin_client::AdminClient;
 use crate::limits::IMPORT_RENEW_INTERVAL;
 
 /// Copy mail from the files of another server or program, or from an IMAP server
 ///
-/// Reads mbox, MBX, MIX, Maildir and folders of .eml files. Keeps dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs and UIDLs,
-/// so mail clients download nothing again. A folder that has mail of its own keeps its own numbers, and gets the messages that it
-/// lacks. An import can be stopped and repeated.
+/// Reads mbox, MBX, MIX, Maildir (compressed or not), folders of .eml files, and the exports of Google Takeout and Apple Mail. Keeps
+/// dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs and UIDLs, so mail clients download nothing again. A folder that has mail
+/// of its own keeps its own numbers, and gets the messages that it lacks. An import can be stopped and repeated.
 ///
 /// The Sieve scripts in a Dovecot home directory come along.
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast import ann@example.org ~ann --inbox /var/mail/ann\n  \
 holdfast import '*@example.org' '/srv/vmail/{{domain}}/{{user}}/Maildir' --dry-run\n  \
 holdfast import @people.txt imaps://old.example.org --master admin\n\n{ACCOUNTS_HELP}\n\n\
-Exits with status 3 if any mail is missing."))]
+Exits with status 3 if any mail is missing, or if a Sieve script that was active is not active here."))]
 pub(super) struct Import {
     /// The accounts that get the mail
     accounts: String,
@@ -50,22 +54,71 @@ pub(super) fn run(global: &Global, import: &Import) -> anyhow::Result<ExitCode> 
         global,
         (Kind::Import, options.is_dry_run),
         (&people, &import.jobs),
-        async |person, progress| {
-            let copying = sources.copy(&client, person, &options, progress);
-            let address = person.address.to_string();
-            let mut report = match options.is_dry_run {
-                true => copying.await?,
-                false => Box::pin(while_paused(&client, address.clone(), progress, copying)).await?,
-            };
-            if let Some(path) = sources.directory_of(person) {
-                report
-                    .notes
-                    .extend(super::sieve::files::import(&client, &address, &path, options.is_dry_run).await?);
-                report.notes.extend(super::contacts::files::advice(&address, &path));
-            }
-            Ok(report)
-        },
+        async |person, progress| Box::pin(import_account(&client, &sources, person, options.clone(), progress)).await,
     )
+}
+
+async fn import_account(
+    client: &AdminClient,
+    sources: &Sources<'_>,
+    person: &Person,
+    mut options: CopyOptions,
+    progress: &Progress,
+) -> Result<Report, Error> {
+    let (address, directory) = (person.address.to_string(), sources.directory_of(person));
+    // Mail that goes below a folder is somebody else's, whose filters must not run for this account.
+    let home = directory.as_deref().filter(|_| options.map.into.is_none());
+    if let Some(home) = home {
+        // The notice to the owner must not get a UID that the old server may still assign.
+        let preview = sieve::files::import(client, &address, home, true).await;
+        options.reserves_uids = preview.is_ok_and(|preview| preview.inactive.is_some());
+    }
+    let copying = sources.copy(client, person, &options, progress);
+    let mut report = if options.is_dry_run {
+        copying.await?
+    } else {
+        Box::pin(while_paused(client, address.clone(), progress, copying)).await?
+    };
+    if let Some(home) = home {
+        let imported = import_scripts(client, &person.address, home, options.is_dry_run, &mut report).await;
+        if let Err(error) = imported {
+            report.record(Problem::Missing(error.to_string()));
+        }
+    }
+    let advice = directory.and_then(|path| super::contacts::files::advice(&address, &path));
+    report.notes.extend(advice);
+    Ok(report)
+}
+
+async fn import_scripts(
+    client: &AdminClient,
+    address: &Address,
+    home: &Path,
+    is_dry_run: bool,
+    report: &mut Report,
+) -> Result<(), Error> {
+    let scripts = sieve::files::import(client, &address.to_string(), home, is_dry_run).await?;
+    report.notes.extend(scripts.notes);
+    let Some(script) = scripts.inactive else {
+        return Ok(());
+    };
+    report.record(Problem::Missing(format!(
+        "the active Sieve script {:?} {}",
+        script.name, script.reason
+    )));
+    if !is_dry_run {
+        let now = InternalDate {
+            utc_seconds: jiff::Timestamp::now().as_second(),
+            offset_minutes: 0,
+        };
+        script
+            .tell_owner(&RemoteEndpoint::new(client, address), address, now)
+            .await?;
+        report
+            .notes
+            .push("a message in the INBOX tells the owner that the script is not active".to_owned());
+    }
+    Ok(())
 }
 
 async fn while_paused(

@@ -18,6 +18,7 @@ use crate::command::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
 /// backup folder, which expires. A second run changes nothing.
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast mailbox merge ann@example.org --from ann.old@example.org --dry-run\n  \
+holdfast mailbox merge carl@example.org --from dora@example.org --into Dora\n  \
 holdfast mailbox merge @people.txt --from '/mnt/spare/{{user}}' --map 'Sent Items=Sent'\n\n{ACCOUNTS_HELP}\n\n\
 Exits with status 3 if any mail is missing."))]
 pub(in crate::command) struct Merge {

@@ -12,8 +12,8 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{GetScript, ListScripts};
-use mail_transfer::Error;
+use cluster_config::admin::{GetScript, ListScripts, ScriptRow};
+use mail_transfer::{Error, InactiveScript};
 use nix::fcntl::{AT_FDCWD, OFlag, openat};
 use nix::sys::stat::Mode;
 use sieve::Script;
@@ -81,18 +81,24 @@ impl ScriptFiles {
                     .extend(read_regular(open_in(&dir, &file_name)?)?.map(|source| (name, source)));
             }
         }
-        self.active = self
-            .active
-            .take()
-            .or_else(|| script_name(&fs::read_link(path.join(ACTIVE_LINK)).ok()?));
+        if self.active.is_none() {
+            self.read_link(&path.join(ACTIVE_LINK));
+        }
         Ok(())
+    }
+
+    /// Takes the active script from a link. One that leads to nothing has switched no script on.
+    fn read_link(&mut self, path: &Path) {
+        if let Ok(target) = fs::read_link(path) {
+            let name = script_name(&target).unwrap_or_else(|| target.to_string_lossy().into_owned());
+            self.active = (self.scripts.contains_key(&name) || path.exists()).then_some(name);
+        }
     }
 
     /// Without ManageSieve, the active script is a regular file.
     fn read_active(&mut self, path: &Path) -> io::Result<()> {
-        if let Ok(target) = fs::read_link(path) {
-            self.active = script_name(&target);
-        } else if let Some(source) = read_regular(open_in(AT_FDCWD, path)?)? {
+        self.read_link(path);
+        if let Some(source) = read_regular(open_in(AT_FDCWD, path)?)? {
             self.scripts
                 .insert(self.active.insert("dovecot".to_owned()).clone(), source);
         }
@@ -120,46 +126,120 @@ impl ScriptFiles {
     }
 }
 
-/// Stores the scripts near `source` whose names the account does not have. Returns notes for the report.
+/// What has become of the scripts of one person.
+#[derive(Debug, Default)]
+pub(in crate::command) struct ImportedScripts {
+    pub(in crate::command) notes: Vec<String>,
+    /// The script that was active, if it is not active now.
+    pub(in crate::command) inactive: Option<InactiveScript>,
+}
+
+/// What has become of one script.
+enum Outcome {
+    /// It is active, and was stored now.
+    Activated,
+    /// It is stored now or was before, and is not active.
+    Inactive,
+    /// The same, because it has this error.
+    Invalid(String),
+    /// It is not stored, for this reason.
+    Refused(String),
+    /// The account has another script of this name.
+    NameTaken,
+    /// The account runs it already, or a corrected version of it.
+    Running,
+}
+
+impl Outcome {
+    /// The rest of a sentence that begins with "the script". The owner's notice quotes it, so a repeated import gives the same.
+    fn text(&self) -> String {
+        match self {
+            Self::Activated => "is imported and active".to_owned(),
+            Self::Inactive => "is imported, and not active".to_owned(),
+            Self::Invalid(error) => format!("is imported, but cannot run here until it is corrected: {error}"),
+            Self::Refused(error) => format!("is not imported: {error}"),
+            Self::NameTaken => "is not imported, because the account has a different script of that name".to_owned(),
+            Self::Running => "is active already".to_owned(),
+        }
+    }
+}
+
+/// Stores the scripts near `source` whose names the account does not have.
 pub(in crate::command) async fn import(
     client: &AdminClient,
     account: &str,
     source: &Path,
     is_dry_run: bool,
-) -> Result<Vec<String>, Error> {
+) -> Result<ImportedScripts, Error> {
     let files =
         ScriptFiles::find(source).map_err(|error| Error::Permanent(format!("read the Sieve scripts: {error}")))?;
-    let (mut notes, to_error) = (Vec::new(), |error| from_call_error(&error));
+    let mut imported = ImportedScripts::default();
+    if let Some(name) = files.active.clone().filter(|name| !files.scripts.contains_key(name)) {
+        let reason = format!("is not imported, because {ACTIVE_LINK} leads to no regular file in the directory sieve");
+        imported.inactive = Some(InactiveScript { name, reason });
+    }
     if files.scripts.is_empty() {
-        return Ok(notes);
+        return Ok(imported);
     }
-    let present = client
-        .call_with_retries(&ListScripts {
-            account: account.to_owned(),
-        })
-        .await
-        .map_err(to_error)?
-        .scripts;
-    for (name, source) in files
-        .scripts
-        .iter()
-        .filter(|(name, _)| present.iter().all(|row| row.name != **name))
-    {
+    let list = ListScripts {
+        account: account.to_owned(),
+    };
+    let present = client.call_with_retries(&list).await;
+    let present = present.map_err(|error| from_call_error(&error))?.scripts;
+    for (name, source) in &files.scripts {
         let was_active = files.active.as_ref() == Some(name);
-        let error = Script::compile(source).err();
-        let activates = was_active && error.is_none() && present.iter().all(|row| !row.is_active);
-        let put = put_call(account, name, source, activates);
-        let stored = async { client.call_with_retries(&put).await.map(drop) };
-        let outcome = match (if is_dry_run { Ok(()) } else { stored.await }, error) {
-            (Err(error), _) if error.is_refusal() => format!("is not imported: {error}"),
-            (Err(error), _) => return Err(to_error(error)),
-            (Ok(()), Some(error)) => format!("is imported, but cannot run here until it is corrected: {error}"),
-            (Ok(()), None) if activates => "is imported and active".to_owned(),
-            (Ok(()), None) => "is imported, and not active".to_owned(),
+        let outcome = match present.iter().find(|row| row.name == *name) {
+            Some(row) => compare(client, account, row, source).await?,
+            None => {
+                let activates = was_active && present.iter().all(|row| !row.is_active);
+                store(client, account, (name, source), activates, is_dry_run).await?
+            }
         };
-        notes.push(format!("the Sieve script {name:?} {outcome}"));
+        if was_active && !matches!(outcome, Outcome::Activated | Outcome::Running) {
+            let (name, reason) = (name.clone(), outcome.text());
+            imported.inactive = Some(InactiveScript { name, reason });
+        } else {
+            imported
+                .notes
+                .push(format!("the Sieve script {name:?} {}", outcome.text()));
+        }
     }
-    Ok(notes)
+    Ok(imported)
+}
+
+async fn store(
+    client: &AdminClient,
+    account: &str,
+    (name, source): (&str, &[u8]),
+    activates: bool,
+    is_dry_run: bool,
+) -> Result<Outcome, Error> {
+    let error = Script::compile(source).err();
+    let put = put_call(account, name, source, activates && error.is_none());
+    if !is_dry_run {
+        match client.call_with_retries(&put).await {
+            Err(error) if error.is_refusal() => return Ok(Outcome::Refused(error.to_string())),
+            stored => stored.map(drop).map_err(|error| from_call_error(&error))?,
+        }
+    }
+    Ok(match error {
+        Some(error) => Outcome::Invalid(error.to_string()),
+        None if activates => Outcome::Activated,
+        None => Outcome::Inactive,
+    })
+}
+
+/// Compares a script with the account's script of the same name.
+async fn compare(client: &AdminClient, account: &str, row: &ScriptRow, source: &[u8]) -> Result<Outcome, Error> {
+    let (account, name) = (account.to_owned(), row.name.clone());
+    let stored = client.call_with_retries(&GetScript { account, name }).await;
+    let is_same = stored.map_err(|error| from_call_error(&error))? == STANDARD.encode(source);
+    Ok(match Script::compile(source).err() {
+        error if row.is_active && (is_same || error.is_some()) => Outcome::Running,
+        _ if !is_same => Outcome::NameTaken,
+        Some(error) => Outcome::Invalid(error.to_string()),
+        None => Outcome::Inactive,
+    })
 }
 
 /// Writes the scripts of an account into the new directory `dir`, if it has any. Returns notes for the report.
@@ -232,6 +312,12 @@ mod tests {
         assert_eq!(ScriptFiles::find(&path("Maildir")).unwrap(), files);
         assert_eq!(ScriptFiles::find(&path("other")).unwrap(), ScriptFiles::default());
 
+        for (target, active) in [("private/secret.sieve", Some("secret")), ("sieve/gone.sieve", None)] {
+            symlink(target, path(ACTIVE_LINK)).unwrap();
+            let found = ScriptFiles::find(home.path()).unwrap();
+            assert_eq!((found.active.as_deref(), &found.scripts), (active, &files.scripts));
+            fs::remove_file(path(ACTIVE_LINK)).unwrap();
+        }
         fs::write(path(ACTIVE_LINK), "stop;").unwrap();
         let found = ScriptFiles::find(home.path()).unwrap();
         assert_eq!(

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::ensure;
-use mail_model::{Address, Secret};
+use mail_model::{Address, MailboxName, Secret};
 use mail_transfer::source::{AccountSource, FileSource, ImapSource};
 use mail_transfer::{CopyOptions, Error, FolderMap, Login, Progress, ReadOptions, Report, Server, copy};
 
@@ -23,6 +23,9 @@ pub(in crate::command) struct SourceOptions {
     /// Copy a folder, and those below it, under another name; 'mail=' moves what is below mail to the top
     #[arg(long, value_name = "OLD=NEW", value_parser = parse_rule)]
     map: Vec<(String, String)>,
+    /// Put all folders below this one, complete, whatever the account has elsewhere or has deleted
+    #[arg(long, value_name = "FOLDER", value_parser = MailboxName::new)]
+    into: Option<MailboxName>,
     /// Leave out a folder, and those below it
     #[arg(long, value_name = "FOLDER")]
     exclude: Vec<String>,
@@ -43,7 +46,7 @@ fn parse_rule(rule: &str) -> Result<(String, String), &'static str> {
     let names = rule.split_once('=').filter(|(old, _)| !old.is_empty());
     names
         .map(|(old, new)| (old.to_owned(), new.to_owned()))
-        .ok_or("write it as in 'Sent Items=Sent'")
+        .ok_or("write it as in 'Sent Items=Sent'; to put everything below one folder, use --into")
 }
 
 /// The source of every selected account. Its texts may have placeholders.
@@ -66,7 +69,7 @@ impl SourceOptions {
             map: FolderMap {
                 renamed: self.map.clone(),
                 excluded: self.exclude.clone(),
-                into: None,
+                into: self.into.clone(),
             },
             ..CopyOptions::default()
         }

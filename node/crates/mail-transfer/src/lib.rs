@@ -8,6 +8,7 @@
 //! | `copy` | import and merge: adds what the account lacks |
 //! | `mirror` | migration: makes folders equal to those of the old server |
 //! | `export` | writes an account to files |
+//! | `notice` | tells an owner that their Sieve script is not active here |
 //! | `digest`, `inventory`, `names` | which messages are the same, and what a folder is called here; no I/O |
 //!
 //! Invariants
@@ -25,6 +26,7 @@ mod inventory;
 pub mod limits;
 mod mirror;
 mod names;
+mod notice;
 mod progress;
 pub mod protocol;
 mod report;
@@ -41,6 +43,7 @@ pub use mail_client::Login;
 pub use mail_files::{ExportFormat, ReadOptions};
 pub use mirror::{Mirror, MirrorOutcome};
 pub use names::{FolderMap, NamedFolder, name_folders};
+pub use notice::InactiveScript;
 pub use progress::Progress;
 pub use report::{FolderReport, Report};
 pub use server::{Server, ServerSettings, TlsStream};

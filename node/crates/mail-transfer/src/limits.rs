@@ -25,6 +25,9 @@ pub const IDENTITY_FIELDS_BYTES_MAX: usize = 64 << 10;
 /// Notes, and missing messages, that the report of one account names. The rest is counted.
 pub const REPORT_LINES_MAX: usize = 1_000;
 
+/// Files or folders that one note of a report names. The rest is counted.
+pub const NOTE_NAMES_MAX: usize = 20;
+
 /// Attempts at an import that adds nothing new. Each starts again from what the account has.
 pub const COPY_ATTEMPTS_MAX: usize = 5;
 
@@ -40,4 +43,5 @@ pub const INVENTORY_ROUNDS_MAX: usize = 4;
 mail_model::limits_table!("mail-transfer":
     BATCH_BYTES, BATCH_MESSAGES, TRANSFER_CALL_BYTES_MAX, FETCH_MESSAGES, READ_AHEAD_BATCHES, IDENTITY_FIELDS_BYTES_MAX,
     REPORT_LINES_MAX, COPY_ATTEMPTS_MAX, INVENTORY_ROUNDS_MAX, COPY_RETRY_DELAY, OLD_SERVER_CONNECT_TIMEOUT,
+    NOTE_NAMES_MAX,
 );

@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use mail_model::{DEPTH_MAX, MailboxName, NAME_BYTES_MAX, SEPARATOR};
 
+use crate::report::listing;
 use crate::source::SourceFolder;
 
 /// The administrator's rules for folder names. A rule also applies to the folders below its name.
@@ -51,7 +52,25 @@ impl FolderMap {
             .excluded
             .iter()
             .any(|excluded| levels_below(name, excluded).is_some());
-        (!is_excluded).then(|| valid_name(&self.rename(name).unwrap_or_else(|| name.to_vec())))
+        let renamed = self.rename(name).unwrap_or_else(|| name.to_vec());
+        (!is_excluded).then(|| valid_name(&self.below_target(&renamed)))
+    }
+
+    fn below_target(&self, name: &[String]) -> Vec<String> {
+        let target = self.into.iter().flat_map(MailboxName::leaves).map(str::to_owned);
+        target.chain(name.iter().cloned()).collect()
+    }
+
+    /// Whether the messages in this folder of the account count as present.
+    pub(crate) fn covers(&self, folder: &MailboxName) -> bool {
+        self.into.as_ref().is_none_or(|into| folder.is_below(into))
+    }
+
+    /// Counts and names the folders that are excluded, if there are any.
+    pub(crate) fn note_on_excluded(&self, folders: &[SourceFolder]) -> Option<String> {
+        let excluded = folders.iter().filter(|folder| self.name_of(&folder.name).is_none());
+        let names = Vec::from_iter(excluded.map(|folder| folder.name.join("/")));
+        listing("folders that --exclude leaves out", &names)
     }
 
     /// Applies the rule with the longest old name.
@@ -82,7 +101,7 @@ pub fn name_folders(folders: &[SourceFolder], map: &FolderMap) -> Vec<NamedFolde
         })
     });
     let mut named: Vec<_> = named.collect();
-    let keeps_name = |folder: &NamedFolder| folder.name.leaves().eq(&folders[folder.index].name);
+    let keeps_name = |folder: &NamedFolder| folder.name.leaves().eq(&map.below_target(&folders[folder.index].name));
     named.sort_by_key(|folder| (!keeps_name(folder), folder.source_name.clone()));
     let (mut taken, wanted) = (
         BTreeSet::new(),
@@ -188,6 +207,11 @@ mod tests {
         assert_eq!(
             names(&folders, &map),
             ["a b", "Sent/2020", "Sent", "Sent", "mailing", "INBOX", "x"]
+        );
+        let into = MailboxName::new("Old/Dora").ok();
+        assert_eq!(
+            names(&["a/b", "a_b", "INBOX", "mail|x"], &FolderMap { into, ..map }),
+            ["Old/Dora/a_b (2)", "Old/Dora/a_b", "Old/Dora/INBOX", "Old/Dora/x"]
         );
     }
 }

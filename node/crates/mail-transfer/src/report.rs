@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::limits::REPORT_LINES_MAX;
+use crate::limits::{NOTE_NAMES_MAX, REPORT_LINES_MAX};
 use crate::names::NamedFolder;
 use crate::source::Problem;
 
@@ -64,7 +64,8 @@ impl Report {
         }
     }
 
-    pub(crate) fn record(&mut self, problem: Problem) {
+    /// Adds a note, or counts and names something that is missing.
+    pub fn record(&mut self, problem: Problem) {
         match problem {
             Problem::Note(text) => self.note(text),
             Problem::Missing(text) => {
@@ -87,6 +88,13 @@ impl Report {
         }
         FolderReport::new(folder.name.as_str(), &folder.source_name)
     }
+}
+
+/// A note that counts `names`, and quotes the first of them. `None` if there are none.
+pub(crate) fn listing(what: &str, names: &[String]) -> Option<String> {
+    let quoted = Vec::from_iter(names.iter().take(NOTE_NAMES_MAX).map(|name| format!("{name:?}")));
+    let more = if names.len() > quoted.len() { " and more" } else { "" };
+    (!names.is_empty()).then(|| format!("{what}: {} ({}{more})", names.len(), quoted.join(", ")))
 }
 
 impl FolderReport {

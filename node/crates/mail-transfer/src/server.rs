@@ -10,7 +10,7 @@ use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, Server
 use rustls::crypto::aws_lc_rs::default_provider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
-use rustls::{ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
+use rustls::{CertificateError, ClientConfig, DigitallySignedStruct, RootCertStore, SignatureScheme};
 use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -105,13 +105,31 @@ impl Server {
         let connected = connected.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()));
         connected.map_err(|error| match error.get_ref().and_then(|inner| inner.downcast_ref()) {
             Some(rustls::Error::InvalidCertificate(cause)) => Error::Permanent(format!(
-                "the certificate of {host} port {port} is not trusted ({cause}); give its file with --certificate, or the name in it \
-                 with --tls-name"
+                "the certificate of {host} port {port} is not trusted: {}",
+                explain(cause, &self.name.to_str())
             )),
-            Some(cause) => Error::Permanent(format!("{host} port {port} does not begin with TLS 1.2 or later ({cause})")),
+            Some(cause) => Error::Permanent(format!(
+                "{host} port {port} does not begin with TLS 1.2 or later ({cause})"
+            )),
             None => Error::Temporary(format!("failed to connect to {host} port {port}: {error}{advice}")),
         })
     }
+}
+
+/// Says why a certificate for `name` is not trusted, and what to do.
+fn explain(error: &CertificateError, name: &str) -> String {
+    use CertificateError as E;
+    let cause = match error {
+        E::NotValidForName | E::NotValidForNameContext { .. } => {
+            return format!("it is not for the name {name}; add --tls-name with a name that it has");
+        }
+        E::Expired | E::ExpiredContext { .. } => "it has expired",
+        E::NotValidYet | E::NotValidYetContext { .. } => "it is not valid yet",
+        // Most self-signed certificates claim to be a CA, which rustls reports as `Other`.
+        E::UnknownIssuer | E::BadSignature | E::Other(_) => "it is self-signed, or its CA is not known here",
+        _ => "it is malformed, or not meant for a server",
+    };
+    format!("{cause}; to trust it, copy its file from the old server (ssl_cert in Dovecot), and add --certificate FILE")
 }
 
 fn client_config(pem: Option<&str>) -> Result<ClientConfig, Box<dyn std::error::Error>> {

@@ -1,6 +1,6 @@
 //! Lists the account's folders and subscriptions (RFC 3501 sections 6.3.8 and 6.3.9, RFC 6154).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::SpecialUse;
 use tokio::io::{AsyncRead, AsyncWrite};
@@ -13,13 +13,15 @@ use super::value::Value;
 use crate::error::{ClientError, Result, ensure_at_most, unless_refused};
 use crate::limits::{OLD_SERVER_FOLDERS_MAX, OLD_SERVER_NAME_BYTES_MAX};
 
-/// The folders of an account, without shared folders and those of other users.
+/// The folders of an account.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Listing {
-    /// The folders that can hold messages. INBOX is first, and a parent precedes its children.
+    /// The personal folders that can hold messages. INBOX is first, and a parent precedes its children.
     pub folders: Vec<RemoteFolder>,
     /// The subscribed names, in the form of [`RemoteFolder::name`]. Their folders need not exist.
     pub subscriptions: Vec<Vec<String>>,
+    /// The names of the shared folders and those of other users, as the server shows them.
+    pub foreign: Vec<String>,
     /// The prefix that was removed from the names, such as `INBOX.`.
     pub stripped_prefix: Option<String>,
     /// The server's separator between levels.
@@ -35,6 +37,8 @@ pub struct RemoteFolder {
     pub special_use: Option<SpecialUse>,
     /// Whether it has the attribute `\All`, `\Flagged` or `\Important`, and so shows messages of other folders.
     pub is_virtual: bool,
+    /// Whether that attribute is `\All`.
+    pub shows_all: bool,
     pub(super) wire_name: Vec<u8>,
 }
 
@@ -55,8 +59,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
     /// Fails if the server refuses one of the lists.
     pub async fn folders(&mut self) -> Result<Listing> {
         let namespaces = self.namespaces().await?;
-        let entries = self.list_personal("LIST", &namespaces).await?;
-        let subscribed = self.list_personal("LSUB", &namespaces).await?;
+        let mut foreign = BTreeSet::new();
+        let entries = self.list_personal("LIST", &namespaces, &mut foreign).await?;
+        // A namespace that LIST hides still shows its subscribed folders.
+        let subscribed = self.list_personal("LSUB", &namespaces, &mut foreign).await?;
         let separator = namespaces
             .separator()
             .or_else(|| entries.values().find_map(|entry| entry.separator));
@@ -72,6 +78,7 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         Ok(Listing {
             folders,
             subscriptions: subscribed.map(|entry| entry.folder.name).collect(),
+            foreign: foreign.into_iter().collect(),
             stripped_prefix: Some(decode_name(namespaces.prefix())).filter(|prefix| !prefix.is_empty()),
             separator: separator.map(char::from),
         })
@@ -89,19 +96,30 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         Ok(namespaces)
     }
 
-    /// Runs LIST or LSUB for all personal folders.
-    async fn list_personal(&mut self, name: &'static str, namespaces: &Namespaces) -> Result<Entries> {
-        let mut entries = self.list(name, b"*", namespaces).await?;
+    /// Runs LIST or LSUB for all personal folders, and adds the names of the others to `foreign`.
+    async fn list_personal(
+        &mut self,
+        name: &'static str,
+        namespaces: &Namespaces,
+        foreign: &mut BTreeSet<String>,
+    ) -> Result<Entries> {
+        let mut entries = self.list(name, b"*", namespaces, foreign).await?;
         // A server may show a namespace only to a client that names its prefix.
         let prefix = namespaces.prefix();
         if !prefix.is_empty() && !entries.keys().any(|name| name.starts_with(prefix)) {
-            let below_prefix = self.list(name, &[prefix, b"*"].concat(), namespaces).await;
+            let below_prefix = self.list(name, &[prefix, b"*"].concat(), namespaces, foreign).await;
             entries.extend(unless_refused(below_prefix)?.unwrap_or_default());
         }
         Ok(entries)
     }
 
-    async fn list(&mut self, name: &'static str, pattern: &[u8], namespaces: &Namespaces) -> Result<Entries> {
+    async fn list(
+        &mut self,
+        name: &'static str,
+        pattern: &[u8],
+        namespaces: &Namespaces,
+        foreign: &mut BTreeSet<String>,
+    ) -> Result<Entries> {
         let mut command = Command::new(name).string(b"").string(pattern);
         if name == "LIST" && self.offers("SPECIAL-USE") && self.offers("LIST-EXTENDED") {
             command = command.syntax("RETURN (SPECIAL-USE)");
@@ -115,6 +133,8 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
                 if entry.is_selectable || !entries.contains_key(wire_name) {
                     entries.insert(wire_name.clone(), entry);
                 }
+            } else if !wire_name.is_empty() && entry.is_selectable && foreign.len() < OLD_SERVER_FOLDERS_MAX {
+                foreign.insert(decode_name(wire_name));
             }
             ensure_at_most(entries.len(), OLD_SERVER_FOLDERS_MAX, "folders")
         })
@@ -129,6 +149,7 @@ impl RemoteFolder {
             name: vec![INBOX.to_owned()],
             special_use: None,
             is_virtual: false,
+            shows_all: false,
             wire_name: INBOX.into(),
         }
     }
@@ -159,6 +180,7 @@ impl Entry {
                 .into_iter()
                 .find(|special| has_any(&[special.attribute()])),
             is_virtual: has_any(&["\\All", "\\Flagged", "\\Important"]),
+            shows_all: has_any(&["\\All"]),
             wire_name: name.clone(),
         };
         Ok(Self {

@@ -10,7 +10,7 @@ fn names(listing: &Listing) -> Vec<String> {
 }
 
 #[tokio::test]
-async fn the_personal_prefix_is_stripped_and_other_namespaces_are_left_out() {
+async fn the_personal_prefix_is_stripped_and_other_namespaces_are_only_named() {
     let transcript = r#"C: h2 NAMESPACE
         S: * NAMESPACE (("INBOX." ".")) (("user." ".")) (("" "."))
         S: h2 OK
@@ -32,6 +32,7 @@ async fn the_personal_prefix_is_stripped_and_other_namespaces_are_left_out() {
     assert_eq!(names(&listing), ["INBOX", "INBOX|INBOX", "Sent", "a|Entwürfe"]);
     assert_eq!(listing.folders[2].special_use, Some(SpecialUse::Sent));
     assert_eq!(listing.subscriptions, [["gone"]]);
+    assert_eq!(listing.foreign, ["news", "user.bob"]);
     assert_eq!(
         (listing.stripped_prefix.as_deref(), listing.separator),
         (Some("INBOX."), Some('.'))
@@ -53,7 +54,7 @@ async fn odd_names_are_kept_and_virtual_folders_are_marked() {
         listing
             .folders
             .iter()
-            .map(|folder| folder.is_virtual)
+            .map(|folder| folder.is_virtual && folder.shows_all)
             .eq([false, false, false, true])
     );
 }

@@ -4,18 +4,22 @@
 //! others are *undecided* until every exact match is known. They are then matched by identity, within their folder and after that
 //! in the whole account. The second pass adds those that remain.
 //!
+//! Views such as Gmail's All Mail are read last, and give only the messages that no other folder has.
+//!
 //! Invariant: no message is skipped because of its UID. Two stores that went on from one backup use the same UIDs for different
 //! mail (incident i09).
 
 mod decide;
 mod survey;
 mod target;
+mod views;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{FlagSet, MailboxId, MailboxName, Uid};
 
 use self::target::Target;
+use self::views::Views;
 use crate::account::{Account, Endpoint};
 use crate::digest::Digest;
 use crate::error::Error;
@@ -32,6 +36,8 @@ use crate::source::{Catalog, Item, Problem, Selection, Source};
 pub struct CopyOptions {
     /// Whether a folder that has never had a message takes the whole folder of the source, with its numbers.
     pub keeps_numbers: bool,
+    /// Whether mail that is added after the copy gets UIDs far above the source's, even if the source is complete and has stopped.
+    pub reserves_uids: bool,
     /// Whether messages that the owner has deleted are added again.
     pub includes_deleted: bool,
     /// Whether messages that the folder has already get the flags of the source.
@@ -103,7 +109,8 @@ pub(crate) async fn attempt(
     let catalog = source.catalog().await?;
     let all_folders = name_folders(&catalog.folders, &options.map);
     let is_read = |folder: &&NamedFolder| options.only.as_ref().is_none_or(|only| only.contains_key(&folder.name));
-    let folders = Vec::from_iter(all_folders.iter().filter(is_read));
+    let mut folders = Vec::from_iter(all_folders.iter().filter(is_read));
+    folders.sort_by_key(|folder| catalog.folders[folder.index].view);
     let mut total_bytes = 0;
     for folder in folders.iter().filter(|_| options.only.is_none()) {
         // Reading the folder reports its error.
@@ -139,6 +146,7 @@ struct Run<'r> {
     /// The account before the attempt.
     before: Description,
     inventory: Inventory,
+    views: Views,
     /// The names of the folders that the owner has deleted.
     deleted_folders: BTreeSet<String>,
     /// The names here of all folders of the source, and of its subscriptions.
@@ -158,7 +166,9 @@ impl<'r> Run<'r> {
         (catalog, folders): (&'r Catalog, &[NamedFolder]),
     ) -> Result<Self, Error> {
         let (account, before) = Account::open(endpoint).await?;
-        let (inventory, deleted_folders) = survey::take_inventory(&account, before.folders.clone(), options).await?;
+        let mut views = Views::of(catalog);
+        let (inventory, deleted_folders) =
+            survey::take_inventory(&account, before.folders.clone(), options, &mut views).await?;
         let mut report = Report::default();
         catalog
             .problems
@@ -166,6 +176,9 @@ impl<'r> Run<'r> {
             .for_each(|problem| report.record(problem.clone()));
         for name in options.map.unused(&catalog.folders) {
             report.note(format!("the source has no folder {name:?}, which an option names"));
+        }
+        if let Some(note) = options.map.note_on_excluded(&catalog.folders) {
+            report.note(note);
         }
         let names_here = |names: &Vec<Vec<String>>| names.iter().filter_map(|name| options.map.name_of(name)).collect();
         Ok(Self {
@@ -175,6 +188,7 @@ impl<'r> Run<'r> {
             catalog,
             before,
             inventory,
+            views,
             deleted_folders,
             source_names: folders.iter().map(|folder| folder.name.clone()).collect(),
             subscriptions: catalog.subscriptions.as_ref().map(names_here),
@@ -195,7 +209,9 @@ impl<'r> Run<'r> {
                     progress.count_message(message.bytes.len());
                     target.report.count_message(&message.bytes);
                     target.lacks_end = false;
-                    if self.is_new(&mut target, &message) {
+                    if self.views.is_in_other_folder(&target, &message) {
+                        target.report.moved += 1;
+                    } else if self.is_new(&mut target, &message) {
                         self.add(&mut target, message).await?;
                     }
                 }
@@ -242,6 +258,7 @@ impl<'r> Run<'r> {
         let folders = Vec::from_iter(unfinished.filter_map(|target| Some((target.id?, uid_next(target)))));
         // Mail that is added under new UIDs must not get one that the source has assigned, or will assign.
         let keeps_reservation = self.catalog.is_live
+            || self.options.reserves_uids
             || self.report.missing_count > 0
             || targets.iter().any(|target| !target.undecided.is_empty());
         match folders.is_empty() || self.options.is_dry_run {

@@ -15,6 +15,7 @@ use crate::mirror::are_same_flags;
 use crate::names::NamedFolder;
 use crate::protocol::{Entry, Folder, Message, NewFolder, Numbers};
 use crate::report::FolderReport;
+use crate::source::SourceFolder;
 use crate::writer::BatchWriter;
 
 /// One folder of the source, and its counterpart in the account.
@@ -24,6 +25,8 @@ pub(super) struct Target {
     /// The folder in the account, once it exists.
     pub(super) id: Option<MailboxId>,
     pub(super) new_folder: NewFolder,
+    /// Whether the source's folder shows messages of other folders.
+    pub(super) is_view: bool,
     /// Whether the account has never had this folder's mail, so that nothing needs to be compared.
     pub(super) takes_all: bool,
     /// If messages keep their UIDs: the lowest UID that one can keep.
@@ -78,7 +81,13 @@ impl Run<'_> {
             .as_ref()
             .is_none_or(|names| names.contains(&folder.name));
         let is_first_use = existing.is_none() || is_fresh && continued.is_none();
-        let mut report = self.report.begin_folder(folder);
+        let SourceFolder { special_use, view, .. } = self.catalog.folders[folder.index];
+        let into = self.options.map.into.as_ref();
+        let mut report = if into.is_some_and(|into| folder.name.as_str() == format!("{into}/{}", folder.source_name)) {
+            FolderReport::new(folder.name.as_str(), &folder.source_name)
+        } else {
+            self.report.begin_folder(folder)
+        };
         report.uid_validity = numbers.map(|numbers| numbers.uid_validity.get());
         report.has_source_numbers = next_kept_uid.is_some() || has_source_validity;
         Target {
@@ -87,12 +96,14 @@ impl Run<'_> {
             new_folder: NewFolder {
                 name: folder.name.clone(),
                 is_subscribed: is_first_use.then_some(is_subscribed),
-                special_use: self.catalog.folders[folder.index].special_use.filter(|_| is_fresh),
+                special_use: special_use.filter(|_| is_fresh && into.is_none()),
                 numbers: numbers.filter(|_| next_kept_uid.is_some() || has_diverged),
                 migration: None,
             },
-            takes_all: is_fresh && !may_be_elsewhere,
-            is_continued: may_keep_numbers && continued.is_some(),
+            is_view: view.is_some(),
+            // The account may have a view's message in the folder that it has since left in the source.
+            takes_all: is_fresh && !may_be_elsewhere && view.is_none(),
+            is_continued: may_keep_numbers && continued.is_some() && view.is_none(),
             lacks_end: false,
             diverged_uids: has_diverged.then(BTreeSet::new),
             next_kept_uid,
@@ -134,8 +145,8 @@ impl Run<'_> {
 
     /// Stores the rest of the batch. A folder without new messages may still have to be created, or to take its numbers.
     pub(super) async fn end_first_pass(&mut self, target: &mut Target) -> Result<(), Error> {
-        let is_missing =
-            target.id.is_none() && target.report.messages == 0 && !self.deleted_folders.contains(&target.report.name);
+        let is_empty = target.report.messages == 0 && !target.is_view;
+        let is_missing = target.id.is_none() && is_empty && !self.deleted_folders.contains(&target.report.name);
         let is_behind = target
             .id
             .and(target.next_kept_uid)

@@ -9,10 +9,11 @@ use mail_files::{Folder, FolderReader, ReadOptions};
 use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 
-use super::{Catalog, Item, Problem, Selection, Source, SourceFolder};
+use super::{Catalog, Item, Problem, Selection, Source, SourceFolder, special_use};
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, BATCH_MESSAGES, READ_AHEAD_BATCHES};
 use crate::protocol::{Entry, Message, Numbers};
+use crate::report::listing;
 
 /// The mailbox files at one path.
 pub struct FileSource {
@@ -58,15 +59,13 @@ impl Source for FileSource {
             special_use: folder.special_use,
             view: None,
         });
+        let mut folders = Vec::from_iter(folders);
         let mut problems = Vec::from_iter(store.problems.into_iter().map(Problem::from));
-        if let Some(first) = store.ignored.first() {
-            let (count, first) = (store.ignored.len(), first.display());
-            problems.push(Problem::Note(format!(
-                "files that are not mail: {count}, such as {first}"
-            )));
-        }
+        problems.extend(special_use::infer(&mut folders));
+        let ignored = Vec::from_iter(store.ignored.iter().map(|path| path.display().to_string()));
+        problems.extend(listing("files that are not mail", &ignored).map(Problem::Note));
         Ok(Catalog {
-            folders: folders.collect(),
+            folders,
             subscriptions: store.subscriptions,
             problems,
             is_live: false,

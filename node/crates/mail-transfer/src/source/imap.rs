@@ -6,13 +6,14 @@ use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use mail_client::{ClientError, FolderState, ImapClient, Login, RemoteFolder, RemoteMessage, match_uidls};
-use mail_model::Uid;
+use mail_client::{ClientError, FolderState, ImapClient, Listing, Login, RemoteFolder, RemoteMessage, match_uidls};
+use mail_model::{SEPARATOR, Uid};
 
-use super::{Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
+use super::{Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder, View, special_use};
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, FETCH_MESSAGES};
 use crate::protocol::{Entry, Message, Numbers};
+use crate::report;
 use crate::server::{Server, TlsStream};
 
 /// One user's mail at an IMAP server.
@@ -180,6 +181,37 @@ impl ImapSource {
     }
 }
 
+fn source_folder(folder: &RemoteFolder) -> SourceFolder {
+    let view = if folder.shows_all { View::All } else { View::Subset };
+    SourceFolder {
+        name: folder.name.clone(),
+        special_use: folder.special_use,
+        view: folder.is_virtual.then_some(view),
+    }
+}
+
+/// Says how the folders differ here.
+fn notes_on(listing: &Listing) -> Vec<String> {
+    let prefix = listing.stripped_prefix.as_ref();
+    let has_levels = listing.folders.iter().any(|folder| folder.name.len() > 1);
+    let separator = listing.separator.filter(|old| *old != SEPARATOR && has_levels);
+    let views = listing.folders.iter().filter(|folder| folder.is_virtual);
+    let views = Vec::from_iter(views.map(|folder| folder.name.join("/")));
+    let notes = [
+        prefix.map(|prefix| format!("folder names lose their prefix {prefix:?}")),
+        separator.map(|old| format!("the levels of folder names are separated by {SEPARATOR:?} instead of {old:?}")),
+        report::listing(
+            "views, of which only the messages in no other folder are copied",
+            &views,
+        ),
+        report::listing(
+            "shared folders and those of other people, which are not copied",
+            &listing.foreign,
+        ),
+    ];
+    notes.into_iter().flatten().collect()
+}
+
 fn entry(RemoteMessage { uid, flags, date, .. }: RemoteMessage) -> Entry {
     Entry { uid, flags, date }
 }
@@ -197,28 +229,14 @@ impl Source for ImapSource {
     async fn catalog(&mut self) -> Result<Catalog, Error> {
         let listing = self.client().await?.folders().await;
         let listing = listing.inspect_err(|_| self.client = None)?;
+        let mut folders = Vec::from_iter(listing.folders.iter().map(source_folder));
+        let mut problems = Vec::from_iter(notes_on(&listing).into_iter().map(Problem::Note));
+        problems.extend(special_use::infer(&mut folders));
         (self.folders, self.examined) = (listing.folders, None);
-        let mut notes = Vec::from_iter(
-            listing
-                .stripped_prefix
-                .map(|prefix| format!("folder names lose their prefix {prefix:?}")),
-        );
-        let virtual_folders = self.folders.iter().filter(|folder| folder.is_virtual);
-        notes.extend(virtual_folders.map(|folder| {
-            format!(
-                "{} also shows messages of other folders, and is an ordinary folder here",
-                folder.name.join("/")
-            )
-        }));
-        let folders = self.folders.iter().map(|folder| SourceFolder {
-            name: folder.name.clone(),
-            special_use: folder.special_use,
-            view: None,
-        });
         Ok(Catalog {
-            folders: folders.collect(),
+            folders,
             subscriptions: Some(listing.subscriptions),
-            problems: notes.into_iter().map(Problem::Note).collect(),
+            problems,
             is_live: true,
         })
     }

@@ -3,6 +3,7 @@
 mod account;
 mod files;
 mod imap;
+mod special_use;
 
 use std::collections::BTreeSet;
 
@@ -60,7 +61,7 @@ pub struct Catalog {
 pub struct SourceFolder {
     /// The levels of its name, which need not be valid here.
     pub name: Vec<String>,
-    /// Its special use, if the source records that.
+    /// Its special use, if the source records that or its name shows it.
     pub special_use: Option<SpecialUse>,
     /// Set if the folder shows messages of other folders. Only the messages that no other folder has are copied from it.
     pub view: Option<View>,

@@ -2,6 +2,7 @@
 
 mod copy;
 mod mirror;
+mod sources;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
