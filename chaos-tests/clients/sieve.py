@@ -121,6 +121,14 @@ def export_and_import(demo, work):
     tool(demo, "export", ANN, work / "Maildir")
     tool(demo, "import", EVE, work / "Maildir")
     assert tool(demo, "sieve", "list", EVE)["scripts"] == tool(demo, "sieve", "list", ANN)["scripts"] != []
+    tool(demo, "import", EVE, work / "Maildir")
+
+    (work / "Maildir" / "sieve" / "rules.sieve").write_text('require "vnd.unknown";')
+    for _ in range(2):
+        (missing,) = tool(demo, "import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
+        assert "vnd.unknown" in missing and subjects(demo, CID)["Your mail filters are not active"] == 1
+    tool(demo, "import", BOB, work / "Maildir", "--into", "Ann")
+    assert tool(demo, "sieve", "list", BOB)["scripts"] == []
 
 
 if __name__ == "__main__":

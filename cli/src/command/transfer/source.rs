@@ -35,6 +35,9 @@ pub(in crate::command) struct SourceOptions {
     /// Remove one > from lines such as >From, as mbox files from Google Takeout and qmail need
     #[arg(long)]
     mboxrd: bool,
+    /// Translate a label of Google Takeout in a language that is not recognized, as in 'Doručené=Inbox'
+    #[arg(long, value_name = "LABEL=ENGLISH", value_parser = parse_label)]
+    label: Vec<(String, String)>,
     /// Read and compare everything, and change nothing
     #[arg(long)]
     pub(in crate::command) dry_run: bool,
@@ -47,6 +50,11 @@ fn parse_rule(rule: &str) -> Result<(String, String), &'static str> {
     names
         .map(|(old, new)| (old.to_owned(), new.to_owned()))
         .ok_or("write it as in 'Sent Items=Sent'; to put everything below one folder, use --into")
+}
+
+fn parse_label(rule: &str) -> Result<(String, String), &'static str> {
+    let names = parse_rule(rule).ok().filter(|(_, new)| !new.is_empty());
+    names.ok_or("write it as in 'Doručené=Inbox'")
 }
 
 /// The source of every selected account. Its texts may have placeholders.
@@ -184,9 +192,9 @@ impl Sources<'_> {
             Self::Files(path, files) => {
                 let missing = || Error::Permanent(format!("{} does not exist", person.fill(path).unwrap_or_default()));
                 let (path, inbox) = files.files_of(path, person).ok_or_else(missing)?;
-                let mboxrd = files.mboxrd;
+                let (mboxrd, labels) = (files.mboxrd, files.label.clone());
                 copy(
-                    &mut FileSource::new(path, ReadOptions { inbox, mboxrd }),
+                    &mut FileSource::new(path, ReadOptions { inbox, mboxrd, labels }),
                     &target,
                     options,
                     progress,

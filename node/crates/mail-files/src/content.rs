@@ -11,7 +11,7 @@ use mail_model::limits::MESSAGE_BYTES_MAX;
 
 use crate::convert::{Conversion, Decoder};
 use crate::limits::{FILE_CHUNK_BYTES, IN_MEMORY_BYTES_MAX};
-use crate::source::{Source, changed, check_uncompressed};
+use crate::source::{Source, changed};
 
 /// Where the text of a message is stored.
 pub(crate) struct Extent {
@@ -31,10 +31,9 @@ impl Extent {
     }
 
     /// The text of a file that holds one message from `start` on.
-    pub(crate) fn rest_of_file(source: Source, start: u64) -> io::Result<Self> {
-        check_uncompressed(&source.read(0, 16)?)?;
+    pub(crate) fn rest_of_file(source: Source, start: u64) -> Self {
         let range = start..source.size;
-        Ok(Self::contiguous(source, range, Conversion::Crlf))
+        Self::contiguous(source, range, Conversion::Crlf)
     }
 
     /// The converted text, chunk by chunk.

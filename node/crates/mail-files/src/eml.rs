@@ -5,9 +5,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use mail_model::InternalDate;
+use mail_model::limits::MESSAGE_BYTES_MAX;
 
 use crate::content::Extent;
-use crate::date;
 use crate::flags::StoredFlags;
 use crate::problem::{Problem, Problems};
 use crate::reader::{Numbers, Record, Records, Step};
@@ -15,6 +15,7 @@ use crate::scanner::Scanner;
 use crate::source::Source;
 use crate::text::{BOM, header_field};
 use crate::tree::Tree;
+use crate::{date, message_file};
 
 pub(crate) struct EmlFiles {
     tree: Tree,
@@ -40,7 +41,9 @@ impl Records for EmlFiles {
         let Some(path) = self.paths.next() else {
             return Ok(Step::End);
         };
-        Ok(match self.tree.open(&path).and_then(record) {
+        let source = self.tree.open(&path);
+        let text = source.and_then(|source| message_file::decode(source, MESSAGE_BYTES_MAX));
+        Ok(match text.and_then(record) {
             Ok(record) => Step::Record(record),
             Err(error) => Step::Unreadable(None, Problem::loss(&path, error)),
         })
@@ -61,7 +64,7 @@ pub(crate) fn record(source: Source) -> io::Result<Record> {
         flags: StoredFlags::default(),
         date: date_field(&mut scanner)?.unwrap_or(source.modified),
         uidl: None,
-        extent: Extent::rest_of_file(source, start)?,
+        extent: Extent::rest_of_file(source, start),
     })
 }
 

@@ -3,14 +3,16 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use crate::limits::IN_MEMORY_BYTES_MAX;
 use crate::maildir::lists::Lists;
-use crate::mbox::{Mbox, MboxOptions};
+use crate::mbox::{Mbox, MboxOptions, Vocabulary};
 use crate::mbx::Mbx;
 use crate::mix::{self, Mix};
 use crate::problem::Problems;
 use crate::reader::{FolderReader, Records};
 use crate::source::Source;
-use crate::{eml, names};
+use crate::unsupported::Unsupported;
+use crate::{eml, message_file, names};
 
 /// Reads `input` as each format.
 ///
@@ -25,23 +27,34 @@ pub fn read_as_every_format(input: &[u8]) {
     check(Mbx::open(Source::from_bytes(&padded), &mut Problems::new()).expect("memory is readable"));
     read_as_mix(input);
     read_as_maildir_lists(&source);
+    read_as_message_file(&source);
+    Unsupported::of_file(Path::new("1."), input);
     drop(eml::record(source));
     names::decode_levels(input, b'.');
 }
 
 fn read_as_mbox(source: &Source, is_mboxrd: bool) {
-    let open = |selection| {
+    let open = |selection, vocabulary| {
         let options = MboxOptions {
             is_mboxrd,
             is_dovecot_tree: false,
             selection,
+            vocabulary,
         };
         Mbox::open(source.clone(), options).expect("memory is readable")
     };
-    check(open(None));
-    let labels = open(None).labels().expect("memory is readable");
-    for label in labels.unwrap_or_default().into_values() {
-        check(open(Some(label.offsets.into())));
+    check(open(None, Vocabulary::default()));
+    if let Ok(Some(takeout)) = open(None, Vocabulary::default()).takeout() {
+        for label in takeout.folders.into_values() {
+            check(open(Some(label.offsets.into()), takeout.vocabulary.clone()));
+        }
+    }
+}
+
+/// A small limit keeps the rounds short.
+fn read_as_message_file(source: &Source) {
+    if let Ok(text) = message_file::decode(source.clone(), IN_MEMORY_BYTES_MAX) {
+        assert!(text.size <= IN_MEMORY_BYTES_MAX.max(source.size));
     }
 }
 
@@ -101,11 +114,19 @@ mod tests {
         "3 V7 N9\n2 Pabc :1.x,S=3\n\n0 work\n1.x:0 1\n1.x 3 2:7\n",
     ];
 
+    /// Dovecot's LZ4, gzip and zstd, as Dovecot wrote them.
+    const COMPRESSED_SEEDS: [&[u8]; 3] = [
+        b"Dovecot-LZ4\x0d\x2a\x9b\xc5\0\x01\0\0\0\0\0\x14\xf0\x03Subject: hi\n\ntext\n",
+        b"\x1f\x8b\x08\0\0\0\0\0\0\x03\x0b\x2e\x4d\xca\x4a\x4d\x2e\xb1\x52\xc8\xc8\xe4\xe2\x2a\x49\xad\x28\xe1\x02\0\x90\xb8\xd0\xd7\x12\0\0\0",
+        b"\x28\xb5\x2f\xfd\0\x58\x90\0\0Subject: hi\n\ntext\n\x01\0\0",
+    ];
+
     #[test]
     fn mutated_files_are_read_without_a_panic() {
         let mut random = StdRng::seed_from_u64(45);
-        for round in 0..3_000 {
-            let mut input = SEEDS[round % SEEDS.len()].as_bytes().to_vec();
+        let seeds = SEEDS.map(str::as_bytes).into_iter().chain(COMPRESSED_SEEDS);
+        for seed in seeds.cycle().take(4_500) {
+            let mut input = seed.to_vec();
             for _ in 0..random.random_range(0..4) {
                 let start = random.random_range(0..=input.len());
                 let end = input.len().min(start + random.random_range(0..4));

@@ -6,11 +6,13 @@
 //! Invariants
 //! - The content of a message is what the old server showed: CRLF line ends, and none of the format's own header fields.
 //! - The UIDs of a folder are strictly ascending.
-//! - Whatever cannot be read is reported as a [`Problem`], and reading goes on behind it.
+//! - Whatever cannot be read is reported as a [`Problem`], and reading goes on behind it. So is mail in a format that is only
+//!   recognised, such as mdbox or encrypted files.
 //! - Readers open only regular files below the path they were given, and never write to them.
 //!
 //! Must not know: the cluster.
 
+mod compression;
 mod content;
 mod convert;
 mod date;
@@ -25,6 +27,7 @@ pub mod limits;
 mod maildir;
 mod mbox;
 mod mbx;
+mod message_file;
 mod mix;
 mod names;
 mod problem;
@@ -33,6 +36,7 @@ mod scanner;
 mod source;
 mod text;
 mod tree;
+mod unsupported;
 
 pub use content::Content;
 pub use discover::{OpenError, ReadOptions, Store, open};

@@ -16,6 +16,12 @@ pub const HIDDEN_FIELDS_MAX: usize = 1_000;
 pub const IMPORTED_KEYWORDS_MAX: usize = 256;
 /// Maximum depth of the directories that are searched for folders.
 pub const DIRECTORY_DEPTH_MAX: usize = 64;
+/// Largest window or dictionary of a compressed message file. `xz -9` uses this size.
+pub const COMPRESSION_WINDOW_BYTES_MAX: usize = 64 << 20;
+/// Largest decompressed block of Dovecot's LZ4 format, as in Dovecot.
+pub const LZ4_BLOCK_BYTES_MAX: usize = 1 << 20;
+/// Maximum labels that the error for a Takeout file in an unknown language quotes.
+pub const QUOTED_LABELS_MAX: usize = 12;
 /// Longest file name that an export gives to a folder. File systems allow 255 bytes, and servers append suffixes.
 pub const EXPORTED_NAME_BYTES_MAX: usize = 240;
 
@@ -23,5 +29,6 @@ const _: () = assert!(FILE_LINE_BYTES_MAX <= FILE_CHUNK_BYTES && SEPARATOR_BYTES
 
 mail_model::limits_table!("mail-files":
     IN_MEMORY_BYTES_MAX, FILE_CHUNK_BYTES, FILE_LINE_BYTES_MAX, SEPARATOR_BYTES_MAX, FORMAT_PROBE_BYTES, HIDDEN_FIELDS_MAX,
-    IMPORTED_KEYWORDS_MAX, DIRECTORY_DEPTH_MAX, EXPORTED_NAME_BYTES_MAX,
+    IMPORTED_KEYWORDS_MAX, DIRECTORY_DEPTH_MAX, EXPORTED_NAME_BYTES_MAX, COMPRESSION_WINDOW_BYTES_MAX, LZ4_BLOCK_BYTES_MAX,
+    QUOTED_LABELS_MAX,
 );

@@ -58,6 +58,23 @@ impl Source {
         }
     }
 
+    /// The same file with other content, which is in memory.
+    pub(crate) fn with_content(&self, bytes: Vec<u8>) -> Self {
+        Self {
+            size: bytes.len() as u64,
+            bytes: Arc::new(bytes),
+            ..self.clone()
+        }
+    }
+
+    /// Reads the file from its start to its end.
+    pub(crate) fn reader(&self) -> SourceReader {
+        SourceReader {
+            source: self.clone(),
+            position: 0,
+        }
+    }
+
     /// Reads `length` bytes, or fewer at the end of the file.
     pub(crate) fn read(&self, offset: u64, length: usize) -> io::Result<Vec<u8>> {
         let length = self.size.saturating_sub(offset).min(length as u64);
@@ -75,23 +92,20 @@ impl Source {
     }
 }
 
-pub(crate) fn changed() -> io::Error {
-    io::Error::other("the file changed while it was read")
+pub(crate) struct SourceReader {
+    source: Source,
+    position: u64,
 }
 
-/// Fails with the name of the program if a file that starts with `head` is compressed.
-pub(crate) fn check_uncompressed(head: &[u8]) -> io::Result<()> {
-    let program = match head {
-        [0x1f, 0x8b, ..] => "gzip",
-        [0x1f, 0x9d, ..] => "compress",
-        [b'B', b'Z', b'h', b'1'..=b'9', b'1', b'A', b'Y', ..] => "bzip2",
-        [0xfd, b'7', b'z', b'X', b'Z', ..] => "xz",
-        [0x28, 0xb5, 0x2f, 0xfd, ..] => "zstd",
-        [b'P', b'K', 3, 4, ..] => "zip",
-        [0x04, 0x22, 0x4d, 0x18, ..] => "lz4",
-        _ if head.starts_with(b"Dovecot-LZ4") => "Dovecot's lz4",
-        _ => return Ok(()),
-    };
-    let detail = format!("the file is compressed with {program}; decompress it first");
-    Err(io::Error::new(io::ErrorKind::InvalidData, detail))
+impl io::Read for SourceReader {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let bytes = self.source.read(self.position, buffer.len())?;
+        buffer[..bytes.len()].copy_from_slice(&bytes);
+        self.position += bytes.len() as u64;
+        Ok(bytes.len())
+    }
+}
+
+pub(crate) fn changed() -> io::Error {
+    io::Error::other("the file changed while it was read")
 }

@@ -6,11 +6,13 @@ use std::path::Path;
 
 use mail_model::SpecialUse;
 
+use crate::compression::Compression;
 use crate::folder::{Folder, Layout};
 use crate::limits::FORMAT_PROBE_BYTES;
-use crate::mbox::{self, Mbox, MboxOptions};
-use crate::source::{Source, check_uncompressed};
+use crate::mbox::{self, Mbox, MboxOptions, Takeout};
+use crate::source::Source;
 use crate::tree::Tree;
+use crate::unsupported::Unsupported;
 use crate::{mbx, names};
 
 /// What the start of a file shows.
@@ -21,19 +23,25 @@ pub(super) enum Kind {
     /// Something else comes before the first message.
     DamagedMbox,
     Mbx,
+    Unsupported(Unsupported),
     Other,
 }
 
 /// Fails for a compressed file.
 pub(super) fn probe(source: &Source) -> io::Result<Kind> {
     let head = source.read(0, FORMAT_PROBE_BYTES)?;
-    check_uncompressed(&head)?;
+    if let Some(compression) = Compression::of(&head) {
+        return Err(compression.refusal());
+    }
     Ok(match &head[..] {
         [] => Kind::Empty,
         head if mbox::is_mbox(head) => Kind::Mbox,
         head if mbx::is_mbx(head) => Kind::Mbx,
-        head if mbox::contains_message(head) => Kind::DamagedMbox,
-        _ => Kind::Other,
+        head => match Unsupported::of_file(&source.path, head) {
+            Some(format) => Kind::Unsupported(format),
+            None if mbox::contains_message(head) => Kind::DamagedMbox,
+            None => Kind::Other,
+        },
     })
 }
 
@@ -56,6 +64,14 @@ pub(super) fn folder(tree: &Tree, source: &Source, kind: Kind, name: Vec<String>
     Folder::new(tree, source.path.to_path_buf(), name, layout, source.size)
 }
 
+/// The labels of a Takeout file. `None` for any other file.
+pub(super) fn takeout(source: &Source, kind: Kind, options: &MboxOptions) -> io::Result<Option<Takeout>> {
+    match kind {
+        Kind::Mbox | Kind::DamagedMbox => Mbox::open(source.clone(), options.clone())?.takeout(),
+        _ => Ok(None),
+    }
+}
+
 /// The folders in a file: one for each label of a Takeout file, and otherwise one that is called `name`.
 pub(super) fn folders(
     tree: &Tree,
@@ -64,16 +80,13 @@ pub(super) fn folders(
     name: Vec<String>,
     options: &MboxOptions,
 ) -> io::Result<Vec<Folder>> {
-    let labels = match kind {
-        Kind::Mbox | Kind::DamagedMbox => Mbox::open(source.clone(), options.clone())?.labels()?,
-        _ => None,
-    };
-    let Some(labels) = labels else {
+    let Some(takeout) = takeout(source, kind, options)? else {
         return Ok(vec![folder(tree, source, kind, name, options)]);
     };
-    let folders = labels.into_iter().map(|(name, label)| {
+    let folders = takeout.folders.into_iter().map(|(name, label)| {
         let layout = Layout::Mbox(MboxOptions {
             selection: Some(label.offsets.into()),
+            vocabulary: takeout.vocabulary.clone(),
             ..options.clone()
         });
         let levels = name.split('/').map(str::to_owned).collect();

@@ -7,6 +7,7 @@ const NAMES: &[&str] = &[
     ".mbsyncstate",
     ".subscriptions",
     ".uidvalidity",
+    "Info.plist",
     "filterlog.html",
     "junklog.html",
     "maildirfolder",
@@ -14,8 +15,9 @@ const NAMES: &[&str] = &[
     "msgFilterRules.dat",
     "popstate.dat",
     "subscriptions",
+    "table_of_contents",
 ];
-const PREFIXES: &[&str] = &[".mix", "courierimap", "courierpop3", "dovecot-", "dovecot."];
+const PREFIXES: &[&str] = &[".mix", "courierimap", "courierpop3", "cyrus.", "dovecot-", "dovecot."];
 const SUFFIXES: &[&str] = &[".lock", ".mozmsgs", ".msf"];
 
 /// Whether a file of this name is a helper file, provided that it does not contain mail.

@@ -1,5 +1,6 @@
 //! Finds the folders and subscriptions at a path.
 
+mod apple;
 mod file;
 pub(crate) mod helpers;
 mod home;
@@ -15,7 +16,7 @@ use self::home::Home;
 use self::walk::Walk;
 use crate::folder::{Folder, Layout};
 use crate::maildir::{self, is_maildir};
-use crate::mbox::MboxOptions;
+use crate::mbox::{MboxOptions, Vocabulary};
 use crate::mix;
 use crate::names::{INBOX, normalize_inbox};
 use crate::problem::Problem;
@@ -28,6 +29,8 @@ pub struct ReadOptions {
     pub inbox: Option<PathBuf>,
     /// Whether to remove one `>` from the lines of mbox files that match `>+From `.
     pub mboxrd: bool,
+    /// Pairs of a label of Google Takeout and its English name, or the name of its folder.
+    pub labels: Vec<(String, String)>,
 }
 
 /// One person's mail.
@@ -46,7 +49,7 @@ pub struct Store {
 /// A path that cannot be imported at all.
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
-    /// It is missing, unreadable or compressed.
+    /// It is missing, unreadable, compressed, or in a format or language that is not read.
     #[error("open {}: {error}", path.display())]
     Unreadable {
         /// The path as it was given.
@@ -73,6 +76,7 @@ pub fn open(path: &Path, options: &ReadOptions) -> Result<Store, OpenError> {
     let mut store = Store::default();
     let mut mbox_options = MboxOptions {
         is_mboxrd: options.mboxrd,
+        vocabulary: Vocabulary::with_translations(&options.labels),
         ..MboxOptions::default()
     };
     if real.is_dir() {
@@ -115,10 +119,17 @@ fn single_file(tree: &Tree, path: &Path, options: &MboxOptions) -> io::Result<Op
         );
         return Ok(Some(vec![Folder::new(tree, directory, name, layout, source.size)]));
     }
+    if let Kind::Unsupported(format) = kind {
+        return Err(io::Error::other(format.advice()));
+    }
     if kind == Kind::Other && !has_extension(path, "mbox") {
         return Ok(None);
     }
-    file::folders(tree, &source, kind, vec![leaf_without(path, "mbox")], options).map(Some)
+    let named = path
+        .parent()
+        .filter(|parent| path == parent.join(apple::MESSAGES) && apple::is_folder(parent));
+    let name = vec![leaf_without(named.unwrap_or(path), "mbox")];
+    file::folders(tree, &source, kind, name, options).map(Some)
 }
 
 fn inbox(path: &Path, options: &MboxOptions) -> io::Result<Folder> {
@@ -133,7 +144,11 @@ fn inbox(path: &Path, options: &MboxOptions) -> io::Result<Folder> {
         return Ok(Folder::new(&tree, path, name, Layout::Mix, bytes));
     }
     let source = tree.open(&path)?;
-    Ok(file::folder(&tree, &source, file::probe(&source)?, name, options))
+    let (kind, mut options) = (file::probe(&source)?, options.clone());
+    if let Some(takeout) = file::takeout(&source, kind, &options)? {
+        options.vocabulary = takeout.vocabulary;
+    }
+    Ok(file::folder(&tree, &source, kind, name, &options))
 }
 
 impl Store {

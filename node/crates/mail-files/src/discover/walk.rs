@@ -2,16 +2,16 @@
 //!
 //! Each directory is visited once. Links to directories are followed last, so that a folder keeps its own name if it has one.
 
-use std::collections::{HashSet, VecDeque};
+use std::collections::{BTreeMap, HashSet, VecDeque};
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-use super::Store;
 use super::file::{self, Kind, has_extension, leaf_without};
 use super::helpers::{is_helper, is_helper_directory};
 use super::home::Home;
+use super::{Store, apple};
 use crate::folder::{Folder, Layout};
 use crate::limits::DIRECTORY_DEPTH_MAX;
 use crate::maildir::{self, is_maildir};
@@ -20,6 +20,7 @@ use crate::mix;
 use crate::names::{self, INBOX};
 use crate::problem::Problem;
 use crate::tree::{Tree, identity, total_size};
+use crate::unsupported::Unsupported;
 
 /// A directory to visit.
 struct Place {
@@ -37,6 +38,8 @@ pub(super) struct Walk<'a> {
     store: &'a mut Store,
     pending: VecDeque<Place>,
     visited: HashSet<(u64, u64)>,
+    /// For each format that is not read: the first of its files, and their number.
+    unsupported: BTreeMap<Unsupported, (PathBuf, u64)>,
 }
 
 impl<'a> Walk<'a> {
@@ -53,12 +56,27 @@ impl<'a> Walk<'a> {
             store,
             pending: VecDeque::from([root]),
             visited: HashSet::new(),
+            unsupported: BTreeMap::new(),
         };
         while let Some(place) = walk.pending.pop_front() {
             if let Err(error) = walk.directory(&place) {
                 walk.store.problems.push(Problem::loss(&place.path, error));
             }
         }
+        for (format, (first, count)) in walk.unsupported {
+            let others = (count > 1).then(|| format!("this is one of {count} such files; "));
+            let detail = others.unwrap_or_default() + &format.advice();
+            walk.store.problems.push(Problem::loss(&first, detail));
+        }
+    }
+
+    fn count_unsupported(&mut self, format: Unsupported, path: &Path) {
+        self.unsupported.entry(format).or_insert_with(|| (path.to_owned(), 0)).1 += 1;
+    }
+
+    /// A server shows a directory `NAME.mbox` and its file `mbox` under these very names.
+    fn is_apple_folder(&self, directory: &Path) -> bool {
+        !self.home.is_served && apple::is_folder(directory)
     }
 
     fn directory(&mut self, place: &Place) -> io::Result<()> {
@@ -146,7 +164,10 @@ impl<'a> Walk<'a> {
             Some(place) if is_link => self.pending.push_back(place),
             Some(place) => self.pending.push_front(place),
             None if is_helper_directory(&file_name(path)) => {}
-            None => self.store.ignored.push(path.to_owned()),
+            None => match Unsupported::of_directory(path) {
+                Some(format) => self.count_unsupported(format, path),
+                None => self.store.ignored.push(path.to_owned()),
+            },
         }
         Ok(())
     }
@@ -157,8 +178,12 @@ impl<'a> Walk<'a> {
         let levels = match path.file_name()?.as_bytes() {
             _ if is_mail_directory && !self.home.keeps_prefix(path) => Vec::new(),
             [b'.', dotted @ ..] if is_maildir(path) => names::decode_levels(dotted, b'.'),
+            [b'.', dotted @ ..] if is_maildir(&parent.path) && path.join("new").is_dir() => {
+                names::decode_levels(dotted, b'.')
+            }
             [b'.', ..] => return None,
             _ if is_helper_directory(&file_name(path)) => return None,
+            _ if self.is_apple_folder(path) => vec![leaf_without(path, "mbox")],
             _ => vec![leaf_without(path, "sbd")],
         };
         Some(Place {
@@ -172,7 +197,13 @@ impl<'a> Walk<'a> {
         let (source, name) = (self.tree.open(path)?, file_name(path));
         let is_expected = (parent.is_for_mail || self.home.may_hold_mail(path)) && !name.starts_with('.');
         let kind = file::probe(&source)?;
+        let is_apple = name == apple::MESSAGES && self.is_apple_folder(&parent.path);
         let is_folder = match kind {
+            Kind::Unsupported(format) => {
+                self.count_unsupported(format, path);
+                return Ok(());
+            }
+            _ if is_apple => true,
             Kind::Mbox | Kind::Mbx => !mix::is_data_file(name.as_bytes()),
             Kind::Empty | Kind::DamagedMbox => is_expected && !is_helper(&name) && !is_maildir(&parent.path),
             Kind::Other => {
@@ -180,13 +211,32 @@ impl<'a> Walk<'a> {
             }
         };
         if is_folder {
-            let name = [parent.name.clone(), vec![self.leaf(path)]].concat();
-            let folders = file::folders(self.tree, &source, kind, name, self.options)?;
-            self.store.folders.extend(folders);
+            let name = if is_apple {
+                self.apple_name(parent)
+            } else {
+                [parent.name.clone(), vec![self.leaf(path)]].concat()
+            };
+            match file::folders(self.tree, &source, kind, name, self.options) {
+                Ok(folders) => self.store.folders.extend(folders),
+                // It is mail, wherever it is.
+                Err(error) => self.store.problems.push(Problem::loss(path, error)),
+            }
         } else if !is_helper(&name) {
             self.store.ignored.push(path.to_owned());
         }
         Ok(())
+    }
+
+    /// The name of the folder that Apple Mail has exported to `directory`.
+    fn apple_name(&mut self, directory: &Place) -> Vec<String> {
+        if apple::is_incomplete(&directory.path) {
+            let detail = "Apple Mail has not finished this export, so messages are missing; export the folder again";
+            self.store.problems.push(Problem::loss(&directory.path, detail));
+        }
+        if directory.name.is_empty() {
+            return vec![leaf_without(&directory.path, "mbox")];
+        }
+        directory.name.clone()
     }
 
     /// Servers show `.mbox` as part of a name. An export appends it to a folder whose name the directory of its children has.

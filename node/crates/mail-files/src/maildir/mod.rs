@@ -10,11 +10,13 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use mail_model::limits::MESSAGE_BYTES_MAX;
 use memchr::memmem;
 
 use self::lists::{Listed, Lists, split_name};
 use crate::content::Extent;
 use crate::flags::{self, StoredFlags};
+use crate::message_file;
 use crate::problem::{Problem, Problems};
 use crate::reader::{Numbers, Record, Records, Step};
 use crate::source::Source;
@@ -146,7 +148,7 @@ impl Maildir {
     }
 
     fn record(&self, file: MessageFile, path: &Path) -> io::Result<Record> {
-        let source = self.tree.open(path)?;
+        let source = message_file::decode(self.tree.open(path)?, MESSAGE_BYTES_MAX)?;
         let (_, letters) = split_name(file.name.as_bytes());
         let letters = split_once(letters, b',').map_or(letters, |(letters, _)| letters);
         let mut keywords = file.listed.keywords;
@@ -165,7 +167,7 @@ impl Maildir {
             flags: StoredFlags { system, keywords },
             date: source.modified,
             uidl: file.listed.uidl,
-            extent: Extent::rest_of_file(source, 0)?,
+            extent: Extent::rest_of_file(source, 0),
         })
     }
 }

@@ -6,6 +6,7 @@ use mail_model::{SystemFlags, UidValidity};
 
 use super::dialect::{Dialect, Field};
 use super::labels::Labels;
+use super::language::Vocabulary;
 use crate::flags::{self, StoredFlags};
 use crate::limits::{FILE_LINE_BYTES_MAX, HIDDEN_FIELDS_MAX};
 use crate::reader::Numbers;
@@ -113,11 +114,11 @@ impl Header {
     }
 
     /// `None` for a message that is expunged, but still in the file.
-    pub(super) fn flags(&self, dialect: Dialect) -> Option<StoredFlags> {
+    pub(super) fn flags(&self, dialect: Dialect, vocabulary: &Vocabulary) -> Option<StoredFlags> {
         let value = |field| self.get(field).unwrap_or_default();
         let keywords = |field| words(value(field)).map(<[u8]>::to_vec);
         match dialect {
-            Dialect::Takeout => Some(Labels::parse(value(Field::GmailLabels)).flags),
+            Dialect::Takeout => Some(Labels::parse(value(Field::GmailLabels), vocabulary).flags),
             Dialect::Thunderbird => {
                 let bits = |field| hex(value(field)).unwrap_or(0);
                 let bits = bits(Field::MozillaStatus) | bits(Field::MozillaStatus2);

@@ -5,6 +5,7 @@ use base64::engine::general_purpose::STANDARD_NO_PAD;
 use encoding_rs::Encoding;
 use mail_model::{SpecialUse, SystemFlags};
 
+use super::language::{Meaning, Vocabulary};
 use crate::flags::StoredFlags;
 use crate::limits::IMPORTED_KEYWORDS_MAX;
 use crate::names::INBOX;
@@ -18,22 +19,24 @@ pub(super) struct Labels {
 }
 
 impl Labels {
-    pub(super) fn parse(value: &[u8]) -> Self {
+    pub(super) fn parse(value: &[u8], vocabulary: &Vocabulary) -> Self {
         let (mut folders, mut flags, mut is_unread) = (Vec::new(), StoredFlags::default(), false);
-        for label in split(&decode_words(&String::from_utf8_lossy(value))) {
-            match label.as_str() {
-                "" | "Opened" | "Archived" => {}
-                "Unread" => is_unread = true,
-                "Starred" => flags.system |= SystemFlags::FLAGGED,
-                "Important" => flags.keywords.push(b"$Important".to_vec()),
-                "Spam" => folders.push(SpecialUse::Junk.mailbox().to_owned()),
-                "Draft" | "Drafts" => {
+        for label in names(value) {
+            match vocabulary.meaning(&label) {
+                Meaning::Opened | Meaning::Archived => {}
+                Meaning::Unread => is_unread = true,
+                Meaning::Starred => flags.system |= SystemFlags::FLAGGED,
+                Meaning::Important => flags.keywords.push(b"$Important".to_vec()),
+                Meaning::Category(keyword) => flags.keywords.push(keyword.into_bytes()),
+                Meaning::Inbox => folders.push(INBOX.to_owned()),
+                Meaning::Sent => folders.push(SpecialUse::Sent.mailbox().to_owned()),
+                Meaning::Spam => folders.push(SpecialUse::Junk.mailbox().to_owned()),
+                Meaning::Trash => folders.push(SpecialUse::Trash.mailbox().to_owned()),
+                Meaning::Drafts => {
                     flags.system |= SystemFlags::DRAFT;
                     folders.push(SpecialUse::Drafts.mailbox().to_owned());
                 }
-                _ if label.eq_ignore_ascii_case(INBOX) => folders.push(INBOX.to_owned()),
-                _ if label.starts_with("Category ") => flags.keywords.push(label.replace(' ', "_").into_bytes()),
-                _ => folders.push(label),
+                Meaning::Own(name) => folders.push(name),
             }
         }
         if !is_unread {
@@ -46,6 +49,13 @@ impl Labels {
         folders.dedup();
         Self { folders, flags }
     }
+}
+
+/// The labels in the value of the field.
+pub(super) fn names(value: &[u8]) -> Vec<String> {
+    let mut labels = split(&decode_words(&String::from_utf8_lossy(value)));
+    labels.retain(|label| !label.is_empty());
+    labels
 }
 
 /// Splits at the commas outside of quotes.

@@ -3,6 +3,7 @@
 mod dialect;
 mod header;
 mod labels;
+mod language;
 mod separator;
 mod split;
 
@@ -14,6 +15,7 @@ use mail_model::Uid;
 
 pub(crate) use self::dialect::{Dialect, Field};
 use self::labels::Labels;
+pub(crate) use self::language::Vocabulary;
 use self::separator::{Sender, Separator};
 pub(crate) use self::separator::{contains_message, is_mbox};
 use self::split::{Entry, read_entry, read_header};
@@ -34,6 +36,14 @@ pub(crate) struct MboxOptions {
     pub(crate) is_dovecot_tree: bool,
     /// The offsets of the separators of the messages to read, or `None` for all.
     pub(crate) selection: Option<Arc<[u64]>>,
+    /// What the labels of a Takeout file mean.
+    pub(crate) vocabulary: Vocabulary,
+}
+
+/// What the labels of a Takeout file show.
+pub(crate) struct Takeout {
+    pub(crate) vocabulary: Vocabulary,
+    pub(crate) folders: BTreeMap<String, Label>,
 }
 
 /// The messages of a Takeout file that belong in one folder.
@@ -104,20 +114,36 @@ impl Mbox {
         Ok(())
     }
 
-    /// Reads a whole Takeout file, and returns its folders by name. Returns `None` at once for any other dialect.
-    pub(crate) fn labels(mut self) -> io::Result<Option<BTreeMap<String, Label>>> {
+    /// Reads a whole Takeout file, and fails if its language is unknown. Returns `None` at once for any other dialect.
+    pub(crate) fn takeout(mut self) -> io::Result<Option<Takeout>> {
         if self.dialect != Dialect::Takeout {
             return Ok(None);
         }
-        let mut labels = BTreeMap::<String, Label>::new();
+        // What a field means is known only at the end, so the messages are first grouped by its value.
+        let mut groups = BTreeMap::<Vec<u8>, Label>::new();
         while let Some(entry) = self.entry()? {
-            for name in Labels::parse(entry.header.get(Field::GmailLabels).unwrap_or_default()).folders {
-                let label = labels.entry(name).or_default();
-                label.offsets.push(entry.separator.start);
-                label.bytes += entry.end.saturating_sub(entry.separator.end);
+            let value = entry.header.get(Field::GmailLabels).unwrap_or_default();
+            let group = groups.entry(value.to_vec()).or_default();
+            group.offsets.push(entry.separator.start);
+            group.bytes += entry.end.saturating_sub(entry.separator.end);
+        }
+        let mut counts = BTreeMap::new();
+        for (value, group) in &groups {
+            for name in labels::names(value) {
+                *counts.entry(name).or_default() += group.offsets.len();
             }
         }
-        Ok(Some(labels))
+        let vocabulary = self.options.vocabulary.for_labels(&counts)?;
+        let mut folders = BTreeMap::<String, Label>::new();
+        for (value, group) in &groups {
+            for name in Labels::parse(value, &vocabulary).folders {
+                let folder = folders.entry(name).or_default();
+                folder.offsets.extend(&group.offsets);
+                folder.bytes += group.bytes;
+            }
+        }
+        folders.values_mut().for_each(|folder| folder.offsets.sort_unstable());
+        Ok(Some(Takeout { vocabulary, folders }))
     }
 
     fn entry(&mut self) -> io::Result<Option<Entry>> {
@@ -146,7 +172,7 @@ impl Mbox {
         let is_mboxrd = self.options.is_mboxrd;
         Some(Record {
             uid: header.get(Field::Uid).and_then(decimal).and_then(Uid::new),
-            flags: header.flags(self.dialect)?,
+            flags: header.flags(self.dialect, &self.options.vocabulary)?,
             date: entry.separator.date.or_else(date_field).unwrap_or(source.modified),
             uidl: header.uidl(self.dialect),
             extent: Extent {

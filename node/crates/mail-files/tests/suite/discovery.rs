@@ -53,7 +53,7 @@ fn spool_file_is_the_inbox_and_another_inbox_is_renamed() {
     symlink(&spool, directory.path("ann/link")).unwrap();
     let options = ReadOptions {
         inbox: Some(spool.clone()),
-        mboxrd: false,
+        ..ReadOptions::default()
     };
     let store = mail_files::open(&directory.path("ann"), &options).unwrap();
     assert_eq!(names(&store), ["INBOX", "INBOX (2)"]);
@@ -74,7 +74,7 @@ fn files_that_cannot_be_imported_say_why() {
 fn links_out_of_the_tree_loops_and_fifos_are_not_read() {
     let directory = Directory::new();
     let secret = directory.write("bob/cur/1", SEPARATOR);
-    directory.write("ann/cur/1", "own");
+    directory.write("ann/cur/1", "A: own");
     symlink(&secret, directory.path("ann/cur/2")).unwrap();
     symlink(&secret, directory.path("ann/file")).unwrap();
     symlink("../bob", directory.path("ann/.Bob")).unwrap();
@@ -87,7 +87,7 @@ fn links_out_of_the_tree_loops_and_fifos_are_not_read() {
     let losses: Vec<_> = store.problems.iter().map(|problem| problem.is_loss).collect();
     assert_eq!(losses, [true, true, false]);
     let contents = Contents::of(&store.folders[0]);
-    assert_eq!(contents.summary(), ["1 () own"]);
+    assert_eq!(contents.summary(), ["1 () A: own"]);
     assert_eq!(contents.losses(), [true, true]);
 }
 
@@ -114,4 +114,47 @@ fn given_path_may_not_be_a_users_link_to_another_users_mail() {
     if geteuid().is_root() && lchown(directory.path("Maildir"), Some(1), None).is_ok() {
         assert!(mail_files::open(&directory.path("Maildir/"), &ReadOptions::default()).is_err());
     }
+}
+
+#[test]
+fn mail_in_other_formats_is_a_loss_with_advice() {
+    for (name, content, word) in [
+        ("spool/user/ann/12.", "Return-Path: <>\r\n", "Cyrus"),
+        (".spool/cyrus.header", "", "Cyrus"),
+        ("Mail/inbox/12", "Return-Path: <>\n", "packf"),
+        ("Tax.mbox/Messages/12.emlx", "120\n", "Export Mailbox"),
+        ("Maildir/.Work/new/1.a", "From: ann\n", "cur"),
+        ("old.pst", "!BDN", "readpst"),
+    ] {
+        let home = Directory::new();
+        home.write("Maildir/cur/1", "");
+        home.write(name, content);
+        let others = ["notes/12", "notes/13."].map(|name| home.write(name, "Note: some text\n"));
+        let store = home.open();
+        assert!(
+            matches!(&store.problems[..], [loss] if loss.is_loss && loss.detail.contains(word)),
+            "{name}"
+        );
+        assert_eq!(
+            (names(&store), store.ignored),
+            (vec!["INBOX".to_owned()], others.to_vec())
+        );
+    }
+}
+
+#[test]
+fn directories_of_apple_mail_are_folders() {
+    let directory = Directory::new();
+    for folder in ["INBOX.mbox", "Tax.mbox", "Tax/2020.mbox"] {
+        directory.write(format!("{folder}/mbox"), SEPARATOR);
+        directory.write(format!("{folder}/table_of_contents"), b"\0\x0d\xbb\xa0");
+    }
+    let store = directory.open();
+    assert_eq!(names(&store), ["INBOX", "Tax", "Tax/2020"]);
+    assert_eq!((store.problems, store.ignored), (vec![], vec![]));
+    for path in ["Tax.mbox", "Tax.mbox/mbox"] {
+        assert_eq!(names(&open(&directory.path(path))), ["Tax"]);
+    }
+    directory.write("Big.partial.mbox/mbox", SEPARATOR);
+    assert!(matches!(&directory.open().problems[..], [loss] if loss.is_loss));
 }

@@ -4,11 +4,11 @@ use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;
 
-use mail_files::ReadOptions;
+use mail_files::{Folder, ReadOptions, Store};
 use mail_model::SpecialUse;
 use mail_model::limits::MESSAGE_BYTES_MAX;
 
-use crate::harness::{Contents, Directory, SEPARATOR, SEPARATOR_SECONDS, bytes, names, open};
+use crate::harness::{Contents, Directory, SEPARATOR, SEPARATOR_SECONDS, bytes, flag_names, names, open};
 
 fn mbox(messages: &[&str]) -> String {
     messages
@@ -82,8 +82,8 @@ fn mboxrd_is_unquoted_on_request() {
     let directory = Directory::new();
     let path = directory.write("list.mbox", mbox(&["\n>From a\n>>From b\n> From c\n"]));
     let options = ReadOptions {
-        inbox: None,
         mboxrd: true,
+        ..ReadOptions::default()
     };
     let store = mail_files::open(&path, &options).unwrap();
     assert_eq!(names(&store), ["list"]);
@@ -129,6 +129,85 @@ fn takeout_labels_become_folders_flags_and_keywords() {
     let summary = |index: usize| Contents::of(&store.folders[index]).summary();
     assert_eq!(summary(1), ["1 ($Important \\Flagged \\Seen) \r\n2\r\n"]);
     assert_eq!(summary(4), ["1 (Category_Updates) \r\n1\r\n", "2 (\\Seen) \r\n3\r\n"]);
+}
+
+fn takeout(labels: &[&str]) -> String {
+    let messages = labels
+        .iter()
+        .map(|labels| format!("{SEPARATOR}X-GM-THRID: 1\nX-Gmail-Labels: {labels}\n\n\n"));
+    messages.collect()
+}
+
+/// Each folder with the flags of its first message.
+fn folders_and_flags(store: &Store) -> Vec<String> {
+    let line = |folder: &Folder| {
+        let flags = flag_names(&Contents::of(folder).messages[0].flags);
+        format!("{} ({})", folder.name.join("/"), flags.join(" "))
+    };
+    store.folders.iter().map(line).collect()
+}
+
+#[test]
+fn takeout_is_read_in_the_language_of_its_account() {
+    for labels in [
+        ["Inbox,Unread", "Sent,Opened", "Archived,Opened,Starred", "Kosz,Opened"],
+        [
+            "Posteingang,Ungelesen",
+            "=?UTF-8?Q?Gesendet,Ge=C3=B6ffnet?=",
+            "Archiviert,Markiert",
+            "Kosz",
+        ],
+        [
+            "Boîte de réception,Non lus",
+            "Envoyé,Ouvert",
+            "Archivés,Favoris",
+            "Kosz",
+        ],
+        [
+            "Recibidos,No leídos",
+            "Enviados,Abierto",
+            "Archivado,Destacados",
+            "Kosz",
+        ],
+        ["Inbox,Ongelezen", "Verzonden,Geopend", "Gearchiveerd,Met ster", "Kosz"],
+    ] {
+        let directory = Directory::new();
+        // The Polish word for the trash is an ordinary label in all of these.
+        let expected = [
+            "INBOX ()",
+            "Archive (\\Flagged \\Seen)",
+            "Kosz (\\Seen)",
+            "Sent (\\Seen)",
+        ];
+        assert_eq!(
+            folders_and_flags(&open(&directory.write("a.mbox", takeout(&labels)))),
+            expected,
+            "{labels:?}"
+        );
+    }
+    let directory = Directory::new();
+    let store = open(&directory.write("a.mbox", takeout(&["Non lus,Catégorie\u{a0}: Mises à jour"])));
+    assert_eq!(folders_and_flags(&store), ["Archive (Category_Mises_a_jour)"]);
+}
+
+#[test]
+fn takeout_in_an_unknown_language_is_refused_until_it_is_translated() {
+    let home = Directory::new();
+    home.write("Maildir/cur/1", "");
+    let path = home.write("Takeout/a.mbox", takeout(&["Doručené,Nepřečtené", "Spam,Important"]));
+    let error = mail_files::open(&path, &ReadOptions::default())
+        .unwrap_err()
+        .to_string();
+    assert!(error.contains("\"Doručené\"") && error.contains("--label"), "{error}");
+    assert!(matches!(&home.open().problems[..], [loss] if loss.is_loss));
+
+    let labels = [("Doručené", "Inbox"), ("Nepřečtené", "Unread")];
+    let options = ReadOptions {
+        labels: labels.map(|(old, new)| (old.to_owned(), new.to_owned())).into(),
+        ..ReadOptions::default()
+    };
+    let store = mail_files::open(&path, &options).unwrap();
+    assert_eq!(folders_and_flags(&store), ["INBOX ()", "Junk ($Important \\Seen)"]);
 }
 
 #[test]

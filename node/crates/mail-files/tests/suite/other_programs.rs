@@ -1,7 +1,9 @@
 //! Reads what UW's `mailutil` and Dovecot write, and lets Dovecot read an export.
 
+use std::fs::{self, File};
 use std::io::{Read, Write};
 use std::os::unix::process::CommandExt;
+use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 use mail_files::{ExportFormat, Format};
@@ -9,7 +11,7 @@ use mail_model::{Keyword, SystemFlags};
 use nix::unistd::{User, geteuid};
 
 use crate::export::{FORMATS, Mail, UID_NEXT, UID_VALIDITY, export};
-use crate::harness::{Contents, Directory, SEPARATOR, SEPARATOR_SECONDS, names, open};
+use crate::harness::{Contents, Directory, SEPARATOR, SEPARATOR_SECONDS, bytes, names, open};
 
 /// A program with `home` as its home directory. These programs are for ordinary users, so root runs them as `nobody`.
 fn command(program: &str, home: &Directory) -> Command {
@@ -32,6 +34,98 @@ fn command(program: &str, home: &Directory) -> Command {
         command.uid(nobody.uid.as_raw()).gid(nobody.gid.as_raw());
     }
     command
+}
+
+/// Lets Dovecot store a message in the INBOX, with these settings.
+fn save_with_dovecot(home: &Directory, settings: &str, message: &str) {
+    let run = home.path("run").display().to_string();
+    let outside = Directory::new();
+    let settings =
+        format!("base_dir = {run}\nssl = no\nlog_path = /dev/stderr\nstats_writer_socket_path =\n{settings}\n");
+    let settings = home.write("dovecot.conf", settings);
+    let input = File::open(outside.write("message", message)).unwrap();
+    let mut doveadm = command("doveadm", home);
+    doveadm.arg("-c").arg(settings).args(["save", "-m", "INBOX"]);
+    let output = doveadm.stdin(input).output().expect("start doveadm");
+    assert!(output.status.success() && output.stderr.is_empty(), "{output:?}");
+}
+
+fn only_file_in(directory: &Path) -> PathBuf {
+    fs::read_dir(directory).unwrap().next().unwrap().unwrap().path()
+}
+
+#[test]
+fn compressed_maildirs_are_read_and_truncated_files_are_losses() {
+    // Several blocks of LZ4.
+    let lines = (0..20_000_u32).map(|number| format!("{}\r\n", number.wrapping_mul(2_654_435_761)));
+    let text = format!("Subject: long\r\n\r\n{}", String::from_iter(lines));
+    for format in ["gz", "bz2", "zstd", "lz4", "xz"] {
+        let home = Directory::new();
+        if format == "xz" {
+            // Dovecot has stopped writing it. Older versions wrote what this program does.
+            let xz = Command::new("xz").arg(home.write("Maildir/new/1", &text)).status();
+            assert!(xz.expect("start xz").success());
+            home.write("Maildir/tmp/.keep", "");
+        } else {
+            let settings =
+                format!("mail_location = maildir:~/Maildir\nmail_plugins = zlib\nplugin {{\nzlib_save = {format}\n}}");
+            save_with_dovecot(&home, &settings, &text);
+        }
+        let path = only_file_in(&home.path("Maildir/new"));
+        let stored = fs::read(&path).unwrap();
+        assert!(!stored.starts_with(b"Subject"), "{format}");
+        let contents = Contents::of(&home.open().folders[0]);
+        assert_eq!(contents.problems, [], "{format}");
+        assert!(bytes(&contents.messages[0]) == text.as_bytes(), "{format}");
+        for length in [19, stored.len() / 2, stored.len() - 1] {
+            fs::write(&path, &stored[..length]).unwrap();
+            let contents = Contents::of(&home.open().folders[0]);
+            assert_eq!(
+                (contents.messages.len(), contents.losses()),
+                (0, vec![true]),
+                "{format}, {length} bytes"
+            );
+        }
+    }
+}
+
+#[test]
+fn encrypted_files_are_losses_that_name_the_way_by_imap() {
+    let home = Directory::new();
+    let keys = "openssl ecparam -name prime256v1 -genkey | openssl pkey -pubout -out .public.pem";
+    assert!(command("sh", &home).args(["-c", keys]).status().unwrap().success());
+    let settings = format!(
+        "mail_location = maildir:~/Maildir\nmail_plugins = mail_crypt\n\
+         plugin {{\nmail_crypt_global_public_key = <{}\nmail_crypt_save_version = 2\n}}",
+        home.path(".public.pem").display()
+    );
+    save_with_dovecot(&home, &settings, "Subject: secret\n\n");
+    let contents = Contents::of(&home.open().folders[0]);
+    assert_eq!((contents.messages.len(), contents.losses()), (0, vec![true]));
+    let detail = &contents.problems[0].detail;
+    assert!(
+        detail.contains("mail_crypt") && detail.contains("holdfast import ADDRESS imaps://"),
+        "{detail}"
+    );
+}
+
+#[test]
+fn dbox_is_a_loss_that_names_the_way_by_imap() {
+    for format in ["sdbox", "mdbox"] {
+        for directory in ["~", "~/store", "~/.store"] {
+            let home = Directory::new();
+            let text = format!("Subject: a\n\n{SEPARATOR}Subject: b\n\n");
+            save_with_dovecot(&home, &format!("mail_location = {format}:{directory}"), &text);
+            home.write("mbox", SEPARATOR);
+            let store = home.open();
+            assert_eq!(names(&store), ["mbox"]);
+            let is_advice = |detail: &str| detail.contains(&format!("= {format}:")) && detail.contains("imaps://");
+            assert!(
+                matches!(&store.problems[..], [loss] if loss.is_loss && is_advice(&loss.detail)),
+                "{store:?}"
+            );
+        }
+    }
 }
 
 /// Runs an IMAP session with the mail in the directory `mail`, and returns the responses.

@@ -55,7 +55,7 @@ fn check_sample(name: &str, inbox: Option<&str>) {
     let home = directory.path("home");
     let options = ReadOptions {
         inbox: inbox.map(|name| home.join(name)),
-        mboxrd: false,
+        ..ReadOptions::default()
     };
     let store = mail_files::open(&home, &options).unwrap();
     assert_eq!((&store.problems[..], &store.ignored[..]), (&[][..], &[][..]));
