@@ -295,6 +295,28 @@ impl ClusterConfig {
         Ok((Self::parse(file, &text)?, text))
     }
 
+    /// Like [`Self::load`], for callers that only contact the nodes. If the file has problems, returns them together with a
+    /// configuration in which invalid keys are left out or have their defaults.
+    ///
+    /// # Errors
+    /// As [`Self::load`], if the valid keys are not enough to contact every node.
+    pub fn load_leniently(file: &Path) -> Result<(Self, Option<ConfigError>), ConfigError> {
+        let error = match Self::load(file) {
+            Ok(config) => return Ok((config, None)),
+            Err(error) => error,
+        };
+        let config = match &error {
+            ConfigError::Problems { file, .. } => {
+                (text::read_file(file).ok()).and_then(|text| validate::parse_leniently(file, &text))
+            }
+            ConfigError::Read { .. } => None,
+        };
+        match config {
+            Some(config) => Ok((config, Some(error))),
+            None => Err(error),
+        }
+    }
+
     /// Validates the text of a cluster file. `file` must be absolute; relative paths are resolved against its directory.
     ///
     /// # Errors

@@ -2,7 +2,7 @@
 //!
 //! Invariants
 //! - An invalid value is reported, then skipped or replaced. Validation continues, so that one run shows all problems.
-//! - No configuration is returned if any problem was reported.
+//! - Only `parse_leniently` returns a configuration after a problem was reported.
 
 mod acme;
 mod alerts;
@@ -40,6 +40,7 @@ use crate::limits::{
     REMOVED_MAIL_DAYS_MAX, REPLACE_AFTER_S_DEFAULT, REPLACE_AFTER_S_MAX, SHELF_FULL_PERCENT_DEFAULT,
     SHELF_FULL_PERCENT_MAX, SHELF_FULL_PERCENT_MIN, SHELF_PROBATION_S_DEFAULT, SHELF_PROBATION_S_MAX,
 };
+use crate::listener::Listener;
 use crate::mail_role::MailRole;
 use crate::name::Name;
 use crate::network::{InvalidNetwork, Networks};
@@ -51,6 +52,7 @@ use crate::tls::{CertificateFiles, RESERVED_SUFFIX};
 pub(crate) fn parse(file: &Path, text: &str) -> Result<ClusterConfig, Vec<Problem>> {
     let mut report = Report::new(file, text);
     if let Some(tables) = tables::read(&mut report)
+        && report.problems.is_empty()
         && let Some(mut config) = cluster(&mut report, file, &tables)
         && report.problems.is_empty()
     {
@@ -60,6 +62,16 @@ pub(crate) fn parse(file: &Path, text: &str) -> Result<ClusterConfig, Vec<Proble
     report.problems.sort_by_key(|problem| problem.line);
     report.problems.dedup();
     Err(report.problems)
+}
+
+/// Builds a configuration from the valid parts of `text`. Returns `None` if it would lack a node or the name of the service.
+pub(crate) fn parse_leniently(file: &Path, text: &str) -> Option<ClusterConfig> {
+    let mut report = Report::new(file, text);
+    let tables = tables::read(&mut report)?;
+    let config = cluster(&mut report, file, &tables)?;
+    let has_all_nodes = !config.nodes.is_empty() && config.nodes.len() == tables.nodes.len();
+    let has_admin_ports = (config.nodes.iter()).all(|node| node.listeners.contains_key(&Listener::Admin));
+    (has_all_nodes && has_admin_ports && !config.service.names.is_empty()).then_some(config)
 }
 
 /// Collects problems, with the context needed to locate them.

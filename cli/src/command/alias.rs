@@ -41,7 +41,7 @@ pub(super) enum Alias {
 }
 
 pub(super) fn run(global: &Global, alias: &Alias) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     match alias {
         Alias::Add { alias, targets } => {
             global.block_on(add(&client, alias, targets))??;

@@ -8,7 +8,6 @@ use inspect::capacity::{describe_days, describe_growth, describe_loss, problem};
 
 use super::plan::print_table;
 use super::{Global, note};
-use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell};
 
@@ -26,7 +25,7 @@ pub(super) struct Capacity {
 }
 
 pub(super) fn run(global: &Global, capacity: &Capacity) -> anyhow::Result<ExitCode> {
-    let (client, accounts) = (AdminClient::new(global.cluster()?)?, capacity.accounts);
+    let (client, accounts) = (global.client()?, capacity.accounts);
     let report = global.block_on(client.call_any(&GetCapacity { accounts }))??;
     match global.json {
         true => output::json(&report)?,

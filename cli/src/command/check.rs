@@ -110,7 +110,7 @@ impl CheckReport {
 }
 
 pub(super) fn run(global: &Global, arguments: &Check) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let progress = global.progress();
     let report = block_on(&progress, check(&client, arguments, &progress))??;
     drop(progress);

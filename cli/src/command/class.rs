@@ -48,7 +48,7 @@ pub(super) struct Subjects {
 }
 
 pub(super) fn run(global: &Global, command: &Class) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let (class, subjects, done) = match command {
         Class::List => return list(global, &client),
         Class::Set { class, subjects } => (Some(class.clone()), subjects, "set"),

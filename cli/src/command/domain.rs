@@ -42,7 +42,7 @@ pub(super) enum Domain {
 }
 
 pub(super) fn run(global: &Global, domain: &Domain) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     match domain {
         Domain::Add { domain, alias_of } => {
             let call = AddDomain {

@@ -56,7 +56,7 @@ fn shelf_matches(shelf: &str, shelf_filter: &str) -> bool {
 }
 
 pub(super) fn run(global: &Global, arguments: &Events) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let mut seen_events = SeenEvents::default();
     let (events, last_number) =
         global.block_on(fetch_new_events(&client, arguments.first_request(), &mut seen_events))??;

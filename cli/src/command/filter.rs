@@ -13,7 +13,6 @@ use cluster_config::admin::{FindingRow, ScreeningTestReport, TestScreening, Verd
 use cluster_config::limits::FILTER_TEST_BYTES_MAX;
 
 use super::Global;
-use crate::admin_client::AdminClient;
 use crate::output::{self, Cell, Rows, Tone};
 
 /// Test the screening of incoming mail
@@ -61,7 +60,7 @@ pub(super) fn run(global: &Global, filter: &Filter) -> anyhow::Result<()> {
         sender: from.clone(),
         recipients: to.clone(),
     };
-    let report = global.block_on(AdminClient::new(global.cluster()?)?.call_any(&call))??;
+    let report = global.block_on(global.client()?.call_any(&call))??;
     match global.json {
         true => output::json(&report),
         false => show(&report),

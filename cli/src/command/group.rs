@@ -53,7 +53,7 @@ pub(super) fn run(global: &Global, group: &Group) -> anyhow::Result<ExitCode> {
         Group::Recover(recover) => recover.accept_data_loss,
         Group::Resize(args) => return resize::run(global, args),
     };
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let (survivors, all_have_survivor) = global.block_on(recover(&client, accept_data_loss))??;
     if global.json {
         output::json(&survivors)?;

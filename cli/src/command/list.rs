@@ -82,7 +82,7 @@ fn parse_seconds(text: &str) -> Result<u64, &'static str> {
 }
 
 pub(super) fn run(global: &Global, list: &List) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     match list {
         List::Allow(rule) => set_rule(global, &client, rule, Effect::Allow)?,
         List::Junk(rule) => set_rule(global, &client, rule, Effect::Junk)?,

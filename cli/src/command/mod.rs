@@ -63,6 +63,7 @@ use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand, Valu
 use cluster_config::ClusterConfig;
 use serde::Serialize;
 
+use crate::admin_client::AdminClient;
 use crate::limits::PROGRESS_DELAY;
 use crate::output;
 use crate::progress::Progress;
@@ -251,6 +252,20 @@ impl Global {
     /// Loads the cluster file.
     fn cluster(&self) -> anyhow::Result<ClusterConfig> {
         Ok(ClusterConfig::load(&self.cluster_file()?)?)
+    }
+
+    /// A client for a command that takes nothing from the cluster file but the nodes' addresses and the certificates. Other
+    /// mistakes in that file are only warnings, so that they do not lock the administrator out.
+    fn client(&self) -> anyhow::Result<AdminClient> {
+        let (config, problems) = ClusterConfig::load_leniently(&self.cluster_file()?)?;
+        if let Some(problems) = problems {
+            problems
+                .to_string()
+                .lines()
+                .for_each(|line| note(&format!("warning: {}", output::escaped(line))));
+            note("warning: this command ignores the invalid keys, but no node starts with this file");
+        }
+        AdminClient::new(config)
     }
 
     /// Reports a completed change: `text` for humans, `value` as JSON.

@@ -6,7 +6,6 @@ use placement::{Pace, RebalanceState};
 
 use super::config::counted;
 use super::{Global, note};
-use crate::admin_client::AdminClient;
 use crate::limits::{EVEN_FILL_REPLICAS_PER_SHELF_MIN, PLANNED_MOVE_ROWS_MAX};
 use crate::output::{self, Cell, Rows};
 use crate::shell;
@@ -44,7 +43,7 @@ pub(super) fn run(global: &Global, plan: &Plan) -> anyhow::Result<()> {
 }
 
 pub(super) fn control_rebalance(global: &Global, call: ControlRebalance) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let report = global.block_on(client.call_any(&call))??;
     note_unmeasured(&report);
     let mut lines = summary(&report);
@@ -65,7 +64,7 @@ fn note_unmeasured(report: &PlanReport) {
 
 /// Prints the plan. On a terminal, only a dry run shows all moves that have not started.
 pub(super) fn show(global: &Global, is_dry_run: bool) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let report = global.block_on(client.call_any(&GetPlan { is_dry_run }))??;
     note_unmeasured(&report);
     if global.json {

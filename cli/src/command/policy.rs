@@ -72,7 +72,7 @@ pub(super) struct Set {
 }
 
 pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     match policy {
         Policy::Show => show(global, &client),
         Policy::Set(set) => {

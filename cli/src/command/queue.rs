@@ -12,7 +12,6 @@ use cluster_config::admin::{QueueAction, QueueFilter, QueueReason};
 use mail_model::Domain;
 
 use super::Global;
-use crate::admin_client::AdminClient;
 
 /// Show mail queued for another site, a full mailbox or an unreachable group; retry, hold, release, bounce or remove it
 #[derive(clap::Args)]
@@ -149,7 +148,7 @@ const NO_SUCH_MAIL: &str =
     "no such mail waits: holdfast queue shows what does, and holdfast trace what became of a message";
 
 pub(super) fn run(global: &Global, queue: &Queue) -> anyhow::Result<ExitCode> {
-    let client = &AdminClient::new(global.cluster()?)?;
+    let client = &global.client()?;
     let (action, filter_args) = match &queue.command {
         None => return list::list(global, client, &QueueFilter::default(), false),
         Some(Command::List {

@@ -55,7 +55,7 @@ struct NodeSession<'a> {
 }
 
 pub(super) fn run(global: &Global, session: &Session) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     match session {
         Session::List { address } => list(global, &client, address.as_deref()),
         Session::End { address, only } => end(global, &client, address, only.as_ref()),

@@ -34,7 +34,7 @@ pub(super) struct Status {
 }
 
 pub(super) fn run(global: &Global, options: &Status) -> anyhow::Result<ExitCode> {
-    let initial_client = AdminClient::new(global.cluster()?)?;
+    let initial_client = global.client()?;
     let (mut answers, inventories) = global.block_on(futures::future::join(
         initial_client.call_all(&GetNode {}, STATUS_TIMEOUT),
         initial_client.call_all(&GetInventory { is_fresh: false }, STATUS_TIMEOUT),

@@ -91,7 +91,7 @@ struct Shown<'a> {
 }
 
 pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let teams = global.block_on(fetch_all(&client))??;
     let (what, done) = match command {
         Team::List => return list(global, &client, &teams),

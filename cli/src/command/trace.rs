@@ -7,7 +7,6 @@ use clap::builder::RangedU64ValueParser;
 use cluster_config::admin::{Trace as Call, TraceFilter, TraceRow};
 
 use super::{Global, moment, note};
-use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{REPLY_TIMEOUT, TRACE_RECORDS_DEFAULT, TRACE_RECORDS_MAX};
 use crate::output::{self, Cell, Rows, Tone};
@@ -42,7 +41,7 @@ pub(super) struct Trace {
 }
 
 pub(super) fn run(global: &Global, arguments: &Trace) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let limit = usize::try_from(arguments.limit)?;
     let call = Call {
         text: arguments.what.clone().unwrap_or_default(),

@@ -39,6 +39,27 @@ fn leader_after(polls: usize) -> Value {
 }
 
 #[test]
+fn mistake_in_the_cluster_file_is_a_warning_unless_it_hides_a_node() {
+    let mut site = Site::new();
+    site.close(1);
+    site.mock_node(0, |_| Some((200, report(true))));
+    let (file, expected) = (site.path("cluster.toml"), status(&site)["groups"].clone());
+    let text = std::fs::read_to_string(&file).unwrap();
+    for (mistake, warning) in [
+        ("[alerts]\ntoo = ['ann@example.org']", "unknown field `too`"),
+        ("[acme]\ndirectory = 'ftp://example.org'", "acme: directory"),
+    ] {
+        std::fs::write(&file, format!("{text}\n{mistake}\n")).unwrap();
+        assert_eq!(status(&site)["groups"], expected);
+        let said = site.run(&["status"]).said;
+        assert!(said.contains(warning) && said.contains("no node starts"), "{said}");
+        site.run(&["config", "check"]).assert_result(1, &[warning]);
+    }
+    std::fs::write(&file, text.replacen("\nhost =", "\nhots =", 1)).unwrap();
+    site.run(&["status"]).assert_result(1, &["unknown field `hots`"]);
+}
+
+#[test]
 fn brief_leader_transfer_is_not_reported_as_an_outage() {
     assert_eq!(leader_after(1), "n1/a");
     assert_eq!(leader_after(usize::MAX), Value::Null);

@@ -17,16 +17,18 @@ use crate::text::describe_lookalike;
 
 type Span = Range<usize>;
 
-/// Returns the tables, or `None` if a problem was reported.
+/// Returns the tables without their invalid keys, which are reported. Returns `None` if what remains lacks a node or a required key.
 pub(super) fn read(report: &mut Report<'_>) -> Option<ClusterFile> {
     let parsed = DeTable::parse(report.text);
     let mut root = parsed.inspect_err(|error| report_syntax_error(report, error)).ok()?;
+    let nodes = root.get_ref().get("node").and_then(|nodes| nodes.get_ref().as_array());
+    let node_count = nodes.map_or(0, |nodes| nodes.len());
     // Spans of the tables from which an entry was removed. A key missing from such a table was misspelled or invalid, and has
     // already been reported.
     let mut reduced_tables = Vec::new();
     for _ in 0..INVALID_KEYS_MAX {
         let error = match ClusterFile::deserialize(Deserializer::from(root.clone())) {
-            Ok(tables) => return reduced_tables.is_empty().then_some(tables),
+            Ok(tables) => return (tables.nodes.len() == node_count).then_some(tables),
             Err(error) => error,
         };
         let root_span = root.span();

@@ -77,7 +77,7 @@ struct MissingRow {
 }
 
 pub(super) fn run(global: &Global, run: &Run) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let previous = global.block_on(client.call_any(&GetBackup {}))??;
     let (destination, run_ms) = match &run.to {
         Some(to) => {

@@ -4,7 +4,6 @@ use anyhow::Context;
 use clap::Args;
 use cluster_config::admin::{BackupReport, GetBackup, ScheduleBackup, StopBackup};
 
-use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global, note};
 use crate::output;
 use crate::prompt::confirm;
@@ -46,7 +45,7 @@ pub(in crate::command) struct Stop {
 }
 
 pub(super) fn run(global: &Global, schedule: &Schedule) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let call = ScheduleBackup {
         at_minute: schedule.at,
         every_days: schedule.every_days,
@@ -67,7 +66,7 @@ pub(super) fn run(global: &Global, schedule: &Schedule) -> anyhow::Result<()> {
 }
 
 pub(super) fn stop(global: &Global, stop: &Stop) -> anyhow::Result<()> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let destination = global.block_on(client.call_any(&GetBackup {}))??.place;
     let what = &destination.context("the cluster writes no backup")?;
     if !stop.yes {

@@ -28,7 +28,7 @@ Examples:
 pub(in crate::command) struct Status {}
 
 pub(super) fn run(global: &Global, _: &Status) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let report = global.block_on(collect_reports(&client))??;
     match &report.place {
         _ if global.json => output::json(&report)?,

@@ -6,7 +6,6 @@ use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
 use cluster_config::admin::{ResizeGroups, SeatGoalRow};
 
-use crate::admin_client::AdminClient;
 use crate::command::Global;
 
 #[derive(Args)]
@@ -46,7 +45,7 @@ pub(super) fn run(global: &Global, resize: &Resize) -> anyhow::Result<ExitCode> 
         },
         accept_risk,
     };
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     let goal = global.block_on(client.call_any(&call))??;
     let targets = [
         ("mail groups", goal.groups),

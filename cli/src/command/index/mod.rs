@@ -8,7 +8,6 @@ use std::process::ExitCode;
 use clap::Subcommand;
 
 use super::Global;
-use crate::admin_client::AdminClient;
 
 /// Show or rebuild the search index
 #[derive(Subcommand)]
@@ -19,7 +18,7 @@ pub(super) enum Index {
 }
 
 pub(super) fn run(global: &Global, index: &Index) -> anyhow::Result<ExitCode> {
-    let client = AdminClient::new(global.cluster()?)?;
+    let client = global.client()?;
     match index {
         Index::Status(options) => status::run(global, &client, options),
         Index::Rebuild(options) => rebuild::run(global, &client, options),
