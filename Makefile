@@ -51,6 +51,7 @@ help:
 	@echo "make mailman-test import a list from Mailman 3 and use it in Chromium: SCREENSHOTS=DIR; needs root, and installs Mailman"
 	@echo "make active-directory  copy accounts from a Samba domain controller, through changes and an outage; needs root, and installs Samba"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20; ARGS=--moves simulates moves of accounts"
+	@echo "make restores     restore a cluster from copies of its archive with one bad file, after moves of accounts: SEED=1 RUNS=40; needs root"
 	@echo "make imap-model   check IMAP sessions against a model, in the simulator: SEED=1 RUNS=1000; ARGS=--real kills real nodes instead"
 	@echo "make jmap-model   the same with JMAP clients beside them, some of which follow changes: SEED=1 RUNS=1000; ARGS=--real"
 	@echo "make outages      measure how long writes stall when a leader fails: HARM=link-cut TIMES=20; or kill, hang"
@@ -274,6 +275,11 @@ mailman-test: build
 active-directory: build
 	@.ci/packages samba
 	python3 -B chaos-tests/clients/ldap_source.py $(CARGO_TARGET_DIR)/debug samba
+
+.PHONY: restores
+restores: RUNS ?= 40
+restores: build
+	python3 -B chaos-tests/clients/restore_campaign.py $(CARGO_TARGET_DIR)/debug $(SEED) $(RUNS)
 
 simulate: RUNS ?= 20
 simulate: build-all

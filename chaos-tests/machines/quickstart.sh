@@ -163,3 +163,47 @@ three_machines_are_set_up_with_the_real_package_sshd_and_rspamd() {
     swaks --server n3.example.org --from you@example.net --to ann@example.org --body "$gtube" >log || true
     expect log '<** 55'
 }
+
+# `make test-long`. A cluster of one machine is lost, and rebuilt on two from its backup.
+lost_cluster_is_rebuilt_on_bare_machines() {
+    local archive=/run/machines/archive segment
+    local rebuild="holdfast quickstart ann@example.org n1.example.org n2.example.org --no-acme --no-filter --yes --restore-from $archive"
+    rebuild_exits_with() {
+        local status=0
+        on n1 "$rebuild ${*:2}" <recovery-key >log 2>&1 || status=$?
+        [ $status = "$1" ] || { echo "exit status $status instead of $1"; cat log; return 1; } >&2
+    }
+    install_on_n1
+    on n1 'systemd-sysusers holdfast.conf; install -d -o holdfast -g holdfast /srv/holdfast/backup'
+    quickstart_exits_with 0 'n1.example.org --no-filter --backup /srv/holdfast/backup'
+    grep -A 2 '^Recovery key' log | grep '^ ' | tail -n 1 >recovery-key
+    on n1 'holdfast dns show' | grep DKIM1 >dkim-keys
+    on n1 'holdfast backup run; holdfast backup schedule --log-every 1'
+
+    # The last change is only in a log file, and that is damaged.
+    on n1 'cd /srv/holdfast/backup/groups/0; ls log >/run/old-segments
+        holdfast alias add late@example.org ann@example.org
+        while ls log | cmp -s - /run/old-segments; do sleep 0.1; done
+        systemctl stop holdfast-node@n1'
+    on n1 "cp -a /srv/holdfast/backup $archive; rm -r /etc/holdfast /var/lib/holdfast /srv/holdfast"
+    segment=archive/groups/0/log/$(ls -t archive/groups/0/log | sed -n 1p)
+    truncate -s -1 "$segment"
+    on n1 "holdfast backup check $archive" >log 2>&1 || true
+    expect log 'if the cluster is gone'
+    rebuild_exits_with 3
+    expect log '--accept-gap restores the rest'
+    on n1 '[ ! -e /etc/holdfast ] && [ ! -e /srv/holdfast ]'
+
+    # A repeated command does not read the backup again, and still names the loss.
+    for _ in 1 2; do
+        rebuild_exits_with 3 --accept-gap
+        expect log 'The cluster is running'
+        expect log 'the log of group 0 ends early'
+        : >recovery-key
+    done
+    read_inbox n2 >message
+    expect message 'Subject: Holdfast test message'
+    on n1 'holdfast dns show' | grep DKIM1 | cmp - dkim-keys
+    on n1 'holdfast config check && [ "$(ls /etc/holdfast | xargs)" = "admin cluster.toml" ]'
+    on n2 '[ ! -e /var/lib/holdfast/restore.toml ]'
+}

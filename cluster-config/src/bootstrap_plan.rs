@@ -389,6 +389,7 @@ pub(crate) mod number_text {
         };
     }
 
+    number_text!(account, AccountId);
     number_text!(group, GroupId);
     number_text!(replica, ReplicaId);
 }

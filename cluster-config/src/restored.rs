@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use mail_model::{ClusterId, EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
+use mail_model::{AccountId, ClusterId, EntryId, GroupId, LogIndex, LogPosition, ReplicaId};
 use serde::{Deserialize, Serialize};
 
 use crate::bootstrap_plan::number_text;
@@ -35,7 +35,8 @@ pub struct RestoredGroup {
     /// The group.
     #[serde(with = "number_text::group")]
     pub id: GroupId,
-    /// Term, leader and index of the group's last log entry.
+    /// Term, leader and index of the group's last log entry. All are 0 if the backup has no state of the group, which then starts
+    /// empty.
     pub entry: [u64; 3],
     /// The time of the group's log after that entry, in milliseconds since 1970.
     pub time_ms: u64,
@@ -58,7 +59,25 @@ impl RestoredGroup {
     }
 }
 
-/// The location and secrets needed to read a backup.
+/// An account that is not simply live in the group that the restored directory names, and where it comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Relocation {
+    /// The account.
+    #[serde(with = "number_text::account")]
+    pub account: AccountId,
+    /// The group that the directory of the backup names.
+    #[serde(with = "number_text::group")]
+    pub named: GroupId,
+    /// The group with the newest complete copy, which serves the account in the new cluster.
+    #[serde(with = "number_text::group")]
+    pub home: GroupId,
+    /// If `home` has deleted that copy: the index of the entry that did so.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub discard_index: Option<u64>,
+}
+
+/// What a node needs besides the plan to read a backup.
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BackupSource {
@@ -68,6 +87,9 @@ pub struct BackupSource {
     pub credential: String,
     /// The backup key, as written in its file.
     pub key: String,
+    /// The same on every node. They are not in the plan, which stays, and which older releases must be able to read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub relocations: Vec<Relocation>,
 }
 
 impl BackupSource {
@@ -86,8 +108,10 @@ impl BackupSource {
     /// The contents of [`SOURCE_FILE`].
     #[must_use]
     pub fn to_toml(&self) -> String {
-        let keys = toml::to_string(self).expect("three strings are TOML");
-        format!("# The backup that holdfast-node --init-shelves reads. It deletes this file afterwards.\n{keys}")
+        let keys = toml::to_string(self).expect("strings and ids are TOML");
+        format!(
+            "# The backup that holdfast-node --init-shelves reads. It deletes this file afterwards.\n# Change nothing but the place.\n{keys}"
+        )
     }
 }
 
@@ -129,6 +153,42 @@ pub struct BackupLoss {
     pub has_lost_files: bool,
     /// The first unreadable messages, one sentence each.
     pub unreadable: Vec<String>,
+    /// Why the backup has no state of the group, if so.
+    #[serde(default)]
+    pub error: Option<String>,
+}
+
+/// Why an account is named before a restore.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum AccountOutcome {
+    /// It was moving, and comes from the group that has its newest copy.
+    Moved,
+    /// It is newer than the state of its group, and starts empty.
+    New,
+    /// It was erased after the state of the directory.
+    Erased,
+    /// It lacks mail that the times of the groups do not account for.
+    Incomplete,
+    /// Some of its messages cannot be read.
+    Damaged,
+    /// It is newer than the state of the directory, so nobody can read the mail that its group has.
+    Orphaned,
+}
+
+/// An account that is not restored like the rest of its group.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AccountFinding {
+    /// Its primary address, or else its id.
+    pub address: String,
+    /// Its group in the new cluster.
+    pub group: u32,
+    /// What happens to it.
+    pub outcome: AccountOutcome,
+    /// The time up to which it has its changes, in milliseconds since 1970; `None` if it starts empty.
+    pub time_ms: Option<u64>,
+    /// A time at which a restore of this account may find the missing mail.
+    pub restore_at_ms: Option<u64>,
 }
 
 /// The JSON output of `holdfast-node --survey-backup`.
@@ -144,4 +204,10 @@ pub struct BackupSurvey {
     /// The level of the directory at the restore point. 0 if the node binary is older than level 21.
     #[serde(default)]
     pub level: u32,
+    /// For [`BackupSource::relocations`].
+    #[serde(default)]
+    pub relocations: Vec<Relocation>,
+    /// The result of comparing the new directory with the new groups.
+    #[serde(default)]
+    pub accounts: Vec<AccountFinding>,
 }

@@ -1,5 +1,5 @@
-//! Accounts that move between groups, on real processes and in the simulator. `chaos-tests/clients/account_move.py` and
-//! `account_move_restores.py` have the scenarios on real processes.
+//! Accounts that move between groups, on real processes and in the simulator. `chaos-tests/clients/account_move.py`,
+//! `account_move_restores.py` and `restore_campaign.py` have the scenarios on real processes.
 
 use chaos_tests::process;
 use chaos_tests::sim::account_moves::{self, Report, STATES};
@@ -22,6 +22,11 @@ fn restores_to_before_during_and_after_a_move_have_the_account_once_and_whole() 
 #[test]
 fn restores_to_every_second_of_a_move_have_the_account_once_and_whole() {
     process::run_python_scenario("account_move_restores.py", &["all"]);
+}
+
+#[test]
+fn cluster_from_a_copied_or_damaged_archive_has_each_account_or_names_it() {
+    process::run_python_scenario("restore_campaign.py", &["1", "1"]);
 }
 
 #[test]

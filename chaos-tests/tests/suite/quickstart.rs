@@ -12,6 +12,14 @@ fn three_machines_are_set_up_despite_a_kill_in_each_step() {
 }
 
 #[test]
+fn lost_cluster_is_rebuilt_on_bare_machines() {
+    if !should_skip() {
+        let steps = "lost_cluster_is_rebuilt_on_bare_machines";
+        print!("{}", run_steps("quickstart.sh", &THREE_MACHINES[..2], steps));
+    }
+}
+
+#[test]
 fn one_machine_is_set_up_with_a_backup() {
     if !should_skip() {
         let steps = "one_machine_is_set_up_with_a_backup";

@@ -218,7 +218,9 @@ fn lost_pack_loses_only_its_messages_and_check_lists_them() {
         fs::rename(pack, &moved_pack).unwrap();
         let refused = cluster.tool(&[&restore[..], &["--dry-run"]].concat());
         assert!(!refused.status.success(), "{refused:?}");
-        String::from_utf8_lossy(&refused.stderr).contains("--accept-gap") || fs::rename(&moved_pack, pack).is_err()
+        let stderr = String::from_utf8_lossy(&refused.stderr);
+        assert!(stderr.contains("--accept-gap"), "{stderr}");
+        stderr.contains("of message bodies") || fs::rename(&moved_pack, pack).is_err()
     };
     assert!(packs.iter().any(has_only_bodies));
     let bootstrap_output = cluster.tool(&[&restore[..], &["--accept-gap"]].concat());

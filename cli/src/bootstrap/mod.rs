@@ -202,11 +202,16 @@ impl<'a> ClusterDraft<'a> {
     ///
     /// # Errors
     /// As [`ClusterDraft::plan_empty`].
-    pub fn plan_restored(&self, survey: BackupSurvey, source: &BackupSource) -> Result<PlannedCluster, BootstrapError> {
+    pub fn plan_restored(
+        &self,
+        survey: BackupSurvey,
+        mut source: BackupSource,
+    ) -> Result<PlannedCluster, BootstrapError> {
         let groups = Vec::from_iter(survey.restored.groups.iter().map(|group| group.id));
         let mut plan = self.plan(&groups, survey.first_replica)?;
         plan.restored = Some(survey.restored);
-        self.plan_files(plan, Some(source))
+        source.relocations = survey.relocations;
+        self.plan_files(plan, Some(&source))
     }
 
     fn plan(&self, groups: &[GroupId], first_replica: ReplicaId) -> Result<BootstrapPlan, BootstrapError> {

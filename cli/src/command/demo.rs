@@ -218,6 +218,7 @@ impl Demo {
             accepts_gap: self.accept_gap,
         };
         let prepared = source.prepare(global, config, locations)?;
+        prepared.summary.show(global, config, prepared.is_key_new)?;
         Ok((prepared.founding, prepared.is_key_new))
     }
 

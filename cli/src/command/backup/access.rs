@@ -88,6 +88,9 @@ impl LocationOptions {
         match Archive::open(connect(address, &self.local_credential(address)?)?).await {
             // The error already names the location.
             Err(ArchiveError::Place(error)) => Err(error.into()),
+            Err(ArchiveError::Fault(fault)) => bail!(
+                "open {address}: {fault}, and no copy of that label is intact: take it from another copy of the archive"
+            ),
             opened => opened.with_context(|| format!("open {address}")),
         }
     }

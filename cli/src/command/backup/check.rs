@@ -18,6 +18,10 @@ use crate::command::{Global, note, runtime, show_progress};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
 
+/// The advice for each fault needs a running cluster. Without one, a damaged file may still have the only copy of some mail.
+const ADVICE_WITHOUT_CLUSTER: &str = "if the cluster is gone, delete nothing: holdfast backup restore PLACE --cluster --dry-run shows \
+    what these faults cost, and --accept-gap restores the rest";
+
 /// Read every byte of an archive, and report damaged or missing data
 #[derive(Args)]
 #[command(after_help = "\
@@ -51,6 +55,7 @@ struct Report {
     gaps: Vec<GapRow>,
     groups: Vec<EndRow>,
     replayed: Option<BackupCheckOutput>,
+    advice_without_cluster: Option<&'static str>,
 }
 
 /// The latest restorable state of a group.
@@ -103,12 +108,14 @@ pub(super) fn run(global: &Global, check: &Check) -> anyhow::Result<ExitCode> {
         }
     }
     drop(progress);
+    let is_intact = report.faults.is_empty() && report.findings().is_empty();
+    report.advice_without_cluster = (!is_intact).then_some(ADVICE_WITHOUT_CLUSTER);
 
     match global.json {
         true => output::json(&report)?,
         false => show(global, &report)?,
     }
-    Ok(match report.faults.is_empty() && report.findings().is_empty() {
+    Ok(match is_intact {
         true => ExitCode::SUCCESS,
         false => NEEDS_ATTENTION.into(),
     })
@@ -131,6 +138,7 @@ impl Report {
             gaps: gaps.collect(),
             groups: ends.collect(),
             replayed: None,
+            advice_without_cluster: None,
         }
     }
 
@@ -214,6 +222,7 @@ fn show(global: &Global, report: &Report) -> std::io::Result<()> {
         rows: &rows,
         empty_text: "the archive is whole",
     })?;
+    report.advice_without_cluster.into_iter().for_each(note);
     show_gaps(&report.gaps)?;
     if !global.quiet {
         let end = |row: &EndRow| vec![row.group.to_string().into(), output::time(row.latest_ms).into()];

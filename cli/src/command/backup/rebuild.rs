@@ -12,7 +12,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_config::ClusterConfig;
 use cluster_config::limits::VERSION_1_ROWS_MAX;
-use cluster_config::restored::{BackupSource, BackupSurvey, SurveyRequest};
+use cluster_config::restored::{AccountFinding, AccountOutcome, BackupSource, BackupSurvey, SurveyRequest};
 use mail_model::Level;
 use serde::Serialize;
 
@@ -57,7 +57,7 @@ pub(in crate::command) struct PreparedRestore {
     pub(in crate::command) founding: PlannedCluster,
     /// Whether the cluster's recovery key is newly generated.
     pub(in crate::command) is_key_new: bool,
-    summary: Summary,
+    pub(in crate::command) summary: Summary,
 }
 
 /// The backup is incomplete, and `--accept-gap` was not given.
@@ -65,7 +65,7 @@ pub(in crate::command) struct PreparedRestore {
 #[error(
     "no cluster was created, since the backup is incomplete: holdfast backup check names the files, and --accept-gap restores the rest"
 )]
-struct IncompleteBackup(Summary);
+pub(in crate::command) struct IncompleteBackup(Summary);
 
 /// The JSON summary of a cluster restore.
 #[derive(Clone, Debug, Serialize)]
@@ -74,6 +74,7 @@ pub(in crate::command) struct Summary {
     /// Whether the keys of certificates and DKIM are carried over.
     keeps_keys: bool,
     groups: Vec<GroupRow>,
+    accounts: Vec<AccountFinding>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -85,6 +86,8 @@ struct GroupRow {
     ends_early: bool,
     missing_pieces: u64,
     unreadable: Vec<String>,
+    /// Why the backup has no state of the group, if so.
+    error: Option<String>,
 }
 
 pub(super) fn run(
@@ -115,6 +118,7 @@ pub(super) fn run(
             return Ok(NEEDS_ATTENTION.into());
         }
     };
+    summary.show(global, &config, is_key_new)?;
     let status = match summary.losses().next() {
         None => ExitCode::SUCCESS,
         Some(_) => NEEDS_ATTENTION.into(),
@@ -134,7 +138,7 @@ pub(super) fn run(
 }
 
 impl RestoreSource<'_> {
-    /// Reads the backup, plans the new cluster, and prints what will be restored. Writes no files.
+    /// Reads the backup, plans the new cluster, and prints what the backup lacks. Writes no files.
     pub(in crate::command) fn prepare(
         &self,
         global: &Global,
@@ -154,6 +158,7 @@ impl RestoreSource<'_> {
             place: self.place.to_string(),
             credential: STANDARD.encode(credential.to_bytes()),
             key: archive_key.open(label)?.to_string(),
+            relocations: Vec::new(),
         };
         let (former_authority, recovery_key) = match archive_key {
             ArchiveKey::Recovery(key) => (Some(key.open(label.cluster, &label.sealed_authority_key)?), key),
@@ -189,16 +194,15 @@ impl RestoreSource<'_> {
         summary.losses().for_each(|line| note(&output::escaped(&line)));
         // Another copy of the archive may have what this copy has lost. No copy has data that the former cluster had already
         // lost.
-        if !self.accepts_gap && survey.losses.iter().any(|loss| loss.ends_early || loss.has_lost_files) {
+        let has_lost_files = survey.losses.iter().any(|loss| loss.ends_early || loss.has_lost_files);
+        let is_incomplete = |account: &AccountFinding| account.outcome == AccountOutcome::Incomplete;
+        if !self.accepts_gap && (has_lost_files || survey.accounts.iter().any(is_incomplete)) {
             return Err(IncompleteBackup(summary).into());
-        }
-        if !(global.json || global.quiet) {
-            summary.show(config, is_key_new)?;
         }
         if let Some(warning) = too_many_groups_warning(config, summary.mail_groups()) {
             note(&warning);
         }
-        let planned_cluster = draft.plan_restored(survey, &request.source);
+        let planned_cluster = draft.plan_restored(survey, request.source);
         Ok(PreparedRestore {
             founding: planned_cluster.context("the cluster was not created")?,
             is_key_new,
@@ -226,7 +230,14 @@ fn survey(global: &Global, request: &SurveyRequest) -> anyhow::Result<BackupSurv
 }
 
 impl Summary {
-    fn from_survey(BackupSurvey { restored, losses, .. }: &BackupSurvey) -> Self {
+    fn from_survey(
+        BackupSurvey {
+            restored,
+            losses,
+            accounts,
+            ..
+        }: &BackupSurvey,
+    ) -> Self {
         let groups = restored.groups.iter().zip(losses).map(|(group, loss)| GroupRow {
             group: group.id.0,
             time_ms: group.time_ms,
@@ -234,23 +245,28 @@ impl Summary {
             ends_early: loss.ends_early,
             missing_pieces: loss.missing_pieces,
             unreadable: loss.unreadable.clone(),
+            error: loss.error.clone(),
         });
         Self {
             former_cluster: restored.former_cluster.to_string(),
             keeps_keys: !restored.key_commands.is_empty(),
             groups: groups.collect(),
+            accounts: accounts.clone(),
         }
     }
 
-    fn mail_groups(&self) -> usize {
+    pub(in crate::command) fn mail_groups(&self) -> usize {
         self.groups.len().saturating_sub(1)
     }
 
     /// Describes what the backup lacks, one sentence per loss.
-    fn losses(&self) -> impl Iterator<Item = String> {
-        self.groups.iter().flat_map(|row| {
+    pub(in crate::command) fn losses(&self) -> impl Iterator<Item = String> {
+        let of_groups = self.groups.iter().flat_map(|row| {
             let (group, time) = (row.group, output::time(row.time_ms));
-            let log_loss = format!("the log of group {group} ends early: its changes after {time} UTC are lost");
+            let log_loss = match &row.error {
+                Some(error) => format!("no state of group {group} can be read, so it starts empty: {error}"),
+                None => format!("the log of group {group} ends early: its changes after {time} UTC are lost"),
+            };
             let body_loss = format!(
                 "group {group} lacks {} of message bodies",
                 counted(row.missing_pieces, "piece")
@@ -260,17 +276,30 @@ impl Summary {
                 (row.missing_pieces > 0).then_some(body_loss),
             ];
             lines.into_iter().flatten().chain(row.unreadable.iter().cloned())
-        })
+        });
+        let of_accounts = self.accounts.iter().filter(|account| is_loss(account.outcome));
+        of_groups.chain(of_accounts.map(describe_account))
     }
 
-    fn show(&self, config: &ClusterConfig, is_key_new: bool) -> std::io::Result<()> {
+    /// Prints what will be restored.
+    pub(in crate::command) fn show(
+        &self,
+        global: &Global,
+        config: &ClusterConfig,
+        is_key_new: bool,
+    ) -> std::io::Result<()> {
+        if global.json || global.quiet {
+            return Ok(());
+        }
         let mail_groups = self.mail_groups();
         let mut lines = vec![format!("the backup is of cluster {}", self.former_cluster)];
-        lines.extend(self.groups.iter().map(|row| {
+        lines.extend(self.groups.iter().filter(|row| row.error.is_none()).map(|row| {
             let (group, time) = (row.group, output::time(row.time_ms));
             let gap = if row.is_in_gap { ", and lacks later ones" } else { "" };
             format!("group {group} is restored up to its change of {time} UTC{gap}")
         }));
+        let complete = self.accounts.iter().filter(|account| !is_loss(account.outcome));
+        lines.extend(complete.map(|account| output::escaped(&describe_account(account))));
         if mail_groups != config.groups as usize {
             lines.push(format!(
                 "the groups are those of the backup: write groups = {mail_groups} into the cluster file"
@@ -285,6 +314,37 @@ impl Summary {
         });
         lines.iter().try_for_each(|line| output::line(line))
     }
+}
+
+/// Whether an account lacks more than the changes after the time of its group.
+fn is_loss(outcome: AccountOutcome) -> bool {
+    match outcome {
+        AccountOutcome::Moved | AccountOutcome::New | AccountOutcome::Erased => false,
+        AccountOutcome::Incomplete | AccountOutcome::Damaged | AccountOutcome::Orphaned => true,
+    }
+}
+
+fn describe_account(account: &AccountFinding) -> String {
+    let (address, group) = (&account.address, account.group);
+    let time = account.time_ms.map(output::time).unwrap_or_default();
+    let text = match account.outcome {
+        AccountOutcome::Moved => format!("was moved, and comes from group {group}, as it was at {time} UTC"),
+        AccountOutcome::New => format!("is newer than the backup of group {group}, and starts empty"),
+        AccountOutcome::Erased => format!("was erased in group {group}: remove it again"),
+        AccountOutcome::Incomplete if account.time_ms.is_none() => "has no complete copy, and starts empty".to_owned(),
+        AccountOutcome::Incomplete => format!("may lack mail, although group {group} has it as of {time} UTC"),
+        AccountOutcome::Damaged => "has messages that cannot be read".to_owned(),
+        AccountOutcome::Orphaned => {
+            format!("is newer than the backup of the directory: its mail in group {group} is not served")
+        }
+    };
+    let advice = account.restore_at_ms.map(|at_ms| {
+        format!(
+            "; once the cluster runs, try holdfast backup restore PLACE --account {address} --at {} --accept-gap --in-place",
+            moment::format_exact(at_ms)
+        )
+    });
+    format!("{address} {text}{}", advice.unwrap_or_default())
 }
 
 #[cfg(test)]

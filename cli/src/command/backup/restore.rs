@@ -38,7 +38,7 @@ A restore is refused, or stops, before a shelf gets so full that deleted mail is
 A node reads the archive, so a directory has to be on one of them. That node gets the backup key, and keeps it in memory only.
 Repeating the command with the exact --at that it printed resumes an interrupted restore without duplicates.
 With --cluster it creates a new cluster, and asks for the recovery key unless --key names a file. It reads the whole state \
-first, and exits with 3 if bodies are missing or the log of a group ends early. If the archive has lost them, it proceeds only with --accept-gap.
+first, and exits with 3 if bodies or accounts are incomplete or a log ends early. If the archive has lost them, it proceeds only with --accept-gap.
 
 Examples:
   holdfast backup restore /mnt/backup --account ann@example.org --folder Projects --at yesterday --show

@@ -15,14 +15,18 @@ pub(super) const HEADER: &str = "# Written by holdfast quickstart.";
 pub(super) const SMARTHOST_PASSWORD_FILE: &str = "/etc/holdfast/smarthost-password";
 pub(super) const ACME_ROOT_FILE: &str = "/etc/holdfast/acme-root.pem";
 
-pub(super) fn generate(options: &Quickstart, targets: &[Target]) -> anyhow::Result<String> {
+/// `groups` is the number of mail groups of a restored cluster.
+pub(super) fn generate(options: &Quickstart, targets: &[Target], groups: Option<usize>) -> anyhow::Result<String> {
     let domain = options.address.domain().as_str();
     let label = domain.split('.').next().and_then(|label| label.parse::<Name>().ok());
     let name = label.as_ref().map_or("mail", Name::as_str);
+    let groups = groups
+        .map(|groups| format!("# As in the backup.\ngroups = {groups}\n"))
+        .unwrap_or_default();
     let mut text = format!(
         "{HEADER} Every machine has the same file; docs/admin/cluster-file.md explains all keys.\n\
          # After a change, run: holdfast config apply\n\n\
-         [cluster]\nname = \"{name}\"\nrefuse_weak_passwords = true\n\n\
+         [cluster]\nname = \"{name}\"\n{groups}refuse_weak_passwords = true\n\n\
          [service]\n# The name for mail clients and the MX record.\nnames = [\"{}\"]\n\
          # The service page, and automatic configuration of mail clients.\nweb = true\n\
          # Mail clients can edit filters and vacation replies.\nmanagesieve = true\n\

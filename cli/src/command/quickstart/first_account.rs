@@ -1,6 +1,6 @@
 //! Waits for the new cluster, and creates the domain, the first account and the postmaster alias if they are missing.
 
-use anyhow::ensure;
+use anyhow::{anyhow, ensure};
 use cluster_config::admin::{AddAccount, AddAlias, AddDomain, GetDkim, Password};
 use mail_model::Address;
 use tokio::time::{Instant, sleep};
@@ -9,11 +9,23 @@ use crate::admin_client::AdminClient;
 use crate::command::{account, alias, domain, status};
 use crate::limits::{NEW_CLUSTER_TIMEOUT, POLL_INTERVAL};
 
-/// Retries until the cluster is ready, or for [`NEW_CLUSTER_TIMEOUT`].
 pub(super) async fn create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
+    when_healthy(client, async || try_create(client, address, password).await).await
+}
+
+/// Retries until the cluster is healthy and `action` succeeds, or for [`NEW_CLUSTER_TIMEOUT`].
+pub(super) async fn when_healthy<T>(
+    client: &AdminClient,
+    action: impl AsyncFn() -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
     let deadline = Instant::now() + NEW_CLUSTER_TIMEOUT;
     loop {
-        let result = try_create(client, address, password).await;
+        let result = match status::fetch_status(client).await.is_healthy() {
+            true => action().await,
+            false => Err(anyhow!(
+                "the cluster is not healthy: see holdfast status, and check that the firewalls allow UDP 900 and TCP 90 between the nodes"
+            )),
+        };
         if result.is_ok() || Instant::now() >= deadline {
             return result;
         }
@@ -22,10 +34,6 @@ pub(super) async fn create(client: &AdminClient, address: &Address, password: &P
 }
 
 async fn try_create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
-    ensure!(
-        status::fetch_status(client).await.is_healthy(),
-        "the cluster is not healthy: see holdfast status, and check that the firewalls allow UDP 900 and TCP 90 between the nodes"
-    );
     let domain = address.domain().to_string();
     let (address, postmaster) = (address.to_string(), format!("postmaster@{domain}"));
     if domain::fetch_all(client).await?.iter().all(|row| row.domain != domain) {

@@ -6,7 +6,7 @@
 //! 3. `admin` exists, and `bundles` has the nodes that may still lack their keys.
 //!
 //! Invariants
-//! - The recovery key is shown before state 2.
+//! - A new recovery key is shown before state 2.
 //! - A machine gets the bootstrap plan last, so a machine with that file has all its keys. Only then is its bundle deleted.
 
 use std::fs::{self, File};
@@ -18,7 +18,7 @@ use anyhow::{Context, anyhow, ensure};
 use cluster_config::{ClusterConfig, PLAN_FILE, tls};
 
 use super::{CONFIG_DIR, STATE_DIR, Target};
-use crate::bootstrap::{self, NodeLocations};
+use crate::bootstrap::{self, NodeLocations, PlannedCluster};
 use crate::command::init::{DEFAULT_QUOTA, print_recovery_key};
 use crate::command::size::Size;
 use crate::output;
@@ -35,27 +35,33 @@ fn path(name: &str) -> PathBuf {
 
 /// The cluster's CA certificate, if the cluster exists.
 pub(super) fn authority() -> anyhow::Result<Option<String>> {
+    read_admin_file(tls::AUTHORITY_FILE)
+}
+
+/// Reads a file of the administrator's directory, if the cluster exists and has that file.
+pub(super) fn read_admin_file(name: &str) -> anyhow::Result<Option<String>> {
     for dir in [path(ADMIN_DIR), path(BUNDLES_DIR).join(ADMIN_BUNDLE)] {
-        let file = dir.join(tls::AUTHORITY_FILE);
-        if let Some(pem) = if_found(fs::read_to_string(&file)).with_context(|| format!("read {}", file.display()))? {
-            return Ok(Some(pem));
+        let file = dir.join(name);
+        if let Some(text) = if_found(fs::read_to_string(&file)).with_context(|| format!("read {}", file.display()))? {
+            return Ok(Some(text));
         }
     }
     Ok(None)
 }
 
-/// Creates all keys unless they exist. Returns the recovery key if it is new.
-pub(super) fn create(config: &ClusterConfig) -> anyhow::Result<Option<String>> {
-    let recovery_key = match authority()? {
-        Some(_) => None,
-        None => Some(write_bundles(config)?),
-    };
-    if_found(rename(&path(BUNDLES_DIR).join(ADMIN_BUNDLE), &path(ADMIN_DIR)))
-        .with_context(|| format!("create {}", path(ADMIN_DIR).display()))?;
-    Ok(recovery_key)
+/// A cluster whose files are not written yet.
+pub(super) struct NewCluster {
+    pub(super) planned: PlannedCluster,
+    pub(super) is_key_new: bool,
+    /// A further file for the administrator's directory: its name and its text.
+    pub(super) admin_file: Option<(&'static str, String)>,
 }
 
-fn write_bundles(config: &ClusterConfig) -> anyhow::Result<String> {
+/// Calls `plan` with the directories that the files of a new cluster are written to. Removes what an interrupted attempt has left.
+pub(super) fn plan_bundles<T>(
+    config: &ClusterConfig,
+    plan: impl FnOnce(&ClusterConfig, NodeLocations<'_>) -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
     let bundles = path(INCOMPLETE_BUNDLES_DIR);
     if if_found(fs::remove_dir_all(&bundles))?.is_some() {
         output::line("An earlier attempt was interrupted. If it showed a recovery key, that key is invalid.")?;
@@ -69,17 +75,49 @@ fn write_bundles(config: &ClusterConfig) -> anyhow::Result<String> {
         local_nodes: &[local_node.name.to_string()],
         bundles: &bundles,
     };
+    plan(&config, locations)
+}
+
+/// Creates all keys unless they exist: those of `restored`, or else of an empty cluster. Returns the recovery key if it is new.
+pub(super) fn create(config: &ClusterConfig, restored: Option<NewCluster>) -> anyhow::Result<Option<String>> {
+    let recovery_key = match (authority()?, restored) {
+        (Some(_), _) => None,
+        (None, Some(restored)) => write_bundles(restored)?,
+        (None, None) => write_bundles(plan_bundles(config, plan_empty_cluster)?)?,
+    };
+    if_found(rename(&path(BUNDLES_DIR).join(ADMIN_BUNDLE), &path(ADMIN_DIR)))
+        .with_context(|| format!("create {}", path(ADMIN_DIR).display()))?;
+    Ok(recovery_key)
+}
+
+fn plan_empty_cluster(config: &ClusterConfig, locations: NodeLocations<'_>) -> anyhow::Result<NewCluster> {
     let quota: Size = DEFAULT_QUOTA.parse().map_err(|error| anyhow!("{error}"))?;
-    let cluster = bootstrap::prepare(&config, locations, quota.limit(), SystemTime::now())?;
-    let recovery_key = cluster.recovery_key().to_string();
+    Ok(NewCluster {
+        planned: bootstrap::prepare(config, locations, quota.limit(), SystemTime::now())?,
+        is_key_new: true,
+        admin_file: None,
+    })
+}
+
+fn write_bundles(cluster: NewCluster) -> anyhow::Result<Option<String>> {
+    let bundles = path(INCOMPLETE_BUNDLES_DIR);
+    let recovery_key = cluster.is_key_new.then(|| cluster.planned.recovery_key().to_string());
     // The directory tells the next attempt that a key may have been shown.
     fs::create_dir(&bundles)?;
-    print_recovery_key("Recovery key, shown only in this run", &recovery_key)?;
+    if let Some(key) = &recovery_key {
+        print_recovery_key("Recovery key, shown only in this run", key)?;
+    }
     let write = || -> anyhow::Result<()> {
-        cluster.write()?;
+        cluster.planned.write()?;
+        if let Some((name, text)) = &cluster.admin_file {
+            bootstrap::save_secret(&bundles.join(ADMIN_BUNDLE).join(name), text)?;
+        }
         Ok(rename(&bundles, &path(BUNDLES_DIR))?)
     };
-    write().context("the cluster was not created, and the recovery key above is invalid")?;
+    write().context(match recovery_key {
+        Some(_) => "the cluster was not created, and the recovery key above is invalid",
+        None => "the cluster was not created",
+    })?;
     Ok(recovery_key)
 }
 

@@ -1,6 +1,7 @@
 //! `holdfast quickstart`: sets up a cluster on bare machines, over SSH.
 //!
 //! `facts` inspects the machines, `checks` finds what would make the setup fail, `plan` describes it, and `steps` carries it out.
+//! With `--restore-from`, `restore` reads the backup as the last check.
 //!
 //! Invariants
 //! - Nothing changes before all checks have passed and the plan is confirmed.
@@ -17,6 +18,7 @@ mod keys;
 mod options;
 mod plan;
 mod programs;
+mod restore;
 mod steps;
 mod test_message;
 #[cfg(test)]
@@ -34,7 +36,9 @@ use self::facts::Facts;
 pub(super) use self::options::Quickstart;
 use self::options::{Backup, Host};
 use self::programs::Programs;
-use super::{Global, SYSTEM_FILE};
+use super::backup::rebuild::IncompleteBackup;
+use super::{Global, SYSTEM_FILE, note};
+use crate::exit::NEEDS_ATTENTION;
 use crate::machine::Machine;
 use crate::{output, prompt};
 
@@ -64,9 +68,7 @@ struct Site<'a> {
 
 impl<'a> Site<'a> {
     fn new(options: &'a Quickstart, targets: Vec<Target>) -> anyhow::Result<Self> {
-        let file_text = cluster_file::generate(options, &targets)?;
-        let config = ClusterConfig::parse(Path::new(SYSTEM_FILE), &file_text)
-            .context("these options do not give a valid cluster file")?;
+        let (file_text, config) = Self::generate_file(options, &targets, None)?;
         Ok(Self {
             options,
             targets,
@@ -74,13 +76,31 @@ impl<'a> Site<'a> {
             config,
         })
     }
+
+    fn set_mail_groups(&mut self, groups: usize) -> anyhow::Result<()> {
+        (self.file_text, self.config) = Self::generate_file(self.options, &self.targets, Some(groups))?;
+        Ok(())
+    }
+
+    fn generate_file(
+        options: &Quickstart,
+        targets: &[Target],
+        groups: Option<usize>,
+    ) -> anyhow::Result<(String, ClusterConfig)> {
+        let text = cluster_file::generate(options, targets, groups)?;
+        let config = ClusterConfig::parse(Path::new(SYSTEM_FILE), &text);
+        Ok((text, config.context("these options do not give a valid cluster file")?))
+    }
 }
 
 /// What the steps need from the administrator and from this machine. All of it is read before the first change.
 struct Inputs {
     programs: Programs,
-    password: Password,
+    /// That of the first account. A restored cluster gets none.
+    password: Option<Password>,
     backup: Option<Backup>,
+    /// What the backup of a restored cluster lacks.
+    losses: Vec<String>,
     /// Files that the cluster file names, with their contents.
     referenced_files: Vec<(&'static str, String)>,
 }
@@ -100,14 +120,29 @@ pub(super) fn run(global: &Global, options: &Quickstart) -> anyhow::Result<ExitC
 
     let targets = inspect_machines(options)?;
     fail_on(&checks::machine_problems(options, &targets))?;
-    let site = Site::new(options, targets)?;
-    fail_on(&checks::site_problems(&site, keys::authority()?.as_deref()))?;
+    let (mut site, authority) = (Site::new(options, targets)?, keys::authority()?);
+    let (mut source, mut losses, mut restored) = (options.restore_source(), Vec::new(), None);
+    if source.take_if(|_| authority.is_some()).is_some() {
+        let record = restore::earlier_record()?;
+        site.set_mail_groups(record.mail_groups)?;
+        losses = record.losses;
+    }
+    fail_on(&checks::site_problems(&site, authority.as_deref()))?;
 
     let backup = options.choose_backup()?;
+    if let Some(source) = &source {
+        match restore::prepare(global, source, &mut site) {
+            Ok((cluster, record)) => (restored, losses) = (Some(cluster), record.losses),
+            Err(error) => {
+                note(&error.downcast::<IncompleteBackup>()?.to_string());
+                return Ok(NEEDS_ATTENTION.into());
+            }
+        }
+    }
     output::line(&output::escaped(&plan::describe(&site, backup.as_ref())))?;
     if options.dry_run {
         output::line(&format!("\n{SYSTEM_FILE} would be:\n\n{}", site.file_text))?;
-        return Ok(ExitCode::SUCCESS);
+        return Ok(exit_status(&losses));
     }
     if !options.yes {
         ensure!(
@@ -116,13 +151,23 @@ pub(super) fn run(global: &Global, options: &Quickstart) -> anyhow::Result<ExitC
         );
         prompt::confirm("Go ahead?")?;
     }
+    let read_password = || options.password.read(&site.config, &options.address.to_string());
     let inputs = Inputs {
         programs,
-        password: options.password.read(&site.config, &options.address.to_string())?,
+        password: options.restore_from.is_none().then(read_password).transpose()?,
         backup,
+        losses,
         referenced_files,
     };
-    steps::run_all(global, &site, &inputs)
+    steps::run_all(global, &site, &inputs, restored)
+}
+
+/// The status of a run whose steps have all succeeded.
+fn exit_status(losses: &[String]) -> ExitCode {
+    match losses {
+        [] => ExitCode::SUCCESS,
+        _ => NEEDS_ATTENTION.into(),
+    }
 }
 
 fn read_referenced_files(options: &Quickstart) -> anyhow::Result<Vec<(&'static str, String)>> {

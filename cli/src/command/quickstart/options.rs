@@ -11,6 +11,9 @@ use cluster_config::{Name, new_address};
 use mail_model::{Address, Domain};
 
 use crate::command::account::password::PasswordSource;
+use crate::command::backup::access::{KeyOption, LocationOptions};
+use crate::command::backup::rebuild::RestoreSource;
+use crate::command::moment;
 use crate::prompt;
 
 const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
@@ -21,14 +24,22 @@ const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
 /// without a password prompt. It checks all machines, shows its plan, and asks before it changes anything. If it is interrupted or
 /// a step fails, repeat it with the same options.
 #[derive(clap::Args)]
-#[command(after_help = "\
+#[command(
+    mut_group("LocationOptions", |group| group.requires("restore_from")),
+    mut_group("KeyOption", |group| group.requires("restore_from")),
+    mut_arg("key", |key| key.help("A file with the recovery key, or else the backup key [default: the key is read from standard input]")),
+    after_help = "\
 Examples:
   holdfast quickstart ann@example.org mail.example.org
   holdfast quickstart ann@example.org n1.example.org n2.example.org n3.example.org --format /dev/sdb --firewall
+  holdfast quickstart ann@example.org mail.example.org --restore-from /mnt/backup
 
-Exit status: 0 the cluster is set up; 1 nothing was changed; 2 wrong usage; 3 done in part: fix the cause, and repeat the command")]
+Exit status: 0 the cluster is set up; 1 nothing was changed; 2 wrong usage; 3 done in part: fix the cause, and repeat the command; \
+also 3 if the backup to restore is incomplete"
+)]
 pub(in crate::command) struct Quickstart {
-    /// The address of the first account, which also gets the mail for postmaster
+    /// The address of the first account, which also gets the mail for postmaster. With --restore-from, an existing address that
+    /// gets the alerts
     #[arg(value_parser = new_address)]
     pub(super) address: Address,
     /// The full DNS name of each machine, beginning with this one
@@ -76,12 +87,25 @@ pub(in crate::command) struct Quickstart {
     pub(super) test_recipient: Option<Address>,
     #[command(flatten)]
     pub(super) password: PasswordSource,
+    /// Rebuild the cluster of the backup at this location, which every machine must reach, instead of creating an empty one
+    #[arg(long, value_name = "PLACE", conflicts_with_all = ["password_stdin", "test_recipient"])]
+    pub(super) restore_from: Option<destination::Address>,
+    /// Restore the cluster as it was at this time, such as 2h or '2026-03-01 14:30' [default: the last state]
+    #[arg(long, value_name = "TIME", requires = "restore_from", value_parser = moment::parse)]
+    at: Option<u64>,
+    /// If that time falls in a gap of the backup, use the last state before the gap; also continue without lost messages
+    #[arg(long, requires = "restore_from")]
+    accept_gap: bool,
+    #[command(flatten)]
+    key: KeyOption,
     /// Check the machines, show the plan and the cluster file, and change nothing
     #[arg(long)]
     pub(super) dry_run: bool,
     /// Do not ask for confirmation
     #[arg(long)]
     pub(super) yes: bool,
+    #[command(flatten)]
+    access: LocationOptions,
 }
 
 /// A machine on the command line.
@@ -133,6 +157,17 @@ impl Quickstart {
         Ok(())
     }
 
+    /// The backup to rebuild the cluster from, if any.
+    pub(super) fn restore_source(&self) -> Option<RestoreSource<'_>> {
+        self.restore_from.as_ref().map(|place| RestoreSource {
+            place,
+            access: &self.access,
+            key: &self.key,
+            at: self.at,
+            accepts_gap: self.accept_gap,
+        })
+    }
+
     /// Returns the backup of the options, or else asks for one.
     pub(super) fn choose_backup(&self) -> anyhow::Result<Option<Backup>> {
         let (mut location, mut ssh_key) = (self.backup.clone(), self.backup_ssh_key.clone());
@@ -142,6 +177,10 @@ impl Quickstart {
             location = (!answer.is_empty()).then(|| answer.parse()).transpose()?;
         }
         let Some(location) = location else { return Ok(None) };
+        ensure!(
+            (self.restore_from.as_ref()).is_none_or(|former| former.to_string() != location.to_string()),
+            "{location} has the archive of the former cluster: choose an empty location for the new backup"
+        );
         if matches!(location, destination::Address::Ssh(_)) && ssh_key.is_none() {
             ensure!(may_ask, "a backup over SSH needs --backup-ssh-key");
             ssh_key = Some(prompt::ask("File with the private SSH key for the backup:")?.into());

@@ -42,6 +42,19 @@ pub(super) fn describe(site: &Site<'_>, backup: Option<&Backup>) -> String {
         None => "directly; each machine needs a PTR record, and outgoing port 25".to_owned(),
     };
     let backup = backup.map_or("none yet".to_owned(), |backup| format!("to {}", backup.location));
+    let contents = match &options.restore_from {
+        Some(place) => (
+            "restore",
+            format!(
+                "all accounts and mail from {place}; {} gets the alerts",
+                options.address
+            ),
+        ),
+        None => (
+            "account",
+            format!("{}, which also gets the mail for postmaster", options.address),
+        ),
+    };
     rows.extend([
         ("firewall", firewall),
         ("spam filter", filter.to_owned()),
@@ -49,10 +62,7 @@ pub(super) fn describe(site: &Site<'_>, backup: Option<&Backup>) -> String {
         ("webmail", options.webmail_name()),
         ("certificate", certificate),
         ("sending", sending),
-        (
-            "account",
-            format!("{}, which also gets the mail for postmaster", options.address),
-        ),
+        contents,
         ("backup", backup),
     ]);
     let width = rows.iter().map(|(name, _)| name.len()).max().unwrap_or(0);
@@ -97,6 +107,11 @@ fn warnings(site: &Site<'_>) -> Vec<String> {
     if site.targets.len() < FAULT_TOLERANT_SIZE {
         warnings.push(
             "with fewer than three machines, service stops when one fails. You can add machines later.".to_owned(),
+        );
+    }
+    if site.options.restore_from.is_some() {
+        warnings.push(
+            "keep the machines of the former cluster off. They would still serve and send their own copy.".to_owned(),
         );
     }
     for target in &site.targets {

@@ -6,11 +6,13 @@ use std::process::ExitCode;
 use anyhow::{Context, ensure};
 use clap::Parser;
 use cluster_config::Listener;
+use cluster_config::admin::Password;
 use mail_model::Address;
 
 use super::cluster_file::{public_address, shelf_name};
+use super::keys::NewCluster;
 use super::plan::public_ports;
-use super::{Inputs, Site, Target, first_account, keys, test_message};
+use super::{Inputs, Site, Target, exit_status, first_account, keys, restore, test_message};
 use crate::admin_client::AdminClient;
 use crate::command::init::print_recovery_key;
 use crate::command::{self, Cli, Global, SYSTEM_FILE, note};
@@ -23,20 +25,29 @@ struct Setup<'a> {
     global: &'a Global,
     site: &'a Site<'a>,
     inputs: &'a Inputs,
-    /// Set if this run has created the cluster.
+    /// The cluster to create from a backup, until it is created.
+    restored: Option<NewCluster>,
+    /// Set if this run has created the cluster with a new key.
     recovery_key: Option<String>,
 }
 
 type Step<'a> = fn(&mut Setup<'a>) -> anyhow::Result<()>;
 
-pub(super) fn run_all<'a>(global: &'a Global, site: &'a Site<'a>, inputs: &'a Inputs) -> anyhow::Result<ExitCode> {
+pub(super) fn run_all<'a>(
+    global: &'a Global,
+    site: &'a Site<'a>,
+    inputs: &'a Inputs,
+    restored: Option<NewCluster>,
+) -> anyhow::Result<ExitCode> {
+    let is_restore = site.options.restore_from.is_some();
     let mut setup = Setup {
         global,
         site,
         inputs,
+        restored,
         recovery_key: None,
     };
-    let steps: [(&str, bool, Step<'a>); 12] = [
+    let steps: [(&str, bool, Step<'a>); 14] = [
         ("Installing Holdfast", true, Setup::install_programs),
         (
             "Installing the spam filter",
@@ -52,11 +63,17 @@ pub(super) fn run_all<'a>(global: &'a Global, site: &'a Site<'a>, inputs: &'a In
         ("Writing the cluster file", true, Setup::write_cluster_file),
         ("Creating the cluster's keys", true, Setup::create_keys),
         ("Moving the keys to the machines", true, Setup::distribute_keys),
-        ("Starting the nodes", true, Setup::start_nodes),
-        ("Creating the first account", true, Setup::create_account),
+        ("Starting the nodes", !is_restore, Setup::start_nodes),
+        (
+            "Reading the backup onto the disks, and starting the nodes",
+            is_restore,
+            Setup::start_nodes,
+        ),
+        ("Waiting for the cluster", is_restore, Setup::wait_for_restored_cluster),
+        ("Creating the first account", !is_restore, Setup::create_account),
         ("Writing the first backup", inputs.backup.is_some(), Setup::start_backup),
         ("Listing the DNS records to add", true, Setup::show_dns_records),
-        ("Sending a test message", true, Setup::send_test_message),
+        ("Sending a test message", !is_restore, Setup::send_test_message),
     ];
     let steps = Vec::from_iter(steps.into_iter().filter(|(_, is_needed, _)| *is_needed));
     for (index, (title, _, step)) in steps.iter().enumerate() {
@@ -68,7 +85,8 @@ pub(super) fn run_all<'a>(global: &'a Global, site: &'a Site<'a>, inputs: &'a In
         }
     }
     setup.print_summary()?;
-    Ok(ExitCode::SUCCESS)
+    inputs.losses.iter().for_each(|line| note(&output::escaped(line)));
+    Ok(exit_status(&inputs.losses))
 }
 
 impl Setup<'_> {
@@ -163,7 +181,7 @@ impl Setup<'_> {
     }
 
     fn create_keys(&mut self) -> anyhow::Result<()> {
-        self.recovery_key = keys::create(&self.site.config)?;
+        self.recovery_key = keys::create(&self.site.config, self.restored.take())?;
         Ok(())
     }
 
@@ -182,9 +200,20 @@ impl Setup<'_> {
         })
     }
 
+    fn wait_for_restored_cluster(&mut self) -> anyhow::Result<()> {
+        let client = AdminClient::new(self.site.config.clone())?;
+        self.global
+            .block_on(restore::wait_for_cluster(&client, &self.site.options.address))?
+    }
+
+    fn password(&self) -> &Password {
+        let password = self.inputs.password.as_ref();
+        password.expect("the steps for the first account run only with its password")
+    }
+
     fn create_account(&mut self) -> anyhow::Result<()> {
         let client = AdminClient::new(self.site.config.clone())?;
-        let (address, password) = (&self.site.options.address, &self.inputs.password);
+        let (address, password) = (&self.site.options.address, self.password());
         self.global
             .block_on(first_account::create(&client, address, password))?
     }
@@ -209,7 +238,7 @@ impl Setup<'_> {
 
     fn send_test_message(&mut self) -> anyhow::Result<()> {
         let options = self.site.options;
-        let message_id = test_message::submit(options, &self.inputs.password)?;
+        let message_id = test_message::submit(options, self.password())?;
         let client = AdminClient::new(self.site.config.clone())?;
         let is_remote = |recipient: &Address| recipient.domain() != options.address.domain();
         let is_done = match options.test_recipient.as_ref().is_some_and(is_remote) {
@@ -230,8 +259,12 @@ impl Setup<'_> {
         let (name, address) = (self.site.options.service_name(), &self.site.options.address);
         output::line("\nThe cluster is running.\n")?;
         // The records and the test message have scrolled it off the screen.
+        let is_restore = self.site.options.restore_from.is_some();
         match &self.recovery_key {
             Some(key) => print_recovery_key("Recovery key, for the last time", key)?,
+            None if is_restore => output::line(
+                "The recovery key stays the same, unless the cluster was restored with the backup key. That run showed a new one.\n",
+            )?,
             None => output::line(
                 "The run that created the cluster showed the recovery key. Make sure that you have written it down.\n",
             )?,
@@ -249,6 +282,14 @@ impl Setup<'_> {
         let config = &self.site.config;
         if let Some(url) = config.webmail_url(&config.nodes[0]) {
             output::line(&format!("  - Or use webmail: {url}"))?;
+        }
+        if is_restore {
+            output::line(
+                "  - Mail for other sites is held, and may have left before: holdfast queue list --reason restored",
+            )?;
+            output::line(
+                "  - The backup has no cluster file. Add your own settings again, and run holdfast config apply.",
+            )?;
         }
         if self.inputs.backup.is_none() {
             output::line("  - Set up a backup: holdfast backup run --help")?;

@@ -65,6 +65,23 @@ fn file_fact(name: &str, text: &str) -> String {
 }
 
 #[test]
+fn restore_needs_no_password_and_a_new_location_for_its_backup() {
+    let restore = |more: &str| parse(&format!("{THREE_HOSTS} --restore-from /mnt/old {more}"));
+    assert!(restore("--password-stdin").is_err() && restore("--test-recipient zoe@example.net").is_err());
+    for option in ["--accept-gap", "--at 2h", "--key backup.key", "--ssh-key id"] {
+        assert!(parse(&format!("{THREE_HOSTS} {option}")).is_err(), "{option}");
+        assert!(restore(option).is_ok(), "{option}");
+    }
+    assert!(restore("--backup /mnt/old").unwrap().choose_backup().is_err());
+    let options = restore("--backup /mnt/new").unwrap();
+    let mut site = Site::new(&options, targets(&options, "", "")).unwrap();
+    site.set_mail_groups(3).unwrap();
+    assert_eq!(site.config.groups, 3);
+    let plan = plan::describe(&site, options.choose_backup().unwrap().as_ref());
+    assert!(plan.contains("from /mnt/old") && !plan.contains("postmaster"), "{plan}");
+}
+
+#[test]
 fn each_problem_names_its_machine_and_cause() {
     let options = three_hosts_with("--format /dev/sdb --firewall");
     assert_eq!(problems(&options, targets(&options, "", ""), None), [""; 0]);
@@ -135,7 +152,7 @@ fn options_may_change_only_until_the_cluster_exists() {
     let first = three_hosts_with("");
     let file = file_fact(
         "cluster-file",
-        &cluster_file::generate(&first, &targets(&first, "", "")).unwrap(),
+        &cluster_file::generate(&first, &targets(&first, "", ""), None).unwrap(),
     );
     let node = format!(
         "{file}{}listener tcp 25 public holdfast-node\nshelf shelf1 directory used",

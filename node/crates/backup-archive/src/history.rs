@@ -46,7 +46,8 @@ pub struct Route {
 
 impl Route {
     /// The last entry of the route's last file.
-    pub(crate) fn end(&self) -> EntryId {
+    #[must_use]
+    pub fn end(&self) -> EntryId {
         self.steps.last().map_or(self.base, |step| step.segment.last).entry
     }
 }
@@ -58,6 +59,15 @@ pub struct Step {
     pub segment: SegmentName,
     /// The index of the segment's last entry that is on the route.
     pub last_index: LogIndex,
+}
+
+/// Files that a route must not use, for example because reading them has failed. They count as missing.
+#[derive(Clone, Debug, Default)]
+pub struct ExcludedFiles {
+    /// Base snapshots.
+    pub bases: Vec<LogPosition>,
+    /// Log segments.
+    pub segments: Vec<SegmentName>,
 }
 
 /// A segment that is reachable from a base snapshot.
@@ -127,6 +137,14 @@ impl History {
     pub(crate) fn exclude_base(&mut self, base: LogPosition) {
         self.bases.retain(|other| *other != base);
         self.last_written = self.last_written.max(Some(base.entry));
+    }
+
+    /// Excludes files. A route that ends before one of them reports a gap.
+    pub(crate) fn exclude(&mut self, files: &ExcludedFiles) {
+        files.bases.iter().for_each(|base| self.exclude_base(*base));
+        self.segments.retain(|segment| !files.segments.contains(segment));
+        let last_entries = files.segments.iter().map(|segment| segment.last.entry);
+        self.last_written = self.last_written.max(last_entries.max());
     }
 
     /// Excludes everything after an entry, so that files added later do not change the route to it.
@@ -369,6 +387,23 @@ mod tests {
             assert_eq!(history.route_at(34).unwrap().gap, Some(Gap { after, until_ms }));
             assert_eq!(route_indexes(&history, 34), [10, 20]);
             assert_eq!(history.route_at(36).unwrap().gap.is_some(), until_ms.is_none());
+        }
+    }
+
+    #[test]
+    fn excluded_segment_is_a_gap_unless_another_covers_it() {
+        let log = [(10, 20), (10, 25), (25, 30)].map(|(after, last)| segment((1, after), (1, last)));
+        for (excluded, indexes, gap_after) in [
+            (0, &[10, 25, 30][..], None),
+            (1, &[10, 20], Some(20)),
+            (2, &[10, 25], Some(25)),
+        ] {
+            let mut history = History::new(vec![state(1, 10)], log.into());
+            let (bases, segments) = (Vec::new(), vec![log[excluded]]);
+            history.exclude(&ExcludedFiles { bases, segments });
+            assert_eq!(route_indexes(&history, u64::MAX), indexes);
+            let gap = history.route_at(u64::MAX).unwrap().gap;
+            assert_eq!(gap.map(|gap| gap.after.time_ms), gap_after);
         }
     }
 

@@ -45,7 +45,7 @@ pub use base::Row;
 pub use check::{CheckReport, check};
 pub use destination::{Destination, DestinationError, DestinationErrorKind};
 pub use error::{ArchiveError, Fault, FaultKind};
-pub use history::{Gap, History, Route, Step};
+pub use history::{ExcludedFiles, Gap, History, Route, Step};
 pub use key::{BackupKey, InvalidBackupKey, KeyId, SealingKey};
 pub use label::{Archive, Label, Usage};
 pub use names::SegmentName;

@@ -17,7 +17,7 @@ use crate::base::{Base, Row};
 use crate::catalog::Catalog;
 use crate::error::{ArchiveError, Fault, FaultKind, run_blocking, split_fault};
 use crate::frame::FileHeader;
-use crate::history::{History, Route};
+use crate::history::{ExcludedFiles, History, Route};
 use crate::key::BackupKey;
 use crate::label::Archive;
 use crate::limits::{CATALOG_RELOADS_MAX, ROWS_PIECES_BATCH_MAX};
@@ -55,17 +55,29 @@ impl Reader {
     /// # Errors
     /// [`ArchiveError::TooEarly`], [`ArchiveError::NewerLevel`], a fault if no base snapshot has all its rows, or an error from
     /// the destination.
-    pub async fn route(&self, group: GroupId, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
-        self.route_in(self.archive.history(group).await?, group, moment_ms)
-            .await
+    pub async fn route(
+        &self,
+        group: GroupId,
+        moment_ms: u64,
+        excluded: &ExcludedFiles,
+    ) -> Result<(Route, BaseReader), ArchiveError> {
+        let mut history = self.archive.history(group).await?;
+        history.exclude(excluded);
+        self.route_in(history, group, moment_ms).await
     }
 
     /// Like `route`, for the state after one entry. Ignores later files. If the archive lacks the entry, the route ends earlier.
     ///
     /// # Errors
     /// As [`Reader::route`].
-    pub async fn route_to(&self, group: GroupId, entry: EntryId) -> Result<(Route, BaseReader), ArchiveError> {
+    pub async fn route_to(
+        &self,
+        group: GroupId,
+        entry: EntryId,
+        excluded: &ExcludedFiles,
+    ) -> Result<(Route, BaseReader), ArchiveError> {
         let mut history = self.archive.history(group).await?;
+        history.exclude(excluded);
         history.end_at(entry);
         let (mut route, base) = self.route_in(history, group, u64::MAX).await?;
         for step in &mut route.steps {

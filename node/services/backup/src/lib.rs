@@ -4,14 +4,18 @@ use std::sync::Arc;
 
 use cluster_config::limits::DELETED_TEXT_CHARS_MAX;
 use tokio::sync::watch;
+mod comparison;
 mod copy;
 mod group_state;
+mod inventory;
 mod job;
+mod kept_copies;
 pub mod limits;
 mod missing;
 mod past;
 mod plan;
 mod readback;
+mod relocations;
 mod replay;
 mod report;
 mod restore;

@@ -2,17 +2,18 @@
 //!
 //! Invariant: in a damaged file, only the damaged pieces are lost.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use backup_archive::ArchiveError;
 use bytes::Bytes;
 use cluster_config::restored::BackupLoss;
-use cluster_directory::AccountSummary;
 use futures::{StreamExt, TryStreamExt, stream};
-use mail_model::{GroupId, LogIndex, MailboxId};
-use mailstore::{Mailstore, Rejection};
+use mail_model::{AccountId, GroupId, LogIndex, MailboxId};
+use mailstore::{Account, Mailstore};
 use replication::piece;
 
+use super::inventory::{DirectoryAccount, DirectoryAccounts, live_accounts};
 use super::limits::{MISSING_BODIES_LISTED_MAX, SEED_BLOB_BATCH_MAX, SEED_READ_CONCURRENCY};
 use super::{Past, PastError, PastGroup};
 use crate::one_line;
@@ -41,12 +42,13 @@ pub(super) async fn intact_records(past: &PastGroup, indexes: &[LogIndex]) -> Re
     Ok(Records { records, has_fault })
 }
 
-/// Reads every body that the state of a mail group refers to. The result does not cover the group's log.
+/// Reads every body that the state of a mail group refers to, and also returns the accounts with unreadable messages. The result
+/// does not cover the group's log.
 pub(super) async fn lost_bodies(
     group: GroupId,
     past: &Arc<PastGroup>,
-    accounts: &[AccountSummary],
-) -> anyhow::Result<BackupLoss> {
+    accounts: &DirectoryAccounts,
+) -> anyhow::Result<(BackupLoss, BTreeSet<AccountId>)> {
     let blobs = past.state().snapshot().await?.blobs().await?;
     let reads = stream::iter(blobs.chunks(SEED_BLOB_BATCH_MAX)).map(|batch| intact_records(past, batch));
     let (mut reads, mut loss) = (reads.buffered(SEED_READ_CONCURRENCY), BackupLoss::default());
@@ -54,29 +56,33 @@ pub(super) async fn lost_bodies(
         loss.missing_pieces += read.records.iter().filter(|(_, record)| record.is_none()).count() as u64;
         loss.has_lost_files |= read.has_fault;
     }
+    let mut damaged = BTreeSet::new();
     if loss.missing_pieces > 0 {
         loss.has_lost_files |= past.missing_piece_count() > 0;
         let store = Mailstore::of_backup(Arc::new(Past::new([past.clone()])));
-        for account in accounts.iter().filter(|account| account.group == group) {
-            Box::pin(list_unreadable(&store, account, &mut loss.unreadable)).await?;
+        for id in live_accounts(&store, group).await?.into_keys() {
+            if let Some(DirectoryAccount { address, .. }) = accounts.get(&id)
+                && Box::pin(list_unreadable(
+                    &store.account(id, group),
+                    address,
+                    &mut loss.unreadable,
+                ))
+                .await?
+            {
+                damaged.insert(id);
+            }
         }
-        loss.unreadable.truncate(MISSING_BODIES_LISTED_MAX);
     }
-    Ok(loss)
+    Ok((loss, damaged))
 }
 
-/// Appends a line to `lines` for each unreadable message of an account, up to the limit.
-async fn list_unreadable(store: &Mailstore, summary: &AccountSummary, lines: &mut Vec<String>) -> anyhow::Result<()> {
-    let account = store.account(summary.account, summary.group);
-    let address = summary.addresses.first().map(ToString::to_string).unwrap_or_default();
-    let mut next = Some((MailboxId(0), 1));
-    while let Some(from) = next.filter(|_| lines.len() < MISSING_BODIES_LISTED_MAX) {
-        let found = match account.find_unreadable(from).await {
-            // The archive may hold a later state of the directory than of this group.
-            Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => break,
-            found => found?,
-        };
-        for (folder, message) in found.messages {
+/// Appends a line to `lines` for each unreadable message of an account, up to the limit. Returns whether it has such a message.
+async fn list_unreadable(account: &Account, address: &str, lines: &mut Vec<String>) -> anyhow::Result<bool> {
+    let (mut next, mut is_damaged) = (Some((MailboxId(0), 1)), false);
+    while let Some(from) = next.filter(|_| !is_damaged || lines.len() < MISSING_BODIES_LISTED_MAX) {
+        let found = account.find_unreadable(from).await?;
+        is_damaged |= !found.messages.is_empty();
+        for (folder, message) in found.messages.into_iter().take(MISSING_BODIES_LISTED_MAX - lines.len()) {
             let headline = account.headline_if_known(message.hot.body).await;
             let (uid, from, subject) = (message.uid, one_line(&headline.from), one_line(&headline.subject));
             lines.push(format!(
@@ -85,5 +91,5 @@ async fn list_unreadable(store: &Mailstore, summary: &AccountSummary, lines: &mu
         }
         next = found.next;
     }
-    Ok(())
+    Ok(is_damaged)
 }

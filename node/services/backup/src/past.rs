@@ -2,6 +2,8 @@
 //!
 //! The scratch shelf gets the rows of a base snapshot and the log after it. The snapshot's bodies stay in the archive until they
 //! are read. [`Past`] is a read-only [`GroupClient`], so the usual mail store and directory handles can read it.
+//!
+//! Invariant: a damaged file counts as missing. The replay starts again without it, from an older base snapshot or up to a gap.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -9,19 +11,20 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use backup_archive::{ArchiveError, BaseReader, Gap, Reader, Route, Step};
+use backup_archive::{ArchiveError, BaseReader, ExcludedFiles, Gap, Reader, Route, Step};
 use bytes::Bytes;
 use cluster_directory::{AccountState, AccountSummary, Directory, DirectoryMachine, Read, Unavailable};
-use futures::{StreamExt, TryStreamExt, stream};
+use futures::{StreamExt, stream};
 use mail_model::{BlobId, ClusterId, GroupId, Level, LogIndex, LogPosition, NodeId, ReplicaId, ShelfId};
 use mailstore::MailMachine;
 use replication::{
     Applied, BaseLoader, BoxFuture, CheckedPiece, Command, Feed, GroupClient, ProposeError, QueryReply, ReadError,
     Replay, ReplayError, ShelfError, StateMachine, Token,
 };
-use shelf::{OpenOutcome, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
+use shelf::{OpenOutcome, ReplicaStore, SharedPool, Shelf, ShelfConfig, ShelfIdentity};
 use tempfile::TempDir;
 
+use super::kept_copies::KeptCopies;
 use super::limits::{SCRATCH_CLOSE_TIMEOUT, SEGMENT_READAHEAD};
 
 /// The name prefix of scratch directories.
@@ -70,11 +73,40 @@ pub(super) async fn finished_accounts(directory: &Directory) -> Result<Vec<Accou
     }
 }
 
+/// Where a replay ends.
+#[derive(Clone, Copy)]
+enum Goal {
+    /// At a time, in milliseconds since 1970, or before the gap in which that lies.
+    Time(u64),
+    /// Exactly at a position.
+    Position(LogPosition),
+}
+
+/// What a replay is to produce.
+struct ReplayTask {
+    group: GroupId,
+    goal: Goal,
+    app: Arc<dyn StateMachine>,
+    excluded: ExcludedFiles,
+}
+
+fn machine_of(group: GroupId) -> Arc<dyn StateMachine> {
+    match group {
+        GroupId::SYSTEM => Arc::new(DirectoryMachine),
+        _ => Arc::new(MailMachine),
+    }
+}
+
+fn unreachable_error(position: LogPosition) -> PastError {
+    ReplayError::Inconsistent(format!("it no longer leads to entry {}", position.entry)).into()
+}
+
 /// One group at a point in time. Dropping it removes its scratch shelf.
 pub struct PastGroup {
     group: GroupId,
     replay: Replay,
-    base: BaseReader,
+    /// `None` for an empty group.
+    base: Option<BaseReader>,
     gap: Option<Gap>,
     _scratch: Scratch,
 }
@@ -91,66 +123,123 @@ impl PastGroup {
         scratch: (&Path, &SharedPool),
         progress: impl Fn(usize, usize),
     ) -> Result<Self, PastError> {
-        let route = reader.route(group, moment_ms).await?;
-        Self::replay(reader, (group, moment_ms), route, scratch, progress).await
+        let task = ReplayTask {
+            group,
+            goal: Goal::Time(moment_ms),
+            app: machine_of(group),
+            excluded: ExcludedFiles::default(),
+        };
+        Self::replay(reader, task, scratch, progress).await
     }
 
-    /// Rebuilds exactly the state at `position`, regardless of what was archived since.
+    /// Rebuilds exactly the state at `position`, regardless of what was archived since, but with the copies in `kept`. The default
+    /// position gives an empty group.
     ///
     /// # Errors
-    /// See [`PastError`]. [`ReplayError::Inconsistent`] if replaying the archive no longer reaches `position`.
+    /// See [`PastError`]. [`ReplayError::Inconsistent`] if replaying the archive does not reach `position`.
     pub(crate) async fn open_at(
         reader: &Reader,
         (group, position): (GroupId, LogPosition),
+        kept: KeptCopies,
         scratch: (&Path, &SharedPool),
     ) -> Result<Self, PastError> {
-        let route = reader.route_to(group, position.entry).await?;
-        let past = Self::replay(reader, (group, u64::MAX), route, scratch, |_, _| {}).await?;
+        if position == LogPosition::default() {
+            return Self::empty(group, scratch).await;
+        }
+        let mut task = ReplayTask {
+            group,
+            goal: Goal::Position(position),
+            app: machine_of(group),
+            excluded: ExcludedFiles::default(),
+        };
+        if let Some(first_index) = kept.first_index() {
+            let history = reader.archive().history(group).await?;
+            let later_bases = history.bases().iter().filter(|base| base.entry.index >= first_index);
+            task.excluded.bases.extend(later_bases);
+            task.app = Arc::new(kept);
+        }
+        let past = Self::replay(reader, task, scratch, |_, _| {}).await?;
         match past.replay.position() == position {
             true => Ok(past),
-            false => Err(ReplayError::Inconsistent(format!("it no longer leads to entry {}", position.entry)).into()),
+            false => Err(unreachable_error(position)),
         }
     }
 
+    async fn empty(group: GroupId, scratch: (&Path, &SharedPool)) -> Result<Self, PastError> {
+        let (scratch, store) = Scratch::with_replica(group, scratch).await?;
+        Ok(Self {
+            group,
+            replay: Replay::empty(store, machine_of(group)).await?,
+            base: None,
+            gap: None,
+            _scratch: scratch,
+        })
+    }
+
+    /// Replays until an attempt meets no damaged file. Each attempt that does excludes one more file.
     async fn replay(
         reader: &Reader,
-        (group, moment_ms): (GroupId, u64),
-        (route, base): (Route, BaseReader),
-        (scratch, pool): (&Path, &SharedPool),
+        mut task: ReplayTask,
+        scratch: (&Path, &SharedPool),
         progress: impl Fn(usize, usize),
     ) -> Result<Self, PastError> {
-        let (dir, pool) = (scratch.to_owned(), pool.clone());
-        let open = tokio::task::spawn_blocking(move || {
-            let scratch = Scratch::new(&dir, &pool)?;
-            let store = scratch.shelf.create_replica(ReplicaId(1), group)?;
-            Ok::<_, PastError>((scratch, store))
-        });
-        let (scratch, store) = open.await.map_err(io::Error::from)??;
+        let mut first_fault = None;
+        loop {
+            let route = match task.goal {
+                Goal::Time(moment_ms) => reader.route(task.group, moment_ms, &task.excluded).await,
+                Goal::Position(position) => reader.route_to(task.group, position.entry, &task.excluded).await,
+            };
+            let route = match (route, first_fault.clone()) {
+                (Err(ArchiveError::TooEarly { .. }), Some(fault)) => return Err(ArchiveError::Fault(fault).into()),
+                (route, _) => route?,
+            };
+            match Box::pin(Self::follow(reader, &mut task, route, scratch, &progress)).await {
+                Err(PastError::Archive(ArchiveError::Fault(fault))) => {
+                    tracing::warn!(%fault, "replaying the backup again, without a damaged file");
+                    first_fault.get_or_insert(fault);
+                }
+                replayed => return replayed,
+            }
+        }
+    }
+
+    /// Replays one route. If reading a base snapshot or a segment fails, adds it to the excluded files of `task`.
+    async fn follow(
+        reader: &Reader,
+        task: &mut ReplayTask,
+        (route, base): (Route, BaseReader),
+        scratch: (&Path, &SharedPool),
+        progress: &impl Fn(usize, usize),
+    ) -> Result<Self, PastError> {
+        let moment_ms = match task.goal {
+            Goal::Time(moment_ms) => moment_ms,
+            Goal::Position(position) if route.end() < position.entry => return Err(unreachable_error(position)),
+            Goal::Position(_) => u64::MAX,
+        };
+        let group = task.group;
+        let (scratch, store) = Scratch::with_replica(group, scratch).await?;
         let (loader, steps) = (BaseLoader::new(store), base.page_count() + route.steps.len());
         for page in 0..base.page_count() {
-            loader.add_rows(base.rows(page).await?).await?;
+            let rows = base.rows(page).await;
+            loader
+                .add_rows(rows.inspect_err(|_| task.excluded.bases.push(route.base))?)
+                .await?;
             progress(page + 1, steps);
         }
-        let app: Arc<dyn StateMachine> = match group {
-            GroupId::SYSTEM => Arc::new(DirectoryMachine),
-            _ => Arc::new(MailMachine),
-        };
-        let mut replay = loader.finish(route.base, app).await?;
-        let read = |Step {
-                        segment,
-                        last_index: upto,
-                    }| async move { reader.segment(group, segment).await.map(|all| (all, upto)) };
+        let mut replay = loader.finish(route.base, task.app.clone()).await?;
+        let read = |step: Step| async move { (step, reader.segment(group, step.segment).await) };
         let mut segments = stream::iter(route.steps).map(read).buffered(SEGMENT_READAHEAD).boxed();
         let mut steps_done = base.page_count();
-        while let Some((entries, upto)) = segments.try_next().await? {
-            replay.apply(entries, upto, moment_ms).await?;
+        while let Some((step, entries)) = segments.next().await {
+            let entries = entries.inspect_err(|_| task.excluded.segments.push(step.segment))?;
+            replay.apply(entries, step.last_index, moment_ms).await?;
             steps_done += 1;
             progress(steps_done, steps);
         }
         Ok(Self {
             group,
             replay,
-            base,
+            base: Some(base),
             gap: route.gap,
             _scratch: scratch,
         })
@@ -176,7 +265,7 @@ impl PastGroup {
     /// The number of body pieces of the base snapshot that the archive lacks.
     #[must_use]
     pub fn missing_piece_count(&self) -> usize {
-        self.base.missing_piece_count()
+        self.base.as_ref().map_or(0, BaseReader::missing_piece_count)
     }
 
     /// Reads blob records in the order of `indexes`, with `None` for those that the backup lacks. Batching saves requests.
@@ -185,7 +274,8 @@ impl PastGroup {
     /// The archive is damaged, or its storage or the scratch shelf fails.
     pub async fn records(&self, indexes: &[LogIndex]) -> Result<Vec<Option<Bytes>>, PastError> {
         let log_records = self.replay.blobs(indexes.to_vec()).await?;
-        let base_records = self.base.blobs(indexes).await?;
+        let Some(base) = &self.base else { return Ok(log_records) };
+        let base_records = base.blobs(indexes).await?;
         Ok(log_records
             .into_iter()
             .zip(base_records)
@@ -205,6 +295,20 @@ struct Scratch {
 }
 
 impl Scratch {
+    /// Creates a scratch shelf with an empty replica.
+    async fn with_replica(
+        group: GroupId,
+        (dir, pool): (&Path, &SharedPool),
+    ) -> Result<(Self, ReplicaStore), PastError> {
+        let (dir, pool) = (dir.to_owned(), pool.clone());
+        let open = tokio::task::spawn_blocking(move || {
+            let scratch = Self::new(&dir, &pool)?;
+            let store = scratch.shelf.create_replica(ReplicaId(1), group)?;
+            Ok((scratch, store))
+        });
+        open.await.map_err(io::Error::from)?
+    }
+
     /// Creates the directory and an empty shelf in it. Blocks.
     fn new(parent_dir: &Path, pool: &SharedPool) -> Result<Self, PastError> {
         let dir = tempfile::Builder::new().prefix(SCRATCH_PREFIX).tempdir_in(parent_dir)?;

@@ -8,14 +8,14 @@ use anyhow::Context;
 use backup_archive::destination::{Credential, connect};
 use backup_archive::{Archive, Reader};
 use cluster_config::admin::{BackupCheckInput, BackupCheckOutput};
-use cluster_directory::{AccountSummary, Directory};
+use cluster_directory::Directory;
 use mail_model::GroupId;
 use mailstore::{Mailstore, Rejection};
 use shelf::SharedPool;
 
+use super::inventory::{DirectoryAccounts, directory_accounts};
 use super::limits::REPLAY_CACHE_BYTES;
 use super::missing::lost_bodies;
-use super::past::finished_accounts;
 use super::{Past, PastGroup};
 
 /// Checks an archive, with scratch shelves within `scratch`.
@@ -49,15 +49,15 @@ pub async fn check_by_replay(input: &BackupCheckInput, scratch: &Path) -> anyhow
     };
     let mut report = BackupCheckOutput::default();
     let accounts = match open(GroupId::SYSTEM, &mut report).await? {
-        Some(past) => finished_accounts(&Directory::new(Arc::new(Past::new([past])))).await?,
-        None => Vec::new(),
+        Some(past) => directory_accounts(&Directory::new(Arc::new(Past::new([past])))).await?,
+        None => DirectoryAccounts::new(),
     };
-    groups.extend(accounts.iter().map(|account| account.group));
+    groups.extend(accounts.values().map(|account| account.group));
     groups.sort_unstable();
     groups.dedup();
     for group in groups.into_iter().filter(|group| *group != GroupId::SYSTEM) {
         if let Some(past) = open(group, &mut report).await? {
-            let loss = Box::pin(lost_bodies(group, &past, &accounts)).await?;
+            let (loss, _) = Box::pin(lost_bodies(group, &past, &accounts)).await?;
             if loss.missing_pieces > 0 {
                 let text = format!("group {group} lacks pieces of message bodies: {}", loss.missing_pieces);
                 report.findings.extend([text].into_iter().chain(loss.unreadable));
@@ -71,19 +71,22 @@ pub async fn check_by_replay(input: &BackupCheckInput, scratch: &Path) -> anyhow
 async fn check_rows(
     group: GroupId,
     past: Arc<PastGroup>,
-    accounts: &[AccountSummary],
+    accounts: &DirectoryAccounts,
     report: &mut BackupCheckOutput,
 ) -> anyhow::Result<()> {
     let store = Mailstore::of_backup(Arc::new(Past::new([past])));
-    for account in accounts.iter().filter(|account| account.group == group) {
-        let checked = match store.account(account.account, group).check().await {
+    for (id, account) in accounts
+        .iter()
+        .filter(|(_, account)| account.group == group && !account.is_removed)
+    {
+        let checked = match store.account(*id, group).check().await {
             // The archive may hold a later state of the directory than of this group.
             Err(error) if error.rejection() == Some(Rejection::NoSuchAccount) => continue,
             checked => checked?,
         };
         report.accounts += 1;
         report.messages += checked.messages;
-        let address = account.addresses.first().map(ToString::to_string).unwrap_or_default();
+        let address = &account.address;
         let findings = checked.findings.iter();
         report
             .findings

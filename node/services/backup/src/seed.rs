@@ -1,6 +1,6 @@
 //! Seeds the initial replicas of a node from a backup, before its first start. `docs/developer/backup.md` has the steps.
 //!
-//! Invariant: a replica's rows depend only on the plan and the backup, so they are the same on every node.
+//! Invariant: a replica's rows depend only on the plan, the relocations and the backup, so they are the same on every node.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -11,22 +11,24 @@ use backup_archive::Reader;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
-use cluster_config::restored::{BackupSource, RestorePlan, RestoredGroup};
+use cluster_config::restored::{BackupSource, Relocation, RestorePlan, RestoredGroup};
 use cluster_directory::{
-    AppendEvents, BootstrapCluster, ChangeReply, Directory, DirectoryCommand, Event, MoveStage, Read,
-    RebootstrapCluster, Subject,
+    AccountMoveStep, AppendEvents, BootstrapCluster, ChangeAccountMove, ChangeReply, Directory, DirectoryCommand,
+    Event, MoveStage, Read, RebootstrapCluster, Subject,
 };
 use futures::{StreamExt, TryStreamExt, stream};
-use mail_model::{GroupId, Level, LevelMark};
-use mailstore::command::{EnsureAccount, Reopen, Reopened};
+use mail_model::{GroupId, Level, LevelMark, LogPosition};
+use mailstore::Mailstore;
+use mailstore::command::{ChangeMove, EnsureAccount, MoveStep, Reopen, Reopened};
 use node_base::events::EventKind;
 use node_base::limits::BLOCK_CACHE_BYTES;
 use replication::{GroupPlan, Rebootstrap, piece};
 use shelf::{ReplicaStore, SharedPool};
 
+use super::inventory::directory_accounts;
+use super::kept_copies::KeptCopies;
 use super::limits::{SEED_BLOB_BATCH_MAX, SEED_READ_CONCURRENCY};
 use super::missing::{Records, intact_records};
-use super::past::finished_accounts;
 use super::survey::open_reader;
 use super::{Past, PastGroup};
 
@@ -37,6 +39,9 @@ pub struct Seeder<'a> {
     reader: Reader,
     scratch: &'a Path,
     pool: SharedPool,
+    relocations: Vec<Relocation>,
+    /// The level of the restored directory.
+    level: Level,
     /// The accounts in the restored directory, by group.
     accounts: BTreeMap<GroupId, Vec<EnsureAccount>>,
 }
@@ -61,46 +66,40 @@ impl<'a> Seeder<'a> {
             reader,
             scratch,
             pool: SharedPool::new(1, BLOCK_CACHE_BYTES)?,
+            relocations: source.relocations.clone(),
+            level: Level::BACKUP,
             accounts: BTreeMap::new(),
         };
         let (past, _) = seeder
             .open_past_group(GroupId::SYSTEM)
             .await
             .context("read the directory")?;
-        seeder.accounts = accounts_of(&Directory::new(Arc::new(Past::new([Arc::new(past)])))).await?;
+        seeder.level = seeder.level.max(past.state().level());
+        let directory = Directory::new(Arc::new(Past::new([Arc::new(past)])));
+        seeder.accounts = accounts_of(&directory, &seeder.relocations).await?;
         Ok(seeder)
     }
 
     /// Fills replicas of one group.
     pub async fn seed(&self, members: GroupPlan, stores: Vec<ReplicaStore>) -> anyhow::Result<()> {
         let group = members.group;
-        let (mut past, planned_group) = self.open_past_group(group).await?;
+        let (past, planned_group) = self.open_past_group(group).await?;
+        let reopen = Reopen {
+            skip_count: planned_group.skipped,
+            accounts: self.accounts.get(&group).cloned().unwrap_or_default(),
+        };
         let commands = match group {
             GroupId::SYSTEM => self.initial_directory_commands()?,
-            _ => {
-                let (skipped, accounts) = (
-                    planned_group.skipped,
-                    self.accounts.get(&group).cloned().unwrap_or_default(),
-                );
-                vec![
-                    Reopen {
-                        skip_count: skipped,
-                        accounts,
-                    }
-                    .into_payload(),
-                ]
-            }
+            _ => vec![reopen.into_payload()],
         };
-        let count = commands.len();
+        let is_empty = planned_group.position() == LogPosition::default();
         let rebootstrap = Rebootstrap {
             members,
-            level: LevelMark::of(Level::BACKUP),
+            level: LevelMark::of(if is_empty { self.level } else { Level::BACKUP }),
             time_ms: self.plan.time_ms,
             commands,
         };
-        let replies = past.state_mut().rebootstrap(rebootstrap).await?;
-        ensure!(replies.len() == count, "the group skipped one of its initial commands");
-        replies.iter().try_for_each(|reply| expect_done(group, reply))?;
+        let past = apply_first_entries(past, &self.relocations, rebootstrap).await?;
 
         let mut state = past.state().snapshot().await?;
         let seeding = replication::ReplicaSeeder::begin(&mut state, stores).await?;
@@ -127,6 +126,7 @@ impl<'a> Seeder<'a> {
         let open = PastGroup::open_at(
             &self.reader,
             (group, planned_group.position()),
+            KeptCopies::of(group, &self.relocations),
             (self.scratch, &self.pool),
         );
         Ok((Box::pin(open).await?, planned_group))
@@ -160,33 +160,82 @@ impl<'a> Seeder<'a> {
     }
 }
 
+/// Applies the first entries of the new cluster. The commands that carry out `relocations` come before those of `rebootstrap`.
+pub(super) async fn apply_first_entries(
+    past: PastGroup,
+    relocations: &[Relocation],
+    mut rebootstrap: Rebootstrap,
+) -> anyhow::Result<PastGroup> {
+    let (group, past) = (rebootstrap.members.group, Arc::new(past));
+    let moves = match group {
+        GroupId::SYSTEM => switch_commands(relocations),
+        _ => resume_commands((group, &past), relocations).await?,
+    };
+    let mut past = Arc::into_inner(past).context("the state of the group is still in use")?;
+    // The comparison of the survey checks what these have done.
+    let move_count = moves.len();
+    rebootstrap.commands.splice(..0, moves);
+    let count = rebootstrap.commands.len();
+    let replies = past.state_mut().rebootstrap(rebootstrap).await?;
+    ensure!(replies.len() == count, "the group skipped one of its initial commands");
+    (replies[move_count..].iter()).try_for_each(|reply| expect_done(group, reply))?;
+    Ok(past)
+}
+
+/// Makes the directory name the homes.
+fn switch_commands(relocations: &[Relocation]) -> Vec<Bytes> {
+    let switch = |&Relocation {
+                      account, named, home, ..
+                  }| {
+        let step = AccountMoveStep::Switch(named, home);
+        Bytes::from(DirectoryCommand::from(ChangeAccountMove { account, step }).to_payload())
+    };
+    let switched = relocations
+        .iter()
+        .filter(|relocation| relocation.named != relocation.home);
+    switched.map(switch).collect()
+}
+
+/// Makes the copies live that a mail group is to serve again.
+async fn resume_commands(
+    (group, past): (GroupId, &Arc<PastGroup>),
+    relocations: &[Relocation],
+) -> anyhow::Result<Vec<Bytes>> {
+    let (store, mut commands) = (Mailstore::of_backup(Arc::new(Past::new([past.clone()]))), Vec::new());
+    for &Relocation { account, .. } in relocations.iter().filter(|relocation| relocation.home == group) {
+        let holding = store.holding(account, group).await?;
+        if !holding.is_live() {
+            let (seen, step) = (holding.version(), MoveStep::Resume);
+            commands.push(ChangeMove { account, seen, step }.into_payload());
+        }
+    }
+    Ok(commands)
+}
+
 /// The accounts that must exist in each group, with their effective quotas.
-async fn accounts_of(directory: &Directory) -> anyhow::Result<BTreeMap<GroupId, Vec<EnsureAccount>>> {
+async fn accounts_of(
+    directory: &Directory,
+    relocations: &[Relocation],
+) -> anyhow::Result<BTreeMap<GroupId, Vec<EnsureAccount>>> {
     let default_bytes = directory.policy(Read::Local).await?.default_quota_bytes;
-    let mut accounts: BTreeMap<GroupId, Vec<EnsureAccount>> = BTreeMap::new();
-    // The backup of such an account's group may end before its arrival. The group that it came from then still has it.
+    let homes = BTreeMap::from_iter(
+        relocations
+            .iter()
+            .map(|relocation| (relocation.account, relocation.home)),
+    );
+    // The tool of release 0.22.0 passes no relocations on. The source of such a move may still have the account, and an empty one
+    // in the target would hide it from the mover.
     let moves = directory.account_moves(Read::Local).await?.into_iter();
     let switched = moves.filter_map(|(account, row)| matches!(row.stage, MoveStage::Switched(_)).then_some(account));
     let switched = BTreeSet::from_iter(switched);
-    let mut add = |group, account, account_quota_bytes: Option<u64>| {
-        if switched.contains(&account) {
-            return;
+    let mut accounts: BTreeMap<GroupId, Vec<EnsureAccount>> = BTreeMap::new();
+    for (account, row) in directory_accounts(directory).await? {
+        let home = homes.get(&account).copied();
+        if home.is_some() || !switched.contains(&account) {
+            let quota_bytes = row.quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
+            let of_group = accounts.entry(home.unwrap_or(row.group)).or_default();
+            of_group.push(EnsureAccount { account, quota_bytes });
         }
-        let quota_bytes = account_quota_bytes.or(default_bytes).filter(|bytes| *bytes > 0);
-        accounts
-            .entry(group)
-            .or_default()
-            .push(EnsureAccount { account, quota_bytes });
-    };
-    for row in finished_accounts(directory).await? {
-        add(row.group, row.account, row.quota_bytes);
-    }
-    let (mut after, mut more) = (None, true);
-    while more {
-        let page = directory.removed_accounts(after, Read::Local).await?;
-        let retained = page.rows.iter().filter(|row| !row.record.is_erased);
-        retained.for_each(|row| add(row.record.group, row.account, row.record.quota_bytes));
-        (after, more) = (page.rows.last().map(|row| row.account), page.has_more);
     }
     Ok(accounts)
 }
@@ -214,7 +263,6 @@ fn expect_done(group: GroupId, reply: &[u8]) -> anyhow::Result<()> {
 #[cfg(test)]
 mod tests {
     use cluster_directory::testing::{add_active_account, bootstrap_with_domain, empty_group_at};
-    use cluster_directory::{AccountMoveStep, ChangeAccountMove};
 
     use super::*;
 
@@ -232,7 +280,7 @@ mod tests {
             (AccountMoveStep::Switch(source, target), &[]),
         ] {
             directory.change(ChangeAccountMove { account, step }).await.unwrap();
-            let groups = accounts_of(&directory).await.unwrap().into_keys();
+            let groups = accounts_of(&directory, &[]).await.unwrap().into_keys();
             assert_eq!(Vec::from_iter(groups), expected);
         }
     }

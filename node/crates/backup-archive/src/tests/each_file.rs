@@ -58,7 +58,7 @@ fn apply(destination: &MemoryDestination, intact_files: &Files, (name, damage): 
 /// Reads the latest state as a new cluster does. Returns false if the reader reports any loss. Otherwise the state must be
 /// complete.
 async fn restore(rig: &TestArchive, end: u64, state_at: impl Fn(u64) -> State) -> bool {
-    let Ok((route, base)) = rig.reader.route(GROUP, u64::MAX).await else {
+    let Ok((route, base)) = rig.route(u64::MAX).await else {
         return false;
     };
     let (mut at, mut state) = (route.base.entry.index.0, State::default());
@@ -119,7 +119,7 @@ async fn latest_state_is_repaired_within_the_documented_number_of_runs() {
             rig.run(index, &state_at(END)).await.unwrap();
         }
         let last = END + VERIFY_RUNS;
-        assert_eq!(rig.reader.route(GROUP, u64::MAX).await.unwrap().0.base, position(last));
+        assert_eq!(rig.route(u64::MAX).await.unwrap().0.base, position(last));
         assert!(restore(&rig, last, |_| state_at(END)).await, "{case:?}");
         // Files are never overwritten, so a damaged label cannot be repaired and has to be reported.
         let is_label = crate::destination::LABELS.contains(&case.0.as_str());

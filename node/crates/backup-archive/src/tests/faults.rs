@@ -114,7 +114,7 @@ async fn losing_a_shared_pack_of_bodies_does_not_affect_other_mail() {
     }
     remove(&large);
     assert_eq!(rig.read(30).await, Ok((20, State::of(2..=20))));
-    assert_eq!(rig.reader.route(GROUP, 30).await.unwrap().1.missing_piece_count(), 1);
+    assert_eq!(rig.route(30).await.unwrap().1.missing_piece_count(), 1);
 }
 
 #[tokio::test]

@@ -20,7 +20,10 @@ use tempfile::TempDir;
 use self::memory::MemoryDestination;
 use crate::destination::Dir;
 use crate::names::FileName;
-use crate::{Archive, ArchiveError, BackupKey, BaseStart, BaseWriter, Destination, Label, Reader, SegmentName, Writer};
+use crate::{
+    Archive, ArchiveError, BackupKey, BaseReader, BaseStart, BaseWriter, Destination, ExcludedFiles, Label, Reader,
+    Route, SegmentName, Writer,
+};
 
 const GROUP: GroupId = GroupId::SYSTEM;
 
@@ -151,9 +154,13 @@ impl TestArchive {
         name
     }
 
+    async fn route(&self, moment_ms: u64) -> Result<(Route, BaseReader), ArchiveError> {
+        self.reader.route(GROUP, moment_ms, &ExcludedFiles::default()).await
+    }
+
     /// The index and the state of the base snapshot where the route to `moment_ms` begins.
     async fn read(&self, moment_ms: u64) -> Result<(u64, State), ArchiveError> {
-        let (route, base) = self.reader.route(GROUP, moment_ms).await?;
+        let (route, base) = self.route(moment_ms).await?;
         let mut state = State::default();
         for page in 0..base.page_count() {
             state.rows.extend(base.rows(page).await?);

@@ -116,7 +116,7 @@ async fn retained_mail_is_not_copied_again_by_every_prune() {
 #[tokio::test]
 async fn reader_follows_moved_pieces_and_never_counts_vanished_ones_as_lost() {
     let (rig, [_, _, third]) = populated_archive().await;
-    let (_, base) = rig.reader.route(GROUP, 300).await.unwrap();
+    let (_, base) = rig.route(300).await.unwrap();
     assert_ne!(prune(&rig.archive, GROUP, u64::MAX, false).await.unwrap().packs, 0);
     let index = LogIndex(150);
     assert_eq!(base.blobs(&[index]).await, Ok(vec![Some(third.blobs[&index].clone())]));

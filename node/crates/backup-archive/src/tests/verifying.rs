@@ -88,7 +88,7 @@ async fn reader_falls_back_to_an_older_copy_of_a_damaged_or_missing_piece() {
     flip_last(&destination, &older);
     assert!(rig.read(11).await == Ok((11, state.clone())));
 
-    let (_, base) = rig.reader.route(GROUP, 11).await.unwrap();
+    let (_, base) = rig.route(11).await.unwrap();
     let removed_pack = destination.files().remove(&later).unwrap();
     assert_eq!(base.blobs(&[LogIndex(1)]).await, Ok(vec![Some(noise(1, 1_000))]));
     destination.files().insert(later.clone(), removed_pack);
@@ -211,7 +211,7 @@ async fn a_damaged_base_after_a_gap_is_not_replaced_silently_by_an_older_one() {
     first_base(&rig, 9, &State::of([9])).await;
     destination.files().retain(|name, _| !name.starts_with("receipts/"));
     flip_last(&destination, &position(9).file(GROUP));
-    let (route, _) = rig.reader.route(GROUP, u64::MAX).await.unwrap();
+    let (route, _) = rig.route(u64::MAX).await.unwrap();
     assert_eq!(route.gap.map(|gap| gap.after), Some(position(1)));
 }
 

@@ -87,6 +87,17 @@ pub struct Replay {
 }
 
 impl Replay {
+    /// The state before the first entry, in an empty replica.
+    ///
+    /// # Errors
+    /// Shelf errors.
+    pub async fn empty(store: ReplicaStore, app: Arc<dyn StateMachine>) -> Result<Self, ShelfError> {
+        let shelf = store.shelf().clone();
+        let machine = shelf.run_io(move || Machine::open(store, app, Arc::default())).await?;
+        let position = LogPosition::default();
+        Ok(Self { machine, position })
+    }
+
     /// The position of the current state.
     #[must_use]
     pub fn position(&self) -> LogPosition {

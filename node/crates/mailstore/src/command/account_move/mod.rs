@@ -7,19 +7,20 @@
 
 mod rows;
 
+use bytes::Bytes;
 use mail_model::{AccountId, GroupId, Level, LogIndex, SubmissionId};
 use minicbor::{Decode, Encode};
 
-use super::GroupCommand;
 use super::resume_after_recovery::{SkipVisibility, advance_account_counters};
+use super::{AnyCommand, GroupCommand};
 use crate::event::RELOCATED_EVENT;
-use crate::key;
 use crate::limits::{MOVE_PAUSE_MS_MAX, RECOVERY_COUNTER_SKIP};
 use crate::record::{Amount, Arrival, MoveCursor, MoveRow, MoveState, SubmissionStage};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::{AccountTxn, BodySource, Holding, INBOX, account_row, mailbox_row, submission_row};
 use crate::tables::AccountTable;
+use crate::{codec, key};
 
 pub use rows::MovedRow;
 
@@ -136,6 +137,21 @@ impl GroupCommand for ChangeMove {
 }
 
 impl ChangeMove {
+    /// Encodes the command as a log payload.
+    #[must_use]
+    pub fn into_payload(self) -> Bytes {
+        codec::encode(&AnyCommand::from(self)).into()
+    }
+
+    /// Decodes a log payload; `None` if it is another command.
+    #[must_use]
+    pub fn from_payload(payload: &[u8]) -> Option<Self> {
+        match codec::decode("command", payload).ok()? {
+            AnyCommand::ChangeMove(command) => Some(command),
+            _ => None,
+        }
+    }
+
     /// The marker after a step that changes the state.
     fn next_state(
         &self,
