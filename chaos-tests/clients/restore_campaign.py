@@ -104,7 +104,7 @@ def slow_copy(recording: Recording, rng: random.Random) -> list[str]:
 
 
 def random_case(recording: Recording, rng: random.Random) -> Case:
-    case = Case("copy", slow_copy(recording, rng)) if rng.random() < 0.6 else Case("archive", recording.listings[-1])
+    case = Case("copy", slow_copy(recording, rng)) if rng.random() < 0.6 else Case("archive", rng.choice(recording.listings))
     if case.name == "archive" or rng.random() < 0.7:
         kind = rng.choice(["/log/", "/log/", "/packs/", "/packs/", "/bases/", "receipts/", "holdfast-"])
         case.victim = rng.choice([name for name in case.files if kind in name] or case.files)

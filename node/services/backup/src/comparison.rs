@@ -1,4 +1,4 @@
-//! Compares the directory of a restored cluster with its groups, and with the states in the backup (DESIGN D43). No I/O.
+//! Compares the directory of a restored cluster with its groups, and with the states in the backup. No I/O.
 //!
 //! Invariant: every account has its changes up to the time of the group that serves it, or has a finding.
 //!
