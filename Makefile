@@ -41,7 +41,7 @@ help:
 	@echo "make bench-micro  count instructions of the hot paths; fails if one costs 10 % more; ARGS=--update takes the new counts"
 	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""
 	@echo "make chaos        inject faults into real clusters while mail arrives: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
-	@echo "make openings     open a shelf under each single fault of a read, a listing or a file; needs /dev/fuse and root"
+	@echo "make openings     open a shelf under each single fault of a read, a write, a listing or a file; needs /dev/fuse and root"
 	@echo "make routes       send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS; needs root, and installs Postfix"
 	@echo "make beside-postfix  compare how Holdfast and Postfix handle unusual mail, inbound and outbound; needs root, and installs Postfix"
 	@echo "make sign-in-test  sign in with Chromium, by a second factor and by OpenID Connect; needs root, and installs glewlwyd"

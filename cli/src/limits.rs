@@ -195,6 +195,11 @@ pub const SYNC_PROGRESS_INTERVAL: Duration = Duration::from_millis(200);
 /// Skipped entries of such a copy that are shown. --json has more.
 pub const SYNC_REASONS_SHOWN_MAX: usize = 100;
 
+/// Interval at which `shelf purge` asks the nodes for their progress.
+pub const PURGE_POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// How long it waits for a node that has stopped answering.
+pub const PURGE_SILENCE_TIMEOUT: Duration = Duration::from_secs(60);
+
 /// Timeout for one request to the REST API of Mailman 3, which is slow with a large list.
 pub const MAILMAN_REPLY_TIMEOUT: Duration = Duration::from_secs(300);
 /// The largest answer of that API.
@@ -218,7 +223,7 @@ mail_model::limits_table!("cli":
     MISSING_REPLICA_TIMEOUT as "MISSING_AWAITED", BACKUP_POLL_INTERVAL as "BACKUP_LOOK_EVERY",
     BACKUP_ERROR_TIMEOUT as "BACKUP_ERROR_AWAITED", BACKUP_STALL_TIMEOUT as "BACKUP_SILENCE_AWAITED",
     QUOTA_UPDATE_CONCURRENCY as "ACCOUNTS_TOLD_AT_ONCE", GROUP_RECOVERY_CONCURRENCY as "GROUPS_AT_ONCE",
-    EVEN_FILL_REPLICAS_PER_SHELF_MIN,
+    EVEN_FILL_REPLICAS_PER_SHELF_MIN, PURGE_POLL_INTERVAL, PURGE_SILENCE_TIMEOUT,
     LISTED_GROUPS_MAX as "GROUPS_NAMED_MAX", LEVEL_ADOPTION_TIMEOUT as "TAKEN_UP_WITHIN",
     RESTART_TIMEOUT as "RESTARTED_WITHIN", LEADER_TRANSFER_TIMEOUT as "HAND_OVER_WITHIN",
     LEADER_TRANSFER_POLL_INTERVAL as "HAND_OVER_LOOK_EVERY", POLL_INTERVAL as "LOOK_EVERY",

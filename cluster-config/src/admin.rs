@@ -153,8 +153,8 @@ pub use seats::{ResizeGroups, SeatGoalRow, SeatsReport};
 pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 pub use sessions::{EndSessions, EndWebSessions, ListSessions, SessionRow, SessionsEnded};
 pub use shelves::{
-    DrainReply, DrainShelf, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf, ScrubShelf, ShelfProbeReport,
-    ShelfReport, TrustShelf,
+    DrainReply, DrainShelf, GetPurge, GetShelf, ProbeRow, ProbeShelf, PurgeReport, PurgeShelves, RecheckShelf,
+    ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfPurgeRow, ShelfReport, TrustShelf,
 };
 pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse, UsageRow};
 pub use teams::{

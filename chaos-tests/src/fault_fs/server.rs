@@ -398,6 +398,9 @@ impl Filesystem for Server {
             if let Some(bit_selector) = corruption.flip {
                 flip_bit(&mut bytes, bit_selector);
             }
+            if corruption.is_zeroed {
+                bytes.fill(0);
+            }
             shared.disk().write(handle.0, offset, &bytes)?;
             u32::try_from(bytes.len()).map_err(|_| Errno::EINVAL.into())
         });

@@ -25,9 +25,9 @@ pub struct TracedCall {
 /// What goes wrong with the call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CallFault {
-    /// A read returns data with one flipped bit. The value is the bit's index, modulo the number of bits.
+    /// A read or a write has one flipped bit. The value is the bit's index, modulo the number of bits.
     Bit(u64),
-    /// A read returns zeros.
+    /// A read or a write has only zeros.
     Zeros,
     /// A read returns nothing, as at the end of the file.
     End,

@@ -4,11 +4,13 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
+use super::files::Files;
 use super::rig::Rig;
 use crate::fault_fs::{Call, CallFault, FileKind, Links, Listing, TracedCall};
 
 const LOG_BLOCK_BYTES: usize = 32 << 10;
 const RECORD_HEADER_BYTES: usize = 7;
+const WRONG_BITS_PER_WRITE: u64 = 8;
 
 pub(super) struct Case {
     /// The case's row in the report.
@@ -21,6 +23,8 @@ pub(super) enum Fault {
     NoLinks(Links),
     /// The file has different contents or is missing. The string describes the damage.
     Damage(PathBuf, Option<Vec<u8>>, String),
+    /// The shelf also has these files of a rollback directory. The string describes them.
+    OldRollback(Files, String),
 }
 
 impl fmt::Display for Fault {
@@ -29,6 +33,7 @@ impl fmt::Display for Fault {
             Self::SingleCall(call, call_fault) => write!(f, "{call_fault:?} at {call:?}"),
             Self::NoLinks(links) => write!(f, "without {links:?} links"),
             Self::Damage(path, _, description) => write!(f, "{} {description}", path.display()),
+            Self::OldRollback(_, description) => write!(f, "db.before {description}"),
         }
     }
 }
@@ -38,6 +43,8 @@ pub(super) fn all(rig: &Rig) -> Vec<Case> {
     let mut cases = Vec::new();
     let mut add = |kind, fault| cases.push(Case { kind, fault });
     faulty_calls(rig, &mut add);
+    wrong_writes(rig, &mut add);
+    old_rollbacks(rig, &mut add);
     for call in &rig.writer_calls {
         let is_mutating = matches!(
             call.call,
@@ -65,7 +72,7 @@ fn faulty_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
         let fault_on_call = |call_fault| Fault::SingleCall(call.clone(), call_fault);
         match call.call {
             Call::Read => {
-                let any_bit = CallFault::Bit(number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 8);
+                let any_bit = CallFault::Bit(scatter(number));
                 for call_fault in [any_bit, CallFault::Zeros, CallFault::End, CallFault::Error] {
                     add("a read wrong once", fault_on_call(call_fault));
                 }
@@ -80,6 +87,53 @@ fn faulty_calls(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
             _ => {}
         }
     }
+}
+
+/// Each write of a process that opens and closes the shelf, except those of compactions. RocksDB starts them after it has written
+/// its options.
+fn wrong_writes(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
+    let mut is_open = false;
+    let writes = rig.reader_calls.iter().filter(|call| call.call == Call::Write);
+    for (number, call) in (1_u64..).zip(writes.filter(|call| !is_text_log(&call.path))) {
+        is_open |= call.path.to_string_lossy().contains("OPTIONS");
+        let kind = match FileKind::of(&call.path) {
+            FileKind::Sst | FileKind::Manifest if is_open => continue,
+            FileKind::Sst => "a write of a table wrong",
+            FileKind::Blob => "a write of a blob file wrong",
+            _ => "another write wrong",
+        };
+        let bits = (0..WRONG_BITS_PER_WRITE).map(|bit| CallFault::Bit(scatter(number * WRONG_BITS_PER_WRITE + bit)));
+        for call_fault in bits.chain([CallFault::Zeros]) {
+            add(kind, Fault::SingleCall(call.clone(), call_fault));
+        }
+    }
+}
+
+/// The database of each earlier opening as `db.before`, whole and without each of its files. A copy of a shelf has that if it was
+/// made during an opening, and refreshed without deleting.
+fn old_rollbacks(rig: &Rig, add: &mut impl FnMut(&'static str, Fault)) {
+    for (opening, earlier) in rig.earlier_files.iter().enumerate() {
+        let linked = earlier.iter().filter_map(|(path, bytes)| {
+            let name = path.strip_prefix("shelf/db").ok()?;
+            Some((Path::new("shelf/db.before").join(name), bytes.clone()))
+        });
+        let whole: Files = linked.collect();
+        for missing in whole.keys() {
+            let mut partial = whole.clone();
+            partial.remove(missing);
+            let description = format!("of opening {opening}, without {}", missing.display());
+            add("part of an old db.before", Fault::OldRollback(partial, description));
+        }
+        add(
+            "an old db.before",
+            Fault::OldRollback(whole, format!("of opening {opening}")),
+        );
+    }
+}
+
+/// Spreads consecutive numbers over all bit positions.
+fn scatter(number: u64) -> u64 {
+    number.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 8
 }
 
 /// Flips each bit of each record header, once on disk and once in the last read of that header.

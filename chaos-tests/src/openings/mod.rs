@@ -5,7 +5,7 @@
 //!
 //! | fault | must end with |
 //! |---|---|
-//! | one call goes wrong once; the file system has no links | a healthy shelf with all rows equal |
+//! | one call goes wrong once; the file system has no links; there is an old rollback directory | a healthy shelf with all rows equal |
 //! | the power is cut at a call | the same at the next opening, except for what was being written |
 //! | a file is damaged | the same, or a refusal to open that loses no file |
 

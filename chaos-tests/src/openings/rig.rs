@@ -116,6 +116,10 @@ impl Rig {
                 self.expect_all_rows(&output)
             }
             Fault::Damage(path, content, _) => self.run_damaged(path, content.clone()),
+            Fault::OldRollback(linked, _) => {
+                self.reset(&self.files.clone().into_iter().chain(linked.clone()).collect());
+                self.expect_all_rows(&self.run_on_backing_dir(Task::ReadOnce))
+            }
         }
     }
 

@@ -25,6 +25,7 @@ mod names;
 mod openings;
 mod pebble;
 mod problems;
+mod purge;
 mod queue;
 mod quickstart;
 mod released;

@@ -137,7 +137,8 @@ pub(super) enum Account {
     },
     /// Permanently erase the mail of a removed account now
     #[command(after_help = "Example:\n  holdfast account erase ann@example.org\n\n\
-        An account that is in use has to be removed first. Deleted mail retained for undelete is erased, too.")]
+        An account that is in use has to be removed first. Deleted mail retained for undelete is erased, too. \
+        Afterwards, holdfast shelf purge removes the account's bytes from the disks.")]
     Erase {
         /// A former address of the account, or its number from account list --removed
         account: String,

@@ -1,6 +1,7 @@
 //! `holdfast shelf`: shows and explains the state of shelves, and runs maintenance on them.
 
 mod change;
+mod purge;
 
 use std::process::ExitCode;
 
@@ -49,6 +50,14 @@ pub(super) enum Shelf {
     /// scrub ends.
     #[command(after_help = "Example:\n  holdfast shelf scrub n1/shelf2")]
     Scrub(ShelfArg),
+    /// Remove erased accounts and all other deleted data from the files of every shelf now
+    ///
+    /// The command completes the erasures that have begun, and then rewrites logs, databases and the search index. It waits for
+    /// the result, which takes up to three hours for each TB on the fullest shelf. The nodes continue if it is interrupted. Each
+    /// shelf also does this by itself every four weeks. Backups, and mail that is kept for undelete, stay as they are.
+    #[command(after_help = "Example:\n  holdfast shelf purge\n\n\
+        Exit status: 0 every shelf is purged; 3 deleted data may remain on the nodes or shelves that it names; 1 no node has begun")]
+    Purge,
     /// Immediately check a shelf that is out of use, and put it back into use if it is sound
     ///
     /// Nodes do this automatically every few seconds if the disk may come back, but never for a damaged shelf.
@@ -139,6 +148,7 @@ pub(super) fn run(global: &Global, shelf: &Shelf) -> anyhow::Result<ExitCode> {
         Shelf::Show(shelf_arg) => show(global, &fetch_report(global, &client, shelf_arg)?),
         Shelf::Explain(shelf_arg) => explain(global, &fetch_report(global, &client, shelf_arg)?),
         Shelf::Probe(shelf_arg) => return probe(global, &client, shelf_arg),
+        Shelf::Purge => return purge::run(global, &client),
         Shelf::Scrub(shelf_arg) => {
             let detail = "all its data is being read; holdfast events shows when that is done";
             send_shelf_command(

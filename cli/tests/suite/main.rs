@@ -11,6 +11,7 @@ mod index;
 mod input;
 mod mailing_lists;
 mod node_restore;
+mod shelf_purge;
 mod site;
 mod status;
 mod upgrade;

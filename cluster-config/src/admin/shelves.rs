@@ -115,3 +115,37 @@ pub struct ProbeRow {
     /// The error, if any.
     pub trouble: Option<String>,
 }
+
+/// Starts removing all deleted data from the files of a node's shelves. It replaces a purge that is running there.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PurgeShelves {}
+call!(change PurgeShelves, "shelf/purge", Done);
+
+/// Gets the state of that purge; `None` if none was requested since the node started.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GetPurge {}
+call!(GetPurge, "shelf/purge-status", Option<PurgeReport>);
+
+/// The state of a node's purge.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PurgeReport {
+    /// Whether the purge has ended, with or without troubles.
+    pub is_finished: bool,
+    /// The size of the files that the present stages have yet to rewrite.
+    pub remaining_bytes: u64,
+    /// All nodes of the cluster, so that a tool with an old cluster file notices those that it has not asked.
+    pub cluster_nodes: Vec<String>,
+    /// Why deleted data may remain on any shelf of the node, one sentence each.
+    pub troubles: Vec<String>,
+    /// The shelves, once the purge has ended.
+    pub shelves: Vec<ShelfPurgeRow>,
+}
+
+/// The result of a purge on one shelf.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ShelfPurgeRow {
+    /// The shelf's name on the node.
+    pub shelf: String,
+    /// Why deleted data may remain on it, one sentence each.
+    pub troubles: Vec<String>,
+}

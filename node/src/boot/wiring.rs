@@ -191,6 +191,7 @@ impl Wiring {
             delivery: self.delivery.clone(),
             lists: self.lists.clone(),
             move_audit: MoveAudit::new(mover(status)),
+            purge: admin::PurgeJob::new(mover(status)),
             backup: status.backup.clone(),
             restores: Arc::new(restores),
             old_server: status.old_server.clone(),

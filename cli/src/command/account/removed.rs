@@ -97,7 +97,8 @@ pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_con
     let what = display_name(&removed);
     let text = format!(
         "the mail of {what} is being erased, with the deleted mail that was kept for undelete; \
-        holdfast account list --removed shows it until that is finished"
+        holdfast account list --removed shows it until that is finished\n\
+        its bytes stay in the files of the shelves for a month or more; to remove them now: holdfast shelf purge"
     );
     global.report_done(&text, &Changed { what, done: "erased" })
 }

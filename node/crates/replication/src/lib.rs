@@ -65,7 +65,7 @@ pub use node::{Replicator, ReplicatorConfig};
 pub use peers::{Clock, ClockStatus, Health, SystemClock};
 pub use raft::digest::Digest;
 pub use raft::feed::Activity;
-pub use replicas::{ReplicaSpec, ReplicaStatus, StartError};
+pub use replicas::{LogPurgeError, ReplicaSpec, ReplicaStatus, StartError};
 pub use requests::RepairPieceError;
 pub use transport::{Class, Handler, Transport, TransportError};
 pub use types::{GroupTypes, Incarnation, TokioTypes};

@@ -196,6 +196,10 @@ pub const LOG_RETENTION_BYTES: u64 = 512 << 20;
 pub const LOG_BACKUP_RETENTION_FACTOR: u64 = 8;
 /// Interval between checks of the log size, in milliseconds.
 pub const LOG_CHECK_INTERVAL_MS: u64 = 10_000;
+/// How long a requested purge of a log waits for a leader to confirm the group's latest entry, in milliseconds.
+pub const LOG_PURGE_READ_TIMEOUT_MS: u64 = 15_000;
+/// Interval at which it tries again while the log is held, in milliseconds.
+pub const LOG_PURGE_RETRY_MS: u64 = 250;
 /// Interval between checks for deleted bodies that a small log still retains, in milliseconds. On a shelf that is filling up,
 /// this runs with every log check, unless a member is unavailable and the shelf still accepts mail.
 pub const FREE_BODIES_INTERVAL_MS: u64 = 6 * 3_600_000;
@@ -271,6 +275,7 @@ mail_model::limits_table!("replication":
     LONG_POLL_BUSY_TIMEOUT_MS as "FOLLOW_CROWDED_MS", LONG_POLLS_MAX as "FOLLOWS_MAX",
     LOG_RETENTION_BYTES as "LOG_KEEP_BYTES", LOG_BACKUP_RETENTION_FACTOR as "LOG_HELD_FACTOR",
     LOG_CHECK_INTERVAL_MS as "LOG_CHECK_MS", FREE_BODIES_INTERVAL_MS as "FREE_BODIES_MS",
+    LOG_PURGE_READ_TIMEOUT_MS, LOG_PURGE_RETRY_MS,
     STARTUP_QUERY_TIMEOUT_MS as "ASK_SEEN_MS", READ_RETIRED_TIMEOUT_MS as "READ_GIVEN_UP_MS",
     READ_SHELVES_TIMEOUT_MS as "READ_SHELVES_MS", LEARNER_LAG_MAX as "BEHIND_MAX", DIGEST_TIMEOUT_MS as "DIGEST_MS",
     DIGEST_PAGE_BYTES, CACHED_DIGESTS_MAX as "DIGESTS_KEPT", MEMBER_CHANGE_TIMEOUT_MS as "MEMBERS_MS",

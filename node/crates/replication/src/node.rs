@@ -19,7 +19,7 @@ use crate::archiving::BackupReader;
 use crate::members::{Comparison, Groups, MemberChangeError, MemberProgress, RecoveryError, Survivor};
 use crate::peers::{Clock, ClockStatus, Deadline, Health, Peers};
 use crate::raft::feed::Activity;
-use crate::replicas::{Plans, ReplicaSpec, ReplicaStatus, Replicas, StartError};
+use crate::replicas::{LogPurgeError, Plans, ReplicaSpec, ReplicaStatus, Replicas, StartError};
 use crate::requests::{RepairPieceError, Requests};
 use crate::runtimes::Runtime;
 use crate::transport::{Handler, Transport};
@@ -237,6 +237,16 @@ impl<C: Runtime> Replicator<C> {
     /// task exits when the last handle is dropped.
     pub fn start_log_retention(&self, retention_bytes: u64) {
         self.node.replicas.start_log_retention(retention_bytes);
+    }
+
+    /// Purges from the running replicas of a shelf all entries that their groups have acknowledged so far, and the bodies that
+    /// those freed. Waits about `timeout` for logs that a backup or a member still needs. Cancel safe.
+    pub async fn purge_logs(
+        &self,
+        shelf: ShelfId,
+        timeout: Duration,
+    ) -> BTreeMap<ReplicaId, Result<(), LogPurgeError>> {
+        self.node.groups.purge_logs(shelf, timeout).await
     }
 
     /// Whether a replica runs on this node.

@@ -8,7 +8,7 @@
 //! - Collection begins when a quarter of the blob bytes are garbage, or when garbage exceeds the space left until the shelf
 //!   counts as full. Collection ends at half of that threshold.
 //! - A round is bounded, and rounds do not overlap: the old files stay until a round ends, and the disk may be nearly full.
-//! - A collector copies out of each file at most once.
+//! - A collector copies out of each file at most once, and once more for each purge that requires it (`purge.rs`).
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -50,12 +50,18 @@ pub struct Collector {
     is_collecting: bool,
     /// Files that a round has selected. Those that still exist hold a piece that could not be copied.
     selected_files: BTreeSet<u64>,
+    /// Files that a purge wants emptied, however little garbage they have. Rounds that free space come first.
+    required_files: Vec<BlobFile>,
+    /// The rate limit of the rounds for those files.
+    required_bytes_per_second: u64,
+    steps_done: u64,
 }
 
 #[derive(Default)]
 struct Round {
     /// Files that the round has not started to copy.
     files: Vec<u64>,
+    bytes_per_second: u64,
     /// Remaining keys of the current file.
     keys: std::vec::IntoIter<BlobKey>,
     /// The lowest and the highest key that the round has seen.
@@ -76,6 +82,9 @@ impl Shelf {
             round: None,
             is_collecting: false,
             selected_files: BTreeSet::new(),
+            required_files: Vec::new(),
+            required_bytes_per_second: bytes_per_second,
+            steps_done: 0,
         }
     }
 }
@@ -86,6 +95,18 @@ impl Collector {
     /// # Errors
     /// If the shelf is closed or has failed. After any other error, the next call retries the step.
     pub fn step(&mut self) -> Result<CollectStep, ShelfError> {
+        let step = self.next_step()?;
+        self.steps_done += u64::from(step != CollectStep::Idle);
+        Ok(step)
+    }
+
+    /// Counts the steps that have made progress.
+    #[must_use]
+    pub fn steps_done(&self) -> u64 {
+        self.steps_done
+    }
+
+    fn next_step(&mut self) -> Result<CollectStep, ShelfError> {
         let core = self.shelf.core().clone();
         let engine = core.engine()?;
         let Some(files) = engine.blob_files() else {
@@ -97,7 +118,7 @@ impl Collector {
         if round.keys.len() > 0 {
             let began = Instant::now();
             let (bytes, damaged) = round.copy_page(&core, files)?;
-            self.shelf.throttle(began, bytes as u64, self.bytes_per_second)?;
+            self.shelf.throttle(began, bytes as u64, round.bytes_per_second)?;
             return Ok(damaged.map_or(CollectStep::More, CollectStep::Damaged));
         }
         match (round.files.last(), round.copy_end_sequence) {
@@ -127,14 +148,31 @@ impl Collector {
             self.selected_files.extend(&chosen);
         }
         self.is_collecting = !chosen.is_empty();
+        let mut bytes_per_second = self.bytes_per_second;
         if !self.is_collecting {
+            chosen = take_required(&mut self.required_files, usage.disk_free_bytes);
+            bytes_per_second = self.required_bytes_per_second;
+        }
+        if chosen.is_empty() {
             return Ok(CollectStep::Idle);
         }
         self.round = Some(Round {
             files: chosen,
+            bytes_per_second,
             ..Round::default()
         });
         Ok(CollectStep::More)
+    }
+
+    /// Makes later rounds empty these files, in place of those of an earlier call.
+    pub(crate) fn require(&mut self, files: Vec<BlobFile>, bytes_per_second: u64) {
+        (self.required_files, self.required_bytes_per_second) = (files, bytes_per_second);
+    }
+
+    /// The size of the required files that no round has begun. `None` once all their rounds have ended.
+    pub(crate) fn required_bytes(&self) -> Option<u64> {
+        let is_busy = self.round.is_some() || !self.required_files.is_empty();
+        is_busy.then(|| self.required_files.iter().map(|file| file.bytes).sum())
     }
 }
 
@@ -234,9 +272,40 @@ fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting:
     chosen
 }
 
+/// Takes the files of the next round from `required`, within the bounds of [`choose_files`]. Drops a file whose copies, which are
+/// written twice, would take more than half of the `free` bytes.
+fn take_required(required: &mut Vec<BlobFile>, free: u64) -> Vec<u64> {
+    let (mut chosen, mut bytes, mut copy_bytes) = (Vec::new(), 0, 0);
+    while let Some(&file) = required.last() {
+        let live_bytes = file.bytes.saturating_sub(file.garbage_bytes);
+        if live_bytes <= free / 4 {
+            (bytes, copy_bytes) = (bytes + file.bytes, copy_bytes + live_bytes);
+            if !chosen.is_empty() && (bytes > GARBAGE_ROUND_BYTES || copy_bytes > free / 8) {
+                break;
+            }
+            chosen.push(file.number);
+        }
+        required.pop();
+    }
+    chosen
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn required_files_are_taken_in_bounded_rounds_and_never_fill_the_disk() {
+        let file = |(number, bytes)| BlobFile {
+            number,
+            bytes,
+            garbage_bytes: 0,
+        };
+        let mut required: Vec<_> = (0..).zip([150, 300, 50, 50]).map(file).collect();
+        assert_eq!(take_required(&mut required, 800), [3, 2]);
+        assert_eq!(take_required(&mut required, 800), [0]);
+        assert!(required.is_empty());
+    }
 
     #[test]
     fn collection_runs_at_a_quarter_garbage_or_low_free_space() {

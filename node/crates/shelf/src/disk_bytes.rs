@@ -42,16 +42,28 @@ pub(crate) fn read(path: &Path) -> io::Result<Vec<u8>> {
 /// Returns the BLAKE3 and the length of a file, read from the disk. Sync earlier writes first, or they may come from the page
 /// cache.
 pub(crate) fn digest(path: &Path) -> io::Result<(blake3::Hash, u64)> {
+    let mut hasher = blake3::Hasher::new();
+    read_chunks(path, |chunk| _ = hasher.update(chunk))?;
+    Ok((hasher.finalize(), hasher.count()))
+}
+
+/// Returns the CRC-32C of a synced file, read from the disk.
+pub(crate) fn checksum(path: &Path) -> io::Result<u32> {
+    let mut checksum = 0;
+    read_chunks(path, |chunk| checksum = crc32c::crc32c_append(checksum, chunk))?;
+    Ok(checksum)
+}
+
+fn read_chunks(path: &Path, mut visit: impl FnMut(&[u8])) -> io::Result<()> {
     let mut file = File::open(path)?;
     evict_from_cache(&file)?;
-    let mut hasher = blake3::Hasher::new();
     let mut chunk = vec![0; FILE_READ_BYTES];
     loop {
         match file.read(&mut chunk) {
-            Ok(0) => return Ok((hasher.finalize(), hasher.count())),
-            Ok(read) => hasher.update(&chunk[..read]),
-            Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
+            Ok(0) => return Ok(()),
+            Ok(read) => visit(&chunk[..read]),
+            Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
             Err(error) => return Err(error),
-        };
+        }
     }
 }

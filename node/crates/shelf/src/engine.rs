@@ -304,6 +304,12 @@ pub trait Engine: Send + Sync {
     fn blob_files(&self) -> Option<&crate::blob_files::BlobFiles> {
         None
     }
+
+    /// Rewrites the engine's other files, if it has files.
+    #[cfg(feature = "rocksdb")]
+    fn rewriter(&self) -> Option<&crate::rocks_rewrite::Rewriter> {
+        None
+    }
 }
 
 /// All columns as they were at one instant. Holding a snapshot keeps old data on disk and keeps the engine open.

@@ -209,8 +209,11 @@ pub fn probe(config: &ShelfConfig, is_open: bool) -> Examination {
 
 /// The database directory that the next open uses. The directory has a different name after an interrupted open or renewal.
 fn database_dir(shelf: &Path) -> PathBuf {
-    let names = [open_rollback::ROLLBACK_DIR, DATABASE, renew::NEW_DATABASE];
-    let existing = names
+    // After an error here, the steps on that directory report the cause.
+    if open_rollback::needs_rollback(shelf).unwrap_or_else(|_| shelf.join(open_rollback::ROLLBACK_DIR).is_dir()) {
+        return shelf.join(open_rollback::ROLLBACK_DIR);
+    }
+    let existing = [DATABASE, renew::NEW_DATABASE]
         .map(|name| shelf.join(name))
         .into_iter()
         .find(|path| path.is_dir());

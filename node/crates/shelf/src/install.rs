@@ -79,6 +79,14 @@ impl ReplicaStore {
         self.drop_staged(&[Column::State, Column::Log, Column::Blob], None)
     }
 
+    /// Whether the shelf has parts of a snapshot that is not installed. Blocks.
+    ///
+    /// # Errors
+    /// If the replica's record cannot be read.
+    pub fn has_staged(&self) -> Result<bool, ShelfError> {
+        Ok(self.row()?.staging.is_some())
+    }
+
     /// Waits for the running step to end.
     fn lock_staging_tag(&self) -> Result<MutexGuard<'_, Option<Vec<u8>>>, ShelfError> {
         let staging_tag = self.replica.staging_tag.lock();

@@ -64,6 +64,10 @@ mod open;
 #[cfg(feature = "rocksdb")]
 mod open_rollback;
 pub mod piece;
+#[cfg(feature = "rocksdb")]
+mod purge;
+#[cfg(feature = "rocksdb")]
+mod purge_schedule;
 mod quarantine;
 mod queue;
 mod record;
@@ -77,6 +81,8 @@ mod reread;
 mod rocks_engine;
 #[cfg(feature = "rocksdb")]
 mod rocks_options;
+#[cfg(feature = "rocksdb")]
+mod rocks_rewrite;
 #[cfg(feature = "rocksdb")]
 mod rocks_snapshot;
 mod scrub;
@@ -106,6 +112,10 @@ pub use mem_engine::{Crash, MemDisk, MemEngine, MemFaults, UNDOABLE_BATCHES_MAX}
 pub use mismatch::Mismatch;
 #[cfg(feature = "rocksdb")]
 pub use open::{DoubtfulShelf, OpenOutcome, RestartVerdict, ShelfConfig, init, open, store_copy};
+#[cfg(feature = "rocksdb")]
+pub use purge::{Purge, PurgeLeftover, PurgeStep};
+#[cfg(feature = "rocksdb")]
+pub use purge_schedule::PurgeSchedule;
 pub use record::ReplicaState;
 #[cfg(feature = "rocksdb")]
 pub use renew::renew;

@@ -133,6 +133,14 @@ pub const GARBAGE_PAGE_BYTES: usize = COMMIT_BYTES_MAX;
 pub const SECTOR_BYTES: u64 = 4_096;
 /// Number of failed reads after which garbage collection skips the remainder of a blob file. Each failed read may take seconds.
 pub const BAD_SECTORS_MAX: u32 = 64;
+/// Smallest size at which RocksDB replaces its manifest with one that has only the live files.
+pub const MANIFEST_ROLLOVER_BYTES: usize = 4 << 20;
+/// Size of the key with which a purge pads the manifest up to that size. Each flush adds the key at least once.
+pub const MANIFEST_PADDING_BYTES: usize = 512 << 10;
+/// Flushes after which a purge stops padding: enough for a manifest of a million files.
+pub const MANIFEST_PADDINGS_MAX: u32 = 1_024;
+/// Free space that a purge needs to rewrite tables, unless they are smaller. One compaction reads 1.6 GiB at most.
+pub const PURGE_WORKING_BYTES: u64 = 2 << 30;
 /// Files that RocksDB keeps open per shelf.
 pub const OPEN_FILES_MAX: i32 = 1_024;
 /// Flushes and compactions that one shelf may run at once. RocksDB gives a quarter of them to flushes.
@@ -173,5 +181,6 @@ mail_model::limits_table!("shelf":
     COMPACTION_TRIGGER_DELETIONS as "DELETIONS_TOGETHER", CACHE_EVICTION_TIMEOUT as "FORGET_WITHIN",
     GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX,
     BACKGROUND_JOBS, BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES,
-    ROWS_PER_TIMER_RESET as "ROWS_PER_TOUCH", STAGED_WRITE_BYTES,
+    ROWS_PER_TIMER_RESET as "ROWS_PER_TOUCH", STAGED_WRITE_BYTES, MANIFEST_ROLLOVER_BYTES, MANIFEST_PADDING_BYTES,
+    MANIFEST_PADDINGS_MAX, PURGE_WORKING_BYTES,
 );

@@ -49,6 +49,12 @@ pub(crate) fn read(label: &ShelfLabel, dir: &Path) -> Result<Option<LogLengths>,
     Ok(bytes.and_then(|bytes| record::unseal_record(label, READ, FILE.as_bytes(), &bytes.into()).ok()))
 }
 
+/// The number of the manifest that the file names, if the file exists and is intact.
+pub(crate) fn recorded_manifest(dir: &Path) -> io::Result<Option<u64>> {
+    let lengths = read(&ShelfLabel::new(&dir.to_string_lossy(), 0), dir).map_err(io::Error::other)?;
+    Ok(lengths.map(|lengths| lengths.manifest_number))
+}
+
 /// Writes the file for one open database.
 pub(crate) struct LengthRecorder {
     label: ShelfLabel,
@@ -91,7 +97,7 @@ impl LengthRecorder {
         })
     }
 
-    fn record(&self, logs: impl FnOnce(&Path) -> io::Result<BTreeMap<u64, u64>>) -> Result<(), ShelfError> {
+    fn record(&self, logs: impl Fn(&Path) -> io::Result<BTreeMap<u64, u64>>) -> Result<(), ShelfError> {
         let _guard = self.write_lock.lock();
         let database = self.dir.join(DATABASE);
         let write = || {
@@ -108,7 +114,12 @@ impl LengthRecorder {
             };
             crashsafe::write_file(&self.dir, FILE, &record::seal_record(FILE.as_bytes(), &lengths))
         };
-        write().map_err(|error| ShelfError::listed_file_io(&self.label, "record log lengths", &database, &error))
+        let written = write().or_else(|error| match error.kind() {
+            // RocksDB may have replaced its manifest just now.
+            io::ErrorKind::NotFound => write(),
+            _ => Err(error),
+        });
+        written.map_err(|error| ShelfError::listed_file_io(&self.label, "record log lengths", &database, &error))
     }
 }
 

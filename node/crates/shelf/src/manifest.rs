@@ -8,6 +8,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::database_files::Kind;
+
 const COMPARATOR: u64 = 1;
 const LOG_NUMBER: u64 = 2;
 const NEXT_FILE: u64 = 3;
@@ -27,6 +29,8 @@ const SKIPPABLE: u64 = 1 << 13;
 const DATABASE_ID: u64 = SKIPPABLE + 1;
 /// Appears in the last record of the snapshot.
 const SNAPSHOT_SIZE: u64 = SKIPPABLE + 11;
+/// The optional field of a new table that has the checksum of the file.
+const TABLE_CHECKSUM: u64 = 7;
 /// Bytes of a blob file besides its records: a header of 30 and a footer of 32.
 const BLOB_FILE_OVERHEAD_BYTES: u64 = 62;
 
@@ -44,6 +48,8 @@ pub(crate) struct Manifest {
     /// The blob files that were live when the manifest was begun. Only RocksDB's own bookkeeping knows which blob files are live
     /// later.
     pub(crate) initial_blob_files: Sizes,
+    /// The CRC-32C of each table and blob file that the manifest has named, by number.
+    pub(crate) checksums: BTreeMap<u64, u32>,
     /// RocksDB's last sequence number that is in a table.
     pub(crate) last_sequence: u64,
     /// For each column, the oldest write-ahead log that may have changes which the column's tables lack.
@@ -120,19 +126,24 @@ impl Manifest {
                 let [_level, number, size] = fields.numbers()?;
                 let (_first_key, _last_key, [_first_change, _last_change]) =
                     (fields.bytes()?, fields.bytes()?, fields.numbers()?);
-                fields.skip_until(1)?;
+                fields.visit_until(1, |tag, value| {
+                    if tag == TABLE_CHECKSUM {
+                        self.add_checksum(number, value);
+                    }
+                })?;
                 self.tables.insert(number, size);
             }
             NEW_BLOB_FILE => {
                 let [number, _count, size] = fields.numbers()?;
-                let (_checksum_name, _checksum) = (fields.bytes()?, fields.bytes()?);
-                fields.skip_until(0)?;
+                let (_checksum_name, checksum) = (fields.bytes()?, fields.bytes()?);
+                fields.visit_until(0, |_, _| {})?;
+                self.add_checksum(number, checksum);
                 if matches!(self.part, Part::Snapshot) {
                     self.initial_blob_files
                         .insert(number, size.checked_add(BLOB_FILE_OVERHEAD_BYTES)?);
                 }
             }
-            BLOB_GARBAGE => fields.numbers::<3>().and_then(|_| fields.skip_until(0))?,
+            BLOB_GARBAGE => fields.numbers::<3>().and_then(|_| fields.visit_until(0, |_, _| {}))?,
             COMPACT_CURSOR => fields.number().and_then(|_| fields.bytes()).map(drop)?,
             NEXT_FILE | PREVIOUS_LOG | HIGHEST_COLUMN => fields.number().map(drop)?,
             COMPARATOR | NEW_COLUMN => fields.bytes().map(drop)?,
@@ -145,11 +156,23 @@ impl Manifest {
         Some(())
     }
 
+    fn add_checksum(&mut self, number: u64, big_endian: &[u8]) {
+        if let Ok(checksum) = big_endian.try_into() {
+            self.checksums.insert(number, u32::from_be_bytes(checksum));
+        }
+    }
+
     /// Whether the manifest has everything that was written before CURRENT named it. That part was synced first, so a power
     /// failure cannot lose it. RocksDB does not check this: it would delete the tables of the missing edits, whose write-ahead
     /// logs are gone.
     pub(crate) fn is_complete(&self) -> bool {
         matches!(&self.part, Part::Edits(pending_columns) if pending_columns.is_empty())
+    }
+
+    /// Whether `name` is a table or blob file that was live when the manifest was begun.
+    pub(crate) fn began_with(&self, name: &str) -> bool {
+        let is_in = |kind: Kind, files: &Sizes| kind.number(name).is_some_and(|number| files.contains_key(&number));
+        is_in(Kind::Table, &self.initial_tables) || is_in(Kind::Blobs, &self.initial_blob_files)
     }
 
     /// The number of the first write-ahead log to replay.
@@ -183,11 +206,13 @@ impl<'r> Fields<'r> {
         self.0.split_off(..length)
     }
 
-    /// Skips optional fields, each a tag and bytes, up to the tag `end`.
-    fn skip_until(&mut self, end: u64) -> Option<()> {
-        while self.number()? != end {
-            self.bytes()?;
+    /// Reads optional fields, each a tag and bytes, up to the tag `end`.
+    fn visit_until(&mut self, end: u64, mut visit: impl FnMut(u64, &[u8])) -> Option<()> {
+        loop {
+            match self.number()? {
+                tag if tag == end => return Some(()),
+                tag => visit(tag, self.bytes()?),
+            }
         }
-        Some(())
     }
 }

@@ -218,7 +218,8 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
     let mut lock = identity::lock(&label, &config.dir)?;
     let level = level::check(&label, &config.dir, config.max_level)?;
     let cleaned_up = open_rollback::recover(&config.dir).and_then(|()| renew::finish_interrupted(&config.dir));
-    cleaned_up.map_err(|error| ShelfError::directory_io(&label, "open shelf", &config.dir, &error))?;
+    let directory_error = |error| ShelfError::directory_io(&label, "open shelf", &config.dir, &error);
+    cleaned_up.map_err(directory_error)?;
     examine::require_intact_metadata(config)?;
 
     let mark = high_water::highest_mark(&label, shelf_identity.shelf, config.mark_locations());
@@ -247,6 +248,7 @@ pub fn open(config: &ShelfConfig, pool: &SharedPool) -> Result<OpenOutcome, Shel
         true => RestartVerdict::from_marks(clean_stop, mark, recovered.batch),
         false => RestartVerdict::Unproved,
     };
+    open_rollback::settle_displaced(&config.dir, verdict.is_trusted()).map_err(directory_error)?;
     let shelf = Shelf::start_numbered(label, Arc::new(recovered.engine), mark.unwrap_or(0))?;
     shelf.set_quarantine_dir(&config.dir);
     if verdict.is_trusted() {

@@ -7,13 +7,15 @@
 //! |---|---|---|
 //! | `db` | no open was in progress | none |
 //! | `db`, `db.before.new` | the links were being created, or are no longer needed | remove `db.before.new` |
-//! | `db.before`, with `db` or without | an open ended before its state was verified | roll it back |
+//! | `db.before`, and a `db` that was verified later | a copy of the shelf has kept an old directory | quarantine `db.before` |
+//! | any other `db.before` | an open ended before its state was verified | roll it back, and keep `db` as `db.displaced` |
 //! | `db`, `db.undone` | an open was rolled back | remove `db.undone` |
+//! | `db.displaced` | nothing proves yet that `db` is the newer one | remove it after that proof, or else quarantine it |
 //!
 //! Invariants
 //! - `db.before` is renamed into place last. It contains the files on which two directory listings agreed.
 //! - A rollback deletes only extra links, and files that the open created.
-//! - `db.before` is durably removed before the shelf accepts work. So if it exists, restoring it loses no acknowledged write.
+//! - `db.before` is durably removed before the shelf accepts work, and before `log-lengths` names the new manifest.
 
 use std::fs;
 use std::io;
@@ -22,18 +24,71 @@ use std::path::Path;
 use crate::crashsafe;
 use crate::database_files::{self, CURRENT, is_link_unsupported};
 use crate::identity::DATABASE;
+use crate::{disk_bytes, log_lengths, quarantine};
 
 pub(crate) const ROLLBACK_DIR: &str = "db.before";
 const UNFINISHED_DIR: &str = "db.before.new";
 const UNDONE_DIR: &str = "db.undone";
+const DISPLACED_DIR: &str = "db.displaced";
 
-/// Cleans up after an interrupted open.
+/// Cleans up after an interrupted open. The caller ends with [`settle_displaced`].
 pub(crate) fn recover(shelf: &Path) -> io::Result<()> {
-    if shelf.join(ROLLBACK_DIR).try_exists()? {
-        return roll_back(shelf);
+    if needs_rollback(shelf)? {
+        // If there is a displaced database, then `db` comes from an interrupted attempt to open the restored one.
+        let has_displaced = shelf.join(DISPLACED_DIR).try_exists()?;
+        return restore(shelf, if has_displaced { UNDONE_DIR } else { DISPLACED_DIR });
     }
+    move_to_quarantine(shelf, ROLLBACK_DIR)?;
     remove(shelf, UNFINISHED_DIR)?;
     remove(shelf, UNDONE_DIR)
+}
+
+/// Whether there is a rollback directory, and no evidence that the database was verified after that directory was made.
+pub(crate) fn needs_rollback(shelf: &Path) -> io::Result<bool> {
+    if !shelf.join(ROLLBACK_DIR).try_exists()? {
+        return Ok(false);
+    }
+    let verified = log_lengths::recorded_manifest(shelf)?;
+    let Some((verified, current)) = verified.zip(manifest_of(&shelf.join(DATABASE))?) else {
+        return Ok(true);
+    };
+    let linked = manifest_of(&shelf.join(ROLLBACK_DIR))?;
+    Ok(current < verified || linked.is_some_and(|linked| (verified..=current).contains(&linked)))
+}
+
+/// The number of the manifest that CURRENT names. That file has no checksum, so it is read twice.
+fn manifest_of(database: &Path) -> io::Result<Option<u64>> {
+    let read = || match disk_bytes::read(&database.join(CURRENT)) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        bytes => bytes.map(|bytes| database_files::current_manifest(&bytes)),
+    };
+    let number = read()?;
+    if number != read()? {
+        return Err(io::Error::new(
+            io::ErrorKind::NotConnected,
+            "two reads of CURRENT differ",
+        ));
+    }
+    Ok(number)
+}
+
+/// Removes the database that [`recover`] has displaced if the restored one `has_all_writes`, and quarantines it otherwise.
+pub(crate) fn settle_displaced(shelf: &Path, has_all_writes: bool) -> io::Result<()> {
+    if has_all_writes {
+        remove(shelf, DISPLACED_DIR)
+    } else {
+        move_to_quarantine(shelf, DISPLACED_DIR)
+    }
+}
+
+fn move_to_quarantine(shelf: &Path, name: &str) -> io::Result<()> {
+    let from = shelf.join(name);
+    if from.try_exists()? {
+        let to = quarantine::path_for_database(shelf)?;
+        crashsafe::move_to(&from, &to)?;
+        tracing::warn!(from = %from.display(), to = %to.display(), "quarantined a second copy of the shelf's database");
+    }
+    Ok(())
 }
 
 /// Hard-links these files of the database. Returns `false` if the file system has no hard links.
@@ -77,14 +132,19 @@ pub(crate) fn remove_links(shelf: &Path) -> io::Result<()> {
     remove(shelf, UNFINISHED_DIR)
 }
 
-/// Restores the database to its state before the open.
+/// Restores the database to its state before the open that has just failed.
 pub(crate) fn roll_back(shelf: &Path) -> io::Result<()> {
+    restore(shelf, UNDONE_DIR)
+}
+
+/// Renames the database to `replaced_name`, and the rollback directory to the database.
+fn restore(shelf: &Path, replaced_name: &str) -> io::Result<()> {
     let database = shelf.join(DATABASE);
     remove(shelf, UNFINISHED_DIR)?;
     if database.try_exists()? {
         remove(shelf, UNDONE_DIR)?;
         add_missing_links(&shelf.join(ROLLBACK_DIR), &database)?;
-        crashsafe::rename(shelf, &database, &shelf.join(UNDONE_DIR))?;
+        crashsafe::rename(shelf, &database, &shelf.join(replaced_name))?;
     }
     crashsafe::rename(shelf, &shelf.join(ROLLBACK_DIR), &database)?;
     remove(shelf, UNDONE_DIR)
@@ -185,8 +245,21 @@ mod tests {
                 fs::rename(path_of(from), path_of(to)).expect("renamed");
             }
             recover(dir.path()).expect("settled");
+            settle_displaced(dir.path(), true).expect("removed");
             assert_unchanged(dir.path());
         }
+    }
+
+    #[test]
+    fn second_interrupted_open_keeps_the_first_displaced_database() {
+        let dir = shelf();
+        for text in ["first", "second"] {
+            create_links(dir.path(), FILES).expect("kept");
+            fs::write(dir.path().join("db/000002.log"), text).expect("written");
+            recover(dir.path()).expect("settled");
+        }
+        let kept = fs::read_to_string(dir.path().join("db.displaced/000002.log"));
+        assert_eq!(kept.expect("reads"), "first");
     }
 
     #[test]

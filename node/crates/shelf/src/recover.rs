@@ -6,14 +6,14 @@
 //! | 1. Read and check the files ourselves (`inventory.rs`). | nothing has changed |
 //! | 2. Hard-link each file (`open_rollback.rs`). | the links are removed |
 //! | 3. Let RocksDB replay checked copies of the logs (`memory_log.rs`). | the opening is rolled back |
-//! | 4. Compare what RocksDB found with step 1, and with what was acknowledged. | the opening is rolled back |
+//! | 4. Compare what RocksDB found with step 1 and with what was acknowledged. Read back what it wrote. | the opening is rolled back |
 //! | 5. Remove the links. This is the first deletion. | the opening is committed |
 //!
 //! RocksDB holds a process-wide mutex while it opens its lock file. A disk that hung at that point would block opening and
 //! closing all other shelves. The preceding steps make such a disk hang before RocksDB takes the mutex.
 //!
 //! Invariants
-//! - Nothing is retried here: a misread is a link error, and the caller opens again.
+//! - No step is retried here: a misread or a wrong write is a link error, and the caller opens again.
 //! - A log is never truncated before an acknowledged batch.
 //! - An intact database that is older than the last acknowledged batch can be opened. The files that the open replaces are
 //!   quarantined.
@@ -22,6 +22,7 @@
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
+use std::thread;
 use std::time::Duration;
 
 use crate::crashsafe;
@@ -30,6 +31,7 @@ use crate::disk_bytes;
 use crate::error::{ErrorClass, ShelfError, ShelfLabel};
 use crate::identity::DATABASE;
 use crate::inventory::{CHECK, Inventory, MissingData};
+use crate::limits::{REREAD_DELAY, REREADS_MAX};
 use crate::load;
 use crate::log_lengths;
 use crate::log_records::{self, Record};
@@ -179,8 +181,10 @@ impl Recovery<'_> {
         })
     }
 
-    /// Fails unless RocksDB found the same tables and logs as we did, according to its new manifest. Returns that manifest.
+    /// Fails unless RocksDB found the same tables and logs as we did, and its new files read back. Returns its new manifest.
     fn verify_against_inventory(&self, inventory: &Inventory, engine: &RocksEngine) -> Result<Manifest, ShelfError> {
+        // A file is in the manifest before it is live.
+        let live_files = engine.live_files()?;
         let new_manifest = self.read_new_manifest()?;
         let newest_log = inventory.logs.last().and_then(|log| Kind::Log.number(&log.name));
         let difference = if !new_manifest.is_complete() {
@@ -190,25 +194,50 @@ impl Recovery<'_> {
         } else if Some(new_manifest.oldest_log()) <= newest_log || engine.last_sequence() < inventory.last_sequence {
             "RocksDB did not replay all of the write-ahead log"
         } else {
+            for name in live_files.iter().filter(|name| !new_manifest.began_with(name)) {
+                self.verify_new_file(name, &new_manifest, engine)?;
+            }
             return Ok(new_manifest);
         };
         Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, difference))
     }
 
-    /// Reads the intact prefix of the new manifest. A compaction may be appending to it.
+    /// Compares a new table or blob file with the checksum that RocksDB computed before it wrote the file.
+    fn verify_new_file(&self, name: &str, new_manifest: &Manifest, engine: &RocksEngine) -> Result<(), ShelfError> {
+        let expected = database_files::number(name).and_then(|number| new_manifest.checksums.get(&number));
+        match disk_bytes::checksum(&self.database().join(name)) {
+            Ok(checksum) if Some(&checksum) == expected => Ok(()),
+            Ok(_) => {
+                let detail = format_args!("the new file {name} does not read back as it was written");
+                Err(ShelfError::new(self.label, ErrorClass::Link, OPEN, detail))
+            }
+            // A compaction has checked the file as it read it, and has removed it.
+            Err(error) if error.kind() == io::ErrorKind::NotFound && !engine.live_files()?.contains(name) => Ok(()),
+            Err(error) => Err(self.io_error(&error)),
+        }
+    }
+
+    /// Reads the new manifest. Returns an incomplete one unless all its records are intact.
     fn read_new_manifest(&self) -> Result<Manifest, ShelfError> {
         let database = self.database();
         let read = |name: &str| disk_bytes::read(&database.join(name)).map_err(|error| self.io_error(&error));
-        let mut manifest = Manifest::default();
-        if let Some(number) = database_files::current_manifest(&read(CURRENT)?) {
-            // Damage before the last required edit shows up as an incomplete manifest.
-            let _ = log_records::scan(&read(&Kind::Manifest.name(number))?, |record| {
+        let Some(number) = database_files::current_manifest(&read(CURRENT)?) else {
+            return Ok(Manifest::default());
+        };
+        for _ in 0..=REREADS_MAX {
+            let (bytes, mut manifest) = (read(&Kind::Manifest.name(number))?, Manifest::default());
+            let intact = log_records::scan(&bytes, |record| {
                 if let Record::Data(edit) = record {
                     manifest.apply(edit);
                 }
             });
+            if intact == Ok(bytes.len()) {
+                return Ok(manifest);
+            }
+            // A compaction may be appending a record.
+            thread::sleep(REREAD_DELAY);
         }
-        Ok(manifest)
+        Ok(Manifest::default())
     }
 
     /// Checks that the blob files exist and have the right size. RocksDB opens a blob file only when a body in it is read.
@@ -227,21 +256,12 @@ impl Recovery<'_> {
 
     /// Quarantines the files that are not part of the opened database: the old logs, and tables that the manifest does not name.
     fn quarantine_replaced(&self, inventory: &Inventory, new_manifest: &Manifest) -> Result<(), ShelfError> {
-        let is_live = |name: &str| {
-            let table = Kind::Table
-                .number(name)
-                .and_then(|number| new_manifest.initial_tables.get(&number));
-            let blobs = Kind::Blobs
-                .number(name)
-                .and_then(|number| new_manifest.initial_blob_files.get(&number));
-            table.or(blobs).is_some()
-        };
         let link_replaced = || {
             let (from, to) = (
                 self.dir.join(open_rollback::ROLLBACK_DIR),
                 quarantine::make_folder_for_files(self.dir)?,
             );
-            let mut replaced = inventory.files.keys().filter(|name| !is_live(name));
+            let mut replaced = inventory.files.keys().filter(|name| !new_manifest.began_with(name));
             replaced.try_for_each(|name| fs::hard_link(from.join(name), to.join(name)))?;
             crashsafe::sync_dir(&to)
         };

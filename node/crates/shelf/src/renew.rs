@@ -45,6 +45,7 @@ pub fn renew(config: &ShelfConfig, pool: &SharedPool) -> Result<PathBuf, ShelfEr
     let _lock = identity::lock(&label, &config.dir)?;
     level::check(&label, &config.dir, config.max_level)?;
     open_rollback::recover(&config.dir)
+        .and_then(|()| open_rollback::settle_displaced(&config.dir, false))
         .and_then(|()| finish_interrupted(&config.dir))
         .map_err(io)?;
 

@@ -276,6 +276,11 @@ impl Engine for RereadEngine {
     fn blob_files(&self) -> Option<&crate::blob_files::BlobFiles> {
         self.engine.blob_files()
     }
+
+    #[cfg(feature = "rocksdb")]
+    fn rewriter(&self) -> Option<&crate::rocks_rewrite::Rewriter> {
+        self.engine.rewriter()
+    }
 }
 
 struct RereadSnapshot {

@@ -9,6 +9,7 @@
 //!   acknowledged writes are missing (`recover.rs`, DESIGN D10).
 //! - Only [`create`] creates a database. Opening never does.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
@@ -32,6 +33,7 @@ use crate::level;
 use crate::limits::{BACKGROUND_FLUSHES, BACKGROUND_JOBS, RECLAIM_INTERVAL};
 use crate::log_lengths::LengthRecorder;
 use crate::rocks_options::{columns, database_options, memtables};
+use crate::rocks_rewrite::Rewriter;
 use crate::rocks_snapshot::RocksSnapshot;
 
 pub(crate) type Db = DBWithThreadMode<SingleThreaded>;
@@ -80,6 +82,7 @@ pub struct RocksEngine {
     db: Arc<Db>,
     memtables: WriteBufferManager,
     blob_files: BlobFiles,
+    rewriter: Rewriter,
     /// When deletions were last flushed only to reclaim space.
     last_reclaim: Mutex<Option<Instant>>,
     /// Dropped after the database.
@@ -122,6 +125,7 @@ impl RocksEngine {
         Ok(Self {
             label: label.clone(),
             blob_files: BlobFiles::new(label.clone(), db.clone()),
+            rewriter: Rewriter::new(label.clone(), db.clone()),
             db,
             memtables,
             last_reclaim: Mutex::default(),
@@ -137,6 +141,11 @@ impl RocksEngine {
     /// RocksDB's latest sequence number.
     pub(crate) fn last_sequence(&self) -> u64 {
         self.db.latest_sequence_number()
+    }
+
+    /// The names of the tables and blob files that the database consists of now.
+    pub(crate) fn live_files(&self) -> Result<BTreeSet<String>, ShelfError> {
+        self.rewriter.live_files(&self.blob_files)
     }
 
     fn write_with_options(&self, batch: &Batch, options: &WriteOptions) -> Result<(), ShelfError> {
@@ -289,6 +298,10 @@ impl Engine for RocksEngine {
 
     fn blob_files(&self) -> Option<&BlobFiles> {
         Some(&self.blob_files)
+    }
+
+    fn rewriter(&self) -> Option<&Rewriter> {
+        Some(&self.rewriter)
     }
 
     fn drop_page_cache(&self, file: Option<&str>, timeout: Duration) {

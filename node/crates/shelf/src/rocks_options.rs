@@ -7,8 +7,8 @@ use rocksdb::{
 use crate::engine::Column;
 use crate::error::{ShelfError, ShelfLabel};
 use crate::limits::{
-    BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, COMPACTION_TRIGGER_DELETIONS, MEMTABLE_BYTES_MAX,
-    MEMTABLE_FILTER_BYTES, OPEN_FILES_MAX, WAL_BYTES_MAX, WRITE_BUFFER_BYTES,
+    BACKGROUND_JOBS, BLOB_FILE_BYTES, BLOB_WRITE_BUFFER_BYTES, COMPACTION_TRIGGER_DELETIONS, MANIFEST_ROLLOVER_BYTES,
+    MEMTABLE_BYTES_MAX, MEMTABLE_FILTER_BYTES, OPEN_FILES_MAX, WAL_BYTES_MAX, WRITE_BUFFER_BYTES,
 };
 use crate::rocks_engine::SharedPool;
 
@@ -23,8 +23,10 @@ use crate::rocks_engine::SharedPool;
 ///
 /// A flush has at most two mebibytes in flight to the disk (`strict_bytes_per_sync`), so a sync of the log waits for no more than
 /// that.
+///
+/// A large manifest is replaced when it has doubled (`max_manifest_space_amp_pct`), which bounds the padding of a purge.
 const TEXT_OPTIONS: &str = "max_bgerror_resume_count=0;track_and_verify_wals=true;reuse_manifest_on_open=false;\
-                            avoid_flush_during_shutdown=true;strict_bytes_per_sync=true;\
+                            avoid_flush_during_shutdown=true;strict_bytes_per_sync=true;max_manifest_space_amp_pct=100;\
                             file_checksum_gen_factory=FileChecksumGenCrc32cFactory";
 
 /// Text options for columns. A memtable insert starts its search at the last row with the same first 13 bytes, which are replica,
@@ -49,6 +51,7 @@ pub(crate) fn database_options(
     // A recycled log file holds old records past its end, which recovery could mistake for new records.
     options.set_recycle_log_file_num(0);
     options.set_track_and_verify_wals_in_manifest(true);
+    options.set_max_manifest_file_size(MANIFEST_ROLLOVER_BYTES);
     options.set_max_total_wal_size(WAL_BYTES_MAX);
     options.set_write_buffer_manager(memtables);
     options.set_max_background_jobs(BACKGROUND_JOBS);

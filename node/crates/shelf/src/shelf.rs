@@ -582,6 +582,25 @@ impl Shelf {
         Ok(())
     }
 
+    /// Whether the shelf has entries, rows or blobs of a replica. Blocks.
+    ///
+    /// # Errors
+    /// If they cannot be read.
+    pub fn has_data_of(&self, id: ReplicaId) -> Result<bool, ShelfError> {
+        let range = KeyRange::new(
+            Prefix::new(id, PERMANENT_GENERATION).start(),
+            Prefix::new(id, u32::MAX).end(),
+        );
+        let (engine, mut has_data) = (self.core().engine()?, false);
+        for column in [Column::Log, Column::State, Column::Blob] {
+            engine.scan_uncached(column, &range, &mut |_, _| {
+                has_data = true;
+                ControlFlow::Break(())
+            })?;
+        }
+        Ok(has_data)
+    }
+
     fn store_of(&self, replica: Arc<Replica>) -> ReplicaStore {
         ReplicaStore {
             shelf: self.clone(),

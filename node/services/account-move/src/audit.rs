@@ -52,6 +52,31 @@ impl Mover {
         }
         result
     }
+
+    /// Deletes now what moves have left of erased accounts in other groups than their own.
+    ///
+    /// # Errors
+    /// If a group or the directory does not answer. The copies in the other groups are deleted all the same.
+    pub async fn delete_erased_copies(&self) -> Result<(), MoveError> {
+        if self.directory.level(Read::Fresh).await? < Level::ACCOUNT_MOVES {
+            return Ok(());
+        }
+        let mut result = Ok(());
+        for group in self.all_groups().await? {
+            result = result.and(self.delete_erased_copies_in(group).await);
+        }
+        result
+    }
+
+    async fn delete_erased_copies_in(&self, group: GroupId) -> Result<(), MoveError> {
+        for (account, _) in self.store.move_markers(group).await? {
+            // The fresh read of the level has brought the local replica up to date.
+            if self.directory.account_place(account, Read::Local).await?.is_erased {
+                self.advance(account, BTreeSet::from([group])).await?;
+            }
+        }
+        Ok(())
+    }
 }
 
 fn needs_repair(place: &AccountPlace, markers: &BTreeMap<GroupId, MoveRow>) -> bool {

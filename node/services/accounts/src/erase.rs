@@ -6,7 +6,7 @@
 //!   only selects candidates: the copy may be stale, and the account may be in use again.
 //! - Every step may be repeated, by this node or by the next leader.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -19,10 +19,13 @@ use node_base::worker::Worker;
 
 /// Why an erasure is deferred to the next round.
 #[derive(Debug, thiserror::Error)]
-enum EraseError {
+pub enum EraseError {
     /// The directory refuses, or cannot be reached.
     #[error(transparent)]
     Directory(#[from] ChangeError),
+    /// The directory cannot be read.
+    #[error(transparent)]
+    Unavailable(#[from] Unavailable),
     /// A group cannot be reached.
     #[error(transparent)]
     Group(#[from] StoreError),
@@ -60,6 +63,30 @@ impl Eraser {
             store,
             directory,
             retention_ms,
+        }
+    }
+
+    /// Completes every erasure that has begun, whichever node leads its group.
+    ///
+    /// # Errors
+    /// The first error. The accounts of the other groups are erased all the same.
+    pub async fn finish_erasures(&self) -> Result<(), EraseError> {
+        let (mut after, mut failed_groups, mut result) = (None, BTreeSet::new(), Ok(()));
+        loop {
+            let page = self.directory.removed_accounts(after, Read::Fresh).await?;
+            for removed in page.rows.iter().filter(|removed| removed.record.is_erased) {
+                let mut steps_left = usize::MAX;
+                if !failed_groups.contains(&removed.record.group)
+                    && let Err(error) = self.erase(removed, &mut steps_left).await
+                {
+                    failed_groups.insert(removed.record.group);
+                    result = result.and(Err(error));
+                }
+            }
+            after = page.rows.last().map(|removed| removed.account);
+            if !page.has_more {
+                return result;
+            }
         }
     }
 
@@ -191,6 +218,20 @@ mod tests {
             assert!(rounds < 9, "it comes to an end");
         }
         assert!(rounds > 2 && !exists(&ann).await);
+        cluster.assert_erased(ann.group(), &[account]);
+    }
+
+    #[tokio::test]
+    async fn finishing_erases_only_what_an_administrator_has_erased() {
+        let (cluster, ann, _, directory, eraser) = with_eraser().await;
+        let (account, retention_ms) = (ann.id(), 0);
+        directory.change(RemoveAccount { account }).await.unwrap();
+        for _ in 0..5 {
+            eraser.finish_erasures().await.unwrap();
+        }
+        assert!(exists(&ann).await);
+        directory.change(BeginErasure { account, retention_ms }).await.unwrap();
+        eraser.finish_erasures().await.unwrap();
         cluster.assert_erased(ann.group(), &[account]);
     }
 

@@ -16,7 +16,7 @@ use membership::context::{NodeContext, ReportFn};
 use migration::OldServerAccess;
 use tokio::sync::Notify;
 
-use crate::{MoveAudit, Startup, TransferAudits};
+use crate::{MoveAudit, PurgeJob, Startup, TransferAudits};
 
 /// The services that the admin API reads and changes.
 pub struct AdminContext {
@@ -36,6 +36,8 @@ pub struct AdminContext {
     pub lists: Lists,
     /// Checks the moved accounts after a recovery.
     pub move_audit: MoveAudit,
+    /// Removes deleted data from this node's shelves.
+    pub purge: PurgeJob,
     /// The state of the backup.
     pub backup: BackupStatus,
     /// The restores that run on this node.

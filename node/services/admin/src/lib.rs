@@ -49,6 +49,7 @@ mod passwords;
 mod persons;
 mod plan;
 mod policy;
+mod purge;
 mod queue;
 mod removed;
 mod resize;
@@ -92,6 +93,7 @@ pub use self::context::AdminContext;
 use self::failure::{ApiError, from_json};
 pub use self::lists::rule_rows;
 pub use self::move_audit::MoveAudit;
+pub use self::purge::PurgeJob;
 pub use self::queue::{HeldMail, HeldMailMonitor, sums as queue_sums};
 pub use self::transfer::TransferAudits;
 
@@ -233,6 +235,8 @@ impl AdminApi {
             .call(shelves::get)
             .call(shelves::examine)
             .call(shelves::scrub)
+            .call(purge::start)
+            .call(purge::get)
             .call(shelves::replace)
             .call(shelves::probe)
             .call(check::compare_group)

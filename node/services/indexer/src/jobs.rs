@@ -129,6 +129,12 @@ impl Jobs {
         self.purges > 0 || self.running.is_some_and(|(_, depth)| depth >= Depth::Purge)
     }
 
+    /// The last error, if a purge waits for its retry.
+    pub(crate) fn purge_error(&self) -> Option<String> {
+        let has_failed = self.failed.values().any(|depth| *depth >= Depth::Purge);
+        self.last_error().filter(|_| has_failed)
+    }
+
     /// The number of waiting accounts, and of their messages as far as it is known.
     pub(crate) fn waiting(&self) -> (u64, u64) {
         let building = self
@@ -193,6 +199,7 @@ mod tests {
         assert_eq!(jobs.next_examination(), Some((key(2, 3), Depth::Purge)));
         jobs.end_examination(key(2, 3), 0);
         assert_eq!((jobs.waiting().0, jobs.last_error().as_deref()), (2, Some("no leader")));
+        assert_eq!(jobs.purge_error().as_deref(), Some("no leader"));
         jobs.retry();
         let retried = BTreeSet::from_iter(std::iter::from_fn(|| jobs.next_examination()));
         assert_eq!(retried, [1, 2].map(|account| (key(1, account), Depth::Purge)).into());

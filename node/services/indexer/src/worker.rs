@@ -35,6 +35,8 @@ pub struct Indexer {
     shelves: Mutex<Arc<LocalShelves>>,
     jobs: Mutex<Jobs>,
     passes: Mutex<Passes>,
+    /// Cloned by each caller that waits for a pass. Such a pass is not throttled.
+    waiters: Arc<()>,
 }
 
 #[derive(Default)]
@@ -75,6 +77,7 @@ impl Indexer {
             shelves: Mutex::default(),
             jobs: Mutex::default(),
             passes: Mutex::default(),
+            waiters: Arc::default(),
         };
         indexer.request_pass(Instant::now() + PASS_DELAY, Depth::Purge);
         indexer
@@ -101,6 +104,40 @@ impl Indexer {
             Some((account, group)) => self.queue([AccountKey { group, account }], Depth::Rebuild),
             None => self.request_pass(Instant::now(), Depth::Rebuild),
         }
+    }
+
+    /// Runs a pass now, which removes erased accounts and deleted mail from the files, and waits for it.
+    ///
+    /// # Errors
+    /// A sentence on what may be left.
+    pub async fn purge(&self) -> Result<(), String> {
+        // The pass reads the local replica. If there is no leader, it would retry forever.
+        let fresh = self.directory.level(Read::Fresh).await;
+        fresh.map_err(|error| error.to_string())?;
+        let _waiter = self.waiters.clone();
+        lock(&self.jobs).retry();
+        self.request_pass(Instant::now(), Depth::Purge);
+        while self.report().is_checking {
+            sleep(POLL_INTERVAL).await;
+        }
+        let shelves = self.shelves();
+        for shelf in shelves.accessible() {
+            self.check_purged(shelf).await?;
+        }
+        lock(&self.jobs).purge_error().map_or(Ok(()), Err)
+    }
+
+    /// Fails if the disk has a directory of an erased account.
+    async fn check_purged(&self, shelf: &LocalShelf) -> Result<(), String> {
+        let listed = shelf.files.list_accounts(FILE_TIMEOUT).await;
+        listed.map_err(|error| error.to_string())?;
+        for AccountKey { account, .. } in shelf.files.accounts() {
+            let place = self.directory.account_place(account, Read::Local).await;
+            if place.map_err(|error| error.to_string())?.is_erased {
+                return Err(format!("it still has files of the erased account {account}"));
+            }
+        }
+        Ok(())
     }
 
     fn shelves(&self) -> Arc<LocalShelves> {
@@ -130,9 +167,10 @@ impl Indexer {
             let (activity, requests) = (self.local.replicator.take_activity(), self.index.take_requests());
             let changes: u64 = activity.iter().map(|(_, activity)| activity.events).sum();
             let changes_per_second = (changes as f64 / since.elapsed().as_secs_f64()) as u64;
+            let is_urgent = self.is_purge_overdue() || Arc::strong_count(&self.waiters) > 1;
             self.updater
                 .throttle
-                .set_load(if self.is_purge_overdue() { 0 } else { changes_per_second });
+                .set_load(if is_urgent { 0 } else { changes_per_second });
             if !self.local.config.search_index {
                 continue;
             }

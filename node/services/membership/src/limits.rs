@@ -50,6 +50,23 @@ pub const SCRUB_BYTES_PER_SECOND: u64 = 20 << 20;
 pub const GARBAGE_BYTES_PER_SECOND: u64 = 20 << 20;
 /// How long garbage collection pauses after an error.
 pub const GARBAGE_RETRY_DELAY: Duration = Duration::from_secs(60);
+/// Interval between the starts of the automatic purges of a shelf. Each may rewrite all its files, at the rate of garbage
+/// collection.
+pub const PURGE_INTERVAL: Duration = Duration::from_secs(28 * 86_400);
+/// Interval between checks of whether a purge is due, and delay before a failed one is repeated.
+pub const PURGE_CHECK_INTERVAL: Duration = Duration::from_secs(3_600);
+/// Delay after opening a shelf before the first such check.
+pub const PURGE_RESUME_DELAY: Duration = Duration::from_secs(60);
+/// How long an automatic purge is postponed while a log is held.
+pub const PURGE_POSTPONEMENT_MAX: Duration = Duration::from_secs(86_400);
+/// How long a purge waits for the backup and for lagging replicas to take the entries of a log.
+pub const PURGE_LOG_TIMEOUT: Duration = Duration::from_secs(90);
+/// How long a purge waits for readers of the old files.
+pub const PURGE_READER_TIMEOUT: Duration = Duration::from_secs(600);
+/// Interval at which it checks for them.
+pub const PURGE_POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// How fast a purge rewrites files, at most, if an administrator waits for it.
+pub const REQUESTED_PURGE_BYTES_PER_SECOND: u64 = 100 << 20;
 /// Minimum interval between two events about pieces of one shelf that were repaired outside of a scrub.
 pub const REPAIR_REPORT_INTERVAL: Duration = Duration::from_secs(60);
 /// Timeout for fetching a good copy of a damaged piece from other replicas.
@@ -132,6 +149,10 @@ const _: () = assert!(SLOW_CALL_THRESHOLD.as_millis() < UNFIT_CALL_THRESHOLD.as_
 const _: () = assert!(shelf::limits::FIRST_MARK_TIMEOUT.as_secs() < SHELF_OPEN_TIMEOUT.as_secs());
 const _: () = assert!(UNFIT_CALL_THRESHOLD.as_millis() < STALLED_CALL_THRESHOLD.as_millis());
 const _: () = assert!(10_000_000_000_000 / SCRUB_BYTES_PER_SECOND < SCRUB_INTERVAL.as_secs());
+// The manual says that a purge begins within 30 days.
+const _: () = assert!(
+    PURGE_INTERVAL.as_secs() + PURGE_POSTPONEMENT_MAX.as_secs() + 2 * PURGE_CHECK_INTERVAL.as_secs() < 30 * 86_400
+);
 const _: () = assert!(SHELF_RETRY_DELAY_MIN.as_millis() < SHELF_RETRY_DELAY_MAX.as_millis());
 const _: () = assert!(2 * SECRET_SEAL_TIMEOUT.as_secs() < SECRET_LOSS_TIMEOUT.as_secs());
 
@@ -159,5 +180,7 @@ mail_model::limits_table!("node":
     SECRET_LOSS_TIMEOUT as "SECRET_LOST_AFTER", TICKET_KEY_RENEWAL_INTERVAL as "TICKET_KEY_RENEWED_AFTER",
     WRAPPING_KEYS_MAX as "WRAPPERS_KEPT", SHELF_CLOSE_TIMEOUT as "SHELF_END_WITHIN",
     NODE_REPORT_TIMEOUT as "REPORT_WITHIN", CAPACITY_CHECK_INTERVAL, MEASUREMENT_INTERVAL, MEASUREMENT_INTERVAL_MIN,
-    MEASUREMENT_TIMEOUT, MEASURED_GROUPS_CONCURRENCY,
+    MEASUREMENT_TIMEOUT, MEASURED_GROUPS_CONCURRENCY, PURGE_INTERVAL, PURGE_CHECK_INTERVAL, PURGE_RESUME_DELAY,
+    PURGE_POSTPONEMENT_MAX, PURGE_LOG_TIMEOUT, PURGE_READER_TIMEOUT, PURGE_POLL_INTERVAL,
+    REQUESTED_PURGE_BYTES_PER_SECOND,
 );

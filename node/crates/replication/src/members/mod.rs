@@ -10,6 +10,7 @@ mod clock_watch;
 mod compare;
 mod leaders;
 mod levels;
+mod log_purge;
 mod recovery;
 mod steps;
 mod votes;

@@ -53,6 +53,7 @@ pub(crate) use self::holds::LogHolds;
 pub(crate) use self::plans::Plans;
 pub use self::replica::ReplicaStatus;
 pub(crate) use self::replica::{MemberList, ProposalResult, Replica, members_of};
+pub use self::retention::LogPurgeError;
 pub use self::start::{ReplicaSpec, StartError};
 
 /// Gives local replicas and their subscribers access to other nodes. The layer above implements it and routes the requests.

@@ -16,11 +16,46 @@ use std::time::Duration;
 
 use mail_model::LogIndex;
 use openraft::type_config::TypeConfigExt;
-use placement::FreeSpaceClass;
+use placement::{FreeSpaceClass, ReplicaPlace};
 
-use super::{ReplicaStatus, Replicas};
-use crate::limits::{FREE_BODIES_INTERVAL_MS, LOG_BACKUP_RETENTION_FACTOR, LOG_CHECK_INTERVAL_MS};
+use super::{Replica, ReplicaStatus, Replicas};
+use crate::api::Token;
+use crate::limits::{FREE_BODIES_INTERVAL_MS, LOCAL_WAIT_MS, LOG_BACKUP_RETENTION_FACTOR, LOG_CHECK_INTERVAL_MS};
 use crate::types::GroupTypes;
+
+/// Why the log of a replica still has entries that were to be purged now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum LogPurgeError {
+    /// No leader has confirmed the group's latest entry.
+    NoLeader,
+    /// The replica has not applied that entry.
+    Behind,
+    /// The replica is sending a snapshot.
+    SendsSnapshot,
+    /// The backup does not have the entries yet.
+    HeldForBackup,
+    /// The replica leads, and a member lacks the entries.
+    HeldForMember {
+        /// Where that member is.
+        place: ReplicaPlace,
+        /// Whether its node or shelf is known to be down.
+        is_down: bool,
+    },
+    /// Raft has not carried out the purge yet.
+    Pending,
+    /// The shelf has failed.
+    Shelf(String),
+}
+
+impl LogPurgeError {
+    /// Whether waiting a minute may help.
+    pub(crate) fn may_end_soon(&self) -> bool {
+        !matches!(
+            self,
+            Self::NoLeader | Self::HeldForMember { is_down: true, .. } | Self::Shelf(_)
+        )
+    }
+}
 
 /// The last entry that a replica may purge, if its log has grown by `log_bytes` since the last purge and should retain about
 /// `retention_bytes`.
@@ -45,6 +80,47 @@ impl<C: GroupTypes> Replicas<C> {
     /// Starts trimming the local replicas' logs to about `retention_bytes` each. The task exits when this value is dropped.
     pub(crate) fn start_log_retention(self: &Arc<Self>, retention_bytes: u64) {
         drop(C::spawn(retention_loop(Arc::downgrade(self), retention_bytes)));
+    }
+
+    /// Purges a replica's log through `target`, with the bodies that those entries freed and any abandoned snapshot. Nothing is
+    /// purged while a backup or a member needs it. Without a `target` the replica has no log.
+    pub(crate) async fn purge_through(&self, replica: &Replica<C>, target: Option<Token>) -> Result<(), LogPurgeError> {
+        let shelf_error = |error: shelf::ShelfError| LogPurgeError::Shelf(error.to_string());
+        let Some(target) = target else {
+            let is_receiving = replica.has_staged().await.map_err(shelf_error)?;
+            return if is_receiving {
+                Err(LogPurgeError::Behind)
+            } else {
+                Ok(())
+            };
+        };
+        if !replica.wait_applied(target, Duration::from_millis(LOCAL_WAIT_MS)).await {
+            return Err(LogPurgeError::Behind);
+        }
+        if replica.keeps_log_for_transfer() {
+            return Err(LogPurgeError::SendsSnapshot);
+        }
+        let status = replica.status();
+        let is_lagging = |id| {
+            status
+                .matched
+                .iter()
+                .any(|(member, index)| *member == id && *index < target.0)
+        };
+        if let Some(&(_, place, _)) = status.members.iter().find(|(id, ..)| is_lagging(*id)) {
+            let is_down = self.peers.health().is_bad(place);
+            return Err(LogPurgeError::HeldForMember { place, is_down });
+        }
+        let free_space = self.peers.health().free_space(replica.place());
+        let hold = self.holds.purge_limit(status.group, free_space);
+        if hold.is_some_and(|hold| hold.0 < target.0) {
+            return Err(LogPurgeError::HeldForBackup);
+        }
+        let is_purged = replica
+            .purge_with_bodies(LogIndex(target.0))
+            .await
+            .map_err(shelf_error)?;
+        is_purged.then_some(()).ok_or(LogPurgeError::Pending)
     }
 }
 

@@ -3,6 +3,7 @@
 mod archiving;
 mod large_clusters;
 mod levels;
+mod log_purge;
 mod moves;
 mod nodes;
 mod quic;

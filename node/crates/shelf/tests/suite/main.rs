@@ -9,6 +9,7 @@ mod histories;
 mod kill;
 mod levels;
 mod opening;
+mod purge;
 mod recovery;
 mod replica;
 mod reread;

@@ -243,6 +243,54 @@ fn interrupted_open_is_rolled_back() {
         fs::remove_file(path).expect("removed");
     }
     assert_eq!(entries(&rig.open_trusted().0), 20);
+    assert!(!rig.path("shelf/db.displaced").exists() && !rig.path("shelf/damaged").exists());
+}
+
+/// A shelf with 21 entries, and a rollback directory from the time when it had 20.
+fn with_old_rollback_directory() -> Rig {
+    let rig = Rig::crashed();
+    copy_dir(&rig.path("shelf/db"), &rig.path("old"));
+    let (shelf, _) = rig.open_trusted();
+    let entry = LogEntry::new(LogIndex(ENTRIES), Bytes::new(), Some(Bytes::from("newest")));
+    let store = shelf.replica(REPLICA).expect("opens");
+    store.append(vec![entry], Box::new(|done| done.expect("durable")));
+    assert!(shelf.close(TIMEOUT));
+    fs::rename(rig.path("old"), rig.path("shelf/db.before")).expect("renamed");
+    rig
+}
+
+/// The contents of all files in the databases of the quarantine.
+fn quarantined(rig: &Rig) -> Vec<Vec<u8>> {
+    let folders = fs::read_dir(rig.path("shelf/damaged")).expect("lists");
+    let files = folders.flat_map(|folder| contents(&folder.expect("listed").path()));
+    files.map(|(_, bytes)| bytes).collect()
+}
+
+#[test]
+fn old_rollback_directory_is_quarantined_and_the_newer_database_opens() {
+    for is_complete in [true, false] {
+        let rig = with_old_rollback_directory();
+        if !is_complete {
+            fs::remove_file(rig.path("shelf/db.before/CURRENT")).expect("removed");
+        }
+        let old_files = contents(&rig.path("shelf/db.before")).len();
+        assert!(examine(&rig.config()).all_passed());
+        assert_eq!(entries(&rig.open_trusted().0), 21);
+        assert_eq!(quarantined(&rig).len(), old_files);
+    }
+}
+
+#[test]
+fn rollback_that_misses_the_marks_quarantines_the_newer_database() {
+    let rig = with_old_rollback_directory();
+    fs::remove_file(rig.path("shelf/log-lengths")).expect("removed");
+    let newer = contents(&rig.path("shelf/db"));
+    let Ok(OpenOutcome::Doubtful(doubtful)) = rig.open() else {
+        panic!("it lacks an entry")
+    };
+    assert!(doubtful.close(TIMEOUT));
+    let kept = quarantined(&rig);
+    assert!(newer.iter().all(|(_, bytes)| kept.contains(bytes)));
 }
 
 #[test]

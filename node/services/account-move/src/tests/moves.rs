@@ -178,6 +178,20 @@ async fn erasure_deletes_the_old_copy_without_waiting_for_the_backup() {
 }
 
 #[tokio::test(start_paused = true)]
+async fn purge_deletes_the_old_copy_of_an_erased_account_only() {
+    let world = moved_without_backup().await;
+    let (account, retention_ms) = (world.account, 0);
+    world.directory.change(RemoveAccount { account }).await.unwrap();
+    world.mover.delete_erased_copies().await.unwrap();
+    assert!(world.blobs(ONE) > 0);
+    let erasure = BeginErasure { account, retention_ms };
+    world.directory.change(erasure).await.unwrap();
+    while !world.store.erase_batch(account, TWO).await.unwrap() {}
+    world.mover.delete_erased_copies().await.unwrap();
+    assert_eq!((world.blobs(ONE), world.blobs(TWO)), (0, 0));
+}
+
+#[tokio::test(start_paused = true)]
 async fn account_cannot_be_removed_while_it_is_copied() {
     let world = World::new().await;
     world.request(Start(TWO)).await.unwrap();

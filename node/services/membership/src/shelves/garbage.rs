@@ -1,28 +1,45 @@
 //! Runs the garbage collection of a shelf, and repairs the damaged pieces that the collector finds.
 
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
+use node_base::lock;
 use node_base::replicator::NodeReplicator;
 use shelf::limits::GARBAGE_CHECK_INTERVAL;
-use shelf::{CollectStep, ErrorClass, Shelf, ShelfError};
-use tokio::time::sleep;
+use shelf::{CollectStep, Collector, ErrorClass, Shelf, ShelfError};
+use tokio::sync::Notify;
+use tokio::time::{sleep, timeout};
 
 use super::scrub::{ScrubState, repair_piece, run_blocking};
 use super::space::Watermarks;
 use crate::limits::{GARBAGE_BYTES_PER_SECOND, GARBAGE_RETRY_DELAY};
+
+/// The collector of an open shelf. A purge uses it too, so that their rounds never overlap.
+pub(super) struct SharedCollector {
+    /// Locked for a whole step, so only on blocking threads.
+    pub(super) collector: Mutex<Collector>,
+    /// Ends the pause of an idle collector.
+    pub(super) wakeup: Notify,
+}
+
+impl SharedCollector {
+    pub(super) fn new(shelf: &Shelf, watermarks: Watermarks) -> Arc<Self> {
+        Arc::new(Self {
+            collector: Mutex::new(shelf.collector(GARBAGE_BYTES_PER_SECOND, watermarks.low_space_permille)),
+            wakeup: Notify::new(),
+        })
+    }
+}
 
 /// Collects garbage until the shelf is closed or fails, and returns that error.
 pub(super) async fn run(
     shelf: Shelf,
     replicator: NodeReplicator,
     scrubs: Arc<ScrubState>,
-    watermarks: Watermarks,
+    shared: Arc<SharedCollector>,
 ) -> Result<(), ShelfError> {
-    let mut collector = shelf.collector(GARBAGE_BYTES_PER_SECOND, watermarks.low_space_permille);
     loop {
-        let outcome;
-        (outcome, collector) = run_blocking(&shelf, move || Ok((collector.step(), collector))).await?;
-        match outcome {
+        let task_shared = shared.clone();
+        match run_blocking(&shelf, move || lock(&task_shared.collector).step()).await {
             Ok(CollectStep::More) => {}
             Ok(CollectStep::Damaged(piece)) => {
                 if !repair_piece(&shelf, &replicator, piece).await {
@@ -30,7 +47,7 @@ pub(super) async fn run(
                     scrubs.request(&shelf).await?;
                 }
             }
-            Ok(CollectStep::Idle) => sleep(GARBAGE_CHECK_INTERVAL).await,
+            Ok(CollectStep::Idle) => drop(timeout(GARBAGE_CHECK_INTERVAL, shared.wakeup.notified()).await),
             Err(error) if error.class() == ErrorClass::Closed || shelf.failure().is_some() => return Err(error),
             Err(error) => {
                 tracing::warn!(%error, "garbage collection failed, will retry");

@@ -16,6 +16,7 @@ mod health;
 mod messages;
 mod mount;
 mod opener;
+mod purge;
 mod repairs;
 mod replace;
 mod scrub;
@@ -32,6 +33,7 @@ use mail_model::{NodeId, ShelfId};
 use node_base::events::Journal;
 use node_base::replicator::NodeReplicator;
 use replication::FreeSpaceClass;
+pub use shelf::PurgeLeftover;
 use shelf::{Examination, SharedPool, Shelf, ShelfConfig, ShelfError};
 use tokio::sync::{Semaphore, mpsc, oneshot, watch};
 use tokio::task::spawn_blocking;
@@ -43,6 +45,7 @@ use self::health::{Health, State};
 pub use self::messages::explain;
 use self::opener::ShelfOpener;
 pub use self::opener::state_machine_for;
+pub use self::purge::PurgeObstacle;
 use self::scrub::ScrubState;
 pub use self::set::Shelves;
 pub use self::space::{DerivedSpace, bytes_before_early_purge, free_bytes};
@@ -258,6 +261,20 @@ impl ShelfHandle {
     /// Starts a scrub, unless one is running. Returns `None` if the shelf is not in use.
     pub async fn scrub_now(&self) -> Option<Result<(), ShelfError>> {
         Some(self.scrubs.request(&self.in_use()?).await)
+    }
+
+    /// Removes all that was deleted so far from the logs and the database. Returns why deleted data may remain. A later call
+    /// takes over, and this one then reports [`PurgeObstacle::NotInUse`].
+    pub async fn purge(&self) -> Vec<PurgeObstacle> {
+        let purger = self.snapshot().purger.filter(|_| self.is_in_use());
+        let obstacles = async { purger?.request().await };
+        obstacles.await.unwrap_or_else(|| vec![PurgeObstacle::NotInUse])
+    }
+
+    /// The size of the files that the present stage of a purge has yet to rewrite.
+    pub fn purge_remaining_bytes(&self) -> u64 {
+        let status = self.status.borrow();
+        status.purger.as_ref().map_or(0, purge::PurgeHandle::remaining_bytes)
     }
 
     async fn send_command(&self, make_command: fn(oneshot::Sender<()>) -> SupervisorCommand) {

@@ -24,8 +24,10 @@ use tokio::time::{MissedTickBehavior, interval, timeout};
 use super::calls::{CallLatency, CallMonitor};
 use super::condition::ShelfConditions;
 use super::fault_history::FaultHistory;
+use super::garbage::SharedCollector;
 use super::health::{Action, Event, Health, State};
 use super::opener::{OpenFailure, OpenedShelf, ShelfOpener, no_space_reason};
+use super::purge::{PurgeHandle, Purger};
 use super::scrub::{self, ScrubState};
 use super::space::Space;
 use super::{RetireFn, access, garbage, messages, repairs};
@@ -60,6 +62,8 @@ pub struct ShelfSnapshot {
     pub space_level: FreeSpaceClass,
     /// The handle from the last time the shelf was opened. The shelf may have failed since.
     pub(super) open_shelf: Option<Shelf>,
+    /// Purges `open_shelf`.
+    pub(super) purger: Option<PurgeHandle>,
 }
 
 /// A command to a shelf's supervisor.
@@ -120,6 +124,7 @@ impl ShelfSnapshot {
             space: None,
             space_level: FreeSpaceClass::Enough,
             open_shelf: None,
+            purger: None,
         }
     }
 }
@@ -322,8 +327,9 @@ impl ShelfSupervisor {
                     // The timeout may have marked the shelf as unavailable after the open marked it as available.
                     self.opener.replicator.mark_shelf_available(self.id);
                 }
-                self.start_background_tasks(shelf.clone());
+                let purger = self.start_background_tasks(shelf.clone());
                 self.status.send_modify(|status| {
+                    status.purger = Some(purger);
                     (status.open_shelf, status.possible_loss) = (Some(shelf), doubt.clone());
                 });
                 if let Some(loss) = doubt {
@@ -364,15 +370,12 @@ impl ShelfSupervisor {
     }
 
     /// Starts the background tasks of a shelf in use. They end when the shelf is closed.
-    fn start_background_tasks(&self, shelf: Shelf) {
+    fn start_background_tasks(&self, shelf: Shelf) -> PurgeHandle {
         tokio::spawn(access::run(shelf.clone()));
         let replicator = self.opener.replicator.clone();
-        tokio::spawn(garbage::run(
-            shelf.clone(),
-            replicator,
-            self.scrubs.clone(),
-            self.opener.watermarks,
-        ));
+        let collector = SharedCollector::new(&shelf, self.opener.watermarks);
+        let purger = Purger::spawn(self.id, shelf.clone(), replicator.clone(), collector.clone());
+        tokio::spawn(garbage::run(shelf.clone(), replicator, self.scrubs.clone(), collector));
         let (name, id, journal) = (self.name.clone(), self.id, self.journal.clone());
         tokio::spawn(repairs::run(shelf.repaired_in_use(), move |pieces| {
             let (kind, text) = messages::repair_event(&name, pieces);
@@ -389,6 +392,7 @@ impl ShelfSupervisor {
             self.scrubs.clone(),
             on_report,
         ));
+        purger
     }
 
     /// Whether an open that began at `started_at` has timed out and the timeout is not reported yet.

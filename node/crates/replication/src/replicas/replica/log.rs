@@ -8,6 +8,7 @@ use std::time::Duration;
 use mail_model::LogIndex;
 use openraft::Instant;
 use openraft::type_config::TypeConfigExt;
+use shelf::{ErrorClass, ShelfError};
 
 use super::{Replica, index_of};
 use crate::limits::SNAPSHOT_STEP_TIMEOUT_MS;
@@ -108,6 +109,40 @@ impl<C: GroupTypes> Replica<C> {
                 .appended_bytes
                 .fetch_update(Ordering::Relaxed, Ordering::Relaxed, subtract_purged);
         }
+    }
+
+    /// Purges the log up to `upto`, which must be applied, and removes all bodies that it freed. Also drops what an abandoned
+    /// snapshot has left. Returns `true` once that is on the disk.
+    pub(crate) async fn purge_with_bodies(&self, upto: LogIndex) -> Result<bool, ShelfError> {
+        self.purge(upto.0).await;
+        let store = self.machine().store();
+        loop {
+            let task_store = store.clone();
+            let bounds = store.shelf().run_io(move || task_store.bounds()).await?;
+            let Some((index, marker)) = bounds.purged.filter(|(index, _)| *index >= upto) else {
+                return Ok(false);
+            };
+            match durably(store, |done| store.purge(index, marker, done)).await {
+                // Raft has purged further in the meantime.
+                Err(error) if error.class() == ErrorClass::Bug => return Ok(false),
+                purged => purged?,
+            }
+            let task_store = store.clone();
+            if !store.shelf().run_io(move || task_store.has_freed_blobs(upto)).await? {
+                break;
+            }
+        }
+        if self.has_staged().await? {
+            let task_store = store.clone();
+            store.shelf().run_io(move || task_store.discard_staged()).await?;
+        }
+        Ok(true)
+    }
+
+    /// Whether the shelf has parts of a snapshot for this replica.
+    pub(crate) async fn has_staged(&self) -> Result<bool, ShelfError> {
+        let store = self.machine().store().clone();
+        self.machine().store().shelf().run_io(move || store.has_staged()).await
     }
 
     /// Purges the group's bootstrap entries if the log still has them. An empty replica then gets a snapshot from any leader,
