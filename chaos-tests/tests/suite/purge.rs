@@ -26,8 +26,7 @@ const SUBJECT: &str = "wkqjzxvbnpfy";
 const FOLDER: &str = "jxqwzkvmgyph";
 const CARD: &str = "vqkzjwxhfbmy";
 const SCRIPT: &str = "zjwqvkxypgnb";
-const SCRIPT_NAME: &str = "kvzqxjwgmhpy";
-const WORDS: [&str; 6] = [BODY, SUBJECT, FOLDER, CARD, SCRIPT, SCRIPT_NAME];
+const WORDS: [&str; 5] = [BODY, SUBJECT, FOLDER, CARD, SCRIPT];
 const KEPT: &str = "xwjkqzvfymbh";
 
 fn run(cluster: &Cluster, arguments: &[&str]) -> String {
@@ -62,7 +61,7 @@ fn add_card_and_script(cluster: &Cluster) {
     let card = format!("BEGIN:VCARD\r\nVERSION:3.0\r\nUID:1\r\nFN:{CARD}\r\nN:{CARD};;;;\r\nEND:VCARD\r\n");
     run(cluster, &["contacts", "import", LEAVER, &write("card.vcf", card)]);
     let script = write("script", format!("# {SCRIPT}\nkeep;\n"));
-    run(cluster, &["sieve", "put", LEAVER, SCRIPT_NAME, &script, "--activate"]);
+    run(cluster, &["sieve", "put", LEAVER, "rules", &script, "--activate"]);
 }
 
 /// The bytes of a file, followed by the content of everything in it that begins like a zstd frame.
