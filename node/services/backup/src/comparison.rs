@@ -44,6 +44,8 @@ impl Comparison<'_> {
             let own = self.restored.get(&account.group).unwrap_or(&no_state);
             let verdict = match own.live.contains_key(&id) {
                 true => self.judge_served((id, account.group), own, holders),
+                // An account may be removed before its group has created it.
+                false if account.is_removed && holders.is_empty() && own.time_ms.is_some() => None,
                 false => Some(self.judge_empty((id, account), own, holders)),
             };
             let time_ms = verdict.map_or(own.time_ms, |(_, time_ms, _)| time_ms);
@@ -221,6 +223,22 @@ mod tests {
             };
             let finding = comparison.findings(&accounts, |_, _| false).pop();
             assert_eq!(finding.map(|finding| finding.outcome), expected);
+        }
+    }
+
+    #[test]
+    fn removed_account_that_no_group_has_ever_had_is_no_loss() {
+        let mut accounts = directory(1);
+        accounts.get_mut(&ANN).unwrap().is_removed = true;
+        for (has, count) in [(Nothing, 0), (Gone(20, 2), 1), (NoState, 1)] {
+            let groups = groups(&[(50, has)]);
+            let comparison = Comparison {
+                archived_accounts: &accounts,
+                next_account: AccountId(2),
+                archived: &groups,
+                restored: &groups,
+            };
+            assert_eq!(comparison.findings(&accounts, |_, _| false).len(), count, "{has:?}");
         }
     }
 
