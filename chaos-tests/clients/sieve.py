@@ -127,8 +127,10 @@ def export_and_import(demo, work):
     for _ in range(2):
         (missing,) = tool(demo, "import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
         assert "vnd.unknown" in missing and subjects(demo, CID)["Your mail filters are not active"] == 1
-    tool(demo, "import", BOB, work / "Maildir", "--into", "Ann")
-    assert tool(demo, "sieve", "list", BOB)["scripts"] == []
+    tool(demo, "sieve", "put", CID, "rules", work / "good.sieve", "--activate")
+    tool(demo, "import", CID, work / "Maildir")
+    notes = tool(demo, "import", BOB, work / "Maildir", "--into", "Ann")["accounts"][0]["notes"]
+    assert "--into leaves out the Sieve scripts" in notes and tool(demo, "sieve", "list", BOB)["scripts"] == []
 
 
 if __name__ == "__main__":

@@ -84,6 +84,8 @@ async fn import_account(
         if let Err(error) = imported {
             report.record(Problem::Missing(error.to_string()));
         }
+    } else if directory.as_deref().is_some_and(sieve::files::exist) {
+        report.notes.push("--into leaves out the Sieve scripts".to_owned());
     }
     let advice = directory.and_then(|path| super::contacts::files::advice(&address, &path));
     report.notes.extend(advice);

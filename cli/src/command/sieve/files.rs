@@ -164,6 +164,11 @@ impl Outcome {
     }
 }
 
+/// Whether there are scripts near `source`.
+pub(in crate::command) fn exist(source: &Path) -> bool {
+    ScriptFiles::find(source).is_ok_and(|files| !files.scripts.is_empty())
+}
+
 /// Stores the scripts near `source` whose names the account does not have.
 pub(in crate::command) async fn import(
     client: &AdminClient,
