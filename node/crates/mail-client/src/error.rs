@@ -1,4 +1,4 @@
-//! The errors of both clients, classed by what the caller should do next.
+//! The errors of all clients, classed by what the caller should do next.
 
 use std::io;
 

@@ -1,4 +1,4 @@
-//! A read-only IMAP and POP3 client. Holdfast uses it to copy mail from an old server, and to log in there for a proxy.
+//! Read-only clients for IMAP, POP3 and ManageSieve. Holdfast uses them to copy from an old server, and to log in there for a proxy.
 //!
 //! Invariants
 //! - No command changes mail on the old server: folders are opened with EXAMINE, bodies are read with `BODY.PEEK`, and there is no
@@ -16,10 +16,12 @@ mod imap;
 pub mod limits;
 mod login;
 mod pop3;
+mod sieve;
 mod uidl;
 
 pub use self::error::ClientError;
 pub use self::imap::{FolderState, ImapClient, Listing, RemoteFolder, RemoteMessage};
 pub use self::login::Login;
 pub use self::pop3::{Pop3Client, Pop3Message};
+pub use self::sieve::SieveClient;
 pub use self::uidl::match_uidls;

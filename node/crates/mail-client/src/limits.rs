@@ -28,6 +28,8 @@ pub const OLD_SERVER_HEADER_BATCH_MAX: usize = 200;
 pub const OLD_SERVER_UIDL_BYTES_MAX: usize = 255;
 /// How many bytes of an old server's text are quoted in an error.
 pub const OLD_SERVER_TEXT_BYTES_MAX: usize = 500;
+/// Longest response of an old ManageSieve server in bytes, with the script in it.
+pub const OLD_SERVER_SIEVE_BYTES_MAX: usize = 8 << 20;
 
 const _: () = assert!(OLD_SERVER_MESSAGES_MAX < OLD_SERVER_RESPONSES_MAX);
 
@@ -35,5 +37,5 @@ mail_model::limits_table!("mail-client":
     OLD_SERVER_IDLE_TIMEOUT, OLD_SERVER_LOGOUT_TIMEOUT, OLD_SERVER_RESPONSE_BYTES_MAX, OLD_SERVER_RESPONSES_MAX,
     OLD_SERVER_VALUES_MAX, OLD_SERVER_NESTING_MAX, OLD_SERVER_FOLDERS_MAX, OLD_SERVER_NAME_BYTES_MAX,
     OLD_SERVER_MESSAGES_MAX, OLD_SERVER_HEADER_BYTES_MAX, OLD_SERVER_HEADER_BATCH_MAX, OLD_SERVER_UIDL_BYTES_MAX,
-    OLD_SERVER_TEXT_BYTES_MAX,
+    OLD_SERVER_TEXT_BYTES_MAX, OLD_SERVER_SIEVE_BYTES_MAX,
 );

@@ -1,8 +1,16 @@
-//! Runs both clients against arbitrary bytes from a server. The fuzz target `mail_client` shares this file.
+//! Runs all clients against arbitrary bytes from a server. The fuzz target `mail_client` shares this file.
 
-use mail_client::{ClientError, ImapClient, Login, Pop3Client};
+use mail_client::{ClientError, ImapClient, Login, Pop3Client, SieveClient};
 use mail_model::{Secret, Uid};
 use tokio::io::{AsyncRead, AsyncWrite, AsyncWriteExt, duplex, join, sink};
+
+/// Which client runs.
+#[derive(Clone, Copy)]
+pub(crate) enum Protocol {
+    Imap,
+    Pop3,
+    Sieve,
+}
 
 /// Checks that the clients do not panic, and that their results do not depend on packet boundaries.
 pub(crate) fn check(server_bytes: &[u8]) {
@@ -10,14 +18,14 @@ pub(crate) fn check(server_bytes: &[u8]) {
         .enable_time()
         .build()
         .unwrap();
-    for is_imap in [true, false] {
-        let observe = |packet_bytes| runtime.block_on(observe(server_bytes, packet_bytes, is_imap));
+    for protocol in [Protocol::Imap, Protocol::Pop3, Protocol::Sieve] {
+        let observe = |packet_bytes| runtime.block_on(observe(server_bytes, packet_bytes, protocol));
         assert_eq!(observe(3), observe(1 << 16));
     }
 }
 
 /// Returns the results of one session as text.
-pub(crate) async fn observe(server_bytes: &[u8], packet_bytes: usize, is_imap: bool) -> Vec<String> {
+pub(crate) async fn observe(server_bytes: &[u8], packet_bytes: usize, protocol: Protocol) -> Vec<String> {
     let (mut server, client) = duplex(packet_bytes);
     let send = async move { server.write_all(server_bytes).await };
     let login = Login::Password {
@@ -27,10 +35,10 @@ pub(crate) async fn observe(server_bytes: &[u8], packet_bytes: usize, is_imap: b
     let mut results = Vec::new();
     let session = async {
         let stream = join(client, sink());
-        if is_imap {
-            imap_session(stream, &login, &mut results).await
-        } else {
-            pop3_session(stream, &login, &mut results).await
+        match protocol {
+            Protocol::Imap => imap_session(stream, &login, &mut results).await,
+            Protocol::Pop3 => pop3_session(stream, &login, &mut results).await,
+            Protocol::Sieve => sieve_session(stream, &login, &mut results).await,
         }
     };
     let (_, outcome) = tokio::join!(send, session);
@@ -68,5 +76,16 @@ where
     let mut client = Pop3Client::login(stream, login).await?;
     results.push(format!("{:?}", client.list().await?));
     results.push(format!("{:?}", client.header(1).await?));
+    Ok(())
+}
+
+async fn sieve_session<S>(stream: S, login: &Login, results: &mut Vec<String>) -> Result<(), ClientError>
+where
+    S: AsyncRead + AsyncWrite + Unpin + Send,
+{
+    let mut client = SieveClient::login(stream, login).await?;
+    for (name, is_active) in client.list().await? {
+        results.push(format!("{name:?} {is_active} {:?}", client.get(&name).await?));
+    }
     Ok(())
 }

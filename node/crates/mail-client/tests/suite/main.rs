@@ -7,4 +7,5 @@ mod login;
 mod messages;
 mod mutation;
 mod script;
+mod sieve;
 mod uidls;

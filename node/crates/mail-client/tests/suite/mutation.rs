@@ -1,9 +1,9 @@
-//! Runs the body of the fuzz target on seeded mutations of two complete sessions.
+//! Runs the body of the fuzz target on seeded mutations of complete sessions.
 
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
-use crate::any_server::{check, observe};
+use crate::any_server::{Protocol, check, observe};
 
 const IMAP: &str = r#"* OK [CAPABILITY IMAP4rev1] ready
 h1 OK [CAPABILITY IMAP4rev1 NAMESPACE CONDSTORE] done
@@ -29,12 +29,14 @@ h7 OK
 h8 OK
 "#;
 const POP3: &str = "+OK\n+OK\nSASL PLAIN\n.\n+ \n+OK\n+OK\n1 20\n2 30\n.\n+OK\n1 a\n2 b\n.\n+OK\nA: b\n..\n\n.\n";
+const SIEVE: &str =
+    "\"SASL\" \"PLAIN\"\nOK\nOK (A \"b\") \"c\"\n\"a\\\"\" ACTIVE\n{1}\nb\nOK\n{5}\nkeep;\nOK\n\"\"\nOK\n";
 
 #[tokio::test]
 async fn the_unchanged_sessions_are_complete() {
-    for (session, is_imap) in [(IMAP, true), (POP3, false)] {
+    for (session, protocol) in [(IMAP, Protocol::Imap), (POP3, Protocol::Pop3), (SIEVE, Protocol::Sieve)] {
         assert_eq!(
-            observe(session.as_bytes(), 1, is_imap).await.last().unwrap(),
+            observe(session.as_bytes(), 1, protocol).await.last().unwrap(),
             "complete"
         );
     }
@@ -43,7 +45,7 @@ async fn the_unchanged_sessions_are_complete() {
 #[test]
 fn mutated_sessions_cause_no_panic() {
     let mut random = StdRng::seed_from_u64(45);
-    for session in [IMAP, POP3].repeat(1000) {
+    for session in [IMAP, POP3, SIEVE].repeat(1000) {
         let mut bytes = session.as_bytes().to_vec();
         for _ in 0..random.random_range(1..4) {
             let at = random.random_range(0..bytes.len());
