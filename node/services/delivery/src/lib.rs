@@ -26,6 +26,7 @@
 //!
 //! `queue` retries queued deliveries to local accounts. `notifier` delivers every delivery status notification (DSN).
 //! `undeliverable` expires and releases forwarded mail that has failed. `filtering` also sends the replies that scripts have caused.
+//! `reroute` delivers mail here that was queued for the old server of a migration.
 //!
 //! Invariants
 //! - A recipient is refused permanently only after a ReadIndex read (DESIGN D16); after a message was accepted nothing bounces.
@@ -47,6 +48,7 @@ mod place;
 mod queue;
 mod quota;
 mod relay_policy;
+mod reroute;
 mod script_cache;
 mod sender;
 mod srs;
@@ -62,5 +64,6 @@ pub use notifier::{DsnRecipients, Notifier, NotifyError};
 pub use outcome::Refusal;
 pub use queue::{QueueWorker, queue_row};
 pub use relay_policy::{RelayPolicy, Relayer, is_site};
+pub use reroute::{Rerouting, reroute};
 pub use sender::{check_sender, is_send_as_host};
 pub use transaction::{Answer, Message, Origin, Transaction};

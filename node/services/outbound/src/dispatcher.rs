@@ -36,13 +36,13 @@ pub(super) struct Dispatcher<P> {
 
 /// Creates the outbound queue worker of a node.
 pub fn dispatcher(
-    delivery: &DeliveryContext,
+    delivery: &Arc<DeliveryContext>,
     node: Arc<NodeContext>,
     (client, fitness): (SmtpClient, Fitness),
     session: TaskTrackerToken,
 ) -> impl Worker + use<> {
     let context = OutboundContext {
-        env: NodeOutboundEnv::new(node.clone(), fitness, delivery.directory.clone(), client),
+        env: NodeOutboundEnv::new(node.clone(), fitness, delivery.clone(), client),
         notifier: Notifier::new(delivery),
         delivery_log: delivery.delivery_log.clone(),
         settings: delivery.settings.clone(),

@@ -3,8 +3,12 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use cluster_directory::{Directory, Read, Topology};
+use cluster_directory::{Read, Topology};
+use delivery::{DeliveryContext, Rerouting, reroute};
+use futures::future::BoxFuture;
 use mail_model::{GroupId, Host, NodeId};
+use mailstore::front::OutboundQueue;
+use mailstore::query::OutboundEntry;
 use membership::context::NodeContext;
 use replication::{GroupClient, Token};
 use tokio::sync::Mutex;
@@ -19,6 +23,9 @@ use super::smtp_client::SmtpClient;
 pub(super) trait OutboundEnv: Send + Sync + 'static {
     /// See [`SmtpClient::send`].
     fn send(&self, message: ClaimedMessage) -> impl Future<Output = Result<Vec<Attempt>, NotTried>> + Send;
+
+    /// Calls [`reroute`] for each pending recipient of a row, and returns the results in their order.
+    fn reroute<'r>(&'r self, queue: &'r OutboundQueue, entry: &'r OutboundEntry) -> BoxFuture<'r, Vec<Rerouting>>;
 
     /// Whether this node can send to `host`.
     fn can_reach(&self, host: &Host) -> bool;
@@ -35,18 +42,23 @@ pub(super) trait OutboundEnv: Send + Sync + 'static {
 pub(super) struct NodeOutboundEnv {
     node: Arc<NodeContext>,
     fitness: Fitness,
-    directory: Directory,
+    delivery: Arc<DeliveryContext>,
     client: SmtpClient,
     /// The undrained nodes, cached with the directory position at which they were read, because the topology is large.
     undrained: Mutex<(Option<Token>, BTreeSet<NodeId>)>,
 }
 
 impl NodeOutboundEnv {
-    pub(super) fn new(node: Arc<NodeContext>, fitness: Fitness, directory: Directory, client: SmtpClient) -> Self {
+    pub(super) fn new(
+        node: Arc<NodeContext>,
+        fitness: Fitness,
+        delivery: Arc<DeliveryContext>,
+        client: SmtpClient,
+    ) -> Self {
         Self {
             node,
             fitness,
-            directory,
+            delivery,
             client,
             undrained: Mutex::default(),
         }
@@ -77,6 +89,16 @@ impl OutboundEnv for NodeOutboundEnv {
         self.client.send(message).await
     }
 
+    fn reroute<'r>(&'r self, queue: &'r OutboundQueue, entry: &'r OutboundEntry) -> BoxFuture<'r, Vec<Rerouting>> {
+        Box::pin(async move {
+            let mut results = Vec::new();
+            for recipient in entry.row.recipients.iter().filter(|to| to.progress.is_pending()) {
+                results.push(reroute(&self.delivery, queue, entry, recipient).await);
+            }
+            results
+        })
+    }
+
     fn can_reach(&self, host: &Host) -> bool {
         !self.client.is_routed_by_mx(host) || self.has_fit_address()
     }
@@ -86,7 +108,7 @@ impl OutboundEnv for NodeOutboundEnv {
         let (as_of, undrained) = &mut *self.undrained.lock().await;
         let applied = replicator.local_applied_index(GroupId::SYSTEM);
         if applied.is_none() || applied != *as_of {
-            let topology = self.directory.topology(Read::Local).await.ok()??;
+            let topology = self.delivery.directory.topology(Read::Local).await.ok()??;
             (*as_of, *undrained) = (applied, undrained_nodes(&topology));
         }
         let relays_all = !self.client.has_mx_routes();

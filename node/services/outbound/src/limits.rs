@@ -58,6 +58,12 @@ pub const SHUTDOWN_CLAIMS_TIMEOUT: Duration = Duration::from_secs(4);
 /// How long a message that bypasses the queue waits for the DKIM keys. It is then sent unsigned.
 pub const UNQUEUED_SIGN_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Delay of the next attempt at mail for an account that is being switched from the old server.
+pub const REROUTE_RETRY_DELAY: Duration = Duration::from_secs(1);
+
+/// Age of a message up to which its other recipients wait for such an account, in milliseconds.
+pub const REROUTE_WAIT_MS_MAX: u64 = 10_000;
+
 const _: () = assert!(OUTBOUND_ROW_RECIPIENTS_MAX <= RECIPIENTS_PER_CLAIM as usize);
 const _: () = assert!(RECIPIENTS_PER_CLAIM as usize <= OUTBOUND_ROWS_PER_COMMAND);
 const _: () = assert!(OUTBOUND_ROWS_PER_COMMAND <= CLAIMED_RECIPIENTS_MAX);
@@ -80,5 +86,5 @@ mail_model::limits_table!("node: outbound":
     SENDER_VIEW_REFRESH_INTERVAL as "ROSTER_EVERY", QUEUE_GAUGE_INTERVAL as "COUNTED_EVERY",
     FIRST_SENDER_CHECK_TIMEOUT as "FIRST_CHECK_AWAITED", DSN_CONCURRENCY as "NOTICES_AT_ONCE",
     SHUTDOWN_REPLY_TIMEOUT as "REPLIES_END_WITHIN", SHUTDOWN_CLAIMS_TIMEOUT as "CLAIMS_END_WITHIN",
-    UNQUEUED_SIGN_TIMEOUT,
+    UNQUEUED_SIGN_TIMEOUT, REROUTE_RETRY_DELAY, REROUTE_WAIT_MS_MAX,
 );

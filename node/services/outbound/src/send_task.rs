@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
+use delivery::Rerouting;
 use delivery::log::{AttemptResult, DeliveryRecord, LoggedOutcome};
 use mail_model::{DOMAIN_BYTES_MAX, Host, NodeId, ReversePath, StatusCode};
 use mailstore::command::{RecipientResult, Settlement, Verdict};
@@ -15,6 +16,7 @@ use super::claims::ClaimGuard;
 use super::content::{QueuedContent, stored_body};
 use super::context::OutboundContext;
 use super::env::OutboundEnv;
+use super::limits::{REROUTE_RETRY_DELAY, REROUTE_WAIT_MS_MAX};
 use super::message::{Attempt, ClaimedMessage, NotTried, Protection};
 
 /// The protocol name of outbound attempts in the delivery log.
@@ -40,38 +42,70 @@ impl<P: OutboundEnv> SendTask<P> {
         } else {
             Vec::new()
         };
-        let host = row
-            .pending_recipients()
-            .next()
-            .map(|(_, recipient)| recipient.mailbox.host());
+        let host = row.pending_recipients().next().map(|(_, to)| to.mailbox.host());
         let is_reachable = host.is_none_or(|host| self.context.env.can_reach(host));
         let attempts = match host.filter(|_| self.purpose() != ClaimPurpose::DsnsOnly) {
-            Some(host) if is_reachable => self.context.env.send(self.claimed_message(host, claim_guard)).await,
-            // No sender node has claimed the row. Recording an attempt makes that visible in the queue and triggers DSNs.
-            Some(_) if self.sub_queue == SubQueue::AnySender => {
-                Ok(row.pending_recipients().map(|_| no_sender_attempt()).collect())
-            }
-            Some(_) | None => Ok(Vec::new()),
+            Some(host) => self.attempt(host, is_reachable, claim_guard).await,
+            None => Ok(Vec::new()),
         };
         let retry_delay = attempts
             .as_ref()
             .err()
             .map(|NotTried { retry_after }| retry_after.as_millis());
-        let results =
-            row.pending_recipients()
-                .zip(attempts.unwrap_or_default())
-                .map(|((index, recipient), attempt)| {
-                    self.record_attempt(recipient, &attempt);
-                    to_recipient_result(index, attempt)
-                });
         Settlement {
             id: claim_guard.id.0,
             claim: claim_guard.id.1,
             node: is_reachable.then_some(self.node),
             completed_dsns: sent_dsns,
-            results: results.collect(),
+            results: attempts.unwrap_or_default(),
             retry_delay_ms: retry_delay.unwrap_or(0).try_into().unwrap_or(u32::MAX),
         }
+    }
+
+    /// Delivers to the recipients that have left the old server of a migration, and sends the message to the others.
+    async fn attempt(
+        &self,
+        host: &Host,
+        is_reachable: bool,
+        claim_guard: &ClaimGuard,
+    ) -> Result<Vec<RecipientResult>, NotTried> {
+        let reroutings = self.context.env.reroute(&self.queue, &self.entry).await;
+        let (mut results, mut remote, mut is_undecided) = (Vec::new(), Vec::new(), false);
+        for ((index, recipient), rerouting) in self.entry.row.pending_recipients().zip(reroutings) {
+            match rerouting {
+                Rerouting::Remote => remote.push((index, recipient)),
+                Rerouting::Undecided => is_undecided = true,
+                Rerouting::Delivered => results.push(to_recipient_result(index, local_attempt(None))),
+                Rerouting::Refused(status, text) => {
+                    results.push(to_recipient_result(index, local_attempt(Some((status, text)))));
+                }
+            }
+        }
+        // Any result would delay the whole row for minutes. Repeating a delivery here stores no duplicate.
+        let is_new = self.context.env.now_ms() < self.entry.id.queued_ms + REROUTE_WAIT_MS_MAX;
+        if is_undecided && (is_new || remote.is_empty() && results.is_empty()) {
+            let retry_after = REROUTE_RETRY_DELAY;
+            return Err(NotTried { retry_after });
+        }
+        let attempts = if remote.is_empty() {
+            Vec::new()
+        } else if is_reachable {
+            let message = self.claimed_message(host, &remote, claim_guard);
+            match self.context.env.send(message).await {
+                Err(not_tried) if results.is_empty() => return Err(not_tried),
+                sent => sent.unwrap_or_default(),
+            }
+        } else if self.sub_queue == SubQueue::AnySender {
+            // No sender node has claimed the row. Recording an attempt makes that visible in the queue and triggers DSNs.
+            vec![no_sender_attempt(); remote.len()]
+        } else {
+            Vec::new()
+        };
+        for ((index, recipient), attempt) in remote.into_iter().zip(attempts) {
+            self.record_attempt(recipient, &attempt);
+            results.push(to_recipient_result(index, attempt));
+        }
+        Ok(results)
     }
 
     fn purpose(&self) -> ClaimPurpose {
@@ -81,8 +115,13 @@ impl<P: OutboundEnv> SendTask<P> {
             .map_or(ClaimPurpose::DsnsOnly, |claim| claim.purpose)
     }
 
-    fn claimed_message(&self, host: &Host, claim_guard: &ClaimGuard) -> ClaimedMessage {
-        let OutboundEntry { message, row, .. } = &self.entry;
+    fn claimed_message(
+        &self,
+        host: &Host,
+        recipients: &[(u16, &OutboundRecipient)],
+        claim_guard: &ClaimGuard,
+    ) -> ClaimedMessage {
+        let message = &self.entry.message;
         let envelope = &message.envelope;
         let is_bulk = matches!(envelope.originator, Originator::List(_));
         let list_domain = match &envelope.sender {
@@ -93,8 +132,8 @@ impl<P: OutboundEnv> SendTask<P> {
             host: host.clone(),
             sender: envelope.sender.clone(),
             dsn: envelope.dsn.clone(),
-            recipients: row
-                .pending_recipients()
+            recipients: recipients
+                .iter()
                 .map(|(_, recipient)| (recipient.mailbox.clone(), recipient.dsn.clone()))
                 .collect(),
             is_utf8: envelope.is_utf8,
@@ -149,6 +188,22 @@ impl<P: OutboundEnv> SendTask<P> {
             },
             filtered: None,
         });
+    }
+}
+
+/// The result of a delivery to an account here, which has written its own line to the delivery log and sends its own success DSN.
+fn local_attempt(refusal: Option<(StatusCode, String)>) -> Attempt {
+    let (status, text) = refusal.unwrap_or_else(|| (StatusCode(2, 0, 0), "delivered here".to_owned()));
+    Attempt {
+        verdict: match status.0 {
+            2 => Verdict::Sent { remote_sends_dsn: true },
+            4 => Verdict::Deferred,
+            _ => Verdict::Failed,
+        },
+        status,
+        text,
+        is_reply: false,
+        remote: None,
     }
 }
 

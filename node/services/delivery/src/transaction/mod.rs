@@ -86,6 +86,8 @@ pub struct Transaction {
     pub(crate) outbound_group: Option<GroupId>,
     /// See [`Self::forbid_failover`].
     may_fail_over: bool,
+    /// Whether the message was screened when it first arrived.
+    was_screened: bool,
     /// The checks of an unauthenticated client, which run while the message arrives.
     pub(crate) checks: Pending,
     /// The client's host name, if the screening checks have confirmed it.
@@ -162,6 +164,7 @@ impl Transaction {
             recipients: Vec::new(),
             outbound_group: None,
             may_fail_over: true,
+            was_screened: false,
             checks: Pending::default(),
             client_name: None,
             is_sender_confirmed: false,

@@ -21,11 +21,26 @@ impl Transaction {
     /// Starts the screening checks and returns the writer for the content, or `None` if the message is not screened.
     pub(super) fn begin_screening(&mut self) -> Option<Box<ContentWriter>> {
         let screening = &self.context.screening;
-        if !screening.has_steps() || self.is_from_trusted_client() {
+        if !screening.has_steps() || self.is_from_trusted_client() || self.was_screened {
             return None;
         }
         self.checks = screening.begin(&self.envelope());
         Some(Box::new(screening.content_writer()))
+    }
+
+    /// Takes the place of screening for a message that comes back from a queue. Call it after the last recipient.
+    pub(crate) fn keep_earlier_verdict(&mut self, is_junk: bool) {
+        self.was_screened = true;
+        let junk = Verdict {
+            disposition: Disposition::Junk,
+            fields: String::new(),
+            summary: Disposition::Junk.name().to_owned(),
+            unwanted_by: None,
+        };
+        for recipient in self.recipients.iter_mut().filter(|_| is_junk) {
+            recipient.verdicts = vec![junk.clone(); recipient.destinations.len()];
+            recipient.keep_junk_here();
+        }
     }
 
     /// The groups of the accounts that forward the message, and may get it in Junk instead.

@@ -5,6 +5,7 @@ mod world;
 
 use std::time::Duration;
 
+use delivery::Rerouting;
 use delivery::log::{AttemptResult, LoggedOutcome, Query};
 use mail_model::{Notify, ReversePath};
 use mailstore::command::OutboundChange;
@@ -294,4 +295,27 @@ async fn no_outbound_dsn_for_an_unauthenticated_sender_or_for_a_dsn() {
     dsn.reply("550 no");
     assert_eq!(world.queued().await, []);
     assert_eq!(inbox(&world.postmaster).await.len(), 1);
+}
+
+#[tokio::test(start_paused = true)]
+async fn mail_waits_for_a_switch_and_then_goes_only_to_those_still_on_the_old_server() {
+    let mut world = World::new().await;
+    let _node = world.sender(N1);
+    let rerouted = world.rerouted.clone();
+    let set_stage = |rerouting| rerouted.lock().unwrap().insert("ann".to_owned(), rerouting);
+    set_stage(Rerouting::Undecided);
+    world.send(outgoing(&["ann@a.org", "bob@a.org"])).await;
+    world.advance_clocks(3).await;
+    assert_eq!(
+        (world.calls().await.len(), world.queued().await[0].row.attempts),
+        (0, 0)
+    );
+
+    set_stage(Rerouting::Delivered);
+    world.advance_clocks(2).await;
+    let call = world.call().await;
+    let recipients = Vec::from_iter(call.message.recipients.iter().map(|(to, _)| to.to_string()));
+    assert_eq!(recipients, ["bob@a.org"]);
+    call.reply("250 2.0.0 ok");
+    assert_eq!(world.queued().await, []);
 }

@@ -1,6 +1,6 @@
 //! Nodes with real workers over in-memory groups. The clock is paused, and the test acts as the SMTP client.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -9,11 +9,12 @@ use cluster_config::{DkimConfig, Networks, OutboundConfig};
 use cluster_directory::testing::{address, empty_group, mark};
 use cluster_directory::{ActivateAccount, AddAccount, AddDomain, BootstrapCluster, Credential, Directory};
 use delivery::log::DeliveryLog;
-use delivery::{Notifier, RelayPolicy};
+use delivery::{Notifier, RelayPolicy, Rerouting};
 use futures::TryStreamExt;
+use futures::future::BoxFuture;
 use mail_model::{Domain, Host, Level, NodeId, StatusCode};
 use mailstore::Account;
-use mailstore::front::{Freshness, Outgoing};
+use mailstore::front::{Freshness, OutboundQueue, Outgoing};
 use mailstore::query::OutboundEntry;
 use mailstore::testing::{Cluster, N1, N2, ONE, TWO, message, name, uid};
 use node_base::testing::{settings, spawn};
@@ -83,6 +84,7 @@ struct ScriptedEnv {
     own: NodeId,
     is_sender: bool,
     well: Arc<Mutex<BTreeSet<NodeId>>>,
+    rerouted: Arc<Mutex<BTreeMap<String, Rerouting>>>,
     cluster: Cluster,
     calls: mpsc::UnboundedSender<Call>,
 }
@@ -102,6 +104,14 @@ impl OutboundEnv for ScriptedEnv {
             Ok(result_tx) => result_tx,
             Err(_) => std::future::pending().await,
         }
+    }
+
+    fn reroute<'r>(&'r self, _: &'r OutboundQueue, entry: &'r OutboundEntry) -> BoxFuture<'r, Vec<Rerouting>> {
+        let results = entry.row.pending_recipients().map(|(_, to)| {
+            let rerouted = self.rerouted.lock().unwrap();
+            rerouted.get(to.mailbox.local()).cloned().unwrap_or(Rerouting::Remote)
+        });
+        Box::pin(std::future::ready(Vec::from_iter(results)))
     }
 
     fn can_reach(&self, _: &Host) -> bool {
@@ -136,6 +146,8 @@ impl Drop for Node {
 pub(super) struct World {
     pub(super) cluster: Cluster,
     pub(super) well: Arc<Mutex<BTreeSet<NodeId>>>,
+    /// What becomes of the recipients with these local parts. All others are remote.
+    pub(super) rerouted: Arc<Mutex<BTreeMap<String, Rerouting>>>,
     pub(super) delivery_log: DeliveryLog,
     /// `postmaster@test.example`.
     pub(super) postmaster: Account,
@@ -185,6 +197,7 @@ impl World {
         Self {
             cluster,
             well: Arc::new(Mutex::new(BTreeSet::from([N1, N2]))),
+            rerouted: Arc::default(),
             delivery_log: DeliveryLog::open(dir.path(), 30).unwrap(),
             postmaster,
             ann,
@@ -214,6 +227,7 @@ impl World {
                 own: node_id,
                 is_sender,
                 well: self.well.clone(),
+                rerouted: self.rerouted.clone(),
                 cluster: self.cluster.clone(),
                 calls: self.calls.0.clone(),
             },
