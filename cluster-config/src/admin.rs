@@ -123,7 +123,8 @@ pub use lists::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRu
 pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
 pub use migration::{
     ChangeMigration, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
-    MigrationStep, OldServerRow, RenewImport, SetImporting, SetOldServer, StuckTransfers,
+    MigrationStep, OldServerRow, RenewImport, SetImporting, SetOldServer, StuckTransfers, Verification,
+    VerificationState, VerifyMigration,
 };
 pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, RouteFailure, SetAllowance, SetForwarding};
 pub use passwords::{

@@ -3,19 +3,18 @@
 //! Invariant: an account that had no mail takes no logins and no mail until its import is complete. Otherwise a mail client would
 //! take the missing messages for deleted ones, and new mail would use up UIDs.
 
-use std::path::Path;
 use std::process::ExitCode;
 
 use cluster_config::admin::{RenewImport, SetImporting};
 use mail_model::{Address, InternalDate};
 use mail_transfer::source::Problem;
-use mail_transfer::{CopyOptions, Error, Progress, Report};
+use mail_transfer::{CopyOptions, Error, FetchedScripts, Progress, Report, Scripts, import_scripts};
 
+use super::Global;
 use super::transfer::accounts::Person;
 use super::transfer::endpoint::{RemoteEndpoint, from_call_error};
 use super::transfer::source::{SourceOptions, Sources};
 use super::transfer::{self, ACCOUNTS_HELP, Jobs, Kind};
-use super::{Global, sieve};
 use crate::admin_client::AdminClient;
 use crate::limits::IMPORT_RENEW_INTERVAL;
 
@@ -25,7 +24,8 @@ use crate::limits::IMPORT_RENEW_INTERVAL;
 /// dates, flags, keywords, subscriptions, UIDVALIDITY, UIDs and UIDLs, so mail clients download nothing again. A folder that has mail
 /// of its own keeps its own numbers, and gets the messages that it lacks. An import can be stopped and repeated.
 ///
-/// The Sieve scripts in a Dovecot home directory come along.
+/// Sieve scripts come along, from a Dovecot home directory or by ManageSieve. At the end the source is read again, and compared with
+/// the account.
 #[derive(clap::Args)]
 #[command(after_help = format!("Examples:\n  holdfast import ann@example.org ~ann --inbox /var/mail/ann\n  \
 holdfast import '*@example.org' '/srv/vmail/{{domain}}/{{user}}/Maildir' --dry-run\n  \
@@ -65,12 +65,16 @@ async fn import_account(
     mut options: CopyOptions,
     progress: &Progress,
 ) -> Result<Report, Error> {
-    let (address, directory) = (person.address.to_string(), sources.directory_of(person));
+    let (address, target) = (person.address.to_string(), RemoteEndpoint::new(client, &person.address));
     // Mail that goes below a folder is somebody else's, whose filters must not run for this account.
-    let home = directory.as_deref().filter(|_| options.map.into.is_none());
-    if let Some(home) = home {
+    let mut scripts = sources.scripts(person).await;
+    if options.map.into.is_some() {
+        let has_scripts = matches!(&scripts, Ok(Some(FetchedScripts::Found(found))) if !found.texts.is_empty());
+        scripts = Ok(has_scripts.then(|| FetchedScripts::NoServer("--into leaves out the Sieve scripts".to_owned())));
+    }
+    if let Ok(Some(FetchedScripts::Found(scripts))) = &scripts {
         // The notice to the owner must not get a UID that the old server may still assign.
-        let preview = sieve::files::import(client, &address, home, true).await;
+        let preview = import_scripts(scripts, &target, true).await;
         options.reserves_uids = preview.is_ok_and(|preview| preview.inactive.is_some());
     }
     let copying = sources.copy(client, person, &options, progress);
@@ -79,43 +83,38 @@ async fn import_account(
     } else {
         Box::pin(while_paused(client, address.clone(), progress, copying)).await?
     };
-    if let Some(home) = home {
-        let imported = import_scripts(client, &person.address, home, options.is_dry_run, &mut report).await;
-        if let Err(error) = imported {
-            report.record(Problem::Missing(error.to_string()));
+    let storing = async {
+        match scripts? {
+            Some(FetchedScripts::Found(scripts)) => {
+                store_scripts(&scripts, (&target, &person.address), options.is_dry_run, &mut report).await?;
+            }
+            Some(FetchedScripts::NoServer(note)) => report.record(Problem::Note(note)),
+            None => {}
         }
-    } else if directory.as_deref().is_some_and(sieve::files::exist) {
-        report.notes.push("--into leaves out the Sieve scripts".to_owned());
+        Ok::<(), Error>(())
+    };
+    if let Err(error) = storing.await {
+        report.record(Problem::Missing(error.to_string()));
     }
+    let directory = sources.directory_of(person);
     let advice = directory.and_then(|path| super::contacts::files::advice(&address, &path));
     report.notes.extend(advice);
     Ok(report)
 }
 
-async fn import_scripts(
-    client: &AdminClient,
-    address: &Address,
-    home: &Path,
+async fn store_scripts(
+    scripts: &Scripts,
+    (target, owner): (&RemoteEndpoint<'_>, &Address),
     is_dry_run: bool,
     report: &mut Report,
 ) -> Result<(), Error> {
-    let scripts = sieve::files::import(client, &address.to_string(), home, is_dry_run).await?;
-    report.notes.extend(scripts.notes);
-    let Some(script) = scripts.inactive else {
-        return Ok(());
-    };
-    report.record(Problem::Missing(format!(
-        "the active Sieve script {:?} {}",
-        script.name, script.reason
-    )));
-    if !is_dry_run {
+    let inactive = import_scripts(scripts, target, is_dry_run).await?.add_to(report);
+    if let Some(script) = inactive.filter(|_| !is_dry_run) {
         let now = InternalDate {
             utc_seconds: jiff::Timestamp::now().as_second(),
             offset_minutes: 0,
         };
-        script
-            .tell_owner(&RemoteEndpoint::new(client, address), address, now)
-            .await?;
+        script.tell_owner(target, owner, now).await?;
         report
             .notes
             .push("a message in the INBOX tells the owner that the script is not active".to_owned());

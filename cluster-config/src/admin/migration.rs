@@ -61,6 +61,9 @@ pub struct OldServerRow {
     pub imap_port: u16,
     /// The port of POP3 with TLS, if it has one.
     pub pop3_port: Option<u16>,
+    /// The port of ManageSieve, if that is not the standard one. 0 if it is not to be asked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sieve_port: Option<u16>,
     /// The name in its certificate, if that is not `host`.
     pub tls_name: Option<String>,
     /// Its certificate or that of its CA, in PEM.
@@ -141,6 +144,46 @@ pub struct MigrationRow {
     /// Why the last attempt failed, if it did.
     pub error: Option<String>,
     /// What is missing or was renamed.
+    pub notes: Vec<String>,
+}
+
+/// Compares an account with the old server. The caller repeats the call at the same node until the comparison is done.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct VerifyMigration {
+    /// Any address of the account.
+    pub address: String,
+    /// The user name at the old server. An account that migrates has its own.
+    pub login: String,
+    /// A random number that identifies this comparison.
+    pub run: u64,
+}
+call!(VerifyMigration, "migrate/verify", VerificationState);
+
+/// How far a comparison is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum VerificationState {
+    /// It is still running.
+    Running {
+        /// The messages that it has read from the old server.
+        messages: u64,
+    },
+    /// It has this result.
+    Done(Verification),
+}
+
+/// The result of comparing an account with the old server.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Verification {
+    /// The messages that were read from the old server.
+    pub messages: u64,
+    /// Those that the owner has deleted here.
+    pub deleted: u64,
+    /// The number of messages, folders and active scripts that are not here, or could not be read.
+    pub missing_count: u64,
+    /// The first of those.
+    pub missing: Vec<String>,
+    /// What else the old server has that is not copied.
     pub notes: Vec<String>,
 }
 

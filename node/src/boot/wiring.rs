@@ -195,6 +195,7 @@ impl Wiring {
             backup: status.backup.clone(),
             restores: Arc::new(restores),
             old_server: status.old_server.clone(),
+            verifications: migration::Verifications::new(status.old_server.clone()),
             ldap_source: self.ldap_source.clone(),
             indexer: status.indexer.clone(),
             transfer_audits: admin::TransferAudits::default(),

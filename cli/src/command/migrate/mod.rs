@@ -2,12 +2,14 @@
 
 mod status;
 mod steps;
+mod verify;
 
 use std::process::ExitCode;
 
 use anyhow::{Context, ensure};
 use clap::Subcommand;
 use cluster_config::admin::{ForgetOldServer, GetOldServer, MigrationStep, OldServerRow, Password, SetOldServer};
+use mail_transfer::ServerSettings;
 
 use super::transfer::ACCOUNTS_HELP;
 use super::transfer::old_server::ServerOptions;
@@ -51,19 +53,32 @@ The password is stored encrypted, so that only the nodes can read it."
     /// Show how far each account is
     #[command(after_help = "Example:\n  holdfast migrate status\n\nExits with status 3 if a copy fails or lacks mail.")]
     Status,
-    /// Make the last copy, and serve accounts from the cluster
+    /// Make the last copy, compare it with the old server, and serve accounts from the cluster
     #[command(after_help = format!("Example:\n  holdfast migrate switch ann@example.org @tonight.txt\n\n{ACCOUNTS_HELP}\n\n\
-Open sessions are closed, and logins wait for a moment. An account that cannot be switched stays on the old server."))]
+Open sessions are closed, and logins wait for a moment. An account that cannot be switched stays on the old server.\n\
+Exits with status 3 if an account is switched without some of its mail, or without its active Sieve script."))]
     Switch {
         /// The accounts
         #[arg(required = true)]
         accounts: Vec<String>,
-        /// Switch even if the old server cannot send some messages
+        /// Switch even if the old server cannot send some messages, or has suddenly lost much mail
         #[arg(long)]
         accept_missing: bool,
     },
-    /// Fetch the mail that has reached the old server since the switch once more, and end the migration
-    #[command(after_help = format!("Example:\n  holdfast migrate finish '*'\n\n{ACCOUNTS_HELP}"))]
+    /// Compare accounts with the old server, during their migration or after it
+    #[command(after_help = format!("Example:\n  holdfast migrate verify '*@example.org' --login '{{user}}'\n\n{ACCOUNTS_HELP}\n\n\
+Reads all mail on both sides, and changes nothing. Exits with status 3 if a message or the active Sieve script is not here."))]
+    Verify {
+        /// The accounts
+        #[arg(required = true)]
+        accounts: Vec<String>,
+        /// The user name on the old server, for accounts whose migration has ended
+        #[arg(long, value_name = "NAME", default_value = "{address}")]
+        login: String,
+    },
+    /// Fetch the mail that has reached the old server since the switch, compare both sides, and end the migration
+    #[command(after_help = format!("Example:\n  holdfast migrate finish '*'\n\n{ACCOUNTS_HELP}\n\n\
+Exits with status 3 if a message of the old server is not here."))]
     Finish {
         /// The accounts, which must be switched
         #[arg(required = true)]
@@ -100,6 +115,7 @@ pub(super) fn run(global: &Global, command: &Migrate) -> anyhow::Result<ExitCode
             let accepts_missing = *accept_missing;
             return steps::advance(global, &client, accounts, &MigrationStep::Switch { accepts_missing });
         }
+        Migrate::Verify { accounts, login } => return verify::run(global, &client, accounts, login),
         Migrate::Finish { accounts } => return steps::advance(global, &client, accounts, &MigrationStep::Finish),
         Migrate::Stop { accounts } => return steps::advance(global, &client, accounts, &MigrationStep::Stop),
     }
@@ -122,12 +138,21 @@ fn set_server(global: &Global, client: &AdminClient, url: &str, options: &Server
             host: settings.host,
             imap_port: settings.imap_port,
             pop3_port: settings.pop3_port,
+            sieve_port: Some(settings.sieve_port.unwrap_or(0)).filter(|port| *port != ServerSettings::SIEVE_PORT),
             tls_name: settings.tls_name,
             certificates: settings.certificates,
             master,
         },
     };
     global.block_on(client.call_any(&call))??;
+    if call.server.sieve_port.is_some() {
+        // A node of an older release ignores the port.
+        let stored = global.block_on(client.call_any(&GetOldServer {}))??;
+        ensure!(
+            stored.is_some_and(|server| server.sieve_port == call.server.sieve_port),
+            "the old server is set, but the nodes need release 0.23.0 for --sieve-port and --no-sieve"
+        );
+    }
     report_server(
         global,
         "the old server answers; holdfast migrate start tries the password",
@@ -154,8 +179,12 @@ fn show_server(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         let pop3 = server
             .pop3_port
             .map_or("no POP3".to_owned(), |port| format!("POP3 on port {port}"));
+        let sieve = match server.sieve_port.unwrap_or(ServerSettings::SIEVE_PORT) {
+            0 => "no ManageSieve".to_owned(),
+            port => format!("ManageSieve on port {port}"),
+        };
         format!(
-            "{}, IMAP on port {}, {pop3}, master user {}",
+            "{}, IMAP on port {}, {pop3}, {sieve}, master user {}",
             server.host, server.imap_port, server.master
         )
     };

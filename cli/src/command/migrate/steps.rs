@@ -3,6 +3,7 @@
 //! A node carries out a switch, so it goes on if this command is interrupted. The accounts that it has not reached stay as they are.
 
 use std::process::ExitCode;
+use std::sync::atomic::AtomicU64;
 
 use anyhow::{anyhow, bail, ensure};
 use cluster_config::admin::{ChangeMigration, GetMigration, MigrationRow, MigrationStep};
@@ -26,6 +27,21 @@ struct Outcome {
     error: Option<String>,
     /// The account's migration afterwards.
     migration: Option<MigrationRow>,
+    /// What a finished migration has left on the old server.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    missing: Vec<String>,
+}
+
+/// How a node begins the error of a finish that mail or filters keep from ending the migration.
+const INCOMPLETE_ERRORS: [&str; 2] = ["mail may be missing", "filters may be missing"];
+
+impl Outcome {
+    /// Whether the step has left mail or an active script behind, or has stopped for that reason.
+    fn is_incomplete(&self) -> bool {
+        let is_switched_without = |row: &MigrationRow| row.stage == "switched" && row.missing > 0;
+        let is_stopped = |error: &String| INCOMPLETE_ERRORS.iter().any(|text| error.contains(text));
+        !self.missing.is_empty() || self.migration.iter().any(is_switched_without) || self.error.iter().any(is_stopped)
+    }
 }
 
 pub(super) fn start(
@@ -68,14 +84,13 @@ fn run(
     let steps = stream::iter(people).map(async |person| {
         let address = person.address.to_string();
         let result = async { take_step(client, &address, step_of(person)?).await }.await;
-        let error = result.as_ref().err().map(|error| format!("{error:#}"));
-        let (done, migration) = result.ok().unzip();
-        Outcome {
+        result.unwrap_or_else(|error| Outcome {
             address,
-            done,
-            error,
-            migration: migration.flatten(),
-        }
+            done: None,
+            error: Some(format!("{error:#}")),
+            migration: None,
+            missing: Vec::new(),
+        })
     });
     block_on(&progress, async {
         let mut steps = std::pin::pin!(steps.buffer_unordered(MIGRATION_STEP_CONCURRENCY));
@@ -93,12 +108,9 @@ fn run(
         output::json(&outcomes)?;
     }
     let failed = outcomes.iter().filter(|outcome| outcome.error.is_some()).count();
-    let lacks_mail = outcomes
-        .iter()
-        .flat_map(|outcome| &outcome.migration)
-        .any(|row| row.stage == "switched" && row.missing > 0);
     Ok(match failed {
-        0 if !lacks_mail => ExitCode::SUCCESS,
+        _ if outcomes.iter().any(Outcome::is_incomplete) => NEEDS_ATTENTION.into(),
+        0 => ExitCode::SUCCESS,
         _ if failed == outcomes.len() => NOT_DONE.into(),
         _ => NEEDS_ATTENTION.into(),
     })
@@ -125,15 +137,11 @@ fn show(global: &Global, outcome: &Outcome, previous: Option<&Outcome>) -> std::
     {
         note(&output::escaped(&format!("{address}: {text}")));
     }
+    transfer::show_findings(address, &[], (&outcome.missing, outcome.missing.len() as u64));
     Ok(())
 }
 
-/// Returns what was done, and the migration afterwards.
-async fn take_step(
-    client: &AdminClient,
-    address: &str,
-    step: MigrationStep,
-) -> anyhow::Result<(String, Option<MigrationRow>)> {
+async fn take_step(client: &AdminClient, address: &str, step: MigrationStep) -> anyhow::Result<Outcome> {
     let get = GetMigration {
         address: address.to_owned(),
     };
@@ -157,6 +165,11 @@ async fn take_step(
         (MigrationStep::Start { .. }, Some(row)) if row.stage == "switched" => "is switched already".to_owned(),
         (MigrationStep::Start { .. }, _) => "is passed to the old server, and is being copied".to_owned(),
         (MigrationStep::Switch { .. }, _) => describe_switch(after.as_ref(), &error)?,
+        (_, Some(_)) if INCOMPLETE_ERRORS.iter().any(|text| error.starts_with(text)) => {
+            bail!(
+                "still migrates: {error}; holdfast migrate verify says more, and migrate stop ends the migration as it is"
+            )
+        }
         (_, Some(_)) => bail!("still migrates: {error}"),
         _ if before.is_none() => "is not migrating".to_owned(),
         _ if lacks_password => {
@@ -164,7 +177,21 @@ async fn take_step(
         }
         _ => "no longer migrates".to_owned(),
     };
-    Ok((done, after))
+    // The record of what the switch has left behind ends with the migration.
+    let missing = match before.filter(|row| change.step == MigrationStep::Finish && row.missing > 0) {
+        Some(row) => {
+            let compared = super::verify::compare(client, address, row.login, &AtomicU64::new(0)).await;
+            compared.map_or(row.notes, |verification| verification.missing)
+        }
+        None => Vec::new(),
+    };
+    Ok(Outcome {
+        address: address.to_owned(),
+        done: Some(done),
+        error: None,
+        migration: after,
+        missing,
+    })
 }
 
 fn describe_switch(row: Option<&MigrationRow>, error: &str) -> anyhow::Result<String> {

@@ -12,19 +12,18 @@ use std::path::{Path, PathBuf};
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{GetScript, ListScripts, ScriptRow};
-use mail_transfer::{Error, InactiveScript};
+use cluster_config::admin::{GetScript, ListScripts};
+use mail_transfer::{Error, Scripts};
 use nix::fcntl::{AT_FDCWD, OFlag, openat};
 use nix::sys::stat::Mode;
-use sieve::Script;
 
-use super::{put_call, read_script};
+use super::read_script;
 use crate::admin_client::AdminClient;
 use crate::command::transfer::endpoint::from_call_error;
 
 const ACTIVE_LINK: &str = ".dovecot.sieve";
 
-/// The scripts of one person, by name.
+/// The scripts of one person, as far as they are read.
 #[derive(Debug, Default, PartialEq, Eq)]
 struct ScriptFiles {
     scripts: BTreeMap<String, Vec<u8>>,
@@ -126,125 +125,11 @@ impl ScriptFiles {
     }
 }
 
-/// What has become of the scripts of one person.
-#[derive(Debug, Default)]
-pub(in crate::command) struct ImportedScripts {
-    pub(in crate::command) notes: Vec<String>,
-    /// The script that was active, if it is not active now.
-    pub(in crate::command) inactive: Option<InactiveScript>,
-}
-
-/// What has become of one script.
-enum Outcome {
-    /// It is active, and was stored now.
-    Activated,
-    /// It is stored now or was before, and is not active.
-    Inactive,
-    /// The same, because it has this error.
-    Invalid(String),
-    /// It is not stored, for this reason.
-    Refused(String),
-    /// The account has another script of this name.
-    NameTaken,
-    /// The account runs it already, or a corrected version of it.
-    Running,
-}
-
-impl Outcome {
-    /// The rest of a sentence that begins with "the script". The owner's notice quotes it, so a repeated import gives the same.
-    fn text(&self) -> String {
-        match self {
-            Self::Activated => "is imported and active".to_owned(),
-            Self::Inactive => "is imported, and not active".to_owned(),
-            Self::Invalid(error) => format!("is imported, but cannot run here until it is corrected: {error}"),
-            Self::Refused(error) => format!("is not imported: {error}"),
-            Self::NameTaken => "is not imported, because the account has a different script of that name".to_owned(),
-            Self::Running => "is active already".to_owned(),
-        }
-    }
-}
-
-/// Whether there are scripts near `source`.
-pub(in crate::command) fn exist(source: &Path) -> bool {
-    ScriptFiles::find(source).is_ok_and(|files| !files.scripts.is_empty())
-}
-
-/// Stores the scripts near `source` whose names the account does not have.
-pub(in crate::command) async fn import(
-    client: &AdminClient,
-    account: &str,
-    source: &Path,
-    is_dry_run: bool,
-) -> Result<ImportedScripts, Error> {
-    let files =
+/// Reads the scripts near `source`.
+pub(in crate::command) fn find(source: &Path) -> Result<Scripts, Error> {
+    let ScriptFiles { scripts: texts, active } =
         ScriptFiles::find(source).map_err(|error| Error::Permanent(format!("read the Sieve scripts: {error}")))?;
-    let mut imported = ImportedScripts::default();
-    if let Some(name) = files.active.clone().filter(|name| !files.scripts.contains_key(name)) {
-        let reason = format!("is not imported, because {ACTIVE_LINK} leads to no regular file in the directory sieve");
-        imported.inactive = Some(InactiveScript { name, reason });
-    }
-    if files.scripts.is_empty() {
-        return Ok(imported);
-    }
-    let list = ListScripts {
-        account: account.to_owned(),
-    };
-    let present = client.call_with_retries(&list).await;
-    let present = present.map_err(|error| from_call_error(&error))?.scripts;
-    for (name, source) in &files.scripts {
-        let was_active = files.active.as_ref() == Some(name);
-        let outcome = match present.iter().find(|row| row.name == *name) {
-            Some(row) => compare(client, account, row, source).await?,
-            None => {
-                let activates = was_active && present.iter().all(|row| !row.is_active);
-                store(client, account, (name, source), activates, is_dry_run).await?
-            }
-        };
-        if was_active && !matches!(outcome, Outcome::Activated | Outcome::Running) {
-            let (name, reason) = (name.clone(), outcome.text());
-            imported.inactive = Some(InactiveScript { name, reason });
-        } else {
-            imported
-                .notes
-                .push(format!("the Sieve script {name:?} {}", outcome.text()));
-        }
-    }
-    Ok(imported)
-}
-
-async fn store(
-    client: &AdminClient,
-    account: &str,
-    (name, source): (&str, &[u8]),
-    activates: bool,
-    is_dry_run: bool,
-) -> Result<Outcome, Error> {
-    let error = Script::compile(source).err();
-    let put = put_call(account, name, source, activates && error.is_none());
-    if !is_dry_run {
-        match client.call_with_retries(&put).await {
-            Err(error) if error.is_refusal() => return Ok(Outcome::Refused(error.to_string())),
-            stored => stored.map(drop).map_err(|error| from_call_error(&error))?,
-        }
-    }
-    Ok(match error {
-        Some(error) => Outcome::Invalid(error.to_string()),
-        None if activates => Outcome::Activated,
-        None => Outcome::Inactive,
-    })
-}
-
-/// Compares a script with the account's script of the same name.
-async fn compare(client: &AdminClient, account: &str, row: &ScriptRow, source: &[u8]) -> Result<Outcome, Error> {
-    let (account, name) = (account.to_owned(), row.name.clone());
-    let stored = client.call_with_retries(&GetScript { account, name }).await;
-    let is_same = stored.map_err(|error| from_call_error(&error))? == STANDARD.encode(source);
-    Ok(match Script::compile(source).err() {
-        error if row.is_active && (is_same || error.is_some()) => Outcome::Running,
-        _ if !is_same => Outcome::NameTaken,
-        Some(error) => Outcome::Invalid(error.to_string()),
-        None => Outcome::Inactive,
-    })
+    Ok(Scripts { texts, active })
 }
 
 /// Writes the scripts of an account into the new directory `dir`, if it has any. Returns notes for the report.

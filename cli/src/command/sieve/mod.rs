@@ -128,7 +128,7 @@ pub(super) fn run(global: &Global, command: &Sieve) -> anyhow::Result<ExitCode> 
     Ok(ExitCode::SUCCESS)
 }
 
-fn put_call(account: &str, name: &str, source: &[u8], activate: bool) -> PutScript {
+pub(super) fn put_call(account: &str, name: &str, source: &[u8], activate: bool) -> PutScript {
     PutScript {
         account: account.to_owned(),
         name: name.to_owned(),

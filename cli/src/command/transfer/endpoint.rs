@@ -3,13 +3,17 @@
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use async_trait::async_trait;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use cluster_config::admin::{Call, GetScript, ListScripts};
 use inspect::call::RawCall;
 use mail_model::Address;
 use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;
 use mail_transfer::protocol::{self, Reply, Request};
-use mail_transfer::{Endpoint, Error};
+use mail_transfer::{Endpoint, Error, ScriptStore};
 
 use crate::admin_client::{AdminClient, CallError};
+use crate::command::sieve::put_call;
 use crate::limits::{CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY};
 
 /// Spreads the accounts of one command over the nodes.
@@ -29,6 +33,11 @@ impl<'c> RemoteEndpoint<'c> {
             address: address.to_string(),
             node: AtomicUsize::new(NEXT_NODE.fetch_add(1, Relaxed)),
         }
+    }
+
+    async fn call<C: Call>(&self, call: C) -> Result<C::Reply, Error> {
+        let reply = self.client.call_with_retries(&call).await;
+        reply.map_err(|error| from_call_error(&error))
     }
 }
 
@@ -66,6 +75,32 @@ impl Endpoint for RemoteEndpoint<'_> {
                 tokio::time::sleep(CALL_RETRY_DELAY).await;
             }
         }
+    }
+}
+
+#[async_trait]
+impl ScriptStore for RemoteEndpoint<'_> {
+    async fn list_scripts(&self) -> Result<(Vec<String>, Option<String>), Error> {
+        let account = self.address.clone();
+        let rows = self.call(ListScripts { account }).await?.scripts;
+        let active = rows.iter().find(|row| row.is_active).map(|row| row.name.clone());
+        Ok((rows.into_iter().map(|row| row.name).collect(), active))
+    }
+
+    async fn get_script(&self, name: &str) -> Result<Vec<u8>, Error> {
+        let (account, name) = (self.address.clone(), name.to_owned());
+        let script = STANDARD.decode(self.call(GetScript { account, name }).await?);
+        script.map_err(|error| Error::Permanent(error.to_string()))
+    }
+
+    async fn put_script(&self, name: &str, script: &[u8], activates: bool) -> Result<(), Error> {
+        self.call(put_call(&self.address, name, script, activates))
+            .await
+            .map(drop)
+    }
+
+    async fn script_error(&self, script: &[u8]) -> Result<Option<String>, Error> {
+        Ok(sieve::Script::compile(script).err().map(|error| error.to_string()))
     }
 }
 

@@ -13,8 +13,8 @@ use futures::{StreamExt, stream};
 use mail_transfer::{Error, Progress, Report};
 
 use self::accounts::Person;
-pub(super) use self::report::Kind;
 use self::report::Outcome;
+pub(super) use self::report::{Kind, show_findings};
 use super::{Global, block_on, note};
 use crate::admin_client::AdminClient;
 use crate::exit::NEEDS_ATTENTION;
@@ -54,6 +54,7 @@ pub(super) fn run_all(
         loop {
             let messages: u64 = counters.iter().map(Progress::messages).sum();
             let message = match people.len() {
+                1 if counters[0].is_comparing() => format!("{messages} messages compared"),
                 1 => format!("{messages} messages"),
                 count => format!("{} of {count} accounts, {messages} messages", done.load(Relaxed)),
             };

@@ -32,6 +32,13 @@ pub(in crate::command) struct ServerOptions {
     /// The server has no POP3
     #[arg(long, conflicts_with = "pop3_port", help_heading = HEADING)]
     no_pop3: bool,
+    /// The port of its ManageSieve server, which has the Sieve scripts
+    #[arg(long, value_name = "PORT", default_value_t = ServerSettings::SIEVE_PORT, help_heading = HEADING,
+        value_parser = clap::value_parser!(u16).range(1..))]
+    sieve_port: u16,
+    /// Copy no Sieve scripts from the server
+    #[arg(long, conflicts_with = "sieve_port", help_heading = HEADING)]
+    no_sieve: bool,
 }
 
 impl ServerOptions {
@@ -49,6 +56,7 @@ impl ServerOptions {
             host: host.to_owned(),
             imap_port,
             pop3_port: (!self.no_pop3).then_some(self.pop3_port),
+            sieve_port: (!self.no_sieve).then_some(self.sieve_port),
             tls_name: self.tls_name.clone(),
             certificates: self.certificate.as_ref().map(read).transpose()?,
         };

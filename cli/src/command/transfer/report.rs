@@ -138,11 +138,16 @@ fn show_lines(
         address, error, report, ..
     }: &Outcome,
 ) {
+    show_findings(address, &report.notes, (&report.missing, report.missing_count));
+    if let Some(error) = error {
+        note(&output::escaped(&format!("{address}: {error}")));
+    }
+}
+
+/// Writes the first notes about an account, and the first of what is missing, to standard error.
+pub(in crate::command) fn show_findings(address: &str, notes: &[String], (missing, missing_count): (&[String], u64)) {
     let say = |text: &str| note(&output::escaped(&format!("{address}: {text}")));
-    for (label, lines, count) in [
-        ("", &report.notes, report.notes.len() as u64),
-        ("missing: ", &report.missing, report.missing_count),
-    ] {
+    for (label, lines, count) in [("", notes, notes.len() as u64), ("missing: ", missing, missing_count)] {
         lines
             .iter()
             .take(TRANSFER_LINES_SHOWN_MAX)
@@ -151,7 +156,6 @@ fn show_lines(
             say(&format!("{label}and {more} more; --json lists them"));
         }
     }
-    error.iter().for_each(|error| say(error));
 }
 
 fn summarize(kind: Kind, is_dry_run: bool, outcomes: &[Outcome]) {

@@ -5,14 +5,16 @@ use std::sync::Arc;
 
 use anyhow::ensure;
 use mail_model::{Address, MailboxName, Secret};
-use mail_transfer::source::{AccountSource, FileSource, ImapSource};
-use mail_transfer::{CopyOptions, Error, FolderMap, Login, Progress, ReadOptions, Report, Server, copy};
+use mail_transfer::source::{AccountSource, FileSource, ImapSource, LiveSource};
+use mail_transfer::{
+    CopyOptions, Error, FetchedScripts, FolderMap, Login, Progress, ReadOptions, Report, Server, copy,
+};
 
 use super::accounts::{Person, ensure_distinct};
 use super::endpoint::RemoteEndpoint;
 use super::old_server::ServerOptions;
 use crate::admin_client::AdminClient;
-use crate::command::note;
+use crate::command::{note, sieve};
 
 /// What to copy.
 #[derive(clap::Args)]
@@ -206,22 +208,41 @@ impl Sources<'_> {
                 let source = RemoteEndpoint::new(client, &address.map_err(permanent)?);
                 copy(&mut AccountSource::new(&source), &target, options, progress).await
             }
-            Self::Imap {
-                server,
-                user,
-                master,
-                password,
-            } => {
-                let (user, password) = (person.login(user).map_err(permanent)?, password.clone());
-                let login = match master.clone() {
-                    Some(master) => Login::Master { user, master, password },
-                    None => Login::Password { user, password },
-                };
-                let mut source = ImapSource::new(server.clone(), login);
+            Self::Imap { .. } => {
+                let mut source = self.imap(person)?.expect("the source is a server");
                 let report = copy(&mut source, &target, options, progress).await?;
                 source.close().await;
                 Ok(report)
             }
         }
+    }
+
+    /// The Sieve scripts of a person; `None` if the source cannot have any.
+    pub(in crate::command) async fn scripts(&self, person: &Person) -> Result<Option<FetchedScripts>, Error> {
+        if let Some(mut source) = self.imap(person)? {
+            return source.scripts().await.map(Some);
+        }
+        let found = self.directory_of(person).map(|home| sieve::files::find(&home));
+        Ok(found.transpose()?.map(FetchedScripts::Found))
+    }
+
+    fn imap(&self, person: &Person) -> Result<Option<ImapSource>, Error> {
+        let Self::Imap {
+            server,
+            user,
+            master,
+            password,
+        } = self
+        else {
+            return Ok(None);
+        };
+        let user = person
+            .login(user)
+            .map_err(|error| Error::Permanent(error.to_string()))?;
+        let login = match (master.clone(), password.clone()) {
+            (Some(master), password) => Login::Master { user, master, password },
+            (None, password) => Login::Password { user, password },
+        };
+        Ok(Some(ImapSource::new(server.clone(), login)))
     }
 }

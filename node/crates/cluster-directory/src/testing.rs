@@ -68,6 +68,7 @@ pub fn old_server() -> crate::OldServer {
         certificates: None,
         master: "boss".to_owned(),
         wrapped_password: vec![1, 2, 3],
+        sieve_port: None,
     }
 }
 

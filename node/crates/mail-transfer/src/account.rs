@@ -113,7 +113,7 @@ impl<'e> Account<'e> {
         }
     }
 
-    /// Sets the flags of messages, and expunges those without flags. The UIDs must ascend.
+    /// Sets the flags of messages, and expunges those without flags, which undelete does not get. The UIDs must ascend.
     pub(crate) async fn update(
         &mut self,
         folder: MailboxId,
@@ -149,7 +149,7 @@ impl<'e> Account<'e> {
         self.change(Request::Subscribe(name, is_subscribed)).await
     }
 
-    /// Deletes a folder. Undelete retains its messages.
+    /// Deletes the copy of a folder. Undelete does not get its messages.
     pub(crate) async fn delete(&self, name: MailboxName) -> Result<(), Error> {
         self.change(Request::Delete(name)).await
     }

@@ -7,8 +7,9 @@
 //! | [`protocol`], `account` | the account that it goes to: in this process for a node, over the admin API for the tool |
 //! | `copy` | import and merge: adds what the account lacks |
 //! | `mirror` | migration: makes folders equal to those of the old server |
+//! | `verify` | compares source and account afterwards |
 //! | `export` | writes an account to files |
-//! | `notice` | tells an owner that their Sieve script is not active here |
+//! | `scripts`, `notice` | copies Sieve scripts; tells an owner that theirs is not active here |
 //! | `digest`, `inventory`, `names` | which messages are the same, and what a folder is called here; no I/O |
 //!
 //! Invariants
@@ -30,8 +31,10 @@ mod notice;
 mod progress;
 pub mod protocol;
 mod report;
+mod scripts;
 mod server;
 pub mod source;
+mod verify;
 mod writer;
 
 pub use account::Endpoint;
@@ -41,9 +44,11 @@ pub use error::Error;
 pub use export::export;
 pub use mail_client::Login;
 pub use mail_files::{ExportFormat, ReadOptions};
-pub use mirror::{Mirror, MirrorOutcome};
+pub use mirror::{Mirror, MirrorOutcome, is_sudden_loss};
 pub use names::{FolderMap, NamedFolder, name_folders};
 pub use notice::InactiveScript;
 pub use progress::Progress;
 pub use report::{FolderReport, Report};
+pub use scripts::{FetchedScripts, ImportedScripts, ScriptStore, Scripts, import_scripts};
 pub use server::{Server, ServerSettings, TlsStream};
+pub use verify::{AbsentMessage, Comparison, Verifier};

@@ -40,8 +40,21 @@ pub const OLD_SERVER_CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// How often the inventory of an account goes on with the messages that have arrived or moved meanwhile.
 pub const INVENTORY_ROUNDS_MAX: usize = 4;
 
+/// How often a comparison reads the changes of a source or an account in which mail keeps moving.
+pub const COMPARISON_ROUNDS_MAX: usize = 8;
+
+/// Messages that count as a sudden loss if they vanish from an old server between two passes, whatever the account's size.
+pub const SUDDEN_LOSS_MESSAGES: u64 = 1_000;
+
+/// The share of an account's messages above which fewer count as a sudden loss, in percent.
+pub const SUDDEN_LOSS_PERCENT: u64 = 20;
+
+/// The fewest messages that count as a sudden loss.
+pub const SUDDEN_LOSS_MESSAGES_MIN: u64 = 10;
+
 mail_model::limits_table!("mail-transfer":
     BATCH_BYTES, BATCH_MESSAGES, TRANSFER_CALL_BYTES_MAX, FETCH_MESSAGES, READ_AHEAD_BATCHES, IDENTITY_FIELDS_BYTES_MAX,
     REPORT_LINES_MAX, COPY_ATTEMPTS_MAX, INVENTORY_ROUNDS_MAX, COPY_RETRY_DELAY, OLD_SERVER_CONNECT_TIMEOUT,
     NOTE_NAMES_MAX,
+    COMPARISON_ROUNDS_MAX, SUDDEN_LOSS_MESSAGES, SUDDEN_LOSS_PERCENT, SUDDEN_LOSS_MESSAGES_MIN,
 );

@@ -9,13 +9,19 @@ pub struct Progress {
     bytes: AtomicU64,
     messages: AtomicU64,
     has_begun: AtomicBool,
+    is_comparing: AtomicBool,
 }
 
 impl Progress {
-    /// The part of the source that was read, from 0 to 1.
+    /// The part of the work that is done, from 0 to 1. The comparison counts as the last quarter.
     #[must_use]
     pub fn fraction(&self) -> f64 {
-        (self.bytes.load(Relaxed) as f64 / self.total_bytes.load(Relaxed).max(1) as f64).min(1.0)
+        let read = (self.bytes.load(Relaxed) as f64 / self.total_bytes.load(Relaxed).max(1) as f64).min(1.0);
+        if self.is_comparing() {
+            0.75 + read / 4.0
+        } else {
+            read * 0.75
+        }
     }
 
     /// The messages that were read.
@@ -32,8 +38,20 @@ impl Progress {
 
     /// Records that the transfer has ended, however much was read.
     pub fn complete(&self) {
+        self.is_comparing.store(true, Relaxed);
         self.total_bytes.store(1, Relaxed);
         self.bytes.store(1, Relaxed);
+    }
+
+    /// Whether the copy has ended, and the counters are those of the comparison.
+    #[must_use]
+    pub fn is_comparing(&self) -> bool {
+        self.is_comparing.load(Relaxed)
+    }
+
+    pub(crate) fn begin_comparison(&self) {
+        self.is_comparing.store(true, Relaxed);
+        self.restart(self.total_bytes.load(Relaxed));
     }
 
     pub(crate) fn restart(&self, total_bytes: u64) {

@@ -1,10 +1,13 @@
 //! What a transfer has done with each folder, and what it could not do.
 
+use std::collections::BTreeSet;
+
 use serde::Serialize;
 
 use crate::limits::{NOTE_NAMES_MAX, REPORT_LINES_MAX};
 use crate::names::NamedFolder;
 use crate::source::Problem;
+use crate::verify::Comparison;
 
 /// The result for one account.
 #[derive(Clone, Debug, Default, Serialize)]
@@ -17,6 +20,8 @@ pub struct Report {
     pub missing: Vec<String>,
     /// What else an administrator should know. No mail is missing because of it.
     pub notes: Vec<String>,
+    /// The messages of the source that the final comparison has read; `None` if there was none.
+    pub compared: Option<u64>,
 }
 
 /// The result for one folder. `messages` is the sum of `added`, `present`, `moved` and `deleted`.
@@ -75,6 +80,15 @@ impl Report {
                 }
             }
         }
+    }
+
+    /// Adds what the comparison misses, unless the copy has reported it.
+    pub(crate) fn add_comparison(&mut self, comparison: &Comparison) {
+        self.compared = Some(comparison.messages);
+        let reported = BTreeSet::from_iter(self.missing.clone());
+        let unlisted = self.missing_count as usize - self.missing.len();
+        let new = comparison.missing().filter(|text| !reported.contains(text));
+        new.skip(unlisted).for_each(|text| self.record(Problem::Missing(text)));
     }
 
     /// Starts the report of a folder, and notes a change of its name.

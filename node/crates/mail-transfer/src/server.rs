@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use mail_client::{ImapClient, Login, Pop3Client};
+use mail_client::{ClientError, ImapClient, Login, Pop3Client, SieveClient};
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::aws_lc_rs::default_provider;
@@ -17,6 +17,7 @@ use tokio_rustls::TlsConnector;
 
 use crate::error::Error;
 use crate::limits::OLD_SERVER_CONNECT_TIMEOUT;
+use crate::scripts::{FetchedScripts, Scripts};
 
 const POP3_ADVICE: &str = "; if it has no POP3, add --no-pop3";
 
@@ -32,10 +33,17 @@ pub struct ServerSettings {
     pub imap_port: u16,
     /// The port of POP3 with TLS, if it has one.
     pub pop3_port: Option<u16>,
+    /// The port of ManageSieve, unless that is not to be asked.
+    pub sieve_port: Option<u16>,
     /// The name in its certificate, if that is not `host`.
     pub tls_name: Option<String>,
     /// Its own certificate or that of its CA, in PEM. If absent, the CAs of this machine are trusted.
     pub certificates: Option<String>,
+}
+
+impl ServerSettings {
+    /// The standard port of ManageSieve.
+    pub const SIEVE_PORT: u16 = 4_190;
 }
 
 /// An old server.
@@ -94,15 +102,66 @@ impl Server {
         Ok(Some(Pop3Client::login(stream, login).await?))
     }
 
-    async fn connect(&self, port: u16, advice: &str) -> Result<TlsStream, Error> {
-        let host = &self.settings.host;
-        let connecting = async {
-            let stream = TcpStream::connect((host.as_str(), port)).await?;
-            stream.set_nodelay(true)?;
-            self.tls.connect(self.name.clone(), stream).await
+    /// Reads a person's Sieve scripts.
+    ///
+    /// # Errors
+    /// If the port of ManageSieve is open, and the scripts cannot be read there.
+    pub(crate) async fn scripts(&self, login: &Login) -> Result<FetchedScripts, Error> {
+        let no_server = |cause: String| {
+            Ok(FetchedScripts::NoServer(format!(
+                "Sieve scripts are not copied: {cause}"
+            )))
         };
-        let connected = timeout(OLD_SERVER_CONNECT_TIMEOUT, connecting).await;
-        let connected = connected.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()));
+        let Some(port) = self.settings.sieve_port else {
+            return no_server("--no-sieve was given".to_owned());
+        };
+        let stream = match in_time(self.open(port)).await {
+            Ok(stream) => stream,
+            Err(error) => return no_server(format!("the old server has no ManageSieve on port {port} ({error})")),
+        };
+        let failed = |error: ClientError| {
+            let text = format!("failed to read the Sieve scripts by ManageSieve on port {port}: {error}");
+            match error {
+                ClientError::Io(_) | ClientError::Unavailable(_) => Error::Temporary(text),
+                _ => Error::Permanent(text),
+            }
+        };
+        // A server of another protocol may wait for the client.
+        let greeted = timeout(OLD_SERVER_CONNECT_TIMEOUT, SieveClient::start_tls(stream)).await;
+        let stream = greeted.unwrap_or(Err(ClientError::Timeout)).map_err(failed)?;
+        let stream = self.secure(async { Ok(stream) }, port, "").await?;
+        let reading = async {
+            let (mut client, mut scripts) = (SieveClient::login(stream, login).await?, Scripts::default());
+            for (name, is_active) in client.list().await? {
+                scripts.active = scripts.active.or(is_active.then(|| name.clone()));
+                let text = client.get(&name).await?;
+                scripts.texts.insert(name, text);
+            }
+            client.logout().await;
+            Ok(FetchedScripts::Found(scripts))
+        };
+        reading.await.map_err(failed)
+    }
+
+    async fn open(&self, port: u16) -> std::io::Result<TcpStream> {
+        let stream = TcpStream::connect((self.settings.host.as_str(), port)).await?;
+        stream.set_nodelay(true)?;
+        Ok(stream)
+    }
+
+    async fn connect(&self, port: u16, advice: &str) -> Result<TlsStream, Error> {
+        self.secure(self.open(port), port, advice).await
+    }
+
+    /// Makes the TLS handshake on the stream that `opening` gives.
+    async fn secure(
+        &self,
+        opening: impl Future<Output = std::io::Result<TcpStream>>,
+        port: u16,
+        advice: &str,
+    ) -> Result<TlsStream, Error> {
+        let host = &self.settings.host;
+        let connected = in_time(async { self.tls.connect(self.name.clone(), opening.await?).await }).await;
         connected.map_err(|error| match error.get_ref().and_then(|inner| inner.downcast_ref()) {
             Some(rustls::Error::InvalidCertificate(cause)) => Error::Permanent(format!(
                 "the certificate of {host} port {port} is not trusted: {}",
@@ -114,6 +173,11 @@ impl Server {
             None => Error::Temporary(format!("failed to connect to {host} port {port}: {error}{advice}")),
         })
     }
+}
+
+async fn in_time<T>(connecting: impl Future<Output = std::io::Result<T>>) -> std::io::Result<T> {
+    let connected = timeout(OLD_SERVER_CONNECT_TIMEOUT, connecting).await;
+    connected.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()))
 }
 
 /// Says why a certificate for `name` is not trusted, and what to do.

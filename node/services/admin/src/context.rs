@@ -13,7 +13,7 @@ use list_server::Lists;
 use mailstore::Mailstore;
 use membership::capacity::Meter;
 use membership::context::{NodeContext, ReportFn};
-use migration::OldServerAccess;
+use migration::{OldServerAccess, Verifications};
 use tokio::sync::Notify;
 
 use crate::{MoveAudit, PurgeJob, Startup, TransferAudits};
@@ -44,6 +44,8 @@ pub struct AdminContext {
     pub restores: Arc<Restores>,
     /// Logs in at the old server of a migration.
     pub old_server: Arc<OldServerAccess>,
+    /// The comparisons with the old server that run on this node.
+    pub verifications: Verifications,
     /// Copies accounts from another directory server; `None` without `[ldap_source]`.
     pub ldap_source: Option<Arc<SourceSync>>,
     /// Builds this node's search index.

@@ -168,6 +168,7 @@ impl AdminApi {
             .call(migrate::step)
             .call(migrate::get)
             .call(migrate::list)
+            .call(migrate::verify)
             .call(moved::set)
             .call(moved::list)
             .call(passwords::list)

@@ -64,11 +64,17 @@ const _: () =
 /// How often the journal records that an administrator is still importing or exporting an account's mail.
 pub const TRANSFER_AUDIT_INTERVAL: Duration = Duration::from_secs(600);
 
+/// How long `holdfast migrate finish` waits for the mail that is queued for the old server to be delivered here.
+pub const QUEUED_MAIL_TIMEOUT: Duration = Duration::from_secs(15);
+
+/// How often it looks at the queues meanwhile.
+pub const QUEUED_MAIL_POLL_INTERVAL: Duration = Duration::from_millis(500);
+
 mail_model::limits_table!("node":
     QUEUE_ROWS_MAX, HELD_MAIL_CHECK_INTERVAL as "HELD_EVERY", HELD_MAIL_RESCAN_INTERVAL as "HELD_READ_AGAIN_AFTER",
     UNDELETE_STEPS_TIMEOUT as "UNDELETE_STEPS_WITHIN", COMPARISON_TIMEOUT as "COMPARED_WITHIN",
     NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_CONCURRENCY,
     TRANSFER_AUDIT_INTERVAL, APPLICATION_PASSWORD_GROUPS, LIST_MEMBER_ROWS_MAX, CARD_CALL_BYTES_MAX,
     DELETED_CARDS_PER_CALL, ACCOUNT_MOVE_CONCURRENCY, MOVE_PROGRESS_TIMEOUT, MOVE_AUDIT_ATTEMPTS_MAX,
-    MOVE_AUDIT_RETRY_DELAY,
+    MOVE_AUDIT_RETRY_DELAY, QUEUED_MAIL_TIMEOUT, QUEUED_MAIL_POLL_INTERVAL,
 );

@@ -2,7 +2,7 @@
 
 use cluster_config::admin::{
     ChangeMigration, Done, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
-    MigrationStep, OldServerRow, Page, RenewImport, SetImporting, SetOldServer,
+    MigrationStep, OldServerRow, Page, RenewImport, SetImporting, SetOldServer, VerificationState, VerifyMigration,
 };
 use cluster_directory::{
     Account, ChangeTransfer, OldServer, Read, Stage, TransferRequest, TransferStep, TransferSummary,
@@ -10,14 +10,15 @@ use cluster_directory::{
 use mail_model::{AccountId, Level};
 use mail_transfer::Server;
 use mailstore::front::Freshness;
-use mailstore::record::{OutboundRecipient, Progress};
-use migration::server_settings;
+use migration::{LocalEndpoint, VerificationTarget, retry_queued_mail, server_settings};
 use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep};
 
 use super::CallContext;
 use super::accounts::{find, find_person};
 use super::failure::ApiError;
 use super::level::ensure_level;
+use super::limits::{QUEUED_MAIL_POLL_INTERVAL, QUEUED_MAIL_TIMEOUT};
 
 pub(super) async fn set_importing(node: CallContext, call: SetImporting) -> Result<ImportPause, ApiError> {
     ensure_level(&node, Level::IMPORT).await?;
@@ -44,12 +45,16 @@ pub(super) async fn renew_import(node: CallContext, call: RenewImport) -> Result
 
 pub(super) async fn set_server(node: CallContext, call: SetOldServer) -> Result<Done, ApiError> {
     ensure_level(&node, Level::IMPORT).await?;
+    if call.server.sieve_port.is_some() {
+        ensure_level(&node, Level::DELETION_KINDS /* SIEVE_PORT */).await?;
+    }
     let keys = node.local.wrapping_keys(&node.directory, Read::Fresh).await;
     let wrapped = keys.and_then(|keys| keys.wrap(call.password.0.as_bytes()));
     let server = OldServer {
         host: call.server.host,
         imap_port: call.server.imap_port,
         pop3_port: call.server.pop3_port,
+        sieve_port: call.server.sieve_port,
         tls_name: call.server.tls_name,
         certificates: call.server.certificates,
         master: call.server.master,
@@ -83,6 +88,7 @@ pub(super) async fn get_server(node: CallContext, _: GetOldServer) -> Result<Opt
             host: server.host,
             imap_port: server.imap_port,
             pop3_port: server.pop3_port,
+            sieve_port: server.sieve_port,
             tls_name: server.tls_name,
             certificates: server.certificates,
             master: server.master,
@@ -103,13 +109,36 @@ pub(super) async fn step(node: CallContext, call: ChangeMigration) -> Result<Don
         MigrationStep::Switch { accepts_missing: true } => TransferStep::Request(TransferRequest::SwitchDespiteMissing),
         MigrationStep::Finish => {
             if account.stage == Some(Stage::Switched) {
-                ensure_nothing_queued(&node, id, &account).await?;
+                wait_for_queued_mail(&node, &account).await?;
             }
             TransferStep::Request(TransferRequest::Finish)
         }
         MigrationStep::Stop => TransferStep::Stop,
     };
-    change(&node, id, step).await
+    let leaves_old_server = step == TransferStep::Stop && account.stage.is_some_and(|stage| stage != Stage::Importing);
+    let done = change(&node, id, step).await?;
+    if leaves_old_server && let Err(error) = retry_queued_mail(&node.store, &account.addresses).await {
+        tracing::debug!(%error, "failed to retry the mail that is queued for the old server");
+    }
+    Ok(done)
+}
+
+pub(super) async fn verify(node: CallContext, call: VerifyMigration) -> Result<VerificationState, ApiError> {
+    ensure_level(&node, Level::IMPORT).await?;
+    let (id, account) = find_person(&node, &call.address).await?;
+    let summary = node.directory.transfer(id, Read::Fresh).await?;
+    let transfer = summary.map(|summary| summary.transfer);
+    let transfer = transfer.filter(|transfer| transfer.stage != Stage::Importing);
+    let target = VerificationTarget {
+        endpoint: LocalEndpoint {
+            account: node.store.account(id, account.group),
+            has_import_level: true,
+        },
+        login: transfer.as_ref().map_or(call.login, |transfer| transfer.login.clone()),
+        transfer,
+    };
+    let state = node.verifications.poll(call.run, target).await;
+    state.map_err(ApiError::refused)
 }
 
 /// What was copied under another user name may be another person's mail.
@@ -128,34 +157,17 @@ async fn ensure_same_login(node: &CallContext, id: AccountId, login: &str) -> Re
     }
 }
 
-/// Mail that is still queued for the old server would arrive there when nobody fetches it any more.
-async fn ensure_nothing_queued(node: &CallContext, id: AccountId, account: &Account) -> Result<(), ApiError> {
-    let host = account.primary().map(|address| address.domain().as_str());
-    let is_for_old_server = |recipient: &OutboundRecipient| {
-        matches!(recipient.progress, Progress::Waiting | Progress::Delayed)
-            && recipient
-                .forwarded
-                .as_ref()
-                .is_some_and(|forwarded| forwarded.account == Some(id))
-            && recipient.mailbox.to_string().rsplit('@').next() == host
-    };
-    for group in node.store.outbound_groups() {
-        let (queue, mut after) = (node.store.outbound(group), None);
-        queue.catch_up().await?;
-        loop {
-            let page = queue.page(after).await?;
-            if page
-                .iter()
-                .flat_map(|entry| &entry.row.recipients)
-                .any(is_for_old_server)
-            {
-                return Err(ApiError::refused(
-                    "mail for it is still queued for the old server: see holdfast queue",
-                ));
-            }
-            let Some(last) = page.last() else { break };
-            after = Some(last.id);
+/// Queued mail is delivered here now. But an attempt that began before the switch, or at a node of an older release, may still take it
+/// to the old server, where nobody would fetch it any more.
+async fn wait_for_queued_mail(node: &CallContext, account: &Account) -> Result<(), ApiError> {
+    let deadline = Instant::now() + QUEUED_MAIL_TIMEOUT;
+    while retry_queued_mail(&node.store, &account.addresses).await? > 0 {
+        if Instant::now() >= deadline {
+            return Err(ApiError::refused(
+                "mail for it is still queued for the old server: see holdfast queue",
+            ));
         }
+        sleep(QUEUED_MAIL_POLL_INTERVAL).await;
     }
     Ok(())
 }

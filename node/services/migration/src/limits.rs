@@ -8,7 +8,7 @@ pub const DIGEST_PAGE_BYTES: usize = 32 << 20;
 /// Accounts that are copied from the old server in the background at a time. As many more have their late mail fetched.
 pub const BACKGROUND_COPIES_MAX: usize = 4;
 
-/// Accounts that are switched or finished at a time.
+/// Accounts that are switched or finished at a time. As many more are verified by each node.
 pub const REQUESTED_JOBS_MAX: usize = 8;
 
 /// How often every migrating account is copied, if the round before has ended.
@@ -22,6 +22,24 @@ pub const SWITCH_GRACE_PERIOD: Duration = auth::limits::PROXY_LEASE.saturating_a
 
 /// Longest last copy of a switch. After it, the account goes back to the old server.
 pub const SWITCH_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// Passes of a switch after which it no longer waits for new mail to stop arriving at the old server.
+pub const SWITCH_QUIET_PASSES: usize = 3;
+
+/// How long a hidden folder keeps the mail that the old server has lost, if the account is switched all the same.
+pub const LOST_MAIL_LIFETIME_MS: u64 = 30 * 86_400_000;
+
+/// Comparisons at the end of a migration. Between two of them, the messages that are absent are fetched.
+pub const FINISH_ROUNDS_MAX: usize = 4;
+
+/// Outbound queues that are searched for an account's mail at a time.
+pub const QUEUE_SCAN_CONCURRENCY: usize = 32;
+
+/// How long one call of `holdfast migrate verify` waits for the result.
+pub const VERIFICATION_POLL_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Time without such a call after which the comparison is cancelled.
+pub const VERIFICATION_IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Attempts at a switch that fails for a temporary reason, such as an election.
 pub const SWITCH_ATTEMPTS_MAX: usize = 4;
@@ -51,5 +69,6 @@ mail_model::limits_table!("migration":
     DIGEST_PAGE_BYTES, BACKGROUND_COPIES_MAX, REQUESTED_JOBS_MAX, MIGRATION_ROUND_INTERVAL,
     MIGRATION_LEADER_CHECK_INTERVAL, SWITCH_GRACE_PERIOD, SWITCH_TIMEOUT, SWITCH_ATTEMPTS_MAX, SWITCH_RETRY_DELAY,
     COPY_RECORD_INTERVAL_MS, MIGRATION_NOTES_MAX, MIGRATION_NOTE_BYTES_MAX, IMPORT_SILENCE_TIMEOUT_MS,
-    OLD_SERVER_LOGIN_TIMEOUT, OLD_SERVER_CHECKS_MAX,
+    OLD_SERVER_LOGIN_TIMEOUT, OLD_SERVER_CHECKS_MAX, SWITCH_QUIET_PASSES, LOST_MAIL_LIFETIME_MS, FINISH_ROUNDS_MAX,
+    QUEUE_SCAN_CONCURRENCY, VERIFICATION_POLL_TIMEOUT, VERIFICATION_IDLE_TIMEOUT,
 );

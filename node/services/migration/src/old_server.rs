@@ -49,6 +49,7 @@ pub fn server_settings(record: &OldServer) -> ServerSettings {
         host: record.host.clone(),
         imap_port: record.imap_port,
         pop3_port: record.pop3_port,
+        sieve_port: Some(record.sieve_port.unwrap_or(ServerSettings::SIEVE_PORT)).filter(|port| *port != 0),
         tls_name: record.tls_name.clone(),
         certificates: record.certificates.clone(),
     }

@@ -91,7 +91,7 @@ pub enum TransferRequest {
 /// The result of copying an account from the old server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
 pub struct CopyResult {
-    /// The messages that were copied or were here already.
+    /// The messages that were copied or were here already. From the switch on: those that the account was seen to have.
     #[n(0)]
     pub messages: u64,
     /// The messages and folders that could not be copied.
@@ -129,4 +129,7 @@ pub struct OldServer {
     /// The master user's password, wrapped by [`SecretName::CertificateKeys`](super::SecretName).
     #[cbor(n(6), with = "minicbor::bytes")]
     pub wrapped_password: Vec<u8>,
+    /// From level 22 on: the port of ManageSieve, if that is not the standard one. 0 if it is not to be asked.
+    #[n(7)]
+    pub sieve_port: Option<u16>,
 }

@@ -30,6 +30,7 @@ use crate::progress::Progress;
 use crate::protocol::{Description, Message};
 use crate::report::Report;
 use crate::source::{Catalog, Item, Problem, Selection, Source};
+use crate::verify::Verifier;
 
 /// How to copy. The default is a merge without a backup folder.
 #[derive(Clone, Debug, Default)]
@@ -76,7 +77,15 @@ pub struct BackupFolder {
     pub lifetime_ms: u64,
 }
 
-/// Copies the source into the account. After a temporary error it starts again from what the account has by then.
+impl BackupFolder {
+    /// The name of the copy of `folder`.
+    pub(crate) fn name_for(&self, folder: &MailboxName) -> Result<MailboxName, Error> {
+        let name = self.name.join(folder.as_str());
+        name.map_err(|error| Error::Permanent(format!("{folder} cannot be backed up: {error}")))
+    }
+}
+
+/// Copies the source into the account, and then [compares](crate::verify) the two. After a temporary error either step starts again.
 ///
 /// # Errors
 /// If the source or the account cannot be used. What was added until then stays.
@@ -86,16 +95,50 @@ pub async fn copy(
     options: &CopyOptions,
     progress: &Progress,
 ) -> Result<Report, Error> {
-    let (mut failures, mut furthest) = (0, 0);
-    loop {
+    let mut retries = Retries::default();
+    let mut report = loop {
         match attempt(source, endpoint, options, progress).await {
-            Err(Error::Temporary(_)) if progress.messages() > furthest => {
-                (failures, furthest) = (0, progress.messages())
+            Ok(report) => break report,
+            Err(error) => retries.wait(error, progress).await?,
+        }
+    };
+    let mut retries = Retries::default();
+    while !options.is_dry_run && report.compared.is_none() {
+        progress.begin_comparison();
+        let mut verifier = Verifier::default();
+        let comparison = async {
+            verifier.read(source, &options.map, progress).await?;
+            verifier
+                .compare(endpoint, &options.map, !options.includes_deleted)
+                .await
+        };
+        match comparison.await {
+            Ok(comparison) => report.add_comparison(&comparison),
+            Err(error) => retries.wait(error, progress).await?,
+        }
+    }
+    Ok(report)
+}
+
+/// The failed attempts since one got further than all before it.
+#[derive(Default)]
+struct Retries {
+    failures: usize,
+    furthest: u64,
+}
+
+impl Retries {
+    /// Waits for the next attempt, or returns the error if there is none.
+    async fn wait(&mut self, error: Error, progress: &Progress) -> Result<(), Error> {
+        match error {
+            Error::Temporary(_) if progress.messages() > self.furthest => {
+                (self.failures, self.furthest) = (0, progress.messages());
             }
-            Err(Error::Temporary(_)) if failures + 1 < COPY_ATTEMPTS_MAX => failures += 1,
-            outcome => return outcome,
+            Error::Temporary(_) if self.failures + 1 < COPY_ATTEMPTS_MAX => self.failures += 1,
+            error => return Err(error),
         }
         tokio::time::sleep(COPY_RETRY_DELAY).await;
+        Ok(())
     }
 }
 

@@ -176,9 +176,9 @@ impl Run<'_> {
             && target.has_messages
             && self.backed_up.insert(id)
         {
-            let copy = backup.name.join(name.as_str());
-            let copy = copy.map_err(|error| Error::Permanent(format!("{name} cannot be backed up: {error}")))?;
-            self.account.back_up(id, copy, backup.lifetime_ms).await?;
+            self.account
+                .back_up(id, backup.name_for(name)?, backup.lifetime_ms)
+                .await?;
         }
         let (id, keeps_numbers) = self.account.prepare(target.new_folder.clone()).await?;
         if keeps_numbers != target.next_kept_uid.is_some() {

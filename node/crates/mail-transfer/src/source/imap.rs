@@ -14,6 +14,7 @@ use crate::error::Error;
 use crate::limits::{BATCH_BYTES, FETCH_MESSAGES};
 use crate::protocol::{Entry, Message, Numbers};
 use crate::report;
+use crate::scripts::FetchedScripts;
 use crate::server::{Server, TlsStream};
 
 /// One user's mail at an IMAP server.
@@ -293,5 +294,9 @@ impl LiveSource for ImapSource {
             .into_iter()
             .map(entry)
             .collect())
+    }
+
+    async fn scripts(&mut self) -> Result<FetchedScripts, Error> {
+        self.server.scripts(&self.login).await
     }
 }

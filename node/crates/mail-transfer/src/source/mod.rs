@@ -4,6 +4,7 @@ mod account;
 mod files;
 mod imap;
 mod special_use;
+mod state;
 
 use std::collections::BTreeSet;
 
@@ -14,8 +15,10 @@ pub use self::account::AccountSource;
 pub(crate) use self::account::{damaged, uid_next, vanished};
 pub use self::files::FileSource;
 pub use self::imap::ImapSource;
+pub use self::state::SourceState;
 use crate::error::Error;
 use crate::protocol::{Entry, Message, Numbers};
+use crate::scripts::FetchedScripts;
 
 /// The mail of one person. A source is never changed. One folder is open at a time.
 #[async_trait]
@@ -35,12 +38,15 @@ pub trait Source: Send {
 
 /// A source that is in use, and can tell cheaply what has changed.
 #[async_trait]
-pub trait LiveSource: Source {
+pub trait LiveSource: Source + Sync {
     /// The numbers of a folder, and the count of its messages.
     async fn status(&mut self, folder: usize) -> Result<(Numbers, u32), Error>;
 
     /// All messages of a folder, ascending.
     async fn list(&mut self, folder: usize) -> Result<Vec<Entry>, Error>;
+
+    /// The person's Sieve scripts.
+    async fn scripts(&mut self) -> Result<FetchedScripts, Error>;
 }
 
 /// The folders of a source.
@@ -88,7 +94,7 @@ pub enum Selection {
 
 impl Selection {
     /// The lowest selected UID that is not below `from`.
-    fn first_from(&self, from: Uid) -> Option<Uid> {
+    pub(crate) fn first_from(&self, from: Uid) -> Option<Uid> {
         match self {
             Self::From(first) => Some(from.max(*first)),
             Self::Only(uids) => uids.range(from..).next().copied(),

@@ -68,7 +68,9 @@ impl Account {
         self.store.client().level(self.group()) >= Level::ACCOUNT_RULES
     }
 
-    pub(super) fn store(&self) -> &Mailstore {
+    /// The store that has it.
+    #[must_use]
+    pub fn store(&self) -> &Mailstore {
         &self.store
     }
 

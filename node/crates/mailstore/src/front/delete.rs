@@ -14,18 +14,38 @@ impl Account {
     /// # Errors
     /// See [`StoreError`]; `Limit(Unswept)` if the sweeps have not caught up within [`DELETE_SWEEP_TIMEOUT`].
     pub async fn delete(&self, name: MailboxName) -> Result<(), StoreError> {
+        self.delete_with(name, true).await
+    }
+
+    /// Like [`Account::delete`], for the copy of a folder that an old server no longer has. Undelete does not get its messages.
+    ///
+    /// # Errors
+    /// As for [`Account::delete`].
+    pub async fn delete_imported(&self, name: MailboxName) -> Result<(), StoreError> {
+        self.delete_with(name, false).await
+    }
+
+    async fn delete_once(&self, command: DeleteMailbox, may_retain: bool) -> Result<(), StoreError> {
+        if may_retain {
+            self.run_deleting(command).await
+        } else {
+            self.run(command, None).await
+        }
+    }
+
+    async fn delete_with(&self, name: MailboxName, may_retain: bool) -> Result<(), StoreError> {
         let account = self.id();
         let command = DeleteMailbox { account, name };
         let deadline = Instant::now() + DELETE_SWEEP_TIMEOUT;
         loop {
-            let outcome = self.run_deleting(command.clone()).await;
+            let outcome = self.delete_once(command.clone(), may_retain).await;
             if !matches!(outcome, Err(StoreError::Rejected(Rejection::Limit(LimitKind::Unswept)))) {
                 return outcome;
             }
             for _ in 0..SWEEPS_PER_YIELD {
                 // Whatever the sweep's outcome, the mailbox has not been deleted.
                 match tokio::time::timeout_at(deadline, self.run(Sweep, None)).await {
-                    Ok(Ok(swept)) if !swept.has_more => return self.run_deleting(command).await,
+                    Ok(Ok(swept)) if !swept.has_more => return self.delete_once(command, may_retain).await,
                     Ok(Ok(_)) => {}
                     Ok(Err(_)) | Err(_) => return outcome,
                 }

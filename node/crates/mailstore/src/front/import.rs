@@ -3,8 +3,6 @@
 //! Invariant: an error may leave some steps applied. The caller reads the account again and continues from what it finds. Sweeps free
 //! the bodies that were uploaded in vain.
 
-use std::sync::atomic::Ordering;
-
 use bytes::Bytes;
 use futures::future::try_join_all;
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
@@ -145,7 +143,8 @@ impl Account {
         Ok(dropped_uidls)
     }
 
-    /// Runs [`UpdateImported`] for any number of messages, and advances `step`.
+    /// Runs [`UpdateImported`] for any number of messages, and advances `step`. Undelete does not get the expunged ones: they
+    /// are copies, which the old server has moved or deleted.
     ///
     /// # Errors
     /// As for [`Account::import`].
@@ -163,7 +162,7 @@ impl Account {
                 step: *step,
                 mailbox,
                 messages: messages.unwrap_or_default().to_vec(),
-                retains_deleted: self.store().inner.retains_deleted.load(Ordering::Relaxed),
+                retains_deleted: false,
             };
             self.run(command, None).await?;
             *step += 1;

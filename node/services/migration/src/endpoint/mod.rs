@@ -1,6 +1,7 @@
 //! Executes the [requests](mail_transfer::protocol) of a transfer on an account of this cluster.
 
 mod read;
+mod scripts;
 mod write;
 
 use async_trait::async_trait;
@@ -54,7 +55,7 @@ impl LocalEndpoint {
                 .set_subscription(name, is_subscribed)
                 .await
                 .map(|()| Reply::Done)?,
-            Request::Delete(name) => account.delete(name).await.map(|()| Reply::Done)?,
+            Request::Delete(name) => account.delete_imported(name).await.map(|()| Reply::Done)?,
         })
     }
 }
@@ -62,16 +63,18 @@ impl LocalEndpoint {
 #[async_trait]
 impl Endpoint for LocalEndpoint {
     async fn execute(&self, request: Request) -> Result<Reply, Error> {
-        self.run(request).await.map_err(|error| {
-            // The owner may delete a folder at any time. The next attempt will not look for it.
-            let has_changed = matches!(
-                error.rejection(),
-                Some(Rejection::NoSuchMailbox | Rejection::OtherRestore)
-            );
-            match error.class() {
-                ErrorClass::User | ErrorClass::Server if !has_changed => Error::Permanent(error.to_string()),
-                _ => Error::Temporary(error.to_string()),
-            }
-        })
+        self.run(request).await.map_err(classify)
+    }
+}
+
+fn classify(error: StoreError) -> Error {
+    // The owner may delete a folder at any time. The next attempt will not look for it.
+    let has_changed = matches!(
+        error.rejection(),
+        Some(Rejection::NoSuchMailbox | Rejection::OtherRestore)
+    );
+    match error.class() {
+        ErrorClass::User | ErrorClass::Server if !has_changed => Error::Permanent(error.to_string()),
+        _ => Error::Temporary(error.to_string()),
     }
 }

@@ -1,11 +1,25 @@
 //! Migration: the account follows the old server.
 
 use mail_model::SystemFlags;
-use mail_transfer::Mirror;
+use mail_transfer::{Mirror, MirrorOutcome};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
 
 use super::*;
+
+async fn pass(
+    mirror: &mut Mirror,
+    server: &mut FakeServer,
+    target: &dyn Endpoint,
+    is_last: bool,
+) -> Result<MirrorOutcome, Error> {
+    let outcome = mirror.pass(server, target, None).await?;
+    if is_last {
+        mirror.end(server, target, outcome).await
+    } else {
+        Ok(outcome)
+    }
+}
 
 /// Does one thing that an owner or the old server might do.
 fn change(server: &mut FakeServer, random: &mut SmallRng) {
@@ -39,11 +53,11 @@ async fn i02_account_equals_the_old_server_after_any_changes_and_interruptions()
                 Interrupted(&target, random.random_range(1..12).into()),
                 random.random_ratio(1, 6),
             );
-            if mirror.pass(&mut server, &interrupted, is_last).await.is_err() && random.random() {
+            if pass(&mut mirror, &mut server, &interrupted, is_last).await.is_err() && random.random() {
                 mirror = Mirror::new(1);
             }
         }
-        let outcome = mirror.pass(&mut server, &target, true).await.unwrap();
+        let outcome = pass(&mut mirror, &mut server, &target, true).await.unwrap();
         assert_eq!(
             (target.folders().await, outcome.to_merge),
             (server.folders, BTreeSet::new()),
@@ -57,16 +71,16 @@ async fn mail_that_is_not_a_copy_is_never_removed() {
     let (node, mut server) = (node_at_import_level(1).await, FakeServer::sample());
     let target = endpoint(&node, 1).await;
     target.append("INBOX", "own").await;
-    Mirror::new(1).pass(&mut server, &target, false).await.unwrap();
+    Mirror::new(1).pass(&mut server, &target, None).await.unwrap();
     target.append("Work/x", "stray").await;
     server.folders.remove("Work/x");
-    let outcome = Mirror::new(1).pass(&mut server, &target, false).await.unwrap();
+    let outcome = Mirror::new(1).pass(&mut server, &target, None).await.unwrap();
     assert_eq!(outcome.to_merge, BTreeSet::from([name("INBOX")]));
 
     // Another migration finds an empty account at its old server.
     let mut empty = FakeServer::default();
     empty.folder("INBOX");
-    Mirror::new(2).pass(&mut empty, &target, true).await.unwrap();
+    pass(&mut Mirror::new(2), &mut empty, &target, true).await.unwrap();
     let counts = target
         .folders()
         .await
@@ -86,7 +100,7 @@ async fn message_that_becomes_readable_late_gets_a_new_uid_only_at_the_switch() 
     for _ in 0..2 {
         assert_eq!(
             mirror
-                .pass(&mut server, &target, false)
+                .pass(&mut server, &target, None)
                 .await
                 .unwrap()
                 .report
@@ -97,7 +111,7 @@ async fn message_that_becomes_readable_late_gets_a_new_uid_only_at_the_switch() 
     server.unreadable.clear();
     assert_eq!(
         mirror
-            .pass(&mut server, &target, false)
+            .pass(&mut server, &target, None)
             .await
             .unwrap()
             .report
@@ -105,7 +119,7 @@ async fn message_that_becomes_readable_late_gets_a_new_uid_only_at_the_switch() 
         0
     );
     server.add("INBOX", "c");
-    mirror.pass(&mut server, &target, true).await.unwrap();
+    pass(&mut mirror, &mut server, &target, true).await.unwrap();
     assert_eq!(
         target.subjects("INBOX").await,
         pairs(&[
@@ -121,12 +135,12 @@ async fn message_that_becomes_readable_late_gets_a_new_uid_only_at_the_switch() 
 async fn old_server_that_uses_a_uid_again_is_not_believed() {
     let (node, mut server) = (node_at_import_level(1).await, FakeServer::sample());
     let (target, mut mirror) = (endpoint(&node, 1).await, Mirror::new(1));
-    mirror.pass(&mut server, &target, false).await.unwrap();
+    mirror.pass(&mut server, &target, None).await.unwrap();
     for folder in ["INBOX", "Work"] {
         let message = &mut server.folder(folder).messages[0];
         (message.bytes, message.entry.date) = (text("other"), InternalDate::default());
     }
-    let outcome = mirror.pass(&mut server, &target, true).await.unwrap();
+    let outcome = pass(&mut mirror, &mut server, &target, true).await.unwrap();
     assert_eq!(outcome.to_merge, BTreeSet::from([name("INBOX")]));
     assert_eq!(target.subjects("Work").await, pairs(&[(1, "other")]));
 }
@@ -138,7 +152,7 @@ async fn migration_follows_the_old_server_in_folders_that_an_import_has_filled()
     super::copy::import(&mut server, &target).await.unwrap();
     server.folder("INBOX").messages.remove(0);
     server.add("Work", "a");
-    let outcome = Mirror::new(1).pass(&mut server, &target, true).await.unwrap();
+    let outcome = pass(&mut Mirror::new(1), &mut server, &target, true).await.unwrap();
     assert_eq!(
         (target.folders().await, outcome.to_merge),
         (server.folders, BTreeSet::new())

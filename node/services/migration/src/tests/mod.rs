@@ -2,7 +2,10 @@
 
 mod copy;
 mod mirror;
+mod queued_mail;
 mod sources;
+mod switch;
+mod verify;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
@@ -12,7 +15,7 @@ use cluster_directory::Read;
 use mail_model::{Address, FlagSet, InternalDate, Keyword, MailboxName, ModSeq, Uid, UidValidity};
 use mail_transfer::protocol::{Entry, Message, Numbers, Reply, Request};
 use mail_transfer::source::{AccountSource, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder};
-use mail_transfer::{Endpoint, Error};
+use mail_transfer::{Endpoint, Error, FetchedScripts, Scripts};
 use mailstore::front::{Freshness, NewMessage};
 use node_testing::{TestNode, node_at_import_level};
 
@@ -35,7 +38,13 @@ struct FakeServer {
     modseq: u64,
     is_live: bool,
     open: VecDeque<Item>,
+    /// `None` if it has no ManageSieve.
+    scripts: Option<Scripts>,
+    before_status: Option<Accident>,
 }
+
+/// A folder, how often its status is read first, and what happens before it is read again.
+type Accident = (&'static str, usize, fn(&mut FakeServer));
 
 fn text(subject: &str) -> Vec<u8> {
     format!("Message-ID: <{subject}@a.org>\r\nSubject: {subject}\r\n\r\nHello.\r\n").into_bytes()
@@ -139,6 +148,12 @@ impl Source for FakeServer {
 #[async_trait]
 impl LiveSource for FakeServer {
     async fn status(&mut self, index: usize) -> Result<(Numbers, u32), Error> {
+        let is_due = |(name, ..): &mut Accident| self.folders.keys().nth(index).is_some_and(|read| read == name);
+        match self.before_status.take_if(is_due) {
+            Some((_, 0, accident)) => accident(self),
+            Some((name, reads, accident)) => self.before_status = Some((name, reads - 1, accident)),
+            None => {}
+        }
         let folder = self.at(index);
         let numbers = Numbers {
             uid_validity: UidValidity::new(folder.uid_validity).unwrap(),
@@ -155,6 +170,11 @@ impl LiveSource for FakeServer {
             .iter()
             .map(|message| message.entry.clone())
             .collect())
+    }
+
+    async fn scripts(&mut self) -> Result<FetchedScripts, Error> {
+        let no_server = || FetchedScripts::NoServer("no ManageSieve".to_owned());
+        Ok(self.scripts.clone().map_or_else(no_server, FetchedScripts::Found))
     }
 }
 

@@ -36,6 +36,7 @@ mod level_2;
 mod level_20_capacity;
 mod level_20_moves;
 mod level_21;
+mod level_22_old_server;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -364,6 +365,7 @@ fn every_script_has_its_log() {
         .chain(level_0::AT_LEVEL_16)
         .chain(level_20_moves::SCRIPTS)
         .chain(level_21::SCRIPTS)
+        .chain(level_22_old_server::SCRIPTS)
     {
         if log::path(name).exists() {
             missing.extend((!listed_names.contains(name)).then(|| format!("{name}: not in the list of logs")));

@@ -1,0 +1,156 @@
+//! Brings Sieve scripts into an account, from files or from a ManageSieve server.
+//!
+//! Invariant: no script of the account is replaced, and its active script stays active.
+
+use std::collections::BTreeMap;
+
+use async_trait::async_trait;
+
+use crate::error::Error;
+use crate::notice::InactiveScript;
+use crate::report::Report;
+use crate::source::Problem;
+
+/// The scripts of one person.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Scripts {
+    /// The text of each script, by its name.
+    pub texts: BTreeMap<String, Vec<u8>>,
+    /// The name of the active script. Its text may be missing.
+    pub active: Option<String>,
+}
+
+impl Scripts {
+    /// The name and the text of the active script.
+    #[must_use]
+    pub fn active_script(&self) -> Option<(&String, &Vec<u8>)> {
+        self.texts.get_key_value(self.active.as_ref()?)
+    }
+}
+
+/// What a running server has said about a person's scripts.
+#[derive(Clone, Debug)]
+pub enum FetchedScripts {
+    /// It has these.
+    Found(Scripts),
+    /// It has no ManageSieve, or its scripts are not wanted. This is the note for the report.
+    NoServer(String),
+}
+
+/// The scripts of an account: in this process for a node, over the admin API for the tool.
+#[async_trait]
+pub trait ScriptStore: Send + Sync {
+    /// The names of the scripts, and that of the active one.
+    async fn list_scripts(&self) -> Result<(Vec<String>, Option<String>), Error>;
+
+    /// The text of a script.
+    async fn get_script(&self, name: &str) -> Result<Vec<u8>, Error>;
+
+    /// Stores a script. [`Error::Permanent`] means that the account refuses it.
+    async fn put_script(&self, name: &str, script: &[u8], activates: bool) -> Result<(), Error>;
+
+    /// Why a script cannot run here, if so.
+    async fn script_error(&self, script: &[u8]) -> Result<Option<String>, Error>;
+}
+
+/// What has become of the scripts of one person.
+#[derive(Debug, Default)]
+pub struct ImportedScripts {
+    notes: Vec<String>,
+    /// The script that was active, if it is not active now.
+    pub inactive: Option<InactiveScript>,
+}
+
+impl ImportedScripts {
+    /// Adds the notes to a report, and counts the inactive script as missing. Returns that script, whose owner should be told.
+    pub fn add_to(self, report: &mut Report) -> Option<InactiveScript> {
+        self.notes.into_iter().for_each(|note| report.note(note));
+        let script = self.inactive?;
+        let text = format!("the active Sieve script {:?} {}", script.name, script.reason);
+        report.record(Problem::Missing(text));
+        Some(script)
+    }
+}
+
+/// What has become of one script.
+enum Outcome {
+    /// It is active, and was stored now.
+    Activated,
+    /// It is stored now or was before, and is not active.
+    Inactive,
+    /// The same, because it has this error.
+    Invalid(String),
+    /// It is not stored, for this reason.
+    Refused(String),
+    /// The account has another script of this name.
+    NameTaken,
+    /// The account runs it already, or a corrected version of it.
+    Running,
+}
+
+impl Outcome {
+    /// The rest of a sentence that begins with "the script". The owner's notice quotes it, so a repeated import gives the same.
+    fn text(&self) -> String {
+        match self {
+            Self::Activated => "is imported and active".to_owned(),
+            Self::Inactive => "is imported, and not active".to_owned(),
+            Self::Invalid(error) => format!("is imported, but cannot run here until it is corrected: {error}"),
+            Self::Refused(error) => format!("is not imported: {error}"),
+            Self::NameTaken => "is not imported, because the account has a different script of that name".to_owned(),
+            Self::Running => "is active already".to_owned(),
+        }
+    }
+}
+
+/// Stores the scripts whose names the account does not have.
+///
+/// # Errors
+/// If the account cannot be used.
+pub async fn import_scripts(
+    scripts: &Scripts,
+    store: &dyn ScriptStore,
+    is_dry_run: bool,
+) -> Result<ImportedScripts, Error> {
+    let mut imported = ImportedScripts::default();
+    if let Some(name) = scripts.active.clone().filter(|_| scripts.active_script().is_none()) {
+        let reason = "is not imported, because it is no regular file in the directory sieve".to_owned();
+        imported.inactive = Some(InactiveScript { name, reason });
+    }
+    if scripts.texts.is_empty() {
+        return Ok(imported);
+    }
+    let (present, active_here) = store.list_scripts().await?;
+    for (name, text) in &scripts.texts {
+        let (was_active, error) = (scripts.active.as_ref() == Some(name), store.script_error(text).await?);
+        let outcome = if present.contains(name) {
+            let is_same = store.get_script(name).await? == *text;
+            match error {
+                _ if active_here.as_ref() == Some(name) && (is_same || error.is_some()) => Outcome::Running,
+                _ if !is_same => Outcome::NameTaken,
+                error => error.map_or(Outcome::Inactive, Outcome::Invalid),
+            }
+        } else {
+            let activates = was_active && active_here.is_none() && error.is_none();
+            let stored = if is_dry_run {
+                Ok(())
+            } else {
+                store.put_script(name, text, activates).await
+            };
+            match stored {
+                Ok(()) if activates => Outcome::Activated,
+                Ok(()) => error.map_or(Outcome::Inactive, Outcome::Invalid),
+                Err(Error::Permanent(cause)) => Outcome::Refused(cause),
+                Err(error) => return Err(error),
+            }
+        };
+        if was_active && !matches!(outcome, Outcome::Activated | Outcome::Running) {
+            let (name, reason) = (name.clone(), outcome.text());
+            imported.inactive = Some(InactiveScript { name, reason });
+        } else {
+            imported
+                .notes
+                .push(format!("the Sieve script {name:?} {}", outcome.text()));
+        }
+    }
+    Ok(imported)
+}

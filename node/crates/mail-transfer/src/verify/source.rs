@@ -1,0 +1,170 @@
+//! The messages of a source, for a comparison.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{InternalDate, MailboxName, Uid, UidValidity};
+
+use crate::digest::{Digest, ShortHash};
+use crate::error::Error;
+use crate::names::{FolderMap, name_folders};
+use crate::progress::Progress;
+use crate::protocol::Numbers;
+use crate::source::{Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder, SourceState};
+
+/// What a source had when it was last read.
+#[derive(Debug, Default)]
+pub(super) struct SourceContents {
+    pub(super) folders: Vec<FolderContents>,
+    pub(super) notes: Vec<String>,
+    /// What could not be read outside the folders.
+    unreadable: Vec<String>,
+}
+
+/// One folder of a source.
+#[derive(Debug, Default)]
+pub(super) struct FolderContents {
+    pub(super) name: Vec<String>,
+    pub(super) name_here: Option<MailboxName>,
+    pub(super) is_view: bool,
+    pub(super) uid_validity: Option<UidValidity>,
+    /// The date and the identity of each message.
+    pub(super) messages: BTreeMap<Uid, (InternalDate, ShortHash)>,
+    unreadable: Vec<String>,
+    /// The UIDNEXT at which `messages` was complete.
+    complete_at: Option<Uid>,
+}
+
+impl SourceContents {
+    pub(super) fn unreadable(&self) -> Vec<String> {
+        let in_folders = self.folders.iter().flat_map(|folder| &folder.unreadable);
+        self.unreadable.iter().chain(in_folders).cloned().collect()
+    }
+
+    pub(super) async fn read_all(
+        &mut self,
+        source: &mut dyn Source,
+        map: &FolderMap,
+        progress: &Progress,
+    ) -> Result<(), Error> {
+        let catalog = source.catalog().await?;
+        self.restart(&catalog);
+        for (index, folder) in catalog.folders.iter().enumerate() {
+            if map.name_of(&folder.name).is_some() {
+                let mut contents = FolderContents::new(folder);
+                let read = contents.read(source, index, Selection::From(Uid::MIN), progress).await;
+                self.add(contents, read)?;
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) async fn read_changes(
+        &mut self,
+        source: &mut dyn LiveSource,
+        progress: &Progress,
+    ) -> Result<SourceState, Error> {
+        let (catalog, mut state) = (source.catalog().await?, SourceState::default());
+        let earlier = self.restart(&catalog).into_iter();
+        let mut earlier = BTreeMap::from_iter(earlier.map(|folder| (folder.name.clone(), folder)));
+        let named = name_folders(&catalog.folders, &FolderMap::default()).into_iter();
+        let mut names_here = BTreeMap::from_iter(named.map(|folder| (folder.index, folder.name)));
+        for (index, folder) in catalog.folders.iter().enumerate() {
+            let mut contents = earlier
+                .remove(&folder.name)
+                .unwrap_or_else(|| FolderContents::new(folder));
+            contents.name_here = names_here.remove(&index);
+            let read = match state.read_folder(source, &catalog, index).await {
+                Ok(status) => contents.read_changes(source, index, status, progress).await,
+                Err(error) => Err(error),
+            };
+            self.add(contents, read)?;
+        }
+        Ok(state)
+    }
+
+    /// Takes the problems of the catalog, and returns the folders that were read before.
+    fn restart(&mut self, catalog: &Catalog) -> Vec<FolderContents> {
+        let earlier = std::mem::take(self).folders;
+        for problem in catalog.problems.iter().cloned() {
+            match problem {
+                Problem::Missing(text) => self.unreadable.push(text),
+                Problem::Note(text) => self.notes.push(text),
+            }
+        }
+        earlier
+    }
+
+    fn add(&mut self, folder: FolderContents, read: Result<(), Error>) -> Result<(), Error> {
+        match read {
+            Ok(()) => self.folders.push(folder),
+            Err(Error::UnreadableFolder(cause)) => self.unreadable.push(cause),
+            Err(error) => return Err(error),
+        }
+        Ok(())
+    }
+}
+
+impl FolderContents {
+    fn new(folder: &SourceFolder) -> Self {
+        Self {
+            name: folder.name.clone(),
+            is_view: folder.view.is_some(),
+            ..Self::default()
+        }
+    }
+
+    async fn read(
+        &mut self,
+        source: &mut dyn Source,
+        index: usize,
+        selection: Selection,
+        progress: &Progress,
+    ) -> Result<(), Error> {
+        let numbers = source.open(index, selection).await?;
+        let uid_validity = numbers.map(|numbers| numbers.uid_validity);
+        if self.uid_validity.is_some() && self.uid_validity != uid_validity {
+            let name = self.name.join("/");
+            return Err(Error::Temporary(format!(
+                "the old server has renumbered {name} meanwhile"
+            )));
+        }
+        self.uid_validity = uid_validity;
+        loop {
+            match source.next().await? {
+                Item::Message(message) => {
+                    progress.count_message(message.bytes.len());
+                    let identity = Digest::of(&message.bytes).identity;
+                    self.messages.insert(message.entry.uid, (message.entry.date, identity));
+                }
+                Item::Problem(Problem::Missing(text)) => self.unreadable.push(text),
+                Item::Problem(Problem::Note(_)) => {}
+                Item::End(_) => return Ok(()),
+            }
+        }
+    }
+
+    async fn read_changes(
+        &mut self,
+        source: &mut dyn LiveSource,
+        index: usize,
+        (numbers, count): (Numbers, u32),
+        progress: &Progress,
+    ) -> Result<(), Error> {
+        if self.uid_validity.replace(numbers.uid_validity) != Some(numbers.uid_validity) {
+            (self.messages, self.complete_at) = Default::default();
+        }
+        if self.complete_at == Some(numbers.uid_next) && self.messages.len() == count as usize {
+            return Ok(());
+        }
+        let listed = source.list(index).await?.into_iter();
+        let listed = BTreeMap::from_iter(listed.map(|entry| (entry.uid, entry.date)));
+        self.messages.retain(|uid, (date, _)| listed.get(uid) == Some(date));
+        self.unreadable.clear();
+        let new = BTreeSet::from_iter(listed.into_keys().filter(|uid| !self.messages.contains_key(uid)));
+        if !new.is_empty() {
+            self.read(source, index, Selection::Only(new), progress).await?;
+        }
+        self.complete_at = self.unreadable.is_empty().then_some(numbers.uid_next);
+        Ok(())
+    }
+}

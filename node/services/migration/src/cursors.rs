@@ -1,0 +1,48 @@
+//! How far each folder of the old server has been read. Late mail is fetched from there on.
+
+use std::collections::BTreeMap;
+
+use cluster_directory::CopyResult;
+use mail_model::{MailboxName, UidValidity};
+use mail_transfer::AbsentMessage;
+
+/// The UIDVALIDITY and the UIDNEXT of each folder, by the hash of its name here.
+#[derive(Debug, Default)]
+pub(crate) struct Cursors(BTreeMap<u64, (UidValidity, u32)>);
+
+impl Cursors {
+    pub(crate) fn from_record(copy: &CopyResult) -> Self {
+        let cursors = copy.cursors.iter();
+        Self(
+            cursors
+                .map(|&(name, uid_validity, uid_next)| (name, (uid_validity, uid_next)))
+                .collect(),
+        )
+    }
+
+    pub(crate) fn into_record(self) -> Vec<(u64, UidValidity, u32)> {
+        let cursors = self.0.into_iter();
+        cursors
+            .map(|(name, (uid_validity, uid_next))| (name, uid_validity, uid_next))
+            .collect()
+    }
+
+    pub(crate) fn get(&self, folder: &MailboxName) -> Option<(UidValidity, u32)> {
+        self.0.get(&hash(folder)).copied()
+    }
+
+    pub(crate) fn set(&mut self, folder: &MailboxName, uid_validity: UidValidity, uid_next: u32) {
+        self.0.insert(hash(folder), (uid_validity, uid_next));
+    }
+
+    /// Whether the message's UID is below the cursor of its folder, so that no fetch of late mail reads it.
+    pub(crate) fn has_passed(&self, message: &AbsentMessage) -> bool {
+        let cursor = message.folder_here.as_ref().and_then(|folder| self.get(folder));
+        cursor.is_some_and(|(validity, next)| Some(validity) == message.uid_validity && message.uid.get() < next)
+    }
+}
+
+fn hash(name: &MailboxName) -> u64 {
+    let hash = blake3::hash(name.as_str().as_bytes());
+    u64::from_le_bytes(std::array::from_fn(|index| hash.as_bytes()[index]))
+}

@@ -1,0 +1,150 @@
+//! The switch: hands an account over from the old server. `docs/developer/migration.md` has its steps.
+//!
+//! Invariants
+//! - The account is served here only after a pass that began when no session was passed to the old server any more, and during
+//!   which no message left a folder there.
+//! - Unless the administrator accepts missing mail, the comparison has found every message that was there when that pass began.
+
+use cluster_directory::{Stage, TransferReport};
+use mail_model::MailboxName;
+use mail_transfer::source::SourceState;
+use mail_transfer::{
+    BackupFolder, Comparison, CopyOptions, Error, FetchedScripts, FolderMap, MirrorOutcome, Progress, Report, Verifier,
+};
+use tokio::time::{sleep, timeout};
+
+use super::{Job, result};
+use crate::cursors::Cursors;
+use crate::limits::{
+    LOST_MAIL_LIFETIME_MS, MIGRATION_NOTES_MAX, SWITCH_GRACE_PERIOD, SWITCH_QUIET_PASSES, SWITCH_TIMEOUT,
+};
+use crate::old_server::temporary;
+
+/// What the passes of one switch have done.
+#[derive(Default)]
+struct Switch {
+    /// Where mail goes that the old server has lost, if the administrator accepts missing mail.
+    accepted_loss: Option<BackupFolder>,
+    cursors: Cursors,
+    merges: Vec<Report>,
+    verifier: Verifier,
+}
+
+impl Switch {
+    fn refuse_missing(&self, mut missing: impl Iterator<Item = String>) -> Result<(), Error> {
+        match missing.next().filter(|_| self.accepted_loss.is_none()) {
+            Some(first) => Err(Error::Permanent(format!("mail would be missing ({first})"))),
+            None => Ok(()),
+        }
+    }
+}
+
+impl Job<'_> {
+    pub(super) async fn switch(&mut self, accepts_missing: bool) -> Result<(), Error> {
+        let mut switch = Switch {
+            accepted_loss: accepts_missing.then(lost_mail_folder).transpose()?,
+            ..Switch::default()
+        };
+        let timed_out = |_| Error::Permanent("the last copy took too long, or mail keeps moving there".to_owned());
+        // After an earlier attempt, logins may be waiting already.
+        let are_logins_waiting = self.transfer.stage == Stage::Switching;
+        let preparing = Box::pin(self.prepare(&mut switch));
+        let scripts = if are_logins_waiting {
+            timeout(SWITCH_TIMEOUT, preparing).await.map_err(timed_out)??
+        } else {
+            preparing.await?
+        };
+
+        self.report(TransferReport::Paused).await?;
+        sleep(SWITCH_GRACE_PERIOD).await;
+        let last_copy = timeout(SWITCH_TIMEOUT, Box::pin(self.copy_last(&mut switch))).await;
+        let (mut last, comparison) = last_copy.map_err(timed_out)??;
+        switch.refuse_missing(comparison.missing())?;
+
+        let mut summary = Report {
+            missing_count: comparison.missing_count(),
+            missing: comparison.missing().take(MIGRATION_NOTES_MAX).collect(),
+            ..Report::default()
+        };
+        let inactive = self.store_scripts(scripts, &mut summary).await?;
+        let note = |name| format!("{name} was merged, so it still has what was deleted on the old server");
+        last.report.notes.extend(last.to_merge.iter().map(note));
+        for (name, (uid_validity, uid_next)) in &last.mirrored {
+            switch.cursors.set(name, *uid_validity, uid_next.get());
+        }
+        switch.merges.insert(0, last.report);
+        let copy = result(comparison.found(), &summary, &switch.merges, switch.cursors);
+        self.report(TransferReport::Switched(copy)).await?;
+        tracing::info!(account = %self.account, "account switched from the old server");
+        self.retry_queued_mail().await;
+        self.tell_owner(inactive).await;
+        Ok(())
+    }
+
+    /// Does most of the copying and comparing while the owner can still read mail. Returns the scripts, or why they are missing.
+    async fn prepare(&mut self, switch: &mut Switch) -> Result<Result<FetchedScripts, Error>, Error> {
+        let first = self.copy_once(switch).await?;
+        // A folder that the owner has just renamed is unreadable too.
+        if SourceState::read(self.source).await?.has_only_grown_since(&first.state) {
+            let reports = [&first.report].into_iter().chain(&switch.merges);
+            switch.refuse_missing(reports.flat_map(|report| report.missing.clone()))?;
+        }
+        self.compare(switch).await?;
+        match self.source.scripts().await {
+            Err(error @ Error::Temporary(_)) if switch.accepted_loss.is_none() => Err(error),
+            scripts => Ok(scripts),
+        }
+    }
+
+    /// Repeats the pass until the old server no longer changes, since it may still be carrying out a command of the owner.
+    async fn copy_last(&mut self, switch: &mut Switch) -> Result<(MirrorOutcome, Comparison), Error> {
+        let mut passes = 0;
+        let last = loop {
+            let outcome = self.copy_once(switch).await?;
+            let state = SourceState::read(self.source).await?;
+            passes += 1;
+            // New mail may never stop arriving there. It is fetched after the switch.
+            if state == outcome.state || passes >= SWITCH_QUIET_PASSES && state.has_only_grown_since(&outcome.state) {
+                break outcome;
+            }
+        };
+        let last = self.mirror.end(self.source, self.endpoint, last).await?;
+        let mut comparison = self.compare(switch).await?;
+        comparison.ignore(|message| last.state.precedes(&message.folder, message.uid_validity, message.uid));
+        Ok((last, comparison))
+    }
+
+    /// Mirrors what can be mirrored, and merges the rest. There the old server decides on flags, and nothing is removed.
+    async fn copy_once(&mut self, switch: &mut Switch) -> Result<MirrorOutcome, Error> {
+        let accepted_loss = switch.accepted_loss.as_ref();
+        let outcome = self.mirror.pass(self.source, self.endpoint, accepted_loss).await?;
+        let unmirrored = &outcome.to_merge | &outcome.views;
+        if !unmirrored.is_empty() {
+            let options = CopyOptions {
+                keeps_numbers: true,
+                includes_deleted: true,
+                copies_flags: true,
+                ignored: outcome.mirrored.keys().cloned().collect(),
+                ..CopyOptions::default()
+            };
+            let merged = self.merge_new_mail(Some(&unmirrored), options, &mut switch.cursors);
+            switch.merges.push(merged.await?);
+        }
+        Ok(outcome)
+    }
+
+    /// The owner has not worked here yet, so deleted mail explains nothing.
+    async fn compare(&mut self, Switch { verifier, .. }: &mut Switch) -> Result<Comparison, Error> {
+        verifier.read_changes(self.source, &Progress::default()).await?;
+        verifier.compare(self.endpoint, &FolderMap::default(), false).await
+    }
+}
+
+/// Some mail clients take a dot or a colon for a separator.
+fn lost_mail_folder() -> Result<BackupFolder, Error> {
+    let name = format!("Before switch {}", jiff::Timestamp::now().strftime("%Y-%m-%d %H%M%S"));
+    Ok(BackupFolder {
+        name: MailboxName::new(&name).map_err(temporary)?,
+        lifetime_ms: LOST_MAIL_LIFETIME_MS,
+    })
+}

@@ -1,0 +1,86 @@
+//! Compares an account with the old server, for `finish` and for `holdfast migrate verify`.
+
+use cluster_config::admin::Verification;
+use cluster_directory::{CopyResult, Stage, Transfer};
+use mail_transfer::limits::REPORT_LINES_MAX;
+use mail_transfer::source::LiveSource;
+use mail_transfer::{Comparison, Error, FetchedScripts, FolderMap, Progress, ScriptStore, Verifier};
+
+use crate::cursors::Cursors;
+use crate::endpoint::LocalEndpoint;
+
+/// `switched` is the record of a migration after its switch.
+///
+/// Undelete may no longer have what the owner has deleted since then. But the record counts the messages that the account was seen to
+/// have. If the old server has no more than those below its cursors, the absent ones among them count as deleted.
+pub(crate) async fn compare_with_old_server(
+    verifier: &mut Verifier,
+    source: &mut dyn LiveSource,
+    endpoint: &LocalEndpoint,
+    switched: Option<&CopyResult>,
+    progress: &Progress,
+) -> Result<Comparison, Error> {
+    verifier.read_until_stable(source, progress).await?;
+    let mut comparison = verifier.compare(endpoint, &FolderMap::default(), true).await?;
+    if let Some(copy) = switched.filter(|_| comparison.damaged == 0) {
+        let cursors = Cursors::from_record(copy);
+        let unread = comparison
+            .absent
+            .iter()
+            .filter(|it| !it.is_in_view && !cursors.has_passed(it));
+        if comparison.messages - unread.count() as u64 <= copy.messages {
+            comparison.count_as_deleted(|message| cursors.has_passed(message));
+        }
+    }
+    Ok(comparison)
+}
+
+/// Compares mail and scripts. `transfer` is the account's migration, unless that has ended.
+pub(crate) async fn verify(
+    source: &mut dyn LiveSource,
+    endpoint: &LocalEndpoint,
+    transfer: Option<&Transfer>,
+    progress: &Progress,
+) -> Result<Verification, Error> {
+    let switched = transfer.filter(|transfer| transfer.stage == Stage::Switched);
+    let copy = switched.and_then(|transfer| Some(&transfer.copy.as_ref()?.0));
+    let comparison = compare_with_old_server(&mut Verifier::default(), source, endpoint, copy, progress).await?;
+    let mut verification = Verification {
+        messages: comparison.messages,
+        deleted: comparison.deleted,
+        missing_count: comparison.missing_count(),
+        missing: comparison.missing().take(REPORT_LINES_MAX).collect(),
+        notes: comparison.notes,
+    };
+    let is_served_here = transfer.is_none_or(|transfer| !transfer.stage.is_before_switch());
+    let problem = match source.scripts().await {
+        Ok(FetchedScripts::Found(scripts)) => match scripts.active_script() {
+            Some((name, script)) => {
+                let reason = why_inactive(endpoint, script, is_served_here).await?;
+                reason.map(|reason| format!("the active Sieve script {name:?} {reason}"))
+            }
+            None => None,
+        },
+        Ok(FetchedScripts::NoServer(note)) => {
+            verification.notes.push(note);
+            None
+        }
+        Err(error) => Some(error.to_string()),
+    };
+    if let Some(problem) = problem {
+        verification.missing_count += 1;
+        verification.missing.insert(0, problem);
+    }
+    Ok(verification)
+}
+
+/// An owner who has an active script here has corrected or replaced the old one.
+async fn why_inactive(store: &dyn ScriptStore, script: &[u8], is_served_here: bool) -> Result<Option<String>, Error> {
+    if store.list_scripts().await?.1.is_some() {
+        return Ok(None);
+    }
+    Ok(match store.script_error(script).await? {
+        Some(error) => Some(format!("cannot run here: {error}")),
+        None => is_served_here.then(|| "is not active here".to_owned()),
+    })
+}
