@@ -48,6 +48,7 @@ help:
 	@echo "make lists-test   post to a mailing list while 20 nodes are killed, and verify DMARC for each kind of copy; needs root, and installs Postfix"
 	@echo "make jmap-clients use JMAP with jmapc, jmap-jam and jmap-client; CORPUS=DIR also compares with Cyrus; needs root, and installs them"
 	@echo "make carddav-clients  sync address books with Thunderbird, vdirsyncer and Evolution while nodes are killed; needs root, and installs them"
+	@echo "make migration-campaign  migrate from Dovecot while owners work and either side fails: SEED=1 RUNS=200; needs root"
 	@echo "make mailman-test import a list from Mailman 3 and use it in Chromium: SCREENSHOTS=DIR; needs root, and installs Mailman"
 	@echo "make active-directory  copy accounts from a Samba domain controller, through changes and an outage; needs root, and installs Samba"
 	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20; ARGS=--moves simulates moves of accounts"
@@ -264,6 +265,11 @@ jmap-clients: build
 carddav-clients: build
 	@.ci/packages carddav
 	python3 -B chaos-tests/clients/carddav_clients.py $(CARGO_TARGET_DIR)/debug $(SEED)
+
+.PHONY: migration-campaign
+migration-campaign: RUNS ?= 200
+migration-campaign: deps-test build
+	unshare -n sh -c 'ip link set lo up && python3 -B chaos-tests/clients/migration_campaign.py $(CARGO_TARGET_DIR)/debug $(SEED) $(RUNS)'
 
 .PHONY: mailman-test
 mailman-test: build

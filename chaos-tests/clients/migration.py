@@ -203,24 +203,28 @@ def migration(demo, work):
         with open(demo.directory / "cluster.toml", "a") as file:
             file.write(advice[advice.index("\n[[") :].replace("port = 25", f"port = {old_server.SMTP}") + "\n")
         with demo.running():
-            finish_waits_for_mail_that_is_queued_for_the_old_server(demo, old)
+            queued_mail_and_the_active_script_follow_the_switch(demo, old)
             i01_i02_clients_download_nothing_again(demo, work, old)
 
 
-def finish_waits_for_mail_that_is_queued_for_the_old_server(demo, old):
+def queued_mail_and_the_active_script_follow_the_switch(demo, old):
     tool(demo, "migrate", "start", DAN)
     log_in(demo.port(1, 143), DAN, "old password of dan").logout()
     old.defers_mail = True
     with smtplib.SMTP("127.0.0.1", demo.port(1, 25), "client.example") as smtp:
         smtp.sendmail("zoe@example.net", [DAN], message("queued"))
+    until("the old server has deferred it", lambda: [row for row in tool(demo, "queue") if row["attempts"]])
+    old.activate_script(DAN, 'require ["fileinto", "mailbox"]; fileinto :create "Filed";')
     tool(demo, "migrate", "switch", DAN)
-    assert "still queued for the old server" in tool(demo, "migrate", "finish", DAN, status=1)[0]["error"]
-    old.defers_mail = False
-    tool(demo, "queue", "retry")
     until("the queue is empty", lambda: not tool(demo, "queue"))
+    old.defers_mail = False
+    old.deliver(DAN, message("late"))
     tool(demo, "migrate", "finish", DAN)
+    assert tool(demo, "migrate", "verify", DAN)[0]["messages"] == 1
+    old.deliver(DAN, message("too late"))
+    assert tool(demo, "migrate", "verify", DAN, status=3)[0]["missing"][0].startswith("INBOX: the message with UID 2,")
     with log_in(demo.port(1, 143), DAN, "old password of dan") as server:
-        assert subjects_in(server, "INBOX") == ["queued"]
+        assert (subjects_in(server, "Filed"), subjects_in(server, "INBOX")) == (["queued"], ["late"])
     old.senders.clear()
 
 

@@ -5,6 +5,7 @@ import itertools
 import os
 import pathlib
 import shutil
+import signal
 import socket
 import socketserver
 import subprocess
@@ -13,11 +14,11 @@ import time
 
 from patience import PATIENCE_S
 
-IMAP, IMAPS, POP3, POP3S, SMTP = 1143, 1993, 1110, 1995, 1025
+IMAP, IMAPS, POP3, POP3S, SMTP, SIEVE = 1143, 1993, 1110, 1995, 1025, 1190
 MASTER, MASTER_PASSWORD = "boss", "key of the boss"
 
 CONFIGURATION = """
-protocols = imap pop3
+protocols = imap pop3 sieve
 listen = 127.0.0.1
 base_dir = {dir}/run
 state_dir = {dir}/state
@@ -48,6 +49,14 @@ passdb {{
 userdb {{
   driver = static
   args = uid=dovecot gid=dovecot home={dir}/mail/%u
+}}
+plugin {{
+  sieve = file:{dir}/sieve/%u/scripts;active={dir}/sieve/%u/active
+}}
+service managesieve-login {{
+  inet_listener sieve {{
+    port = {SIEVE}
+  }}
 }}
 service imap-login {{
   inet_listener imap {{
@@ -83,8 +92,12 @@ class OldServer:
     def __init__(self, directory, passwords):
         self.dir, self.numbers, self.senders = pathlib.Path(directory), itertools.count(), []
         self.defers_mail = False
-        (self.dir / "mail").mkdir(parents=True)
-        shutil.chown(self.dir / "mail", "dovecot")
+        self.dovecot = None
+        # A user's lock is held while mail is delivered, and while the directory is away.
+        self.locks = {user: threading.Lock() for user in passwords}
+        for name in ("mail", "sieve"):
+            (self.dir / name).mkdir(parents=True)
+            shutil.chown(self.dir / name, "dovecot")
         # Self-signed, for another name, and in one file with its key, as on many old servers.
         self.certificate = self.dir / "both.pem"
         request = "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=old -out both.pem -keyout both.pem"
@@ -96,7 +109,8 @@ class OldServer:
     def options(self):
         """The arguments with which the tool reaches it."""
         url = f"imaps://127.0.0.1:{IMAPS}"
-        return [url, "--master", MASTER, "--password-stdin", "--certificate", self.certificate, "--pop3-port", str(POP3S)]
+        ports = ["--pop3-port", str(POP3S), "--sieve-port", str(SIEVE)]
+        return [url, "--master", MASTER, "--password-stdin", "--certificate", self.certificate, *ports]
 
     def maildir(self, user):
         return self.dir / "mail" / user
@@ -104,7 +118,36 @@ class OldServer:
     def give_to_dovecot(self, user):
         subprocess.run(["chown", "-R", "dovecot:", self.maildir(user)], check=True)
 
+    def activate_script(self, user, text):
+        """Gives a user the active Sieve script `main`."""
+        home = self.dir / "sieve" / user
+        (home / "scripts").mkdir(parents=True)
+        (home / "scripts" / "main.sieve").write_text(text)
+        (home / "active").symlink_to("scripts/main.sieve")
+        subprocess.run(["chown", "-hR", "dovecot:", home], check=True)
+
+    @contextlib.contextmanager
+    def without_directory(self, user):
+        """As if the user's file system were not mounted: Dovecot creates an empty account. Deliveries wait."""
+        maildir, away = self.maildir(user), self.dir / f"away-{user}"
+
+        def put_back():
+            shutil.rmtree(maildir, ignore_errors=True)
+            with contextlib.suppress(OSError):
+                return away.rename(maildir)
+
+        with self.locks[user]:
+            maildir.rename(away)
+            try:
+                yield
+            finally:
+                until("the directory is back", put_back)
+
     def deliver(self, user, message):
+        with self.locks.setdefault(user, threading.Lock()):
+            self.store(user, message)
+
+    def store(self, user, message):
         for name in ("cur", "new", "tmp"):
             (self.maildir(user) / name).mkdir(parents=True, exist_ok=True)
         for directory in (self.maildir(user), *(self.maildir(user) / name for name in ("cur", "new", "tmp"))):
@@ -112,6 +155,18 @@ class OldServer:
         name = f"{int(time.time())}.M{next(self.numbers):06}.old"
         (self.maildir(user) / "tmp" / name).write_bytes(message.replace(b"\r\n", b"\n"))
         os.rename(self.maildir(user) / "tmp" / name, self.maildir(user) / "new" / name)
+
+    def start(self):
+        self.dovecot = subprocess.Popen(["/usr/sbin/dovecot", "-F", "-c", self.dir / "dovecot.conf"])
+        until("Dovecot listens", lambda: all(is_listening(port) for port in (POP3S, IMAPS, SIEVE)))
+
+    def kill(self):
+        """Kills Dovecot with all its sessions."""
+        self.dovecot.send_signal(signal.SIGSTOP)
+        subprocess.run(["pkill", "-KILL", "-P", str(self.dovecot.pid)], check=True)
+        self.dovecot.kill()
+        self.dovecot.wait()
+        until("Dovecot's ports are free", lambda: not any(is_listening(port) for port in (IMAP, IMAPS, POP3, POP3S, SIEVE)))
 
     @contextlib.contextmanager
     def running(self):
@@ -141,13 +196,12 @@ class OldServer:
         socketserver.ThreadingTCPServer.allow_reuse_address = socketserver.ThreadingTCPServer.daemon_threads = True
         with socketserver.ThreadingTCPServer(("127.0.0.1", SMTP), Session) as smtp:
             threading.Thread(target=smtp.serve_forever, daemon=True).start()
-            dovecot = subprocess.Popen(["/usr/sbin/dovecot", "-F", "-c", self.dir / "dovecot.conf"])
             try:
-                until("Dovecot listens", lambda: is_listening(POP3S) and is_listening(IMAPS))
+                self.start()
                 yield self
             finally:
-                dovecot.terminate()
-                dovecot.wait()
+                self.dovecot.terminate()
+                self.dovecot.wait()
                 smtp.shutdown()
 
 

@@ -16,3 +16,9 @@ fn i09_mailboxes_of_500_people_are_merged() {
 fn i01_i02_people_migrate_from_dovecot_and_download_nothing_again() {
     run_python_scenario("migration.py", &["migration"]);
 }
+
+/// `make migration-campaign` has 200 runs.
+#[test]
+fn nothing_is_missing_when_a_migration_under_faults_ends_with_0() {
+    run_python_scenario("migration_campaign.py", &["1", "4"]);
+}
