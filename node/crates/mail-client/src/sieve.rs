@@ -111,10 +111,12 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> SieveClient<S> {
                 Some(Token::Text(text)) => printable(text),
                 _ => String::new(),
             };
+            let is_temporary =
+                matches!(line.get(1), Some(Token::Atom(code)) if code.eq_ignore_ascii_case(b"(TRYLATER)"));
             return match &status.to_ascii_uppercase()[..] {
                 b"OK" => Ok(lines),
-                b"NO" => Err(ClientError::Refused { command, text }),
-                b"BYE" => Err(ClientError::Unavailable(text)),
+                b"NO" if !is_temporary => Err(ClientError::Refused { command, text }),
+                b"NO" | b"BYE" => Err(ClientError::Unavailable(text)),
                 _ => Err(ClientError::unexpected(status)),
             };
         }

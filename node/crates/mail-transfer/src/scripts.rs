@@ -37,6 +37,11 @@ pub enum FetchedScripts {
     NoServer(String),
 }
 
+impl FetchedScripts {
+    /// How a note or an error begins if the scripts of a server could not be read.
+    pub const NOT_COPIED: &str = "Sieve scripts are not copied";
+}
+
 /// The scripts of an account: in this process for a node, over the admin API for the tool.
 #[async_trait]
 pub trait ScriptStore: Send + Sync {

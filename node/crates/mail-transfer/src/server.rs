@@ -109,7 +109,8 @@ impl Server {
     pub(crate) async fn scripts(&self, login: &Login) -> Result<FetchedScripts, Error> {
         let no_server = |cause: String| {
             Ok(FetchedScripts::NoServer(format!(
-                "Sieve scripts are not copied: {cause}"
+                "{}: {cause}",
+                FetchedScripts::NOT_COPIED
             )))
         };
         let Some(port) = self.settings.sieve_port else {
@@ -120,16 +121,22 @@ impl Server {
             Err(error) => return no_server(format!("the old server has no ManageSieve on port {port} ({error})")),
         };
         let failed = |error: ClientError| {
-            let text = format!("failed to read the Sieve scripts by ManageSieve on port {port}: {error}");
+            let text = format!("{}: ManageSieve on port {port}: {error}", FetchedScripts::NOT_COPIED);
             match error {
-                ClientError::Io(_) | ClientError::Unavailable(_) => Error::Temporary(text),
+                ClientError::Io(_) | ClientError::Timeout | ClientError::Unavailable(_) => Error::Temporary(text),
                 _ => Error::Permanent(text),
             }
         };
         // A server of another protocol may wait for the client.
         let greeted = timeout(OLD_SERVER_CONNECT_TIMEOUT, SieveClient::start_tls(stream)).await;
         let stream = greeted.unwrap_or(Err(ClientError::Timeout)).map_err(failed)?;
-        let stream = self.secure(async { Ok(stream) }, port, "").await?;
+        let stream = self
+            .secure(async { Ok(stream) }, port, "")
+            .await
+            .map_err(|error| match error {
+                Error::Permanent(cause) => Error::Permanent(format!("{}: {cause}", FetchedScripts::NOT_COPIED)),
+                error => error,
+            })?;
         let reading = async {
             let (mut client, mut scripts) = (SieveClient::login(stream, login).await?, Scripts::default());
             for (name, is_active) in client.list().await? {

@@ -23,6 +23,9 @@ pub const SWITCH_GRACE_PERIOD: Duration = auth::limits::PROXY_LEASE.saturating_a
 /// Longest last copy of a switch. After it, the account goes back to the old server.
 pub const SWITCH_TIMEOUT: Duration = Duration::from_secs(120);
 
+/// How long logins go on waiting while a switch that was interrupted compares all mail again.
+pub const SWITCH_RESTART_TIMEOUT: Duration = Duration::from_secs(15);
+
 /// Passes of a switch after which it no longer waits for new mail to stop arriving at the old server.
 pub const SWITCH_QUIET_PASSES: usize = 3;
 
@@ -41,7 +44,7 @@ pub const VERIFICATION_POLL_TIMEOUT: Duration = Duration::from_secs(2);
 /// Time without such a call after which the comparison is cancelled.
 pub const VERIFICATION_IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// Attempts at a switch that fails for a temporary reason, such as an election.
+/// Attempts at a switch or a comparison that fails for a temporary reason, such as an election.
 pub const SWITCH_ATTEMPTS_MAX: usize = 4;
 
 /// Pause between those attempts.
@@ -70,5 +73,5 @@ mail_model::limits_table!("migration":
     MIGRATION_LEADER_CHECK_INTERVAL, SWITCH_GRACE_PERIOD, SWITCH_TIMEOUT, SWITCH_ATTEMPTS_MAX, SWITCH_RETRY_DELAY,
     COPY_RECORD_INTERVAL_MS, MIGRATION_NOTES_MAX, MIGRATION_NOTE_BYTES_MAX, IMPORT_SILENCE_TIMEOUT_MS,
     OLD_SERVER_LOGIN_TIMEOUT, OLD_SERVER_CHECKS_MAX, SWITCH_QUIET_PASSES, LOST_MAIL_LIFETIME_MS, FINISH_ROUNDS_MAX,
-    QUEUE_SCAN_CONCURRENCY, VERIFICATION_POLL_TIMEOUT, VERIFICATION_IDLE_TIMEOUT,
+    QUEUE_SCAN_CONCURRENCY, VERIFICATION_POLL_TIMEOUT, VERIFICATION_IDLE_TIMEOUT, SWITCH_RESTART_TIMEOUT,
 );

@@ -10,10 +10,12 @@ use cluster_config::admin::{Verification, VerificationState};
 use cluster_directory::Transfer;
 use mail_transfer::{Error, Progress};
 use tokio::sync::{Notify, Semaphore, watch};
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 use crate::endpoint::LocalEndpoint;
-use crate::limits::{REQUESTED_JOBS_MAX, VERIFICATION_IDLE_TIMEOUT, VERIFICATION_POLL_TIMEOUT};
+use crate::limits::{
+    REQUESTED_JOBS_MAX, SWITCH_ATTEMPTS_MAX, SWITCH_RETRY_DELAY, VERIFICATION_IDLE_TIMEOUT, VERIFICATION_POLL_TIMEOUT,
+};
 use crate::old_server::{OldServerAccess, temporary};
 use crate::verify::verify;
 
@@ -105,9 +107,16 @@ impl Verifications {
     async fn run(&self, target: VerificationTarget, progress: &Progress) -> Result<Verification, Error> {
         let _permit = self.0.permits.acquire().await.map_err(temporary)?;
         let mut source = self.0.old_server.source(&target.login).await?;
-        let verification = verify(&mut source, &target.endpoint, target.transfer.as_ref(), progress).await?;
+        let mut attempts = 0;
+        let result = loop {
+            attempts += 1;
+            match verify(&mut source, &target.endpoint, target.transfer.as_ref(), progress).await {
+                Err(Error::Temporary(_)) if attempts < SWITCH_ATTEMPTS_MAX => sleep(SWITCH_RETRY_DELAY).await,
+                result => break result,
+            }
+        };
         source.close().await;
-        Ok(verification)
+        result
     }
 
     fn runs(&self) -> MutexGuard<'_, HashMap<u64, Arc<Run>>> {

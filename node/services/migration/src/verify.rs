@@ -1,38 +1,55 @@
 //! Compares an account with the old server, for `finish` and for `holdfast migrate verify`.
 
 use cluster_config::admin::Verification;
-use cluster_directory::{CopyResult, Stage, Transfer};
+use cluster_directory::{CopyResult, Transfer};
 use mail_transfer::limits::REPORT_LINES_MAX;
+use mail_transfer::protocol::Folder;
 use mail_transfer::source::LiveSource;
-use mail_transfer::{Comparison, Error, FetchedScripts, FolderMap, Progress, ScriptStore, Verifier};
+use mail_transfer::{
+    AbsentMessage, Comparison, Error, FetchedScripts, FolderMap, Progress, ScriptStore, Verifier, is_sudden_loss,
+};
 
 use crate::cursors::Cursors;
 use crate::endpoint::LocalEndpoint;
+use crate::old_server::temporary;
 
-/// `switched` is the record of a migration after its switch.
+/// `copy` is the record of a migration. Also returns why the old server seems to hide mail, if so: late mail may be hidden with it.
 ///
-/// Undelete may no longer have what the owner has deleted since then. But the record counts the messages that the account was seen to
-/// have. If the old server has no more than those below its cursors, the absent ones among them count as deleted.
+/// Undelete may no longer have what the owner has deleted since the switch. But the record counts the messages that the account was
+/// seen to have. If the old server has no more than those below its cursors, the absent ones among them count as deleted.
 pub(crate) async fn compare_with_old_server(
     verifier: &mut Verifier,
     source: &mut dyn LiveSource,
     endpoint: &LocalEndpoint,
-    switched: Option<&CopyResult>,
+    copy: Option<&CopyResult>,
     progress: &Progress,
-) -> Result<Comparison, Error> {
-    verifier.read_until_stable(source, progress).await?;
+) -> Result<(Comparison, Option<String>), Error> {
+    let state = verifier.read_until_stable(source, progress).await?;
     let mut comparison = verifier.compare(endpoint, &FolderMap::default(), true).await?;
-    if let Some(copy) = switched.filter(|_| comparison.damaged == 0) {
-        let cursors = Cursors::from_record(copy);
-        let unread = comparison
-            .absent
-            .iter()
-            .filter(|it| !it.is_in_view && !cursors.has_passed(it));
-        if comparison.messages - unread.count() as u64 <= copy.messages {
-            comparison.count_as_deleted(|message| cursors.has_passed(message));
-        }
+    let shown = comparison.messages;
+    let Some(copy) = copy else {
+        let is_copy = |folder: &Folder| folder.migration.is_some() && folder.messages > 0;
+        let is_hidden = |folder: &Folder| is_copy(folder) && !state.has_uid_validity(folder.uid_validity);
+        let folders = endpoint.describe().await.map_err(temporary)?.folders;
+        let hidden = folders.iter().find(|folder| shown == 0 && is_hidden(folder));
+        let cause = hidden.map(|folder| {
+            format!(
+                "the old server shows no mail, and no longer the {} that was copied",
+                folder.name
+            )
+        });
+        return Ok((comparison, cause));
+    };
+    let cursors = Cursors::from_record(copy);
+    let is_unread = |message: &&AbsentMessage| !message.is_in_view && !cursors.has_passed(message);
+    if comparison.damaged == 0 && shown - comparison.absent.iter().filter(is_unread).count() as u64 <= copy.messages {
+        comparison.count_as_deleted(|message| cursors.has_passed(message));
     }
-    Ok(comparison)
+    // The old server may go on emptying Trash and Junk.
+    let lost = copy.messages.saturating_sub(shown);
+    let is_hidden = lost > shown && (shown == 0 || is_sudden_loss(lost, copy.messages));
+    let cause = is_hidden.then(|| format!("the old server shows {shown} of its {} messages", copy.messages));
+    Ok((comparison, cause))
 }
 
 /// Compares mail and scripts. `transfer` is the account's migration, unless that has ended.
@@ -42,9 +59,9 @@ pub(crate) async fn verify(
     transfer: Option<&Transfer>,
     progress: &Progress,
 ) -> Result<Verification, Error> {
-    let switched = transfer.filter(|transfer| transfer.stage == Stage::Switched);
-    let copy = switched.and_then(|transfer| Some(&transfer.copy.as_ref()?.0));
-    let comparison = compare_with_old_server(&mut Verifier::default(), source, endpoint, copy, progress).await?;
+    let copy = transfer.and_then(|transfer| Some(&transfer.copy.as_ref()?.0));
+    let (comparison, hidden) =
+        compare_with_old_server(&mut Verifier::default(), source, endpoint, copy, progress).await?;
     let mut verification = Verification {
         messages: comparison.messages,
         deleted: comparison.deleted,
@@ -67,7 +84,7 @@ pub(crate) async fn verify(
         }
         Err(error) => Some(error.to_string()),
     };
-    if let Some(problem) = problem {
+    for problem in problem.into_iter().chain(hidden) {
         verification.missing_count += 1;
         verification.missing.insert(0, problem);
     }

@@ -41,6 +41,9 @@ async fn refused_login_and_missing_tls_are_errors() {
     let stream = server(&format!("{LOGIN}\nS: NO \"wrong\""));
     let outcome = SieveClient::login(stream, &master("ann")).await;
     assert!(matches!(outcome, Err(ClientError::LoginRefused(text)) if text == "wrong"));
+    let stream = server(&format!("{LOGIN}\nS: NO (TRYLATER) \"busy\""));
+    let outcome = SieveClient::login(stream, &master("ann")).await;
+    assert!(matches!(outcome, Err(ClientError::Unavailable(_))));
     let outcome = SieveClient::start_tls(server("S: OK\nC: STARTTLS\nS: NO")).await;
     assert!(matches!(outcome, Err(ClientError::Refused { .. })));
 }

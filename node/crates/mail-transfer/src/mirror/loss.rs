@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
-use mail_model::{MailboxId, Uid};
+use mail_model::{MailboxId, MailboxName, Uid};
 
 use super::Pass;
 use super::plan::Plan;
@@ -36,7 +36,9 @@ impl Plan {
         let shrinking = self.folders.iter().filter(|plan| !plan.difference.vanished.is_empty());
         let shrinking = shrinking.filter_map(|plan| Some((plan.copy.as_ref()?, Some(&plan.difference.vanished))));
         let obsolete = self.obsolete.iter().filter(|copy| copy.messages > 0);
-        obsolete.map(|copy| (copy, None)).chain(shrinking)
+        let is_kept = |name: &MailboxName| !self.discarded.iter().any(|top| name == top || name.is_below(top));
+        let removals = obsolete.map(|copy| (copy, None)).chain(shrinking);
+        removals.filter(move |(copy, _)| is_kept(&copy.name))
     }
 }
 
@@ -121,7 +123,7 @@ async fn drop_those_in_folder(
     if candidates.is_empty() {
         return Ok(());
     }
-    source.open(index, Selection::Only(candidates)).await?;
+    source.open_without_uidls(index, Selection::Only(candidates)).await?;
     loop {
         match source.next().await? {
             Item::Message(message) => drop(gone.remove(&Digest::of(&message.bytes).hash)),

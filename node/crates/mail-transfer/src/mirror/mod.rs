@@ -10,6 +10,7 @@
 
 mod loss;
 mod plan;
+mod repair;
 
 use std::collections::{BTreeMap, BTreeSet};
 

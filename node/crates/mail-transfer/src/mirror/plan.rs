@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use mail_model::{FlagSet, SpecialUse, SystemFlags, Uid};
+use mail_model::{FlagSet, MailboxName, SpecialUse, SystemFlags, Uid};
 
 use super::{Pass, are_same_flags};
 use crate::error::Error;
@@ -16,6 +16,8 @@ pub(super) struct Plan {
     pub(super) folders: Vec<FolderPlan>,
     /// The copies of folders that the old server has deleted or renumbered. Children come before their parents.
     pub(super) obsolete: Vec<Folder>,
+    /// Trash and Junk. What vanishes from them, or from the folders below them, is no loss.
+    pub(super) discarded: Vec<MailboxName>,
     /// Whether the old server has renumbered INBOX, as it does when it cannot find the user's directory.
     pub(super) has_renumbered_inbox: bool,
 }
@@ -37,14 +39,19 @@ pub(super) struct Difference {
     /// New flags, and `None` for expunged messages.
     pub(super) changes: Vec<(Uid, Option<FlagSet>)>,
     pub(super) lacking: BTreeSet<Uid>,
-    /// The expunged messages that the owner had neither flagged as deleted, nor put into Trash or Junk.
+    /// The expunged messages that the owner had not flagged as deleted.
     pub(super) vanished: BTreeSet<Uid>,
 }
 
 impl Pass<'_> {
     /// Also records the state of the old server, and the folders that cannot be mirrored.
     pub(super) async fn plan(&mut self, folders: &[NamedFolder]) -> Result<Plan, Error> {
-        let mut plan = Plan::default();
+        let is_discarded = |copy: &&Folder| matches!(copy.special_use, Some(SpecialUse::Trash | SpecialUse::Junk));
+        let discarded = self.before.folders.iter().filter(is_discarded);
+        let mut plan = Plan {
+            discarded: discarded.map(|copy| copy.name.clone()).collect(),
+            ..Plan::default()
+        };
         for folder in folders {
             match self.plan_folder(folder, &mut plan).await {
                 Err(Error::UnreadableFolder(cause)) => self.outcome.report.record(Problem::Missing(cause)),
@@ -110,12 +117,7 @@ impl Pass<'_> {
         if let Some(copy) = copy.filter(|copy| !copy.is_unused() || copy.uid_validity == numbers.uid_validity) {
             let compared = compare(&theirs, &self.account.list(copy.id).await?);
             match compared.filter(|_| copy.uid_validity == numbers.uid_validity) {
-                Some(mut difference) => {
-                    if matches!(copy.special_use, Some(SpecialUse::Trash | SpecialUse::Junk)) {
-                        difference.vanished.clear();
-                    }
-                    return Ok(Some((Some(copy), difference)));
-                }
+                Some(difference) => return Ok(Some((Some(copy), difference))),
                 // The old server has renumbered the folder. INBOX cannot be replaced, and an import is not.
                 None if folder.name.is_inbox() || !self.mirror.owns(&copy) => {
                     plan.has_renumbered_inbox |= folder.name.is_inbox() && copy.uid_validity != numbers.uid_validity;

@@ -83,6 +83,26 @@ impl ImapSource {
         error.into()
     }
 
+    async fn select(
+        &mut self,
+        folder: usize,
+        selection: Selection,
+        needs_uidls: bool,
+    ) -> Result<Option<Numbers>, Error> {
+        let state = self.examine(folder).await?;
+        // Matching UIDLs takes the whole INBOX.
+        let from = selection.first_from(Uid::MIN).filter(|_| !needs_uidls);
+        let listed = self.list_examined(folder, from.unwrap_or(Uid::MIN)).await?;
+        // Mail that arrives from now on belongs to the next run, which starts at this UIDNEXT.
+        let is_wanted = |message: &&RemoteMessage| message.uid < state.uid_next && selection.contains(message.uid);
+        self.pending = listed.iter().filter(is_wanted).cloned().collect();
+        (self.fetched, self.uidls) = Default::default();
+        if needs_uidls && !self.pending.is_empty() {
+            self.uidls = self.read_uidls(&listed).await.inspect_err(|_| self.client = None)?;
+        }
+        Ok(Some(numbers(state)))
+    }
+
     async fn read_uidls(&mut self, inbox: &[RemoteMessage]) -> Result<HashMap<Uid, String>, Error> {
         let Some(mut pop3) = self.server.pop3(&self.login).await? else {
             return Ok(HashMap::new());
@@ -249,19 +269,12 @@ impl Source for ImapSource {
     }
 
     async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        let state = self.examine(folder).await?;
-        // Matching UIDLs takes the whole INBOX.
         let is_inbox = self.folders[folder].name == ["INBOX"];
-        let from = selection.first_from(Uid::MIN).filter(|_| !is_inbox);
-        let listed = self.list_examined(folder, from.unwrap_or(Uid::MIN)).await?;
-        // Mail that arrives from now on belongs to the next run, which starts at this UIDNEXT.
-        let is_wanted = |message: &&RemoteMessage| message.uid < state.uid_next && selection.contains(message.uid);
-        self.pending = listed.iter().filter(is_wanted).cloned().collect();
-        (self.fetched, self.uidls) = Default::default();
-        if is_inbox && !self.pending.is_empty() {
-            self.uidls = self.read_uidls(&listed).await.inspect_err(|_| self.client = None)?;
-        }
-        Ok(Some(numbers(state)))
+        self.select(folder, selection, is_inbox).await
+    }
+
+    async fn open_without_uidls(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
+        self.select(folder, selection, false).await
     }
 
     async fn next(&mut self) -> Result<Item, Error> {

@@ -32,6 +32,11 @@ pub trait Source: Send {
     /// Starts reading messages of a folder. Returns its numbers, if it has any.
     async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error>;
 
+    /// Like [`Source::open`], for a reader that needs no UIDLs.
+    async fn open_without_uidls(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
+        self.open(folder, selection).await
+    }
+
     /// The next item of the open folder. UIDs ascend.
     async fn next(&mut self) -> Result<Item, Error>;
 }

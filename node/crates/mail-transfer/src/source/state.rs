@@ -50,6 +50,8 @@ impl SourceState {
     #[must_use]
     pub fn has_only_grown_since(&self, earlier: &Self) -> bool {
         let has_grown = |statuses: (&FolderStatus, &FolderStatus)| match statuses {
+            // UW-IMAP gives an empty folder a new UIDVALIDITY every second.
+            (Some((_, 0)), Some((_, 0))) => true,
             (Some((now, count)), Some((before, count_before))) => {
                 let added = now.uid_next.get().checked_sub(before.uid_next.get());
                 now.uid_validity == before.uid_validity && added.is_some() && added == count.checked_sub(*count_before)
@@ -57,6 +59,13 @@ impl SourceState {
             (now, before) => now == before,
         };
         self.0.keys().eq(earlier.0.keys()) && self.0.values().zip(earlier.0.values()).all(has_grown)
+    }
+
+    /// Whether any folder has this UIDVALIDITY.
+    #[must_use]
+    pub fn has_uid_validity(&self, uid_validity: UidValidity) -> bool {
+        let mut statuses = self.0.values().flatten();
+        statuses.any(|(numbers, _)| numbers.uid_validity == uid_validity)
     }
 
     /// Whether the message with these numbers came into one of the folders after this state was read.
@@ -88,6 +97,7 @@ mod tests {
     fn only_new_mail_counts_as_growth() {
         let earlier = state(&[("a", 1, 5, 3), ("b", 1, 5, 3)]);
         assert!(state(&[("a", 1, 7, 5), ("b", 1, 5, 3)]).has_only_grown_since(&earlier));
+        assert!(state(&[("a", 2, 1, 0)]).has_only_grown_since(&state(&[("a", 1, 1, 0)])));
         for other in [
             state(&[("a", 1, 6, 4), ("b", 1, 5, 2)]),
             state(&[("a", 1, 6, 3), ("b", 1, 5, 3)]),

@@ -61,6 +61,7 @@ pub struct AbsentMessage {
     pub date: InternalDate,
     /// Whether the folder is a view.
     pub is_in_view: bool,
+    pub(crate) identity: ShortHash,
 }
 
 impl std::fmt::Display for AbsentMessage {
@@ -100,12 +101,16 @@ impl Verifier {
     ///
     /// # Errors
     /// If the source cannot be used, or messages keep moving.
-    pub async fn read_until_stable(&mut self, source: &mut dyn LiveSource, progress: &Progress) -> Result<(), Error> {
+    pub async fn read_until_stable(
+        &mut self,
+        source: &mut dyn LiveSource,
+        progress: &Progress,
+    ) -> Result<SourceState, Error> {
         let mut earlier = self.read_changes(source, progress).await?;
         for _ in 0..COMPARISON_ROUNDS_MAX {
             let state = self.read_changes(source, progress).await?;
             if state.has_only_grown_since(&earlier) {
-                return Ok(());
+                return Ok(state);
             }
             earlier = state;
         }
@@ -171,6 +176,7 @@ impl Verifier {
                             uid: *uid,
                             date: *date,
                             is_in_view: folder.is_view,
+                            identity: *identity,
                         });
                     }
                 }

@@ -120,7 +120,7 @@ impl FolderContents {
         selection: Selection,
         progress: &Progress,
     ) -> Result<(), Error> {
-        let numbers = source.open(index, selection).await?;
+        let numbers = source.open_without_uidls(index, selection).await?;
         let uid_validity = numbers.map(|numbers| numbers.uid_validity);
         if self.uid_validity.is_some() && self.uid_validity != uid_validity {
             let name = self.name.join("/");

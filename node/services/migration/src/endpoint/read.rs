@@ -16,7 +16,7 @@ use super::LocalEndpoint;
 use crate::limits::DIGEST_PAGE_BYTES;
 
 impl LocalEndpoint {
-    pub(super) async fn describe(&self) -> Result<Description, StoreError> {
+    pub(crate) async fn describe(&self) -> Result<Description, StoreError> {
         // The step is read first. If an import changes the account after that, the step is too low, and every change fails.
         let imports = match self.has_import_level {
             true => self.account.imports().await?,

@@ -146,8 +146,9 @@ fn result(messages: u64, summary: &Report, copies: &[Report], cursors: Cursors) 
     let renumbered = folders.filter(|folder| !folder.has_source_numbers);
     let note = |name| format!("{name} keeps its own numbers, so mail clients download it again");
     let mut notes = summary.missing.clone();
+    notes.extend(summary.notes.clone());
     notes.extend(renumbered.map(|folder| note(&folder.name)));
-    notes.extend(copies.iter().chain([summary]).flat_map(|report| report.notes.clone()));
+    notes.extend(copies.iter().flat_map(|report| report.notes.clone()));
     let mut seen = BTreeSet::new();
     notes.retain(|note| seen.insert(note.clone()));
     if notes.len() > MIGRATION_NOTES_MAX {

@@ -1,6 +1,6 @@
 //! Brings an account's Sieve scripts over from the old server.
 
-use cluster_directory::Read;
+use cluster_directory::{CopyResult, Read};
 use mail_model::InternalDate;
 use mail_transfer::source::Problem;
 use mail_transfer::{Error, FetchedScripts, InactiveScript, Report, import_scripts};
@@ -27,18 +27,27 @@ impl Job<'_> {
         Ok(None)
     }
 
-    /// ManageSieve may have been down at the switch. An owner who has had scripts here may have deleted them on purpose.
-    pub(super) async fn fetch_scripts_again(&mut self) -> Result<(), Error> {
-        let here = self.endpoint.account.scripts(Freshness::Latest).await;
-        if here.map_err(temporary)?.version > 0 {
+    /// ManageSieve may have been down at the switch. If it was not, the owner may have deleted the scripts on purpose.
+    pub(super) async fn fetch_scripts_again(&mut self, copy: &CopyResult) -> Result<(), Error> {
+        let here = self
+            .endpoint
+            .account
+            .scripts(Freshness::Latest)
+            .await
+            .map_err(temporary)?;
+        let was_down = copy
+            .notes
+            .iter()
+            .any(|note| note.starts_with(FetchedScripts::NOT_COPIED));
+        if here.version > 0 && !was_down {
             return Ok(());
         }
         let (fetched, mut report) = (self.source.scripts().await, Report::default());
         let inactive = self.store_scripts(fetched, &mut report).await?;
         self.tell_owner(inactive).await;
         match report.missing.first() {
-            // Otherwise the switch has said it.
-            Some(first) if self.transfer.copy.as_ref().is_none_or(|(copy, _)| copy.missing == 0) => {
+            // Otherwise the switch has said it, or the owner has new filters.
+            Some(first) if copy.missing == 0 && here.active.is_none() => {
                 Err(Error::Permanent(format!("filters may be missing ({first})")))
             }
             _ => Ok(()),

@@ -5,8 +5,8 @@
 //!   which no message left a folder there.
 //! - Unless the administrator accepts missing mail, the comparison has found every message that was there when that pass began.
 
-use cluster_directory::{Stage, TransferReport};
-use mail_model::MailboxName;
+use cluster_directory::{ChangeTransfer, Directory, Stage, Transfer, TransferReport, TransferStep};
+use mail_model::{AccountId, MailboxName};
 use mail_transfer::source::SourceState;
 use mail_transfer::{
     BackupFolder, Comparison, CopyOptions, Error, FetchedScripts, FolderMap, MirrorOutcome, Progress, Report, Verifier,
@@ -16,7 +16,8 @@ use tokio::time::{sleep, timeout};
 use super::{Job, result};
 use crate::cursors::Cursors;
 use crate::limits::{
-    LOST_MAIL_LIFETIME_MS, MIGRATION_NOTES_MAX, SWITCH_GRACE_PERIOD, SWITCH_QUIET_PASSES, SWITCH_TIMEOUT,
+    LOST_MAIL_LIFETIME_MS, MIGRATION_NOTES_MAX, SWITCH_GRACE_PERIOD, SWITCH_QUIET_PASSES, SWITCH_RESTART_TIMEOUT,
+    SWITCH_TIMEOUT,
 };
 use crate::old_server::temporary;
 
@@ -45,18 +46,15 @@ impl Job<'_> {
             accepted_loss: accepts_missing.then(lost_mail_folder).transpose()?,
             ..Switch::default()
         };
-        let timed_out = |_| Error::Permanent("the last copy took too long, or mail keeps moving there".to_owned());
-        // After an earlier attempt, logins may be waiting already.
-        let are_logins_waiting = self.transfer.stage == Stage::Switching;
-        let preparing = Box::pin(self.prepare(&mut switch));
-        let scripts = if are_logins_waiting {
-            timeout(SWITCH_TIMEOUT, preparing).await.map_err(timed_out)??
-        } else {
-            preparing.await?
+        let resuming = resume_logins(self.directory, self.account, self.transfer);
+        let scripts = tokio::select! {
+            scripts = Box::pin(self.prepare(&mut switch)) => scripts?,
+            error = resuming => return Err(error),
         };
 
         self.report(TransferReport::Paused).await?;
         sleep(SWITCH_GRACE_PERIOD).await;
+        let timed_out = |_| Error::Permanent("the last copy took too long, or mail keeps moving there".to_owned());
         let last_copy = timeout(SWITCH_TIMEOUT, Box::pin(self.copy_last(&mut switch))).await;
         let (mut last, comparison) = last_copy.map_err(timed_out)??;
         switch.refuse_missing(comparison.missing())?;
@@ -128,7 +126,7 @@ impl Job<'_> {
                 ..CopyOptions::default()
             };
             let merged = self.merge_new_mail(Some(&unmirrored), options, &mut switch.cursors);
-            switch.merges.push(merged.await?);
+            switch.merges.push(merged.await?.0);
         }
         Ok(outcome)
     }
@@ -138,6 +136,24 @@ impl Job<'_> {
         verifier.read_changes(self.source, &Progress::default()).await?;
         verifier.compare(self.endpoint, &FolderMap::default(), false).await
     }
+}
+
+/// Lets the owner back to the old server if an earlier attempt has left logins waiting, and this one needs long to prepare. Returns
+/// only after a failure.
+async fn resume_logins(directory: &Directory, account: AccountId, transfer: &Transfer) -> Error {
+    if let (Stage::Switching, Some(request)) = (transfer.stage, transfer.request) {
+        sleep(SWITCH_RESTART_TIMEOUT).await;
+        let failed = TransferReport::Failed("the switch was interrupted, and begins again".to_owned());
+        for step in [
+            TransferStep::Report(transfer.id, failed),
+            TransferStep::Request(request),
+        ] {
+            if let Err(error) = directory.change(ChangeTransfer { account, step }).await {
+                return temporary(error);
+            }
+        }
+    }
+    std::future::pending().await
 }
 
 /// Some mail clients take a dot or a colon for a separator.

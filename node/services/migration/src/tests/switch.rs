@@ -2,7 +2,7 @@
 
 use cluster_directory::testing::old_server;
 use cluster_directory::{ChangeTransfer, SetOldServer, Stage, Transfer, TransferReport, TransferRequest, TransferStep};
-use mail_transfer::{Mirror, Progress};
+use mail_transfer::{Mirror, Progress, ScriptStore};
 use node_testing::node_at_sieve_level;
 
 use super::*;
@@ -223,8 +223,37 @@ async fn finish_brings_back_nothing_that_the_owner_has_deleted_even_without_unde
         (verified.messages, verified.deleted, verified.missing_count),
         (21, 20, 1)
     );
+    // More arrives while the finish compares.
+    migration.server.before_status = Some(("INBOX", 3, |server| server.add("INBOX", "later")));
     migration.request(TransferRequest::Finish).await.unwrap();
-    assert_eq!(migration.counts().await, pairs(&[(1, "INBOX")]));
+    assert_eq!(migration.counts().await, pairs(&[(2, "INBOX")]));
+}
+
+#[tokio::test]
+async fn verify_does_not_take_an_old_server_that_hides_everything_for_success() {
+    let mut migration = Migration::start().await;
+    migration.request(TransferRequest::Switch).await.unwrap();
+    let mut empty = FakeServer::default();
+    empty.folder("INBOX").uid_validity = 5;
+    for transfer in [migration.transfer().await, None] {
+        let verified = verify(&mut empty, &migration.target, transfer.as_ref(), &Progress::default()).await;
+        let missing = verified.unwrap().missing;
+        assert!(
+            matches!(&missing[..], [line] if line.starts_with("the old server shows ")),
+            "{missing:?}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn emptying_the_trash_with_its_folders_is_no_loss() {
+    let mut migration = Migration::start().await;
+    move_all(&mut migration.server, "Work", "Trash/Work");
+    migration.server.folder("Trash");
+    migration.work().await.unwrap();
+    migration.server.folders.remove("Trash/Work");
+    migration.request(TransferRequest::Switch).await.unwrap();
+    assert_eq!(migration.counts().await, []);
 }
 
 #[tokio::test]
@@ -274,7 +303,11 @@ async fn scripts_come_at_the_finish_if_the_server_did_not_answer_at_the_switch()
     let mut migration = Migration::start().await;
     migration.request(TransferRequest::Switch).await.unwrap();
     let (copy, _) = migration.transfer().await.unwrap().copy.unwrap();
-    assert_eq!((copy.missing, copy.notes), (0, vec!["no ManageSieve".to_owned()]));
+    assert_eq!(
+        (copy.missing, copy.notes),
+        (0, vec![FetchedScripts::NOT_COPIED.to_owned()])
+    );
+    migration.target.put_script("own", b"stop;", false).await.unwrap();
     migration.server.scripts = Some(Scripts {
         texts: [("main".to_owned(), b"keep;".to_vec())].into(),
         active: Some("main".to_owned()),
