@@ -70,7 +70,7 @@ async fn import_account(
     let mut scripts = sources.scripts(person).await;
     if options.map.into.is_some() {
         let has_scripts = matches!(&scripts, Ok(Some(FetchedScripts::Found(found))) if !found.texts.is_empty());
-        scripts = Ok(has_scripts.then(|| FetchedScripts::NoServer("--into leaves out the Sieve scripts".to_owned())));
+        scripts = Ok(has_scripts.then(|| FetchedScripts::Skipped("--into leaves out the Sieve scripts".to_owned())));
     }
     if let Ok(Some(FetchedScripts::Found(scripts))) = &scripts {
         // The notice to the owner must not get a UID that the old server may still assign.
@@ -88,7 +88,7 @@ async fn import_account(
             Some(FetchedScripts::Found(scripts)) => {
                 store_scripts(&scripts, (&target, &person.address), options.is_dry_run, &mut report).await?;
             }
-            Some(FetchedScripts::NoServer(note)) => report.record(Problem::Note(note)),
+            Some(FetchedScripts::Skipped(note)) => report.record(Problem::Note(note)),
             None => {}
         }
         Ok::<(), Error>(())

@@ -34,7 +34,7 @@ pub enum FetchedScripts {
     /// It has these.
     Found(Scripts),
     /// It has no ManageSieve, or its scripts are not wanted. This is the note for the report.
-    NoServer(String),
+    Skipped(String),
 }
 
 impl FetchedScripts {

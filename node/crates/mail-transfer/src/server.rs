@@ -108,7 +108,7 @@ impl Server {
     /// If the port of ManageSieve is open, and the scripts cannot be read there.
     pub(crate) async fn scripts(&self, login: &Login) -> Result<FetchedScripts, Error> {
         let no_server = |cause: String| {
-            Ok(FetchedScripts::NoServer(format!(
+            Ok(FetchedScripts::Skipped(format!(
                 "{}: {cause}",
                 FetchedScripts::NOT_COPIED
             )))

@@ -78,7 +78,7 @@ pub(crate) async fn verify(
             }
             None => None,
         },
-        Ok(FetchedScripts::NoServer(note)) => {
+        Ok(FetchedScripts::Skipped(note)) => {
             verification.notes.push(note);
             None
         }

@@ -21,7 +21,7 @@ impl Job<'_> {
             Ok(FetchedScripts::Found(scripts)) => {
                 return Ok(import_scripts(&scripts, self.endpoint, false).await?.add_to(report));
             }
-            Ok(FetchedScripts::NoServer(note)) => report.record(Problem::Note(note)),
+            Ok(FetchedScripts::Skipped(note)) => report.record(Problem::Note(note)),
             Err(error) => report.record(Problem::Missing(error.to_string())),
         }
         Ok(None)

@@ -173,7 +173,7 @@ impl LiveSource for FakeServer {
     }
 
     async fn scripts(&mut self) -> Result<FetchedScripts, Error> {
-        let no_server = || FetchedScripts::NoServer(FetchedScripts::NOT_COPIED.to_owned());
+        let no_server = || FetchedScripts::Skipped(FetchedScripts::NOT_COPIED.to_owned());
         Ok(self.scripts.clone().map_or_else(no_server, FetchedScripts::Found))
     }
 }
