@@ -56,6 +56,10 @@ pub const QUEUE_CONCURRENCY: usize = 8;
 pub const QUEUE_COUNT_INTERVAL_ROUNDS: u32 = 15;
 /// Timeout of an administrator's change to a group's local or outbound queue. After it, the change starts on no further delivery.
 pub const QUEUE_CHANGE_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long the attempts for one page of a queue wait for accounts that are in the middle of a move.
+pub const QUEUE_MOVE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The delay between the attempts in that time.
+pub const QUEUE_MOVE_RETRY_DELAY: Duration = Duration::from_millis(250);
 
 /// Memory for the compiled scripts of accounts.
 pub const SCRIPT_CACHE_BYTES_MAX: usize = 128 << 20;
@@ -105,6 +109,7 @@ mail_model::limits_table!("node: delivery":
     ACCOUNTS_MAX, QUOTA_CHECK_TIMEOUT as "QUOTA_WITHIN", QUOTA_CHECK_CONCURRENCY as "QUOTAS_AT_ONCE",
     STORE_TIMEOUT as "STORED_WITHIN", FIELDS_READ_BYTES, SRS_DAYS, QUEUE_POLL_INTERVAL as "QUEUE_EVERY",
     QUEUE_PAGES_PER_ROUND as "QUEUE_PAGES_PER_TURN", SRS_LOCAL_BYTES_MAX, SRS_KEY_TIMEOUT, ORCPT_BYTES_MAX,
+    QUEUE_MOVE_TIMEOUT, QUEUE_MOVE_RETRY_DELAY,
     UNDELIVERABLE_COUNT_INTERVAL, UNDELIVERABLE_EXPIRY_INTERVAL, QUEUE_CONCURRENCY as "QUEUES_AT_ONCE",
     QUEUE_COUNT_INTERVAL_ROUNDS as "QUEUE_COUNT_TURNS", QUEUE_CHANGE_TIMEOUT as "QUEUE_CHANGED_WITHIN",
     FOREIGN_FROM_RECORD_TIMEOUT as "FOREIGN_FROM_NOTED_WITHIN",

@@ -122,6 +122,16 @@ impl<'q> QueueBatch<'q> {
         chunks.collect()
     }
 
+    /// A batch with some of these deliveries, for the group that their accounts have moved to.
+    #[must_use]
+    pub fn redirected(&self, target: GroupId, deliveries: Vec<&'q QueuedDelivery>) -> Self {
+        Self {
+            key: BatchKey { target, ..self.key },
+            deliveries,
+            filtering: Vec::new(),
+        }
+    }
+
     /// The group that holds the accounts, as far as the queue knows.
     #[must_use]
     pub fn target(&self) -> GroupId {

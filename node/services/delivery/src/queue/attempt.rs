@@ -1,6 +1,8 @@
 //! Attempts at queued deliveries. Each delivery is completed, deferred, or given up.
+//!
+//! Invariant: an attempt follows an account that has moved, so a finished move delays no delivery.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_directory::Read;
 use mail_model::GroupId;
@@ -8,9 +10,11 @@ use mailstore::front::{BatchError, Freshness, GroupQueue, QueueBatch, QueuedDeli
 use mailstore::limits::{QUEUE_LIFETIME_MS, QUEUE_RETRY_MS_MAX};
 use mailstore::record::QueuedRow;
 use mailstore::{Rejection, StoreError};
+use tokio::time::{Instant, sleep};
 
 use super::{QueueWorker, Settled, Undeliverable};
 use crate::filtering::Summary;
+use crate::limits::{QUEUE_MOVE_RETRY_DELAY, QUEUE_MOVE_TIMEOUT};
 
 /// Deliveries that leave the queue.
 pub(super) type SettledDeliveries<'q> = Vec<(&'q QueuedDelivery, Settled)>;
@@ -34,6 +38,10 @@ pub(super) struct Attempts<'w, 'q> {
     unreachable_groups: &'w mut BTreeSet<GroupId>,
     settled: SettledDeliveries<'q>,
     deferred: DeferredDeliveries<'q>,
+    /// The deliveries of the last batch whose accounts are moving or have moved, by the group to try next.
+    redirected: BTreeMap<GroupId, Vec<&'q QueuedDelivery>>,
+    /// Set by the first wait for a move.
+    move_deadline: Option<Instant>,
 }
 
 impl<'w, 'q> Attempts<'w, 'q> {
@@ -51,6 +59,8 @@ impl<'w, 'q> Attempts<'w, 'q> {
             unreachable_groups: unreachable,
             settled: Vec::new(),
             deferred: Vec::new(),
+            redirected: BTreeMap::new(),
+            move_deadline: None,
         }
     }
 
@@ -58,8 +68,45 @@ impl<'w, 'q> Attempts<'w, 'q> {
         (self.settled, self.deferred)
     }
 
-    /// Tries one batch.
-    pub(super) async fn try_batch(&mut self, mut batch: QueueBatch<'q>) {
+    /// Tries one batch, and follows its accounts to other groups.
+    pub(super) async fn try_batch(&mut self, batch: QueueBatch<'q>) {
+        let mut pending = vec![(batch, false)];
+        while let Some((mut batch, is_redirected)) = pending.pop() {
+            self.try_at_target(&mut batch).await;
+            for (group, deliveries) in std::mem::take(&mut self.redirected) {
+                let has_moved = !is_redirected && group != batch.target();
+                if has_moved || self.wait_for_move().await {
+                    pending.push((batch.redirected(group, deliveries), true));
+                } else {
+                    // A move is no reason to give up.
+                    self.deferred
+                        .extend(deliveries.into_iter().map(|delivery| (delivery, group)));
+                }
+            }
+        }
+    }
+
+    /// Waits a moment for the end of a pause or a switch. Returns false once the page has waited long enough.
+    async fn wait_for_move(&mut self) -> bool {
+        let deadline = *self
+            .move_deadline
+            .get_or_insert_with(|| Instant::now() + QUEUE_MOVE_TIMEOUT);
+        let may_wait = Instant::now() < deadline;
+        if may_wait {
+            sleep(QUEUE_MOVE_RETRY_DELAY).await;
+        }
+        may_wait
+    }
+
+    /// Where to try an account after `target` has redirected it to `named`. The directory is ahead after several moves.
+    async fn group_after_move(&self, row: &QueuedRow, target: GroupId, named: GroupId) -> GroupId {
+        match self.worker.directory.account(row.account, Read::Fresh).await {
+            Ok(Some(account)) if account.group != target => account.group,
+            _ => named,
+        }
+    }
+
+    async fn try_at_target(&mut self, batch: &mut QueueBatch<'q>) {
         let target = batch.target();
         let mut ready = Vec::with_capacity(batch.deliveries.len());
         for delivery in std::mem::take(&mut batch.deliveries) {
@@ -76,10 +123,10 @@ impl<'w, 'q> Attempts<'w, 'q> {
             return;
         }
         let mut summaries = Vec::new();
-        match self.deliver(&mut batch, &mut summaries).await {
+        match self.deliver(batch, &mut summaries).await {
             Ok(answers) => {
-                for ((delivery, answer), summary) in batch.deliveries.into_iter().zip(answers).zip(summaries) {
-                    self.handle_answer(delivery, answer, summary).await;
+                for ((delivery, answer), summary) in batch.deliveries.iter().zip(answers).zip(summaries) {
+                    self.handle_answer((delivery, target), answer, summary).await;
                 }
             }
             Err(error) => {
@@ -88,7 +135,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
                     true => Undeliverable::Full,
                     false => Undeliverable::Expired,
                 };
-                for delivery in batch.deliveries {
+                for delivery in &batch.deliveries {
                     self.defer_or_give_up(delivery, target, reason).await;
                 }
             }
@@ -121,7 +168,7 @@ impl<'w, 'q> Attempts<'w, 'q> {
 
     async fn handle_answer(
         &mut self,
-        delivery: &'q QueuedDelivery,
+        (delivery, target): (&'q QueuedDelivery, GroupId),
         answer: Result<StoredDelivery, StoreError>,
         summary: Option<Summary>,
     ) {
@@ -134,20 +181,24 @@ impl<'w, 'q> Attempts<'w, 'q> {
         };
         let row = delivery.row();
         let (group, reason) = match error.rejection() {
-            // A move is no reason to give up.
-            Some(Rejection::Moved(group)) => return self.deferred.push((delivery, group)),
-            Some(Rejection::Paused) => return self.deferred.push((delivery, row.group)),
+            Some(Rejection::Moved(named)) => {
+                let group = self.group_after_move(row, target, named).await;
+                return self.redirected.entry(group).or_default().push(delivery);
+            }
+            Some(Rejection::Paused) => return self.redirected.entry(target).or_default().push(delivery),
             // The group cannot tell whether the account was removed, so ask the directory.
             Some(Rejection::NoSuchAccount) => match self.worker.directory.account(row.account, Read::Fresh).await {
-                Ok(Some(account)) => (account.group, Undeliverable::Expired),
+                Ok(Some(account)) if account.group != target => {
+                    return self.redirected.entry(account.group).or_default().push(delivery);
+                }
                 Ok(None) => return self.give_up(delivery, Undeliverable::NoSuchAccount).await,
-                Err(_) => (row.group, Undeliverable::Expired),
+                Ok(Some(_)) | Err(_) => (target, Undeliverable::Expired),
             },
-            Some(Rejection::OverQuota) => (row.group, Undeliverable::Full),
-            Some(Rejection::FiltersChanged) => (row.group, Undeliverable::Expired),
+            Some(Rejection::OverQuota) => (target, Undeliverable::Full),
+            Some(Rejection::FiltersChanged) => (target, Undeliverable::Expired),
             _ => {
-                tracing::warn!(group = %row.group, %error, "the group refused a queued delivery, deferred");
-                (row.group, Undeliverable::Expired)
+                tracing::warn!(group = %target, %error, "the group refused a queued delivery, deferred");
+                (target, Undeliverable::Expired)
             }
         };
         self.defer_or_give_up(delivery, group, reason).await;

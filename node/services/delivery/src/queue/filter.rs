@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use mail_model::GroupId;
 use mailstore::StoreError;
 use mailstore::command::Filtering;
 use mailstore::front::{BatchError, Freshness, GroupQueue, QueueBatch, QueuedDelivery};
@@ -40,7 +41,7 @@ impl QueueWorker {
         for (delivery, scripts) in batch.deliveries.iter().zip(all_scripts) {
             let filtered = match (scripts, &message) {
                 (Some(scripts), Some(message)) if !scripts.program.is_empty() => {
-                    Some(run(runner, &scripts, delivery, message).await)
+                    Some(run(runner, &scripts, (delivery, batch.target()), message).await)
                 }
                 (scripts, _) => scripts.map(|scripts| Filtered::plain(scripts.version)),
             };
@@ -71,14 +72,14 @@ async fn read(
 async fn run(
     runner: Runner<'_>,
     scripts: &Scripts,
-    delivery: &QueuedDelivery,
+    (delivery, group): (&QueuedDelivery, GroupId),
     message: &Arc<StoredMessage>,
 ) -> Filtered {
     let row = delivery.row();
     let arrival = Arrival {
         delivery: delivery.transaction(),
         account: row.account,
-        group: row.group,
+        group,
         sender: &row.sender,
         recipient: &row.recipient,
         message_id: row.message_id.as_deref(),

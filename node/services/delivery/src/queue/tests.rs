@@ -3,6 +3,7 @@
 
 mod change;
 mod forged;
+mod moves;
 mod requested_dsn;
 
 use std::time::Duration;
