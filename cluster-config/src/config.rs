@@ -116,6 +116,8 @@ pub struct ServiceConfig {
     pub managesieve: bool,
     /// Whether the nodes that have the listener `https` serve JMAP on it.
     pub jmap: bool,
+    /// How many messages of JMAP users a node keeps listed in memory; `None` for the default.
+    pub jmap_cache_messages: Option<usize>,
     /// Whether they serve CardDAV on it.
     pub carddav: bool,
     /// The title of the read-only address book of the site's people; if `None`, there is no such book.

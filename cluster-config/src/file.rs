@@ -3,6 +3,7 @@
 //! Invariants: unknown keys are rejected, so that a misspelled key is never silently ignored.
 
 use std::collections::BTreeMap;
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use placement::Labels;
@@ -67,6 +68,7 @@ pub(crate) struct ServiceTable {
     pub(crate) managesieve: Option<Spanned<bool>>,
     pub(crate) jmap: Option<Spanned<bool>>,
     pub(crate) carddav: Option<Spanned<bool>>,
+    pub(crate) jmap_cache_messages: Option<Spanned<NonZeroUsize>>,
     pub(crate) people_book: Option<Spanned<String>>,
     pub(crate) webmail_names: Option<Spanned<Vec<Spanned<String>>>>,
     pub(crate) webmail_dir: Option<Spanned<PathBuf>>,

@@ -217,6 +217,14 @@ fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &Cluster
             rows.add(key, true, span(value), DEFAULT);
         }
     }
+    if let Some(count) = &table.jmap_cache_messages {
+        rows.add(
+            "service: jmap_cache_messages",
+            count.get_ref(),
+            Some(count.span()),
+            DEFAULT,
+        );
+    }
     if let Some(title) = &service.people_book {
         rows.add("service: people_book", title, span(&table.people_book), NONE);
     }

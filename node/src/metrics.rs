@@ -313,6 +313,14 @@ fn describe_jmap() {
         "HTML bodies that went through the sanitiser, by result"
     );
     describe_gauge!("holdfast_jmap_event_sources", "open JMAP event sources");
+    describe_gauge!(
+        "holdfast_jmap_cache_messages",
+        "messages that JMAP keeps listed in memory"
+    );
+    describe_counter!(
+        "holdfast_jmap_cache_evictions_total",
+        "accounts that the JMAP cache has dropped for lack of room"
+    );
 }
 
 fn describe_webmail() {

@@ -82,7 +82,7 @@ fn every_documented_key_has_a_setting() {
                    [ldap_source]\nkind = 'openldap'\nservers = ['ldaps://ldap.example.org']\nbind_dn = 'cn=mail'\n\
                    password_file = 'p'\npeople_base = 'o=a'\n";
     let services = "[service]\nmanagesieve = true\njmap = true\ncarddav = true\npeople_book = 'Staff'\n\
-                    webmail_names = ['webmail.example.org']\nwebmail_dir = 'w'";
+                    webmail_names = ['webmail.example.org']\nwebmail_dir = 'w'\njmap_cache_messages = 9";
     let file = FILE.replace("[service]", services);
     let file = file.replace("[cluster]", "[cluster]\nsearch_index = true");
     let file = file.replace(

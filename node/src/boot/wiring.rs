@@ -232,6 +232,7 @@ impl Wiring {
                 stopping: session.stopping.clone(),
             },
             jmap: service.jmap,
+            jmap_cache_messages: service.jmap_cache_messages,
             carddav: service.carddav,
             people_book: (service.people_book.as_ref()).map(|title| PeopleBook::new(delivery.directory.clone(), title)),
         })

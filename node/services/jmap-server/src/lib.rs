@@ -95,12 +95,19 @@ impl Jmap {
         Self {
             delivery,
             mail,
-            catalogs: Catalogs::default(),
+            catalogs: Catalogs::new(None),
             activities: concurrency::Activities::default(),
             people: None,
             sanitizer: email::Sanitizer::default(),
             contact_imports: Arc::new(Semaphore::new(limits::JMAP_CONTACT_IMPORT_CONCURRENCY)),
         }
+    }
+
+    /// Sets how many messages the node keeps listed in memory; `None` for the default.
+    #[must_use]
+    pub fn with_cache_size(self, messages_max: Option<usize>) -> Self {
+        let catalogs = Catalogs::new(messages_max);
+        Self { catalogs, ..self }
     }
 
     /// Adds the site's people to every session, as a read-only account.

@@ -41,7 +41,8 @@ pub const THREAD_MISSING_MAX: usize = 250_000;
 pub const THREAD_STEPS_MAX: usize = 20_000_000;
 /// Sorting, threading, copying or moving more messages than this is a heavy operation.
 pub const LIGHT_MESSAGES_MAX: usize = 1_000;
-/// Emails whose catalogs a node caches. Each takes about 300 bytes. The catalog that was used last stays, whatever its size.
+/// Messages whose catalogs a node caches, unless `jmap_cache_messages` is set. Each takes up to 650 bytes. The catalog that was
+/// used last stays, whatever its size.
 pub const CATALOG_CACHE_EMAILS_MAX: usize = 1 << 20;
 /// What a small catalog counts as.
 pub const CATALOG_EMAILS_MIN: usize = 64;

@@ -42,6 +42,8 @@ pub struct WebContext {
     pub clients: ClientContext,
     /// Whether JMAP is on.
     pub jmap: bool,
+    /// The size of its cache, if the cluster file sets it.
+    pub jmap_cache_messages: Option<usize>,
     /// Whether CardDAV is on.
     pub carddav: bool,
     /// The site's people, if they are an address book.
@@ -87,6 +89,7 @@ impl WebContext {
                 stopping: services.session.stopping.clone(),
             },
             jmap: true,
+            jmap_cache_messages: None,
             carddav: true,
             people_book: None,
         }

@@ -85,7 +85,9 @@ pub(super) fn routes<S: Clone + Send + Sync + 'static>(web: &Arc<WebContext>) ->
         return Router::new();
     }
     let service = Service {
-        jmap: Jmap::new(web.delivery.clone(), web.mail.clone()).with_people(web.people_book.clone()),
+        jmap: Jmap::new(web.delivery.clone(), web.mail.clone())
+            .with_cache_size(web.jmap_cache_messages)
+            .with_people(web.people_book.clone()),
         web: web.clone(),
         clients: MailClients::new(web, (PROTOCOL, Purpose::Mail), JMAP_REQUEST_BURST_MAX, OverRate::Refuse),
         web_sessions: WebSessions {

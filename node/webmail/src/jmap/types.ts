@@ -31,6 +31,8 @@ export interface QueryResponse {
   position: number;
   ids: Id[];
   total?: number;
+  /** The number of damaged emails that a search could not read. */
+  'holdfast.invalid:unreadable'?: number;
 }
 
 export interface SetError {

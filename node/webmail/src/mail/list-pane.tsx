@@ -30,10 +30,15 @@ export function listTitle(route: ListRoute): string {
 }
 
 export function ListPane({ state, route }: { state: ListState; route: ListRoute }) {
-  const [total, error] = [state.list.total.value, state.list.error.value];
+  const [total, error, unreadable] = [state.list.total.value, state.list.error.value, state.list.unreadable.value];
   return (
     <>
       <Heading state={state} route={route} />
+      {unreadable > 0 && (
+        <p class="list-notice" role="status">
+          {text.mail.search.unreadable(unreadable)}
+        </p>
+      )}
       {error !== undefined ? (
         <ErrorState error={error} onRetry={() => state.list.refresh()} />
       ) : total === undefined ? (

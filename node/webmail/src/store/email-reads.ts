@@ -32,6 +32,7 @@ export interface Page {
   queryState: string;
   position: number;
   total: number;
+  unreadable: number;
   rows: Row[];
 }
 
@@ -48,14 +49,14 @@ export async function readPage(
   const threads = batch.add<GetResponse<Thread>>('Thread/get', { '#ids': heads.ref('/list/*/threadId') });
   const members = addMembers(batch, threads, isRefresh ? STATE_PROPERTIES : MEMBER_PROPERTIES);
   await batch.send({ signal });
-  const { queryState, position, total = 0, ids } = found.result();
+  const { queryState, position, total = 0, ids, 'holdfast.invalid:unreadable': unreadable = 0 } = found.result();
   const emails = [...(await members()), ...heads.result().list];
   if (isRefresh) emails.push(...(await readMissing(ids, emails)));
   signal.throwIfAborted();
   storeResponse(sentAt, emails, threads.result().list);
   // A message that cannot be read keeps its place, so that the positions of the others stay right.
   const rows = ids.map((emailId) => ({ emailId, threadId: cachedEmail(emailId)?.threadId ?? emailId }));
-  return { queryState, position, total, rows };
+  return { queryState, position, total, unreadable, rows };
 }
 
 /** Asks for the emails of `threads`. The returned function gives them, once the batch is sent. */

@@ -18,6 +18,8 @@ export class ThreadList {
   readonly rows = signal<ReadonlyMap<number, Row>>(new Map());
   /** `undefined` until the first response. */
   readonly total = signal<number | undefined>(undefined);
+  /** Damaged messages that the search could not read. */
+  readonly unreadable = signal(0);
   readonly error = signal<unknown>(undefined);
   /** A thread that stays in the cache even if it leaves the list. */
   openThreadId: Id | undefined;
@@ -112,7 +114,7 @@ export class ThreadList {
     return { position: isGoingUp ? Math.max(last + 1 - limit, 0) : first, limit };
   }
 
-  private accept({ queryState, position, total, rows: newRows }: Page): void {
+  private accept({ queryState, position, total, unreadable, rows: newRows }: Page): void {
     const rows = new Map(newRows.map((row, offset) => [position + offset, row]));
     const isNear = (index: number) => index >= this.shown.start - KEPT_ROWS && index < this.shown.end + KEPT_ROWS;
     const newThreads = new Set(newRows.map((row) => row.threadId));
@@ -129,6 +131,7 @@ export class ThreadList {
     batch(() => {
       this.rows.value = rows;
       this.total.value = total;
+      this.unreadable.value = unreadable;
       this.error.value = undefined;
     });
     keepOnly(new Set([...[...rows.values()].map((row) => row.threadId), this.openThreadId ?? '']));

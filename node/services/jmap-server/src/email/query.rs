@@ -2,8 +2,9 @@
 
 use jmap_wire::{Arguments, Comparator, FilterTree, MethodError, QueryChangesArguments, Window};
 use mail_model::{EmailId, SortKey};
-use mailbox::emails::{EmailFilter, EmailOrder, EmailQuery};
+use mailbox::emails::{EmailFilter, EmailOrder, EmailQuery, QueryResults};
 use mailstore::record::DataKind;
+use serde_json::Value;
 
 use super::filter::{keyword, translate};
 use crate::call::Call;
@@ -11,6 +12,9 @@ use crate::changes::history;
 use crate::error::{Failure, Result};
 use crate::limits::JMAP_ATTEMPTS_MAX;
 use crate::state;
+
+/// The response argument with the number of damaged emails that a search could not read.
+const UNREADABLE: &str = "holdfast.invalid:unreadable";
 
 /// `emailQuerySortOptions`.
 pub(crate) const SORT_OPTIONS: [&str; 9] = [
@@ -57,7 +61,16 @@ async fn run_query(call: &Call<'_>, query: &EmailQuery, window: &Window) -> Resu
         .query_emails((&call.account, &catalog), query, count)
         .await?;
     let state = state::format(catalog.log.state(DataKind::Email));
-    Ok(window.respond((&results, total), EmailId::parse, (&state, true))?)
+    let response = window.respond((&results.ids, total), EmailId::parse, (&state, true))?;
+    Ok(with_unreadable(response, &results))
+}
+
+/// Failing the call instead would let one damaged message end every search of its account.
+fn with_unreadable(mut response: Value, results: &QueryResults) -> Value {
+    if !results.unreadable.is_empty() {
+        response[UNREADABLE] = results.unreadable.len().into();
+    }
+    response
 }
 
 pub(crate) async fn query_changes(call: &mut Call<'_>, mut arguments: Arguments) -> Result {
@@ -90,7 +103,8 @@ async fn run_query_changes(call: &Call<'_>, query: &EmailQuery, request: &QueryC
         .and_then(EmailId::parse)
         .filter(|_| query.is_immutable());
     let state = state::format(catalog.log.state(DataKind::Email));
-    Ok(request.respond((&results, up_to), (&changes.removed, &changes.affected), &state)?)
+    let response = request.respond((&results.ids, up_to), (&changes.removed, &changes.affected), &state)?;
+    Ok(with_unreadable(response, &results))
 }
 
 fn take_query(call: &Call<'_>, arguments: &mut Arguments) -> Result<EmailQuery, MethodError> {

@@ -87,3 +87,21 @@ async fn the_extensions_are_unknown_without_their_capability() {
         assert_eq!(response["methodResponses"][0][1]["type"], "invalidArguments");
     }
 }
+
+#[tokio::test]
+async fn a_search_says_how_many_damaged_emails_it_could_not_read() {
+    let faulty = node_testing::faults::with_faults(node_testing::node_at_jmap_level(1).await);
+    let client = Client::new(&faulty.services, 1).await;
+    client.import("Subject: a\n\nneedle\n", json!({})).await;
+    let intact = client.import("Subject: b\n\nneedle\n", json!({})).await;
+    let search = || client.call("Email/query", json!({"filter": {"body": "needle"}}));
+    assert!(search().await.get("holdfast.invalid:unreadable").is_none());
+    faulty
+        .damage(&client.account, mail_model::Uid::new(1).unwrap(), 0)
+        .await;
+    let found = search().await;
+    assert_eq!(
+        (&found["ids"], &found["holdfast.invalid:unreadable"]),
+        (&json!([intact]), &json!(1))
+    );
+}

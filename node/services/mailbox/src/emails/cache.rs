@@ -24,7 +24,7 @@ use crate::{Error, is_folder_deleted};
 type Slot = Arc<tokio::sync::Mutex<Option<Arc<Catalog>>>>;
 
 /// An LRU cache of catalogs. Cheap to clone.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub struct Catalogs(Arc<Mutex<Slots>>);
 
 #[derive(Default)]
@@ -32,25 +32,30 @@ struct Slots {
     /// Each slot with its last use and its size.
     by_account: HashMap<AccountId, (Slot, u64, usize)>,
     by_last_use: BTreeMap<u64, AccountId>,
-    emails: usize,
+    /// The sum of the sizes, in messages.
+    size: usize,
+    size_max: usize,
 }
 
 impl Slots {
     /// Records a use of an account's slot, and its size if that is known.
-    fn touch(&mut self, account: AccountId, emails: Option<usize>) -> Slot {
+    fn touch(&mut self, account: AccountId, known_size: Option<usize>) -> Slot {
         let now = self.by_last_use.last_key_value().map_or(1, |(last, _)| last + 1);
         let (slot, last_use, size) = self.by_account.entry(account).or_default();
-        let (slot, new_size) = (slot.clone(), emails.unwrap_or(*size).max(CATALOG_EMAILS_MIN));
+        let (slot, new_size) = (slot.clone(), known_size.unwrap_or(*size).max(CATALOG_EMAILS_MIN));
         self.by_last_use.remove(&std::mem::replace(last_use, now));
         self.by_last_use.insert(now, account);
-        self.emails = self.emails + new_size - std::mem::replace(size, new_size);
-        while self.emails > CATALOG_CACHE_EMAILS_MAX && self.by_last_use.len() > 1 {
+        self.size = self.size + new_size - std::mem::replace(size, new_size);
+        while self.size > self.size_max && self.by_last_use.len() > 1 {
             let oldest = self
                 .by_last_use
                 .pop_first()
                 .and_then(|(_, id)| self.by_account.remove(&id));
-            self.emails -= oldest.map_or(0, |(_, _, size)| size);
+            self.size -= oldest.map_or(0, |(_, _, size)| size);
+            metrics::counter!("holdfast_jmap_cache_evictions_total").increment(1);
         }
+        #[expect(clippy::cast_precision_loss, reason = "a gauge is a float")]
+        metrics::gauge!("holdfast_jmap_cache_messages").set(self.size as f64);
         slot
     }
 }
@@ -63,6 +68,15 @@ struct Update {
 }
 
 impl Catalogs {
+    /// A cache for so many messages; `None` for [`CATALOG_CACHE_EMAILS_MAX`].
+    #[must_use]
+    pub fn new(messages_max: Option<usize>) -> Self {
+        Self(Arc::new(Mutex::new(Slots {
+            size_max: messages_max.unwrap_or(CATALOG_CACHE_EMAILS_MAX),
+            ..Slots::default()
+        })))
+    }
+
     /// The catalog of an account, at least as new as all that `account` has seen. Cancel safe.
     ///
     /// # Errors
@@ -72,7 +86,7 @@ impl Catalogs {
         let mut slot = slot.lock().await;
         let catalog = refresh(account, &mut slot).await?;
         *slot = Some(catalog.clone());
-        lock(&self.0).touch(account.id(), Some(catalog.emails().len() + catalog.mailboxes.len()));
+        lock(&self.0).touch(account.id(), Some(catalog.size()));
         Ok(catalog)
     }
 }
@@ -95,7 +109,7 @@ async fn refresh(account: &Account, slot: &mut Option<Arc<Catalog>>) -> Result<A
             return Ok(catalog);
         }
         let is_light = update.copies.len() <= LIGHT_MESSAGES_MAX
-            && (Arc::strong_count(&catalog) == 1 || catalog.emails().len() <= LIGHT_MESSAGES_MAX);
+            && (Arc::strong_count(&catalog) == 1 || catalog.size() <= LIGHT_MESSAGES_MAX);
         let apply = move || {
             update.apply_to(Arc::make_mut(&mut catalog));
             catalog
@@ -166,5 +180,44 @@ impl Update {
             catalog.set_mailboxes(mailboxes);
         }
         catalog.set_copies(self.copies);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mail_model::MailboxName;
+    use mailstore::testing::{ANN, BOB, Cluster, ONE, uid};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn each_copy_of_an_email_counts_against_the_limit() {
+        let cluster = Cluster::new(&[ONE]);
+        let [ann, bob] = [ANN, BOB].map(|id| cluster.mailstore().account(id, ONE));
+        for account in [&ann, &bob] {
+            account.ensure(None).await.unwrap();
+        }
+        let inbox = ann
+            .mailbox(MailboxName::inbox(), Freshness::Latest)
+            .await
+            .unwrap()
+            .info
+            .id;
+        cluster.fill(&ann, inbox, 1, 1);
+        let catalogs = Catalogs::new(Some(3 * CATALOG_EMAILS_MIN));
+        let cached = || BTreeSet::from_iter(lock(&catalogs.0).by_account.keys().copied());
+        catalogs.get(&bob).await.unwrap();
+        catalogs.get(&ann).await.unwrap();
+        assert_eq!(cached(), [ANN, BOB].into());
+        for doubling in 0..7 {
+            let all = Vec::from_iter((1..=1 << doubling).map(uid));
+            ann.copy(inbox, &all, inbox).await.unwrap();
+        }
+        let catalog = catalogs.get(&ann).await.unwrap();
+        assert_eq!(
+            (catalog.emails().len(), catalog.size()),
+            (1, 128 + catalog.mailboxes.len())
+        );
+        assert_eq!(cached(), [ANN].into());
     }
 }

@@ -40,7 +40,7 @@ pub struct Email {
     copies: Vec<EmailCopy>,
 }
 
-/// Orders emails by the time of their arrival.
+/// Orders emails by the time of their arrival. From level 22 on, the ids of one second ascend in that order.
 type DateKey = (i64, EmailId);
 
 impl Email {
@@ -111,6 +111,8 @@ pub struct Catalog {
     threads: HashMap<ThreadId, Vec<DateKey>>,
     counts: HashMap<MailboxId, Counts>,
     trash: Option<MailboxId>,
+    /// The copies of all emails.
+    copies: usize,
 }
 
 impl Catalog {
@@ -134,6 +136,11 @@ impl Catalog {
     /// All threads, in no order.
     pub fn threads(&self) -> impl ExactSizeIterator<Item = ThreadId> {
         self.threads.keys().copied()
+    }
+
+    /// The number of its messages and mailboxes, with which its memory grows.
+    pub(super) fn size(&self) -> usize {
+        self.copies + self.mailboxes.len()
     }
 
     /// The counts of a mailbox.
@@ -206,6 +213,7 @@ impl Catalog {
     fn remove(&mut self, id: EmailId) -> Option<Email> {
         let key = (self.dates.remove(&id)?, id);
         let email = self.by_date.remove(&key)?;
+        self.copies -= email.copies.len();
         let members = self.threads.get_mut(&email.thread())?;
         members.remove(members.binary_search(&key).ok()?);
         if members.is_empty() {
@@ -222,6 +230,7 @@ impl Catalog {
             .or_insert_with(|| Vec::with_capacity(1));
         members.insert(members.partition_point(|member| *member < key), key);
         self.dates.insert(email.id, key.0);
+        self.copies += email.copies.len();
         self.by_date.insert(key, email);
     }
 

@@ -16,5 +16,5 @@ pub use self::catalog::{Catalog, Email, EmailCopy, Label};
 pub use self::counts::Counts;
 pub use self::filter::EmailFilter;
 pub use self::history::{Changes, History};
-pub use self::query::{EmailOrder, EmailQuery};
+pub use self::query::{EmailOrder, EmailQuery, QueryResults};
 pub use self::query_changes::QueryChanges;

@@ -1,16 +1,17 @@
 //! Filters and sorts the emails of a catalog (RFC 8621 4.4).
 //!
 //! Invariants
-//! - Emails with equal sort keys keep one order at every node.
+//! - Emails with equal sort keys keep one order at every node: that of their arrival, reversed if the newest come first.
 //! - The results are those of the catalog's state. A missing email would shift the indexes that `queryChanges` reports.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use foldhash::HashSet;
+use futures::future::BoxFuture;
 use mail_model::{EmailId, MailboxId, SortKey};
 use mailstore::front::{Freshness, MailboxView, SelectMode};
-use mailstore::{Account, Rejection};
+use mailstore::{Account, Rejection, StoreError};
 use tokio::task::yield_now;
 
 use super::filter::Matches;
@@ -20,7 +21,7 @@ use crate::limits::{LIGHT_MESSAGES_MAX, MESSAGES_PER_YIELD};
 use crate::operation::{Operation, run_blocking};
 use crate::search::find;
 use crate::sort::Sorter;
-use crate::{Error, Filter, MailLayer, Unobserved, is_folder_deleted};
+use crate::{Cancelled, Error, Filter, MailLayer, Observer, Progress, Unobserved, is_folder_deleted};
 
 /// What emails are sorted by.
 #[derive(Clone, Debug)]
@@ -44,6 +45,15 @@ pub struct EmailQuery {
     pub order: Vec<(EmailOrder, bool)>,
     /// Whether only the first email of each thread counts.
     pub collapses_threads: bool,
+}
+
+/// What a query has found.
+#[derive(Debug)]
+pub struct QueryResults {
+    /// In the order of the query.
+    pub ids: Vec<EmailId>,
+    /// Damaged emails, which the search could not read and has taken as no match.
+    pub unreadable: BTreeSet<EmailId>,
 }
 
 impl EmailQuery {
@@ -70,6 +80,12 @@ impl EmailQuery {
             .flat_map(EmailFilter::leaves)
     }
 
+    fn has_newest_first(&self) -> bool {
+        let is_time = |order: &EmailOrder| matches!(order, EmailOrder::Received | EmailOrder::Header(SortKey::Date));
+        let by_time = self.order.iter().find(|(order, _)| is_time(order));
+        by_time.is_some_and(|(_, is_descending)| *is_descending)
+    }
+
     /// The keys that have to be read from the messages.
     pub(super) fn header_keys(&self) -> Vec<Key> {
         let key = |(order, _): &(EmailOrder, bool)| match order {
@@ -90,7 +106,7 @@ impl MailLayer {
         (account, catalog): (&Account, &Catalog),
         query: &EmailQuery,
         count: usize,
-    ) -> Result<Vec<EmailId>, Error> {
+    ) -> Result<QueryResults, Error> {
         let mut observer = Unobserved;
         let mut run = QueryRun {
             account,
@@ -98,18 +114,41 @@ impl MailLayer {
             query,
             operation: Operation::start(self, &mut observer),
             known: Matches::default(),
+            unreadable: BTreeSet::new(),
         };
         run.decide_leaves().await?;
-        match query.order[..] {
+        let ids = match query.order[..] {
             [] | [(EmailOrder::Received, true)] => run.first_results(catalog.emails().rev(), count).await,
             [(EmailOrder::Received, false)] => run.first_results(catalog.emails(), count).await,
             _ => {
-                let matching = run.select(Some(true)).await?;
+                let mut matching = run.select(Some(true)).await?;
+                if query.has_newest_first() {
+                    matching.reverse();
+                }
                 let order = run.sort(&matching).await?;
                 run.first_results(order.iter().map(|index| matching[*index]), count)
                     .await
             }
+        }?;
+        let unreadable = run.unreadable;
+        Ok(QueryResults { ids, unreadable })
+    }
+}
+
+/// Collects the messages that a search cannot read, by their positions.
+#[derive(Default)]
+struct UnreadableMessages(Vec<(usize, StoreError)>);
+
+impl Observer for UnreadableMessages {
+    fn check(&mut self) -> Result<(), Cancelled> {
+        Ok(())
+    }
+
+    fn report(&mut self, progress: Progress) -> BoxFuture<'_, Result<(), Cancelled>> {
+        if let Progress::Unreadable(position, error) = progress {
+            self.0.push((position, error));
         }
+        Box::pin(std::future::ready(Ok(())))
     }
 }
 
@@ -119,6 +158,7 @@ struct QueryRun<'a> {
     query: &'a EmailQuery,
     operation: Operation<'a>,
     known: Matches<'a>,
+    unreadable: BTreeSet<EmailId>,
 }
 
 impl<'a> QueryRun<'a> {
@@ -187,8 +227,20 @@ impl<'a> QueryRun<'a> {
             let (view, _) = self.open(mailbox, &indexes).await?;
             let uids = indexes.keys().map(|uid| *uid..=*uid).collect();
             let filter = Filter::And(vec![Filter::Uid(Arc::new(uids)), filter.clone()]);
-            let positions = outdated_if_deleted(find(&view, &filter, &mut self.operation).await)?;
+            let mut unreadable = UnreadableMessages::default();
+            let mut operation = Operation {
+                observer: &mut unreadable,
+                ..self.operation
+            };
+            let positions = outdated_if_deleted(find(&view, &filter, &mut operation).await)?;
             self.check_exists(mailbox).await?;
+            for (position, error) in unreadable.0 {
+                if let Some(email) = index_at(&view, position, &indexes).map(|index| emails[index]) {
+                    let (account, uid) = (self.account.id(), email.first().uid.get());
+                    tracing::error!(%account, %mailbox, uid, %error, "failed to read a message");
+                    self.unreadable.insert(email.id);
+                }
+            }
             for position in positions {
                 found.extend(index_at(&view, position, &indexes).map(|index| emails[index].id));
             }

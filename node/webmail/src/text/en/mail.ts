@@ -44,6 +44,7 @@ export const mail = {
     title: 'Search results',
     hint: 'Try from:, to:, subject:, in:, label:, has:attachment, is:unread, is:flagged, before: or after:.',
     nothing: 'Nothing found',
+    unreadable: (count: number) => `Damaged messages that could not be searched: ${count}. Tell your administrator.`,
     includeAll: 'Also search Junk and Trash',
     unknownFolder: (name: string) => `There is no folder “${name}”.`,
     unknownValue: (operator: string, values: string[]) => `After ${operator}: write ${values.join(' or ')}.`,
