@@ -79,8 +79,8 @@ mod upgrade;
 mod workers;
 
 pub use account_moves::{
-    AccountMoveRow, AccountMoveState, CopyProgress, GetAccountMoves, ListAccountMoves, MoveStart, MoveTarget,
-    StartAccountMoves, StopAccountMoves,
+    AccountMoveRow, AccountMoveState, CopyProgress, GetAccountMoves, ListAccountMoves, ListSupersededCopies, MoveStart,
+    MoveTarget, SUPERSEDED_TRANSFER_PATH, StartAccountMoves, StopAccountMoves, SupersededCopyRow,
 };
 pub use addresses::{AddAddress, RemoveAddress};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
@@ -768,6 +768,7 @@ mod tests {
             StopAccountMoves::PATH,
             GetAccountMoves::PATH,
             ListAccountMoves::PATH,
+            ListSupersededCopies::PATH,
         ];
         let distinct: std::collections::BTreeSet<_> = paths.iter().collect();
         assert_eq!(distinct.len(), paths.len());

@@ -29,7 +29,7 @@ use crate::progress::Progress;
 pub(super) struct Check {
     /// An address of the account [default: all accounts and groups]
     account: Option<String>,
-    /// Also read every message, and list those without an intact copy on any replica
+    /// Also read every message, including deleted ones that are kept, and list those without an intact copy on any replica
     #[arg(long)]
     mail: bool,
 }
@@ -153,13 +153,21 @@ async fn check(client: &AdminClient, arguments: &Check, progress: &Progress) -> 
         };
         let row = client.call_any(&call).await;
         let mut row = row.map_err(|error| error.with_advice("holdfast account list shows all accounts"))?;
-        let mut cursor = arguments.mail.then_some((0, 0));
-        while let Some(from) = cursor {
+        let mut cursor = arguments.mail.then_some(((0, 0), None));
+        while let Some((from, retained)) = cursor {
             let address = address.clone();
             // A page fails if the account switches to another group meanwhile.
-            let page = client.call_with_retries(&CheckMail { address, from }).await?;
+            let page = client
+                .call_with_retries(&CheckMail {
+                    address,
+                    from,
+                    retained,
+                })
+                .await?;
             row.findings.extend(page.findings);
-            cursor = page.next;
+            // A node of an older release ignores `retained`, and finds no mailbox at this cursor.
+            let in_retained = page.next_retained.map(|next| ((u64::MAX, 0), Some(next)));
+            cursor = page.next.map(|next| (next, None)).or(in_retained);
         }
         report.accounts.push(CheckedAccount { address, row });
     }

@@ -27,6 +27,9 @@ pub(super) struct Export {
     /// The format of the files
     #[arg(long, default_value = "maildir", ignore_case = true)]
     format: Format,
+    /// Read the copy that this group keeps since a restore or recovery; holdfast account move --superseded lists them
+    #[arg(long, value_name = "GROUP")]
+    superseded_in: Option<u32>,
     #[command(flatten)]
     jobs: Jobs,
 }
@@ -54,12 +57,17 @@ pub(super) fn run(global: &Global, export: &Export) -> anyhow::Result<ExitCode> 
                 .fill(&export.directory)
                 .map_err(|error| Error::Permanent(error.to_string()))?;
             let mut report = mail_transfer::export(
-                &RemoteEndpoint::new(&client, &person.address),
+                &RemoteEndpoint::new(&client, &person.address).of_superseded_copy(export.superseded_in),
                 Path::new(&directory),
                 format,
                 progress,
             )
             .await?;
+            if export.superseded_in.is_some() {
+                let left_out = "the Sieve scripts and address books of a superseded copy are not exported";
+                report.notes.extend([left_out.to_owned()]);
+                return Ok(report);
+            }
             // Under any other name, Dovecot would list such a directory as a folder.
             let [scripts, contacts] = match export.format {
                 Format::Maildir => ["sieve", "contacts"],

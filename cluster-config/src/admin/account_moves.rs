@@ -11,6 +11,9 @@ pub struct StartAccountMoves {
     /// Where the accounts go. The journal sorts the fields by name and cuts a long line, so this one has to come first.
     #[serde(rename = "destination")]
     pub target: MoveTarget,
+    /// Whether a superseded copy in the target may be deleted. If not, such a move is refused.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discards_superseded: bool,
     /// Any address of each account or mailing list.
     #[serde(rename = "for")]
     pub addresses: Vec<String>,
@@ -67,6 +70,28 @@ pub struct ListAccountMoves {
     pub after: Option<u64>,
 }
 call!(ListAccountMoves, "account/move/list", Page<AccountMoveRow>);
+
+/// Lists the copies that a group keeps since a restore or recovery, with changes that the live account lacks.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListSupersededCopies {
+    /// The group.
+    pub group: u32,
+}
+call!(ListSupersededCopies, "account/move/superseded", Vec<SupersededCopyRow>);
+
+/// One such copy.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SupersededCopyRow {
+    /// The account's id.
+    pub account: u64,
+    /// Its primary address; absent if it has been removed.
+    pub address: Option<String>,
+    /// The group that keeps the copy.
+    pub group: u32,
+}
+
+/// The route that reads such a copy. A body is the group in four big-endian bytes, and then a request of a transfer.
+pub const SUPERSEDED_TRANSFER_PATH: &str = "/v1/mail/superseded";
 
 /// An account and its move. Without a move, both groups are the account's group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

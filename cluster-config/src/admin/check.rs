@@ -32,6 +32,9 @@ pub struct CheckMail {
     pub address: String,
     /// The cursor: `next` of the previous reply, or zeros in the first call.
     pub from: (u64, u32),
+    /// Reads what the account retains outside its mailboxes instead: `next_retained` of the previous reply.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retained: Option<Vec<u8>>,
 }
 call!(CheckMail, "check/mail", MailCheckRow);
 
@@ -42,6 +45,9 @@ pub struct MailCheckRow {
     pub findings: Vec<String>,
     /// The cursor for the next call; absent after the last messages.
     pub next: Option<(u64, u32)>,
+    /// The cursor for the next call once `next` is absent. Releases before 0.23.0 have none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_retained: Option<Vec<u8>>,
 }
 
 /// Checks that the bodies in a mail group are consistent with the messages of all accounts that refer to them.

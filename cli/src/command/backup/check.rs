@@ -183,7 +183,7 @@ fn advice(fault: &Fault) -> &'static str {
         (Some("receipts"), _) => "delete the file, and holdfast backup run writes it again",
         (_, FaultKind::EndsEarly(_)) => "holdfast backup status says why; the log catches up once that is repaired",
         (_, FaultKind::LacksBodies(_)) => {
-            "holdfast check --mail names the messages: restore or delete them, then holdfast backup run"
+            "holdfast check --mail names the messages: restore them, or delete them and run holdfast mailbox forget; then holdfast backup run"
         }
         (Some("bases"), FaultKind::Missing) if parts.len() > 3 => {
             "holdfast backup run writes a new base; this fault stays until prune, or until you delete its receipt"

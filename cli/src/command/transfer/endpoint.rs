@@ -5,7 +5,7 @@ use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use async_trait::async_trait;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{Call, GetScript, ListScripts};
+use cluster_config::admin::{Call, GetScript, ListScripts, SUPERSEDED_TRANSFER_PATH};
 use inspect::call::RawCall;
 use mail_model::Address;
 use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;
@@ -24,6 +24,7 @@ pub(in crate::command) struct RemoteEndpoint<'c> {
     client: &'c AdminClient,
     address: String,
     node: AtomicUsize,
+    superseded_in: Option<u32>,
 }
 
 impl<'c> RemoteEndpoint<'c> {
@@ -32,7 +33,13 @@ impl<'c> RemoteEndpoint<'c> {
             client,
             address: address.to_string(),
             node: AtomicUsize::new(NEXT_NODE.fetch_add(1, Relaxed)),
+            superseded_in: None,
         }
+    }
+
+    /// With a group, reads the account's superseded copy in that group instead.
+    pub(in crate::command) fn of_superseded_copy(self, superseded_in: Option<u32>) -> Self {
+        Self { superseded_in, ..self }
     }
 
     async fn call<C: Call>(&self, call: C) -> Result<C::Reply, Error> {
@@ -45,10 +52,15 @@ impl<'c> RemoteEndpoint<'c> {
 impl Endpoint for RemoteEndpoint<'_> {
     async fn execute(&self, request: Request) -> Result<Reply, Error> {
         let (nodes, is_change) = (&self.client.config().nodes, request.is_change());
+        let body = protocol::encode_request(&self.address, &request);
+        let (path, body) = match self.superseded_in {
+            None => (protocol::PATH, body),
+            Some(group) => (SUPERSEDED_TRANSFER_PATH, [&group.to_be_bytes(), &body[..]].concat()),
+        };
         let call = RawCall {
-            path: protocol::PATH,
+            path,
             content_type: "application/cbor",
-            body: protocol::encode_request(&self.address, &request).into(),
+            body: body.into(),
             reply_bytes_max: TRANSFER_CALL_BYTES_MAX,
         };
         drop(request);

@@ -1,8 +1,10 @@
 //! The mail store's own ids: uploads, locks, and the seed from which the ids of new messages are derived.
 
 use blake3::Hasher;
-use mail_model::{AccountId, EmailId, ThreadId};
+use mail_model::{AccountId, EmailId, Level, ThreadId};
 use minicbor::{Decode, Encode};
+
+use crate::state::AccountTxn;
 
 macro_rules! random_bytes {
     ($(#[$doc:meta])* $name:ident) => {
@@ -40,10 +42,10 @@ impl std::fmt::Display for DeliveryId {
     }
 }
 
-random_bytes! {
-    /// Randomness that the proposing node sends with a command that creates messages, because `apply` must be deterministic.
-    IdSeed
-}
+/// Randomness that the proposing node sends with a command that creates messages, because `apply` must be deterministic.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
+#[cbor(transparent)]
+pub struct IdSeed(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
 random_bytes! {
     /// One entry of a restore.
@@ -56,9 +58,28 @@ random_bytes! {
 pub struct Snapshot(#[cbor(n(0), with = "minicbor::bytes")] pub [u8; 16]);
 
 impl IdSeed {
+    /// A seed that begins with these bytes asks for ordered EMAILIDs. Levels below 22 take them for random ones.
+    const ORDERED: &[u8] = b"ord1";
+
+    /// Generates a new unique seed.
+    #[must_use]
+    pub fn random() -> Self {
+        let mut seed: [u8; 16] = rand::random();
+        seed[..Self::ORDERED.len()].copy_from_slice(Self::ORDERED);
+        Self(seed)
+    }
+
     /// The EMAILID of the message with this number in the command.
-    pub(crate) fn email(&self, account: AccountId, number: u64) -> EmailId {
-        EmailId(self.derive(b"email", account, number))
+    ///
+    /// Dates have whole seconds, and the id breaks their ties. An ordered id begins with the low bytes of the modseq and of the
+    /// number, so it keeps the order of arrival wherever the message is moved or restored.
+    pub(crate) fn email(&self, txn: &AccountTxn<'_, '_, '_>, number: u64) -> EmailId {
+        let mut id = self.derive(b"email", txn.account, number);
+        if txn.buffer.level() >= Level::DELETION_KINDS && self.0.starts_with(Self::ORDERED) {
+            id[..4].copy_from_slice(&txn.modseq.0.to_be_bytes()[4..]);
+            id[4..6].copy_from_slice(&number.to_be_bytes()[6..]);
+        }
+        EmailId(id)
     }
 
     /// The THREADID of a message that belongs to no known thread.

@@ -332,6 +332,20 @@ pub(crate) fn deletions_by(deleted_ms: u64) -> KeyRange {
     }
 }
 
+/// Like [`deletion_age`], for the deletions that have drafts.
+pub(crate) fn deleted_draft_age(deleted_ms: u64, account: AccountId, modseq: ModSeq) -> Vec<u8> {
+    let time = Key::table(tables::DELETED_DRAFT_AGE).number(deleted_ms);
+    time.number(account.0).number(modseq.0).0
+}
+
+/// Like [`deletions_by`], for the deletions that have drafts.
+pub(crate) fn deleted_drafts_by(deleted_ms: u64) -> KeyRange {
+    KeyRange {
+        from: Key::table(tables::DELETED_DRAFT_AGE).0,
+        to: Key::table(tables::DELETED_DRAFT_AGE).number(deleted_ms).range().to,
+    }
+}
+
 pub(crate) fn deletion_age_of(key: &[u8]) -> Option<(u64, AccountId, ModSeq)> {
     let (account, modseq) = (AccountId(number_at(key, 9)?), ModSeq(number_at(key, 17)?));
     Some((number_at(key, 1)?, account, modseq))

@@ -69,6 +69,8 @@ pub const ALLOWANCE_PER_TOMBSTONE_BYTES: u64 = 16 << 10;
 pub const UNDELETE_QUOTA_FACTOR: u64 = 2;
 /// Bytes that undelete retains for an account without a quota.
 pub const DELETED_BYTES_WITHOUT_QUOTA: u64 = 256 << 30;
+/// Bytes of deleted drafts that undelete retains for an account, apart from its deleted mail. From level 22 on.
+pub const DELETED_DRAFT_BYTES_MAX: u64 = 64 << 20;
 /// Commands whose deleted messages one query returns.
 pub const DELETIONS_PER_PAGE: usize = 256;
 /// Maximum passes over an account's newly added messages while undelete searches for copies of deleted ones.
@@ -546,6 +548,7 @@ mail_model::limits_table!("mailstore":
     MAILDROP_RENEW_INTERVAL as "MAILDROP_RENEW", SWEEP_INTERVAL as "SWEEP_EVERY", SWEEPS_PER_YIELD as "SWEEPS_PER_TURN",
     FINDINGS_MAX, CHECK_BATCH_ROWS as "CHECKED_ROWS", ENTRIES_PER_ACCOUNT, METADATA_BYTES_MAX,
     UNDELETE_QUOTA_FACTOR as "DELETED_QUOTA_TIMES", DELETED_BYTES_WITHOUT_QUOTA, DELETIONS_PER_PAGE,
+    DELETED_DRAFT_BYTES_MAX,
     COPY_SCAN_PASSES_MAX as "COPIES_LOOKS_MAX", RESTORE_STEP_BYTES, RESTORE_READ_BYTES, RESTORED_PERCENT_MAX,
     RESTORE_ATTEMPTS_MAX as "RESTORE_TRIES", RESTORE_RETRY_DELAY as "RESTORE_PAUSE", RESTORED_ROW_BYTES,
     ENQUEUE_GROUPS_MAX as "SOURCES_TRIED", LIST_CHUNK_MESSAGES, LIST_KEYWORD_LOOKBACK as "LIST_KEYWORDS_COMPARED",

@@ -149,6 +149,7 @@ pub(crate) const STORED_SENDER: u8 = 0x2E;
 pub(crate) const PENDING_REPLY: u8 = 0x2F;
 pub(crate) const DELETED_CARD_AGE: u8 = 0x40;
 pub(crate) const MOVE: u8 = 0x41;
+pub(crate) const DELETED_DRAFT_AGE: u8 = 0x43;
 
 /// The tables of the group that are sorted by time, and have rows that belong to an account.
-pub(crate) const TIME_INDEXES: [u8; 3] = [DUE, DELETION_AGE, DELETED_CARD_AGE];
+pub(crate) const TIME_INDEXES: [u8; 4] = [DUE, DELETION_AGE, DELETED_CARD_AGE, DELETED_DRAFT_AGE];

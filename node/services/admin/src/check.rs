@@ -6,7 +6,11 @@ use backup::one_line;
 use cluster_config::admin::{
     CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, MailCheckRow,
 };
+use inspect::amounts;
 use mail_model::{GroupId, MailboxId};
+use mailstore::Account;
+use mailstore::front::Retained;
+use mailstore::query::BodyHolder;
 
 use super::CallContext;
 use super::accounts::find;
@@ -30,6 +34,9 @@ pub(super) async fn check(node: CallContext, call: CheckAccount) -> Result<Check
 pub(super) async fn check_mail(node: CallContext, call: CheckMail) -> Result<MailCheckRow, ApiError> {
     let (id, account) = find(&node, &call.address).await?;
     let account = node.store.account(id, account.group);
+    if let Some(cursor) = &call.retained {
+        return Box::pin(check_retained(&account, &call.address, cursor)).await;
+    }
     let unreadable = Box::pin(account.find_unreadable((MailboxId(call.from.0), call.from.1))).await?;
     let mut findings = Vec::new();
     for (folder, message) in unreadable.messages {
@@ -38,7 +45,47 @@ pub(super) async fn check_mail(node: CallContext, call: CheckMail) -> Result<Mai
         findings.push(format!("UID {uid} in {folder} cannot be read, from {from}: {subject}"));
     }
     let next = unreadable.next.map(|(mailbox, uid)| (mailbox.0, uid));
-    Ok(MailCheckRow { findings, next })
+    let next_retained = next.is_none().then(Vec::new);
+    Ok(MailCheckRow {
+        findings,
+        next,
+        next_retained,
+    })
+}
+
+/// Each finding says what ends it, because the owner cannot delete these messages.
+async fn check_retained(account: &Account, address: &str, cursor: &[u8]) -> Result<MailCheckRow, ApiError> {
+    let unreadable = account.find_unreadable_retained(cursor).await?;
+    let mut findings = Vec::new();
+    for (retained, body) in unreadable.bodies {
+        let (what, remedy) = match retained {
+            Retained::Deleted { folder, deleted_ms } => (
+                format!(
+                    "a message that was deleted from {} at {}",
+                    one_line(&folder),
+                    amounts::time(deleted_ms)
+                ),
+                format!("holdfast mailbox forget {address} drops it: select it with --subject or --since"),
+            ),
+            Retained::Held(BodyHolder::Tombstone) => (
+                "a message that was just moved or deleted".to_owned(),
+                "its former folder releases it within an hour".to_owned(),
+            ),
+            Retained::Held(BodyHolder::Upload) => ("a JMAP upload".to_owned(), "it expires within a day".to_owned()),
+            Retained::Held(BodyHolder::Submission) => (
+                "a message that waits to be sent".to_owned(),
+                "its sender has to cancel it".to_owned(),
+            ),
+        };
+        let headline = account.headline_if_known(body).await;
+        let (from, subject) = (one_line(&headline.from), one_line(&headline.subject));
+        findings.push(format!("{what} cannot be read ({remedy}), from {from}: {subject}"));
+    }
+    Ok(MailCheckRow {
+        findings,
+        next: None,
+        next_retained: unreadable.next,
+    })
 }
 
 pub(super) async fn check_group(node: CallContext, call: CheckGroup) -> Result<GroupCheckRow, ApiError> {

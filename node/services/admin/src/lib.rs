@@ -157,6 +157,7 @@ impl AdminApi {
             .call(account_moves::stop)
             .call(account_moves::get)
             .call(account_moves::list)
+            .call(account_moves::superseded::list)
             .call(persons::change)
             .call(import::check)
             .call(import::import)
@@ -307,6 +308,10 @@ impl AdminApi {
             .layer(DefaultBodyLimit::max(CALL_BYTES_MAX + FILTER_TEST_BYTES_MAX / 3 * 4));
         let transfer_routes = Router::new()
             .route(mail_transfer::protocol::PATH, post(transfer::execute))
+            .route(
+                cluster_config::admin::SUPERSEDED_TRANSFER_PATH,
+                post(account_moves::superseded::read),
+            )
             .layer(DefaultBodyLimit::max(TRANSFER_CALL_BYTES_MAX));
         let card_routes = Router::new()
             .call(contacts::change)

@@ -10,7 +10,7 @@ use axum::body::Bytes;
 use axum::extract::State;
 use cluster_directory::{Read, Rejection, Stage};
 use mail_model::{AccountId, Level};
-use mail_transfer::protocol::{decode_request, encode_reply};
+use mail_transfer::protocol::{Request, decode_request, encode_reply};
 use mail_transfer::{Endpoint, Error};
 use migration::LocalEndpoint;
 use tokio::time::Instant;
@@ -83,6 +83,11 @@ pub(super) async fn execute(
         account: node.store.account(id, account.group),
         has_import_level,
     };
+    answer(&endpoint, request).await
+}
+
+/// Executes a request, and encodes its reply.
+pub(super) async fn answer(endpoint: &LocalEndpoint, request: Request) -> Result<Vec<u8>, ApiError> {
     match endpoint.execute(request).await {
         Ok(reply) => Ok(encode_reply(&reply)),
         Err(Error::Temporary(cause)) => Err(ApiError::uncertain(cause)),

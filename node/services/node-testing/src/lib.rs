@@ -247,6 +247,12 @@ pub async fn node_at_account_move_level(accounts: usize) -> TestNode {
     node_at_level(level, relay_policy(), Dkim::default(), None, accounts).await
 }
 
+/// Like [`node_with_outbound`], at the highest level.
+pub async fn node_at_latest_level(accounts: usize) -> TestNode {
+    let level = cluster_directory::testing::mark(Level::MAX_SUPPORTED.0);
+    node_at_level(level, relay_policy(), Dkim::default(), None, accounts).await
+}
+
 /// Like [`node_with_sender_checks`], with DKIM keys and at the level of mailing lists.
 pub async fn node_for_mailing_lists(zone: &str, dkim: Dkim, accounts: usize) -> TestNode {
     let level = cluster_directory::testing::mark(Level::MAILING_LISTS.0);

@@ -5,6 +5,7 @@
 mod job;
 mod session;
 mod status;
+mod superseded;
 
 use std::collections::BTreeSet;
 use std::process::ExitCode;
@@ -39,7 +40,7 @@ Exit status: 0 all is done; 1 nothing has changed; 3 it is done in part or was i
 to stop one; 5 the request may have taken effect or not, and can be repeated.")]
 pub(in crate::command) struct Move {
     /// Addresses, patterns such as '*@example.org', or @FILE for a list of addresses
-    #[arg(required_unless_present_any = ["domain", "status"])]
+    #[arg(required_unless_present_any = ["domain", "status", "superseded"])]
     accounts: Vec<String>,
     /// All accounts and mailing lists whose first address is in this domain
     #[arg(long)]
@@ -56,13 +57,19 @@ pub(in crate::command) struct Move {
     /// List all moves that have not ended, or have failed
     #[arg(long, group = "action", conflicts_with_all = ["accounts", "domain"])]
     status: bool,
+    /// List the copies that groups keep since a restore or recovery, with changes that the account lacks
+    #[arg(long, group = "action", conflicts_with_all = ["accounts", "domain"])]
+    superseded: bool,
     /// Return as soon as the moves are requested
-    #[arg(long, conflicts_with_all = ["stop", "status"])]
+    #[arg(long, conflicts_with_all = ["stop", "status", "superseded"])]
     no_wait: bool,
+    /// Move even if that deletes such a copy in the target group
+    #[arg(long, conflicts_with_all = ["stop", "status", "superseded"])]
+    accept_risk: bool,
 }
 
 impl Move {
-    /// `None` for `--status`.
+    /// `None` for `--status` and `--superseded`.
     fn action(&self) -> Option<Action> {
         let group = self.to_group.map(MoveTarget::Group);
         let target = group.or_else(|| self.to_class.clone().map(MoveTarget::Class));
@@ -81,6 +88,9 @@ impl Move {
 }
 
 pub(super) fn run(global: &Global, client: &AdminClient, command: &Move) -> anyhow::Result<ExitCode> {
+    if command.superseded {
+        return superseded::run(global, client);
+    }
     let Some(action) = command.action() else {
         return status::run(global, client);
     };
@@ -97,6 +107,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &Move) -> anyh
         progress: &progress,
         action: &action,
         waits: !command.no_wait,
+        accepts_risk: command.accept_risk,
         is_quiet: global.quiet,
     };
     let result = block_on(&progress, async {
@@ -231,6 +242,8 @@ mod tests {
             "a@a.org --to-group 7 --stop",
             "a@a.org --stop --no-wait",
             "a@a.org --status",
+            "a@a.org --superseded",
+            "a@a.org --stop --accept-risk",
         ] {
             assert!(parse(line).is_err(), "{line}");
         }

@@ -34,6 +34,7 @@ pub(super) struct Session<'a> {
     pub(super) progress: &'a Progress,
     pub(super) action: &'a Action,
     pub(super) waits: bool,
+    pub(super) accepts_risk: bool,
     pub(super) is_quiet: bool,
 }
 
@@ -71,10 +72,14 @@ impl Session<'_> {
         let (batch, addresses) = next_batch(jobs, Job::is_ready);
         match self.action {
             Action::Start(target) => {
-                let target = target.clone();
+                let (target, discards_superseded) = (target.clone(), self.accepts_risk);
                 let replies = self
                     .client
-                    .call_with_retries(&StartAccountMoves { addresses, target })
+                    .call_with_retries(&StartAccountMoves {
+                        addresses,
+                        target,
+                        discards_superseded,
+                    })
                     .await?;
                 for (job, reply) in batch.into_iter().zip(replies) {
                     job.started(reply, self.waits);

@@ -84,7 +84,8 @@ impl GroupCommand for AppendMessages {
         }
         let mut account = AccountTxn::begin(buffer, self.account)?;
         let uid_validity = account.selectable_mailbox(self.mailbox)?.uid_validity;
-        for (item, (body, thread, email)) in self.messages.iter().zip(prepared) {
+        for ((message_index, item), (body, thread)) in (0..).zip(&self.messages).zip(prepared) {
+            let email = self.seed.email(&account, message_index);
             account.charge_append(self.mailbox, body.facts.size)?;
             let keywords = keyword_bits(account.buffer, self.account, self.mailbox, &item.flags.keywords)?;
             let new_message = NewMailboxMessage {
@@ -122,10 +123,10 @@ impl AppendMessages {
         buffer: &mut WriteBuffer<'_, '_>,
         message_index: u64,
         item: &AppendItem,
-    ) -> Result<(crate::state::StoredBody, ThreadId, EmailId), Failure> {
+    ) -> Result<(crate::state::StoredBody, ThreadId), Failure> {
         let body = adopt_body(buffer, &item.source)?;
         let new_thread = || self.seed.thread(self.account, message_index);
         let thread = thread_of(buffer, self.account, &item.thread_keys, new_thread)?;
-        Ok((body, thread, self.seed.email(self.account, message_index)))
+        Ok((body, thread))
     }
 }

@@ -174,7 +174,7 @@ impl ChangeList {
             flags: SystemFlags::NONE,
             keywords: KeywordBits::default(),
             date: message.date,
-            email: self.seed.email(self.account, number),
+            email: self.seed.email(account, number),
             thread: self.seed.thread(self.account, number),
             prefix: message.prefix.clone(),
             pop3: None,

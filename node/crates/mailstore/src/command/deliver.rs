@@ -313,8 +313,8 @@ impl Deliver {
     ) -> Result<RecipientOutcome, Failure> {
         let new_thread = || self.seed.thread(recipient.account, recipient_index);
         let thread = thread_of(buffer, recipient.account, &self.thread_keys, new_thread)?;
-        let email = self.seed.email(recipient.account, recipient_index);
         let mut account = AccountTxn::begin(buffer, recipient.account)?;
+        let email = self.seed.email(&account, recipient_index);
         let new_message = NewMailboxMessage {
             flags: SystemFlags::NONE,
             keywords: KeywordBits::default(),

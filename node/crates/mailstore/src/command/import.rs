@@ -117,7 +117,7 @@ impl GroupCommand for ImportMessages {
                 flags: item.flags.system,
                 keywords: account.keyword_bits_in(self.mailbox, &item.flags.keywords)?,
                 date: item.date,
-                email: self.seed.email(self.account, index),
+                email: self.seed.email(&account, index),
                 thread: thread_of(account.buffer, self.account, &item.thread_keys, new_thread)?,
                 prefix: Vec::new(),
                 pop3,

@@ -3,12 +3,13 @@
 
 use mail_model::Level;
 use minicbor::{Decode, Encode};
+use replication::KeyRange;
 
 use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::SWEEP_ROWS;
 use crate::rows::{Failure, WriteBuffer, missing};
-use crate::state::{DeletedMailPurger, Deletion, live_rows, purge_deleted_cards};
+use crate::state::{DeletedMailPurger, Deletion, PurgeScope, live_rows, purge_deleted_cards};
 
 /// Purges the oldest deleted mail.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -47,14 +48,16 @@ impl GroupCommand for PurgeDeleted {
             return Ok(PurgeOutcome::default());
         };
         let mut purger = DeletedMailPurger::with_byte_goal(self.target_bytes.unwrap_or(u64::MAX));
-        for (key, _) in live_rows(buffer, key::deletions_by(cutoff_ms), SWEEP_ROWS)? {
-            if !purger.should_continue() {
-                break;
-            }
-            let (_, account, modseq) = key::deletion_age_of(&key).ok_or_else(|| missing("name in an age row"))?;
-            let deletion = Deletion::open(buffer, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
-            purger.purge_from(buffer, deletion)?;
+        // When space is short, the drafts of all accounts go before any mail.
+        if self.target_bytes.is_some() && buffer.level() >= Level::DELETION_KINDS {
+            purge_by_age(
+                buffer,
+                &mut purger,
+                key::deleted_drafts_by(cutoff_ms),
+                PurgeScope::Drafts,
+            )?;
         }
+        purge_by_age(buffer, &mut purger, key::deletions_by(cutoff_ms), PurgeScope::All)?;
         // Purging cards frees little space, so only their age does it.
         let has_more_cards = self.target_bytes.is_none() && purge_deleted_cards(buffer, cutoff_ms)?;
         Ok(PurgeOutcome {
@@ -63,4 +66,22 @@ impl GroupCommand for PurgeDeleted {
             has_more: has_more_cards || (!purger.should_continue() && !purger.has_reached_goal()),
         })
     }
+}
+
+/// Purges the deletions in a range of an age index, oldest first.
+fn purge_by_age(
+    buffer: &mut WriteBuffer<'_, '_>,
+    purger: &mut DeletedMailPurger,
+    ages: KeyRange,
+    scope: PurgeScope,
+) -> Result<(), Failure> {
+    for (key, _) in live_rows(buffer, ages, SWEEP_ROWS)? {
+        if !purger.should_continue() {
+            break;
+        }
+        let (_, account, modseq) = key::deletion_age_of(&key).ok_or_else(|| missing("name in an age row"))?;
+        let deletion = Deletion::open(buffer, account, modseq)?.ok_or_else(|| missing("deletion row"))?;
+        purger.purge_from(buffer, deletion, scope)?;
+    }
+    Ok(())
 }

@@ -5,7 +5,7 @@ use mail_model::{AccountId, GroupId, Level, LogIndex};
 use replication::PIECE_BYTES;
 use tokio::sync::Semaphore;
 
-use super::{Mailstore, StoreError};
+use super::{Account, Copies, Mailstore, StoreError};
 use crate::command::{ChangeMove, MoveStep};
 use crate::limits::{COMMAND_TIMEOUT, MOVE_BODIES_IN_FLIGHT, MOVE_BYTES_IN_FLIGHT, PIECES_IN_FLIGHT, READ_TIMEOUT};
 use crate::query::{GetHolding, GetMissingBodies, GetMovePage, GroupQuery, ListMoveRows, MovedBody};
@@ -26,6 +26,14 @@ impl Mailstore {
     /// See [`StoreError`].
     pub async fn holding(&self, account: AccountId, group: GroupId) -> Result<Holding, StoreError> {
         self.query_latest(group, GetHolding(account)).await
+    }
+
+    /// Returns a handle that reads the superseded copy of an account in `group`; it needs level 22. While there is no such copy,
+    /// reads are rejected with `NoSuchAccount`. The caller must send no command.
+    #[must_use]
+    pub fn superseded_copy(&self, account: AccountId, group: GroupId) -> Account {
+        // The sessions of the live account must not share its location or its caches.
+        Self::from_parts(self.client().clone(), None, Copies::Superseded).account(account, group)
     }
 
     /// The markers of all accounts that have moved to or from a group.

@@ -49,6 +49,7 @@ mod scripts;
 mod shared_list;
 mod sweeper;
 mod undeliverable;
+mod unreadable_retained;
 mod updates;
 mod usage;
 mod view;
@@ -91,6 +92,7 @@ pub use restore::{
 };
 pub use resync::Resync;
 pub use sweeper::Sweeper;
+pub use unreadable_retained::{Retained, UnreadableRetained};
 pub use updates::{Update, Updates};
 pub use usage::Usage;
 pub use view::{Expunges, MailboxView, SelectMode};
@@ -116,10 +118,19 @@ struct Inner {
     pending_closes: closer::PendingCloses,
     /// Whether the policy retains deleted mail.
     retains_deleted: AtomicBool,
-    /// Whether the groups are past states, in which no account can be followed to another group.
-    is_backup: bool,
+    copies: Copies,
     list_cache: list_cache::ListCache,
     saved_views: Option<Arc<saved_views::SavedViews>>,
+}
+
+/// Which copies of accounts a store reads. Only a live account is followed to another group.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Copies {
+    Live,
+    /// Those in past states of the groups.
+    Backup,
+    /// Those that a group keeps since a restore or recovery, while another group serves the account.
+    Superseded,
 }
 
 /// This node's clock in milliseconds since 1970. It is only used to find due work; the group's log time decides whether that work
@@ -142,33 +153,33 @@ impl Mailstore {
     /// Creates a mail store on top of a group client.
     #[must_use]
     pub fn new(client: Arc<dyn GroupClient>) -> Self {
-        Self::from_parts(client, None, false)
+        Self::from_parts(client, None, Copies::Live)
     }
 
     /// Like [`Mailstore::new`], for groups that are read from a backup. An account that is not live in its group does not exist.
     #[must_use]
     pub fn of_backup(client: Arc<dyn GroupClient>) -> Self {
-        Self::from_parts(client, None, true)
+        Self::from_parts(client, None, Copies::Backup)
     }
 
     /// Like [`Mailstore::new`], with a cache directory that speeds up opening large mailboxes after a restart. No data is lost if
     /// that directory is lost.
     #[must_use]
     pub fn with_view_cache_dir(dir: PathBuf, client: Arc<dyn GroupClient>) -> Self {
-        Self::from_parts(client, Some(Arc::new(saved_views::SavedViews::new(dir))), false)
+        Self::from_parts(client, Some(Arc::new(saved_views::SavedViews::new(dir))), Copies::Live)
     }
 
     fn from_parts(
         client: Arc<dyn GroupClient>,
         saved_views: Option<Arc<saved_views::SavedViews>>,
-        is_backup: bool,
+        copies: Copies,
     ) -> Self {
         let inner = Inner {
             client,
             accounts: Mutex::default(),
             pending_closes: closer::PendingCloses::default(),
             retains_deleted: AtomicBool::new(true),
-            is_backup,
+            copies,
             list_cache: list_cache::ListCache::default(),
             saved_views,
         };

@@ -15,11 +15,11 @@ use replication::{Command, Token};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use super::{Account, Body, Freshness, StoreError, decode_answer, watch};
+use super::{Account, Body, Copies, Freshness, StoreError, decode_answer, watch};
 use crate::codec;
 use crate::command::{AnyCommand, GroupCommand, rejection_in};
 use crate::limits::{COMMAND_TIMEOUT, READ_TIMEOUT, REDIRECT_DELAY};
-use crate::query::{AnyQuery, GroupQuery};
+use crate::query::{AnyQuery, GroupQuery, ReadSuperseded};
 use crate::rejection::Rejection;
 
 /// What all sessions of one account on this node share.
@@ -190,7 +190,12 @@ impl Account {
     ) -> Result<(Q::Reply, GroupId), StoreError> {
         let (request, is_bound) = {
             let query: AnyQuery = query.into();
-            (Bytes::from(codec::encode(&query)), query.account().is_none())
+            let is_bound = query.account().is_none();
+            let query = match self.store().inner.copies == Copies::Superseded && !is_bound {
+                true => AnyQuery::ReadSuperseded(ReadSuperseded::new(&query)),
+                false => query,
+            };
+            (Bytes::from(codec::encode(&query)), is_bound)
         };
         let (answer, group) = self.ask(freshness, request, is_bound, timeout).await?;
         Ok((decode_answer(&answer)?, group))
@@ -251,7 +256,9 @@ impl Account {
     /// Whether an answer ends the request. If not, its route has the group for the next attempt.
     async fn is_final(&self, (answer, token): (&[u8], Token), request: &mut Request) -> Result<bool, StoreError> {
         match rejection_in(answer) {
-            Some(Rejection::Moved(_)) if self.store().inner.is_backup => Err(Rejection::NoSuchAccount.into()),
+            Some(Rejection::Moved(_)) if self.store().inner.copies != Copies::Live => {
+                Err(Rejection::NoSuchAccount.into())
+            }
             Some(Rejection::Moved(_)) if request.is_bound => Err(moving_error()),
             Some(redirect @ (Rejection::Moved(_) | Rejection::Paused)) => match request.route.follow(redirect).await {
                 true => Ok(false),

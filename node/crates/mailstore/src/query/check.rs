@@ -446,19 +446,30 @@ impl<R: Rows> Check<'_, R> {
 
     fn deleted(&mut self, mailboxes: &BTreeMap<MailboxId, MailboxRow>) -> Result<(), Failure> {
         let total = deleted_total(self.rows, self.account)?;
-        let (mut mail, mut deletions) = (Amount::default(), Amount::default());
+        let [mut mail, mut deletions, mut draft_charge] = [Amount::default(); 3];
         for deletion in Deletion::list_since(self.rows, self.account, mail_model::ModSeq(0), usize::MAX)? {
             let (modseq, row) = (deletion.modseq, &deletion.row);
-            let (mut found, mut is_intact) = (Amount::default(), true);
+            let (mut found, mut drafts, mut is_intact) = (Amount::default(), Amount::default(), true);
             for (uid, hot) in deletion.messages(self.rows, 0, usize::MAX)? {
                 *self.references.entry(hot.body).or_default() += 1;
                 found = found.plus(Amount::of(&hot));
+                if row.is_draft(&hot) {
+                    drafts = drafts.plus(Amount::of(&hot));
+                    is_intact &= row.drafts.is_some_and(|drafts| uid.get() >= drafts.from_uid);
+                }
                 let cold = key::cold(self.account, row.location.mailbox, uid);
                 is_intact &= !row.is_mailbox_deletion || self.rows.bytes(&cold)?.is_some();
                 is_intact &= uid.get() >= row.from_uid && deletion.keywords(&hot).len() == hot.keywords.len();
             }
             let age = key::deletion_age(row.deleted_ms, self.account, modseq);
-            let is_indexed = total.since <= modseq && self.rows.bytes(&age)?.is_some();
+            let mut is_indexed = total.since <= modseq && self.rows.bytes(&age)?.is_some();
+            if let Some(counted) = row.drafts {
+                let age = key::deleted_draft_age(row.deleted_ms, self.account, modseq);
+                is_intact &= counted.remaining == drafts;
+                is_indexed &= self.rows.bytes(&age)?.is_some() == row.has_drafts()
+                    && (!row.has_drafts() || total.drafts.is_some_and(|total| total.since <= modseq));
+                draft_charge = draft_charge.plus(row.draft_charge());
+            }
             let report = &mut self.report;
             report.expect(is_intact && found == row.remaining, || {
                 format!("deletion {modseq} does not have the messages that it counts")
@@ -474,6 +485,12 @@ impl<R: Rows> Check<'_, R> {
             .expect((total.mail, total.deletions) == (mail, deletions), || {
                 format!("account counts {:?} as deleted, there are {mail:?}", total.mail)
             });
+        self.report.expect(total.draft_charge() == draft_charge, || {
+            format!(
+                "account counts {:?} as deleted drafts, there are {draft_charge:?}",
+                total.draft_charge()
+            )
+        });
         Ok(())
     }
 

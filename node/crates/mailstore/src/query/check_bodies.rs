@@ -148,15 +148,18 @@ fn add_deleted(rows: &impl Rows, references: &mut BodyReferences, report: &mut B
         }
         Ok(())
     })?;
-    for_each_row(rows, key::deletions_by(u64::MAX), |row_key, _| {
-        let (_, account, modseq) = key::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
-        if rows.bytes(&key::deletion(account, modseq))?.is_none() && !is_partial(rows, account)? {
-            report.add_finding(|| {
-                format!("deletion {modseq} of account {account} is in the age index, but its row is missing")
-            });
-        }
-        Ok(())
-    })
+    for ages in [key::deletions_by(u64::MAX), key::deleted_drafts_by(u64::MAX)] {
+        for_each_row(rows, ages, |row_key, _| {
+            let (_, account, modseq) = key::deletion_age_of(row_key).ok_or_else(|| missing("name in an age row"))?;
+            if rows.bytes(&key::deletion(account, modseq))?.is_none() && !is_partial(rows, account)? {
+                report.add_finding(|| {
+                    format!("deletion {modseq} of account {account} is in the age index, but its row is missing")
+                });
+            }
+            Ok(())
+        })?;
+    }
+    Ok(())
 }
 
 /// A queued delivery holds its body, and must have a due row.

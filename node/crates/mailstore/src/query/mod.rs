@@ -12,6 +12,7 @@ mod contacts;
 mod deleted;
 mod details;
 mod due;
+mod held_bodies;
 mod hot_page;
 mod imports;
 mod list;
@@ -28,6 +29,7 @@ mod scripts;
 mod select;
 mod sent_allowance;
 mod sizes;
+mod superseded;
 mod undeliverable;
 mod web_sessions;
 
@@ -49,6 +51,7 @@ pub use deleted::{
 };
 pub use details::{DetailRows, Details, GetDetails, Summary};
 pub use due::GetDue;
+pub use held_bodies::{BodyHolder, ListHeldBodies};
 pub use hot_page::{GetHotPage, HotPage};
 pub use imports::{GetImports, Imports};
 pub use list::{ListMailboxes, MailboxInfo, MailboxList};
@@ -64,6 +67,7 @@ pub use scripts::{GetPendingReplies, GetRemembered, GetScript, ListScripts, Scri
 pub use select::{GetMailbox, MailboxRef, Selected};
 pub use sent_allowance::FitsSentAllowance;
 pub use sizes::ListAccountSizes;
+pub(crate) use superseded::ReadSuperseded;
 pub use undeliverable::{GetUndeliverableTotal, ListUndeliverable, UndeliverableEntry};
 pub use web_sessions::{GetWebSession, ListWebSessions};
 
@@ -86,6 +90,8 @@ macro_rules! queries {
         #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
         pub(crate) enum AnyQuery {
             $(#[n($number)] $name(#[n(0)] $name),)*
+            #[n(135)]
+            ReadSuperseded(#[n(0)] ReadSuperseded),
         }
 
         $(impl From<$name> for AnyQuery {
@@ -99,6 +105,7 @@ macro_rules! queries {
             pub(crate) fn run(&self, rows: &impl Rows, level: Level) -> Result<Vec<u8>, Failure> {
                 match self {
                     $(Self::$name(query) => query.run(rows, level).map(|reply| codec::encode(&Answer::Done(reply))),)*
+                    Self::ReadSuperseded(query) => query.run(rows, level),
                 }
             }
         }
@@ -134,6 +141,7 @@ queries! {
     41 GetDeletedTotal
     42 GetOldestDeleted
     43 GetStructures
+    44 ListHeldBodies
     50 GetRestores
     51 HasBodies
     60 GetImports

@@ -22,6 +22,7 @@ impl AnyQuery {
             Self::GetEntries(query) => query.account,
             Self::GetDeleted(query) => query.account,
             Self::GetDeletedTotal(query) => query.account,
+            Self::ListHeldBodies(query) => query.account,
             Self::GetRestores(query) => query.account,
             Self::GetImports(query) => query.account,
             Self::ListScripts(query) => query.account,
@@ -44,7 +45,9 @@ impl AnyQuery {
             Self::GetContactChanges(query) => query.account,
             Self::ListDeletedCards(query) => query.account,
             // These read an account in any state.
-            Self::GetHolding(_) | Self::GetMovePage(_) | Self::GetMissingBodies(_) => return None,
+            Self::ReadSuperseded(_) | Self::GetHolding(_) | Self::GetMovePage(_) | Self::GetMissingBodies(_) => {
+                return None;
+            }
             Self::GetDue(_)
             | Self::GetQueue(_)
             | Self::GetBody(_)

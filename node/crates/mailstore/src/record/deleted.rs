@@ -3,13 +3,14 @@
 //! Invariants
 //! - One command creates one [`DeletionRow`], under its modseq. The row is removed with its last message.
 //! - [`DeletedTotal`] is the sum over these rows. An account without them has no such row.
+//! - A message is a draft or mail from its deletion on, whatever becomes of its folder. Each kind has its own limit.
 
 use std::collections::BTreeMap;
 
-use mail_model::{Keyword, MailboxId, ModSeq, Uid};
+use mail_model::{Keyword, MailboxId, ModSeq, SystemFlags, Uid};
 use minicbor::{Decode, Encode};
 
-use crate::record::Amount;
+use crate::record::{Amount, HotRow};
 
 /// What one EXPUNGE, QUIT or DELETE has removed.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -32,9 +33,45 @@ pub struct DeletionRow {
     /// A lower bound on their UIDs. A scan from the start would have to skip all removed rows.
     #[n(5)]
     pub from_uid: u32,
+    /// Set if the command has expunged drafts. From level 22 on.
+    #[n(6)]
+    pub drafts: Option<DeletedDrafts>,
+}
+
+/// The drafts of a deletion. Mail clients expunge one each time they save a new version.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct DeletedDrafts {
+    /// All messages of the deletion are drafts. Otherwise those with `\Draft` are.
+    #[n(0)]
+    pub are_all: bool,
+    /// Their part of [`DeletionRow::remaining`].
+    #[n(1)]
+    pub remaining: Amount,
+    /// A lower bound on their UIDs.
+    #[n(2)]
+    pub from_uid: u32,
 }
 
 impl DeletionRow {
+    /// Whether one of its messages counts as a draft.
+    pub(crate) fn is_draft(&self, hot: &HotRow) -> bool {
+        (self.drafts).is_some_and(|drafts| drafts.are_all || hot.flags.contains(SystemFlags::DRAFT))
+    }
+
+    /// Whether it still retains a draft.
+    pub(crate) fn has_drafts(&self) -> bool {
+        self.drafts.is_some_and(|drafts| drafts.remaining.messages > 0)
+    }
+
+    /// What counts against the limit for drafts: those that remain, and the row itself if it has nothing else.
+    pub(crate) fn draft_charge(&self) -> Amount {
+        match self.drafts.filter(|_| self.has_drafts()) {
+            Some(drafts) if drafts.are_all => drafts.remaining.plus(self.row_charge()),
+            Some(drafts) => drafts.remaining,
+            None => Amount::default(),
+        }
+    }
+
     /// The row's own charge against its account's limit.
     pub(crate) fn row_charge(&self) -> Amount {
         let keywords = self.keywords.values().map(|keyword| keyword.as_str().len());
@@ -70,6 +107,32 @@ pub struct DeletedTotal {
     pub deletions: Amount,
     /// No deletion is older than this change.
     #[n(2)]
+    pub since: ModSeq,
+    /// The drafts among all this, if there are any. From level 22 on.
+    #[n(3)]
+    pub drafts: Option<DraftTotal>,
+}
+
+impl DeletedTotal {
+    /// What counts against the limit for drafts.
+    pub(crate) fn draft_charge(&self) -> Amount {
+        self.drafts.unwrap_or_default().charge
+    }
+
+    /// What counts against the limit for deleted mail.
+    pub(crate) fn mail_charge(&self) -> Amount {
+        self.mail.plus(self.deletions).minus(self.draft_charge())
+    }
+}
+
+/// The total of an account's deleted drafts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Encode, Decode)]
+pub struct DraftTotal {
+    /// The drafts, and the rows of the deletions that have nothing else.
+    #[n(0)]
+    pub charge: Amount,
+    /// No deletion with drafts is older than this change.
+    #[n(1)]
     pub since: ModSeq,
 }
 

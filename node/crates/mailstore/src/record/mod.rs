@@ -46,7 +46,7 @@ pub use blob::BlobRow;
 pub use body::{BodyFacts, BodyRow, Piece, StructureRow};
 pub use change_log::{ChangeKind, CopyId, CopyRow, DataKind, LogEntry, LogHead, LogState};
 pub use contacts::{BookRow, BookSettings, CardData, CardPlace, CardRow, ContactChange, ContactsHead, DeletedCardRow};
-pub use deleted::{DeletedItemId, DeletedTotal, DeletionRow, MailboxLocation};
+pub use deleted::{DeletedDrafts, DeletedItemId, DeletedTotal, DeletionRow, DraftTotal, MailboxLocation};
 pub use deletion_counters::{BareTombstoneRow, DeletionCountersRow, UnsweptRow};
 pub use delivery::{DeliveryRow, Placement};
 pub use due::Due;

@@ -1,22 +1,24 @@
-//! Deleted mail that is retained for undelete (DESIGN M15): adding, finding, removing and purging it.
+//! Deleted mail that is retained for undelete (DESIGN M15): adding, finding and removing it.
 //!
 //! Invariants
 //! - A retained message holds one reference to its body. The caller that removes the message takes over that reference.
-//! - An account over its limit has a due row, and each sweep purges more of its oldest mail.
+//! - A deletion is in the age index of drafts exactly while it retains one.
 //! - This module creates no row for an account that is being erased.
 
-use mail_model::{AccountId, DEPTH_MAX, Keyword, MailboxId, ModSeq, Uid};
+use mail_model::{AccountId, DEPTH_MAX, Keyword, Level, MailboxId, ModSeq, SystemFlags, Uid};
 
 use crate::codec;
 use crate::key;
 use crate::limits::SWEEP_ROWS;
 use crate::record::{
-    AccountRow, Amount, ColdRow, DeletedTotal, DeletionRow, Due, HotRow, MailboxLocation, RetainedMessage, TombstoneRow,
+    Amount, ColdRow, DeletedDrafts, DeletedTotal, DeletionRow, DraftTotal, HotRow, MailboxLocation, RetainedMessage,
+    TombstoneRow,
 };
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
 use crate::state::messages::cold_row;
+use crate::state::special::is_for_drafts;
 use crate::state::tombstones::put_bare_tombstone;
-use crate::state::{AccountTxn, TOP, due_row, hot_row, keywords_row, mailbox_row, name_of, release};
+use crate::state::{AccountTxn, TOP, hot_row, keywords_row, mailbox_row, name_of, trim_deleted};
 
 /// Whether deleted mail is retained.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,6 +42,8 @@ pub(crate) struct Deletion {
     pub(crate) row: DeletionRow,
     /// The amount of this deletion's messages that the account's total currently includes.
     amount_in_total: Amount,
+    /// The same for the total of drafts.
+    draft_charge_in_total: Amount,
 }
 
 impl Deletion {
@@ -69,6 +73,7 @@ impl Deletion {
             account,
             modseq,
             amount_in_total: row.remaining,
+            draft_charge_in_total: row.draft_charge(),
             row,
         }
     }
@@ -123,12 +128,22 @@ impl Deletion {
             buffer.delete(key::deleted_message(account, self.modseq, uid));
         }
         self.row.remaining = self.row.remaining.minus(Amount::of(hot));
+        let is_draft = self.row.is_draft(hot);
+        if let Some(drafts) = self.row.drafts.as_mut().filter(|_| is_draft) {
+            drafts.remaining = drafts.remaining.minus(Amount::of(hot));
+        }
     }
 
     /// Writes the deletion and its account's total. Removes the deletion if no message is left.
     pub(crate) fn close(self, buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
         let mut total = deleted_total(buffer, self.account)?;
         total.mail = total.mail.minus(self.amount_in_total.minus(self.row.remaining));
+        let removed_drafts = self.draft_charge_in_total.minus(self.row.draft_charge());
+        let charge = total.draft_charge().minus(removed_drafts);
+        total.drafts = (total.drafts.filter(|_| charge.messages > 0)).map(|drafts| DraftTotal { charge, ..drafts });
+        if removed_drafts.messages > 0 && !self.row.has_drafts() {
+            buffer.delete(key::deleted_draft_age(self.row.deleted_ms, self.account, self.modseq));
+        }
         if self.row.remaining.messages > 0 {
             buffer.put(key::deletion(self.account, self.modseq), &self.row);
         } else {
@@ -150,106 +165,6 @@ pub(crate) fn deleted_hot_row(bytes: &[u8]) -> Result<HotRow, Failure> {
     Ok(HotRow::from_bytes(&retained.hot)?)
 }
 
-/// Purges retained mail within one log entry, until it reaches a goal or uses up the entry's row budget.
-#[derive(Default)]
-pub(crate) struct DeletedMailPurger {
-    /// Rows and pieces that the entry may still remove.
-    row_budget: usize,
-    /// The amount by which the account still exceeds its limit.
-    surplus: Amount,
-    /// The body bytes to free.
-    wanted_bytes: u64,
-    /// The number of messages purged.
-    pub(crate) messages: u64,
-    /// The size of the purged messages whose bodies had no other reference.
-    pub(crate) freed_bytes: u64,
-}
-
-impl DeletedMailPurger {
-    /// Creates a purger that stops once `wanted_bytes` of bodies are freed.
-    pub(crate) fn with_byte_goal(wanted_bytes: u64) -> Self {
-        Self {
-            row_budget: SWEEP_ROWS,
-            wanted_bytes,
-            ..Self::default()
-        }
-    }
-
-    pub(crate) fn has_reached_goal(&self) -> bool {
-        self.surplus == Amount::default() && self.freed_bytes >= self.wanted_bytes
-    }
-
-    pub(crate) fn should_continue(&self) -> bool {
-        self.row_budget > 0 && !self.has_reached_goal()
-    }
-
-    /// Purges messages of one deletion, lowest UIDs first.
-    pub(crate) fn purge_from(
-        &mut self,
-        buffer: &mut WriteBuffer<'_, '_>,
-        mut deletion: Deletion,
-    ) -> Result<(), Failure> {
-        // An account at its limit purges about one message per newly deleted message, so the first pages are small.
-        let mut page_size = 1;
-        while deletion.row.remaining.messages > 0 && self.should_continue() {
-            let messages = deletion.messages(buffer, deletion.row.from_uid, page_size)?;
-            if messages.is_empty() {
-                // The erasure of the account has already removed the messages.
-                deletion.row.remaining = Amount::default();
-            }
-            for (uid, hot) in messages {
-                if !self.should_continue() {
-                    break;
-                }
-                deletion.remove(buffer, uid, &hot);
-                deletion.row.from_uid = uid.get();
-                let pieces = release(buffer, hot.body)?;
-                self.messages += 1;
-                self.freed_bytes += if pieces > 0 { hot.size.into() } else { 0 };
-                self.record_purged(Amount::of(&hot), 1 + pieces);
-            }
-            page_size = self.row_budget.min(2 * page_size);
-        }
-        if deletion.row.remaining.messages == 0 {
-            self.record_purged(deletion.row.row_charge(), 1);
-        }
-        deletion.close(buffer)
-    }
-
-    fn record_purged(&mut self, purged: Amount, rows: usize) {
-        self.surplus = self.surplus.minus(purged);
-        self.row_budget = self.row_budget.saturating_sub(rows);
-    }
-}
-
-/// Purges an account's oldest deleted mail beyond its limit, removing at most `rows` rows. A sweep purges any remaining surplus.
-pub(crate) fn trim_deleted(
-    buffer: &mut WriteBuffer<'_, '_>,
-    account: AccountId,
-    row: &AccountRow,
-    rows: usize,
-) -> Result<(), Failure> {
-    let mut total = deleted_total(buffer, account)?;
-    let mut purger = DeletedMailPurger {
-        row_budget: rows,
-        surplus: total.mail.plus(total.deletions).minus(row.deleted_limit()),
-        ..DeletedMailPurger::default()
-    };
-    while purger.should_continue() {
-        let Some(oldest) = Deletion::list_since(buffer, account, total.since, 1)?.pop() else {
-            return Ok(());
-        };
-        total.since = oldest.modseq;
-        buffer.put(key::deleted_total(account), &total);
-        purger.purge_from(buffer, oldest)?;
-        total = deleted_total(buffer, account)?;
-    }
-    if !purger.has_reached_goal() {
-        buffer.put_bytes(due_row(0, &Due::DeletedSurplus(account)), Vec::new());
-    }
-    Ok(())
-}
-
 impl AccountTxn<'_, '_, '_> {
     /// Expunges messages and retains them for undelete. Their tombstones are bare (hold no copy of the rows) from the start,
     /// because sessions read the retained rows (DESIGN M11).
@@ -261,6 +176,7 @@ impl AccountTxn<'_, '_, '_> {
         let mut deletion = self.new_deletion_row(mailbox)?;
         let is_used = |number: &u32| messages.iter().any(|(_, hot)| hot.keywords.contains(*number as usize));
         deletion.keywords.retain(|number, _| is_used(number));
+        deletion.drafts = self.drafts_among(mailbox, messages)?;
         for (uid, hot) in messages {
             let cold = self.remove_message(mailbox, *uid, hot)?;
             let tombstone = TombstoneRow {
@@ -282,6 +198,21 @@ impl AccountTxn<'_, '_, '_> {
         }
         self.trim_tombstones(2 * messages.len() + SWEEP_ROWS)?;
         self.record_deletion(&deletion, 2 * messages.len() + SWEEP_ROWS)
+    }
+
+    /// The drafts among messages that are being expunged. Not all clients set `\Draft`, and some move old versions to Trash.
+    fn drafts_among(&self, mailbox: MailboxId, messages: &[(Uid, HotRow)]) -> Result<Option<DeletedDrafts>, Failure> {
+        if self.buffer.level() < Level::DELETION_KINDS {
+            return Ok(None);
+        }
+        let is_in_drafts = is_for_drafts(self.buffer, self.account, mailbox)?;
+        let drafts = (messages.iter()).filter(|(_, hot)| is_in_drafts || hot.flags.contains(SystemFlags::DRAFT));
+        let remaining = drafts.fold(Amount::default(), |sum, (_, hot)| sum.plus(Amount::of(hot)));
+        Ok((remaining.messages > 0).then_some(DeletedDrafts {
+            are_all: remaining.messages == messages.len() as u64,
+            remaining,
+            from_uid: 0,
+        }))
     }
 
     /// Retains a mailbox that this command is about to delete. No row of its messages is touched.
@@ -316,10 +247,11 @@ impl AccountTxn<'_, '_, '_> {
             keywords: (0..).zip(keywords).collect(),
             remaining: Amount::default(),
             from_uid: 0,
+            drafts: None,
         })
     }
 
-    /// Records this command's deletion, and purges at most `rows` rows of older ones to stay within the limit.
+    /// Records this command's deletion, and purges at most `rows` rows of older ones to stay within the limits.
     fn record_deletion(&mut self, deletion: &DeletionRow, rows: usize) -> Result<(), Failure> {
         let (account, modseq) = (self.account, self.modseq);
         let mut total = deleted_total(self.buffer, account)?;
@@ -328,6 +260,14 @@ impl AccountTxn<'_, '_, '_> {
         }
         total.mail = total.mail.plus(deletion.remaining);
         total.deletions = total.deletions.plus(deletion.row_charge());
+        if deletion.has_drafts() {
+            total.drafts = Some(DraftTotal {
+                charge: total.draft_charge().plus(deletion.draft_charge()),
+                since: total.drafts.map_or(modseq, |drafts| drafts.since),
+            });
+            let age_key = key::deleted_draft_age(deletion.deleted_ms, account, modseq);
+            self.buffer.put_bytes(age_key, Vec::new());
+        }
         self.buffer.put(key::deleted_total(account), &total);
         self.buffer.put(key::deletion(account, modseq), deletion);
         let age_key = key::deletion_age(deletion.deleted_ms, account, modseq);

@@ -10,6 +10,7 @@ mod body_references;
 mod change_log;
 mod contacts;
 mod deleted;
+mod deleted_purge;
 mod email_copies;
 mod holding;
 mod junk;
@@ -48,7 +49,8 @@ pub(crate) use bodies::{StoredBody, add_body_reference, adopt_body, body_row, di
 pub(crate) use body_references::{body_of, with_body};
 pub(crate) use change_log::{complete_log, logged_step};
 pub(crate) use contacts::{ContactsTxn, books, card_data, card_row, purge_deleted_cards};
-pub(crate) use deleted::{DeletedMailFate, DeletedMailPurger, Deletion, deleted_hot_row, deleted_total, trim_deleted};
+pub(crate) use deleted::{DeletedMailFate, Deletion, deleted_hot_row, deleted_total};
+pub(crate) use deleted_purge::{DeletedMailPurger, PurgeScope, trim_deleted};
 pub(crate) use email_copies::{copy_row_of, is_visible_mailbox, visible_copies};
 pub use holding::Holding;
 pub(crate) use keywords::{keyword_bits, keywords_row, registered_bits};

@@ -38,6 +38,9 @@ pub(crate) fn erase_batch(
             if let Some(modseq) = key::deletion_of(&key) {
                 let deletion: DeletionRow = codec::decode("deletion row", &row)?;
                 buffer.delete(key::deletion_age(deletion.deleted_ms, account, modseq));
+                if deletion.has_drafts() {
+                    buffer.delete(key::deleted_draft_age(deletion.deleted_ms, account, modseq));
+                }
             }
             erase_rows_of_card(buffer, account, &key, &row)?;
             buffer.delete(key.clone());

@@ -12,7 +12,7 @@ use mail_model::{AccountId, DEPTH_MAX, MailboxId, SpecialUse};
 use super::well_known_names::use_of;
 use crate::record::MailboxRow;
 use crate::rows::{Failure, Rows};
-use crate::state::{INBOX, TOP, all_mailboxes};
+use crate::state::{INBOX, TOP, all_mailboxes, mailbox_row};
 
 type Mailboxes = BTreeMap<MailboxId, MailboxRow>;
 
@@ -73,6 +73,12 @@ pub(super) fn is_used_for(mailboxes: &Mailboxes, id: MailboxId, special: Special
     let use_by_name = mailboxes.get(&id).and_then(claim_by_name);
     use_by_name.is_some_and(|(use_by_name, _)| use_by_name == special)
         || special_use_holders(mailboxes).get(&special) == Some(&id)
+}
+
+/// Like [`is_used_for`] with drafts. Most mailboxes do not claim that use, and then no other row is read.
+pub(super) fn is_for_drafts(rows: &impl Rows, account: AccountId, id: MailboxId) -> Result<bool, Failure> {
+    let has_claim = claims(&mailbox_row(rows, account, id)?).any(|(special, ..)| special == SpecialUse::Drafts);
+    Ok(has_claim && is_used_for(&all_mailboxes(rows, account)?, id, SpecialUse::Drafts))
 }
 
 /// Also matches by name, because a client that ignores `\Trash` moves deleted mail to a mailbox such as `Deleted Items`.

@@ -3,6 +3,7 @@
 mod appends;
 mod bodies;
 mod contacts;
+mod deleted_drafts;
 mod deletion_limits;
 mod deliveries;
 mod determinism;
@@ -23,5 +24,6 @@ mod shared_lists;
 mod special_uses;
 mod steps;
 mod undelete;
+mod unreadable_retained;
 mod uploads;
 mod views;

@@ -298,3 +298,22 @@ async fn handles_for_an_outdated_group_share_what_the_node_knows() {
     outdated.create(crate::testing::name("New")).await.unwrap();
     assert!(matches!(feed.try_next(), Some(FeedNotification::Changed(_))));
 }
+
+#[tokio::test]
+async fn only_a_superseded_copy_can_be_read_beside_the_live_account() {
+    let (cluster, _) = two_accounts(&message(1)).await;
+    let copy = || cluster.mailstore().superseded_copy(ANN, ONE);
+    let refusal = copy().list(Freshness::Latest).await.unwrap_err();
+    assert_eq!(refusal.rejection(), Some(Rejection::NoSuchAccount));
+    step(&cluster, ONE, MoveStep::Supersede(TWO)).await.unwrap();
+    let live = cluster.mailstore().account(ANN, TWO);
+    live.ensure(None).await.unwrap();
+
+    let copy = copy();
+    let details = copy.details(INBOX, &[uid(1)], false).await.unwrap().0.remove(0);
+    let bytes = copy.read(&details, 0..u64::MAX).read_head(usize::MAX).await.unwrap();
+    assert_eq!(bytes, message(1));
+    assert!(copy.set_quota(Some(1)).await.is_err());
+    let quota = live.quota(Freshness::Latest).await.unwrap();
+    assert_eq!((quota.messages, quota.quota_bytes, live.group()), (0, None, TWO));
+}

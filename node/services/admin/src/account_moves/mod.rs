@@ -2,6 +2,7 @@
 
 mod progress;
 mod start;
+pub(super) mod superseded;
 mod targets;
 #[cfg(test)]
 mod tests;
@@ -26,7 +27,14 @@ pub(super) async fn start(node: CallContext, call: StartAccountMoves) -> Result<
     let topology = topology(&node).await?;
     let measurement = Box::pin(node.meter.measure(&topology));
     let shelf_name = |shelf| node.local.names.qualified_shelf(shelf);
-    start::request_moves(&node.directory, &call, &topology, measurement, shelf_name).await
+    start::request_moves(
+        (&node.directory, &node.store),
+        &call,
+        &topology,
+        measurement,
+        shelf_name,
+    )
+    .await
 }
 
 pub(super) async fn stop(node: CallContext, call: StopAccountMoves) -> Result<Done, ApiError> {

@@ -11,10 +11,11 @@ use cluster_directory::{
 use futures::future::join_all;
 use inspect::amounts;
 use mail_model::{AccountId, GroupId, ShelfId};
+use mailstore::Mailstore;
 use membership::capacity::Measurement;
 
 use super::targets::{Shortage, Targets};
-use super::{change, find_accounts};
+use super::{change, find_accounts, superseded};
 use crate::failure::ApiError;
 use crate::limits::ACCOUNT_MOVE_CONCURRENCY;
 use crate::queue::mail_group;
@@ -31,7 +32,7 @@ enum Decision {
 
 /// Returns a reply for each address. Awaits `measurement` only if some account needs a target.
 pub(super) async fn request_moves(
-    directory: &Directory,
+    (directory, store): (&Directory, &Mailstore),
     call: &StartAccountMoves,
     topology: &Topology,
     measurement: impl Future<Output = Result<Measurement, Unavailable>>,
@@ -78,7 +79,8 @@ pub(super) async fn request_moves(
     }
     let mut replies = Vec::with_capacity(decisions.len());
     for chunk in decisions.chunks(ACCOUNT_MOVE_CONCURRENCY) {
-        for reply in join_all(chunk.iter().map(|decision| carry_out(directory, decision))).await {
+        let guard = (!call.discards_superseded).then_some(store);
+        for reply in join_all(chunk.iter().map(|decision| carry_out(directory, guard, decision))).await {
             replies.push(reply?);
         }
     }
@@ -129,12 +131,29 @@ fn decide(
     }
 }
 
-async fn carry_out(directory: &Directory, decision: &Decision) -> Result<MoveStart, ApiError> {
+/// With `guard`, refuses a move that would delete a superseded copy.
+async fn carry_out(
+    directory: &Directory,
+    guard: Option<&Mailstore>,
+    decision: &Decision,
+) -> Result<MoveStart, ApiError> {
     let (account, from, to) = match decision {
         Decision::Reply(reply) => return Ok(reply.clone()),
         Decision::Choose(..) => unreachable!("every account has got a target or a refusal"),
         Decision::Record(account, from, to) => (*account, *from, *to),
     };
+    if let Some(store) = guard.filter(|_| from != to) {
+        match superseded::exists(store, account, to).await {
+            Ok(false) => {}
+            Ok(true) => {
+                return Ok(MoveStart::Refused(format!(
+                    "the move would delete a copy in group {to} with changes that the account lacks: \
+                     save its mail with holdfast export --superseded-in {to}, then add --accept-risk"
+                )));
+            }
+            Err(error) => return Ok(MoveStart::Refused(format!("group {to} did not answer: {error}"))),
+        }
+    }
     Ok(match change(directory, account, AccountMoveStep::Start(to)).await? {
         None => accepted(from, to),
         Some(Rejection::AccountHasMoved { .. }) => MoveStart::Busy,

@@ -27,6 +27,7 @@ struct Cluster {
     node: TestNode,
     topology: Topology,
     spare_bytes: u64,
+    accepts_risk: bool,
 }
 
 fn addresses(users: &[u32]) -> Vec<String> {
@@ -67,6 +68,7 @@ impl Cluster {
             node,
             topology,
             spare_bytes: u64::MAX,
+            accepts_risk: false,
         }
     }
 
@@ -101,8 +103,20 @@ impl Cluster {
             unmeasured: Vec::new(),
         };
         let addresses = addresses(users);
-        let (call, measured) = (StartAccountMoves { addresses, target }, ready(Ok(measurement)));
-        request_moves(self.directory(), &call, &self.topology, measured, |_| "n1/a".to_owned()).await
+        let call = StartAccountMoves {
+            addresses,
+            target,
+            discards_superseded: self.accepts_risk,
+        };
+        let measured = ready(Ok(measurement));
+        request_moves(
+            (self.directory(), &self.node.services.store),
+            &call,
+            &self.topology,
+            measured,
+            |_| "n1/a".to_owned(),
+        )
+        .await
     }
 
     async fn start_to_group(&self, users: &[u32], group: u32) -> Vec<MoveStart> {
@@ -253,4 +267,27 @@ async fn accounts_spread_over_the_groups_of_a_class_that_have_space() {
         spare_bytes: 0,
     };
     assert_eq!(targets.assign(&class, 1), Err(shortage));
+}
+
+#[tokio::test]
+async fn a_superseded_copy_is_listed_and_a_move_deletes_it_only_on_request() {
+    let mut cluster = Cluster::new(1).await;
+    let (store, account) = (cluster.node.services.store.clone(), cluster.account(1).await);
+    store.account(account, GroupId(2)).ensure(None).await.unwrap();
+    let supersede = mailstore::command::MoveStep::Supersede(GroupId(1));
+    let seen = (GroupId(2), mail_model::LogIndex(0));
+    store.change_move(account, seen, supersede).await.unwrap();
+    let directory = cluster.directory().clone();
+    let listed = async || {
+        super::superseded::copies_in(&directory, &store, GroupId(2))
+            .await
+            .unwrap()
+    };
+    assert_eq!(listed().await[0].address.as_deref(), Some("user1@demo.test"));
+
+    assert_refused(&cluster.start_to_group(&[1], 2).await[0], "--accept-risk");
+    cluster.finish(1).await;
+    assert_eq!(listed().await.len(), 1);
+    cluster.accepts_risk = true;
+    assert_eq!(cluster.start_to_group(&[1], 2).await, [accepted(1, 2)]);
 }

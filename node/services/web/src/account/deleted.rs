@@ -17,6 +17,8 @@ use crate::limits::{DELETED_SHOWN_MAX, DELETED_TEXT_CHARS_SHOWN_MAX, UNDELETE_TI
 /// The result of a search in deleted mail.
 pub(super) struct Found {
     pub(super) messages: u64,
+    /// Drafts that match, but were not asked for.
+    pub(super) drafts: u64,
     /// The messages that were deleted last.
     pub(super) rows: Vec<DeletedRow>,
 }
@@ -52,6 +54,7 @@ impl Owner {
         });
         Ok(Found {
             messages: selection.amount().messages,
+            drafts: selection.drafts,
             rows: rows.collect(),
         })
     }
@@ -104,6 +107,7 @@ impl Owner {
             since_ms: (fields.hours > 0).then(|| now_ms().saturating_sub(u64::from(fields.hours) * 3_600_000)),
             from: text(&fields.from),
             subject: text(&fields.subject),
+            with_drafts: fields.with_drafts.is_some(),
             ..DeletedFilter::default()
         };
         let selecting = async {

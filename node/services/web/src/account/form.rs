@@ -47,6 +47,7 @@ pub(super) struct Fields {
     /// A search in deleted mail, which also has `subject`. Zero hours mean any time.
     pub(super) hours: u32,
     pub(super) from: String,
+    pub(super) with_drafts: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]

@@ -1,4 +1,4 @@
-//! What the account page shows of an account besides its passwords: usage, forwarding and deleted mail.
+//! What the account page shows of an account besides its passwords: usage and forwarding.
 
 use cluster_directory::{Account, Read, Target};
 use inspect::amounts;
@@ -12,8 +12,6 @@ pub(super) struct Overview {
     pub(super) quota: Option<(String, u64)>,
     pub(super) forwarded_to: Vec<String>,
     pub(super) keeps_copy: bool,
-    /// The number of deleted messages that can be restored.
-    pub(super) deleted_messages: u64,
 }
 
 impl Overview {
@@ -42,7 +40,6 @@ impl Overview {
             quota: usage.quota.quota_bytes.map(with_percent),
             forwarded_to,
             keeps_copy: outbound.keeps_copy,
-            deleted_messages: usage.deleted.map_or(0, |amount| amount.messages),
         })
     }
 }

@@ -36,6 +36,7 @@ mod level_2;
 mod level_20_capacity;
 mod level_20_moves;
 mod level_21;
+mod level_22_drafts;
 mod level_22_old_server;
 mod level_3;
 mod level_4;
@@ -179,6 +180,8 @@ const LOGS: &[(&str, &str)] = &[
     ("level-20/directory-account-moves", "2e193355ee824be9"),
     ("level-21/directory-seats", "61d7aa682c1583bb"),
     ("level-21/directory-large-cluster", "ac722d5ae57b837b"),
+    ("level-22/mail-deleted-drafts", "129fc98f33d42a2f"),
+    ("level-22/mail-ordered-ids", "0a04d20e8f021d77"),
 ];
 
 /// A script that records a log.
@@ -365,6 +368,7 @@ fn every_script_has_its_log() {
         .chain(level_0::AT_LEVEL_16)
         .chain(level_20_moves::SCRIPTS)
         .chain(level_21::SCRIPTS)
+        .chain(level_22_drafts::SCRIPTS)
         .chain(level_22_old_server::SCRIPTS)
     {
         if log::path(name).exists() {

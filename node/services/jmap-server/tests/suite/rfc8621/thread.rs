@@ -55,3 +55,27 @@ async fn s3_2_thread_changes_with_its_members_and_not_with_their_keywords() {
         json!([id])
     );
 }
+
+#[tokio::test]
+async fn s3_emails_of_one_second_keep_the_order_of_their_arrival_when_they_move() {
+    let node = node_testing::node_at_latest_level(1).await;
+    let client = Client::new(&node.services, 1).await;
+    let mut emails = Vec::new();
+    for _ in 0..12 {
+        emails.push(client.post("a", 5, json!({})).await);
+    }
+    let archived = json!({"mailboxIds": {client.mailbox("archive").await: true}});
+    for email in emails.iter().rev().step_by(2) {
+        client.update("Email", email, archived.clone()).await;
+    }
+    let thread = text(&client.get("Email", &emails[0]).await["threadId"]);
+    assert_eq!(client.get("Thread", &thread).await["emailIds"], json!(emails));
+    emails.reverse();
+    let newest = json!({"property": "receivedAt", "isAscending": false});
+    for sort in [json!([newest]), json!([{"property": "from"}, newest])] {
+        assert_eq!(
+            client.call("Email/query", json!({"sort": sort})).await["ids"],
+            json!(emails)
+        );
+    }
+}

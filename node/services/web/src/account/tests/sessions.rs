@@ -412,3 +412,54 @@ async fn owner_restores_deleted_mail_only_if_it_fits_the_quota() {
         assert_eq!(mail.quota(Freshness::Latest).await.unwrap().used_bytes, used_bytes);
     }
 }
+
+#[tokio::test]
+async fn deleted_mail_is_counted_as_it_is_listed_and_drafts_come_on_request() {
+    let node = node_at_sign_in_level(1).await;
+    let services = &node.services;
+    let user = services
+        .directory
+        .accounts(None, Read::Fresh)
+        .await
+        .unwrap()
+        .rows
+        .remove(0);
+    let account = services.store.account(user.account, user.group);
+    for folder in ["INBOX", "Drafts", "Drafts"] {
+        let mut writer = services.store.body_writer([user.group]);
+        writer
+            .push(format!("Subject: in {folder}\r\n\r\n").as_bytes())
+            .await
+            .unwrap();
+        let message = NewMessage {
+            body: writer.finish().await.unwrap(),
+            flags: FlagSet::from(mail_model::SystemFlags::DELETED),
+            date: services.delivery.zone.now(),
+            pop3: None,
+        };
+        let found = account
+            .mailbox(MailboxName::new(folder).unwrap(), Freshness::Latest)
+            .await;
+        let mailbox = found.unwrap().info.id;
+        let uid = account.append(mailbox, message).await.unwrap().uids.first;
+        account.expunge(mailbox, &[uid]).await.unwrap();
+    }
+    let mut browser = Browser::signed_in(services).await;
+    for (fields, text, rows) in [
+        (
+            "action=find-deleted",
+            "restored: <strong>1</strong>. Drafts left out: 2.",
+            1,
+        ),
+        (
+            "action=find-deleted&with_drafts=on",
+            "restored: <strong>3</strong>. Messages",
+            3,
+        ),
+        ("action=undelete&with_drafts=on", "3 messages are back", 0),
+    ] {
+        let page = browser.post(services, fields).await;
+        assert_response(&page, 200, text);
+        assert_eq!(page.1.matches(">Restore</button>").count(), rows, "{fields}");
+    }
+}
