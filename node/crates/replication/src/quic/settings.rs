@@ -15,7 +15,7 @@ use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
 use quinn::udp::UdpSocketState;
 use quinn::{ConnectionId, ConnectionIdGenerator, EndpointConfig, MtuDiscoveryConfig, TransportConfig, VarInt};
 use rustls::client::Resumption;
-use rustls::server::SkippedSessionStorage;
+use rustls::server::NoServerSessionStorage;
 
 use super::QuicError;
 use super::frame::{CLASSES, protocol};
@@ -74,7 +74,7 @@ impl ConnectionIdGenerator for RandomIds {
 /// The server configuration. Windows and stream limits are raised once the connection's class is known.
 pub(super) fn server(mut tls: rustls::ServerConfig, idle_timeout: Duration) -> Result<quinn::ServerConfig, QuicError> {
     tls.alpn_protocols = CLASSES.map(|class| protocol(class).to_vec()).to_vec();
-    tls.session_storage = Arc::new(SkippedSessionStorage {});
+    tls.session_storage = Arc::new(NoServerSessionStorage {});
     tls.send_tls13_tickets = 0;
     tls.max_early_data_size = 0;
     let tls = QuicServerConfig::try_from(tls).map_err(|e| QuicError::Tls(e.to_string()))?;
