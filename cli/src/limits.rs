@@ -39,6 +39,8 @@ pub const DELETED_ROWS_DEFAULT: usize = 20;
 /// Maximum folders named in one message; further folders are only counted.
 pub const LISTED_FOLDERS_MAX: usize = 5;
 
+/// Names that a restore shows with a note on what it was not meant to bring back.
+pub const NOTE_NAMES_SHOWN_MAX: usize = 5;
 /// Interval between polls for the progress of a restore.
 pub const RESTORE_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// How long a restore keeps polling a node that does not answer.
@@ -215,6 +217,7 @@ mail_model::limits_table!("cli":
     ARCHIVE_LIST_CONCURRENCY as "ARCHIVED_GROUPS_AT_ONCE", DELETED_ROWS_DEFAULT as "DELETED_SHOWN",
     LISTED_FOLDERS_MAX as "FOLDERS_NAMED_MAX", USAGES_PER_CALL, TERMINAL_QUEUE_ROWS_MAX as "QUEUE_ROWS_SHOWN",
     USAGE_CALL_CONCURRENCY as "USAGE_CALLS_AT_ONCE", PLANNED_MOVE_ROWS_MAX as "PLANNED_MOVES_SHOWN", DEMO_GROUPS,
+    NOTE_NAMES_SHOWN_MAX,
     RESTORE_POLL_INTERVAL as "RESTORE_ASKED_EVERY", RESTORE_REPLY_TIMEOUT as "RESTORE_SILENT_FOR", DEMO_ACCOUNTS,
     DEMO_ACCOUNTS_MAX, DEMO_ACCOUNT_CONCURRENCY as "DEMO_ACCOUNTS_AT_ONCE", DEMO_READY_TIMEOUT as "DEMO_READY_WITHIN",
     DEMO_POLL_INTERVAL as "DEMO_LOOK_EVERY", DEMO_STATUS_INTERVAL as "DEMO_SHOW_EVERY",

@@ -142,8 +142,8 @@ pub use queue::{
 };
 pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
 pub use restore::{
-    BackupCheckInput, BackupCheckOutput, GetLabel, GetRestore, LabelRow, MissingBodyRow, RestoreReport, RestoreSpec,
-    RestoredAccount, RestoredFolder, StartRestore,
+    BackupCheckInput, BackupCheckOutput, FormerMember, GetLabel, GetRestore, LabelRow, LeftOut, MissingBodyRow,
+    RestoreReport, RestoreSpec, RestoredAccount, RestoredFolder, StartRestore,
 };
 pub use screening_test::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 pub use scripts::{

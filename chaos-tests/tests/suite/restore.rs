@@ -181,6 +181,99 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
 }
 
 #[test]
+fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_list() {
+    const OTHER: &str = "user2@demo.test";
+    const LIST: &str = "news@demo.test";
+    let cluster = Cluster::start(Shape { groups: 2, ..SHAPE });
+    let (dir, csv) = (
+        cluster.dir().with_file_name("archive"),
+        cluster.dir().with_file_name("members.csv"),
+    );
+    let destination = dir.to_str().unwrap();
+    let run = |arguments: &[&str]| {
+        let output = cluster.tool(arguments);
+        assert!(output.status.success(), "{arguments:?}: {output:?}");
+        String::from_utf8(output.stdout).unwrap()
+    };
+    let restore = |account: &str, options: &[&str]| -> Value {
+        let command = ["backup", "restore", destination, "--json", "--account", account];
+        serde_json::from_str(&run(&[&command, options].concat())).unwrap()
+    };
+    for user in [USER, OTHER] {
+        let mut imap = Imap::log_in(cluster.port(1, 143), user, "demo").unwrap();
+        imap.append("INBOX", "", BASE_SNAPSHOT_MESSAGE, true).unwrap();
+    }
+    run(&["mailing-list", "create", LIST]);
+    run(&[
+        "mailing-list",
+        "member",
+        "add",
+        LIST,
+        "a@elsewhere.test",
+        "b@elsewhere.test",
+    ]);
+    run(&["backup", "run", "--to", destination]);
+    run(&["backup", "schedule", "--log-every", "1"]);
+    run(&["mailing-list", "member", "remove", LIST, "b@elsewhere.test"]);
+    let with_one_member = restore_point();
+    run(&["mailing-list", "member", "add", LIST, "c@elsewhere.test"]);
+    run(&["mailing-list", "member", "remove", LIST, "a@elsewhere.test"]);
+    run(&["account", "remove", OTHER]);
+    run(&["account", "erase", OTHER]);
+    let added = cluster.tool_with_stdin("a password", &["account", "add", OTHER, "--password-stdin"]);
+    assert!(added.status.success(), "{added:?}");
+    run(&["backup", "run"]);
+
+    let at = ["--at", &with_one_member, "--in-place"];
+    restore(LIST, &[&at[..], &["--members-csv", csv.to_str().unwrap()]].concat());
+    let exported = fs::read_to_string(&csv).unwrap();
+    assert!(
+        exported.lines().count() == 2 && exported.contains("a@elsewhere.test"),
+        "{exported}"
+    );
+    let added =
+        [(); 2].map(|()| restore(LIST, &[&at[..], &["--to", LIST]].concat())["accounts"][0]["added_members"].clone());
+    assert_eq!(added, [1, 0]);
+
+    let refused = cluster.tool(&["backup", "restore", destination, "--account", OTHER, "--in-place"]);
+    let stderr = String::from_utf8(refused.stderr).unwrap();
+    let last_moment = stderr.split("--at ").nth(1).and_then(|rest| rest.split(' ').next());
+    assert_eq!(refused.status.code(), Some(1), "{stderr}");
+    assert_eq!(
+        restore(OTHER, &["--at", last_moment.unwrap(), "--in-place"])["messages"],
+        1
+    );
+
+    let target = 3 - cluster.tool_json(&["account", "show", USER])["group"].as_u64().unwrap();
+    run(&["backup", "run"]);
+    let logs = || {
+        fs::read_dir(dir.join(format!("groups/{target}/log")))
+            .into_iter()
+            .flatten()
+    };
+    let earlier_logs = Vec::from_iter(logs().map(|file| file.unwrap().path()));
+    run(&["account", "move", USER, "--to-group", &target.to_string()]);
+    let has_ended = || {
+        (cluster.tool_json(&["account", "move", "--status"]) == json!([]))
+            .then_some(())
+            .ok_or("moving")
+    };
+    retry_while_temporary(|_| true, has_ended).unwrap();
+    run(&["backup", "stop"]);
+    for file in logs()
+        .map(|file| file.unwrap().path())
+        .filter(|file| !earlier_logs.contains(file))
+    {
+        fs::write(file, "damaged").unwrap();
+    }
+    let restored = restore(USER, &["--accept-gap"]);
+    assert!(
+        restored["messages"] == 1 && restored["accounts"][0]["is_compared"] == true,
+        "{restored}"
+    );
+}
+
+#[test]
 fn lost_pack_loses_only_its_messages_and_check_lists_them() {
     let mut cluster = Cluster::start(SHAPE);
     let mut imap = Imap::log_in(cluster.port(1, 143), USER, "demo").unwrap();

@@ -70,6 +70,9 @@ pub struct RestoreSpec {
     pub show: bool,
     /// If set, the job only reports what it would restore.
     pub dry_run: bool,
+    /// For one mailing list: whether the reports include the members that the receiving account lacks.
+    #[serde(default)]
+    pub with_members: bool,
 }
 
 /// Gets the progress of a job.
@@ -79,6 +82,9 @@ pub struct GetRestore {
     pub job: u64,
     /// How many of the job's account results the caller has received. The node discards those results.
     pub known: usize,
+    /// How many members the caller has received.
+    #[serde(default)]
+    pub known_members: usize,
 }
 call!(GetRestore, "backup/restore/progress", RestoreReport);
 
@@ -89,7 +95,10 @@ pub struct RestoreReport {
     pub doing: String,
     /// The results of the next accounts that the job has finished.
     pub accounts: Vec<RestoredAccount>,
-    /// Whether the job has ended and the caller has received the results of all accounts.
+    /// The next members, if [`RestoreSpec::with_members`] is set.
+    #[serde(default)]
+    pub members: Vec<FormerMember>,
+    /// Whether the job has ended and the caller has received all results.
     pub is_over: bool,
     /// Why the job ended early.
     pub trouble: Option<String>,
@@ -137,10 +146,78 @@ pub struct RestoredAccount {
     /// Metadata entries skipped because of the account's limits.
     #[serde(default)]
     pub metadata_left_out: u64,
+    /// How many of the `cards` are former versions of cards that the account has. They go into books of their own.
+    #[serde(default)]
+    pub overwritten_cards: u64,
+    /// The names that the restored scripts have now.
+    #[serde(default)]
+    pub script_names: Vec<String>,
+    /// The present name of the script that was active then, if the account has it and it is not active.
+    #[serde(default)]
+    pub inactive_script: Option<String>,
+    /// Whether both the archived and the receiving account are mailing lists. A release before 0.23.0 does not say.
+    #[serde(default)]
+    pub is_list: Option<bool>,
+    /// The former members that the tool has added to that list.
+    #[serde(default)]
+    pub added_members: u64,
+    /// Whether JMAP and webmail show the restored folders of that account that IMAP lists.
+    #[serde(default)]
+    pub is_shown_in_jmap: bool,
+    /// Whether the archive lacks the changes between `state_ms` and the requested time.
+    #[serde(default)]
+    pub is_before_gap: bool,
+    /// Whether the node has compared the archived state with the result. A dry run does not, nor does a release before 0.23.0.
+    #[serde(default)]
+    pub is_compared: bool,
+    /// What the archived state has and the result does not, apart from the messages that are `lacking` a body.
+    #[serde(default)]
+    pub left_out: Vec<LeftOut>,
     /// Whether the account may have changed.
     pub has_changed: bool,
     /// Why the restore failed or was incomplete.
     pub trouble: Option<String>,
+}
+
+/// Things of one kind that are not restored, for one reason.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LeftOut {
+    /// A noun in the singular, such as `message`, `card` or [`LeftOut::MEMBER`].
+    pub kind: String,
+    /// How many there are.
+    pub count: u64,
+    /// Describes the first of them.
+    pub names: Vec<String>,
+    /// Why, and what helps.
+    pub reason: String,
+    /// Whether they should have come back. Otherwise this is a note.
+    pub needs_attention: bool,
+}
+
+impl LeftOut {
+    /// The kind of the members of a mailing list.
+    pub const MEMBER: &str = "member";
+}
+
+/// A member of a mailing list in the archived state.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerMember {
+    /// The address, with its capitals.
+    pub address: String,
+    /// The name; may be empty.
+    pub name: String,
+    /// Whether the member or an owner had stopped the mail.
+    pub is_paused: bool,
+    /// Whether bounces had stopped it.
+    pub is_disabled: bool,
+    /// Whether the member got digests.
+    pub is_digest: bool,
+    /// Whether the member's posts were held.
+    pub is_moderated: bool,
+    /// Whether the membership came from the list's team.
+    pub is_from_team: bool,
+    /// In milliseconds since 1970.
+    pub joined_ms: u64,
 }
 
 /// One folder of the archived state.

@@ -9,6 +9,7 @@ mod prune;
 pub(super) mod rebuild;
 mod replay;
 mod restore;
+mod restored_members;
 mod run;
 mod schedule;
 mod serve;

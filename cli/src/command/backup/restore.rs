@@ -1,5 +1,6 @@
 //! `holdfast backup restore`: starts a restore job on a node, and follows its progress.
 
+use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context, anyhow, bail, ensure};
@@ -18,22 +19,26 @@ use tokio::time::{Instant, sleep};
 
 use super::access::{KeyOption, LocationOptions};
 use super::rebuild::{self, RestoreSource};
+use super::restored_members;
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::mailbox::deleted::{counted, describe_existing_copies, non_empty_text};
 use crate::command::{Global, block_on, moment, note};
 use crate::exit::{NEEDS_ATTENTION, UNCERTAIN};
-use crate::limits::{RESTORE_POLL_INTERVAL, RESTORE_REPLY_TIMEOUT};
+use crate::limits::{NOTE_NAMES_SHOWN_MAX, RESTORE_POLL_INTERVAL, RESTORE_REPLY_TIMEOUT};
 use crate::output::{self, Cell, Rows};
 use crate::progress::Progress;
+use crate::shell;
 
 /// Restore mail or the whole cluster from an archive, to any point in time
 #[derive(Args)]
 #[command(
     group(ArgGroup::new("what").args(["account", "all_accounts", "cluster"]).required(true)),
-    mut_arg("cluster", |cluster| cluster.conflicts_with_all(["folder", "from", "subject", "to", "show", "keep_days", "in_place", "copies", "over_quota"])),
+    mut_arg("cluster", |cluster| cluster.conflicts_with_all(["folder", "from", "subject", "to", "show", "keep_days", "in_place", "copies", "over_quota", "members_csv"])),
     after_help = "\
 The mail goes below a folder such as 'Restored 2026-03-01 14.30.00', which does not count towards the quota and expires automatically. Mail clients \
-find it only by its name, unless you give --show. With --in-place, missing mail is restored into its original folders.
+find it only by its name, unless you give --show. With --in-place, missing mail is restored into its original folders. A whole account \
+then also gets its scripts and cards back; overwritten ones come beside the present ones. No script or forwarding is switched on.
+At the end the node compares the result with the archive, and the tool names whatever is not there.
 A restore is refused, or stops, before a shelf gets so full that deleted mail is dropped early. --dry-run shows what it needs.
 A node reads the archive, so a directory has to be on one of them. That node gets the backup key, and keeps it in memory only.
 Repeating the command with the exact --at that it printed resumes an interrupted restore without duplicates.
@@ -46,7 +51,7 @@ Examples:
   holdfast backup restore /mnt/backup --account bob@example.org --at 30d --subject budget --to ann@example.org
   holdfast backup restore /mnt/backup --cluster --node n1
 
-Exit status: 0 done; 1 nothing was done; 3 done in part, or the backup lacks messages; 5 the outcome is unknown"
+Exit status: 0 done; 1 nothing was done; 3 done in part, or something is missing; 5 the outcome is unknown"
 )]
 pub(in crate::command) struct Restore {
     /// The location of the archive
@@ -74,7 +79,7 @@ pub(in crate::command) struct Restore {
     /// Only mail with this text in its subject, ignoring case
     #[arg(long, value_name = "TEXT", value_parser = non_empty_text)]
     subject: Option<String>,
-    /// Restore the mail into this account
+    /// Restore the mail into this account. With --in-place, a mailing list also gets the members that it lacks
     #[arg(long, value_name = "ADDRESS", value_parser = non_empty_text)]
     to: Option<String>,
     /// Subscribe the restored folders, and let mail clients list them
@@ -93,6 +98,9 @@ pub(in crate::command) struct Restore {
     /// With --in-place: restore even beyond the quota; the account then refuses new mail until it is below its quota
     #[arg(long, requires = "in_place")]
     over_quota: bool,
+    /// For one mailing list: write the members that it has lost to this new file, even with --dry-run
+    #[arg(long, value_name = "FILE", conflicts_with = "all_accounts")]
+    members_csv: Option<PathBuf>,
     /// Show what would be restored, and change nothing
     #[arg(long)]
     dry_run: bool,
@@ -120,7 +128,14 @@ impl Restore {
             keep_days: self.keep_days,
             show: self.show,
             dry_run: self.dry_run,
+            with_members: self.members_csv.is_some() || self.adds_members(),
         }
+    }
+
+    /// Whether the list that `--to` names gets the former members.
+    fn adds_members(&self) -> bool {
+        let is_whole = self.folder.is_empty() && self.from.is_none() && self.subject.is_none();
+        self.to.is_some() && self.in_place && is_whole && !self.dry_run
     }
 
     /// Builds the request that names the archive. Without location options, the node uses its own credential for the location.
@@ -148,6 +163,17 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
         return rebuild::run(global, &source, &restore.whole, restore.dry_run);
     }
     restore.at.map_or(Ok(()), moment::ensure_past)?;
+    if let Some(file) = &restore.members_csv {
+        ensure!(
+            restore.account.len() == 1,
+            "--members-csv takes the members of one list"
+        );
+        ensure!(
+            !file.exists(),
+            "{} exists: give --members-csv a new file",
+            file.display()
+        );
+    }
     let (client, archive) = (AdminClient::new(global.cluster()?)?, restore.label_request()?);
     let (node, label) = global.block_on(find_node_for_archive(&client, &archive))??;
     let call = StartRestore {
@@ -166,6 +192,14 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
     drop(progress);
     let is_outcome_unknown = follow_result.is_err();
     report.trouble = follow_result.err().map(|error| error.to_string()).or(report.trouble);
+    if let ([account], None) = (&mut report.accounts[..], &report.trouble)
+        && account.trouble.is_none()
+        && call.order.with_members
+    {
+        let wishes = (restore.members_csv.as_deref(), restore.adds_members());
+        let outcome = restored_members::deliver(global, &client, wishes, account, &report.members);
+        account.trouble = outcome.err().map(|error| format!("{error:#}"));
+    }
 
     let problems = report.accounts.iter().filter_map(|account| {
         let text = account.trouble.as_ref()?;
@@ -177,7 +211,8 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
         ensure!(problems.is_empty(), problems.join("\n"));
         bail!("there was no account at that time");
     }
-    if problems.is_empty() && report.accounts.iter().all(|account| account.folders.is_empty()) {
+    let is_empty = |account: &RestoredAccount| account.folders.is_empty() && is_fully_restored(account);
+    if problems.is_empty() && report.accounts.iter().all(is_empty) {
         bail!("no message of that time matches, and nothing changed");
     }
     show(global, restore, &report)?;
@@ -188,15 +223,18 @@ pub(super) fn run(global: &Global, restore: &Restore) -> anyhow::Result<ExitCode
             retry_command(restore, &report)
         ));
     }
-    let is_fully_restored = |account: &RestoredAccount| {
-        account.lacking == 0 && account.metadata_left_out == 0 && account.cards_left_out == 0
-    };
-    let is_complete = problems.is_empty() && report.accounts.iter().all(is_fully_restored);
+    let has_unaccepted_gap = !restore.accept_gap && report.accounts.iter().any(|account| account.is_before_gap);
+    let is_complete = problems.is_empty() && !has_unaccepted_gap && report.accounts.iter().all(is_fully_restored);
     Ok(match (is_outcome_unknown, is_complete) {
         (true, _) => UNCERTAIN.into(),
         (false, false) => NEEDS_ATTENTION.into(),
         (false, true) => ExitCode::SUCCESS,
     })
+}
+
+fn is_fully_restored(account: &RestoredAccount) -> bool {
+    let skipped = account.lacking + account.metadata_left_out + account.cards_left_out;
+    skipped == 0 && account.left_out.iter().all(|row| !row.needs_attention)
 }
 
 /// Returns the first node that can reach the archive, and the archive's label.
@@ -233,20 +271,16 @@ async fn follow(
     let mut last_reply_at = Instant::now();
     while !combined.is_over {
         sleep(RESTORE_POLL_INTERVAL).await;
-        let received_accounts = combined.accounts.len();
-        match client
-            .call(
-                node,
-                &GetRestore {
-                    job,
-                    known: received_accounts,
-                },
-            )
-            .await
-        {
+        let call = GetRestore {
+            job,
+            known: combined.accounts.len(),
+            known_members: combined.members.len(),
+        };
+        match client.call(node, &call).await {
             Ok(report) => {
                 progress.set_message(output::escaped(&report.doing));
                 combined.accounts.extend(report.accounts);
+                combined.members.extend(report.members);
                 (combined.is_over, combined.trouble, last_reply_at) = (report.is_over, report.trouble, Instant::now());
             }
             Err(error)
@@ -292,8 +326,11 @@ fn show(global: &Global, restore: &Restore, report: &RestoreReport) -> anyhow::R
             empty_text: "no folder was restored",
         })?;
     }
-    for account in report.accounts.iter().filter(|account| !account.folders.is_empty()) {
-        print_account_summary(global, restore, account).context("write the result")?;
+    for account in &report.accounts {
+        if !account.folders.is_empty() {
+            print_account_summary(global, restore, account).context("write the result")?;
+        }
+        note_left_out(global, restore, account);
     }
     if !restore.in_place && !restore.dry_run && !global.quiet {
         let days = counted(restore.keep_days.into(), "day");
@@ -305,6 +342,15 @@ fn show(global: &Global, restore: &Restore, report: &RestoreReport) -> anyhow::R
             note(&format!(
                 "mail clients find them only by name: {command} --show lists and subscribes them"
             ));
+        }
+        if report
+            .accounts
+            .iter()
+            .any(|account| account.trouble.is_none() && !account.is_shown_in_jmap)
+        {
+            note(
+                "JMAP and webmail show restored folders only from level 22 on: for their users, restore with --in-place",
+            );
         }
     }
     Ok(())
@@ -340,13 +386,24 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
         output::line(&format!("metadata entries: {}", account.metadata_entries))?;
     }
     if account.scripts > 0 && (!global.quiet || restore.dry_run) {
-        output::line(&format!("Sieve scripts: {}", account.scripts))?;
+        let names = Some(account.script_names.join(", ")).filter(|names| !names.is_empty());
+        let names = names.map(|names| format!(", not active: {names}")).unwrap_or_default();
+        output::line(&output::escaped(&format!("Sieve scripts: {}{names}", account.scripts)))?;
     }
     if account.identities > 0 && (!global.quiet || restore.dry_run) {
         output::line(&format!("identities: {}", account.identities))?;
     }
     if account.cards > 0 && (!global.quiet || restore.dry_run) {
         output::line(&format!("cards in address books: {}", account.cards))?;
+    }
+    if account.overwritten_cards > 0 && (!global.quiet || restore.dry_run) {
+        let count = account.overwritten_cards;
+        output::line(&format!(
+            "of these, overwritten cards in address books named 'Restored ...': {count}"
+        ))?;
+    }
+    if account.added_members > 0 && !global.quiet {
+        output::line(&format!("members added to the list: {}", account.added_members))?;
     }
     if let Some(needed) = account.needed_bytes.filter(|_| restore.dry_run).map(output::bytes) {
         let free_space = account.room_bytes.map(output::bytes);
@@ -357,13 +414,13 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
             "that needs up to {needed} on each shelf of its group{free_space}"
         ))?;
     }
-    if account.metadata_left_out > 0 {
+    if account.metadata_left_out > 0 && !account.is_compared {
         let (address, count) = (&account.address, account.metadata_left_out);
         note(&output::escaped(&format!(
             "{address} has no room for {count} of its metadata entries: select fewer folders, or remove entries"
         )));
     }
-    if account.cards_left_out > 0 {
+    if account.cards_left_out > 0 && !account.is_compared {
         let (address, count) = (&account.address, account.cards_left_out);
         note(&output::escaped(&format!(
             "{address} has no room for {count} of its cards: delete other cards, and repeat the restore"
@@ -385,4 +442,51 @@ fn print_account_summary(global: &Global, restore: &Restore, account: &RestoredA
         ));
     }
     Ok(())
+}
+
+/// Prints what the comparison has found. `--quiet` hides what is only a note.
+fn note_left_out(global: &Global, restore: &Restore, account: &RestoredAccount) {
+    let (address, say) = (&account.address, |text: String| note(&output::escaped(&text)));
+    for row in account
+        .left_out
+        .iter()
+        .filter(|row| row.needs_attention || !global.quiet)
+    {
+        let things = match (row.kind.strip_suffix('y'), row.count) {
+            (Some(stem), 2..) => format!("{} {stem}ies", row.count),
+            _ => counted(row.count, &row.kind),
+        };
+        say(format!("{address}: {things} not restored: {}", row.reason));
+        let shown = if row.needs_attention {
+            row.names.len()
+        } else {
+            NOTE_NAMES_SHOWN_MAX
+        };
+        row.names.iter().take(shown).for_each(|name| say(format!("  {name}")));
+        if row.names.len() > shown {
+            note("  and more, which --json names");
+        }
+    }
+    if account.is_before_gap {
+        let time = moment::format_exact(account.state_ms.unwrap_or_default());
+        say(format!(
+            "{address}: the archive has a gap, so changes after {time} are not restored"
+        ));
+    }
+    if let Some(script) = &account.inactive_script {
+        let (owner, script) = (
+            shell::quote(account.to.as_ref().unwrap_or(address)),
+            shell::quote(script),
+        );
+        say(format!(
+            "the script that was active then is not active now. Read it first, since it may redirect mail: holdfast sieve get \
+             {owner} {script}; holdfast sieve activate {owner} {script} activates it"
+        ));
+    }
+    if !account.is_compared && account.trouble.is_none() && !restore.dry_run {
+        say(format!(
+            "{address}: the node has a release before 0.23.0, which does not compare the result with the archive, and may \
+             have activated a restored script"
+        ));
+    }
 }

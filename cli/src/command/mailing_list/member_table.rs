@@ -21,7 +21,7 @@ const CSV_HEADINGS: [&str; 9] = [
 ];
 
 /// Fetches all pages of members, sorted by address.
-pub(super) async fn fetch_all(client: &AdminClient, list: &str) -> Result<Vec<MemberRow>, CallError> {
+pub(in crate::command) async fn fetch_all(client: &AdminClient, list: &str) -> Result<Vec<MemberRow>, CallError> {
     let mut members: Vec<MemberRow> = Vec::new();
     loop {
         let call = ListMembers {
@@ -84,7 +84,7 @@ pub(super) fn show(members: &[MemberRow]) -> std::io::Result<()> {
 }
 
 /// Members choose their own names, so a name may be a formula, or have control characters for a terminal.
-pub(super) fn write_csv(file: impl Write, members: &[MemberRow]) -> anyhow::Result<()> {
+pub(in crate::command) fn write_csv(file: impl Write, members: &[MemberRow]) -> anyhow::Result<()> {
     let word = |is_on: bool| if is_on { "yes" } else { "no" }.to_owned();
     let cells = |row: &MemberRow| {
         vec![

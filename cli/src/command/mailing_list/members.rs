@@ -200,7 +200,7 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &Member) -> an
 }
 
 /// Why an address was not added or removed, if that needs attention.
-pub(super) fn refusal(address: &str, outcome: MemberOutcome) -> Option<String> {
+pub(in crate::command) fn refusal(address: &str, outcome: MemberOutcome) -> Option<String> {
     let reason = match outcome {
         MemberOutcome::Done | MemberOutcome::Existing | MemberOutcome::Paused => return None,
         MemberOutcome::Absent => "is not a member",

@@ -2,8 +2,8 @@
 
 mod import;
 mod member_file;
-mod member_table;
-mod members;
+pub(super) mod member_table;
+pub(super) mod members;
 mod moderation;
 mod settings;
 

@@ -36,6 +36,9 @@ pub(super) async fn start(node: CallContext, call: StartRestore) -> Result<u64, 
         }
         accounts::find(&node, to).await?;
     }
+    if order.with_members && order.accounts.as_ref().is_none_or(|accounts| accounts.len() != 1) {
+        return Err(ApiError::refused("a restore reports the members of one list"));
+    }
     let name =
         |text: &String| MailboxName::new(text).map_err(|error| ApiError::refused(format_args!("{text:?}: {error}")));
     let addresses = |texts: &Vec<String>| texts.iter().map(|text| address(text)).collect::<Result<_, _>>();

@@ -82,6 +82,16 @@ pub const RESTORE_JOBS_MAX: usize = 16;
 pub const RESTORE_POLL_TIMEOUT: Duration = Duration::from_secs(30);
 /// A restore report includes no further account once it has this many folders.
 pub const RESTORED_FOLDERS_PER_REPLY: usize = 1_000;
+/// Members of a mailing list that a restore reads in one step, and sends in one report.
+pub const RESTORED_MEMBERS_PER_REPLY: usize = 5_000;
+/// Things of one kind and reason that a restore names for each account. It counts all of them.
+pub const LEFT_OUT_NAMES_MAX: usize = 100;
+/// How often a restore compares an account that changes meanwhile, or whose group does not answer.
+pub const RESTORE_COMPARISONS_MAX: usize = 3;
+/// Base snapshots of the directory in which a restore looks for the former owner of an address.
+pub const FORMER_OWNER_BASES_MAX: usize = 32;
+/// How closely a restore approaches the time at which a group deleted a moved account. The group has kept it for longer.
+pub const MOVE_SEARCH_PRECISION_MS: u64 = 1_000;
 /// Messages with missing bodies that a restore or check lists per account or group. It counts all of them.
 pub const MISSING_BODIES_LISTED_MAX: usize = 100;
 /// Bytes of the cache of the scratch databases of a check by replay.
@@ -89,7 +99,8 @@ pub const REPLAY_CACHE_BYTES: usize = 64 << 20;
 
 mail_model::limits_table!("node: backup":
     SCRATCH_SPACE_CHECK_INTERVAL as "SCRATCH_LOOKED_AT_EVERY", RESTORE_JOBS_MAX,
-    RESTORE_POLL_TIMEOUT as "RESTORE_UNASKED_FOR", RESTORED_FOLDERS_PER_REPLY,
+    RESTORE_POLL_TIMEOUT as "RESTORE_UNASKED_FOR", RESTORED_FOLDERS_PER_REPLY, RESTORED_MEMBERS_PER_REPLY,
+    LEFT_OUT_NAMES_MAX, RESTORE_COMPARISONS_MAX, FORMER_OWNER_BASES_MAX, MOVE_SEARCH_PRECISION_MS,
     MISSING_BODIES_LISTED_MAX as "LACKING_NAMED_MAX", RESTORE_SPACE_INTERVAL, RESTORE_SPACE_TIMEOUT,
     RESTORE_SPACE_DELAY, REPLAY_CACHE_BYTES, BACKUP_CHECK_INTERVAL as "BACKUP_EVERY",
     BACKUP_CHECK_INTERVAL_MIN as "BACKUP_PAUSE", BACKUP_REPORT_INTERVAL as "BACKUP_REPORT_EVERY",

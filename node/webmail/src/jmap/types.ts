@@ -61,7 +61,13 @@ export interface Mailbox {
   sortOrder: number;
   totalEmails: number;
   unreadEmails: number;
-  myRights: { mayReadItems: boolean; mayAddItems: boolean; mayRename: boolean; mayDelete: boolean };
+  myRights: {
+    mayReadItems: boolean;
+    mayAddItems: boolean;
+    mayCreateChild: boolean;
+    mayRename: boolean;
+    mayDelete: boolean;
+  };
 }
 
 export interface Address {

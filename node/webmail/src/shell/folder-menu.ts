@@ -29,7 +29,11 @@ export function folderMenu(folder: Folder): MenuItems {
   const isOwn = !role && mailbox.myRights.mayRename;
   return [
     mailbox.unreadEmails > 0 && { label: messages.markRead, icon: MailOpen, onSelect: () => run(markAllRead(mailbox)) },
-    { label: messages.createChild, icon: FolderPlus, onSelect: () => run(createFolder(mailbox.id)) },
+    mailbox.myRights.mayCreateChild && {
+      label: messages.createChild,
+      icon: FolderPlus,
+      onSelect: () => run(createFolder(mailbox.id)),
+    },
     isOwn && { label: messages.rename, icon: Pencil, onSelect: () => run(rename(mailbox)) },
     isOwn && { label: messages.move, icon: FolderInput, onSelect: () => run(moveFolder(mailbox)) },
     isOwn &&
@@ -63,7 +67,8 @@ async function rename(mailbox: Mailbox): Promise<void> {
 async function moveFolder({ id, parentId }: Mailbox): Promise<void> {
   const isBelow = (other: Mailbox | undefined): boolean =>
     other !== undefined && (other.id === id || isBelow(mailboxes.value?.get(other.parentId ?? '')));
-  const parent = await pickFolder(messages.move, (other) => other.id !== parentId && !isBelow(other));
+  const canBeParent = (other: Mailbox) => other.myRights.mayCreateChild && other.id !== parentId && !isBelow(other);
+  const parent = await pickFolder(messages.move, canBeParent);
   if (parent) await changePath(id, { parentId: parent.id });
 }
 

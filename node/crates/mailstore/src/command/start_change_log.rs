@@ -1,5 +1,7 @@
 //! StartChangeLog: gives an account a change log, and indexes its messages by EMAILID. Each entry indexes a bounded number of
 //! them. Changes in between keep their own rows up to date, so the steps need no lock.
+//!
+//! From level 22 on it also lets JMAP show the restored mailboxes of an account, once that has had a restore.
 
 use mail_model::{AccountId, Level};
 use minicbor::{Decode, Encode};
@@ -7,9 +9,9 @@ use minicbor::{Decode, Encode};
 use crate::command::GroupCommand;
 use crate::key;
 use crate::limits::MESSAGES_PER_COMMAND;
-use crate::record::{LogHead, LogState};
+use crate::record::{LogHead, LogState, MailboxRow};
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{TOP, account_row, all_mailboxes, copy_row_of, special_use_holders};
+use crate::state::{TOP, account_row, all_mailboxes, copy_row_of, has_restored_to_show, log_gap, special_use_holders};
 use crate::tables::AccountTable;
 
 /// Takes the next step. Replies whether the log is complete.
@@ -28,6 +30,7 @@ impl GroupCommand for StartChangeLog {
     }
 
     fn apply(&self, buffer: &mut WriteBuffer<'_, '_>) -> Result<bool, Failure> {
+        show_restored(buffer, self.account)?;
         let (account, mut row) = (self.account, account_row(buffer, self.account)?);
         let mut head = match row.change_log.take() {
             Some(head) => head,
@@ -61,4 +64,18 @@ impl GroupCommand for StartChangeLog {
         buffer.put(key::account(account), &row);
         Ok(is_complete)
     }
+}
+
+fn show_restored(buffer: &mut WriteBuffer<'_, '_>, account: AccountId) -> Result<(), Failure> {
+    let mut row = account_row(buffer, account)?;
+    if !has_restored_to_show(&row, buffer.level()) {
+        return Ok(());
+    }
+    row.restores.get_or_insert_default().are_in_jmap = true;
+    let appears = |row: &MailboxRow| row.restored.is_some_and(|restored| restored.is_visible);
+    if all_mailboxes(buffer, account)?.values().any(appears) {
+        row.change_log = row.change_log.take().map(|head| log_gap(buffer, account, head));
+    }
+    buffer.put(key::account(account), &row);
+    Ok(())
 }

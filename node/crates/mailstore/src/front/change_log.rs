@@ -52,6 +52,14 @@ impl Account {
         };
         match self.query(freshness, query.clone()).await {
             Err(StoreError::Rejected(Rejection::ChangesUnknown)) => {}
+            Ok(states) if states.has_restored_to_show => {
+                // A group that takes no change now still serves the ordinary mailboxes.
+                if let Err(error) = self.run(StartChangeLog { account }, None).await {
+                    tracing::debug!(%error, "failed to show the restored mailboxes of an account");
+                    return Ok(states);
+                }
+                return self.query(Freshness::Seen, query).await;
+            }
             states => return states,
         }
         while !self

@@ -1,6 +1,6 @@
 //! An account's Sieve scripts, and the replies that they have caused.
 
-use mail_model::{GroupId, Level, ScriptName};
+use mail_model::{GroupId, Level};
 use replication::Token;
 
 use super::{Account, Freshness, Mailstore, StoreError};
@@ -8,8 +8,7 @@ use crate::command::{ChangeScripts, CompleteReplies, ScriptChange};
 use crate::id::RememberedId;
 use crate::limits::COMMAND_TIMEOUT;
 use crate::query::{GetPendingReplies, GetRemembered, GetScript, ListScripts, ScriptList};
-use crate::record::{ObjectValue, PendingReply, PendingReplyId};
-use crate::rejection::Rejection;
+use crate::record::{PendingReply, PendingReplyId};
 
 impl Account {
     /// Lists the scripts. There are none below the level that introduces them.
@@ -63,28 +62,6 @@ impl Account {
             },
         )
         .await
-    }
-
-    /// The changes that add the scripts and settings of `backup` that this account lacks. Its active script is activated only if
-    /// it is among those, and the account has none.
-    pub(super) async fn missing_scripts(&self, backup: &Account) -> Result<Vec<ScriptChange>, StoreError> {
-        let (past, live) = (
-            backup.scripts(Freshness::Latest).await?,
-            self.scripts(Freshness::Latest).await?,
-        );
-        // An owner who has ever changed the filters may have switched the forwarding off on purpose. The settings come first, so
-        // that a restore that is interrupted and repeated does not mistake its own changes for the owner's.
-        let settings = past.settings.clone().filter(|_| live.version == 0);
-        let mut changes = Vec::from_iter(settings.map(|settings| ScriptChange::SetSettings(Some(settings))));
-        for (text, _) in past.scripts.iter().filter(|(name, _)| !live.contains(name)) {
-            let name = ScriptName::new(text).map_err(|_| Rejection::Malformed)?;
-            let source = ObjectValue(backup.script(text).await?);
-            changes.push(match past.active.as_ref() == Some(text) && live.active.is_none() {
-                true => ScriptChange::PutActive(name, source),
-                false => ScriptChange::Put(name, source),
-            });
-        }
-        Ok(changes)
     }
 }
 

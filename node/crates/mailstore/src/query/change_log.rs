@@ -9,7 +9,9 @@ use crate::query::{GetAccount, GroupQuery, Quota};
 use crate::record::{ContactsHead, CopyId, CopyRow, DataKind, LogEntry, LogHead, LogState};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, account_row, all_mailboxes, complete_log, full_names, is_visible_mailbox};
+use crate::state::{
+    TOP, Visibility, account_row, all_mailboxes, complete_log, full_names, has_restored_to_show, visibility,
+};
 use crate::tables::AccountTable;
 use crate::{codec, key};
 
@@ -42,6 +44,9 @@ pub struct AccountStates {
     /// Its address books, if it has ever changed them.
     #[n(3)]
     pub contacts: Option<ContactsHead>,
+    /// Whether restored mailboxes stay hidden until the next `StartChangeLog`. From level 22 on.
+    #[cbor(n(4), skip_if = "std::ops::Not::not")]
+    pub(crate) has_restored_to_show: bool,
 }
 
 /// A mailbox without its counts.
@@ -68,6 +73,9 @@ pub struct MailboxProperties {
     /// Where clients list it.
     #[n(6)]
     pub sort_order: u32,
+    /// Whether it is a restored mailbox, which takes nothing new and expires. From level 22 on.
+    #[cbor(n(7), skip_if = "std::ops::Not::not")]
+    pub is_restored: bool,
 }
 
 impl GroupQuery for GetLogHead {
@@ -77,10 +85,12 @@ impl GroupQuery for GetLogHead {
         let (account, log) = (self.account, complete_log(rows, self.account)?);
         let is_known = self.known_mailboxes == Some(log.state(DataKind::MailboxProperties));
         let mailboxes = (self.with_mailboxes && !is_known).then(|| mailbox_properties(rows, account, &log));
+        let row = account_row(rows, account)?;
         Ok(AccountStates {
             quota: GetAccount { account }.run(rows, level)?,
             mailboxes: mailboxes.transpose()?,
-            contacts: account_row(rows, account)?.contacts,
+            contacts: row.contacts,
+            has_restored_to_show: has_restored_to_show(&row, level),
             log,
         })
     }
@@ -90,7 +100,12 @@ fn mailbox_properties(rows: &impl Rows, account: AccountId, log: &LogHead) -> Re
     let (mailboxes, mut list) = (all_mailboxes(rows, account)?, Vec::new());
     let has_restored = mailboxes.values().any(|row| row.restored.is_some());
     for (id, name) in full_names(&mailboxes) {
-        if has_restored && !is_visible_mailbox(rows, account, id)? {
+        let shown = if has_restored {
+            visibility(rows, account, id)?
+        } else {
+            Visibility::Ordinary
+        };
+        if shown == Visibility::Hidden {
             continue;
         }
         let (row, mut uses) = (&mailboxes[&id], log.special_uses.iter());
@@ -102,6 +117,7 @@ fn mailbox_properties(rows: &impl Rows, account: AccountId, log: &LogHead) -> Re
             no_select: row.no_select,
             is_subscribed: rows.bytes(&key::subscription(account, &name))?.is_some(),
             sort_order: row.sort_order.unwrap_or(0),
+            is_restored: shown == Visibility::Restored,
         });
     }
     Ok(list)

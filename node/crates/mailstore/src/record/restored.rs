@@ -28,4 +28,8 @@ pub struct Restores {
     /// The last entry that has restored messages.
     #[n(1)]
     pub last_step: Option<RestoreStep>,
+    /// Whether JMAP shows the restored mailboxes that IMAP lists. From level 22 on, `StartChangeLog` sets it, so that no
+    /// mailbox appears without a trace in the change log.
+    #[cbor(n(2), skip_if = "std::ops::Not::not")]
+    pub are_in_jmap: bool,
 }

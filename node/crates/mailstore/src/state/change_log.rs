@@ -18,7 +18,9 @@ use crate::limits::CHANGE_LOG_ENTRIES;
 use crate::record::{AccountRow, ChangeKind, DataKind, LogEntry, LogHead, MailboxRow, ObjectKind, SubmissionRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, Rows, WriteBuffer, missing};
-use crate::state::{account_row, all_mailboxes, find, full_names, is_visible_mailbox, special_use_holders};
+use crate::state::{
+    Visibility, account_row, all_mailboxes, find, full_names, is_visible_mailbox, special_use_holders, visibility,
+};
 use crate::tables::AccountTable;
 use crate::{codec, key};
 
@@ -43,6 +45,13 @@ pub(crate) fn logged_step<T>(
 pub(crate) fn complete_log(rows: &impl Rows, account: AccountId) -> Result<LogHead, Failure> {
     let head = account_row(rows, account)?.change_log.filter(LogHead::is_complete);
     Ok(head.ok_or(Rejection::ChangesUnknown)?)
+}
+
+/// Appends a gap to a log, and returns its new head.
+pub(crate) fn log_gap(buffer: &mut WriteBuffer<'_, '_>, account: AccountId, head: LogHead) -> LogHead {
+    let mut log = StepLog { buffer, account, head };
+    log.append(&LogEntry::Gap);
+    log.head
 }
 
 fn log_step(buffer: &mut WriteBuffer<'_, '_>) -> Result<(), Failure> {
@@ -143,11 +152,11 @@ impl StepLog<'_, '_, '_> {
             let is_renamed =
                 (before.zip(after)).is_some_and(|(old, new)| (old.parent, old.leaf) != (new.parent, new.leaf));
             renamed.extend(is_renamed.then_some(id));
-            let was_visible = is_visible_mailbox(self.buffer.before(), self.account, id)?;
-            let is_visible = is_visible_mailbox(self.buffer, self.account, id)?;
-            // A restored mailbox was renamed, which makes all its messages and children visible.
-            has_gap |= kind == ChangeKind::Updated && was_visible != is_visible;
-            changes.extend((was_visible || is_visible).then_some((id, kind)));
+            let old = visibility(self.buffer.before(), self.account, id)?;
+            let new = visibility(self.buffer, self.account, id)?;
+            // A restored mailbox was renamed or shown, which changes all its messages and children.
+            has_gap |= kind == ChangeKind::Updated && old != new;
+            changes.extend(([old, new] != [Visibility::Hidden; 2]).then_some((id, kind)));
         }
         let mut updated = self.changed_subscriptions()?;
         if !changes.is_empty() {
@@ -251,7 +260,8 @@ fn mailbox_of(row: Option<Bytes>) -> Result<Option<MailboxRow>, Failure> {
 /// The fields of a mailbox row that decide its properties.
 fn properties(row: &MailboxRow) -> impl PartialEq {
     let (name, uses) = ((row.parent, &row.leaf), (row.special_use, &row.chosen_uses));
-    (name, uses, row.no_select, row.sort_order, row.restored.is_some())
+    let is_shown = row.restored.map(|restored| restored.is_visible);
+    (name, uses, row.no_select, row.sort_order, is_shown)
 }
 
 fn listed_submission(row: Option<Bytes>) -> Result<Option<SubmissionRow>, Failure> {

@@ -1,5 +1,5 @@
-//! Finds the messages that share an EMAILID. A copy is *visible* unless it has `\Deleted`, or its mailbox is deleted or
-//! [restored](super::restored).
+//! Finds the messages that share an EMAILID. A copy is *visible* unless it has `\Deleted`, or its mailbox is deleted or is a
+//! hidden [restored](super::restored) one.
 
 use mail_model::{AccountId, DEPTH_MAX, EmailId, MailboxId, Uid};
 
@@ -7,19 +7,43 @@ use crate::limits::MESSAGES_PER_COMMAND;
 use crate::record::{CopyId, CopyRow, HotRow, MailboxRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{TOP, cold_row, hot_row};
+use crate::state::{TOP, account_row, cold_row, hot_row};
 use crate::{codec, key};
 
-/// Whether a mailbox exists and is not restored.
-pub(crate) fn is_visible_mailbox(rows: &impl Rows, account: AccountId, mut id: MailboxId) -> Result<bool, Failure> {
+/// How JMAP shows a mailbox.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Visibility {
+    /// Not at all.
+    Hidden,
+    /// As a restored mailbox, which takes nothing new.
+    Restored,
+    /// As an ordinary mailbox.
+    Ordinary,
+}
+
+pub(crate) fn visibility(rows: &impl Rows, account: AccountId, mut id: MailboxId) -> Result<Visibility, Failure> {
     for _ in 0..=DEPTH_MAX {
-        match rows.row::<MailboxRow>("mailbox row", &key::mailbox(account, id))? {
-            Some(row) if row.parent == TOP => return Ok(row.restored.is_none()),
-            Some(row) => id = row.parent,
-            None => break,
+        let Some(row) = rows.row::<MailboxRow>("mailbox row", &key::mailbox(account, id))? else {
+            break;
+        };
+        if row.parent != TOP {
+            id = row.parent;
+            continue;
         }
+        let Some(restored) = row.restored else {
+            return Ok(Visibility::Ordinary);
+        };
+        if restored.is_visible && account_row(rows, account)?.restores.is_some_and(|it| it.are_in_jmap) {
+            return Ok(Visibility::Restored);
+        }
+        break;
     }
-    Ok(false)
+    Ok(Visibility::Hidden)
+}
+
+/// Whether a mailbox exists and is not hidden.
+pub(crate) fn is_visible_mailbox(rows: &impl Rows, account: AccountId, id: MailboxId) -> Result<bool, Failure> {
+    Ok(visibility(rows, account, id)? != Visibility::Hidden)
 }
 
 /// The key and value that a message has among the copies.

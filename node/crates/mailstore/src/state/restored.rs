@@ -8,10 +8,10 @@
 
 use std::collections::BTreeMap;
 
-use mail_model::{AccountId, DEPTH_MAX, MailboxId};
+use mail_model::{AccountId, DEPTH_MAX, Level, MailboxId};
 
 use crate::key;
-use crate::record::{Amount, MailboxRow};
+use crate::record::{AccountRow, Amount, MailboxRow};
 use crate::rejection::Rejection;
 use crate::rows::{Failure, WriteBuffer};
 use crate::state::{AccountTxn, TOP, account_row, all_mailboxes};
@@ -53,6 +53,11 @@ impl AccountTxn<'_, '_, '_> {
         }
         Ok(())
     }
+}
+
+/// Whether the account has had a restore, and JMAP could show its restored mailboxes but does not yet.
+pub(crate) fn has_restored_to_show(row: &AccountRow, level: Level) -> bool {
+    level >= Level::RESTORED_FOLDERS_IN_JMAP && row.restores.is_some_and(|restores| !restores.are_in_jmap)
 }
 
 /// Sums the restored mailboxes of an account.

@@ -68,7 +68,8 @@ impl Cluster {
     }
 
     /// Creates another cluster with a copy of one group's current state.
-    pub(crate) fn fork(&self, group: GroupId) -> Self {
+    #[must_use]
+    pub fn fork(&self, group: GroupId) -> Self {
         let fork = Self::new(&[group]);
         let (log, blobs) = self.replica(group, |replica| (replica.log.clone(), replica.blobs.clone()));
         fork.replica(group, |replica| {

@@ -103,7 +103,7 @@ impl Fixture {
             .unwrap();
         let entries = self.ann.restore_metadata(&self.past, &selection).await.unwrap();
         self.ann.restore_scripts(&selection).await.unwrap();
-        let cards = self.ann.restore_contacts(&self.past, &selection, &mut free_space);
+        let cards = self.ann.restore_contacts(&self.past, &selection, "R", &mut free_space);
         cards.await.unwrap();
         self.cluster.check(ONE, &[ANN]);
         [selection.entries, entries.restored, entries.skipped]
@@ -500,6 +500,29 @@ async fn identities_return_with_the_whole_account_and_later_changes_win() {
     }
 }
 
+#[tokio::test]
+async fn scripts_return_inactive_and_replace_none() {
+    let mut scene = Fixture::new().await;
+    let [main, redirect] = ["main", "redirect"].map(|name| mail_model::ScriptName::new(name).unwrap());
+    let text = |text: &str| crate::record::ObjectValue(text.into());
+    let ann = scene.ann.clone();
+    let change = async |change| ann.change_scripts(change, None).await.unwrap();
+    change(ScriptChange::Put(main.clone(), text("old"))).await;
+    change(ScriptChange::PutActive(redirect.clone(), text("redirect"))).await;
+    scene.past = scene.cluster.fork(ONE).mailstore().account(ANN, ONE);
+    change(ScriptChange::Activate(None)).await;
+    change(ScriptChange::Delete(redirect)).await;
+    change(ScriptChange::Put(main, text("new"))).await;
+
+    let selection = scene.select(&RestoreFilter::default(), &IN_PLACE).await;
+    let restored = ann.restore_scripts(&selection).await.unwrap();
+    assert_eq!(restored, ["main (restored)", "redirect"]);
+    assert_eq!(ann.scripts(Freshness::Latest).await.unwrap().active, None);
+    assert_eq!(ann.script("main").await.unwrap(), b"new");
+    assert_eq!(ann.script("main (restored)").await.unwrap(), b"old");
+    assert_eq!(scene.select(&RestoreFilter::default(), &IN_PLACE).await.scripts(), 0);
+}
+
 /// Whether a restore of one account restores the rows of this table.
 fn is_restored(table: AccountTable) -> bool {
     use AccountTable as T;
@@ -526,10 +549,8 @@ async fn a_restore_into_an_empty_account_fills_every_restored_table() {
     let mut scene = Fixture::new().await;
     scene.set(Some("Work"), "comment", Some("text")).await;
     let name = mail_model::ScriptName::new("rules").unwrap();
-    let put = ScriptChange::Put(name.clone(), crate::record::ObjectValue(b"keep;".to_vec()));
-    for change in [put, ScriptChange::Activate(Some(name))] {
-        scene.ann.change_scripts(change, None).await.unwrap();
-    }
+    let put = ScriptChange::Put(name, crate::record::ObjectValue(b"keep;".to_vec()));
+    scene.ann.change_scripts(put, None).await.unwrap();
     let card = cards::put(cards::DEFAULT, "a", "text");
     scene.ann.run_contact_operation(card.into()).await.unwrap();
     let count_rows = |cluster: &Cluster, table: AccountTable| {

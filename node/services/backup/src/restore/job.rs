@@ -1,26 +1,32 @@
-//! One restore job: finds the accounts in the past directory, opens each of their groups once, and restores their mail.
+//! One restore job: finds the accounts in the past directory, opens each of their groups once, restores their mail, and
+//! compares the result with the archive.
 //!
 //! Invariants
 //! - Mail goes to the account that owned it. If that account is gone and an administrator names its address, the mail goes to the
 //!   account that now has this primary address.
 //! - A failure in one account or group does not stop the others.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow, bail, ensure};
-use backup_archive::{ArchiveError, Gap, Reader};
-use cluster_config::admin::{MissingBodyRow, RemainingCopiesRow, RestoreSpec, RestoredAccount, RestoredFolder};
+use backup_archive::{ArchiveError, Gap, History, Reader};
+use cluster_config::admin::{
+    LeftOut, MissingBodyRow, RemainingCopiesRow, RestoreSpec, RestoredAccount, RestoredFolder,
+};
 use cluster_directory::{Directory, Read};
 use inspect::amounts::bytes;
-use mail_model::{AccountId, Address, GroupId, Level, LogPosition};
+use mail_model::{Address, GroupId, Level, LogIndex, LogPosition, MailboxId, Uid};
 use mailstore::front::{Freshness, RestoreError, RestoreFilter, RestoreMode, RestoreProgress, RestoreSelection};
 use mailstore::{Account, Mailstore};
 
 use super::JobProgress;
+use super::account_page::missing_reply;
 use super::archive_end::{LiveArchive, describe_end};
+use super::compare::{Comparison, Place, Side, compare_members};
 use super::gauge::ClusterGauge;
-use super::moved::{PastState, Trail};
+use super::moved::{Next, PastState, Sighting, Trail};
+use super::sources::{Source, find_account, find_same_account};
 use super::space::SpaceGuard;
 use crate::limits::MISSING_BODIES_LISTED_MAX;
 use crate::scratch::ScratchDisks;
@@ -48,21 +54,25 @@ pub struct Job {
     pub live: Option<LiveArchive>,
 }
 
-/// A group rebuilt from the archive at the requested time.
+/// A group rebuilt from the archive at some time.
 struct OpenedGroup {
+    group: GroupId,
     past: Arc<Past>,
+    store: Mailstore,
+    history: History,
     state: LogPosition,
-    /// Whether the running group has changes from before the requested time that are not archived yet.
+    /// The gap in which that time lies.
+    gap: Option<Gap>,
+    /// Whether the running group has changes from before that time that are not archived yet.
     is_behind: bool,
 }
 
-/// An account in the backup.
-struct Source {
-    address: Address,
-    id: AccountId,
-    group: GroupId,
-    created_ms: u64,
+/// An account that is being looked for.
+struct Search {
+    source: Source,
     trail: Trail,
+    /// What to report if no group has it.
+    error: Option<String>,
 }
 
 impl Job {
@@ -73,57 +83,129 @@ impl Job {
         job_progress: &JobProgress,
     ) -> anyhow::Result<()> {
         let system_group = self
-            .open(GroupId::SYSTEM, self.moment_ms(), disks, job_progress)
-            .await?;
+            .open((GroupId::SYSTEM, self.moment_ms()), disks, job_progress)
+            .await;
+        let system_group = system_group.map_err(|error| anyhow!(describe_failure(&error)))?;
+        self.check_gaps(&system_group)?;
         let past_directory = Directory::new(system_group.past);
-        let mut states = BTreeMap::<PastState, BTreeMap<AccountId, Source>>::new();
-        for source in self.sources(&past_directory, system_group.state.time_ms).await? {
+        job_progress.set_activity("looking for the accounts".to_owned());
+        let sources = Box::pin(self.sources(&past_directory, system_group.state.time_ms, disks)).await?;
+        let topology = past_directory.topology(Read::Local).await?;
+        let groups = topology
+            .iter()
+            .flat_map(|topology| &topology.groups)
+            .map(|info| info.id);
+        let groups = Arc::<[GroupId]>::from_iter(groups.filter(|group| *group != GroupId::SYSTEM));
+        let mut states = BTreeMap::<PastState, Vec<Search>>::new();
+        for source in sources {
+            let current_move = past_directory.account_place(source.id, Read::Local).await?.current_move;
             let state = (source.group, self.moment_ms());
-            states.entry(state).or_default().insert(source.id, source);
+            let trail = Trail::new(state, current_move.map(|row| row.from), groups.clone());
+            states.entry(state).or_default().push(Search {
+                source,
+                trail,
+                error: None,
+            });
         }
-        while let Some(((group, moment_ms), sources)) = states.pop_first() {
-            let opened = self.open(group, moment_ms, disks, job_progress).await;
-            let opened = opened.map(|opened| (Mailstore::of_backup(opened.past.clone()), opened));
-            for mut source in sources.into_values() {
+        while let Some((state, mut searches)) = states.pop_first() {
+            let opened = self.open(state, disks, job_progress).await;
+            // Two addresses may name one account.
+            searches.sort_by_key(|search| search.source.id);
+            searches.dedup_by_key(|search| search.source.id);
+            for mut search in searches {
                 let mut row = RestoredAccount {
-                    address: source.address.to_string(),
+                    address: search.source.address.to_string(),
                     ..RestoredAccount::default()
                 };
-                row.trouble = match &opened {
-                    Ok((past, opened)) => {
-                        let elsewhere = source
-                            .trail
-                            .next((&past_directory, past), source.id, (group, moment_ms));
-                        if let Some(state) = elsewhere.await? {
-                            states.entry(state).or_default().insert(source.id, source);
-                            continue;
-                        }
-                        let past = past.account(source.id, group);
-                        let outcome =
-                            Box::pin(self.restore(&source, (&past, opened), &mut space, &mut row, job_progress)).await;
-                        outcome.err().map(|error| error.to_string())
+                let outcome = match (self.look(&mut search, state, &opened).await, &opened) {
+                    (Ok(Some(next)), _) => {
+                        states.entry(next).or_default().push(search);
+                        continue;
                     }
-                    Err(error) => Some(error.to_string()),
+                    (Ok(None), Ok(opened)) => {
+                        Box::pin(self.restore(&search, opened, &mut space, &mut row, job_progress)).await
+                    }
+                    (Ok(None), Err(error)) => Err(anyhow!(describe_failure(error))),
+                    (Err(error), _) => Err(error),
                 };
+                row.trouble = outcome.err().map(|error| error.to_string());
                 job_progress.push_finished_account(row);
             }
         }
         Ok(())
     }
 
-    fn moment_ms(&self) -> u64 {
+    /// Looks for an account in one state. Returns the state to read next, or `None` if this is the one to restore.
+    async fn look(
+        &self,
+        Search { source, trail, error }: &mut Search,
+        state: PastState,
+        opened: &anyhow::Result<OpenedGroup>,
+    ) -> anyhow::Result<Option<PastState>> {
+        let mut next = match opened {
+            Ok(opened) => {
+                let holding = opened.store.holding(source.id, state.0).await?;
+                if trail.is_new() {
+                    self.check_gaps(opened)?;
+                    // A new account is in no other group either.
+                    let is_too_new =
+                        opened.is_behind && opened.gap.is_none() && opened.state.time_ms <= source.created_ms;
+                    ensure!(
+                        holding.has_account_row || !is_too_new,
+                        self.describe_end(opened.state.time_ms)
+                    );
+                }
+                let is_last = opened.gap.is_some() || opened.history.latest() == Some(opened.state);
+                trail.next(
+                    state,
+                    Some(&Sighting {
+                        holding: &holding,
+                        position: opened.state,
+                        is_last,
+                    }),
+                )
+            }
+            Err(cause) => {
+                let text = describe_failure(cause);
+                ensure!(cause.downcast_ref().is_some_and(PastError::is_archive_fault), text);
+                ensure!(
+                    self.spec.accept_gap || !trail.is_new(),
+                    "{text}; if the account has moved, --accept-gap looks for it in the other groups"
+                );
+                error.get_or_insert(text);
+                trail.next(state, None)
+            }
+        };
+        loop {
+            next = match next {
+                Next::Restore => return Ok(None),
+                Next::Read(state) => return Ok(Some(state)),
+                Next::LookBefore(group, index) => {
+                    let history = self.reader.archive().history(group).await?;
+                    trail.look_before((group, index), times_around(&history, index))
+                }
+                Next::NotFound => {
+                    let cause = error
+                        .as_deref()
+                        .unwrap_or("holdfast backup check names the faults of the archive");
+                    bail!("no group of the archive has this account at that time: {cause}")
+                }
+            };
+        }
+    }
+
+    pub(super) fn moment_ms(&self) -> u64 {
         self.spec.at_ms.unwrap_or(u64::MAX)
     }
 
     /// Whether the request names a point in time and accepts no earlier state.
-    fn is_exact(&self) -> bool {
+    pub(super) fn is_exact(&self) -> bool {
         self.spec.at_ms.is_some() && !self.spec.accept_gap
     }
 
     async fn open(
         &self,
-        group: GroupId,
-        moment_ms: u64,
+        (group, moment_ms): PastState,
         disks: &ScratchDisks,
         job_progress: &JobProgress,
     ) -> anyhow::Result<OpenedGroup> {
@@ -131,76 +213,47 @@ impl Job {
         let on_progress = |done, all| {
             job_progress.set_activity(format!("reading group {group} from the backup: step {done} of {all}"))
         };
-        let past = disks.open(&self.reader, (group, moment_ms), on_progress).await;
-        let past = past.map_err(|error| match error.downcast_ref() {
-            Some(PastError::Archive(ArchiveError::TooEarly {
-                oldest_ms: Some(oldest_ms),
-                ..
-            })) => anyhow!("{error}: the oldest is --at {}", format_exact_time(*oldest_ms)),
-            _ => error,
-        })?;
+        let past = disks.open(&self.reader, (group, moment_ms), on_progress).await?;
         let history = self.reader.archive().history(group).await?;
         let recorded = history.latest().filter(|latest| history.is_stalled_after(*latest));
         let end = self.stalled.get(&group).copied().or(recorded);
-        let end = end.filter(|end| self.spec.at_ms.is_some_and(|at_ms| end.time_ms < at_ms));
-        if let Some(gap) = past.gap().or(end.map(|after| Gap { after, until_ms: None })) {
-            ensure!(self.spec.accept_gap, describe_gap(group, gap));
-        }
-        let state = past.state().position();
+        let end = end.filter(|end| moment_ms != u64::MAX && end.time_ms < moment_ms);
+        let (state, gap) = (
+            past.state().position(),
+            past.gap().or(end.map(|after| Gap { after, until_ms: None })),
+        );
         let is_behind = match &self.live {
             // The system group is always ahead because of its backup reports. `sources` looks for new accounts instead.
             Some(live) if group != GroupId::SYSTEM => live.lacks_changes(group, state, moment_ms).await,
             _ => false,
         };
-        ensure!(!(is_behind && self.is_exact()), self.describe_end(state.time_ms));
         let past = Arc::new(Past::new([Arc::new(past)]));
-        Ok(OpenedGroup { past, state, is_behind })
+        let store = Mailstore::of_backup(past.clone());
+        Ok(OpenedGroup {
+            group,
+            past,
+            store,
+            history,
+            state,
+            gap,
+            is_behind,
+        })
     }
 
-    fn describe_end(&self, end_ms: u64) -> String {
-        describe_end(end_ms, self.live.as_ref())
-    }
-
-    /// Finds the accounts to restore. `state_ms` is the timestamp of the last log entry applied to `past_directory`.
-    async fn sources(&self, past_directory: &Directory, state_ms: u64) -> anyhow::Result<Vec<Source>> {
-        let is_too_new = |created_ms| state_ms < created_ms && created_ms <= self.moment_ms();
-        let Some(addresses) = &self.accounts else {
-            if self.is_exact() && self.live.is_some() {
-                let current = all_accounts(&self.directory).await?;
-                ensure!(
-                    !current.iter().any(|account| is_too_new(account.created_ms)),
-                    self.describe_end(state_ms)
-                );
-            }
-            return all_accounts(past_directory).await;
-        };
-        let mut sources = Vec::new();
-        for address in addresses {
-            let found = match find_account(past_directory, address).await? {
-                Some(found) => Some(found),
-                // The account may have been given the address after the requested time.
-                None => match find_account(&self.directory, address).await? {
-                    Some((_, current)) if is_too_new(current.created_ms) => {
-                        bail!("found no account {address}: {}", self.describe_end(state_ms))
-                    }
-                    Some((id, current)) => find_same_account(past_directory, id, current.created_ms)
-                        .await?
-                        .map(|past_account| (id, past_account)),
-                    None => None,
-                },
-            };
-            let (id, past_account) = found.with_context(|| {
-                format!("no account had the address {address} at that time; for a removed one, give an earlier --at")
-            })?;
-            sources.push(Source {
-                address: address.clone(),
-                id,
-                group: past_account.group,
-                created_ms: past_account.created_ms,
-                trail: Trail::default(),
-            });
+    /// Refuses a state that is older than the request accepts.
+    fn check_gaps(&self, opened: &OpenedGroup) -> anyhow::Result<()> {
+        if let Some(gap) = opened.gap {
+            ensure!(self.spec.accept_gap, describe_gap(opened.group, gap));
         }
-        Ok(sources)
+        ensure!(
+            !(opened.is_behind && self.is_exact()),
+            self.describe_end(opened.state.time_ms)
+        );
+        Ok(())
+    }
+
+    pub(super) fn describe_end(&self, end_ms: u64) -> String {
+        describe_end(end_ms, self.live.as_ref())
     }
 
     /// The account that gets the mail, and its address.
@@ -225,15 +278,19 @@ impl Job {
         Ok((store.account(id, group), account.primary().map(ToString::to_string)))
     }
 
+    /// The name of restored folders and address books. Some mail clients store folders as files, so it has no colon.
+    fn title(&self, state_ms: u64) -> String {
+        format_time(self.spec.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S")
+    }
+
     fn mode(&self, state_ms: u64) -> RestoreMode {
         let spec = &self.spec;
         match spec.in_place {
             true => RestoreMode::InPlace {
                 with_copies: spec.copies,
             },
-            // Some mail clients store folders as files, whose names cannot contain a colon.
             false => RestoreMode::Beside {
-                top: format_time(spec.at_ms.unwrap_or(state_ms), "Restored %Y-%m-%d %H.%M.%S"),
+                top: self.title(state_ms),
                 lifetime_ms: u64::from(spec.keep_days) * 86_400_000,
                 is_visible: spec.show,
             },
@@ -242,82 +299,106 @@ impl Job {
 
     async fn restore(
         &self,
-        source: &Source,
-        (past, opened): (&Account, &OpenedGroup),
+        Search { source, trail, .. }: &Search,
+        opened: &OpenedGroup,
         space: &mut SpaceGuard<ClusterGauge>,
         row: &mut RestoredAccount,
         job_progress: &JobProgress,
     ) -> anyhow::Result<()> {
-        job_progress.set_activity(format!("{}: comparing", source.address));
-        let (account, to) = self.target(source).await?;
-        (row.to, row.state_ms) = (to, Some(opened.state.time_ms));
-        let selection = self.select(&account, past, opened).await?;
+        let activity = |text: &str| job_progress.set_activity(format!("{}: {text}", source.address));
+        self.check_gaps(opened)?;
+        let (group, state_ms) = (opened.group, opened.state.time_ms);
+        ensure!(
+            !(trail.lacks_later_changes() && self.is_exact()),
+            "the archive lacks the changes of this account since it left group {group}. The latest earlier restore point is \
+             --at {}; --accept-gap takes that state",
+            format_exact_time(state_ms)
+        );
+        activity("selecting");
+        let ((account, to), past) = (self.target(source).await?, opened.store.account(source.id, group));
+        (row.to, row.state_ms) = (to, Some(state_ms));
+        row.is_before_gap = trail.lacks_later_changes() || opened.gap.is_some();
+        let filter = RestoreFilter {
+            is_for_other_account: self.to.is_some() && account.id() != past.id(),
+            ..self.filter.clone()
+        };
+        let selection = self.select(&account, &past, &filter, opened).await?;
         self.check_quota(&account, &selection).await?;
-        let size = account.bytes_to_restore(past, &selection).await?;
+        let size = account.bytes_to_restore(&past, &selection).await?;
         let estimate = space.estimate(account.group(), size).await;
         row.needed_bytes = Some(estimate.needed_bytes);
         row.room_bytes = estimate.tightest.as_ref().map(|(_, remaining_bytes)| *remaining_bytes);
         estimate.check().map_err(anyhow::Error::msg)?;
         fill_report_row(&selection, self.spec.dry_run, row);
+        row.is_shown_in_jmap = self.store.shows_restored_in_jmap(account.group());
+        let live = Side {
+            store: &self.store,
+            account: &account,
+        };
+        let past_side = Side {
+            store: &opened.store,
+            account: &past,
+        };
         if self.spec.dry_run {
             space.subtract(size);
+        } else {
+            let lacking = copy_mail((&past, &account), &selection, space, row, &activity).await?;
+            activity("metadata, scripts and address books");
+            copy_objects((&past, &account), &selection, &self.title(state_ms), space, row).await?;
+            activity("comparing the result with the archive");
+            let place = match (self.spec.in_place, self.spec.copies) {
+                (false, _) => Place::Beside,
+                (true, true) => Place::OwnFolder,
+                (true, false) => Place::AnyFolder,
+            };
+            let comparison = Comparison {
+                past: past_side,
+                live,
+                filter: &filter,
+                place,
+                lacking: &lacking,
+            };
+            let compared = Box::pin(comparison.run(row)).await;
+            compared.map_err(|error| anyhow!("compare the result with the archive: {error}"))?;
+        }
+        let members = compare_members(past_side, live, row).await?;
+        if self.spec.with_members {
+            job_progress.lock().members = members;
+        }
+        self.check_not_empty(source, &past, row).await
+    }
+
+    /// An empty account that is newer than the archive may have replaced one that no base snapshot of the directory has.
+    async fn check_not_empty(&self, source: &Source, past: &Account, row: &mut RestoredAccount) -> anyhow::Result<()> {
+        if self.spec.at_ms.is_some() || self.accounts.is_none() || row.is_list == Some(true) || row.cards > 0 {
             return Ok(());
         }
-        let (all, mut done, mut missing) = (selection.amount().messages, 0, Vec::new());
-        let progress = |step: RestoreProgress| {
-            let folder = &mut row.folders[step.folder];
-            folder.messages += step.restored.messages;
-            folder.bytes += step.restored.bytes;
-            row.has_changed = true;
-            row.lacking += step.missing_bodies.len() as u64;
-            let listed = step
-                .missing_bodies
-                .into_iter()
-                .take(MISSING_BODIES_LISTED_MAX - missing.len());
-            missing.extend(listed.map(|message| (folder.name.clone(), message.summary)));
-            done += step.restored.messages;
-            job_progress.set_activity(format!("{}: {done} of {all} messages", source.address));
-        };
-        let outcome = account.restore(past, &selection, space, progress).await;
-        for (folder, message) in missing {
-            let headline = past.headline_if_known(message.hot.body).await;
-            let (uid, from, subject) = (message.uid.get(), headline.from, headline.subject);
-            row.lacking_first.push(MissingBodyRow {
-                folder,
-                uid,
-                from: crate::one_line(&from),
-                subject: crate::one_line(&subject),
+        if past
+            .list(Freshness::Seen)
+            .await?
+            .mailboxes
+            .iter()
+            .any(|info| info.messages > 0)
+        {
+            return Ok(());
+        }
+        let history = self.reader.archive().history(GroupId::SYSTEM).await?;
+        if history
+            .bases()
+            .first()
+            .is_some_and(|base| base.time_ms < source.created_ms)
+        {
+            let created = format_exact_time(source.created_ms);
+            row.left_out.push(LeftOut {
+                kind: "account".to_owned(),
+                count: 1,
+                names: vec![source.address.to_string()],
+                reason: format!(
+                    "it was created at {created}, and has no mail; for an earlier account with its address, give --at"
+                ),
+                needs_attention: true,
             });
         }
-        outcome?;
-        if selection.entries > 0 {
-            job_progress.set_activity(format!("{}: metadata", source.address));
-            row.has_changed = true;
-            let entries = account.restore_metadata(past, &selection).await?;
-            (row.metadata_entries, row.metadata_left_out) = (entries.restored, entries.skipped);
-        }
-        if selection.scripts() > 0 {
-            row.has_changed = true;
-            account
-                .restore_scripts(&selection)
-                .await
-                .context("restore the Sieve scripts")?;
-            row.scripts = selection.scripts();
-        }
-        if selection.identities() > 0 {
-            row.has_changed = true;
-            let restored = account.restore_identities(&selection).await;
-            row.identities = restored.context("restore the identities")?;
-        }
-        if selection.has_contacts() {
-            job_progress.set_activity(format!("{}: address books", source.address));
-            row.has_changed = true;
-            let restored = account.restore_contacts(past, &selection, space).await;
-            let cards = restored.map_err(|error| anyhow!("restore the address books: {error}"))?;
-            (row.cards, row.cards_left_out) = (cards.added, cards.refused);
-        }
-        let restored_list = account.restore_list(past, &selection).await;
-        row.has_changed |= restored_list.context("restore the members of the mailing list")?;
         Ok(())
     }
 
@@ -325,16 +406,13 @@ impl Job {
         &self,
         account: &Account,
         past: &Account,
+        filter: &RestoreFilter,
         opened: &OpenedGroup,
     ) -> anyhow::Result<RestoreSelection> {
-        let filter = RestoreFilter {
-            is_for_other_account: self.to.is_some() && account.id() != past.id(),
-            ..self.filter.clone()
-        };
         let mode = self.mode(opened.state.time_ms);
-        let selected = account.select_to_restore(past, &filter, &mode).await;
+        let selected = account.select_to_restore(past, filter, &mode).await;
         if let Err(RestoreError::NoSuchFolder(name)) = &selected
-            && self.may_end_early(past.group(), opened).await?
+            && self.may_end_early(opened)
         {
             bail!(
                 "found no folder {:?}: {}",
@@ -346,11 +424,11 @@ impl Job {
     }
 
     /// Whether a group may have changed between the end of the archive and the requested time.
-    async fn may_end_early(&self, group: GroupId, opened: &OpenedGroup) -> anyhow::Result<bool> {
-        if self.live.is_some() {
-            return Ok(opened.is_behind);
+    fn may_end_early(&self, opened: &OpenedGroup) -> bool {
+        match self.live {
+            Some(_) => opened.is_behind,
+            None => opened.history.latest() == Some(opened.state),
         }
-        Ok(self.reader.archive().history(group).await?.latest() == Some(opened.state))
     }
 
     /// Restored mailboxes do not count against the quota, so only an in-place restore can exceed it.
@@ -375,6 +453,114 @@ impl Job {
     }
 }
 
+/// Returns the past messages that lack a body.
+async fn copy_mail(
+    (past, account): (&Account, &Account),
+    selection: &RestoreSelection,
+    space: &mut SpaceGuard<ClusterGauge>,
+    row: &mut RestoredAccount,
+    activity: &(impl Fn(&str) + Sync),
+) -> anyhow::Result<BTreeSet<(MailboxId, Uid)>> {
+    let (all, mut done, mut listed, mut lacking) = (selection.amount().messages, 0, Vec::new(), BTreeSet::new());
+    let progress = |step: RestoreProgress| {
+        let folder = &mut row.folders[step.folder];
+        folder.messages += step.restored.messages;
+        folder.bytes += step.restored.bytes;
+        row.has_changed = true;
+        for message in step.missing_bodies.into_iter().map(|message| message.summary) {
+            row.lacking += 1;
+            lacking.insert((message.mailbox, message.uid));
+            listed.extend((listed.len() < MISSING_BODIES_LISTED_MAX).then(|| (folder.name.clone(), message)));
+        }
+        done += step.restored.messages;
+        activity(&format!("{done} of {all} messages"));
+    };
+    let outcome = account.restore(past, selection, space, progress).await;
+    for (folder, message) in listed {
+        let headline = past.headline_if_known(message.hot.body).await;
+        row.lacking_first.push(MissingBodyRow {
+            folder,
+            uid: message.uid.get(),
+            from: crate::one_line(&headline.from),
+            subject: crate::one_line(&headline.subject),
+        });
+    }
+    outcome?;
+    Ok(lacking)
+}
+
+/// Restores what an account has besides mail. The title of a restored address book begins with `title`.
+async fn copy_objects(
+    (past, account): (&Account, &Account),
+    selection: &RestoreSelection,
+    title: &str,
+    space: &mut SpaceGuard<ClusterGauge>,
+    row: &mut RestoredAccount,
+) -> anyhow::Result<()> {
+    if selection.entries > 0 {
+        row.has_changed = true;
+        let entries = account.restore_metadata(past, selection).await?;
+        (row.metadata_entries, row.metadata_left_out) = (entries.restored, entries.skipped);
+    }
+    if selection.is_whole_account()
+        && let Some(change) = missing_reply(account, past).await?
+    {
+        row.has_changed = true;
+        account
+            .change_scripts(change, Some(0))
+            .await
+            .context("restore the vacation reply")?;
+        row.scripts += 1;
+    }
+    if selection.scripts() > 0 {
+        row.has_changed = true;
+        row.script_names = account
+            .restore_scripts(selection)
+            .await
+            .context("restore the Sieve scripts")?;
+        row.scripts += row.script_names.len() as u64;
+    }
+    if selection.identities() > 0 {
+        row.has_changed = true;
+        row.identities = account
+            .restore_identities(selection)
+            .await
+            .context("restore the identities")?;
+    }
+    if selection.has_contacts() {
+        row.has_changed = true;
+        let restored = account.restore_contacts(past, selection, title, space).await;
+        let cards = restored.map_err(|error| anyhow!("restore the address books: {error}"))?;
+        (row.cards, row.cards_left_out) = (cards.added, cards.refused);
+        row.overwritten_cards = selection.overwritten_cards().min(cards.added);
+    }
+    let restored_list = account.restore_list(past, selection).await;
+    row.has_changed |= restored_list.context("restore the members of the mailing list")?;
+    Ok(())
+}
+
+/// A time before an entry, and one after it. Both are that of the last earlier state if no segment has the entry.
+fn times_around(history: &History, index: LogIndex) -> Option<(u64, u64)> {
+    let mut segments = history.segments().iter();
+    if let Some(segment) = segments.rfind(|segment| segment.after.index < index && index <= segment.last.entry.index) {
+        return Some((segment.first_ms.saturating_sub(1), segment.last.time_ms));
+    }
+    let states = (history.segments().iter().map(|segment| &segment.last)).chain(history.bases());
+    let last = states.filter(|state| state.entry.index < index).max()?;
+    Some((last.time_ms, last.time_ms))
+}
+
+/// Why a group cannot be opened.
+fn describe_failure(error: &anyhow::Error) -> String {
+    match error.downcast_ref() {
+        Some(PastError::Archive(ArchiveError::TooEarly {
+            oldest_ms: Some(oldest_ms),
+            ..
+        })) => format!("{error}: the oldest is --at {}", format_exact_time(*oldest_ms)),
+        _ => error.to_string(),
+    }
+}
+
 fn fill_report_row(selection: &RestoreSelection, is_dry_run: bool, row: &mut RestoredAccount) {
     let folders = selection.folders.iter().map(|folder| RestoredFolder {
         name: folder.name.clone(),
@@ -388,45 +574,12 @@ fn fill_report_row(selection: &RestoreSelection, is_dry_run: bool, row: &mut Res
     row.scripts = if is_dry_run { selection.scripts() } else { 0 };
     row.identities = if is_dry_run { selection.identities() } else { 0 };
     row.cards = if is_dry_run { selection.cards() } else { 0 };
+    row.overwritten_cards = if is_dry_run { selection.overwritten_cards() } else { 0 };
     let moved = selection.moved.iter().map(|(folder, messages)| RemainingCopiesRow {
         folder: folder.clone(),
         messages: *messages,
     });
     row.still_there = moved.collect();
-}
-
-async fn all_accounts(directory: &Directory) -> anyhow::Result<Vec<Source>> {
-    let source = |summary: cluster_directory::AccountSummary| {
-        Some(Source {
-            address: summary.addresses.into_iter().next()?,
-            id: summary.account,
-            group: summary.group,
-            created_ms: summary.created_ms,
-            trail: Trail::default(),
-        })
-    };
-    let accounts = crate::past::finished_accounts(directory).await?;
-    Ok(accounts.into_iter().filter_map(source).collect())
-}
-
-async fn find_account(
-    directory: &Directory,
-    address: &Address,
-) -> anyhow::Result<Option<(AccountId, cluster_directory::Account)>> {
-    let Some(id) = directory.account_of(address, Read::Fresh).await? else {
-        return Ok(None);
-    };
-    Ok(directory.account(id, Read::Fresh).await?.map(|account| (id, account)))
-}
-
-/// Looks up an account by id and creation time. In another cluster's archive, the same id is a different account.
-async fn find_same_account(
-    directory: &Directory,
-    id: AccountId,
-    created_ms: u64,
-) -> anyhow::Result<Option<cluster_directory::Account>> {
-    let account = directory.account(id, Read::Fresh).await?;
-    Ok(account.filter(|account| account.created_ms == created_ms))
 }
 
 fn describe_gap(group: GroupId, gap: Gap) -> String {

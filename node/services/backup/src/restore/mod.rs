@@ -5,17 +5,21 @@
 //! - A job ends when nobody polls it, or when the node stops. Only its scratch shelves need cleanup.
 //! - The backup key exists only in the memory of its job.
 
+mod account_page;
 mod archive_end;
+mod compare;
+mod former_owner;
 mod gauge;
 mod job;
 mod moved;
+mod sources;
 mod space;
 
 use std::collections::{BTreeMap, VecDeque};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use cluster_config::admin::{GetRestore, RestoreReport, RestoredAccount};
+use cluster_config::admin::{FormerMember, GetRestore, RestoreReport, RestoredAccount};
 use membership::context::NodeContext;
 use membership::node_calls::NodeCalls;
 use tokio::sync::Semaphore;
@@ -25,7 +29,7 @@ pub use self::archive_end::LiveArchive;
 use self::gauge::ClusterGauge;
 pub use self::job::Job;
 use self::space::SpaceGuard;
-use super::limits::{RESTORE_JOBS_MAX, RESTORE_POLL_TIMEOUT, RESTORED_FOLDERS_PER_REPLY};
+use super::limits::{RESTORE_JOBS_MAX, RESTORE_POLL_TIMEOUT, RESTORED_FOLDERS_PER_REPLY, RESTORED_MEMBERS_PER_REPLY};
 use super::scratch::ScratchDisks;
 
 /// The jobs of this node.
@@ -44,6 +48,8 @@ struct ProgressState {
     /// Finished accounts that the tool may not have received yet. `acknowledged` counts the earlier ones.
     accounts: VecDeque<RestoredAccount>,
     acknowledged: usize,
+    /// The members that the one list of the job has lost.
+    members: Vec<FormerMember>,
     outcome: Option<Result<(), String>>,
     last_polled: Instant,
 }
@@ -96,7 +102,7 @@ impl Restores {
     /// Returns the progress of a job, or `None` if there is no such job.
     pub fn report(&self, call: GetRestore) -> Option<RestoreReport> {
         let progress = self.jobs().get(&call.job)?.clone();
-        Some(progress.report(call.known))
+        Some(progress.report(call.known, call.known_members))
     }
 }
 
@@ -106,6 +112,7 @@ impl JobProgress {
             activity: "waiting for another restore".to_owned(),
             accounts: VecDeque::new(),
             acknowledged: 0,
+            members: Vec::new(),
             outcome: None,
             last_polled: Instant::now(),
         }))
@@ -123,7 +130,7 @@ impl JobProgress {
         self.lock().accounts.push_back(account);
     }
 
-    fn report(&self, received_count: usize) -> RestoreReport {
+    fn report(&self, received_count: usize, received_members: usize) -> RestoreReport {
         let mut state = self.lock();
         state.last_polled = Instant::now();
         while state.acknowledged < received_count && state.accounts.pop_front().is_some() {
@@ -133,12 +140,16 @@ impl JobProgress {
         let fits = |account: &&RestoredAccount| {
             let previous_folders = folders;
             folders += 1 + account.folders.len();
+            folders += account.left_out.iter().map(|row| row.names.len()).sum::<usize>();
             previous_folders < RESTORED_FOLDERS_PER_REPLY
         };
         let accounts: Vec<_> = state.accounts.iter().take_while(fits).cloned().collect();
+        let members = state.members.get(received_members..).unwrap_or_default();
+        let is_last = accounts.len() == state.accounts.len() && members.len() <= RESTORED_MEMBERS_PER_REPLY;
         RestoreReport {
+            members: members.iter().take(RESTORED_MEMBERS_PER_REPLY).cloned().collect(),
             doing: state.activity.clone(),
-            is_over: state.outcome.is_some() && accounts.len() == state.accounts.len(),
+            is_over: state.outcome.is_some() && is_last,
             accounts,
             trouble: state.outcome.clone().and_then(Result::err),
         }
@@ -160,13 +171,23 @@ impl JobProgress {
 mod tests {
     use super::*;
 
+    #[tokio::test]
+    async fn a_job_is_over_once_all_members_are_sent() {
+        let progress = JobProgress::new();
+        progress.lock().members = vec![FormerMember::default(); RESTORED_MEMBERS_PER_REPLY + 1];
+        progress.lock().outcome = Some(Ok(()));
+        let pages = [0, RESTORED_MEMBERS_PER_REPLY].map(|known| progress.report(0, known));
+        let pages = pages.map(|report| (report.members.len(), report.is_over));
+        assert_eq!(pages, [(RESTORED_MEMBERS_PER_REPLY, false), (1, true)]);
+    }
+
     #[tokio::test(start_paused = true)]
     async fn lost_report_is_resent_and_each_poll_keeps_the_job_alive() {
         let (progress, began) = (JobProgress::new(), Instant::now());
         (0..=RESTORED_FOLDERS_PER_REPLY).for_each(|_| progress.push_finished_account(RestoredAccount::default()));
         progress.lock().outcome = Some(Ok(()));
         let poll_report = |known| {
-            let report = progress.report(known);
+            let report = progress.report(known, 0);
             (report.accounts.len(), report.is_over)
         };
         assert_eq!(

@@ -65,19 +65,19 @@ fn object(call: &Call<'_>, catalog: &Catalog, mailbox: &MailboxProperties) -> Ob
         "unreadEmails": counts.unread_emails,
         "totalThreads": counts.threads,
         "unreadThreads": counts.unread_threads,
-        "myRights": rights(is_inbox, !mailbox.no_select),
+        "myRights": rights(is_inbox, !mailbox.no_select, mailbox.is_restored),
         "isSubscribed": mailbox.is_subscribed,
     }))
 }
 
-fn rights(is_inbox: bool, holds_mail: bool) -> Value {
+fn rights(is_inbox: bool, holds_mail: bool, is_restored: bool) -> Value {
     json!({
         "mayReadItems": holds_mail,
-        "mayAddItems": holds_mail,
+        "mayAddItems": holds_mail && !is_restored,
         "mayRemoveItems": holds_mail,
         "maySetSeen": holds_mail,
         "maySetKeywords": holds_mail,
-        "mayCreateChild": true,
+        "mayCreateChild": !is_restored,
         "mayRename": !is_inbox,
         "mayDelete": !is_inbox,
         "maySubmit": false,

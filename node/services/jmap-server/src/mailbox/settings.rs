@@ -20,7 +20,7 @@ pub(super) fn parse(call: &Call<'_>, mut properties: Object, is_new: bool) -> Re
     if is_new {
         // Some client libraries send whole objects.
         properties.retain(|name, value| match name.as_str() {
-            "myRights" => *value != rights(false, true),
+            "myRights" => *value != rights(false, true, false),
             name => !COUNTS.contains(&name) || *value != 0,
         });
     }

@@ -29,6 +29,8 @@ pub struct EmailCopy {
     pub uid: Uid,
     /// Its thread, date, size and flags.
     pub row: CopyRow,
+    /// Whether its mailbox is a restored one.
+    is_restored: bool,
 }
 
 /// All visible messages with one EMAILID.
@@ -45,14 +47,21 @@ type DateKey = (i64, EmailId);
 
 impl Email {
     /// `email` with one copy set or removed; `None` if no copy is left.
-    pub(super) fn with_copy(email: Option<Self>, id: CopyId, row: Option<CopyRow>) -> Option<Self> {
+    pub(super) fn with_copy(email: Option<Self>, id: CopyId, row: Option<CopyRow>, catalog: &Catalog) -> Option<Self> {
         let (mut copies, mailbox, uid) = (email.map(|email| email.copies).unwrap_or_default(), id.mailbox, id.uid);
+        let is_restored = catalog.mailboxes.get(&mailbox).is_some_and(|it| it.is_restored);
+        let copy = |row| EmailCopy {
+            mailbox,
+            uid,
+            row,
+            is_restored,
+        };
         let position = copies.binary_search_by_key(&(mailbox, uid), |copy| (copy.mailbox, copy.uid));
         match (position, row) {
             (Ok(index), Some(row)) => copies[index].row = row,
             (Ok(index), None) => drop(copies.remove(index)),
-            (Err(_), Some(row)) if copies.is_empty() => copies = vec![EmailCopy { mailbox, uid, row }],
-            (Err(index), Some(row)) => copies.insert(index, EmailCopy { mailbox, uid, row }),
+            (Err(_), Some(row)) if copies.is_empty() => copies = vec![copy(row)],
+            (Err(index), Some(row)) => copies.insert(index, copy(row)),
             (Err(_), None) => {}
         }
         (!copies.is_empty()).then_some(Self { id: id.email, copies })
@@ -75,10 +84,16 @@ impl Email {
         (self.copies.chunk_by(|one, next| one.mailbox == next.mailbox)).map(|copies| copies[0].mailbox)
     }
 
+    /// The copies that decide its flags and keywords. A restored copy has those of the past, so it counts only without another.
+    fn current_copies(&self) -> impl Iterator<Item = &EmailCopy> + Clone {
+        let is_restored = self.copies.iter().all(|copy| copy.is_restored);
+        self.copies.iter().filter(move |copy| copy.is_restored == is_restored)
+    }
+
     /// `\Seen` if every copy has it, and each other flag that some copy has.
     #[must_use]
     pub fn system_flags(&self) -> SystemFlags {
-        let flags = self.copies.iter().map(|copy| copy.row.flags);
+        let flags = self.current_copies().map(|copy| copy.row.flags);
         let union = flags.clone().fold(SystemFlags::NONE, |union, flags| union | flags);
         match flags.into_iter().all(|flags| flags.contains(SystemFlags::SEEN)) {
             true => union,
@@ -168,7 +183,7 @@ impl Catalog {
     }
 
     fn keywords_of<'a>(&'a self, email: &'a Email) -> impl Iterator<Item = &'a Keyword> {
-        email.copies.iter().flat_map(|copy| {
+        email.current_copies().flat_map(|copy| {
             let numbers = copy.row.keywords.iter();
             numbers.filter_map(|number| self.keywords.get(&copy.mailbox)?.get(number))
         })
@@ -191,7 +206,7 @@ impl Catalog {
         for (id, row) in copies {
             let email = changed.entry(id.email).or_insert_with(|| self.email(id.email).cloned());
             let row = row.filter(|_| self.mailboxes.contains_key(&id.mailbox));
-            *email = Email::with_copy(email.take(), id, row);
+            *email = Email::with_copy(email.take(), id, row, self);
         }
         let old = changed.keys().filter_map(|id| self.email(*id));
         let mut old = Vec::from_iter(old.map(|email| (email.date_key(), email.thread())));

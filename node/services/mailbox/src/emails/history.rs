@@ -117,7 +117,7 @@ impl History {
         for entry in self.entries[index..].iter().rev() {
             if let LogEntry::Copy(id, before, _) = entry {
                 let email = past.entry(id.email).or_insert_with(|| catalog.email(id.email).cloned());
-                *email = Email::with_copy(email.take(), *id, before.clone());
+                *email = Email::with_copy(email.take(), *id, before.clone(), catalog);
             }
         }
         past

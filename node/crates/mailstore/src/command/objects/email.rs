@@ -1,5 +1,5 @@
 //! Operations on an email, which is all visible copies of one EMAILID. It is seen if every copy is, and has each other flag and
-//! keyword that some copy has. Hidden copies never change.
+//! keyword that some copy has. Copies in restored mailboxes count for that only if it has no other. Hidden copies never change.
 
 use std::collections::BTreeSet;
 
@@ -14,8 +14,8 @@ use crate::record::{Amount, CopyId, ExpungeReason, HotRow};
 use crate::rejection::{LimitKind, Rejection};
 use crate::rows::{Failure, WriteBuffer, missing};
 use crate::state::{
-    AccountTxn, DeletedMailFate, cold_row, hot_row, is_visible_mailbox, keyword_bits, keywords_row, mailbox_row,
-    visible_copies,
+    AccountTxn, DeletedMailFate, Visibility, account_row, cold_row, hot_row, is_visible_mailbox, keyword_bits,
+    keywords_row, mailbox_row, visibility, visible_copies,
 };
 
 /// A message for one or more mailboxes.
@@ -88,10 +88,18 @@ impl EmailUpdate {
         &self,
         buffer: &mut WriteBuffer<'_, '_>,
         account: AccountId,
+        fate: DeletedMailFate,
         row_budget: &mut usize,
     ) -> Result<Outcome, Failure> {
-        let copies = visible_copies(buffer, account, self.email, row_budget)?;
+        let mut copies = visible_copies(buffer, account, self.email, row_budget)?;
         check_targets(buffer, account, &self.added_mailboxes)?;
+        let mut ordinary = ordinary_copies(buffer, account, &copies)?;
+        if ordinary.len() < copies.len() && self.deletes(&ordinary, &copies) {
+            // Only copies that expire are left, so undelete has to keep the others.
+            delete_copies(buffer, account, &ordinary, fate)?;
+            let mailboxes = BTreeSet::from_iter(ordinary.drain(..).map(|(id, _)| id.mailbox));
+            copies.retain(|(id, _)| !mailboxes.contains(&id.mailbox));
+        }
         let (leaving, staying): (Vec<&(CopyId, HotRow)>, Vec<_>) =
             copies.iter().partition(|(id, _)| self.leaves(id.mailbox));
         let is_new = |mailbox: &&MailboxId| copies.iter().all(|(id, _)| id.mailbox != **mailbox);
@@ -104,7 +112,10 @@ impl EmailUpdate {
             return Err(Rejection::Limit(LimitKind::Mailboxes).into());
         }
         let mut txn = AccountTxn::begin(buffer, account)?;
-        let merged = self.patched(merged_flags(&txn, &copies)?);
+        let merged = self.patched(merged_flags(
+            &txn,
+            if ordinary.is_empty() { &copies } else { &ordinary },
+        )?);
         let mut is_changed = !leaving.is_empty() || !targets.is_empty();
         for (id, hot) in staying {
             // The email must not lose a keyword together with the only copy that has it.
@@ -137,6 +148,12 @@ impl EmailUpdate {
         Ok(outcome)
     }
 
+    /// Whether it removes all of `some`, and makes no new copy.
+    fn deletes(&self, some: &[(CopyId, HotRow)], all: &[(CopyId, HotRow)]) -> bool {
+        let has_copy = |mailbox: &MailboxId| all.iter().any(|(id, _)| id.mailbox == *mailbox);
+        some.iter().all(|(id, _)| self.leaves(id.mailbox)) && self.added_mailboxes.iter().all(has_copy)
+    }
+
     fn leaves(&self, mailbox: MailboxId) -> bool {
         !self.added_mailboxes.contains(&mailbox)
             && (self.replaces_mailboxes || self.removed_mailboxes.contains(&mailbox))
@@ -161,6 +178,15 @@ pub(super) fn destroy(
     row_budget: &mut usize,
 ) -> Result<Outcome, Failure> {
     let copies = visible_copies(buffer, account, email, row_budget)?;
+    delete_copies(buffer, account, &copies, fate).map(|()| Outcome::Done)
+}
+
+fn delete_copies(
+    buffer: &mut WriteBuffer<'_, '_>,
+    account: AccountId,
+    copies: &[(CopyId, HotRow)],
+    fate: DeletedMailFate,
+) -> Result<(), Failure> {
     // A deletion is of one mailbox, and has a modseq of its own.
     for in_mailbox in copies.chunk_by(|(one, _), (next, _)| one.mailbox == next.mailbox) {
         let messages = Vec::from_iter(in_mailbox.iter().map(|(id, hot)| (id.uid, hot.clone())));
@@ -168,7 +194,25 @@ pub(super) fn destroy(
         txn.delete(in_mailbox[0].0.mailbox, &messages, fate)?;
         txn.finish();
     }
-    Ok(Outcome::Done)
+    Ok(())
+}
+
+/// The copies that are not in a restored mailbox.
+fn ordinary_copies(
+    buffer: &WriteBuffer<'_, '_>,
+    account: AccountId,
+    copies: &[(CopyId, HotRow)],
+) -> Result<Vec<(CopyId, HotRow)>, Failure> {
+    if account_row(buffer, account)?.restores.is_none() {
+        return Ok(copies.to_vec());
+    }
+    let mut ordinary = Vec::new();
+    for copy in copies {
+        if visibility(buffer, account, copy.0.mailbox)? == Visibility::Ordinary {
+            ordinary.push(copy.clone());
+        }
+    }
+    Ok(ordinary)
 }
 
 fn check_targets(

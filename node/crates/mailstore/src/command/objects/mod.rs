@@ -199,7 +199,7 @@ impl ChangeObjects {
         };
         match operation {
             Operation::CreateEmail(new) => new.create(buffer, account),
-            Operation::UpdateEmail(update) => update.apply(buffer, account, row_budget),
+            Operation::UpdateEmail(update) => update.apply(buffer, account, fate, row_budget),
             Operation::DestroyEmail(id) => email::destroy(buffer, account, *id, fate, row_budget),
             Operation::CreateMailbox(settings) => settings.create(buffer, account),
             Operation::UpdateMailbox(id, settings) => settings.update(buffer, account, *id),

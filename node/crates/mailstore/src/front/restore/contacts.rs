@@ -1,19 +1,27 @@
-//! Restores the address books and cards that an account lacks. A card whose UID it has stays as the owner has left it.
+//! Restores the address books and cards that an account lacks. A card whose UID it has stays as the owner has left it: if its
+//! text has changed, the former version goes into a *restored book*.
 
 use std::collections::{BTreeMap, BTreeSet};
+
+use mail_model::{BookId, CardId};
 
 use super::{RestoreSelection, RestoreSpace, with_retries};
 use crate::front::contacts::FormerCard;
 use crate::front::{Account, AddedCards, Freshness, StoreError};
-use crate::limits::RESTORED_ROW_BYTES;
+use crate::limits::{CONTACT_NAME_BYTES_MAX, RESTORED_ROW_BYTES};
 use crate::query::{CardRef, Contacts};
-use crate::record::{BookSettings, CardRow};
+use crate::record::{BookRow, BookSettings, CardRow};
+
+/// The names of restored books begin with this.
+const RESTORED_BOOK: &str = "restored-";
 
 /// What only the backup has.
 #[derive(Clone, Debug, Default)]
 pub(super) struct MissingContacts {
     books: Vec<BookSettings>,
     cards: Vec<CardRef>,
+    /// Those of `cards` that the account has in another version.
+    overwritten: BTreeSet<CardId>,
     card_bytes: u64,
 }
 
@@ -25,7 +33,7 @@ impl MissingContacts {
 }
 
 /// The past cards that no live card stands for. Several books may have a card with one UID. A live card stands for the one in its
-/// own book, or else for one that has moved there.
+/// own book, or else for one that has moved there. Former versions in restored books have not moved there.
 fn missing_cards(
     (past, mut past_cards): (&Contacts, Vec<CardRow>),
     (live, live_cards): (&Contacts, Vec<CardRow>),
@@ -43,11 +51,32 @@ fn missing_cards(
         let books_and_own = unmatched.get_mut(&card.uid).zip(live_ids.get(&card.place.book));
         !books_and_own.is_some_and(|(books, own)| books.remove(own))
     });
+    let is_restored = |id: &BookId| {
+        live.book(*id)
+            .is_some_and(|book| book.settings.name.starts_with(RESTORED_BOOK))
+    };
+    unmatched
+        .values_mut()
+        .for_each(|books| books.retain(|id| !is_restored(id)));
     past_cards.retain(|card| unmatched.get_mut(&card.uid).and_then(BTreeSet::pop_first).is_none());
     past_cards
 }
 
+/// The book for the overwritten cards of `book`. A UID is unique within a book, so each state of each book has its own.
+fn restored_book(book: &BookRow, title: &str) -> BookSettings {
+    let state = blake3::hash(format!("{}/{}", book.position, book.settings.name).as_bytes());
+    let mut title = format!("{title} ({})", book.settings.title);
+    title.truncate(title.floor_char_boundary(CONTACT_NAME_BYTES_MAX));
+    BookSettings::new(format!("{RESTORED_BOOK}{}", &state.to_hex()[..16]), title)
+}
+
 impl RestoreSelection {
+    /// How many of the cards to restore are former versions of cards that the account has.
+    #[must_use]
+    pub fn overwritten_cards(&self) -> u64 {
+        self.contacts.overwritten.len() as u64
+    }
+
     /// The number of cards to restore.
     #[must_use]
     pub fn cards(&self) -> u64 {
@@ -75,16 +104,23 @@ impl Account {
         }
         let live = self.contacts(Freshness::Latest).await?;
         let past = backup.contacts(Freshness::Seen).await?;
-        let cards = missing_cards((&past, backup.card_rows().await?), (&live, self.card_rows().await?));
+        let (mut past_cards, live_cards) = (backup.card_rows().await?, self.card_rows().await?);
+        let live_tags = BTreeSet::from_iter(live_cards.iter().map(|card| card.tag.0));
+        let mut cards = missing_cards((&past, past_cards.clone()), (&live, live_cards));
+        let missing_ids = BTreeSet::from_iter(cards.iter().map(|card| card.id));
+        past_cards.retain(|card| !missing_ids.contains(&card.id) && !live_tags.contains(&card.tag.0));
+        let overwritten = past_cards.iter().map(|card| card.id).collect();
+        cards.append(&mut past_cards);
         let books = past.books.into_iter().map(|book| book.settings);
         Ok(MissingContacts {
             books: books.filter(|book| live.book_named(&book.name).is_none()).collect(),
             cards: cards.iter().map(|row| CardRef::Id(row.id)).collect(),
+            overwritten,
             card_bytes: cards.iter().map(|row| u64::from(row.bytes)).sum(),
         })
     }
 
-    /// Restores the address books and cards of a selection. Cancel safe.
+    /// Restores the address books and cards of a selection. The title of a restored book begins with `title`. Cancel safe.
     ///
     /// # Errors
     /// See [`StoreError`]; `NoSpace` if `space` refuses an entry.
@@ -92,6 +128,7 @@ impl Account {
         &self,
         backup: &Account,
         selection: &RestoreSelection,
+        title: &str,
         space: &mut impl RestoreSpace,
     ) -> Result<AddedCards, StoreError> {
         for settings in &selection.contacts.books {
@@ -103,8 +140,12 @@ impl Account {
             let page = with_retries(|| backup.get_cards(remaining, true)).await?;
             remaining = &remaining[page.len()..];
             let cards = Vec::from_iter(page.into_iter().flatten().filter_map(|card| {
-                let (book, data) = (past.book(card.row.place.book)?.settings.clone(), card.data?);
-                let row = card.row;
+                let (book, data, row) = (past.book(card.row.place.book)?, card.data?, card.row);
+                let book = if selection.contacts.overwritten.contains(&row.id) {
+                    restored_book(book, title)
+                } else {
+                    book.settings.clone()
+                };
                 Some(FormerCard { book, row, data })
             }));
             let bytes: u64 = cards

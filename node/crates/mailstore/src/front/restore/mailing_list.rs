@@ -5,7 +5,6 @@ use super::{RestoreSelection, with_retries};
 use crate::command::ListStep;
 use crate::front::{Account, Freshness, StoreError};
 use crate::record::{IMPORTED_RECORDS, MEMBER_RECORDS, OLD_URL_RECORDS, ObjectValue, SETTINGS_RECORD};
-use crate::state::TOP;
 
 /// The name of a record that exists while members are being restored, so that an interrupted restore can be repeated.
 const UNFINISHED: &str = "restoring";
@@ -19,7 +18,7 @@ impl Account {
     /// See [`StoreError`].
     pub async fn restore_list(&self, backup: &Account, selection: &RestoreSelection) -> Result<bool, StoreError> {
         let has_level = |account: &Account| account.store().supports_mailing_lists(account.group());
-        if !selection.targets.contains_key(&TOP) || !has_level(self) || !has_level(backup) {
+        if !selection.is_whole_account() || !has_level(self) || !has_level(backup) {
             return Ok(false);
         }
         let (totals, _) = self.list_state(Freshness::Latest).await?;

@@ -60,6 +60,12 @@ impl Mailstore {
     pub fn supports_restore(&self, group: GroupId) -> bool {
         self.client().level(group) >= Level::BACKUP
     }
+
+    /// Whether a group is known to have the level from which JMAP shows restored folders.
+    #[must_use]
+    pub fn shows_restored_in_jmap(&self, group: GroupId) -> bool {
+        self.client().level(group) >= Level::RESTORED_FOLDERS_IN_JMAP
+    }
 }
 
 impl Account {

@@ -1,27 +1,149 @@
-//! Restores the Sieve scripts that an account lacks.
+//! Restores the Sieve scripts that an account lacks. One that was overwritten comes back under another name.
+//!
+//! Invariant: a restore changes nothing about what happens to new mail. It activates no script, replaces none, and gives none a
+//! name that another one may include. Somebody may have removed a script because it redirected the mail.
+
+use mail_model::ScriptName;
+use mail_model::limits::SCRIPT_NAME_BYTES_MAX;
 
 use super::{RestoreSelection, with_retries};
 use crate::command::ScriptChange;
-use crate::front::{Account, StoreError};
+use crate::front::{Account, Freshness, StoreError};
+use crate::record::ObjectValue;
+use crate::rejection::Rejection;
+
+/// A script to add.
+pub(super) type MissingScript = (ScriptName, ObjectValue);
+
+type Script = (String, Vec<u8>);
+
+/// Whether one of `scripts` may include a script with this name. It errs towards yes, and so needs no parser.
+fn may_be_included(name: &str, scripts: &[Script]) -> bool {
+    // A name with these characters is escaped in a script, and a variable or an encoded character may stand for any name.
+    let is_plain = !name.contains(['"', '\\']);
+    scripts.iter().any(|(_, source)| {
+        let source = String::from_utf8_lossy(source);
+        source.to_ascii_lowercase().contains("include")
+            && (!is_plain || source.contains(&format!("\"{name}\"")) || source.contains("${"))
+    })
+}
+
+/// `name (restored)`, `name (restored 2)` and so on.
+fn other_name(name: &str, number: u32) -> String {
+    let suffix = match number {
+        1 => " (restored)".to_owned(),
+        _ => format!(" (restored {number})"),
+    };
+    let stem = &name[..name.floor_char_boundary(SCRIPT_NAME_BYTES_MAX - suffix.len())];
+    format!("{stem}{suffix}")
+}
+
+/// The past scripts whose text the account lacks, each with the name that it gets.
+fn missing_scripts(past: &[Script], live: &[Script], has_active: bool) -> Vec<Script> {
+    let has_name = |scripts: &[Script], name: &str| scripts.iter().any(|(other, _)| other == name);
+    let mut missing = Vec::new();
+    for (name, source) in past {
+        let keeps_name = !(has_name(live, name) || has_active && may_be_included(name, live));
+        if keeps_name {
+            missing.push((name.clone(), source.clone()));
+        } else if live.iter().all(|(_, other)| other != source) {
+            let is_free = |name: &String| ![past, live, &missing].iter().any(|scripts| has_name(scripts, name));
+            let name = (1..=u32::MAX).map(|number| other_name(name, number)).find(is_free);
+            missing.extend(name.map(|name| (name, source.clone())));
+        }
+    }
+    missing
+}
 
 impl RestoreSelection {
-    /// The number of scripts to restore. The settings of the account page count as one.
+    /// The number of scripts to restore.
     #[must_use]
     pub fn scripts(&self) -> u64 {
-        let is_counted = |change: &&ScriptChange| !matches!(change, ScriptChange::Activate(_));
-        self.script_changes.iter().filter(is_counted).count() as u64
+        self.scripts.len() as u64
     }
 }
 
 impl Account {
-    /// Restores the scripts of a selection. Cancel safe.
+    pub(super) async fn missing_scripts(&self, backup: &Account) -> Result<Vec<MissingScript>, StoreError> {
+        let ((past, _), (live, has_active)) = (backup.read_scripts().await?, self.read_scripts().await?);
+        let checked = |(name, source): Script| {
+            let name = ScriptName::new(&name).map_err(|_| Rejection::Malformed)?;
+            Ok((name, ObjectValue(source)))
+        };
+        missing_scripts(&past, &live, has_active)
+            .into_iter()
+            .map(checked)
+            .collect()
+    }
+
+    /// All scripts, and whether one is active.
+    async fn read_scripts(&self) -> Result<(Vec<Script>, bool), StoreError> {
+        let (list, mut scripts) = (self.scripts(Freshness::Latest).await?, Vec::new());
+        for (name, _) in list.scripts {
+            let source = self.script(&name).await?;
+            scripts.push((name, source));
+        }
+        Ok((scripts, list.active.is_some()))
+    }
+
+    /// Restores the scripts of a selection, and returns their names. Skips those that the account has no room for, or whose name
+    /// the owner has used since. Cancel safe.
     ///
     /// # Errors
     /// See [`StoreError`].
-    pub async fn restore_scripts(&self, selection: &RestoreSelection) -> Result<(), StoreError> {
-        for change in &selection.script_changes {
-            with_retries(|| self.change_scripts(change.clone(), None)).await?;
+    pub async fn restore_scripts(&self, selection: &RestoreSelection) -> Result<Vec<String>, StoreError> {
+        let mut restored = Vec::new();
+        for script in &selection.scripts {
+            if with_retries(|| self.add_script(script)).await? {
+                restored.push(script.0.as_str().to_owned());
+            }
         }
-        Ok(())
+        Ok(restored)
+    }
+
+    /// Returns whether the account has the script afterwards. Safe to retry.
+    async fn add_script(&self, (name, source): &MissingScript) -> Result<bool, StoreError> {
+        let list = self.scripts(Freshness::Latest).await?;
+        if list.contains(name.as_str()) {
+            return Ok(self.script(name.as_str()).await? == source.0);
+        }
+        if list.check_room(name, source.0.len() as u64).is_err() {
+            return Ok(false);
+        }
+        let put = ScriptChange::Put(name.clone(), source.clone());
+        self.change_scripts(put, Some(list.version)).await.map(|()| true)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn names(past: &[(&str, &str)], live: &[(&str, &str)]) -> Vec<String> {
+        let scripts = |list: &[(&str, &str)]| {
+            Vec::from_iter(
+                list.iter()
+                    .map(|(name, text)| ((*name).to_owned(), text.as_bytes().to_vec())),
+            )
+        };
+        let missing = missing_scripts(&scripts(past), &scripts(live), true);
+        missing.into_iter().map(|(name, _)| name).collect()
+    }
+
+    #[test]
+    fn an_overwritten_script_gets_a_free_name_once() {
+        let past = [("a", "old"), ("b", "gone"), ("c", "same")];
+        let mut live = vec![("a", "new"), ("a (restored)", "older"), ("c", "same")];
+        assert_eq!(names(&past, &live), ["a (restored 2)", "b"]);
+        live.extend([("a (restored 2)", "old"), ("b", "gone")]);
+        assert_eq!(names(&past, &live), [""; 0]);
+        let long = "é".repeat(SCRIPT_NAME_BYTES_MAX / 2);
+        assert!(ScriptName::new(&names(&[(&long, "old")], &[(&long, "new")])[0]).is_ok());
+    }
+
+    #[test]
+    fn a_script_that_another_would_include_gets_another_name() {
+        let live = [("main", r#"require "include"; include :optional "x";"#)];
+        assert_eq!(names(&[("x", "redirect"), ("y", "keep")], &live), ["x (restored)", "y"]);
     }
 }

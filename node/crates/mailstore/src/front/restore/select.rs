@@ -9,6 +9,7 @@ use mail_model::{EmailId, LogIndex, MailboxId, MailboxName, SEPARATOR, Uid};
 
 use super::contacts::MissingContacts;
 use super::metadata::Targets;
+use super::scripts::MissingScript;
 use crate::command::RestoredFolderOptions;
 use crate::front::{Account, Freshness, StoreError};
 use crate::id::{RestoreStep, Snapshot};
@@ -79,8 +80,7 @@ pub struct RestoreSelection {
     pub moved: BTreeMap<String, u64>,
     /// The number of metadata entries to restore.
     pub entries: u64,
-    /// What restores the Sieve scripts and the settings of the account page.
-    pub(super) script_changes: Vec<crate::command::ScriptChange>,
+    pub(super) scripts: Vec<MissingScript>,
     pub(super) identities: Vec<(String, ObjectValue)>,
     pub(super) contacts: MissingContacts,
     pub(super) targets: Targets,
@@ -112,6 +112,12 @@ impl RestoreSelection {
     pub fn amount(&self) -> Amount {
         let missing = self.folders.iter().map(|folder| folder.missing);
         missing.fold(Amount::default(), Amount::plus)
+    }
+
+    /// Whether it restores a whole account in place and for its owner, and so also what the account has besides mail.
+    #[must_use]
+    pub fn is_whole_account(&self) -> bool {
+        self.targets.contains_key(&TOP)
     }
 
     fn check_capacity(&self, live_list: &MailboxList) -> Result<(), RestoreError> {
@@ -217,7 +223,7 @@ impl Account {
         let (mut folders, moved) = match_moved_messages(unmatched_folders, copies, &live_list);
         folders.retain(|folder| !filter.reads_headers() || folder.present + folder.missing.messages > 0);
         // Like the metadata of the server, scripts, identities and cards come back only with the whole account.
-        let (script_changes, identities, contacts) = match targets.contains_key(&TOP) {
+        let (scripts, identities, contacts) = match targets.contains_key(&TOP) {
             true => (
                 self.missing_scripts(backup).await?,
                 self.missing_identities(backup).await?,
@@ -226,7 +232,7 @@ impl Account {
             false => (Vec::new(), Vec::new(), MissingContacts::default()),
         };
         let selection = RestoreSelection {
-            script_changes,
+            scripts,
             identities,
             contacts,
             folders,

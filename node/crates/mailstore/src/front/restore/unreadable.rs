@@ -66,7 +66,11 @@ impl Account {
         Ok(found)
     }
 
-    async fn unreadable_of(&self, mailbox: MailboxId, uids: &[Uid]) -> Result<Vec<Summary>, StoreError> {
+    /// Reads these messages of a mailbox, whose UIDs must ascend, and returns those that are intact on no replica.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn unreadable_of(&self, mailbox: MailboxId, uids: &[Uid]) -> Result<Vec<Summary>, StoreError> {
         let mut unreadable = Vec::new();
         for mut remaining_uids in uids.chunks(DETAILS_PER_QUERY) {
             while !remaining_uids.is_empty() {

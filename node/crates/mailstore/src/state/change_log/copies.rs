@@ -9,7 +9,7 @@ use crate::key;
 use crate::limits::LOGGED_MAILBOX_MESSAGES_MAX;
 use crate::record::{CopyId, CopyRow, DataKind, HotRow, LogEntry};
 use crate::rows::{Failure, Rows, missing};
-use crate::state::{copy_row_of, is_visible_mailbox};
+use crate::state::{Visibility, copy_row_of, visibility};
 use crate::tables::AccountTable;
 
 /// A message that the step has added, changed or removed.
@@ -60,25 +60,27 @@ impl StepLog<'_, '_, '_> {
         let (account, copies) = (self.account, self.changed_copies()?);
         let old_copies = copies.iter().filter(|copy| copy.before.is_some());
         let old_emails = BTreeSet::from_iter(old_copies.map(|copy| copy.id.email));
-        let (mut visible_mailboxes, mut removals) = (BTreeMap::new(), Vec::new());
+        let (mut visibilities, mut removals) = (BTreeMap::new(), Vec::new());
         for copy in copies {
             let id = copy.id;
             match &copy.after {
                 Some(row) => self.buffer.put(key::email_copy(account, id), row),
                 None => self.buffer.delete(key::email_copy(account, id)),
             }
-            let is_visible = match visible_mailboxes.get(&id.mailbox) {
-                Some(is_visible) => *is_visible,
-                None => is_visible_mailbox(self.buffer, account, id.mailbox)?,
+            let shown = match visibilities.get(&id.mailbox) {
+                Some(shown) => *shown,
+                None => visibility(self.buffer, account, id.mailbox)?,
             };
-            visible_mailboxes.insert(id.mailbox, is_visible);
+            visibilities.insert(id.mailbox, shown);
+            let is_visible = shown != Visibility::Hidden;
             let [before, after] = [copy.before, copy.after].map(|row| row.filter(|row| is_visible && row.is_visible()));
             match after {
                 _ if before == after => {}
                 None => removals.push(LogEntry::Copy(id, before, None)),
                 Some(_) => {
                     self.append(&LogEntry::Copy(id, before, after));
-                    if !old_emails.contains(&id.email) && (copy.has_new_body || self.had_no_copy(id.email)?) {
+                    let may_be_new = shown == Visibility::Ordinary && !old_emails.contains(&id.email);
+                    if may_be_new && (copy.has_new_body || self.had_no_copy(id.email)?) {
                         self.head.positions.insert(DataKind::Delivery, self.head.last.position);
                     }
                 }

@@ -40,13 +40,13 @@ async fn select(ann: &Account, past: &Account) -> RestoreSelection {
 
 async fn restore(ann: &Account, past: &Account) -> AddedCards {
     let selection = select(ann, past).await;
-    ann.restore_contacts(past, &selection, &mut FreeSpace(u64::MAX))
+    ann.restore_contacts(past, &selection, "Restored", &mut FreeSpace(u64::MAX))
         .await
         .unwrap()
 }
 
 #[tokio::test]
-async fn changed_and_moved_cards_stay_and_a_lost_copy_of_a_uid_returns() {
+async fn changed_and_moved_cards_stay_and_their_former_versions_return_beside_them() {
     let (cluster, ann) = with_cards().await;
     let past = cluster.fork(ONE).mailstore().account(ANN, ONE);
     let work = ann
@@ -68,11 +68,22 @@ async fn changed_and_moved_cards_stay_and_a_lost_copy_of_a_uid_returns() {
 
     let of_inbox = ann.select_to_restore(&past, &folder_filter("INBOX"), &IN_PLACE).await;
     assert!(!of_inbox.unwrap().has_contacts());
-    assert_eq!(restore(&ann, &past).await, AddedCards { added: 2, refused: 0 });
-    assert_eq!(
-        contents(&ann).await,
-        ["contacts/a=1", "contacts/b=new", "contacts/c=moved", "work/b=3"]
-    );
+    assert_eq!(select(&ann, &past).await.overwritten_cards(), 2);
+    assert_eq!(restore(&ann, &past).await, AddedCards { added: 4, refused: 0 });
+    let mut cards = contents(&ann).await;
+    for book in ann.contacts(Freshness::Seen).await.unwrap().books {
+        if book.settings.name.starts_with("restored-") {
+            cards = Vec::from_iter(
+                cards
+                    .iter()
+                    .map(|card| card.replace(&book.settings.name, &book.settings.title)),
+            );
+        }
+    }
+    cards.sort();
+    let restored = ["Restored (Contacts)/b=2", "Restored (Title)/c=4"];
+    let present = ["contacts/a=1", "contacts/b=new", "contacts/c=moved", "work/b=3"];
+    assert_eq!(cards, [&restored[..], &present].concat());
     assert!(!select(&ann, &past).await.has_contacts());
     cluster.check(ONE, &[ANN]);
 }
@@ -98,9 +109,13 @@ async fn cards_need_space_on_the_shelves() {
     let selection = select(&ann, &past).await;
     let bytes = ann.bytes_to_restore(&past, &selection).await.unwrap();
     assert_eq!((selection.card_bytes(), bytes), (4, 4 + 4 * RESTORED_ROW_BYTES));
-    let refused = ann.restore_contacts(&past, &selection, &mut FreeSpace(bytes - 1)).await;
+    let refused = ann
+        .restore_contacts(&past, &selection, "Restored", &mut FreeSpace(bytes - 1))
+        .await;
     assert!(matches!(refused, Err(StoreError::NoSpace(_))), "{refused:?}");
-    let restored = ann.restore_contacts(&past, &selection, &mut FreeSpace(bytes)).await;
+    let restored = ann
+        .restore_contacts(&past, &selection, "Restored", &mut FreeSpace(bytes))
+        .await;
     assert_eq!(restored.unwrap().added, 4);
 }
 

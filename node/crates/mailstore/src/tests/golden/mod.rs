@@ -38,6 +38,7 @@ mod level_20_moves;
 mod level_21;
 mod level_22_drafts;
 mod level_22_old_server;
+mod level_22_restored_folders;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -168,6 +169,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-18/mail-objects", "5c2ebfb9b52dccbb"),
     ("level-18/mail-submissions", "d788199fe52dd6c4"),
     ("level-18/mail-scripts", "aa6960056b4d668d"),
+    ("level-22/mail-restored-folders", "8d5524b8df415e36"),
     ("level-19/mail-books", "e10aa755750baca6"),
     ("level-19/mail-cards", "8fdda1d494ed23c4"),
     ("level-19/mail-deleted-cards", "f2bb49fbcaf29f57"),
@@ -365,6 +367,7 @@ fn every_script_has_its_log() {
         .chain(level_17::SCRIPTS)
         .chain(level_18::SCRIPTS)
         .chain(level_19::SCRIPTS)
+        .chain(level_22_restored_folders::SCRIPTS)
         .chain(level_0::AT_LEVEL_16)
         .chain(level_20_moves::SCRIPTS)
         .chain(level_21::SCRIPTS)

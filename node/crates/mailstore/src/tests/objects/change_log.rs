@@ -1,6 +1,6 @@
 //! What the change log lists, and when it cannot.
 
-use mail_model::{MailboxId, SystemFlags};
+use mail_model::{Level, MailboxId, SystemFlags};
 
 use super::Group;
 use super::builders::{change, file, set_identity};
@@ -198,24 +198,55 @@ fn the_copies_of_a_retained_mailbox_cannot_be_changed() {
     group.assert_rejected(Rejection::NoSuchObject, file(email, &[INBOX]));
 }
 
-#[test]
-fn a_restored_folder_is_not_logged_until_a_rename_leaves_a_gap() {
-    let mut group = Group::new();
-    let since = group.head().last;
-    let restored_folder = Some(RestoredFolderOptions {
-        snapshot: Snapshot([1; 16]),
-        lifetime_ms: 1_000,
-        is_visible: true,
-    });
-    group.run(RestoreMailbox {
+fn restore_mailbox(path: &str, is_visible: bool) -> RestoreMailbox {
+    RestoreMailbox {
         account: ANN,
-        name: name("R/a"),
+        name: name(path),
         subscribes: false,
-        restored_folder,
-    });
+        restored_folder: Some(RestoredFolderOptions {
+            snapshot: Snapshot([1; 16]),
+            lifetime_ms: 1_000,
+            is_visible,
+        }),
+    }
+}
+
+#[test]
+fn a_hidden_restored_folder_is_not_logged_until_it_is_renamed_or_shown() {
+    for command in [
+        AnyCommand::from(rename("R", "mine")),
+        restore_mailbox("R/a", true).into(),
+    ] {
+        let mut group = Group::new();
+        let since = group.head().last;
+        group.run(restore_mailbox("R/a", false));
+        group.run(StartChangeLog { account: ANN });
+        assert_eq!(group.head().last, since);
+        group.events_of(command);
+        assert_eq!(group.entries_since(since), Err(Rejection::ChangesUnknown));
+    }
+}
+
+#[test]
+fn a_folder_that_was_restored_below_level_22_appears_with_a_gap_and_expires_with_entries() {
+    let mut group = Group::new();
+    group.replica.level = Level(21);
+    let since = group.head().last;
+    let id = group.run(restore_mailbox("R/a", true));
+    group.run(StartChangeLog { account: ANN });
     assert_eq!(group.head().last, since);
-    group.run(rename("R", "mine"));
+
+    group.replica.level = Level::RESTORED_FOLDERS_IN_JMAP;
+    group.run(StartChangeLog { account: ANN });
     assert_eq!(group.entries_since(since), Err(Rejection::ChangesUnknown));
+    let since = group.head().last;
+    group.sweep_after(2_000);
+    let entries = group.entries_since(since).unwrap();
+    assert!(
+        entries.contains(&LogEntry::Mailbox(id, ChangeKind::Destroyed)),
+        "{entries:?}"
+    );
+    group.check();
 }
 
 #[test]

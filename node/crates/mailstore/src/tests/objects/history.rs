@@ -40,10 +40,16 @@ impl Visible {
             replica.run_query(ListMailboxes { account }).unwrap(),
         );
         let mailboxes = BTreeMap::from_iter(states.mailboxes.unwrap().into_iter().map(|one| (one.id, one)));
-        assert_eq!(mailboxes.len(), list.ordinary().count());
+        let mut shown = list.mailboxes.clone();
+        shown.retain(|info| match states.has_restored_to_show {
+            true => list.restored_top(&info.name).is_none(),
+            false => list.hidden_top(&info.name).is_none(),
+        });
+        assert_eq!(mailboxes.len(), shown.len());
         let mut copies = BTreeMap::new();
-        for info in list.ordinary() {
+        for info in &shown {
             let (mailbox, properties) = (info.id, &mailboxes[&info.id]);
+            assert_eq!(properties.is_restored, list.restored_top(&info.name).is_some());
             let special_use: Option<SpecialUse> = list.uses_of(info).min();
             assert_eq!(
                 (properties.special_use, properties.is_subscribed),
@@ -157,6 +163,9 @@ fn run_history(mut client: RandomClient, steps: usize, starts: &[usize]) -> usiz
             is_complete = client.group.run(StartChangeLog { account: ANN });
         }
         client.step();
+        if is_complete && step % 8 == 0 {
+            client.group.run(StartChangeLog { account: ANN });
+        }
         let group = &client.group;
         group.check();
         if step < starts[0] {

@@ -210,7 +210,7 @@ impl RandomClient {
         let options = RestoredFolderOptions {
             snapshot: Snapshot([1; 16]),
             lifetime_ms: 30 * HOUR_MS,
-            is_visible: true,
+            is_visible: self.below(3) > 0,
         };
         let (folder, restored_folder) = self.pick(&[("R/a", Some(options)), ("R/a/b", Some(options)), ("d", None)]);
         let create = RestoreMailbox {

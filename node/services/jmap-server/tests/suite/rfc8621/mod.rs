@@ -22,6 +22,7 @@ mod imap_copies;
 mod mailbox;
 mod mailbox_query;
 mod mailbox_set;
+mod restored;
 mod snippet;
 mod submission;
 mod submission_once;

@@ -1,0 +1,235 @@
+//! The comparison accepts what a restore has done, and finds what it has not.
+
+use cluster_config::admin::RestoredFolder;
+use mail_model::{GroupId, ScriptName};
+use mailstore::command::{CardCondition, ContactOperation, PutCard, ScriptChange};
+use mailstore::front::{RestoreMode, RestoreSpace};
+use mailstore::record::{CardPlace, ObjectValue};
+use mailstore::testing::{ANN, Cluster, ONE, name, uid};
+use sieve::{AutoReply, Forward, Settings};
+
+use super::*;
+use crate::restore::account_page::missing_reply;
+
+struct Unlimited;
+
+impl RestoreSpace for Unlimited {
+    async fn reserve(&mut self, _: GroupId, _: u64) -> Result<(), String> {
+        Ok(())
+    }
+}
+
+/// Ann's account, whose folder Work has two messages.
+struct Fixture {
+    cluster: Cluster,
+    backup: Cluster,
+    ann: Account,
+    work: MailboxId,
+}
+
+impl Fixture {
+    async fn new() -> Self {
+        let (cluster, ann) = empty_account().await;
+        let work = ann.create(name("Work")).await.unwrap();
+        cluster.fill(&ann, work, 2, 10);
+        let backup = cluster.fork(ONE);
+        Self {
+            cluster,
+            backup,
+            ann,
+            work,
+        }
+    }
+
+    fn past(&self) -> Account {
+        self.backup.mailstore().account(ANN, ONE)
+    }
+
+    /// Restores the mail in one way, and returns the folders of the report.
+    async fn restore(&self, filter: &RestoreFilter, place: Place) -> Vec<RestoredFolder> {
+        let mode = match place {
+            Place::Beside => RestoreMode::Beside {
+                top: "R".to_owned(),
+                lifetime_ms: 1_000_000,
+                is_visible: false,
+            },
+            _ => RestoreMode::InPlace {
+                with_copies: place == Place::OwnFolder,
+            },
+        };
+        let past = self.past();
+        let selection = self.ann.select_to_restore(&past, filter, &mode).await.unwrap();
+        self.ann.restore(&past, &selection, &mut Unlimited, drop).await.unwrap();
+        let row = |folder: &mailstore::front::RestoreFolder| RestoredFolder {
+            name: folder.name.clone(),
+            into: folder.target.to_string(),
+            ..RestoredFolder::default()
+        };
+        selection.folders.iter().map(row).collect()
+    }
+
+    async fn compare(&self, filter: &RestoreFilter, place: Place, folders: &[RestoredFolder]) -> RestoredAccount {
+        let (past, mut row) = (self.past(), RestoredAccount::default());
+        row.folders = folders.to_vec();
+        let comparison = Comparison {
+            past: Side {
+                store: self.backup.mailstore(),
+                account: &past,
+            },
+            live: Side {
+                store: self.cluster.mailstore(),
+                account: &self.ann,
+            },
+            filter,
+            place,
+            lacking: &BTreeSet::new(),
+        };
+        comparison.run(&mut row).await.unwrap();
+        row
+    }
+}
+
+async fn empty_account() -> (Cluster, Account) {
+    let cluster = Cluster::new(&[ONE]);
+    let ann = cluster.mailstore().account(ANN, ONE);
+    ann.ensure(None).await.unwrap();
+    (cluster, ann)
+}
+
+/// The findings as in `2 message!`, with `!` for those that need attention.
+fn summary(row: &RestoredAccount) -> String {
+    let show = |it: &LeftOut| format!("{} {}{}", it.count, it.kind, if it.needs_attention { "!" } else { "" });
+    Vec::from_iter(row.left_out.iter().map(show)).join(", ")
+}
+
+fn only(folder: &str) -> RestoreFilter {
+    RestoreFilter {
+        folders: vec![name(folder)],
+        ..RestoreFilter::default()
+    }
+}
+
+#[tokio::test]
+async fn a_folder_that_the_copy_skips_is_named_with_its_messages() {
+    for place in [Place::Beside, Place::OwnFolder, Place::AnyFolder] {
+        let (scene, all) = (Fixture::new().await, RestoreFilter::default());
+        scene.ann.delete(name("Work")).await.unwrap();
+        let mut folders = scene.restore(&all, place).await;
+        assert_eq!(summary(&scene.compare(&all, place, &folders).await), "");
+
+        let skipped = folders.pop_if(|folder| folder.name == "Work").unwrap();
+        scene.ann.delete(name(&skipped.into)).await.unwrap();
+        let row = scene.compare(&all, place, &folders).await;
+        assert_eq!(summary(&row), "1 folder!, 2 message!");
+        assert!(row.left_out[1].names[1].starts_with("UID 2 in Work"), "{row:?}");
+    }
+}
+
+#[tokio::test]
+async fn a_moved_message_counts_only_in_place_and_without_copies() {
+    let (scene, all) = (Fixture::new().await, RestoreFilter::default());
+    let other = scene.ann.create(name("Other")).await.unwrap();
+    scene.ann.move_messages(scene.work, &[uid(1)], other).await.unwrap();
+    let folders = scene.restore(&all, Place::AnyFolder).await;
+    assert_eq!(summary(&scene.compare(&all, Place::AnyFolder, &folders).await), "");
+    assert_eq!(
+        summary(&scene.compare(&all, Place::OwnFolder, &folders).await),
+        "1 message!"
+    );
+}
+
+#[tokio::test]
+async fn a_copy_in_another_folder_or_a_restored_one_does_not_stand_for_a_lost_message() {
+    let mut scene = Fixture::new().await;
+    let other = scene.ann.create(name("Other")).await.unwrap();
+    scene.ann.copy(scene.work, &[uid(1)], other).await.unwrap();
+    scene.backup = scene.cluster.fork(ONE);
+    let folders = scene.restore(&only("Work"), Place::AnyFolder).await;
+    scene.restore(&only("Work"), Place::Beside).await;
+    scene.ann.delete(name("Work")).await.unwrap();
+    scene.ann.create(name("Work")).await.unwrap();
+    let row = scene.compare(&only("Work"), Place::AnyFolder, &folders).await;
+    assert_eq!(summary(&row), "1 message, 2 message!");
+}
+
+#[tokio::test]
+async fn mail_that_was_only_in_a_restored_folder_is_named() {
+    let (mut scene, all) = (Fixture::new().await, RestoreFilter::default());
+    scene.ann.delete(name("Work")).await.unwrap();
+    scene.restore(&only("Work"), Place::Beside).await;
+    scene.backup = scene.cluster.fork(ONE);
+    let folders = scene.restore(&all, Place::AnyFolder).await;
+    assert_eq!(summary(&scene.compare(&all, Place::AnyFolder, &folders).await), "");
+    scene.ann.delete(name("R/Work")).await.unwrap();
+    assert_eq!(
+        summary(&scene.compare(&all, Place::AnyFolder, &folders).await),
+        "2 message!"
+    );
+}
+
+#[tokio::test]
+async fn a_damaged_copy_does_not_count() {
+    let (scene, all) = (Fixture::new().await, RestoreFilter::default());
+    scene
+        .cluster
+        .groups
+        .inner()
+        .replica(ONE, |replica| replica.blobs.clear());
+    let folders = scene.restore(&all, Place::AnyFolder).await;
+    let row = scene.compare(&all, Place::AnyFolder, &folders).await;
+    assert_eq!(summary(&row), "2 message!");
+    assert!(row.left_out[0].reason.starts_with("damaged"), "{row:?}");
+}
+
+#[tokio::test]
+async fn scripts_and_cards_are_named_until_they_are_back_and_no_forwarding_returns() {
+    let (mut scene, all) = (Fixture::new().await, RestoreFilter::default());
+    let settings = Settings {
+        auto_reply: AutoReply {
+            text: "away".to_owned(),
+            ..AutoReply::default()
+        },
+        forward: Some(Forward {
+            to: "eve@elsewhere.test".to_owned(),
+            keeps_copy: true,
+        }),
+    };
+    for change in [
+        ScriptChange::SetSettings(settings.to_bytes().map(ObjectValue)),
+        ScriptChange::PutActive(ScriptName::new("rules").unwrap(), ObjectValue(b"keep;".to_vec())),
+    ] {
+        scene.ann.change_scripts(change, None).await.unwrap();
+    }
+    let place = CardPlace {
+        book: mail_model::BookId::default(),
+        name: "a.vcf".to_owned(),
+    };
+    let card = PutCard::new(place, CardCondition::absent(), "a".to_owned(), "text".to_owned());
+    let put = ContactOperation::PutCard(Box::new(card));
+    scene.ann.run_contact_operation(put).await.unwrap();
+    scene.backup = scene.cluster.fork(ONE);
+    (scene.cluster, scene.ann) = empty_account().await;
+    scene.ann.create(name("Work")).await.unwrap();
+
+    let beside = scene.restore(&all, Place::Beside).await;
+    let row = scene.compare(&all, Place::Beside, &beside).await;
+    assert_eq!(summary(&row), "1 Sieve script, 1 forwarding address, 1 setting, 1 card");
+    let folders = scene.restore(&all, Place::AnyFolder).await;
+    let row = scene.compare(&all, Place::AnyFolder, &folders).await;
+    assert_eq!(
+        summary(&row),
+        "1 Sieve script!, 1 forwarding address, 1 setting, 1 card!"
+    );
+
+    let (ann, past, mode) = (&scene.ann, scene.past(), RestoreMode::InPlace { with_copies: false });
+    let reply = missing_reply(ann, &past).await.unwrap().unwrap();
+    ann.change_scripts(reply, None).await.unwrap();
+    let selection = ann.select_to_restore(&past, &all, &mode).await.unwrap();
+    ann.restore_scripts(&selection).await.unwrap();
+    ann.restore_contacts(&past, &selection, "R", &mut Unlimited)
+        .await
+        .unwrap();
+    let row = scene.compare(&all, Place::AnyFolder, &folders).await;
+    assert_eq!(summary(&row), "1 forwarding address");
+    assert_eq!(row.inactive_script.as_deref(), Some("rules"));
+}

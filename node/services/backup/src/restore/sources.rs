@@ -1,0 +1,130 @@
+//! Finds the accounts that a restore names in the past directory.
+//!
+//! Invariant: without a time, an address that has led to two accounts of the archive is refused. The present one may be an empty
+//! successor, or another person.
+
+use anyhow::{Context, bail, ensure};
+use cluster_directory::{Directory, Read};
+use mail_model::{AccountId, Address, GroupId};
+
+use super::former_owner::PastDirectories;
+use super::job::{Job, format_exact_time};
+use crate::scratch::ScratchDisks;
+
+/// An account in the backup.
+pub(super) struct Source {
+    pub(super) address: Address,
+    pub(super) id: AccountId,
+    pub(super) group: GroupId,
+    pub(super) created_ms: u64,
+}
+
+impl Job {
+    /// Finds the accounts to restore. `state_ms` is the timestamp of the last log entry applied to `past_directory`.
+    pub(super) async fn sources(
+        &self,
+        past_directory: &Directory,
+        state_ms: u64,
+        disks: &ScratchDisks,
+    ) -> anyhow::Result<Vec<Source>> {
+        let is_too_new = |created_ms| state_ms < created_ms && created_ms <= self.moment_ms();
+        let Some(addresses) = &self.accounts else {
+            if self.is_exact() && self.live.is_some() {
+                let current = all_accounts(&self.directory).await?;
+                ensure!(
+                    !current.iter().any(|account| is_too_new(account.created_ms)),
+                    self.describe_end(state_ms)
+                );
+            }
+            return all_accounts(past_directory).await;
+        };
+        let mut sources = Vec::new();
+        for address in addresses {
+            let found = find_account(past_directory, address).await?;
+            if self.spec.at_ms.is_none() {
+                let directories = PastDirectories {
+                    reader: &self.reader,
+                    disks,
+                    latest: past_directory,
+                };
+                let created_ms = found.as_ref().map(|(_, account)| account.created_ms);
+                if let Some(last_ms) = directories
+                    .last_moment_of(address, created_ms.unwrap_or(u64::MAX))
+                    .await?
+                {
+                    bail!(describe_former_owner(address, last_ms, created_ms));
+                }
+            }
+            let found = match found {
+                Some(found) => Some(found),
+                // The account may have been given the address after the requested time.
+                None => match find_account(&self.directory, address).await? {
+                    Some((_, current)) if is_too_new(current.created_ms) => {
+                        bail!("found no account {address}: {}", self.describe_end(state_ms))
+                    }
+                    Some((id, current)) => find_same_account(past_directory, id, current.created_ms)
+                        .await?
+                        .map(|past_account| (id, past_account)),
+                    None => None,
+                },
+            };
+            let (id, past_account) = found.with_context(|| {
+                format!("no account had the address {address} at that time; for a removed one, give an earlier --at")
+            })?;
+            sources.push(Source {
+                address: address.clone(),
+                id,
+                group: past_account.group,
+                created_ms: past_account.created_ms,
+            });
+        }
+        Ok(sources)
+    }
+}
+
+fn describe_former_owner(address: &Address, last_ms: u64, created_ms: Option<u64>) -> String {
+    let present = created_ms.map(|created_ms| {
+        format!(
+            ". For the account that has the address now, give a time after {}",
+            format_exact_time(created_ms)
+        )
+    });
+    format!(
+        "{address} was the address of an account that has been removed: --at {} restores its last state{}",
+        format_exact_time(last_ms),
+        present.unwrap_or_default()
+    )
+}
+
+async fn all_accounts(directory: &Directory) -> anyhow::Result<Vec<Source>> {
+    let source = |summary: cluster_directory::AccountSummary| {
+        Some(Source {
+            address: summary.addresses.into_iter().next()?,
+            id: summary.account,
+            group: summary.group,
+            created_ms: summary.created_ms,
+        })
+    };
+    let accounts = crate::past::finished_accounts(directory).await?;
+    Ok(accounts.into_iter().filter_map(source).collect())
+}
+
+pub(super) async fn find_account(
+    directory: &Directory,
+    address: &Address,
+) -> anyhow::Result<Option<(AccountId, cluster_directory::Account)>> {
+    let Some(id) = directory.account_of(address, Read::Fresh).await? else {
+        return Ok(None);
+    };
+    Ok(directory.account(id, Read::Fresh).await?.map(|account| (id, account)))
+}
+
+/// Looks up an account by id and creation time. In another cluster's archive, the same id is a different account.
+pub(super) async fn find_same_account(
+    directory: &Directory,
+    id: AccountId,
+    created_ms: u64,
+) -> anyhow::Result<Option<cluster_directory::Account>> {
+    let account = directory.account(id, Read::Fresh).await?;
+    Ok(account.filter(|account| account.created_ms == created_ms))
+}
