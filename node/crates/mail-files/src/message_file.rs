@@ -25,10 +25,10 @@ pub(crate) fn decode(mut source: Source, bytes_max: u64) -> io::Result<Source> {
     Err(io::Error::new(io::ErrorKind::InvalidData, detail))
 }
 
-/// Servers also store messages with an empty header, and delivery agents leave an mbox separator before the header.
+/// Servers also store messages with an empty header, and delivery agents and converters leave an mbox separator before the header.
 fn begins_like_message(head: &[u8]) -> bool {
     let line = first_line(head);
-    line.is_empty() || line.starts_with(b"From ") || begins_with_field(head)
+    line.is_empty() || line.starts_with(b"From ") || line.starts_with(b">From ") || begins_with_field(head)
 }
 
 /// Whether the first line is a header field. A colon alone does not show that: random bytes have one early enough in one of 500 files.

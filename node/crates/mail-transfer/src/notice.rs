@@ -50,9 +50,9 @@ impl InactiveScript {
         let Self { name, reason } = self;
         let body = format!(
             "Your mail has moved to a new server. On the old server, the filter script {name:?} was active.\n\
-             Its rules do not apply here: it sorts no mail, forwards none, and sends no automatic replies.\n\n\
+             It is not active here, so mail may not be sorted, forwarded or answered as before.\n\n\
              The script {reason}.\n\n\
-             Correct and activate it in the filter settings of your mail program, or ask your administrator.\n"
+             Correct and activate it in the filter settings of your mail client, or ask your administrator.\n"
         );
         let from = Address::of("postmaster", owner.domain().clone()).ok();
         let addresses = from.zip(Mailbox::parse(&owner.quoted()));

@@ -89,7 +89,7 @@ enum Outcome {
     Refused(String),
     /// The account has another script of this name.
     NameTaken,
-    /// The account runs it already, or a corrected version of it.
+    /// The account runs it already.
     Running,
 }
 
@@ -130,7 +130,7 @@ pub async fn import_scripts(
         let outcome = if present.contains(name) {
             let is_same = store.get_script(name).await? == *text;
             match error {
-                _ if active_here.as_ref() == Some(name) && (is_same || error.is_some()) => Outcome::Running,
+                _ if is_same && active_here.as_ref() == Some(name) => Outcome::Running,
                 _ if !is_same => Outcome::NameTaken,
                 error => error.map_or(Outcome::Inactive, Outcome::Invalid),
             }

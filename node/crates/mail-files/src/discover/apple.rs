@@ -3,6 +3,7 @@
 use std::path::Path;
 
 use super::file::has_extension;
+use crate::problem::Problem;
 
 pub(super) const MESSAGES: &str = "mbox";
 
@@ -10,7 +11,8 @@ pub(super) fn is_folder(directory: &Path) -> bool {
     has_extension(directory, "mbox") && directory.join(MESSAGES).is_file()
 }
 
-/// Apple Mail calls the directory `NAME.partial.mbox` until it has written all messages.
-pub(super) fn is_incomplete(directory: &Path) -> bool {
-    has_extension(&directory.with_extension(""), "partial")
+/// The loss, if the export is incomplete. Apple Mail calls the directory `NAME.partial.mbox` until it has written all messages.
+pub(super) fn incompleteness(directory: &Path) -> Option<Problem> {
+    let detail = "Apple Mail has not finished this export, so messages are missing; export the folder again";
+    has_extension(&directory.with_extension(""), "partial").then(|| Problem::loss(directory, detail))
 }

@@ -88,6 +88,8 @@ pub fn open(path: &Path, options: &ReadOptions) -> Result<Store, OpenError> {
     } else {
         let folders = single_file(&tree, &real, &mbox_options).map_err(unreadable(path))?;
         store.folders = folders.ok_or_else(|| OpenError::UnknownFormat { path: path.to_owned() })?;
+        let export = real.parent().filter(|directory| apple::is_folder(directory));
+        store.problems.extend(export.and_then(apple::incompleteness));
     }
     if let Some(path) = &options.inbox {
         let inbox = inbox(path, &mbox_options).map_err(unreadable(path))?;

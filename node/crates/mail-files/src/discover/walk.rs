@@ -229,10 +229,7 @@ impl<'a> Walk<'a> {
 
     /// The name of the folder that Apple Mail has exported to `directory`.
     fn apple_name(&mut self, directory: &Place) -> Vec<String> {
-        if apple::is_incomplete(&directory.path) {
-            let detail = "Apple Mail has not finished this export, so messages are missing; export the folder again";
-            self.store.problems.push(Problem::loss(&directory.path, detail));
-        }
+        self.store.problems.extend(apple::incompleteness(&directory.path));
         if directory.name.is_empty() {
             return vec![leaf_without(&directory.path, "mbox")];
         }

@@ -159,7 +159,11 @@ impl Vocabulary {
                 .iter()
                 .filter(|(label, _)| matches!(chosen.meaning(label), Own(_))),
         );
-        if shows_read_state || is_english || unknown.is_empty() || !self.translations.is_empty() {
+        let translates_unread = self
+            .translations
+            .iter()
+            .any(|(_, new)| new.eq_ignore_ascii_case("unread"));
+        if shows_read_state || is_english || unknown.is_empty() || translates_unread {
             return Ok(chosen);
         }
         Err(unknown_language(unknown))
@@ -175,7 +179,7 @@ fn unknown_language(mut labels: Vec<(&String, &usize)>) -> io::Error {
     io::Error::other(format!(
         "the language of its Gmail labels is not known, and unread mail would be marked as read. The most frequent are {}. \
          Translate Gmail's own with --label, as in --label 'LABEL=Inbox', to Inbox, Sent, Drafts, Spam, Trash, Unread, Opened, \
-         Archived, Starred and Important",
+         Archived, Starred and Important. Unread is required",
         Vec::from_iter(quoted).join(", ")
     ))
 }

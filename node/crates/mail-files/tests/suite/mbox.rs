@@ -201,6 +201,12 @@ fn takeout_in_an_unknown_language_is_refused_until_it_is_translated() {
     assert!(error.contains("\"Doručené\"") && error.contains("--label"), "{error}");
     assert!(matches!(&home.open().problems[..], [loss] if loss.is_loss));
 
+    let only_inbox = ReadOptions {
+        labels: vec![("Doručené".to_owned(), "Inbox".to_owned())],
+        ..ReadOptions::default()
+    };
+    assert!(mail_files::open(&path, &only_inbox).is_err());
+
     let labels = [("Doručené", "Inbox"), ("Nepřečtené", "Unread")];
     let options = ReadOptions {
         labels: labels.map(|(old, new)| (old.to_owned(), new.to_owned())).into(),

@@ -54,7 +54,7 @@ pub(super) fn infer(folders: &mut [SourceFolder]) -> Vec<Problem> {
         if let Some((_, folder)) = ranked.min_by_key(|(rank, _)| *rank) {
             folder.special_use = Some(special);
             notes.push(Problem::Note(format!(
-                "by its name, {:?} is taken for the source's {} folder",
+                "by its name, {:?} is the {} folder of the source",
                 folder.name.join("/"),
                 special.mailbox()
             )));
