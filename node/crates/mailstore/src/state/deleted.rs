@@ -205,7 +205,7 @@ impl AccountTxn<'_, '_, '_> {
         if self.buffer.level() < Level::DELETION_KINDS {
             return Ok(None);
         }
-        let is_in_drafts = is_for_drafts(self.buffer, self.account, mailbox)?;
+        let is_in_drafts = is_for_drafts(self.buffer, self.account, mailbox, messages.len())?;
         let drafts = (messages.iter()).filter(|(_, hot)| is_in_drafts || hot.flags.contains(SystemFlags::DRAFT));
         let remaining = drafts.fold(Amount::default(), |sum, (_, hot)| sum.plus(Amount::of(hot)));
         Ok((remaining.messages > 0).then_some(DeletedDrafts {

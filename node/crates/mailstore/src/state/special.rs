@@ -75,10 +75,23 @@ pub(super) fn is_used_for(mailboxes: &Mailboxes, id: MailboxId, special: Special
         || special_use_holders(mailboxes).get(&special) == Some(&id)
 }
 
-/// Like [`is_used_for`] with drafts. Most mailboxes do not claim that use, and then no other row is read.
-pub(super) fn is_for_drafts(rows: &impl Rows, account: AccountId, id: MailboxId) -> Result<bool, Failure> {
-    let has_claim = claims(&mailbox_row(rows, account, id)?).any(|(special, ..)| special == SpecialUse::Drafts);
-    Ok(has_claim && is_used_for(&all_mailboxes(rows, account)?, id, SpecialUse::Drafts))
+/// Whether `count` messages that are expunged together from a mailbox are drafts. A mailbox that only has such a name may hold other
+/// mail, so there only a single message counts, as when a client saves a draft. Most mailboxes do not claim the use, and then no other
+/// row is read.
+pub(super) fn is_for_drafts(
+    rows: &impl Rows,
+    account: AccountId,
+    id: MailboxId,
+    count: usize,
+) -> Result<bool, Failure> {
+    if !claims(&mailbox_row(rows, account, id)?).any(|(special, ..)| special == SpecialUse::Drafts) {
+        return Ok(false);
+    }
+    let mailboxes = all_mailboxes(rows, account)?;
+    Ok(match count {
+        1 => is_used_for(&mailboxes, id, SpecialUse::Drafts),
+        _ => special_use_holders(&mailboxes).get(&SpecialUse::Drafts) == Some(&id),
+    })
 }
 
 /// Also matches by name, because a client that ignores `\Trash` moves deleted mail to a mailbox such as `Deleted Items`.

@@ -33,7 +33,11 @@ async fn replace_drafts(cluster: &Cluster, ann: &Account, mailbox: MailboxId, sy
         ann.store_flags(mailbox, &versions, StoreMode::Add, &added)
             .await
             .unwrap();
-        expunge(ann, mailbox, &versions).await;
+        // Only a single message counts as a draft by the name of its folder alone.
+        let is_named = system != SystemFlags::DRAFT && mailbox != DRAFTS;
+        for versions in versions.chunks(if is_named { 1 } else { versions.len() }) {
+            expunge(ann, mailbox, versions).await;
+        }
     }
 }
 
@@ -60,6 +64,21 @@ async fn replaced_drafts_have_their_own_limit_by_folder_or_by_flag() {
         assert_eq!(retained(&ann).await, (1, u64::from(VERSIONS_MAX) - 1), "{folder:?}");
         cluster.check(ONE, &[ANN]);
     }
+}
+
+#[tokio::test]
+async fn mail_that_is_expunged_together_from_a_folder_named_like_drafts_is_no_draft() {
+    let (cluster, ann) = with_deleted_mail().await;
+    let mailbox = ann.create(name("Entwürfe")).await.unwrap();
+    cluster.fill(&ann, mailbox, 2, 10);
+    expunge(&ann, mailbox, &uid_range(1, 2)).await;
+    replace_drafts(&cluster, &ann, DRAFTS, SystemFlags::DRAFT).await;
+    let filter = DeletedFilter {
+        folder: Some(name("Entwürfe")),
+        ..DeletedFilter::default()
+    };
+    let selection = ann.select_deleted(&filter).await.unwrap();
+    assert_eq!(selection.amount().messages + selection.drafts, 2);
 }
 
 #[tokio::test]
