@@ -53,7 +53,7 @@ pub(super) enum Shelf {
     /// Remove erased accounts and all other deleted data from the files of every shelf now
     ///
     /// The command completes the erasures that have begun, and then rewrites logs, databases and the search index. It waits for
-    /// the result, which takes up to three hours for each TB on the fullest shelf. The nodes continue if it is interrupted. Each
+    /// the result, which takes about three hours for each TB on the fullest shelf. The nodes continue if it is interrupted. Each
     /// shelf also does this by itself every four weeks. Backups, and mail that is kept for undelete, stay as they are.
     #[command(after_help = "Example:\n  holdfast shelf purge\n\n\
         Exit status: 0 every shelf is purged; 3 deleted data may remain on the nodes or shelves that it names; 1 no node has begun")]

@@ -22,7 +22,7 @@ use crate::committer::Core;
 use crate::engine::{Column, KeyRange};
 use crate::error::ShelfError;
 use crate::key::{self, Prefix};
-use crate::limits::{GARBAGE_PAGE_BYTES, GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES};
+use crate::limits::{GARBAGE_PAGE_BYTES, GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, PURGE_ROUND_BYTES};
 use crate::load;
 use crate::record::ReplicaState;
 use crate::scrub::DamagedPiece;
@@ -148,10 +148,14 @@ impl Collector {
             self.selected_files.extend(&chosen);
         }
         self.is_collecting = !chosen.is_empty();
-        let mut bytes_per_second = self.bytes_per_second;
+        let bytes_per_second = if self.required_files.is_empty() {
+            self.bytes_per_second
+        } else {
+            self.required_bytes_per_second
+        };
         if !self.is_collecting {
-            chosen = take_required(&mut self.required_files, usage.disk_free_bytes);
-            bytes_per_second = self.required_bytes_per_second;
+            // The copies must not take the shelf past its watermarks.
+            chosen = take_required(&mut self.required_files, budget.min(usage.disk_free_bytes));
         }
         if chosen.is_empty() {
             return Ok(CollectStep::Idle);
@@ -272,7 +276,7 @@ fn choose_files(mut files: Vec<BlobFile>, budget: u64, free: u64, is_collecting:
     chosen
 }
 
-/// Takes the files of the next round from `required`, within the bounds of [`choose_files`]. Drops a file whose copies, which are
+/// Takes the files of the next round from `required`, whose copies use an eighth of the `free` bytes. Drops a file whose copies, which are
 /// written twice, would take more than half of the `free` bytes.
 fn take_required(required: &mut Vec<BlobFile>, free: u64) -> Vec<u64> {
     let (mut chosen, mut bytes, mut copy_bytes) = (Vec::new(), 0, 0);
@@ -280,7 +284,7 @@ fn take_required(required: &mut Vec<BlobFile>, free: u64) -> Vec<u64> {
         let live_bytes = file.bytes.saturating_sub(file.garbage_bytes);
         if live_bytes <= free / 4 {
             (bytes, copy_bytes) = (bytes + file.bytes, copy_bytes + live_bytes);
-            if !chosen.is_empty() && (bytes > GARBAGE_ROUND_BYTES || copy_bytes > free / 8) {
+            if !chosen.is_empty() && (bytes > PURGE_ROUND_BYTES || copy_bytes > free / 8) {
                 break;
             }
             chosen.push(file.number);

@@ -127,6 +127,9 @@ pub const COMPACTION_TRIGGER_DELETIONS: usize = BLOB_WRITE_BUFFER_BYTES / PIECE_
 pub const CACHE_EVICTION_TIMEOUT: Duration = Duration::from_secs(1);
 /// Total size of the blob files that one round of garbage collection empties.
 pub const GARBAGE_ROUND_BYTES: u64 = 8 * BLOB_FILE_BYTES;
+
+/// Bytes of blob files in one round of a purge. Each round ends by compacting most keys of the blobs, so there must be few.
+pub const PURGE_ROUND_BYTES: u64 = 32 * GARBAGE_ROUND_BYTES;
 /// Bytes that garbage collection copies before it syncs and yields to other work.
 pub const GARBAGE_PAGE_BYTES: usize = COMMIT_BYTES_MAX;
 /// How far garbage collection skips ahead in a blob file after a failed read.
@@ -182,5 +185,5 @@ mail_model::limits_table!("shelf":
     GARBAGE_PERMILLE_MIN, GARBAGE_ROUND_BYTES, GARBAGE_PAGE_BYTES, SECTOR_BYTES, BAD_SECTORS_MAX, OPEN_FILES_MAX,
     BACKGROUND_JOBS, BACKGROUND_FLUSHES, FILE_READ_BYTES, FIRST_PAGE_ROWS, FIRST_PAGE_BYTES,
     ROWS_PER_TIMER_RESET as "ROWS_PER_TOUCH", STAGED_WRITE_BYTES, MANIFEST_ROLLOVER_BYTES, MANIFEST_PADDING_BYTES,
-    MANIFEST_PADDINGS_MAX, PURGE_WORKING_BYTES,
+    MANIFEST_PADDINGS_MAX, PURGE_ROUND_BYTES, PURGE_WORKING_BYTES,
 );

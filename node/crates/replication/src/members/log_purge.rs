@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::future::join_all;
-use mail_model::{ReplicaId, ShelfId};
+use mail_model::{GroupId, ReplicaId, ShelfId};
 use openraft::type_config::TypeConfigExt;
 
 use super::Groups;
@@ -23,13 +23,15 @@ impl<C: GroupTypes> Groups<C> {
         shelf: ShelfId,
         timeout: Duration,
     ) -> BTreeMap<ReplicaId, Result<(), LogPurgeError>> {
-        let (deadline, mut replicas) = (Deadline::<C>::after(timeout), self.replicas.all());
+        let mut replicas = self.replicas.all();
         replicas.retain(|replica| replica.place().shelf == shelf);
         let targets = join_all(Vec::from_iter(
             replicas.iter().map(|replica| self.purge_target(replica)),
         ))
         .await;
         let (mut pending, mut results) = (Vec::from_iter(replicas.into_iter().zip(targets)), BTreeMap::new());
+        // Set after the first round, which takes long if it frees many bodies.
+        let mut deadline = None::<Deadline<C>>;
         while !pending.is_empty() {
             // One at a time, so that users' writes do not queue behind the deletions of all groups.
             for (replica, target) in std::mem::take(&mut pending) {
@@ -37,12 +39,20 @@ impl<C: GroupTypes> Groups<C> {
                     Ok(target) => self.replicas.purge_through(&replica, target).await,
                     Err(error) => Err(error),
                 };
-                if result.as_ref().is_err_and(LogPurgeError::may_end_soon) && !deadline.is_expired() {
+                // The backup leaves the end of the system group's log unarchived as long as that has only its own reports.
+                let group = replica.status().group;
+                if deadline.is_none() && group == GroupId::SYSTEM && result == Err(LogPurgeError::HeldForBackup) {
+                    let timeout = Duration::from_millis(LOG_PURGE_READ_TIMEOUT_MS);
+                    self.requests.propose_noop(group, timeout).await;
+                }
+                let has_time = deadline.as_ref().is_none_or(|deadline| !deadline.is_expired());
+                if result.as_ref().is_err_and(LogPurgeError::may_end_soon) && has_time {
                     pending.push((replica, target));
                 } else {
                     results.insert(replica.id(), result);
                 }
             }
+            deadline.get_or_insert_with(|| Deadline::after(timeout));
             if !pending.is_empty() {
                 C::sleep(Duration::from_millis(LOG_PURGE_RETRY_MS)).await;
             }

@@ -141,7 +141,8 @@ impl Purger {
         let began_s = now_ms() / 1_000;
         let obstacles = self.purge_logs().await?;
         let purge = self.blocking(move |shelf| shelf.begin_purge(began_s, REQUESTED_PURGE_BYTES_PER_SECOND));
-        self.purge_files(purge.await?, obstacles).await
+        // All shelves have begun this purge together, and must take turns again.
+        self.purge_files(purge.await?, obstacles, first_delay(self.id)).await
     }
 
     async fn purge_if_due(&self, now_s: u64) -> Result<Vec<PurgeObstacle>, ShelfError> {
@@ -157,14 +158,14 @@ impl Purger {
             return Ok(Vec::new());
         }
         if let Some(purge) = self.shelf.resume_purge(schedule, GARBAGE_BYTES_PER_SECOND) {
-            return self.purge_files(purge, Vec::new()).await;
+            return self.purge_files(purge, Vec::new(), PURGE_INTERVAL).await;
         }
         let obstacles = self.purge_logs().await?;
         if !obstacles.is_empty() && now_s.abs_diff(schedule.due_s) < PURGE_POSTPONEMENT_MAX.as_secs() {
             return Ok(Vec::new());
         }
         let purge = self.blocking(move |shelf| shelf.begin_purge(now_s, GARBAGE_BYTES_PER_SECOND));
-        self.purge_files(purge.await?, obstacles).await
+        self.purge_files(purge.await?, obstacles, PURGE_INTERVAL).await
     }
 
     /// Purges the logs. Returns an obstacle for each replica that may still have deleted data in its log or its state.
@@ -185,13 +186,14 @@ impl Purger {
         Ok(obstacles)
     }
 
-    /// Runs a purge to its end, and schedules the next one. Adds what it has left to `obstacles`.
+    /// Runs a purge to its end, and schedules the next one `interval` after its beginning. Adds what it has left to `obstacles`.
     async fn purge_files(
         &self,
         mut purge: Purge,
         mut obstacles: Vec<PurgeObstacle>,
+        interval: Duration,
     ) -> Result<Vec<PurgeObstacle>, ShelfError> {
-        let (due_s, mut last_progress) = (purge.began_s() + PURGE_INTERVAL.as_secs(), (Instant::now(), 0));
+        let (due_s, mut last_progress) = (purge.began_s() + interval.as_secs(), (Instant::now(), 0));
         let leftovers = loop {
             let shared = self.shared.clone();
             let next_step = self.blocking(move |_| {
