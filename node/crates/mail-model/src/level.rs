@@ -124,7 +124,8 @@ const LEVELS: &[LevelInfo] = &[
     },
     LevelInfo {
         release: "0.23.0",
-        summary: "restored folders in JMAP and webmail, and keeping replaced drafts and a migration's deletions apart from deleted mail",
+        summary: "restored folders in JMAP and webmail, conversations in the order of arrival, a separate limit for deleted \
+                 drafts, holdfast export --superseded-in, and holdfast migrate server --sieve-port",
     },
 ];
 
@@ -214,8 +215,17 @@ impl Level {
     /// From this level on, a cluster can have more than 1,023 mail groups, and can start with more than 1,024 shelves.
     pub const LARGE_CLUSTERS: Self = Self(21);
 
-    /// From this level on, replaced drafts and the deletions of a migration do not count as mail that its owner deleted.
-    pub const DELETION_KINDS: Self = Self(22);
+    /// From this level on, deleted drafts have a limit of their own.
+    pub const DELETED_DRAFTS: Self = Self(22);
+
+    /// From this level on, the EMAILIDs of new messages sort in the order of arrival.
+    pub const ORDERED_EMAIL_IDS: Self = Self(22);
+
+    /// From this level on, mail groups can list the bodies that no mailbox refers to, and read the superseded copies of moved accounts.
+    pub const RETAINED_DATA_QUERIES: Self = Self(22);
+
+    /// From this level on, the directory stores the ManageSieve port of the old server of a migration.
+    pub const OLD_SERVER_SIEVE_PORT: Self = Self(22);
 
     /// From this level on, JMAP shows the restored folders that IMAP shows.
     pub const RESTORED_FOLDERS_IN_JMAP: Self = Self(22);

@@ -75,7 +75,7 @@ impl IdSeed {
     /// number, so it keeps the order of arrival wherever the message is moved or restored.
     pub(crate) fn email(&self, txn: &AccountTxn<'_, '_, '_>, number: u64) -> EmailId {
         let mut id = self.derive(b"email", txn.account, number);
-        if txn.buffer.level() >= Level::DELETION_KINDS && self.0.starts_with(Self::ORDERED) {
+        if txn.buffer.level() >= Level::ORDERED_EMAIL_IDS && self.0.starts_with(Self::ORDERED) {
             id[..4].copy_from_slice(&txn.modseq.0.to_be_bytes()[4..]);
             id[4..6].copy_from_slice(&number.to_be_bytes()[6..]);
         }

@@ -46,7 +46,7 @@ pub(super) async fn renew_import(node: CallContext, call: RenewImport) -> Result
 pub(super) async fn set_server(node: CallContext, call: SetOldServer) -> Result<Done, ApiError> {
     ensure_level(&node, Level::IMPORT).await?;
     if call.server.sieve_port.is_some() {
-        ensure_level(&node, Level::DELETION_KINDS /* SIEVE_PORT */).await?;
+        ensure_level(&node, Level::OLD_SERVER_SIEVE_PORT).await?;
     }
     let keys = node.local.wrapping_keys(&node.directory, Read::Fresh).await;
     let wrapped = keys.and_then(|keys| keys.wrap(call.password.0.as_bytes()));

@@ -448,8 +448,8 @@ impl DirectoryCommand {
             }
             Self::ChangeAccountMove(_) => Level::ACCOUNT_MOVES,
             Self::SetOldServer(SetOldServer { server: Some(server) }) if server.sieve_port.is_some() => {
-                Level::DELETION_KINDS
-            } /* SIEVE_PORT */,
+                Level::OLD_SERVER_SIEVE_PORT
+            }
             Self::ChangeTransfer(_) | Self::SetOldServer(_) => Level::IMPORT,
             Self::UpdateAccount(_) | Self::RecordLogins(_) | Self::SetMoved(_) => Level::PERSONS,
             Self::SetPolicy(command) if command.sets_folder_expiry() => Level::PERSONS,

@@ -49,7 +49,7 @@ impl GroupCommand for PurgeDeleted {
         };
         let mut purger = DeletedMailPurger::with_byte_goal(self.target_bytes.unwrap_or(u64::MAX));
         // When space is short, the drafts of all accounts go before any mail.
-        if self.target_bytes.is_some() && buffer.level() >= Level::DELETION_KINDS {
+        if self.target_bytes.is_some() && buffer.level() >= Level::DELETED_DRAFTS {
             purge_by_age(
                 buffer,
                 &mut purger,

@@ -57,7 +57,7 @@ impl Account {
         let level = self.store().client().level(self.group());
         let (candidates, next) = match cursor {
             Cursor::Deleted(deletion, uid) if level >= Level::UNDELETE => self.deleted_bodies((deletion, uid)).await?,
-            Cursor::Held(after) if level >= Level::DELETION_KINDS => self.held_bodies(after).await?,
+            Cursor::Held(after) if level >= Level::RETAINED_DATA_QUERIES => self.held_bodies(after).await?,
             _ => (Vec::new(), None),
         };
         let check = |(retained, body)| async move {

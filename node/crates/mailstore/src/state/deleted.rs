@@ -202,7 +202,7 @@ impl AccountTxn<'_, '_, '_> {
 
     /// The drafts among messages that are being expunged. Not all clients set `\Draft`, and some move old versions to Trash.
     fn drafts_among(&self, mailbox: MailboxId, messages: &[(Uid, HotRow)]) -> Result<Option<DeletedDrafts>, Failure> {
-        if self.buffer.level() < Level::DELETION_KINDS {
+        if self.buffer.level() < Level::DELETED_DRAFTS {
             return Ok(None);
         }
         let is_in_drafts = is_for_drafts(self.buffer, self.account, mailbox, messages.len())?;

@@ -60,7 +60,7 @@ pub(crate) async fn read(
     let Some((group, (address, request))) = parsed.filter(|(_, (_, request))| !request.is_change()) else {
         return Err(ApiError::refused("the call is not a request that reads mail"));
     };
-    ensure_level(&node, Level::DELETION_KINDS).await?;
+    ensure_level(&node, Level::RETAINED_DATA_QUERIES).await?;
     let ((id, _), group) = (find(&node, &address).await?, mail_group(u32::from_be_bytes(group))?);
     let topology = crate::plan::topology(&node).await?;
     if topology.groups.iter().all(|info| info.id != group) || !exists(&node.store, id, group).await? {
