@@ -184,6 +184,7 @@ const LOGS: &[(&str, &str)] = &[
     ("level-21/directory-large-cluster", "ac722d5ae57b837b"),
     ("level-22/mail-deleted-drafts", "129fc98f33d42a2f"),
     ("level-22/mail-ordered-ids", "0a04d20e8f021d77"),
+    ("level-22/directory-old-server", "83bb19bb1c357fb6"),
 ];
 
 /// A script that records a log.
