@@ -335,7 +335,7 @@ fn show(global: &Global, restore: &Restore, report: &RestoreReport) -> anyhow::R
     if !restore.in_place && !restore.dry_run && !global.quiet {
         let days = counted(restore.keep_days.into(), "day");
         note(&format!(
-            "the restored folders expire in {days}; rename a folder to keep it"
+            "the restored folders expire in {days}; to keep one, move it out or rename the top folder"
         ));
         if !restore.show {
             let command = retry_command(restore, report);

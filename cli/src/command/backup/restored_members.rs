@@ -24,7 +24,7 @@ pub(super) fn deliver(
     account: &mut RestoredAccount,
     members: &[FormerMember],
 ) -> anyhow::Result<()> {
-    let rows = Vec::from_iter(members.iter().map(member_row));
+    let mut rows = Vec::from_iter(members.iter().map(member_row));
     if let Some(path) = file {
         ensure!(
             account.is_list.is_some(),
@@ -43,6 +43,11 @@ pub(super) fn deliver(
             ));
         }
     }
+    // The team decides on these. Added by hand, they would stay in the list after they have left it.
+    let team_members = Vec::from_iter(
+        rows.extract_if(.., |row| row.is_from_team)
+            .map(|row| row.member.address),
+    );
     if let Some(list) = account
         .to
         .clone()
@@ -59,6 +64,13 @@ pub(super) fn deliver(
             names: absent.into_iter().take(IMPORT_ERRORS_SHOWN_MAX).collect(),
             reason: format!("not in {list} after the restore"),
             needs_attention: true,
+        }));
+        account.left_out.extend((!team_members.is_empty()).then(|| LeftOut {
+            kind: LeftOut::MEMBER.to_owned(),
+            count: team_members.len() as u64,
+            names: team_members.into_iter().take(IMPORT_ERRORS_SHOWN_MAX).collect(),
+            reason: "no longer in the team that the list follows".to_owned(),
+            needs_attention: false,
         }));
     }
     Ok(())

@@ -12,18 +12,22 @@ export interface Scope {
   discardedIds: Id[];
   /** Sent and Drafts. */
   ownIds: Id[];
+  /** The folders from a backup. A copy there does not say where a message is now. */
+  restoredIds: Id[];
 }
 
-const isOnlyIn = (email: EmailState, ids: Id[]) => Object.keys(email.mailboxIds).every((id) => ids.includes(id));
+function isOnlyIn(email: EmailState, ids: Id[], { restoredIds }: Scope): boolean {
+  const all = Object.keys(email.mailboxIds);
+  const ordinary = all.filter((id) => !restoredIds.includes(id));
+  return (ordinary.length > 0 ? ordinary : all).every((id) => ids.includes(id));
+}
 
 /** A conversation spans folders, but Junk and Trash keep to themselves. */
-export function visibleEmails<T extends EmailState>(
-  emails: T[],
-  { mailboxId, discardedIds, includesDiscarded }: Scope,
-): T[] {
+export function visibleEmails<T extends EmailState>(emails: T[], scope: Scope): T[] {
+  const { mailboxId, discardedIds, includesDiscarded } = scope;
   if (includesDiscarded) return emails;
   if (mailboxId && discardedIds.includes(mailboxId)) return emails.filter((email) => email.mailboxIds[mailboxId]);
-  return emails.filter((email) => !isOnlyIn(email, discardedIds));
+  return emails.filter((email) => !isOnlyIn(email, discardedIds, scope));
 }
 
 /** Takes a conversation out of the view's folder. One's own replies stay in Sent, unless the search has found them. */
@@ -34,10 +38,10 @@ export function moveChanges(emails: EmailState[], foundId: Id, targetId: Id, sco
     return inFolder.map((email) => ({ email, mailboxIds: { [mailboxId]: false, [targetId]: true } }));
   }
   // A hit in Junk or Trash stands only for what is there, and a hit elsewhere for the rest.
-  const isDiscarded = (email: EmailState | undefined) => email !== undefined && isOnlyIn(email, scope.discardedIds);
+  const isDiscarded = (email: EmailState | undefined) => email !== undefined && isOnlyIn(email, scope.discardedIds, scope);
   const isFoundDiscarded = isDiscarded(emails.find(({ id }) => id === foundId));
   const visible = emails.filter((email) => isDiscarded(email) === isFoundDiscarded);
-  const received = new Set(visible.filter((email) => !isOnlyIn(email, ownIds)));
+  const received = new Set(visible.filter((email) => !isOnlyIn(email, ownIds, scope)));
   const isDiscarding = scope.discardedIds.includes(targetId);
   const moved = visible.filter(
     (email) => received.has(email) || (email.id === foundId && (isDiscarding || received.size === 0)),

@@ -48,7 +48,14 @@ export function sourceOf(route: ListRoute): Source | undefined {
 }
 
 export function scopeOf({ mailboxId, includesDiscarded }: Source): Scope {
-  return { mailboxId, includesDiscarded, discardedIds: idsOf('junk', 'trash'), ownIds: idsOf('sent', 'drafts') };
+  const restored = [...(mailboxes.value?.values() ?? [])].filter(({ myRights }) => !myRights.mayCreateChild);
+  return {
+    mailboxId,
+    includesDiscarded,
+    discardedIds: idsOf('junk', 'trash'),
+    ownIds: idsOf('sent', 'drafts'),
+    restoredIds: restored.map(({ id }) => id),
+  };
 }
 
 function queryOf(filters: Filter[]): EmailQuery {

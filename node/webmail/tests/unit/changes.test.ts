@@ -16,6 +16,7 @@ const scope = (mailboxId?: string): Scope => ({
   mailboxId,
   discardedIds: ['junk', 'trash'],
   ownIds: ['sent', 'drafts'],
+  restoredIds: ['restored'],
 });
 
 function moved(mailboxId: string | undefined, foundId: string, target: string): string[] {
@@ -35,6 +36,12 @@ test('a move from a folder leaves all other folders alone', () => {
 test('a move from a search keeps own replies in Sent, unless the found one is deleted', () => {
   assert.deepEqual(moved(undefined, 'b', 'archive'), ['a archive']);
   assert.deepEqual(moved(undefined, 'b', 'trash'), ['a trash', 'b trash', 'd trash']);
+});
+
+test('a copy in a restored folder does not change where a message counts', () => {
+  const copied = [email('a', 'inbox'), email('b', 'sent', 'restored'), email('c', 'trash', 'restored')];
+  const changed = moveChanges(copied, 'a', 'archive', scope()).map((change) => change.email.id);
+  assert.deepEqual(changed, ['a']);
 });
 
 test('a hit in Trash stands only for what is there', () => {

@@ -73,6 +73,8 @@ struct Search {
     trail: Trail,
     /// What to report if no group has it.
     error: Option<String>,
+    /// Whether the archive of the group that the directory names has a gap.
+    has_gap: bool,
 }
 
 impl Job {
@@ -105,6 +107,7 @@ impl Job {
                 source,
                 trail,
                 error: None,
+                has_gap: false,
             });
         }
         while let Some((state, mut searches)) = states.pop_first() {
@@ -138,10 +141,16 @@ impl Job {
     /// Looks for an account in one state. Returns the state to read next, or `None` if this is the one to restore.
     async fn look(
         &self,
-        Search { source, trail, error }: &mut Search,
+        Search {
+            source,
+            trail,
+            error,
+            has_gap,
+        }: &mut Search,
         state: PastState,
         opened: &anyhow::Result<OpenedGroup>,
     ) -> anyhow::Result<Option<PastState>> {
+        *has_gap |= trail.is_new() && !opened.as_ref().is_ok_and(|opened| opened.gap.is_none());
         let mut next = match opened {
             Ok(opened) => {
                 let holding = opened.store.holding(source.id, state.0).await?;
@@ -162,6 +171,7 @@ impl Job {
                         holding: &holding,
                         position: opened.state,
                         is_last,
+                        is_before_gap: opened.gap.is_some(),
                     }),
                 )
             }
@@ -299,7 +309,9 @@ impl Job {
 
     async fn restore(
         &self,
-        Search { source, trail, .. }: &Search,
+        Search {
+            source, trail, has_gap, ..
+        }: &Search,
         opened: &OpenedGroup,
         space: &mut SpaceGuard<ClusterGauge>,
         row: &mut RestoredAccount,
@@ -317,7 +329,7 @@ impl Job {
         activity("selecting");
         let ((account, to), past) = (self.target(source).await?, opened.store.account(source.id, group));
         (row.to, row.state_ms) = (to, Some(state_ms));
-        row.is_before_gap = trail.lacks_later_changes() || opened.gap.is_some();
+        row.is_before_gap = trail.lacks_later_changes() || opened.gap.is_some() || *has_gap;
         let filter = RestoreFilter {
             is_for_other_account: self.to.is_some() && account.id() != past.id(),
             ..self.filter.clone()
@@ -370,7 +382,11 @@ impl Job {
 
     /// An empty account that is newer than the archive may have replaced one that no base snapshot of the directory has.
     async fn check_not_empty(&self, source: &Source, past: &Account, row: &mut RestoredAccount) -> anyhow::Result<()> {
-        if self.spec.at_ms.is_some() || self.accounts.is_none() || row.is_list == Some(true) || row.cards > 0 {
+        if self.spec.at_ms.is_some() || self.accounts.is_none() || row.is_list == Some(true) {
+            return Ok(());
+        }
+        let has_cards = past.store().supports_contacts(past.group()) && !past.card_rows().await?.is_empty();
+        if has_cards || !past.scripts(Freshness::Seen).await?.scripts.is_empty() {
             return Ok(());
         }
         if past

@@ -35,6 +35,8 @@ pub(super) struct Sighting<'a> {
     pub(super) position: LogPosition,
     /// Whether the archive lacks what follows this state.
     pub(super) is_last: bool,
+    /// Whether a gap follows it, which may hide a move to another group and back.
+    pub(super) is_before_gap: bool,
 }
 
 /// What to do next.
@@ -119,6 +121,9 @@ impl Trail {
         }
         if is_first {
             match sighting.map(|it| (it, it.holding.state())) {
+                Some((it, _)) if it.is_before_gap && !it.holding.is_erased => {
+                    self.to_read.extend(self.other_groups.iter())
+                }
                 // The move may have ended after the archive of its source.
                 Some((it, Some(MoveState::Sending { to, .. }))) if it.is_last => self.to_read.extend([*to]),
                 Some((it, _)) if it.holding.is_live() || it.holding.is_erased => return Next::Restore,
@@ -244,6 +249,15 @@ mod tests {
 
     /// Searches groups 1, 2 and so on. Returns the state that is restored, and whether it lacks later changes.
     fn search(named: u32, moving_from: Option<u32>, groups: &[Timeline]) -> Option<(u32, u64, bool)> {
+        search_with_gap(named, moving_from, groups, None)
+    }
+
+    fn search_with_gap(
+        named: u32,
+        moving_from: Option<u32>,
+        groups: &[Timeline],
+        gap: Option<u32>,
+    ) -> Option<(u32, u64, bool)> {
         let all = (1..).zip(groups).map(|(id, _)| GroupId(id)).collect();
         let mut state = (GroupId(named), NOW);
         let (mut trail, mut next) = (Trail::new(state, moving_from.map(GroupId), all), Next::Read(state));
@@ -281,6 +295,7 @@ mod tests {
                             holding: &holding,
                             position,
                             is_last: true,
+                            is_before_gap: gap == Some(read.0.0),
                         }),
                     )
                 }
@@ -314,6 +329,19 @@ mod tests {
             search(1, None, &[first, second(1)]),
             Some((2, 209_999, true)),
             "there and back"
+        );
+    }
+
+    #[test]
+    fn a_gap_that_hides_a_move_there_and_back_yields_to_the_other_group() {
+        let second = [resident(111_000, 100_000), departure(200_000, 1)].concat();
+        assert_eq!(
+            search_with_gap(1, None, &[resident(0, 0), second], Some(1)),
+            Some((2, 209_999, true))
+        );
+        assert_eq!(
+            search_with_gap(1, None, &[resident(0, 0), vec![]], Some(1)),
+            Some((1, NOW, false))
         );
     }
 
