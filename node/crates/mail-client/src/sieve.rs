@@ -1,18 +1,14 @@
 //! The ManageSieve client (RFC 5804). It lists and reads scripts, and changes none.
 
-use mail_model::limits::SCRIPT_BYTES_MAX;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::time::timeout;
 
 use crate::connection::{Connection, number, split_word};
 use crate::error::{ClientError, Result, ensure_at_most, printable};
-use crate::limits::{OLD_SERVER_LOGOUT_TIMEOUT, OLD_SERVER_SIEVE_BYTES_MAX, OLD_SERVER_VALUES_MAX};
+use crate::limits::{
+    OLD_SERVER_LOGOUT_TIMEOUT, OLD_SERVER_SIEVE_BYTES_MAX, OLD_SERVER_SIEVE_QUOTED_BYTES_MAX, OLD_SERVER_VALUES_MAX,
+};
 use crate::login::Login;
-
-/// The longest quoted string (RFC 5804, section 4).
-const QUOTED_BYTES_MAX: usize = 1_024;
-
-const _: () = assert!(SCRIPT_BYTES_MAX < OLD_SERVER_SIEVE_BYTES_MAX);
 
 /// A session with a ManageSieve server.
 pub struct SieveClient<S> {
@@ -141,7 +137,9 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> SieveClient<S> {
 }
 
 fn encode(text: &str) -> String {
-    if text.len() > QUOTED_BYTES_MAX || text.contains(|letter: char| letter.is_control() || "\"\\".contains(letter)) {
+    if text.len() > OLD_SERVER_SIEVE_QUOTED_BYTES_MAX
+        || text.contains(|letter: char| letter.is_control() || "\"\\".contains(letter))
+    {
         format!("{{{}+}}\r\n{text}", text.len())
     } else {
         format!("\"{text}\"")

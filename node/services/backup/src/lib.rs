@@ -22,6 +22,7 @@ mod restore;
 mod schedule;
 mod scratch;
 mod seed;
+mod source;
 mod survey;
 mod target;
 mod worker;

@@ -29,7 +29,7 @@ use super::inventory::directory_accounts;
 use super::kept_copies::KeptCopies;
 use super::limits::{SEED_BLOB_BATCH_MAX, SEED_READ_CONCURRENCY};
 use super::missing::{Records, intact_records};
-use super::survey::open_reader;
+use super::source::open_reader;
 use super::{Past, PastGroup};
 
 /// Seeds replicas from one backup.

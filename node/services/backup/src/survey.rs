@@ -8,13 +8,10 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::{Context, anyhow};
-use backup_archive::destination::{Credential, connect};
 use backup_archive::{ArchiveError, Reader};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::restored::{
-    BackupLoss, BackupSource, BackupSurvey, Relocation, RestorePlan, RestoredGroup, SurveyRequest,
-};
+use cluster_config::restored::{BackupLoss, BackupSurvey, Relocation, RestorePlan, RestoredGroup, SurveyRequest};
 use cluster_directory::{Directory, Read, SecretName};
 use jiff::Timestamp;
 use mail_model::{AccountId, GroupId, Level, LevelMark, LogPosition, ReplicaId};
@@ -31,6 +28,7 @@ use super::kept_copies::KeptCopies;
 use super::missing::lost_bodies;
 use super::relocations::Copies;
 use super::seed::apply_first_entries;
+use super::source::open_reader;
 use super::{Past, PastError, PastGroup};
 
 /// Replays every group up to the requested time and reads its bodies, so that missing data is known before the bootstrap. The
@@ -313,19 +311,6 @@ fn with_advice(group: GroupId, error: &PastError) -> anyhow::Error {
         _ => "set $TMPDIR to a directory with room for the rows and the newest log of one group".to_owned(),
     };
     anyhow!("read group {group}: {error}; {advice}")
-}
-
-/// Opens a backup.
-pub(super) async fn open_reader(source: &BackupSource) -> anyhow::Result<Reader> {
-    let credential = STANDARD.decode(&source.credential).ok();
-    let credential = credential.and_then(|bytes| Credential::from_bytes(&bytes));
-    let credential = credential.context("the credential for the backup destination is damaged")?;
-    let open = async {
-        let archive = backup_archive::Archive::open(connect(&source.place.parse()?, &credential)?).await?;
-        anyhow::Ok(Reader::new(archive, source.key.parse()?)?)
-    };
-    open.await
-        .with_context(|| format!("open the backup in {}", source.place))
 }
 
 /// How many numbers a group skips when it is restored to `position` at `now_ms`. The backup extends to `latest`.
