@@ -38,7 +38,8 @@ export function moveChanges(emails: EmailState[], foundId: Id, targetId: Id, sco
     return inFolder.map((email) => ({ email, mailboxIds: { [mailboxId]: false, [targetId]: true } }));
   }
   // A hit in Junk or Trash stands only for what is there, and a hit elsewhere for the rest.
-  const isDiscarded = (email: EmailState | undefined) => email !== undefined && isOnlyIn(email, scope.discardedIds, scope);
+  const isDiscarded = (email: EmailState | undefined) =>
+    email !== undefined && isOnlyIn(email, scope.discardedIds, scope);
   const isFoundDiscarded = isDiscarded(emails.find(({ id }) => id === foundId));
   const visible = emails.filter((email) => isDiscarded(email) === isFoundDiscarded);
   const received = new Set(visible.filter((email) => !isOnlyIn(email, ownIds, scope)));
