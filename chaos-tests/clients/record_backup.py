@@ -31,6 +31,9 @@ def change(site, user):
         ok(server.select("INBOX"))
         ok(server.copy("2", "Archive"))
         expunge(server, "3")
+        ok(server.append("Drafts", r"(\Draft)", None, message("replaced draft")))
+        ok(server.select("Drafts"))
+        expunge(server, "1")
         site.tool(f"sieve put {user} rules - --activate", "keep;")
         # The second move waits until the first has deleted its source.
         for _ in range(2):
