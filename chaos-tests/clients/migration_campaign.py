@@ -248,8 +248,9 @@ class Run:
 
 
 def run_cluster(programs: pathlib.Path, work: pathlib.Path, seeds: range) -> collections.Counter[str]:
-    route = f'[[outbound.smarthost]]\nhost = "127.0.0.1"\nport = {old_server.SMTP}\ntls = "optional"\ndomains = ["demo.test"]'
-    demo, fault = Cluster(programs, work, accounts=1, relay=None, settings=route), FAULTS[seeds[0] // RUNS_PER_CLUSTER % len(FAULTS)]
+    route = f'[[outbound.smarthost]]\nhost = "127.0.0.1"\nport = {old_server.SMTP}\ntls = "optional"\n'
+    routes = f'{route}domains = ["demo.test"]\n{route}'
+    demo, fault = Cluster(programs, work, accounts=1, relay=None, settings=routes), FAULTS[seeds[0] // RUNS_PER_CLUSTER % len(FAULTS)]
     old = OldServer(work / "old", {f"run{seed}@demo.test": PASSWORD for seed in seeds})
     with old.running(), demo.running(), concurrent.futures.ThreadPoolExecutor(len(seeds) + 1) as pool:
         site = Site(demo, old)
