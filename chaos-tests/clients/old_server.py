@@ -174,6 +174,11 @@ class OldServer:
 
         class Session(socketserver.StreamRequestHandler):
             def handle(self):
+                # A node may be killed at any time.
+                with contextlib.suppress(ConnectionError):
+                    self.talk()
+
+            def talk(self):
                 recipients = []
                 self.wfile.write(b"220 old\r\n")
                 for line in self.rfile:

@@ -8,6 +8,7 @@ import collections
 import contextlib
 import os
 import pathlib
+import shutil
 import signal
 import smtplib
 import subprocess
@@ -128,7 +129,12 @@ def export_and_import(demo, work):
         (missing,) = tool(demo, "import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
         assert "vnd.unknown" in missing and subjects(demo, CID)["Your mail filters are not active"] == 1
     tool(demo, "sieve", "put", CID, "rules", work / "good.sieve", "--activate")
+    # The script that runs here may be a correction, or an older version.
+    (missing,) = tool(demo, "import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
+    assert "a different script of that name" in missing
+    shutil.copy(work / "good.sieve", work / "Maildir" / "sieve" / "rules.sieve")
     tool(demo, "import", CID, work / "Maildir")
+    assert "is the source itself" in tool(demo, "mailbox", "merge", BOB, "--from", BOB, "--into", "Self", status=1)
     notes = tool(demo, "import", BOB, work / "Maildir", "--into", "Ann")["accounts"][0]["notes"]
     assert "--into leaves out the Sieve scripts" in notes and tool(demo, "sieve", "list", BOB)["scripts"] == []
 

@@ -97,6 +97,10 @@ impl SourceOptions {
         ensure_distinct(people, |person| person.fill(source))?;
         let first = people[0].fill(source)?;
         if !first.contains('/') && !Path::new(&first).exists() && Address::new(&first).is_ok() {
+            for person in people.iter() {
+                let is_own = Address::new(&person.fill(source)?).is_ok_and(|from| from == person.address);
+                ensure!(!is_own, "the account {} is the source itself", person.address);
+            }
             return Ok(Sources::Account(source));
         }
         if let Some(inbox) = &self.inbox {
