@@ -180,7 +180,7 @@ build-tests: deps-test build-all
 
 # The tests of webmail run in its directory, so they get absolute paths.
 test test-long webmail-test: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/debug)
-RUN_WEBMAIL_TESTS := $(NPM) test -- tests/unit/*.test.ts tests/browser/walk.test.ts
+RUN_WEBMAIL_TESTS := $(NPM) test -- tests/unit/*.test.ts tests/browser/walk.test.ts tests/browser/walls.test.ts
 
 test: deps-test webmail
 	$(RUN_TESTS) --workspace --locked
