@@ -26,6 +26,8 @@ export class Site {
   launchOptions!: LaunchOptions;
   /** The first bytes of each connection to another host. Chromium finds all other names at a server that only records. */
   readonly foreignConnections: string[] = [];
+  /** Open connections whose first bytes have not arrived, so that their host is not known yet. */
+  silentConnections = 0;
   /** Uncaught errors of all pages. */
   readonly pageErrors: Error[] = [];
   private recorder?: Server;
@@ -40,7 +42,9 @@ export class Site {
     this.balancer = await Balancer.start(ports);
     this.recorder = createServer((socket) => {
       const index = this.foreignConnections.push('') - 1;
+      this.silentConnections++;
       socket.on('error', () => undefined);
+      socket.once('close', () => this.silentConnections--);
       socket.once('data', (data) => {
         this.foreignConnections[index] = data.toString('latin1');
         socket.destroy();

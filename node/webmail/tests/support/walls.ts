@@ -104,6 +104,8 @@ export class Leaks {
     await last.goto(`https://${END_HOST}/`).catch(() => undefined);
     await waitUntil('the last connection has arrived', () => connections.filter(isOwn).length > before);
     await last.close();
+    // Chromium calls its own services at any time. Until such a connection names its host, it looks like a leak.
+    await waitUntil('each connection has named its host', () => this.site.silentConnections === 0);
     const foreign = connections.filter((bytes) => !isOwn(bytes) && !BROWSER_HOSTS.test(bytes));
     return [...this.found, ...foreign.map((bytes) => `connection ${/([a-z\d-]+\.)+[a-z]{2,}/.exec(bytes)?.[0] ?? ''}`)];
   }
