@@ -1,34 +1,24 @@
 """Fills Ann's account and a mailing list with everything that they can hold, and lists what clients see of both."""
 
-import base64
 import hashlib
 import json
-import random
 import re
 
 from address_books import Dav
-from caching_clients import log_in
 from cards import APPLE, card
-from days import ANN, BOB, CID, PASSWORD, expunge
-from jmap_nodes import USING, Client
-from migration import message, tool
-from old_server import until
-from remember import listed, ok, remember
-from sign_in import ACCOUNT_PAGE, Browser
+from list_site import LIST
+from remember import listed, remember
+from rig.demo import ANN, BOB, CID, PASSWORD
+from rig.mail import expunge, large_message, log_in, message, ok
+from rig.wait import until
+from rig.web import ACCOUNT_PAGE, JMAP_MAIL, Browser, JmapClient
 
-LIST = "physics@demo.test"
 # The active script files mail whose subject begins with "busy" into this folder.
 BUSY = "Busy"
 SCRIPT = f'require "fileinto"; if header :matches "subject" "busy*" {{ fileinto "{BUSY}"; }}'
 IMPORTED_UIDL = "from-the-old-server"
-CAPABILITIES = [*USING, *(f"urn:ietf:params:jmap:{name}" for name in ["contacts", "sieve"])]
+CAPABILITIES = [*JMAP_MAIL, *(f"urn:ietf:params:jmap:{name}" for name in ["contacts", "sieve"])]
 JMAP_TYPES = ["Mailbox", "Email", "Thread", "Identity", "AddressBook", "ContactCard", "SieveScript"]
-
-
-def large_message(subject, size):
-    """A message of about `size` bytes that hardly compresses."""
-    text = base64.encodebytes(random.Random(subject).randbytes(size * 3 // 4)).decode()
-    return message(subject, text.rstrip().replace("\n", "\r\n"))
 
 
 def responses(server):
@@ -51,7 +41,7 @@ class Contents:
     """Creating it fills the account. The folder Work has the message `large`."""
 
     def __init__(self, site, large):
-        self.site, self.jmap, self.browser = site, Client(site, 1, CAPABILITIES), Browser(site, 1)
+        self.site, self.jmap, self.browser = site, JmapClient(site, 1, CAPABILITIES), Browser(site, 1)
         self.import_maildir()
         self.add_mail(large)
         site.tool(f"sieve put {ANN} rules - --activate", SCRIPT)
@@ -69,7 +59,7 @@ class Contents:
             (maildir / name).mkdir(parents=True)
         (maildir / "cur/1700000000.old:2,S").write_bytes(message("imported"))
         (maildir / "dovecot-uidlist").write_text(f"3 V1234567 N43\n42 P{IMPORTED_UIDL} :1700000000.old\n")
-        tool(self.site, "import", ANN, maildir)
+        self.site.tool_json("import", ANN, maildir)
 
     def add_mail(self, large):
         with log_in(self.site.port(1, 143), ANN, PASSWORD) as server:
@@ -117,7 +107,7 @@ class Contents:
                 yield from (f"{name} {line}" for line in command(server, "UID FETCH 1:* (MODSEQ EMAILID THREADID)"))
 
     def jmap_facts(self, node):
-        jmap = Client(self.site, node, CAPABILITIES)
+        jmap = JmapClient(self.site, node, CAPABILITIES)
         answers = {kind: jmap.call(f"{kind}/get", ids=[] if kind in ["Email", "Thread"] else None) for kind in JMAP_TYPES}
         for kind, answer in answers.items():
             yield f"state {kind} {answer['state']}"

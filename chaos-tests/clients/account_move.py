@@ -4,8 +4,6 @@ account_move.py PROGRAMS sessions    i02: an account and a list go there and bac
 account_move.py PROGRAMS kill        the directory's leader is killed during a move
 """
 
-import collections
-import concurrent.futures
 import contextlib
 import itertools
 import json
@@ -14,86 +12,18 @@ import re
 import smtplib
 import socket
 import sys
-import threading
-import time
 
-from account_contents import BUSY, IMPORTED_UIDL, LIST, Contents, assert_same_facts, command, large_message, responses, without_busy_folder
-from caching_clients import log_in
-from days import ANN, PASSWORD
-from jmap_nodes import Client
-from list_site import Site, send, workplace
-from migration import message, subjects_in, tool
-from old_server import until
-from patience import PATIENCE_S, patiently
-from remember import ok
-from sign_in import kill
+from account_contents import BUSY, IMPORTED_UIDL, Contents, assert_same_facts, command, responses, without_busy_folder
+from list_site import LIST, Site
+from moves import Writer, assert_check_is_clean, group_of, move, run_move
+from rig.demo import ANN, PASSWORD, Demo
+from rig.host import workplace
+from rig.mail import large_message, log_in, ok, send, subjects_in
+from rig.wait import PATIENCE_S, patiently, until
+from rig.web import JmapClient
 
 # More than the buffers of a connection hold, so that the node is still reading it while the client waits.
 LARGE_BYTES = 8_000_000
-NOT_ALL_CHECKED = 1
-
-Write = collections.namedtuple("Write", "subject data began ended")
-
-
-def group_of(site, address):
-    return tool(site, "account", "show", address)["group"]
-
-
-def run_move(site, address, group, *options):
-    run = site.attempt("account", "move", address, "--to-group", str(group), *options)
-    assert run.returncode == 0, run
-
-
-def move(site, address):
-    """Moves an account to the other of the two groups."""
-    target = 3 - group_of(site, address)
-    run_move(site, address, target)
-    assert group_of(site, address) == target
-
-
-def assert_check_is_clean(site):
-    run = until("all is checked", lambda: (run := site.attempt("check", "--mail")).returncode != NOT_ALL_CHECKED and run)
-    assert run.returncode == 0, run
-
-
-class Writer:
-    """Passes one new message after the other to `store`. Every tenth has several pieces."""
-
-    def __init__(self, store):
-        self.store, self.writes, self.lock, self.future = store, [], threading.Lock(), None
-
-    @contextlib.contextmanager
-    def running(self):
-        stop = threading.Event()
-
-        def run():
-            while not stop.wait(0.05):
-                with self.lock:
-                    self.write()
-
-        with concurrent.futures.ThreadPoolExecutor(1) as thread:
-            self.future = thread.submit(run)
-            try:
-                self.wait_for(3)
-                yield self
-            finally:
-                stop.set()
-            self.future.result()
-
-    def write(self):
-        subject = f"busy {len(self.writes)}"
-        data = large_message(subject, 300_000) if len(self.writes) % 10 == 9 else message(subject)
-        began = time.time()
-        self.store(data)
-        self.writes.append(Write(subject, data, began, time.time()))
-
-    def wait_for(self, count):
-        """Waits for so many more writes."""
-        goal = len(self.writes) + count
-        until("the writes go on", lambda: self.future.result() if self.future.done() else len(self.writes) >= goal)
-
-    def subjects(self):
-        return [write.subject for write in self.writes]
 
 
 def deliver(site, node, data):
@@ -135,7 +65,7 @@ class WaitingSessions:
     """IDLE at n1, JMAP push at n2, and POP3 at n3."""
 
     def __init__(self, site):
-        self.site, self.jmap = site, Client(site, 2)
+        self.site, self.jmap = site, JmapClient(site, 2)
         self.idle = log_in(site.port(1, 143), ANN, PASSWORD)
         command(self.idle, f"SELECT {BUSY}")
         self.idle.send(b"t IDLE\r\n")
@@ -229,7 +159,7 @@ def sessions(programs, work):
         move(site, ANN)
         assert_same_facts(after, contents.facts(3))
         contents.post("second post")
-        tool(site, "mailbox", "undelete", ANN, "--subject", "deleted")
+        site.tool_json("mailbox", "undelete", ANN, "--subject", "deleted")
         assert large_message("deleted", 300_000) in site.inbox(1, ANN)
         assert_check_is_clean(site)
 
@@ -247,7 +177,7 @@ def deliver_despite_failover(site, node, data):
 
 
 def kill_leader(programs, work):
-    with Site(programs, work, accounts=1, relay=None).running() as site:
+    with Demo(programs, work / "demo", accounts=1).running() as site:
         large, target = large_message("large", LARGE_BYTES), 3 - group_of(site, ANN)
         with log_in(site.port(1, 143), ANN, PASSWORD) as server:
             ok(server.append("INBOX", None, None, large))
@@ -257,7 +187,7 @@ def kill_leader(programs, work):
         with Writer(lambda data: deliver_despite_failover(site, survivor, data)).running() as writer:
             run_move(site, ANN, target, "--no-wait")
             writer.wait_for(3)
-            kill(site, f"n{leader}")
+            site.kill(leader)
             # Nobody repeats the command.
             until("the account has moved", lambda: json.loads(site.attempt("account", "show", ANN).stdout or "{}").get("group") == target)
             # This has to wait until the first move is cleaned up.

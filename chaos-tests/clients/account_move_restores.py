@@ -4,25 +4,17 @@ moments of that time. For `tests/suite/account_move.rs`; needs root.
 account_move_restores.py PROGRAMS few|all    three moments, or every second and several moments of each copy
 """
 
-import datetime
 import math
 import shutil
 import socket
 import sys
 import time
 
-from account_contents import large_message
-from account_move import Write, Writer, assert_check_is_clean, move
-from caching_clients import log_in
-from days import ANN, PASSWORD
-from list_site import Site, workplace
-from migration import messages_in, tool
-from old_server import until
-from patience import PATIENCE_S
-from remember import ok
-
-# The largest difference between log time and this script's clock.
-TOLERANCE_S = 0.1
+from moves import Write, Writer, assert_check_is_clean, assert_once_and_whole, format_moment, move
+from rig.demo import ANN, PASSWORD, Demo
+from rig.host import workplace
+from rig.mail import large_message, log_in, messages_in, ok
+from rig.wait import PATIENCE_S, until
 
 
 def move_under_load(site):
@@ -48,22 +40,9 @@ def choose_moments(extent, start, there, back):
     return sorted([*range(math.ceil(start), math.ceil(back)), *while_copying])
 
 
-def format_moment(moment):
-    return datetime.datetime.fromtimestamp(moment, datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
-
-
-def assert_once_and_whole(found, writes, moment):
-    """The writes came one after the other, so the account must have the first ones, and no others."""
-    certain = sum(write.ended < moment - TOLERANCE_S for write in writes)
-    possible = sum(write.began < moment + TOLERANCE_S for write in writes)
-    assert 0 < certain <= len(found) <= possible, (format_moment(moment), certain, len(found), possible)
-    wrong = [write.subject for write, data in zip(writes, found) if data != write.data]
-    assert not wrong, (format_moment(moment), wrong)
-
-
 def restore_account(site, archive, moment):
     """Returns the messages of the restored INBOX."""
-    report = tool(site, "backup", "restore", archive, "--account", ANN, "--at", format_moment(moment))
+    report = site.tool_json("backup", "restore", archive, "--account", ANN, "--at", format_moment(moment))
     [folder] = [folder["into"] for folder in report["folders"] if folder["name"] == "INBOX"]
     with log_in(site.port(1, 143), ANN, PASSWORD) as server:
         return [data for _, data in messages_in(server, folder)]
@@ -72,25 +51,25 @@ def restore_account(site, archive, moment):
 def restore_cluster(programs, work, archive, key, moment):
     """Returns the messages of the INBOX in a new cluster, which must also accept another one."""
     work.mkdir()
-    site = Site(programs, work, nodes=1, accounts=0, relay=None)
+    site = Demo(programs, work / "demo", nodes=1, accounts=0)
     site.options += ["--restore-from", archive, "--key", key, "--at", format_moment(moment)]
     with site.running():
         found = site.inbox(1, ANN)
         with log_in(site.port(1, 143), ANN, PASSWORD) as server:
             ok(server.append("INBOX", None, None, b"Subject: later\r\n\r\n"))
-        until("the account has one more message", lambda: tool(site, "account", "show", ANN)["messages"] == len(found) + 1)
+        until("the account has one more message", lambda: site.tool_json("account", "show", ANN)["messages"] == len(found) + 1)
         assert_check_is_clean(site)
     shutil.rmtree(work)
     return found
 
 
 def main(programs, work, extent):
-    site, archive = Site(programs, work, nodes=1, accounts=2, relay=None), work / "archive"
+    site, archive = Demo(programs, work / "demo", nodes=1, accounts=2), work / "archive"
     with site.running():
-        tool(site, "backup", "run", "--to", archive)
-        tool(site, "backup", "schedule", "--log-every", "1")
+        site.tool_json("backup", "run", "--to", archive)
+        site.tool_json("backup", "schedule", "--log-every", "1")
         writes, times = move_under_load(site)
-        tool(site, "backup", "run")
+        site.tool_json("backup", "run")
         moments = choose_moments(extent, *times)
         for moment in moments:
             assert_once_and_whole(restore_account(site, archive, moment), writes, moment)

@@ -9,9 +9,10 @@ import threading
 from xml.etree import ElementTree
 
 from cards import by_uid, card
-from old_server import until
+from rig.demo import ANN, PASSWORD
+from rig.wait import until
 
-OWNER, PASSWORD = "user1@demo.test", "demo"
+OWNER = ANN
 BOOK = f"/dav/addressbooks/{OWNER}/contacts/"
 CARD_DATA = "{urn:ietf:params:xml:ns:carddav}address-data"
 SYNC = """<sync-collection xmlns="DAV:"><sync-token>{}</sync-token><sync-level>1</sync-level>
@@ -40,10 +41,6 @@ def root_url(site, node):
     return f"https://localhost:{site.port(node, 443)}/"
 
 
-def ca_file(site):
-    return site.directory / "admin/ca.pem"
-
-
 def assert_same(found, expected):
     differing = {key for key in found.keys() | expected.keys() if found.get(key) != expected.get(key)}
     assert not differing, {key: (found.get(key, b"")[:600], expected.get(key, b"")[:600]) for key in differing}
@@ -53,7 +50,7 @@ class Dav:
     """One connection to the default book. After an error, the next request connects again."""
 
     def __init__(self, site, node):
-        tls = ssl.create_default_context(cafile=ca_file(site))
+        tls = ssl.create_default_context(cafile=site.ca_file)
         self.connection = http.client.HTTPSConnection("localhost", site.port(node, 443), context=tls, timeout=60)
 
     def request(self, method, name="", body=None, headers=()):
@@ -93,7 +90,7 @@ class Vdirsyncer:
 
     def move_to(self, node):
         """It keeps what it knows about the cards."""
-        values = {"url": root_url(self.site, node), "user": OWNER, "password": PASSWORD, "ca": ca_file(self.site)}
+        values = {"url": root_url(self.site, node), "user": OWNER, "password": PASSWORD, "ca": self.site.ca_file}
         (self.directory / "config").write_text(VDIRSYNCER.format(directory=self.directory, **values))
         self.run("discover")
 

@@ -11,7 +11,7 @@ import re
 import ssl
 import sys
 
-from patience import patiently
+from rig.wait import patiently
 
 # Line ends are what is tested: this one matches none, so that it mends none.
 imaplib.MapCRLF = re.compile(b"(?!)")

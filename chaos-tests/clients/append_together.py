@@ -13,7 +13,7 @@ import re
 import ssl
 import sys
 
-from patience import patiently
+from rig.wait import patiently
 
 # Line ends stay as they are: this matches none.
 imaplib.MapCRLF = re.compile(b"(?!)")

@@ -1,28 +1,9 @@
 """Mail clients that keep what they have downloaded, for `migration.py`. Each can be pointed at another port."""
 
-import imaplib
 import re
 import subprocess
 
-from patience import patiently
-from remember import ok
-
-
-def log_in(port, user, password):
-    def attempt():
-        server = imaplib.IMAP4("127.0.0.1", port)
-        server.authenticate("PLAIN", lambda _: f"\0{user}\0{password}".encode())
-        return server
-
-    return patiently(attempt)
-
-
-def flags_in(line):
-    return sorted(set(re.search(rb"FLAGS \((.*?)\)", line)[1].decode().split()) - {"\\Recent"})
-
-
-def uid_in(line):
-    return int(re.search(rb"UID (\d+)", line)[1])
+from rig.mail import flags_in, log_in, ok, uid_in
 
 
 class Mbsync:

@@ -12,13 +12,13 @@ import random
 import sys
 import threading
 
-from address_books import BOOK, OWNER, PASSWORD, Dav, Vdirsyncer, assert_same, ca_file, changed, root_url, two_writers_give_one_412
+from address_books import BOOK, OWNER, Dav, Vdirsyncer, assert_same, changed, root_url, two_writers_give_one_412
 from cards import APPLE, AWKWARD, by_uid, card
 from desktop import evolution, thunderbird
-from jmap_nodes import Client
-from list_site import Site, workplace
-from old_server import until
-from sign_in import kill
+from rig.demo import BASE_PORT, PASSWORD, Demo
+from rig.host import workplace
+from rig.wait import until
+from rig.web import JmapClient
 
 NODES, ACCOUNTS, RACES, PUTS_BETWEEN_KILLS = [1, 2, 3], 4, 200, 10
 USING = ["urn:ietf:params:jmap:core", "urn:ietf:params:jmap:contacts"]
@@ -73,7 +73,7 @@ def change_files(vdirsyncer, created, edited, deleted):
 
 def sync_while_nodes_are_killed(site, bird, vdirsyncer):
     """vdirsyncer begins at n1, and Thunderbird at n2."""
-    kill(site, "n3")
+    site.kill(3)
     thunderbird_gets_only(bird, change_files(vdirsyncer, "file-1", "folded", "markup"), vdirsyncer)
     thunderbird_to_vdirsyncer(bird, vdirsyncer, "bird-1", "Plus+And.Dots..", "photo")
     bird.call("sync", "contacts")
@@ -82,7 +82,7 @@ def sync_while_nodes_are_killed(site, bird, vdirsyncer):
 
     site.restart(3)
     written = change_files(vdirsyncer, "file-2", "bird-1", "file-1")
-    kill(site, "n2")
+    site.kill(2)
     bird.call("moveTo", root_url(site, 3))
     thunderbird_gets_only(bird, written, vdirsyncer)
     thunderbird_to_vdirsyncer(bird, vdirsyncer, "bird-2", "file-2", "line-feeds")
@@ -93,7 +93,7 @@ def sync_while_nodes_are_killed(site, bird, vdirsyncer):
     print("Thunderbird's node is killed, and it goes on at another with its sync tokens", flush=True)
 
     site.restart(2)
-    kill(site, "n1")
+    site.kill(1)
     vdirsyncer.move_to(2)
     assert "Copying" not in (log := vdirsyncer.sync()), log
     thunderbird_gets_only(bird, change_files(vdirsyncer, "file-3", "bird-2", "file-2"), vdirsyncer)
@@ -113,7 +113,7 @@ def thunderbird_recovers_from_an_unknown_token(bird, vdirsyncer):
 def thunderbird_repeats_a_change_after_an_outage(site, bird, vdirsyncer):
     """Thunderbird is at n3, which has no quorum without the others."""
     for node in (1, 2):
-        kill(site, f"n{node}")
+        site.kill(node)
     assert bird.call("failsToRename", "contacts", "file-4", "Renamed without a quorum")
     for node in (1, 2):
         site.restart(node)
@@ -126,7 +126,7 @@ def thunderbird_repeats_a_change_after_an_outage(site, bird, vdirsyncer):
 
 
 def jmap_changes_one_line(site, vdirsyncer):
-    client, before = Client(site, 3, USING), vdirsyncer.cards()
+    client, before = JmapClient(site, 3, USING), vdirsyncer.cards()
     contacts = {contact["uid"]: contact for contact in client.call("ContactCard/get", ids=None)["list"]}
     assert contacts.keys() == before.keys(), sorted(contacts)
     ada = contacts["apple"]
@@ -145,7 +145,7 @@ def jmap_changes_one_line(site, vdirsyncer):
 
 def evolution_syncs_both_ways(site, home, vdirsyncer):
     before = vdirsyncer.cards()
-    found = evolution(home, ca_file(site), root_url(site, 3) + BOOK[1:])
+    found = evolution(home, site.ca_file, root_url(site, 3) + BOOK[1:])
     assert sorted(found) == sorted(before), found
     vdirsyncer.sync()
     after = vdirsyncer.cards()
@@ -181,7 +181,7 @@ def kills_lose_no_card(site, kills, draw):
         try:
             for victim in draw.choices(NODES, k=kills):
                 wait_for_more()
-                kill(site, f"n{victim}")
+                site.kill(victim)
                 site.restart(victim)
             wait_for_more()
         finally:
@@ -196,11 +196,11 @@ def kills_lose_no_card(site, kills, draw):
 
 
 def main(programs, seed="1", kills="8"):
-    with workplace() as work, Site(programs, work, accounts=ACCOUNTS).running() as site:
+    with workplace() as work, Demo(programs, work / "demo", accounts=ACCOUNTS, relay=BASE_PORT).running() as site:
         vdirsyncer = Vdirsyncer(site, work / "vdirsyncer", 1)
         vdirsyncer.change(AWKWARD)
         vdirsyncer.sync()
-        with thunderbird(work / "thunderbird", ca_file(site)) as bird:
+        with thunderbird(work / "thunderbird", site.ca_file) as bird:
             thunderbird_finds_both_books(site, bird, AWKWARD)
             print(f"Thunderbird gets {len(AWKWARD)} cards byte for byte, and the site's people as a read-only book", flush=True)
             sync_while_nodes_are_killed(site, bird, vdirsyncer)

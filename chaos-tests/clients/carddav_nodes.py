@@ -11,13 +11,12 @@ import tempfile
 from address_books import Vdirsyncer, assert_same, changed, two_writers_give_one_412
 from cards import APPLE, AWKWARD, card
 from list_site import Site
-from sign_in import kill
 
 
 def sync_both_ways(site, first, second):
     first.change(AWKWARD)
     first.sync()
-    kill(site, "n3")
+    site.kill(3)
     second.sync()
     assert_same(second.cards(), AWKWARD)
     changes = {"new": card("new", "New"), "apple": APPLE.replace(b"boat", b"barge"), "photo": None}

@@ -12,13 +12,12 @@ import os
 import pathlib
 import shutil
 import signal
-import socket
 import subprocess
 import tempfile
 from collections.abc import Iterable, Iterator
 
-from old_server import until
-from patience import PATIENCE_S
+from rig.host import is_listening
+from rig.wait import PATIENCE_S, until
 
 CACHE = pathlib.Path("/var/cache/holdfast-tests/cyrus")
 PACKAGES = ["cyrus-common", "cyrus-imapd", "cyrus-caldav"]
@@ -74,11 +73,6 @@ def unpack() -> pathlib.Path:
                 subprocess.run(["dpkg", "-x", package, downloads / "files"], check=True)
             (downloads / "files").rename(CACHE)
     return CACHE
-
-
-def is_listening(port: int) -> bool:
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
 def log_in(user: str = USER) -> imaplib.IMAP4:

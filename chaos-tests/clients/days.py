@@ -7,18 +7,16 @@ import imaplib
 import poplib
 import re
 import smtplib
-import ssl
 import tempfile
-import urllib.request
 
 from letters import LETTERS
-from patience import patiently
-from remember import ok
+from rig.demo import ANN, BOB, CID, EVE, PASSWORD
+from rig.mail import expunge, ok
+from rig.wait import patiently
+from rig.web import post_account_form
 
-PASSWORD = "demo"
 # Ann has many folders, Bob reads over POP3, Cid gets mail by other names, Eve has no room left. On the last day the
 # administrator locks one account and removes another. Until then all log in.
-ANN, BOB, CID, EVE = (f"user{number}@demo.test" for number in range(1, 5))
 LOCKED, LEAVER, DORA = "locked@demo.test", "leaver@demo.test", "dora@other.test"
 PEOPLE = [ANN, BOB, CID, EVE, LOCKED, LEAVER, DORA]
 # Gets notices on the day on which the archive is opened, so that this mail is not compared.
@@ -195,15 +193,6 @@ def deliver(server, to, name):
     assert not refused, refused
 
 
-def post_account_form(demo, user, fields, path="/account"):
-    """Returns the account page that answers a form."""
-    tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=demo.directory / "admin/ca.pem"))
-    browser = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls)
-    form = f"address={user}&password={PASSWORD}&{fields}"
-    with browser.open(f"https://localhost:{demo.port(1, 443)}{path}", form.encode(), timeout=60) as page:
-        return page.read().decode()
-
-
 def app_password(demo, user, name):
     """Makes one on the page, as its owner does."""
     return re.search('"secret">([^<]+)', post_account_form(demo, user, f"action=make&name={name}"))[1]
@@ -217,8 +206,3 @@ def imap(demo, node, user):
 
 def append(server, mailbox, name, flags, date):
     ok(server.append(f'"{mailbox}"', flags, date and f'"{date}"', LETTERS[name]))
-
-
-def expunge(server, messages):
-    ok(server.store(messages, "+FLAGS.SILENT", r"(\Deleted)"))
-    ok(server.expunge())

@@ -8,9 +8,10 @@ import signal
 import socket
 import subprocess
 
-from address_books import OWNER, PASSWORD
-from list_site import is_listening
-from old_server import until
+from address_books import OWNER
+from rig.demo import PASSWORD
+from rig.host import background, is_listening
+from rig.wait import until
 
 SCRIPTS = pathlib.Path(__file__).resolve().parent / "carddav"
 MARIONETTE_PORT = 2828
@@ -54,11 +55,8 @@ def confined(home, ca, command, variables, **options):
 def display():
     """Its socket is abstract, and so belongs to the network namespace."""
     command = ["Xvfb", "-displayfd", "1", "-nolisten", "tcp", "-nolisten", "unix"]
-    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
-        try:
-            yield f":{int(server.stdout.readline())}"
-        finally:
-            server.terminate()
+    with background(command, stdout=subprocess.PIPE, text=True) as server:
+        yield f":{int(server.stdout.readline())}"
 
 
 class Thunderbird:

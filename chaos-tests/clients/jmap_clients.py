@@ -11,8 +11,8 @@ import pathlib
 import subprocess
 import sys
 
-from days import PASSWORD
-from list_site import Site, workplace
+from rig.demo import BASE_PORT, PASSWORD, Demo
+from rig.host import workplace
 
 HERE = pathlib.Path(__file__).resolve().parent
 
@@ -23,8 +23,8 @@ def main(programs: str, libraries: pathlib.Path, corpus: str | None) -> None:
         "jmap-jam": ["node", libraries / "with_jam.mjs"],
         "jmap-client": [libraries / "debug/with-crate"],
     }
-    with workplace() as work, Site(programs, work).running() as site:
-        trust = dict.fromkeys(["REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS", "SSL_CERT_FILE"], str(site.directory / "admin/ca.pem"))
+    with workplace() as work, Demo(programs, work / "demo", relay=BASE_PORT).running() as site:
+        trust = dict.fromkeys(["REQUESTS_CA_BUNDLE", "NODE_EXTRA_CA_CERTS", "SSL_CERT_FILE"], str(site.ca_file))
         environment = {**os.environ, **trust, "PYTHONPATH": str(libraries / "python")}
         for node, (name, command) in enumerate(clients.items(), 1):
             arguments = [f"localhost:{site.port(node, 443)}", f"user{node}@demo.test", PASSWORD]

@@ -18,7 +18,7 @@ from typing import Any
 
 import cyrus
 from jmap_cyrus_kinds import KINDS, Difference, Message
-from patience import PATIENCE_S
+from rig.wait import PATIENCE_S
 
 MAIL = "urn:ietf:params:jmap:mail"
 # Ids and `receivedAt` are left out: each server chooses its own.

@@ -4,44 +4,17 @@ namespace of its own.
 jmap_nodes.py PROGRAMS
 """
 
-import base64
 import json
-import pathlib
-import ssl
 import sys
-import tempfile
-import urllib.request
 
-from caching_clients import flags_in, log_in
-from migration import subjects_in, tool
-from old_server import until
-from record import Demo
+from rig.demo import ANN, BASE_PORT, PASSWORD, Demo
+from rig.host import workplace
+from rig.mail import flags_in, log_in, subjects_in
+from rig.wait import until
+from rig.web import JmapClient
 
-OWNER, RECIPIENT, PASSWORD = "user1@demo.test", "user2@demo.test", "demo"
-USING = [f"urn:ietf:params:jmap:{name}" for name in ["core", "mail", "submission"]]
+OWNER, RECIPIENT = ANN, "user5@demo.test"
 MESSAGE = f"From: {OWNER}\r\nTo: {RECIPIENT}\r\nSubject: later\r\nMessage-ID: <later@demo.test>\r\n\r\nx\r\n".encode()
-
-
-class Client:
-    def __init__(self, demo, node, using=USING):
-        self.using = using
-        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=demo.directory / "admin/ca.pem"))
-        self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls)
-        self.opener.addheaders = [("Authorization", "Basic " + base64.b64encode(f"{OWNER}:{PASSWORD}".encode()).decode())]
-        self.origin = f"https://localhost:{demo.port(node, 443)}"
-        self.session = json.load(self.opener.open(f"{self.origin}/.well-known/jmap"))
-        self.account = self.session["primaryAccounts"][using[1]]
-
-    def open(self, url, body=None, **variables):
-        url = self.session[url].format(accountId=self.account, **variables)
-        assert url.startswith(self.origin), url
-        return self.opener.open(urllib.request.Request(url, body, {"Content-Type": "application/json"}), timeout=120)
-
-    def call(self, method, **arguments):
-        request = {"using": self.using, "methodCalls": [[method, {"accountId": self.account, **arguments}, "c"]]}
-        name, response, _ = json.load(self.open("apiUrl", json.dumps(request).encode()))["methodResponses"][0]
-        assert name == method and not response.get("notCreated"), response
-        return response
 
 
 def import_at_one_node_and_read_at_the_others(demo, first, second):
@@ -74,17 +47,18 @@ def send_later(demo, first, second, email):
 
 def selftest_and_service_page_know_jmap(demo, client):
     # Without the built files of webmail, the self-test would report a fault.
-    file = demo.directory / "cluster.toml"
-    file.write_text("".join(line for line in file.read_text().splitlines(True) if not line.startswith("webmail_")))
-    assert [check["state"] for check in tool(demo, "selftest")["checks"] if check["service"] == "jmap"] == ["ok"] * 3
+    original = demo.cluster_file.read_text()
+    demo.cluster_file.write_text("".join(line for line in original.splitlines(True) if not line.startswith("webmail_")))
+    assert [check["state"] for check in demo.tool_json("selftest")["checks"] if check["service"] == "jmap"] == ["ok"] * 3
+    demo.cluster_file.write_text(original)
     page = client.opener.open(client.origin).read().decode()
     assert '(JMAP): <span class="good">works' in page and f"{client.origin}/.well-known/jmap" in page, page
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        demo = Demo(pathlib.Path(sys.argv[1]), pathlib.Path(directory) / "demo", 20_000)
+    with workplace() as work:
+        demo = Demo(sys.argv[1], work / "demo", accounts=5, relay=BASE_PORT)
         with demo.running():
-            first, second = Client(demo, 1), Client(demo, 2)
+            first, second = JmapClient(demo, 1), JmapClient(demo, 2)
             send_later(demo, first, second, import_at_one_node_and_read_at_the_others(demo, first, second))
             selftest_and_service_page_know_jmap(demo, first)

@@ -1,23 +1,18 @@
 """People and groups are copied from another directory server, which changes and then fails. For `tests/suite/ldap.rs` and
-`make active-directory`. It needs root, and moves into a network namespace of its own.
+`make active-directory`. It needs root.
 
 ldap_source.py PROGRAMS slapd|samba
 """
 
 import imaplib
 import json
-import os
-import pathlib
 import smtplib
-import subprocess
 import sys
-import tempfile
 
-from caching_clients import log_in
-from days import PASSWORD as LOCAL_PASSWORD
-from migration import message, subjects_in, tool
-from old_server import until
-from record import Demo
+from rig.demo import Demo, PASSWORD as LOCAL_PASSWORD
+from rig.host import workplace
+from rig.mail import log_in, message, subjects_in
+from rig.wait import until
 from source_servers import Samba, Slapd, replace
 
 PASSWORD, NEW_PASSWORD = "First-pa55word", "Second-pa55word"
@@ -38,16 +33,16 @@ def fill(source):
 
 
 def sync(demo, *options, status=0):
-    return tool(demo, "ldap", "sync", *options, status=status)
+    return demo.tool_json("ldap", "sync", *options, status=status)
 
 
 def accounts(demo):
-    return {row["addresses"][0].split("@")[0]: row for row in tool(demo, "account", "list")}
+    return {row["addresses"][0].split("@")[0]: row for row in demo.tool_json("account", "list")}
 
 
 def problems(demo):
     """The subjects of the problems with the source that `holdfast status` shows."""
-    status = subprocess.run([demo.tool_path, "--dir", demo.directory, "--json", "status"], capture_output=True, text=True)
+    status = demo.attempt("status")
     return [problem["subject"] for problem in json.loads(status.stdout)["problems"] if problem["kind"] == "ldap-source"]
 
 
@@ -78,11 +73,11 @@ def copy_for_the_first_time(demo, source):
     assert sorted(map(str, done["changes"])) == sorted(map(str, preview["changes"]))
     assert [change["name"] for change in done["changes"] if change["action"] == "adopt"] == ["user1@demo.test"]
     assert sync(demo)["changes"] == []
-    assert tool(demo, "ldap", "source", "status")["last_sync"]["people"] == source.crowd + len(NAMED)
+    assert demo.tool_json("ldap", "source", "status")["last_sync"]["people"] == source.crowd + len(NAMED)
 
     ann = accounts(demo)["ann"]
     assert (ann["addresses"], ann["uid"], ann["surname"]) == (["ann@demo.test", "ann.2@demo.test"], "ann", "Ann"), ann
-    assert len(tool(demo, "team", "show", "crowd")["members"]) == source.crowd
+    assert len(demo.tool_json("team", "show", "crowd")["members"]) == source.crowd
     assert all(accepts(demo, 1, name, PASSWORD) for name in ["ann", "cid", "user1"])
     assert not accepts(demo, 1, "user1", LOCAL_PASSWORD)
     send(demo, "lab", "to the lab")
@@ -99,7 +94,7 @@ def follow_changes(demo, source):
     found = accounts(demo)
     assert found["robert"]["source_dn"].lower() == source.dn("robert") and "bob" not in found
     assert [(found[name]["state"], found[name]["source_status"]) for name in ["cid", "dan"]] == [("active", "blocked"), ("disabled", "removed")]
-    assert tool(demo, "team", "show", "optics")["members"] == ["ann@demo.test"]
+    assert demo.tool_json("team", "show", "optics")["members"] == ["ann@demo.test"]
     assert not accepts(demo, 1, "cid", PASSWORD) and not accepts(demo, 1, "ann", PASSWORD)
     send(demo, "cid", "to a blocked person")
 
@@ -131,7 +126,7 @@ def outlast_an_outage(demo, source):
 def catch_up_on_the_schedule(demo):
     until("the schedule has copied Eve", lambda: "eve" in accounts(demo))
     wait_for_problems(demo)
-    tool(demo, "ldap", "source", "unlink", "dan@demo.test")
+    demo.tool_json("ldap", "source", "unlink", "dan@demo.test")
     assert accounts(demo)["dan"]["source_dn"] is None
 
 
@@ -140,13 +135,12 @@ def scenario(demo, source):
     fill(source)
     # The first start writes the cluster file.
     with demo.running():
-        cluster_file = demo.directory / "cluster.toml"
-    plain = cluster_file.read_text()
-    cluster_file.write_text(plain.replace("[limits]\n", f"{source.table()}\n[limits]\n"))
+        plain = demo.cluster_file.read_text()
+    demo.cluster_file.write_text(plain.replace("[limits]\n", f"{source.table()}\n[limits]\n"))
     with demo.running():
         for step in [copy_for_the_first_time, follow_changes, hold_mass_removal, outlast_an_outage]:
             step(demo, source)
-    cluster_file.write_text(plain.replace("[limits]\n", f"{source.table()}interval_s = 5\n\n[limits]\n"))
+    demo.cluster_file.write_text(plain.replace("[limits]\n", f"{source.table()}interval_s = 5\n\n[limits]\n"))
     source.start()
     source.change([source.person("eve", ["eve@demo.test"])])
     with demo.running():
@@ -154,14 +148,9 @@ def scenario(demo, source):
 
 
 if __name__ == "__main__":
-    if "HOLDFAST_OWN_NETWORK" not in os.environ:
-        environment = os.environ | {"HOLDFAST_OWN_NETWORK": "1", "PATH": os.environ["PATH"] + ":/usr/sbin:/sbin"}
-        os.execvpe("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv], environment)
-    subprocess.run("ip link set lo up".split(), check=True)
-    with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        work = pathlib.Path(directory)
+    with workplace() as work:
         server = {"slapd": Slapd, "samba": Samba}[sys.argv[2]](work / "source")
         try:
-            scenario(Demo(pathlib.Path(sys.argv[1]).resolve(), work / "demo", 20_000), server)
+            scenario(Demo(sys.argv[1], work / "demo", accounts=1), server)
         finally:
             server.stop()

@@ -22,24 +22,15 @@ import time
 import urllib.parse
 import urllib.request
 
-from days import ANN, BOB, CID, EVE
-from list_site import POSTFIX_PORT, Sink, Site, postfix, serve_dns, workplace
-from migration import tool
-from old_server import until
-from sign_in import Browser, kill
+from list_site import LIST, POSTFIX_PORT, Sink, Site, postfix, serve_dns, subjects_up_to
+from rig.demo import BOB, CID, EVE
+from rig.host import workplace
+from rig.mail import subject_of
+from rig.wait import until
+from rig.web import Browser
 
-LIST = "physics@demo.test"
 # A list queues the copies for 100 members at a time.
 LOCAL_MEMBERS, REMOTE_MEMBERS = 50, 350
-
-
-def subject_of(data):
-    return re.search(rb"^Subject: (.*)\r$", data, re.MULTILINE)[1].decode()
-
-
-def subjects_up_to(site, node, member, last):
-    """Waits until a member has the post `last`, and returns the subjects of all its mail."""
-    return until(f"{member} has {last}", lambda: last in (subjects := [*map(subject_of, site.inbox(node, member))]) and subjects)
 
 
 def leave_with_one_click(site, member):
@@ -57,7 +48,7 @@ def post(programs, work):
     with Site(programs, work).running() as site:
         site.create_list(LIST, [BOB, CID, EVE], "archive=public")
         site.submit(1, LIST, "first post")
-        kill(site, "n1")
+        site.kill(1)
         for member in [BOB, CID, EVE]:
             subjects_up_to(site, 2, member, "first post")
             assert b"\r\nList-Unsubscribe: <" in site.inbox(3, member)[0], member
@@ -130,7 +121,7 @@ def kills(programs, work, count="20", seed="1"):
             until("a post is accepted", try_to_post)
             busy, copies = until("a node hands it out", busy_node)
             victim = busy if number % 4 else draw.choice([node for node in nodes if node != busy])
-            kill(site, f"n{victim}")
+            site.kill(victim)
             interrupted += victim == busy and copies < len(local + remote)
             print(f"kill {number}: n{victim}, after n{busy} had queued {copies:.0f} copies", flush=True)
             site.restart(victim)
@@ -165,12 +156,12 @@ def dnsbl(programs, work):
     settings = "relay_domains = example.net\nsmtpd_recipient_restrictions = reject_rbl_client bl.demo.test=127.0.0.2"
     with Site(programs, work, nodes=1).running() as site, postfix(work / "postfix", settings):
         serve_dns(forward)
-        tool(site, "list", "allow", "192.0.2.8")
-        tool(site, "list", "deny", "192.0.2.0/28")
+        site.tool_json("list", "allow", "192.0.2.8")
+        site.tool_json("list", "deny", "192.0.2.0/28")
         until("Postfix refuses a denied client", lambda: reply_to("192.0.2.7")[0] == 554)
         print(*reply_to("192.0.2.7"))
         assert [reply_to(client)[0] for client in ["192.0.2.8", "192.0.2.99"]] == [250, 250]
-        tool(site, "list", "remove", "192.0.2.0/28")
+        site.tool_json("list", "remove", "192.0.2.0/28")
         until("Postfix accepts the client again", lambda: reply_to("192.0.2.7")[0] == 250)
 
 

@@ -15,11 +15,12 @@ import sys
 from selenium.webdriver.common.by import By
 
 import mailman3
-from days import ANN, BOB, CID, PASSWORD
-from list_site import POSTFIX_PORT, Sink, Site, letter, send, workplace
-from lists import LIST, subjects_up_to
-from old_server import until
-from sign_in_browser import Chromium
+from list_site import LIST, POSTFIX_PORT, Sink, Site, subjects_up_to
+from rig.chromium import Chromium
+from rig.demo import ANN, BOB, CID, PASSWORD
+from rig.host import workplace
+from rig.mail import letter, send
+from rig.wait import until
 
 ZOE, BANNED, STRANGER = "zoe@example.net", "spammer@example.org", "stranger@example.org"
 PAGE, WIDTHS = f"/lists/{LIST}", [1280, 390]

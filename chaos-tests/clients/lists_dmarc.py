@@ -25,10 +25,11 @@ import dns.rcode
 import dns.rdatatype
 import dns.rrset
 
-from days import BOB, PASSWORD
-from list_site import Sink, Site, letter, send, serve_dns, workplace
-from migration import tool
-from old_server import until
+from list_site import Sink, Site, serve_dns
+from rig.demo import BOB, PASSWORD
+from rig.host import workplace
+from rig.mail import letter, send
+from rig.wait import until
 
 LIST_DOMAIN, REMOTE_MEMBER = "demo.test", "member@example.net"
 POLICIES = ["norecord", "none", "quarantine", "reject"]
@@ -121,8 +122,8 @@ def judge(site, records, case, data):
 
 def add_local_authors(site):
     for domain in [domain_of(policy, "local") for policy in POLICIES]:
-        tool(site, "domain", "add", domain)
-        tool(site, "account", "add", f"author@{domain}", "--password-stdin", line=PASSWORD)
+        site.tool_json("domain", "add", domain)
+        site.tool_json("account", "add", f"author@{domain}", "--password-stdin", line=PASSWORD)
     until("the keys sign for all domains", lambda: site.attempt("dkim", "show").returncode == 0 or time.sleep(1))
 
 

@@ -4,13 +4,13 @@ import base64
 import contextlib
 import json
 import sqlite3
-import subprocess
 import urllib.parse
 import urllib.request
 import uuid
 
-from list_site import POSTFIX_PORT, is_listening, postfix
-from old_server import until
+from list_site import POSTFIX_PORT, postfix
+from rig.host import background, is_listening
+from rig.wait import until
 
 PROGRAMS = "/usr/lib/mailman3/bin"
 REST_PORT, LMTP_PORT = 8001, 8024
@@ -53,15 +53,12 @@ class Mailman:
         file.write_text(CONFIGURATION.format(root=self.root) + "".join(f"[runner.{name}]\nstart: no\n" for name in UNUSED_RUNNERS))
         transport = f"transport_maps = inline:{{ {self.address}=lmtp:[127.0.0.1]:{LMTP_PORT} }}"
         command = [f"{PROGRAMS}/master", "-C", file]
-        with postfix(self.root.with_name("postfix"), transport), subprocess.Popen(command, cwd=self.root) as master:
-            try:
-                until("Mailman listens", lambda: master.poll() is not None or is_listening(REST_PORT) and is_listening(LMTP_PORT))
-                self.call("domains", mail_host=self.address.partition("@")[2])
-                self.call("lists", fqdn_listname=self.address)
-                self.configure(send_welcome_message=False)
-                yield self
-            finally:
-                master.terminate()
+        with postfix(self.root.with_name("postfix"), transport), background(command, cwd=self.root) as master:
+            until("Mailman listens", lambda: master.poll() is not None or is_listening(REST_PORT) and is_listening(LMTP_PORT))
+            self.call("domains", mail_host=self.address.partition("@")[2])
+            self.call("lists", fqdn_listname=self.address)
+            self.configure(send_welcome_message=False)
+            yield self
 
     def call(self, path, method="POST", **fields):
         login = base64.b64encode(f"{USER}:{PASSWORD}".encode()).decode()

@@ -1,4 +1,4 @@
-"""Scenarios in which mail moves in and out, for `tests/suite/migration.rs`. They need root and a network namespace of their own.
+"""Scenarios in which mail moves in and out, for `tests/suite/migration.rs`. They need root.
 
 migration.py PROGRAMS imports PEOPLE
 migration.py PROGRAMS migration
@@ -8,62 +8,32 @@ import collections
 import hashlib
 import imaplib
 import json
-import os
 import pathlib
 import poplib
 import re
 import shutil
-import signal
 import smtplib
 import subprocess
 import sys
 import tarfile
-import tempfile
 import threading
 import time
 
 import old_server
-from caching_clients import Fetchmail, Mbsync, Qresync, flags_in, log_in, uid_in
-from old_server import MASTER_PASSWORD, OldServer, until
-from record import Demo
-from remember import ok
+from caching_clients import Fetchmail, Mbsync, Qresync
+from old_server import MASTER_PASSWORD, OldServer
+from rig.demo import BASE_PORT, Demo
+from rig.host import workplace
+from rig.mail import flags_in, log_in, message, messages_in, ok, quoted, subjects_in, uid_in
+from rig.wait import until
 
 SAMPLES = pathlib.Path(__file__).parents[3] / "shared" / "legacy"
 ANN, BOB, CID, DAN = "ann@demo.test", "bob@demo.test", "cid@demo.test", "dan@demo.test"
 PASSWORDS = {ANN: "old password of ann", BOB: "old password of bob", CID: "old password of cid"}
 
 
-def tool(demo, *arguments, status=0, line=None):
-    """Returns the JSON that the tool writes, or its error."""
-    run = subprocess.run([demo.tool_path, "--dir", demo.directory, "--json", *arguments], input=line, capture_output=True, text=True)
-    assert run.returncode == status, (arguments, run.returncode, run.stdout[-2000:], run.stderr)
-    return json.loads(run.stdout) if run.stdout else run.stderr
-
-
 def add_accounts(demo, heading, rows):
-    tool(demo, "account", "import", "-", line="\n".join([heading, *rows]))
-
-
-def message(subject, text="Hello.", message_id=None):
-    message_id = message_id or re.sub(r"\W", ".", subject)
-    return f"From: zoe@example.net\r\nSubject: {subject}\r\nMessage-ID: <{message_id}@example.net>\r\n\r\n{text}\r\n".encode()
-
-
-def quoted(name):
-    """The name of a folder in modified UTF-7."""
-    encode = lambda match: "&-" if match[0] == "&" else "&" + match[0].encode("utf-7")[1:].decode().replace("/", ",").rstrip("-") + "-"
-    return '"' + re.sub(r"&|[^ -~]+", encode, name) + '"'
-
-
-def messages_in(server, folder):
-    """The line of a FETCH and the bytes, for each message."""
-    if int(ok(server.select(quoted(folder), readonly=True))[0]) == 0:
-        return []
-    return [item for item in ok(server.uid("FETCH", "1:*", "(UID FLAGS INTERNALDATE BODY.PEEK[])")) if isinstance(item, tuple)]
-
-
-def subjects_in(server, folder):
-    return [re.search(rb"^Subject: (.*)\r$", body, re.MULTILINE)[1].decode() for _, body in messages_in(server, folder)]
+    demo.tool_json("account", "import", "-", line="\n".join([heading, *rows]))
 
 
 def total(report, count):
@@ -77,7 +47,7 @@ def imports(demo, work, people):
         i09_two_stores_are_merged(demo, work, int(people))
         with OldServer(work / "old", PASSWORDS).running() as old:
             copies_of_import_mail_are_not_doubled(demo, old)
-        tool(demo, "check")
+        demo.tool_json("check")
 
 
 def i11_sample_is_served_as_its_old_server_did(demo, work, sample):
@@ -89,7 +59,7 @@ def i11_sample_is_served_as_its_old_server_did(demo, work, sample):
         archive.extractall(home.parent)
     arguments = ["import", user, home, *(["--inbox", home / "spool"] if name == "uw-mbox" else [])]
     count = sum(len(mailbox["messages"]) for mailbox in expected["mailboxes"])
-    assert [total(tool(demo, *arguments, *options), "added") for options in (["--dry-run"], [], [])] == [count, count, 0]
+    assert [total(demo.tool_json(*arguments, *options), "added") for options in (["--dry-run"], [], [])] == [count, count, 0]
 
     with log_in(demo.port(2, 143), user, "secret") as server:
         for mailbox in expected["mailboxes"]:
@@ -128,7 +98,7 @@ def i09_two_stores_are_merged(demo, work, people):
         write_store(work / "backup" / user, {"INBOX": [old, unwanted, filed], "Drafts": drafts[1:]})
         second = {"INBOX": [old, unwanted, filed, between], "postponed-messages": drafts, "Grant report 2009": [message("grant")]}
         write_store(work / "second" / user, second)
-    assert total(tool(demo, "import", "p*@demo.test", work / "backup" / "{address}", "--jobs", "16"), "added") == 4 * people
+    assert total(demo.tool_json("import", "p*@demo.test", work / "backup" / "{address}", "--jobs", "16"), "added") == 4 * people
     with log_in(demo.port(1, 143), users[0], "secret of p0") as server:
         ok(server.append("INBOX", None, None, message("since")))
         ok(server.select("INBOX"))
@@ -137,7 +107,7 @@ def i09_two_stores_are_merged(demo, work, people):
         ok(server.expunge())
 
         merge = ["mailbox", "merge", "p*@demo.test", "--from", work / "second" / "{address}", "--map", "postponed-messages=Drafts"]
-        first, second = (tool(demo, *merge, "--jobs", "16") for _ in range(2))
+        first, second = (demo.tool_json(*merge, "--jobs", "16") for _ in range(2))
         assert [total(first, "added"), total(first, "moved"), total(first, "deleted"), total(second, "added")] == [3 * people, 1, 1, 0]
         folders = [subjects_in(server, name) for name in ("INBOX", "Archive", "Drafts", "Grant report 2009")]
         assert folders == [["old", "since", "between"], ["filed"], ["draft", "draft"], ["grant"]], folders
@@ -147,7 +117,7 @@ def i09_two_stores_are_merged(demo, work, people):
         backup = re.search(r'"(Before merge .*?)"', first["accounts"][0]["notes"][-1])[1]
         assert subjects_in(server, f"{backup}/INBOX") == ["old", "since"]
         assert not any(b"Before" in line for line in ok(server.list()) + ok(server.lsub()))
-    assert total(tool(demo, "mailbox", "merge", "user1@demo.test", "--from", users[0]), "added") == 7
+    assert total(demo.tool_json("mailbox", "merge", "user1@demo.test", "--from", users[0]), "added") == 7
 
 
 def copies_of_import_mail_are_not_doubled(demo, old):
@@ -156,8 +126,8 @@ def copies_of_import_mail_are_not_doubled(demo, old):
         old.deliver(ANN, message(subject))
     with log_in(demo.port(1, 143), ANN, "new password of ann") as server:
         ok(server.append("INBOX", None, None, message("one").replace(b"\r\n\r\n", b"\r\nX-TUID: abcdefghijkl\r\n\r\n")))
-        assert "refuses the login" in tool(demo, "import", ANN, *old.options(), line="typo", status=1)["accounts"][0]["error"]
-        report = tool(demo, "import", ANN, *old.options(), line=MASTER_PASSWORD)
+        assert "refuses the login" in demo.tool_json("import", ANN, *old.options(), line="typo", status=1)["accounts"][0]["error"]
+        report = demo.tool_json("import", ANN, *old.options(), line=MASTER_PASSWORD)
         assert (total(report, "renumbered"), subjects_in(server, "INBOX")) == (1, ["one", "two"])
 
 
@@ -198,31 +168,30 @@ def migration(demo, work):
     with OldServer(work / "old", {**PASSWORDS, DAN: "old password of dan"}).running() as old:
         with demo.running():
             add_accounts(demo, "address,password", [f"{ANN},", f"{BOB},", f"{DAN},", f"{CID},never handed out"])
-            tool(demo, "migrate", "server", *old.options(), line=MASTER_PASSWORD)
-            advice = tool(demo, "migrate", "start", ANN, status=1)[0]["error"]
-        with open(demo.directory / "cluster.toml", "a") as file:
-            file.write(advice[advice.index("\n[[") :].replace("port = 25", f"port = {old_server.SMTP}") + "\n")
+            demo.tool_json("migrate", "server", *old.options(), line=MASTER_PASSWORD)
+            advice = demo.tool_json("migrate", "start", ANN, status=1)[0]["error"]
+        demo.add_settings(advice[advice.index("\n[[") :].replace("port = 25", f"port = {old_server.SMTP}"))
         with demo.running():
             queued_mail_and_the_active_script_follow_the_switch(demo, old)
             i01_i02_clients_download_nothing_again(demo, work, old)
 
 
 def queued_mail_and_the_active_script_follow_the_switch(demo, old):
-    tool(demo, "migrate", "start", DAN)
+    demo.tool_json("migrate", "start", DAN)
     log_in(demo.port(1, 143), DAN, "old password of dan").logout()
     old.defers_mail = True
     with smtplib.SMTP("127.0.0.1", demo.port(1, 25), "client.example") as smtp:
         smtp.sendmail("zoe@example.net", [DAN], message("queued"))
-    until("the old server has deferred it", lambda: [row for row in tool(demo, "queue") if row["attempts"]])
+    until("the old server has deferred it", lambda: [row for row in demo.tool_json("queue") if row["attempts"]])
     old.activate_script(DAN, 'require ["fileinto", "mailbox"]; fileinto :create "Filed";')
-    tool(demo, "migrate", "switch", DAN)
-    until("the queue is empty", lambda: not tool(demo, "queue"))
+    demo.tool_json("migrate", "switch", DAN)
+    until("the queue is empty", lambda: not demo.tool_json("queue"))
     old.defers_mail = False
     old.deliver(DAN, message("late"))
-    tool(demo, "migrate", "finish", DAN)
-    assert tool(demo, "migrate", "verify", DAN)[0]["messages"] == 1
+    demo.tool_json("migrate", "finish", DAN)
+    assert demo.tool_json("migrate", "verify", DAN)[0]["messages"] == 1
     old.deliver(DAN, message("too late"))
-    assert tool(demo, "migrate", "verify", DAN, status=3)[0]["missing"][0].startswith("INBOX: the message with UID 2,")
+    assert demo.tool_json("migrate", "verify", DAN, status=3)[0]["missing"][0].startswith("INBOX: the message with UID 2,")
     with log_in(demo.port(1, 143), DAN, "old password of dan") as server:
         assert (subjects_in(server, "Filed"), subjects_in(server, "INBOX")) == (["queued"], ["late"])
     old.senders.clear()
@@ -243,17 +212,17 @@ def i01_i02_clients_download_nothing_again(demo, work, old):
     qresync.sync(old_server.IMAP)
 
     # The name points to the cluster.
-    tool(demo, "migrate", "start", *PASSWORDS)
-    assert "copies of that user's mail" in tool(demo, "migrate", "start", CID, "--login", BOB, status=1)[0]["error"]
-    assert "change it there" in tool(demo, "account", "passwd", CID, "--password-stdin", line="a long new one", status=1)
+    demo.tool_json("migrate", "start", *PASSWORDS)
+    assert "copies of that user's mail" in demo.tool_json("migrate", "start", CID, "--login", BOB, status=1)[0]["error"]
+    assert "change it there" in demo.tool_json("account", "passwd", CID, "--password-stdin", line="a long new one", status=1)
     assert (mbsync.sync(demo.port(1, 143)), fetchmail.fetch(demo.port(2, 110))) == (files, subjects)
     qresync.sync(demo.port(3, 143))
-    until("Ann is copied", lambda: any(row["messages"] == 11 for row in tool(demo, "migrate", "status")))
+    until("Ann is copied", lambda: any(row["messages"] == 11 for row in demo.tool_json("migrate", "status")))
     sender = Sender(demo)
     sender.start()
     sender.wait_for_more()
 
-    leader = int(re.search(r"\d", tool(demo, "status")["groups"][0]["leader"])[0])
+    leader = int(re.search(r"\d", demo.tool_json("status")["groups"][0]["leader"])[0])
     node = leader % 3 + 1
     session = log_in(demo.port(node, 143), *login)
     ok(session.delete("Gone"))
@@ -263,10 +232,10 @@ def i01_i02_clients_download_nothing_again(demo, work, old):
     ok(session.uid("STORE", "3", "+FLAGS", r"(\Flagged urgent)"))
     # A node that dies while it hands over a message sends it again (DESIGN D28). So it dies between two messages.
     with sender.lock:
-        until("the old server has all mail", lambda: len(old.senders) == len(sender.accepted) and not tool(demo, "queue"))
-        switch = subprocess.Popen([demo.tool_path, "--dir", demo.directory, "--json", "migrate", "switch", "*"], stdout=subprocess.PIPE)
+        until("the old server has all mail", lambda: len(old.senders) == len(sender.accepted) and not demo.tool_json("queue"))
+        switch = subprocess.Popen(demo.command("--json", "migrate", "switch", "*"), stdout=subprocess.PIPE)
         time.sleep(0.3)
-        os.kill(int((demo.directory / f"n{leader}" / "pid").read_text()), signal.SIGKILL)
+        demo.kill(leader)
     switched = json.loads(switch.communicate()[0])
     assert switch.returncode == 0 and set(old.senders) == {"zoe@example.net", BOB}, (switched, old.senders)
     print("logins waited, in ms:", [account["migration"]["paused_ms"] for account in switched])
@@ -277,13 +246,13 @@ def i01_i02_clients_download_nothing_again(demo, work, old):
 
     # Cid did not log in before the switch.
     log_in(demo.port(node, 143), CID, PASSWORDS[CID]).logout()
-    until("the queue is empty", lambda: not tool(demo, "queue"))
+    until("the queue is empty", lambda: not demo.tool_json("queue"))
     # A list returns a message of which Ann has a copy.
     with log_in(demo.port(node, 143), *login) as server:
         ok(server.append("Sent", None, None, message("late")))
     old.deliver(ANN, b"List-Id: <all.example.net>\r\n" + message("late"))
-    tool(demo, "migrate", "finish", "*")
-    tool(demo, "migrate", "server", "--forget")
+    demo.tool_json("migrate", "finish", "*")
+    demo.tool_json("migrate", "server", "--forget")
     everything = collections.Counter([*subjects, *sender.accepted, "late"])
     with log_in(demo.port(node, 143), *login) as server, log_in(old_server.IMAP, *login) as there:
         assert collections.Counter([*subjects_in(server, "INBOX"), "old 1", "old 8"]) == everything
@@ -298,14 +267,12 @@ def i01_i02_clients_download_nothing_again(demo, work, old):
 
     # The way back.
     shutil.rmtree(old.maildir(ANN))
-    tool(demo, "export", ANN, old.maildir(ANN))
+    demo.tool_json("export", ANN, old.maildir(ANN))
     old.give_to_dovecot(ANN)
     assert (mbsync.sync(old_server.IMAP), collections.Counter(fetchmail.fetch(old_server.POP3))) == (files, everything)
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        os.chmod(directory, 0o755)
-        work = pathlib.Path(directory)
+    with workplace() as work:
         scenario = {"imports": imports, "migration": migration}[sys.argv[2]]
-        scenario(Demo(pathlib.Path(sys.argv[1]), work / "demo", 20_000), work, *sys.argv[3:])
+        scenario(Demo(sys.argv[1], work / "demo", accounts=1, relay=BASE_PORT), work, *sys.argv[3:])

@@ -1,4 +1,4 @@
-"""Migrates accounts from Dovecot while their owners work and faults strike. Needs root and a network namespace of its own.
+"""Migrates accounts from Dovecot while their owners work and faults strike. Needs root.
 
 migration_campaign.py PROGRAMS SEED RUNS
 
@@ -11,24 +11,22 @@ import collections
 import concurrent.futures
 import contextlib
 import imaplib
-import os
 import pathlib
 import random
 import re
 import shutil
-import signal
 import smtplib
-import subprocess
 import sys
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator
 
 import old_server
-from list_site import Site as Cluster
-from old_server import MASTER_PASSWORD, OldServer, until
-from remember import ok
+from old_server import MASTER_PASSWORD, OldServer
+from rig.demo import Demo
+from rig.host import workplace
+from rig.mail import ok
+from rig.wait import until
 
 RUNS_PER_CLUSTER = 10
 PASSWORD = "old password"
@@ -58,17 +56,16 @@ def messages_in(session: imaplib.IMAP4, folder: str) -> dict[str, str]:
 class Site:
     """A cluster and its old server."""
 
-    def __init__(self, demo: Cluster, old: OldServer) -> None:
+    def __init__(self, demo: Demo, old: OldServer) -> None:
         self.demo, self.old = demo, old
         self.counts: collections.Counter[str] = collections.Counter()
         self.is_healed = threading.Event()
 
-    def tool(self, *arguments: object, line: str = "") -> tuple[int, str]:
-        command = [str(part) for part in (self.demo.tool_path, "--dir", self.demo.directory, *arguments)]
-        run = subprocess.run(command, input=line, capture_output=True, text=True, check=False)
+    def tool(self, *arguments: str | pathlib.Path, line: str = "") -> tuple[int, str]:
+        run = self.demo.run(*arguments, line=line)
         return run.returncode, run.stdout + run.stderr
 
-    def must(self, *arguments: object, line: str = "") -> str:
+    def must(self, *arguments: str | pathlib.Path, line: str = "") -> str:
         status, text = self.tool(*arguments, line=line)
         assert status == 0, (arguments, text)
         return text
@@ -84,7 +81,7 @@ class Site:
 
     def restart_node(self, node: int, loses_shelves: bool) -> None:
         home = self.demo.directory / f"n{node}"
-        os.kill(int((home / "pid").read_text()), signal.SIGKILL)
+        self.demo.kill(node)
         time.sleep(1)
         for shelf in home.glob("shelf?") if loses_shelves else []:
             shutil.rmtree(shelf)
@@ -250,7 +247,7 @@ class Run:
 def run_cluster(programs: pathlib.Path, work: pathlib.Path, seeds: range) -> collections.Counter[str]:
     route = f'[[outbound.smarthost]]\nhost = "127.0.0.1"\nport = {old_server.SMTP}\ntls = "optional"\n'
     routes = f'{route}domains = ["demo.test"]\n{route}'
-    demo, fault = Cluster(programs, work, accounts=1, relay=None, settings=routes), FAULTS[seeds[0] // RUNS_PER_CLUSTER % len(FAULTS)]
+    demo, fault = Demo(programs, work / "demo", accounts=1, settings=routes), FAULTS[seeds[0] // RUNS_PER_CLUSTER % len(FAULTS)]
     old = OldServer(work / "old", {f"run{seed}@demo.test": PASSWORD for seed in seeds})
     with old.running(), demo.running(), concurrent.futures.ThreadPoolExecutor(len(seeds) + 1) as pool:
         site = Site(demo, old)
@@ -272,9 +269,8 @@ def run_cluster(programs: pathlib.Path, work: pathlib.Path, seeds: range) -> col
 def main(programs: pathlib.Path, first: int, runs: int) -> None:
     counts: collections.Counter[str] = collections.Counter()
     for start in range(first, first + runs, RUNS_PER_CLUSTER):
-        with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-            os.chmod(directory, 0o755)
-            counts += run_cluster(programs, pathlib.Path(directory), range(start, min(start + RUNS_PER_CLUSTER, first + runs)))
+        with workplace() as work:
+            counts += run_cluster(programs, work, range(start, min(start + RUNS_PER_CLUSTER, first + runs)))
     print("".join(f"{count:6}  {what}\n" for what, count in sorted(counts.items())), end="")
 
 

@@ -6,13 +6,13 @@ import os
 import pathlib
 import shutil
 import signal
-import socket
 import socketserver
 import subprocess
 import threading
 import time
 
-from patience import PATIENCE_S
+from rig.host import is_listening
+from rig.wait import until
 
 IMAP, IMAPS, POP3, POP3S, SMTP, SIEVE = 1143, 1993, 1110, 1995, 1025, 1190
 MASTER, MASTER_PASSWORD = "boss", "key of the boss"
@@ -75,15 +75,6 @@ service pop3-login {{
   }}
 }}
 """
-
-
-def until(what, condition):
-    """Waits until `condition` returns something true, and returns that."""
-    deadline = time.monotonic() + PATIENCE_S
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f"timed out waiting until {what}"
-        time.sleep(0.1)
-    return result
 
 
 class OldServer:
@@ -208,8 +199,3 @@ class OldServer:
                 self.dovecot.terminate()
                 self.dovecot.wait()
                 smtp.shutdown()
-
-
-def is_listening(port):
-    with socket.socket() as probe:
-        return probe.connect_ex(("127.0.0.1", port)) == 0

@@ -7,7 +7,7 @@ The password is the first line of the input.
 """
 import email, imaplib, json, re, smtplib, socket, ssl, sys
 
-from patience import patiently
+from rig.wait import patiently
 
 address, name, user, verb = sys.argv[1:5]
 password = sys.stdin.readline().rstrip("\n")

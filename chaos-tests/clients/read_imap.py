@@ -14,7 +14,7 @@ import re
 import ssl
 import sys
 
-from patience import patiently
+from rig.wait import patiently
 
 port, context = int(sys.argv[1]), ssl.create_default_context(cafile=sys.argv[2])
 password, directory = sys.argv[3:5]

@@ -11,7 +11,7 @@ import poplib
 import ssl
 import sys
 
-from patience import patiently
+from rig.wait import patiently
 
 # It refuses lines of more than 2,048 octets otherwise, which real messages have.
 poplib._MAXLINE = 1 << 24

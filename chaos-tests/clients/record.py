@@ -11,20 +11,17 @@ a demo with them, does there what `days.py` has, and writes two files to `chaos-
 The demo runs three times, so that the databases have files of every kind.
 """
 
-import contextlib
 import json
 import pathlib
 import subprocess
 import sys
 import tempfile
-import time
 
 import days
-from patience import PATIENCE_S
 from remember import remember
+from rig.demo import BASE_PORT, Demo
 
 RELEASED = pathlib.Path(__file__).parent.parent / "released"
-SHAPE = ["--nodes", "3", "--shelves", "2", "--groups", "2", "--accounts", "4"]
 # What would go after a while is kept for as long as can be: ten years.
 LIMITS = "removed_mail_days = 3650\ndelivery_log_days = 3650\n"
 # These commands tell what the administrator can remember, but for the fields that are named here: they change.
@@ -47,58 +44,6 @@ ADMINISTRATOR = {
 LEFT_OUT = ["log", "LOG*", "pid", "demo.lock"]
 
 
-class Demo:
-    """A demo of the release in a directory of its own."""
-
-    def __init__(self, programs, directory, base_port):
-        self.tool_path, self.directory, self.base_port = programs / "holdfast", directory, base_port
-        self.recovery_key = None
-
-    @contextlib.contextmanager
-    def running(self):
-        """It runs, and all its nodes are up."""
-        command = [self.tool_path, "--dir", self.directory, "demo", *SHAPE, "--base-port", str(self.base_port)]
-        if self.knows("account forward"):
-            command += ["--relay", f"127.0.0.1:{self.base_port}"]
-        process = subprocess.Popen(command, stdout=subprocess.PIPE, text=True)
-        try:
-            for line in process.stdout:
-                if line.startswith("recovery key"):
-                    self.recovery_key = line.split()[-1]
-                if line.startswith("ready"):
-                    break
-            else:
-                sys.exit("the demo does not get ready")
-            yield
-        finally:
-            process.terminate()
-            process.communicate()
-        assert process.returncode == 0, process.returncode
-
-    def port(self, node, standard_port):
-        return self.base_port + 1_000 * node + standard_port
-
-    def tool(self, command, line=None):
-        """Runs a command of the operator's tool that reads `line`; gives what it writes."""
-        command = [self.tool_path, "--dir", self.directory, *command.split()]
-        return subprocess.run(command, input=line, check=True, stdout=subprocess.PIPE, text=True).stdout
-
-    def knows(self, command):
-        """Whether the release has a command."""
-        return subprocess.run([self.tool_path, *command.split(), "--help"], capture_output=True).returncode == 0
-
-    def told(self, command):
-        """The rows that a command tells."""
-        rows = json.loads(self.tool(f"{command} --json"))
-        return rows if isinstance(rows, list) else [rows]
-
-    def wait_for_event(self, kind):
-        deadline = time.monotonic() + PATIENCE_S
-        while all(event["kind"] != kind for event in self.told("events --after 0")):
-            assert time.monotonic() < deadline, f"no {kind}"
-            time.sleep(0.2)
-
-
 def facts(demo):
     """What the administrator can remember, one row a line."""
     yield f"recovery key {demo.recovery_key}"
@@ -117,11 +62,13 @@ def record(programs, name, base_port):
             sys.exit(f"{path} exists, and what is recorded stays as it is")
     RELEASED.mkdir(exist_ok=True)
     with tempfile.TemporaryDirectory(prefix="holdfast-") as work:
-        demo = Demo(programs, pathlib.Path(work) / "data", base_port)
+        demo = Demo(programs, pathlib.Path(work) / "data", shelves=2, base_port=base_port)
+        if demo.knows("account forward"):
+            # Nothing listens there.
+            demo.options += ["--relay", f"127.0.0.1:{base_port}"]
         with demo.running():
             days.first(demo)
-        cluster_file = demo.directory / "cluster.toml"
-        cluster_file.write_text(cluster_file.read_text().replace("[limits]\n", f"[limits]\n{LIMITS}"))
+        demo.cluster_file.write_text(demo.cluster_file.read_text().replace("[limits]\n", f"[limits]\n{LIMITS}"))
         with demo.running():
             days.second(demo)
         with demo.running():
@@ -140,4 +87,4 @@ def record(programs, name, base_port):
 
 
 if __name__ == "__main__":
-    record(pathlib.Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]) if len(sys.argv) > 3 else 20_000)
+    record(pathlib.Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]) if len(sys.argv) > 3 else BASE_PORT)

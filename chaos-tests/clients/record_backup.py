@@ -7,19 +7,18 @@ before the base and once in the log.
 """
 
 import json
+import pathlib
 import shutil
 import subprocess
 import sys
 
-from account_move import move
-from caching_clients import log_in
-from days import ANN, BOB, PASSWORD, expunge
-from list_site import Site, workplace
-from migration import message, tool
-from old_server import until
-from record import RELEASED
-from remember import ok
+from moves import move
+from rig.demo import ANN, BOB, PASSWORD, Demo
+from rig.host import workplace
+from rig.mail import expunge, log_in, message, ok
+from rig.wait import until
 
+RELEASED = pathlib.Path(__file__).parent.parent / "released"
 # What `change` leaves in an account.
 MESSAGES = 4
 
@@ -52,10 +51,10 @@ def is_complete(run):
 
 
 def record(programs, work, packed):
-    with Site(programs, work, nodes=1, accounts=2, relay=None).running() as site:
+    with Demo(programs, work / "demo", nodes=1, accounts=2).running() as site:
         change(site, BOB)
-        tool(site, "backup", "run", "--to", work / "archive")
-        tool(site, "backup", "schedule", "--log-every", "1")
+        site.tool_json("backup", "run", "--to", work / "archive")
+        site.tool_json("backup", "schedule", "--log-every", "1")
         shutil.copy(site.directory / "admin/backup.key", work)
         change(site, ANN)
         until("the archive has all mail", lambda: is_complete(check(site, work)))

@@ -16,7 +16,8 @@ import poplib
 import re
 import sys
 
-from patience import patiently
+from rig.mail import ok
+from rig.wait import patiently
 
 # What else LIST says of a mailbox follows from the other mailboxes and the subscriptions.
 DERIVED = {"\\HasChildren", "\\HasNoChildren", "\\Subscribed"}
@@ -26,12 +27,6 @@ COUNTS = ("UIDVALIDITY", "UIDNEXT", "MESSAGES", "UNSEEN")
 def quoted(name):
     """A mailbox name as the server wrote it, always in quotes."""
     return name if name.startswith('"') else f'"{name}"'
-
-
-def ok(answer):
-    status, data = answer
-    assert status == "OK", data
-    return [part for part in data if part is not None]
 
 
 def listed(rows):

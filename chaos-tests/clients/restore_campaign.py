@@ -19,15 +19,11 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from account_move import Write, Writer, assert_check_is_clean, group_of, run_move
-from account_move_restores import assert_once_and_whole
-from caching_clients import log_in
-from days import PASSWORD
-from list_site import Site, workplace
-from migration import tool
-from old_server import until
-from patience import PATIENCE_S
-from remember import ok
+from moves import Write, Writer, assert_check_is_clean, assert_once_and_whole, group_of, run_move
+from rig.demo import PASSWORD, Demo
+from rig.host import workplace
+from rig.mail import log_in, ok
+from rig.wait import PATIENCE_S, until
 
 ACCOUNTS = [f"user{number}@demo.test" for number in (1, 2, 3)]
 MAIL_GROUPS = [1, 2, 3]
@@ -39,7 +35,7 @@ Report = dict[str, Any]
 class Recording:
     """An archive, and how it came about. Its files never change, so a list of names is its state at one moment."""
 
-    site: Site
+    site: Demo
     archive: Path
     listings: list[list[str]]
     writes: dict[str, list[Write]]
@@ -55,10 +51,8 @@ class Case:
     damage: str = ""
 
 
-def new_site(programs: str, work: Path, accounts: int) -> Site:
-    site = Site(programs, work, nodes=1, accounts=accounts, relay=None)
-    site.options[site.options.index("--groups") + 1] = str(len(MAIL_GROUPS))
-    return site
+def new_site(programs: str, work: Path, accounts: int) -> Demo:
+    return Demo(programs, work / "demo", nodes=1, groups=len(MAIL_GROUPS), accounts=accounts)
 
 
 def list_files(archive: Path) -> list[str]:
@@ -74,20 +68,20 @@ def record(programs: str, work: Path, rng: random.Random, rounds: int) -> Record
 
         def have_moves_ended() -> bool:
             listings.append(list_files(archive))
-            return not tool(site, "account", "move", "--status")
+            return not site.tool_json("account", "move", "--status")
 
         with Writer(lambda data: ok(next(sessions).append("INBOX", None, None, data))).running() as writer:
             writer.wait_for(3 * len(ACCOUNTS))
-            tool(site, "backup", "run", "--to", archive)
-            tool(site, "backup", "schedule", "--log-every", "1")
+            site.tool_json("backup", "run", "--to", archive)
+            site.tool_json("backup", "schedule", "--log-every", "1")
             listings.append(list_files(archive))
             for _ in range(rounds):
                 for address in [ACCOUNTS[0], *rng.sample(ACCOUNTS[1:], rng.randrange(len(ACCOUNTS)))]:
                     home = group_of(site, address)
                     run_move(site, address, rng.choice([group for group in MAIL_GROUPS if group != home]), "--no-wait")
-                tool(site, "backup", "run")
+                site.tool_json("backup", "run")
                 until("the sources are deleted", have_moves_ended)
-        tool(site, "backup", "run")
+        site.tool_json("backup", "run")
         target = group_of(site, ACCOUNTS[0])
     writes = {address: writer.writes[number :: len(ACCOUNTS)] for number, address in enumerate(ACCOUNTS)}
     return Recording(site, archive, [*listings, list_files(archive)], writes, target)
@@ -125,7 +119,7 @@ def assemble(recording: Recording, case: Case, place: Path, rng: random.Random) 
             file.write_bytes(data if case.damage == "flipped" else data[:offset])
 
 
-def assert_mail_is_as_stated(recording: Recording, site: Site, report: Report) -> None:
+def assert_mail_is_as_stated(recording: Recording, site: Demo, report: Report) -> None:
     group_times = {row["group"]: row["time_ms"] for row in report["groups"]}
     for address in ACCOUNTS:
         findings = {row["outcome"]: row for row in report["accounts"] if row["address"] == address}
@@ -147,7 +141,7 @@ def restore(recording: Recording, case: Case, rng: random.Random) -> tuple[int, 
     work = recording.archive.with_name("restored")
     site, place = new_site(str(recording.site.tool_path.parent), work, 0), work / "archive"
     site.directory.mkdir(parents=True)
-    shutil.copy(recording.site.directory / "cluster.toml", site.directory)
+    shutil.copy(recording.site.cluster_file, site.directory)
     assemble(recording, case, place, rng)
     key = recording.site.directory / "admin/backup.key"
     run = site.attempt("backup", "restore", place, "--cluster", "--key", key, "--accept-gap")

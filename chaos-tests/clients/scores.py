@@ -8,13 +8,16 @@ import os
 import pathlib
 import re
 import smtplib
-import socket
 import subprocess
 import sys
 import tempfile
-import time
 
-NODE, POSTFIX, USER = 21025, 25, "user1@demo.test"
+from rig.demo import Demo
+from rig.host import is_listening
+from rig.wait import until
+
+POSTFIX, USER = 25, "user1@demo.test"
+START_TIMEOUT_S = 300
 NAMED, DIALUP, LIAR, NAMELESS = (f"198.51.100.{host}" for host in (21, 22, 23, 24))
 ZONE = f"""$TTL 0
 . SOA ns.example.net. hostmaster.example.net. 1 60 60 60 0
@@ -35,7 +38,7 @@ echo 'nameserver 127.0.0.1' >resolv.conf
 mount --bind resolv.conf /etc/resolv.conf
 printf '%s\\n' server: 'username: ""' 'chroot: ""' 'pidfile: ""' 'directory: "."' 'module-config: iterator' \\
     'local-zone: 100.51.198.in-addr.arpa. nodefault' auth-zone: 'name: .' 'zonefile: root.zone' >unbound.conf
-mkdir -p rspamd/override.d postfix spool demo
+mkdir -p rspamd/override.d postfix spool
 echo 'disable_hyperscan = true;' >rspamd/override.d/options.inc
 cp /usr/share/postfix/master.cf.dist postfix/master.cf
 # The clients have addresses of this machine, and Postfix must not complete their mail as if it were local.
@@ -63,18 +66,9 @@ def messages():
     ]
 
 
-def until(look):
-    for _ in range(3000):
-        if found := look():
-            return found
-        time.sleep(0.1)
-    sys.exit(f"timed out in line {look.__code__.co_firstlineno}")
-
-
 def start(command, port):
-    process = subprocess.Popen(f"exec {command} >>{port}.log 2>&1", shell=True)
-    until(lambda: socket.socket().connect_ex(("127.0.0.1", port)) == 0)
-    return process
+    subprocess.Popen(f"exec {command} >>{port}.log 2>&1", shell=True)
+    until(f"{command.split()[0]} listens", lambda: is_listening(port), START_TIMEOUT_S)
 
 
 def score(port, client, message):
@@ -85,7 +79,7 @@ def score(port, client, message):
     before = len(scans())
     with smtplib.SMTP("127.0.0.1", port, "out.example.net", 120, (client, 0)) as server:
         server.sendmail("ann@example.net", [USER], message)
-    points, rules = until(lambda: scans()[before:])[0]
+    points, rules = until("Rspamd has logged the scan", lambda: scans()[before:])[0]
     return float(points), set(re.findall(r"\w+\((?!0\.00)-?[\d.]+\)", rules))
 
 
@@ -101,23 +95,13 @@ def compare(programs):
         start("redis-server --bind 127.0.0.1 --save ''", 6379)
         start("rspamd --no-fork --insecure --var=LOCAL_CONFDIR=$PWD/rspamd --var=DBDIR=$PWD/rspamd --var=RUNDIR=$PWD --var=LOGDIR=$PWD", 11333)
         start("postfix -c $PWD/postfix start", POSTFIX)
-        command = f"{programs}/holdfast --dir demo demo --nodes 1 --shelves 1 --groups 1 --accounts 1"
-        log, demo = pathlib.Path(f"{NODE}.log"), start(command, NODE)
-        until(lambda: "\nready" in log.read_text())
-        demo.terminate()
-        demo.wait()
-        with open("demo/cluster.toml", "a") as file:
-            file.write(FILTER)
-        demo = start(command, NODE)
-        until(lambda: log.read_text().count("\nready") == 2)
         worst = 0
-        print(f"{'':42} Holdfast  Postfix  rules that differ")
-        for name, client, message in messages():
-            (ours, our_rules), (theirs, their_rules) = (score(port, client, message) for port in (NODE, POSTFIX))
-            print(f"{name:42} {ours:8.2f} {theirs:8.2f} ", *sorted(our_rules ^ their_rules), flush=True)
-            worst = max(worst, abs(ours - theirs))
-        demo.terminate()
-        demo.wait()
+        with Demo(programs, pathlib.Path(place, "demo"), nodes=1, groups=1, accounts=1, settings=FILTER).running() as demo:
+            print(f"{'':42} Holdfast  Postfix  rules that differ")
+            for name, client, message in messages():
+                (ours, our_rules), (theirs, their_rules) = (score(port, client, message) for port in (demo.port(1, 25), POSTFIX))
+                print(f"{name:42} {ours:8.2f} {theirs:8.2f} ", *sorted(our_rules ^ their_rules), flush=True)
+                worst = max(worst, abs(ours - theirs))
     return worst <= 0.5
 
 

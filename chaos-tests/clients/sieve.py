@@ -6,21 +6,17 @@ sieve.py PROGRAMS
 
 import collections
 import contextlib
-import os
-import pathlib
 import shutil
-import signal
 import smtplib
 import subprocess
 import sys
-import tempfile
 import threading
 
-from caching_clients import log_in
-from days import ANN, BOB, CID, EVE, PASSWORD, post_account_form
-from migration import subjects_in, tool
-from old_server import until
-from record import Demo
+from rig.demo import ANN, BASE_PORT, BOB, CID, EVE, PASSWORD, Demo
+from rig.host import workplace
+from rig.mail import log_in, subjects_in
+from rig.wait import until
+from rig.web import post_account_form
 
 # With CRLF and letters beyond ASCII, which must come back as they are.
 RULES = """require ["fileinto", "mailbox", "variables", "vacation-seconds"];\r
@@ -35,7 +31,7 @@ if header :matches "subject" "*" {\r
 
 def sieve_connect(demo, node, *arguments):
     command = ["sieve-connect", "-s", "localhost", "-4", "-p", str(demo.port(node, 190)), "-u", ANN, "--passwordfd", "0"]
-    command += ["--nosrv", "--tlscafile", demo.directory / "admin/ca.pem", *arguments]
+    command += ["--nosrv", "--tlscafile", demo.ca_file, *arguments]
     return subprocess.run(command, input=PASSWORD + "\n", stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
 
 
@@ -71,20 +67,11 @@ def upload_rules(demo, work):
         run = sieve_connect(demo, node, *action, "--remotesieve", "rules")
         assert run.returncode == 0, run
     assert "Grüße" in copy.read_text()
-    stored = subprocess.run([demo.tool_path, "--dir", demo.directory, "sieve", "get", ANN], stdout=subprocess.PIPE).stdout
+    stored = subprocess.run(demo.command("sieve", "get", ANN), stdout=subprocess.PIPE).stdout
     assert stored == good.read_bytes(), stored
 
 
-def kill_and_restart(demo, node, cleanup):
-    pid = int((demo.directory / node / "pid").read_text())
-    os.kill(pid, signal.SIGKILL)
-    until("the node has ended", lambda: not pathlib.Path(f"/proc/{pid}").exists())
-    command = [demo.tool_path.with_name("holdfast-node"), "--config", demo.directory / "cluster.toml", "--node", node]
-    process = cleanup.enter_context(subprocess.Popen(command, stderr=subprocess.DEVNULL))
-    cleanup.callback(process.kill)
-
-
-def kill_nodes_during_delivery(demo, cleanup):
+def kill_nodes_during_delivery(demo):
     accepted, is_done = [], threading.Event()
 
     def send_mail():
@@ -94,11 +81,12 @@ def kill_nodes_during_delivery(demo, cleanup):
 
     sender = threading.Thread(target=send_mail, daemon=True)
     sender.start()
-    for node in ["n1", "n2", "n3", None]:
+    for node in [1, 2, 3, None]:
         wanted = len(accepted) + 6
         until("each node has accepted mail", lambda: len(accepted) >= wanted)
         if node:
-            kill_and_restart(demo, node, cleanup)
+            demo.kill(node)
+            demo.restart(node)
     is_done.set()
     sender.join()
     once = collections.Counter(accepted)
@@ -119,32 +107,31 @@ def use_account_page(demo):
 
 
 def export_and_import(demo, work):
-    tool(demo, "export", ANN, work / "Maildir")
-    tool(demo, "import", EVE, work / "Maildir")
-    assert tool(demo, "sieve", "list", EVE)["scripts"] == tool(demo, "sieve", "list", ANN)["scripts"] != []
-    tool(demo, "import", EVE, work / "Maildir")
+    demo.tool_json("export", ANN, work / "Maildir")
+    demo.tool_json("import", EVE, work / "Maildir")
+    assert demo.tool_json("sieve", "list", EVE)["scripts"] == demo.tool_json("sieve", "list", ANN)["scripts"] != []
+    demo.tool_json("import", EVE, work / "Maildir")
 
     (work / "Maildir" / "sieve" / "rules.sieve").write_text('require "vnd.unknown";')
     for _ in range(2):
-        (missing,) = tool(demo, "import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
+        (missing,) = demo.tool_json("import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
         assert "vnd.unknown" in missing and subjects(demo, CID)["Your mail filters are not active"] == 1
-    tool(demo, "sieve", "put", CID, "rules", work / "good.sieve", "--activate")
+    demo.tool_json("sieve", "put", CID, "rules", work / "good.sieve", "--activate")
     # The script that runs here may be a correction, or an older version.
-    (missing,) = tool(demo, "import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
+    (missing,) = demo.tool_json("import", CID, work / "Maildir", status=3)["accounts"][0]["missing"]
     assert "a different script of that name" in missing
     shutil.copy(work / "good.sieve", work / "Maildir" / "sieve" / "rules.sieve")
-    tool(demo, "import", CID, work / "Maildir")
-    assert "is the source itself" in tool(demo, "mailbox", "merge", BOB, "--from", BOB, "--into", "Self", status=1)
-    notes = tool(demo, "import", BOB, work / "Maildir", "--into", "Ann")["accounts"][0]["notes"]
-    assert "--into leaves out the Sieve scripts" in notes and tool(demo, "sieve", "list", BOB)["scripts"] == []
+    demo.tool_json("import", CID, work / "Maildir")
+    assert "is the source itself" in demo.tool_json("mailbox", "merge", BOB, "--from", BOB, "--into", "Self", status=1)
+    notes = demo.tool_json("import", BOB, work / "Maildir", "--into", "Ann")["accounts"][0]["notes"]
+    assert "--into leaves out the Sieve scripts" in notes and demo.tool_json("sieve", "list", BOB)["scripts"] == []
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        work = pathlib.Path(directory)
-        demo = Demo(pathlib.Path(sys.argv[1]), work / "demo", 20_000)
-        with demo.running(), contextlib.ExitStack() as cleanup:
+    with workplace() as work:
+        demo = Demo(sys.argv[1], work / "demo", relay=BASE_PORT)
+        with demo.running():
             upload_rules(demo, work)
-            kill_nodes_during_delivery(demo, cleanup)
+            kill_nodes_during_delivery(demo)
             use_account_page(demo)
             export_and_import(demo, work)

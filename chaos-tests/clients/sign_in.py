@@ -4,88 +4,20 @@ sessions. For `tests/suite/sign_in.rs`; needs a network namespace of its own.
 sign_in.py PROGRAMS
 """
 
-import html
 import imaplib
-import os
-import pathlib
-import re
-import signal
-import ssl
 import subprocess
 import sys
-import tempfile
-import urllib.error
-import urllib.parse
-import urllib.request
 
-from caching_clients import log_in
-from days import ANN, PASSWORD, expunge
-from migration import message, subjects_in, tool
-from old_server import until
-from record import Demo
-from remember import ok
-from websites import INVALID_CREDENTIALS, dn, wait_at_all_nodes
+from rig.demo import ANN, BASE_PORT, PASSWORD, Demo
+from rig.host import workplace
+from rig.ldap import INVALID_CREDENTIALS, dn, trusting, wait_at_all_nodes
+from rig.mail import expunge, log_in, message, ok, subjects_in
+from rig.wait import until
+from rig.web import ACCOUNT_PAGE, CODE_PAGE, SIGN_IN_PAGE, Browser, next_totp, totp
 
-SIGN_IN_PAGE, CODE_PAGE, ACCOUNT_PAGE = 'action="/account/sign-in"', 'action="/account/code"', 'value="sign-out"'
 NEEDS_APP_PASSWORD = "use an app password from the account page"
 NEW_PASSWORD = "lantern gravel mitten orbit"
 SOME_NODES_DID_NOT_ANSWER = 3
-
-
-class Browser:
-    """Keeps its cookies, and the last page. All nodes have the same host name, so each gets the cookies."""
-
-    def __init__(self, demo, node):
-        tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=demo.directory / "admin/ca.pem"))
-        self.opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls, urllib.request.HTTPCookieProcessor())
-        self.demo, self.node, self.page = demo, node, ""
-
-    def open(self, path="/account", form=None):
-        """Returns the HTTP status."""
-        url = f"https://localhost:{self.demo.port(self.node, 443)}{path}"
-        try:
-            response = self.opener.open(url, form and urllib.parse.urlencode(form).encode(), timeout=60)
-        except urllib.error.HTTPError as refusal:
-            response = refusal
-        with response:
-            self.page = response.read().decode()
-            return response.status
-
-    def find(self, pattern):
-        return [html.unescape(text) for text in re.findall(pattern, self.page)]
-
-    def submit(self, expected, path="/account", status=200, **fields):
-        """Sends a form of the last page, with its token. The answer must contain `expected`."""
-        token = {"token": token for token in self.find('name="token" value="([^"]+)')}
-        answer = self.open(path, token | fields)
-        assert answer == status and expected in self.page, (path, fields, answer, self.page)
-
-    def reload(self, expected):
-        status = self.open()
-        assert status == 200 and expected in self.page, (status, self.page)
-
-    def sign_in(self, expected, password=PASSWORD, status=200):
-        self.submit(expected, "/account/sign-in", status, address=ANN, password=password)
-
-    def type_code(self, expected, code, status=200):
-        self.submit(expected, "/account/code", status, code=code)
-
-    def secrets(self):
-        return self.find('"secret">([^<]+)')
-
-
-def totp(key, when="now"):
-    command = ["oathtool", "--totp", "--base32", "--now", when, key]
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True).stdout.strip()
-
-
-def next_totp(key):
-    """The set-up has used the current code, and a node accepts the next one already."""
-    return totp(key, "30 seconds")
-
-
-def kill(demo, node):
-    os.kill(int((demo.directory / node / "pid").read_text()), signal.SIGKILL)
 
 
 def imap_answer(demo, password):
@@ -99,13 +31,12 @@ def imap_answer(demo, password):
 def ldap_answer(demo, password):
     """Returns the result code of a bind, and the DN or the server's reason."""
     command = ["ldapwhoami", "-x", "-H", f"ldaps://127.0.0.1:{demo.port(3, 636)}", "-D", ANN, "-w", password]
-    trust = {"LDAPTLS_CACERT": str(demo.directory / "admin/ca.pem"), "LDAPTLS_REQCERT": "demand"}
-    run = subprocess.run(command, env=os.environ | trust, capture_output=True, text=True)
+    run = subprocess.run(command, env=trusting(demo.ca_file), capture_output=True, text=True)
     return run.returncode, (run.stdout or run.stderr.partition("additional info:")[2]).strip()
 
 
 def has_second_factor(demo):
-    return tool(demo, "account", "show", ANN)["has_second_factor"]
+    return demo.tool_json("account", "show", ANN)["has_second_factor"]
 
 
 def set_up_second_factor(demo):
@@ -126,7 +57,7 @@ def set_up_second_factor(demo):
 def sign_in_while_a_node_is_killed(demo, key):
     browser = Browser(demo, 1)
     browser.sign_in(CODE_PAGE)
-    kill(demo, "n1")
+    demo.kill(1)
     browser.node = 2
     until("n2 answers without n1", lambda: browser.open() != 503)
     browser.reload(CODE_PAGE)
@@ -149,7 +80,7 @@ def use_app_passwords(demo, browser):
     Browser(demo, 3).sign_in("App passwords do not work on this page.", for_mail, status=403)
     assert ldap_answer(demo, for_ldap) == (0, f"dn:{dn('user1')}")
     assert imap_answer(demo, for_ldap).startswith("[AUTHENTICATIONFAILED]")
-    rows = [(row["name"], row["scopes"], row["end_date"]) for row in tool(demo, "account", "app-password", "list", ANN)]
+    rows = [(row["name"], row["scopes"], row["end_date"]) for row in demo.tool_json("account", "app-password", "list", ANN)]
     assert rows == [("phone", ["mail"], None), ("wiki", ["ldap"], "2099-03-31")], rows
     return for_mail
 
@@ -181,26 +112,26 @@ def end_sessions(demo, browser, recovery_codes):
         browser.type_code(ACCOUNT_PAGE, recovery_codes.pop())
         assert browser.find(r"Unused recovery codes: <strong>(\d+)") == [str(len(recovery_codes))], browser.page
 
-    tool(demo, "session", "end", ANN, status=SOME_NODES_DID_NOT_ANSWER)
+    demo.tool_json("session", "end", ANN, status=SOME_NODES_DID_NOT_ANSWER)
     sign_in_again()
-    tool(demo, "account", "lock", ANN)
-    tool(demo, "account", "unlock", ANN)
+    demo.tool_json("account", "lock", ANN)
+    demo.tool_json("account", "unlock", ANN)
     sign_in_again()
-    tool(demo, "account", "passwd", ANN, "--password-stdin", line=NEW_PASSWORD)
+    demo.tool_json("account", "passwd", ANN, "--password-stdin", line=NEW_PASSWORD)
     sign_in_again(NEW_PASSWORD)
-    assert tool(demo, "account", "app-password", "list", ANN) == []
+    assert demo.tool_json("account", "app-password", "list", ANN) == []
 
 
 def remove_second_factor(demo):
-    tool(demo, "account", "second-factor", "remove", ANN)
+    demo.tool_json("account", "second-factor", "remove", ANN)
     assert not has_second_factor(demo)
     Browser(demo, 3).sign_in(ACCOUNT_PAGE, NEW_PASSWORD)
     assert imap_answer(demo, NEW_PASSWORD) == "OK"
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        demo = Demo(pathlib.Path(sys.argv[1]), pathlib.Path(directory) / "demo", 20_000)
+    with workplace() as work:
+        demo = Demo(sys.argv[1], work / "demo", relay=BASE_PORT)
         with demo.running():
             wait_at_all_nodes(demo, "(uid=user1)", 1)
             key, recovery_codes = set_up_second_factor(demo)

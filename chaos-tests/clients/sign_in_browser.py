@@ -1,35 +1,27 @@
 """In Chromium, Ann sets up a second factor and goes on after her node is killed, and people sign in by OpenID Connect at Glewlwyd.
-Needs a network namespace of its own, and a Python that has Selenium.
+Needs root, and a Python that has Selenium.
 
 sign_in_browser.py PROGRAMS [DIRECTORY_FOR_SCREENSHOTS]
 """
 
 import contextlib
 import json
-import os
 import pathlib
 import shutil
-import socket
 import sqlite3
-import ssl
 import subprocess
 import sys
-import tempfile
 import urllib.parse
 import urllib.request
 
-from selenium import webdriver
-from selenium.webdriver.chrome.service import Service
 from selenium.webdriver.common.by import By
 
-from days import ANN, BOB, PASSWORD
-from old_server import until
-from patience import PATIENCE_S
-from record import Demo
-from sign_in import kill, next_totp, totp
+from rig.chromium import Chromium
+from rig.demo import ANN, BASE_PORT, BOB, PASSWORD, Demo
+from rig.host import background, is_listening, workplace
+from rig.wait import until
+from rig.web import https_opener, next_totp, totp
 
-CHROMIUM_OPTIONS = """--headless --disable-gpu --disable-quic --no-first-run --disable-background-networking --disable-component-update
---disable-sync --no-proxy-server --lang=en-US --window-size=1280,1000""".split()
 SIGN_IN_PAGE, CODE_PAGE, ACCOUNT_PAGE = "Your mail address", "Open your authenticator app", "Sign out"
 
 # The nodes are at localhost, so the browser applies its rules for cookies between two sites.
@@ -76,42 +68,6 @@ root = "{{root}}/cert.pem"
 """
 
 
-class Chromium(webdriver.Chrome):
-    """A browser with a new profile."""
-
-    def __init__(self, demo, screenshots):
-        options = webdriver.ChromeOptions()
-        options.binary_location, options.accept_insecure_certs = shutil.which("chromium"), True
-        for option in CHROMIUM_OPTIONS + ["--no-sandbox"] * (os.geteuid() == 0):
-            options.add_argument(option)
-        super().__init__(service=Service(shutil.which("chromedriver")), options=options)
-        self.implicitly_wait(PATIENCE_S)
-        self.demo, self.screenshots = demo, screenshots
-
-    def visit(self, node, path="/account"):
-        self.get(f"https://localhost:{self.demo.port(node, 443)}{path}")
-        return self.text()
-
-    def text(self):
-        return self.execute_script("return document.body.innerText")
-
-    def expect(self, *texts, screenshot=None):
-        if screenshot:
-            self.save_screenshot(str(self.screenshots / f"{screenshot}.png"))
-        assert all(text in self.text() for text in texts), (texts, self.current_url, self.text())
-
-    def click(self, label):
-        self.find_element(By.XPATH, f"//*[self::button or self::a or self::summary][normalize-space() = '{label}']").click()
-
-    def submit(self, button, **fields):
-        """Fills in fields, clicks, and waits for the next page."""
-        for name, value in fields.items():
-            self.find_element(By.CSS_SELECTOR, f"[name={name}]:not([hidden], [type=hidden])").send_keys(value)
-        self.execute_script("window.isOld = true")
-        self.click(button)
-        until(f"{button} leads to a page", lambda: self.execute_script("return !window.isOld && document.readyState == 'complete'"))
-
-
 def scan(picture):
     """Returns the key of the QR code in a picture."""
     text = subprocess.run(["zbarimg", "--quiet", "--raw", "--nodbus", picture], check=True, stdout=subprocess.PIPE, text=True).stdout
@@ -142,7 +98,7 @@ def sign_in_and_lose_the_node(demo, browser, key):
     browser.expect(CODE_PAGE, screenshot="code")
     browser.submit("Sign in", code=next_totp(key))
     browser.expect(ACCOUNT_PAGE, ANN)
-    kill(demo, "n1")
+    demo.kill(1)
     until("n2 answers without n1", lambda: "Try again later." not in browser.visit(2))
     browser.expect(ACCOUNT_PAGE, ANN, screenshot="other-node")
     browser.click("Change the vacation reply")
@@ -168,22 +124,14 @@ def glewlwyd(root, redirect_uri):
     with contextlib.closing(sqlite3.connect(root / "database")) as database:
         database.executescript(pathlib.Path("/usr/share/dbconfig-common/data/glewlwyd/install/sqlite3").read_text())
 
-    def is_listening():
-        with socket.socket() as probe:
-            return probe.connect_ex(("127.0.0.1", ISSUER_PORT)) == 0
-
-    with subprocess.Popen(["glewlwyd", "--config-file=glewlwyd.conf"], cwd=root) as server:
-        try:
-            until("Glewlwyd listens", is_listening)
-            configure_glewlwyd(root, redirect_uri)
-            yield
-        finally:
-            server.terminate()
+    with background(["glewlwyd", "--config-file=glewlwyd.conf"], cwd=root):
+        until("Glewlwyd listens", lambda: is_listening(ISSUER_PORT))
+        configure_glewlwyd(root, redirect_uri)
+        yield
 
 
 def configure_glewlwyd(root, redirect_uri):
-    tls = urllib.request.HTTPSHandler(context=ssl.create_default_context(cafile=root / "cert.pem"))
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}), tls, urllib.request.HTTPCookieProcessor())
+    opener = https_opener(root / "cert.pem", urllib.request.HTTPCookieProcessor())
 
     def call(path, body, method="POST"):
         request = urllib.request.Request(f"{ISSUER}/api/{path}", json.dumps(body).encode(), {"Content-Type": "application/json"})
@@ -244,15 +192,13 @@ def sign_in_by_openid(demo, screenshots, recovery_code):
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        work = pathlib.Path(directory)
+    with workplace() as work:
         screenshots = pathlib.Path(sys.argv[2]) if len(sys.argv) > 2 else work
         screenshots.mkdir(parents=True, exist_ok=True)
-        demo = Demo(pathlib.Path(sys.argv[1]), work / "demo", 20_000)
+        demo = Demo(sys.argv[1], work / "demo", relay=BASE_PORT)
         with demo.running(), Chromium(demo, screenshots) as browser:
             key, recovery_codes = set_up_second_factor(browser)
             sign_in_and_lose_the_node(demo, browser, key)
-        with (demo.directory / "cluster.toml").open("a") as cluster_file:
-            cluster_file.write(OAUTH.format(root=work / "issuer"))
+        demo.add_settings(OAUTH.format(root=work / "issuer"))
         with glewlwyd(work / "issuer", f"https://localhost:{demo.port(1, 443)}/account/openid/callback"), demo.running():
             sign_in_by_openid(demo, screenshots, recovery_codes[0])

@@ -1,10 +1,10 @@
 """The directory servers that `ldap_source.py` copies from: Debian's slapd, and Samba as a domain controller."""
 
 import base64
-import os
 import subprocess
 
-from old_server import until
+from rig.ldap import trusting
+from rig.wait import until
 
 BASE = "dc=corp,dc=test"
 PEOPLE, GROUPS = f"ou=people,{BASE}", f"ou=groups,{BASE}"
@@ -68,8 +68,7 @@ class Server:
 
     def client(self, program, *arguments, ldif=None):
         command = [program, "-x", "-H", "ldaps://127.0.0.1", "-D", self.admin, "-w", ADMIN_PASSWORD, *arguments]
-        trust = {"LDAPTLS_CACERT": str(self.dir / "ca.pem"), "LDAPTLS_REQCERT": "demand"}
-        return subprocess.run(command, input=ldif, env=os.environ | trust, capture_output=True, text=True)
+        return subprocess.run(command, input=ldif, env=trusting(self.dir / "ca.pem"), capture_output=True, text=True)
 
     def change(self, records):
         done = self.client("ldapmodify", ldif="\n".join(records))

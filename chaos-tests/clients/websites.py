@@ -8,25 +8,20 @@ import base64
 import concurrent.futures
 import contextlib
 import http.client
-import os
 import pathlib
-import re
 import shutil
-import signal
 import subprocess
 import sys
 import tempfile
 import threading
 
-from days import PASSWORD
-from migration import add_accounts, tool
-from old_server import until
-from record import Demo
+from rig.demo import BASE_PORT, PASSWORD, Demo
+from rig.host import background, workplace
+from rig.ldap import BASE, INVALID_CREDENTIALS, SIZE_LIMIT_EXCEEDED, client, dn, search, wait_at_all_nodes
+from rig.wait import until
 
-BASE = "dc=demo,dc=test"
 PEOPLE = 200
 WEBSITE_PORT = 8080
-INVALID_CREDENTIALS, SIZE_LIMIT_EXCEEDED = 49, 4
 MODULES = ["mpm_event", "authn_core", "authz_core", "authz_user", "auth_basic", "ldap", "authnz_ldap"]
 # Without its caches, Apache searches, binds and compares for every request. It retries after a lost connection, but not if that
 # happens during StartTLS, and a node that is being killed still accepts connections for a moment.
@@ -55,35 +50,10 @@ LDAPOpCacheEntries 0
 """
 
 
-def dn(uid):
-    return f"uid={uid},ou=people,{BASE}"
-
-
-def client(demo, program, *arguments, node=1, start_tls=True, status=0):
-    """Runs a client that verifies the certificate, and returns its output."""
-    # For the name localhost, OpenLDAP would expect the machine's own name in the certificate.
-    server = [f"ldap://127.0.0.1:{demo.port(node, 389)}", "-ZZ"] if start_tls else [f"ldaps://127.0.0.1:{demo.port(node, 636)}"]
-    trust = {"LDAPTLS_CACERT": str(demo.directory / "admin/ca.pem"), "LDAPTLS_REQCERT": "demand"}
-    run = subprocess.run([program, "-x", "-H", *server, *arguments], env=os.environ | trust, capture_output=True, text=True)
-    assert run.returncode == status, run
-    return run.stdout
-
-
-def search(demo, search_filter, attribute, *options, **settings):
-    """Returns the sorted values of an attribute."""
-    found = client(demo, "ldapsearch", "-LLL", "-o", "ldif-wrap=no", "-b", BASE, *options, search_filter, attribute, **settings)
-    return sorted(re.findall(f"(?m)^{attribute}: (.*)", found))
-
-
-def wait_at_all_nodes(demo, search_filter, count):
-    for node in [1, 2, 3]:
-        until(f"n{node} finds {search_filter}", lambda: len(search(demo, search_filter, "uid", node=node)) == count)
-
-
 def import_people(demo, room):
     rows = [f"p{n}@demo.test,p{n},Person {n},Given{n},Sur{n}name,{room}" for n in range(PEOPLE)]
     rows += [f"user{n}@demo.test,,,,,{room}" for n in [1, 2, 3]]
-    add_accounts(demo, "address,uid,name,given name,surname,room", rows)
+    demo.tool_json("account", "import", "-", line="\n".join(["address,uid,name,given name,surname,room", *rows]))
     wait_at_all_nodes(demo, f"(roomNumber={room})", len(rows))
 
 
@@ -130,20 +100,18 @@ def website(demo, application):
         settings = APACHE.format(port=WEBSITE_PORT, hosts=hosts, base=BASE, dn=application["dn"], password=application["password"])
         (root / "apache.conf").write_text(modules + settings)
         (root / "page").write_text("For staff only.")
-        shutil.copyfile(demo.directory / "admin/ca.pem", root / "ca.pem")
+        shutil.copyfile(demo.ca_file, root / "ca.pem")
         for path, mode in [(root, 0o755), (root / "page", 0o644), (root / "ca.pem", 0o644)]:
             path.chmod(mode)
         # Apache stops its workers by a signal to its process group.
         command = ["/usr/sbin/apache2", "-d", root, "-f", "apache.conf", "-DFOREGROUND"]
-        with subprocess.Popen(command, process_group=0) as apache:
+        with background(command, process_group=0):
             try:
                 until("Apache listens", lambda: visit("user1"))
                 yield
             except Exception:
                 subprocess.run(["tail", root / "log"])
                 raise
-            finally:
-                apache.terminate()
 
 
 def log_in_during_faults(demo, work):
@@ -162,11 +130,11 @@ def log_in_during_faults(demo, work):
         try:
             (work / "people.ldif").write_text(demo.tool("ldap export"))
             import_people(demo, "B2")
-            tool(demo, "account", "import", work / "people.ldif")
+            demo.tool_json("account", "import", work / "people.ldif")
             wait_at_all_nodes(demo, "(roomNumber=B2)", 0)
             wait_for_logins()
             # Apache uses the first host of its URL.
-            os.kill(int((demo.directory / "n1/pid").read_text()), signal.SIGKILL)
+            demo.kill(1)
             wait_for_logins()
         finally:
             is_done.set()
@@ -175,11 +143,10 @@ def log_in_during_faults(demo, work):
 
 
 if __name__ == "__main__":
-    with tempfile.TemporaryDirectory(prefix="holdfast-") as directory:
-        work = pathlib.Path(directory)
-        demo = Demo(pathlib.Path(sys.argv[1]), work / "demo", 20_000)
+    with workplace() as work:
+        demo = Demo(sys.argv[1], work / "demo", relay=BASE_PORT)
         with demo.running():
-            application = tool(demo, "ldap", "application", "add", "wiki")
+            application = demo.tool_json("ldap", "application", "add", "wiki")
             for command in ["add students", "member add students user3@demo.test", "member add staff --team students"]:
                 demo.tool(f"team {command}")
             import_people(demo, "A1")

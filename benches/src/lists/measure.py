@@ -23,13 +23,14 @@ import sys
 import time
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "chaos-tests/clients"))
-from days import ANN, BOB
-from list_site import POSTFIX_PORT, Sink, Site, letter, workplace
+from list_site import LIST, POSTFIX_PORT, Sink, Site
 from mailman3 import Mailman
-from old_server import until
-from patience import PATIENCE_S
+from rig.demo import ANN, BOB
+from rig.host import workplace
+from rig.mail import letter, subject_of
+from rig.wait import PATIENCE_S, until
 
-LIST, FRIEND = "physics@demo.test", "friend@example.net"
+FRIEND = "friend@example.net"
 TEXT = "\r\n".join(["The samples have arrived, and the first results are in the usual place."] * 50)
 PERSONAL_INTERVAL_S, POSTS_PER_THREAD, PAGES = 0.25, 10, 75
 RATE_LIMITS = "[outbound]\nrecipients_per_hour = 100000\nrecipients_per_day = 100000"
@@ -38,7 +39,7 @@ Summary = collections.namedtuple("Summary", "subject signatures")
 
 
 def summarize(data):
-    return Summary(re.search(rb"^Subject: (.*)\r$", data, re.MULTILINE)[1].decode(), data.count(b"DKIM-Signature:"))
+    return Summary(subject_of(data), data.count(b"DKIM-Signature:"))
 
 
 def addresses(count):
@@ -84,7 +85,7 @@ def measure_mailman(work, sink, members):
 
 
 def peak_megabytes(site, reset=False):
-    process = pathlib.Path("/proc", (site.directory / "n1/pid").read_text().strip())
+    process = pathlib.Path("/proc", str(site.pid(1)))
     if reset:
         (process / "clear_refs").write_text("5")
     return int(re.search(r"VmHWM:\s*(\d+)", (process / "status").read_text())[1]) * 1024 // 10**6
@@ -122,7 +123,7 @@ def write_mailman2_list(var, posts):
 
 def measure_archive(site, work, posts):
     write_mailman2_list(work / "var", posts)
-    tls = ssl.create_default_context(cafile=site.directory / "admin/ca.pem")
+    tls = ssl.create_default_context(cafile=site.ca_file)
 
     def thread_of(number):
         """The page with the thread of a post, after redirects."""

@@ -1,0 +1,10 @@
+"""What the scenarios on real processes share. A scenario imports this package, and never another scenario.
+
+wait      polls for a condition, and repeats a login
+host      network namespace, temporary directory, ports, background processes
+demo      starts a demo, runs the tool, kills and restarts nodes
+mail      messages, SMTP and IMAP
+web       the account page and JMAP
+ldap      OpenLDAP's clients
+chromium  a real browser; needs Selenium
+"""
