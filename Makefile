@@ -3,12 +3,6 @@
 # Give each clone its own target directory: cargo would mistake the artifacts of one for those of another.
 export CARGO_TARGET_DIR ?= $(HOME)/.cache/holdfast/target
 
-SEED ?= 1
-ROUNDS ?= 20
-TIMES ?= 20
-SECONDS ?= 60
-bench: ARGS ?= all
-
 # Where `make install` puts things, as GNU's makefiles name it.
 PREFIX ?= /usr/local
 BINDIR ?= $(PREFIX)/bin
@@ -24,48 +18,25 @@ TMPFILESDIR ?= $(PREFIX)/lib/tmpfiles.d
 TARBALL ?= holdfast.tar.gz
 DEB ?= holdfast.deb
 
-.PHONY: help packages deps deps-test deps-micro deps-bench build build-all build-tests release install tarball deb demo test test-long bench bench-micro profile chaos openings simulate imap-model jmap-model outages strict-receiver upgrade-test fuzz
+.PHONY: help packages deps deps-test deps-micro deps-bench webmail webmail-release webmail-check lint build build-all \
+	release install tarball deb demo build-tests test test-long release-check
 
 help:
-	@echo "make demo         build, and run a three-node cluster on this machine with accounts ready to use"
-	@echo "make test         build everything and run the test suite"
-	@echo "make test-long    run it with the long scenarios that make test skips"
-	@echo "make build        build the two programs and webmail as the demo and the tests use them"
-	@echo "make release      build them as make install, tarball and deb ship them"
-	@echo "make webmail      build only webmail; a running demo serves the new files at once"
-	@echo "make webmail-check  check its types, lints and formatting"
-	@echo "make webmail-test run all its tests in Chromium: SCREENSHOTS=DIR saves pictures, CORPUS=DIR also opens these messages"
-	@echo "make webmail-bench  measure it beside Roundcube: MESSAGES=100000 RUNS=7; CLUSTER=DIR keeps the mail for the next run; installs Roundcube"
-	@echo "make bench        measure every goal and its floor, beside Dovecot: over an hour; ARGS=mixed is one part, ARGS=--help lists them"
-	@echo "                  FROM=66f3db8 compares rate and CPU with the programs of that commit"
-	@echo "make bench-micro  count instructions of the hot paths; fails if one costs 10 % more; ARGS=--update takes the new counts"
-	@echo "make profile      where the CPU of the nodes goes: ARGS=\"delivery --servers three-nodes\""
-	@echo "make chaos        inject faults into real clusters while mail arrives: SEED=1 RUNS=1 ROUNDS=20 HARM=\"kill power-cut\"; needs /dev/fuse and root"
-	@echo "make openings     open a shelf under each single fault of a read, a write, a listing or a file; needs /dev/fuse and root"
-	@echo "make routes       send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS; needs root, and installs Postfix"
-	@echo "make beside-postfix  compare how Holdfast and Postfix handle unusual mail, inbound and outbound; needs root, and installs Postfix"
-	@echo "make sign-in-test  sign in with Chromium, by a second factor and by OpenID Connect; needs root, and installs glewlwyd"
-	@echo "make lists-test   post to a mailing list while 20 nodes are killed, and verify DMARC for each kind of copy; needs root, and installs Postfix"
-	@echo "make jmap-clients use JMAP with jmapc, jmap-jam and jmap-client; CORPUS=DIR also compares with Cyrus; needs root, and installs them"
-	@echo "make carddav-clients  sync address books with Thunderbird, vdirsyncer and Evolution while nodes are killed; needs root, and installs them"
-	@echo "make migration-campaign  migrate from Dovecot while owners work and either side fails: SEED=1 RUNS=200; needs root"
-	@echo "make mailman-test import a list from Mailman 3 and use it in Chromium: SCREENSHOTS=DIR; needs root, and installs Mailman"
-	@echo "make active-directory  copy accounts from a Samba domain controller, through changes and an outage; needs root, and installs Samba"
-	@echo "make simulate     simulate clusters under faults: SEED=1 RUNS=20; ARGS=--moves simulates moves of accounts"
-	@echo "make restores     restore a cluster from copies of its archive with one bad file, after moves of accounts: SEED=1 RUNS=40; needs root"
-	@echo "make imap-model   check IMAP sessions against a model, in the simulator: SEED=1 RUNS=1000; ARGS=--real kills real nodes instead"
-	@echo "make jmap-model   the same with JMAP clients beside them, some of which follow changes: SEED=1 RUNS=1000; ARGS=--real"
-	@echo "make outages      measure how long writes stall when a leader fails: HARM=link-cut TIMES=20; or kill, hang"
-	@echo "make balance      rebalance five real nodes with unequal shelves and accounts, and check that they fill evenly"
-	@echo "make upgrade-test upgrade a real cluster while mail comes in, and go back: FROM=66f3db8 starts from the programs of that commit"
-	@echo "make strict-receiver  break each DNS record for sending, and test with a receiver as strict as large providers; needs root"
-	@echo "make quickstart-test  run holdfast quickstart with the real package, sshd and Rspamd; needs root"
-	@echo "make accidents    check that status, plugin and page name each accident; FROM=c425f3e upgrades despite problems; needs root"
-	@echo "make install      build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
-	@echo "make tarball      the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
-	@echo "make deb          the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
-	@echo "make fuzz         fuzz the parsers, frames and records: SECONDS=60 each, TARGETS=\"imap mime\""
-	@echo "make deps         install the system packages that building needs"
+	@echo "make demo               build, and run a three-node cluster on this machine with accounts ready to use"
+	@echo "make test               build everything and run the test suite"
+	@echo "make test-long          run it with the long scenarios that make test skips"
+	@echo "make lint               check Python with ruff, and shell scripts with ShellCheck"
+	@echo "make build              build the two programs and webmail as the demo and the tests use them"
+	@echo "make release            build them as make install, tarball and deb ship them"
+	@echo "make webmail            build only webmail; a running demo serves the new files at once"
+	@echo "make webmail-check      check its types, lints and formatting"
+	@echo "make install            build, and install into PREFIX=/usr/local below DESTDIR, with a unit for systemd"
+	@echo "make tarball            the same as a tarball, to be unpacked at the root of other machines: TARBALL=holdfast.tar.gz"
+	@echo "make deb                the same as a package for Debian and Ubuntu, which installs into /usr: DEB=holdfast.deb"
+	@echo "make deps               install the system packages that building needs"
+	@echo "make release-check      run test-long and each scenario below but bench, webmail-bench and profile, and report each; ONLY=\"chaos fuzz\" selects"
+	@echo
+	@printf 'make %-18s %s\n' $(foreach name,$(SCENARIOS),$(name) '$(subst ','\'',$(call scenario_help,$(name)))')
 
 packages:
 	@.ci/packages build
@@ -94,7 +65,6 @@ $(NODE_MODULES): node/webmail/package-lock.json | packages
 	$(NPM) ci --include=dev
 
 # The node looks for the files beside its program.
-.PHONY: webmail webmail-release webmail-check webmail-test webmail-bench
 webmail: $(NODE_MODULES)
 	node node/webmail/scripts/build.js $(CARGO_TARGET_DIR)/debug/webmail
 
@@ -103,6 +73,10 @@ webmail-release: $(NODE_MODULES)
 
 webmail-check: $(NODE_MODULES)
 	$(NPM) run check
+
+lint:
+	@.ci/packages lint
+	.ci/lint
 
 # With --workspace each dependency has the features that any crate here wants, so that tests and programs share one build.
 build: deps webmail
@@ -179,7 +153,7 @@ build-tests: deps-test build-all
 	$(RUN_TESTS) --workspace --locked --no-run
 
 # The tests of webmail run in its directory, so they get absolute paths.
-test test-long webmail-test: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/debug)
+test test-long: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/debug)
 RUN_WEBMAIL_TESTS := $(NPM) test -- tests/unit/*.test.ts tests/browser/walk.test.ts tests/browser/walls.test.ts
 
 test: deps-test webmail
@@ -191,144 +165,243 @@ test-long: deps-test webmail
 	cargo nextest run --workspace --locked --profile long
 	$(RUN_WEBMAIL_TESTS)
 
-webmail-test: override export SCREENSHOTS := $(abspath $(SCREENSHOTS))
-webmail-test: override export CORPUS := $(abspath $(CORPUS))
-webmail-test: deps-test build
-	$(NPM) test -- tests/browser/*.test.ts
+# The table of scenarios. Each is a target, and has these fields:
+#   help         its line in `make help`, which adds the defaults, the packages and the need for root
+#   defaults     variables that the command line or the environment may set otherwise
+#   build        the targets to make first
+#   packages     the sets of `.ci/packages` to install after that
+#   environment  variables to export to the commands
+#   paths        variables to export as absolute paths, since the commands change the directory
+#   root         set if it needs root
+#   measures     set if it only measures, so that `make release-check` leaves it out
+#   run          its commands
+DEBUG = $(CARGO_TARGET_DIR)/debug
+CHAOS = $(DEBUG)/chaos
+CLIENTS = chaos-tests/clients
+# With FROM=COMMIT, $(BUILD_OLDER) builds the programs of that commit, and sets the shell variable `older` to their directory.
+BUILD_OLDER = $(if $(FROM),older=$$(.ci/older $(FROM)) && )
 
-webmail-bench: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/release)
-webmail-bench: override export CLUSTER := $(abspath $(CLUSTER))
-webmail-bench: release
-	@.ci/packages roundcube
-	$(NPM) test -- tests/bench/main.ts
+SCENARIOS := webmail-test
+webmail-test.help = run all tests of webmail in Chromium; SCREENSHOTS=DIR saves pictures, CORPUS=DIR also opens these messages
+webmail-test.build = deps-test build
+webmail-test.environment = HOLDFAST_PROGRAMS=$(abspath $(DEBUG))
+webmail-test.paths = SCREENSHOTS CORPUS
+webmail-test.run = $(NPM) test -- tests/browser/*.test.ts
 
-# The benchmarks measure the release build.
-bench profile: export BENCH_PROGRAMS := $(CARGO_TARGET_DIR)/release
+SCENARIOS += webmail-bench
+webmail-bench.help = measure webmail beside Roundcube with MESSAGES=100000 RUNS=7; CLUSTER=DIR keeps the mail for the next run
+webmail-bench.build = release
+webmail-bench.packages = roundcube
+webmail-bench.environment = HOLDFAST_PROGRAMS=$(abspath $(CARGO_TARGET_DIR)/release)
+webmail-bench.paths = CLUSTER
+webmail-bench.measures = yes
+webmail-bench.run = $(NPM) test -- tests/bench/main.ts
 
-bench: deps-bench build-all release
-ifdef FROM
-	older=$$(.ci/older $(FROM)) && $(CARGO_TARGET_DIR)/debug/bench $(ARGS) --beside "$$older"
-else
-	$(CARGO_TARGET_DIR)/debug/bench $(ARGS)
-endif
+SCENARIOS += bench
+bench.help = measure every goal and its floor beside Dovecot, in over an hour; ARGS=mixed is one part, ARGS=--help lists them; \
+	FROM=66f3db8 compares rate and CPU with the programs of that commit
+bench.defaults = ARGS=all
+bench.build = deps-bench build-all release
+bench.environment = BENCH_PROGRAMS=$(CARGO_TARGET_DIR)/release
+bench.measures = yes
+bench.run = $(BUILD_OLDER)$(DEBUG)/bench $(ARGS)$(if $(FROM), --beside "$$older")
 
-bench-micro: deps-micro build-all
-	$(CARGO_TARGET_DIR)/debug/bench micro $(ARGS)
+SCENARIOS += bench-micro
+bench-micro.help = count instructions of the hot paths; fails if one costs 10 % more; ARGS=--update takes the new counts
+bench-micro.build = deps-micro build-all
+bench-micro.run = $(DEBUG)/bench micro $(ARGS)
 
-profile: build-all release
-	benches/profile $(CARGO_TARGET_DIR)/debug/bench $(ARGS)
+SCENARIOS += profile
+profile.help = measure where the CPU of the nodes goes, with ARGS="delivery --servers three-nodes"
+profile.build = build-all release
+profile.environment = BENCH_PROGRAMS=$(CARGO_TARGET_DIR)/release
+profile.measures = yes
+profile.run = benches/profile $(DEBUG)/bench $(ARGS)
 
-chaos: RUNS ?= 1
-chaos: build-all
-	$(CARGO_TARGET_DIR)/debug/chaos campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) \
-		$(addprefix --harm ,$(HARM))
+SCENARIOS += chaos
+chaos.help = inject faults into real clusters on /dev/fuse while mail arrives; HARM="kill power-cut" selects faults
+chaos.defaults = SEED=1 RUNS=1 ROUNDS=20
+chaos.build = build-all
+chaos.root = yes
+chaos.run = $(CHAOS) campaign --seed $(SEED) --runs $(RUNS) --rounds $(ROUNDS) $(addprefix --harm ,$(HARM))
 
-openings: build-all
-	$(CARGO_TARGET_DIR)/debug/chaos openings --seed $(SEED) $(ARGS)
-	OPENING_FAULTS_ALL=1 cargo test --workspace --locked --test suite faults::opening
+SCENARIOS += openings
+openings.help = open a shelf on /dev/fuse under each single fault of a read, a write, a listing or a file
+openings.defaults = SEED=1
+openings.build = build-all
+openings.root = yes
+define openings.run
+$(CHAOS) openings --seed $(SEED) $(ARGS)
+OPENING_FAULTS_ALL=1 cargo test --workspace --locked --test suite faults::opening
+endef
 
-.PHONY: routes
-routes: build-all
-	@.ci/packages routes
-	$(CARGO_TARGET_DIR)/debug/chaos routes
+SCENARIOS += routes
+routes.help = send mail by every route to Postfix, with DNSSEC, DANE and MTA-STS
+routes.build = build-all
+routes.packages = routes
+routes.root = yes
+routes.run = $(CHAOS) routes
 
-.PHONY: beside-postfix
-beside-postfix: build-all
-	@.ci/packages routes
-	$(CARGO_TARGET_DIR)/debug/chaos beside-postfix
+SCENARIOS += beside-postfix
+beside-postfix.help = compare how Holdfast and Postfix handle unusual mail, inbound and outbound
+beside-postfix.build = build-all
+beside-postfix.packages = routes
+beside-postfix.root = yes
+beside-postfix.run = $(CHAOS) beside-postfix
 
-.PHONY: sign-in-test
-sign-in-test: build
-	@.ci/packages browser
-	unshare -n sh -c 'ip link set lo up && /usr/bin/python3 -B chaos-tests/clients/sign_in_browser.py $(CARGO_TARGET_DIR)/debug'
+SCENARIOS += sign-in-test
+sign-in-test.help = sign in with Chromium, by a second factor and by OpenID Connect at Glewlwyd
+sign-in-test.build = build
+sign-in-test.packages = browser
+sign-in-test.root = yes
+sign-in-test.run = /usr/bin/python3 -B $(CLIENTS)/sign_in_browser.py $(DEBUG)
 
-.PHONY: lists-test
-lists-test: build
-	@.ci/packages lists
-	python3 -B chaos-tests/clients/lists.py $(CARGO_TARGET_DIR)/debug kills $(ROUNDS) $(SEED)
-	/usr/bin/python3 -B chaos-tests/clients/lists_dmarc.py $(CARGO_TARGET_DIR)/debug
-	python3 -B chaos-tests/clients/lists.py $(CARGO_TARGET_DIR)/debug dnsbl
+SCENARIOS += lists-test
+lists-test.help = post to a mailing list with members behind Postfix while nodes are killed, and verify DMARC for each kind of copy
+lists-test.defaults = SEED=1 ROUNDS=20
+lists-test.build = build
+lists-test.packages = lists
+lists-test.root = yes
+define lists-test.run
+python3 -B $(CLIENTS)/lists.py $(DEBUG) kills $(ROUNDS) $(SEED)
+/usr/bin/python3 -B $(CLIENTS)/lists_dmarc.py $(DEBUG)
+python3 -B $(CLIENTS)/lists.py $(DEBUG) dnsbl
+endef
 
 JMAP_LIBRARIES = $(CARGO_TARGET_DIR)/jmap-clients
+SCENARIOS += jmap-clients
+jmap-clients.help = use JMAP with jmapc, jmap-jam and jmap-client; CORPUS=DIR also compares with Cyrus
+jmap-clients.build = build
+jmap-clients.packages = jmap
+jmap-clients.root = yes
+define jmap-clients.run
+python3 -m pip install --quiet --upgrade --target $(JMAP_LIBRARIES)/python jmapc==0.4.0
+npm install --silent --prefix $(JMAP_LIBRARIES) jmap-jam@0.13.1 eventsource@3
+cp $(CLIENTS)/jmap/with_jam.mjs $(JMAP_LIBRARIES)
+cargo build --locked --manifest-path $(CLIENTS)/jmap/with-crate/Cargo.toml --target-dir $(JMAP_LIBRARIES)
+$(if $(CORPUS),python3 -B $(CLIENTS)/cyrus.py)
+python3 -B $(CLIENTS)/jmap_clients.py $(DEBUG) $(JMAP_LIBRARIES) $(CORPUS)
+endef
 
-.PHONY: jmap-clients
-jmap-clients: build
-	@.ci/packages jmap
-	python3 -m pip install --quiet --upgrade --target $(JMAP_LIBRARIES)/python jmapc==0.4.0
-	npm install --silent --prefix $(JMAP_LIBRARIES) jmap-jam@0.13.1 eventsource@3
-	cp chaos-tests/clients/jmap/with_jam.mjs $(JMAP_LIBRARIES)
-	cargo build --locked --manifest-path chaos-tests/clients/jmap/with-crate/Cargo.toml --target-dir $(JMAP_LIBRARIES)
-	$(if $(CORPUS),python3 -B chaos-tests/clients/cyrus.py)
-	python3 -B chaos-tests/clients/jmap_clients.py $(CARGO_TARGET_DIR)/debug $(JMAP_LIBRARIES) $(CORPUS)
+SCENARIOS += carddav-clients
+carddav-clients.help = sync address books with Thunderbird, vdirsyncer and Evolution while nodes are killed
+carddav-clients.defaults = SEED=1
+carddav-clients.build = build
+carddav-clients.packages = carddav
+carddav-clients.root = yes
+carddav-clients.run = python3 -B $(CLIENTS)/carddav_clients.py $(DEBUG) $(SEED)
 
-.PHONY: carddav-clients
-carddav-clients: build
-	@.ci/packages carddav
-	python3 -B chaos-tests/clients/carddav_clients.py $(CARGO_TARGET_DIR)/debug $(SEED)
+SCENARIOS += migration-campaign
+migration-campaign.help = migrate from Dovecot while owners work and either side fails
+migration-campaign.defaults = SEED=1 RUNS=200
+migration-campaign.build = deps-test build
+migration-campaign.root = yes
+migration-campaign.run = python3 -B $(CLIENTS)/migration_campaign.py $(DEBUG) $(SEED) $(RUNS)
 
-.PHONY: migration-campaign
-migration-campaign: RUNS ?= 200
-migration-campaign: deps-test build
-	unshare -n sh -c 'ip link set lo up && python3 -B chaos-tests/clients/migration_campaign.py $(CARGO_TARGET_DIR)/debug $(SEED) $(RUNS)'
+SCENARIOS += mailman-test
+mailman-test.help = import a list from Mailman 3 and use it in Chromium; SCREENSHOTS=DIR saves pictures
+mailman-test.build = build
+mailman-test.packages = lists browser
+mailman-test.root = yes
+mailman-test.run = /usr/bin/python3 -B $(CLIENTS)/lists_browser.py $(DEBUG) $(SCREENSHOTS)
 
-.PHONY: mailman-test
-mailman-test: build
-	@.ci/packages lists
-	@.ci/packages browser
-	/usr/bin/python3 -B chaos-tests/clients/lists_browser.py $(CARGO_TARGET_DIR)/debug $(SCREENSHOTS)
+SCENARIOS += active-directory
+active-directory.help = copy accounts from a Samba domain controller, through changes and an outage
+active-directory.build = build
+active-directory.packages = samba
+active-directory.root = yes
+active-directory.run = python3 -B $(CLIENTS)/ldap_source.py $(DEBUG) samba
 
-.PHONY: active-directory
-active-directory: build
-	@.ci/packages samba
-	python3 -B chaos-tests/clients/ldap_source.py $(CARGO_TARGET_DIR)/debug samba
+SCENARIOS += simulate
+simulate.help = simulate clusters under faults; ARGS=--moves simulates moves of accounts
+simulate.defaults = SEED=1 RUNS=20
+simulate.build = build-all
+simulate.run = $(CHAOS) simulate --seed $(SEED) --runs $(RUNS) $(ARGS)
 
-.PHONY: restores
-restores: RUNS ?= 40
-restores: build
-	python3 -B chaos-tests/clients/restore_campaign.py $(CARGO_TARGET_DIR)/debug $(SEED) $(RUNS)
+SCENARIOS += restores
+restores.help = restore a cluster from copies of its archive with one bad file, after moves of accounts
+restores.defaults = SEED=1 RUNS=40
+restores.build = build
+restores.root = yes
+restores.run = python3 -B $(CLIENTS)/restore_campaign.py $(DEBUG) $(SEED) $(RUNS)
 
-simulate: RUNS ?= 20
-simulate: build-all
-	$(CARGO_TARGET_DIR)/debug/chaos simulate --seed $(SEED) --runs $(RUNS) $(ARGS)
+SCENARIOS += imap-model
+imap-model.help = check IMAP sessions against a model, in the simulator; ARGS=--real kills real nodes instead
+imap-model.defaults = SEED=1 RUNS=1000
+imap-model.build = build-all
+imap-model.run = $(CHAOS) imap-model --seed $(SEED) --runs $(RUNS) $(ARGS)
 
-imap-model: RUNS ?= 1000
-imap-model: build-all
-	$(CARGO_TARGET_DIR)/debug/chaos imap-model --seed $(SEED) --runs $(RUNS) $(ARGS)
+SCENARIOS += jmap-model
+jmap-model.help = the same with JMAP clients beside them, some of which follow changes; also with ARGS=--real
+jmap-model.defaults = SEED=1 RUNS=1000
+jmap-model.build = build-all
+jmap-model.run = $(CHAOS) imap-model --jmap --seed $(SEED) --runs $(RUNS) $(ARGS)
 
-jmap-model: RUNS ?= 1000
-jmap-model: build-all
-	$(CARGO_TARGET_DIR)/debug/chaos imap-model --jmap --seed $(SEED) --runs $(RUNS) $(ARGS)
+SCENARIOS += outages
+outages.help = report how long writes stall when a leader fails; HARM is link-cut, kill or hang
+outages.defaults = HARM=link-cut TIMES=20
+outages.build = build-all
+outages.root = yes
+outages.run = $(CHAOS) outages --harm $(HARM) --times $(TIMES)
 
-outages: HARM ?= link-cut
-outages: build-all
-	$(CARGO_TARGET_DIR)/debug/chaos outages --harm $(HARM) --times $(TIMES)
+SCENARIOS += balance
+balance.help = rebalance five real nodes with unequal shelves and accounts, and check that they fill evenly
+balance.build = build-all
+balance.run = $(CHAOS) balance
 
-.PHONY: balance
-balance: build-all
-	$(CARGO_TARGET_DIR)/debug/chaos balance
+SCENARIOS += upgrade-test
+upgrade-test.help = upgrade a real cluster while mail comes in, and go back; FROM=66f3db8 starts from the programs of that commit
+upgrade-test.build = build-all
+upgrade-test.run = $(BUILD_OLDER)$(CHAOS) upgrade$(if $(FROM), --older "$$older")
 
-.PHONY: quickstart-test
-quickstart-test: build-all
-	@.ci/packages filters
-	$(CARGO_TARGET_DIR)/debug/chaos quickstart
+SCENARIOS += strict-receiver
+strict-receiver.help = break each DNS record for sending, and test with a receiver as strict as large providers
+strict-receiver.build = deps-test build-all
+strict-receiver.root = yes
+strict-receiver.run = $(CHAOS) strict-receiver
 
-.PHONY: accidents
-accidents: deps-test build-all
-ifdef FROM
-	older=$$(.ci/older $(FROM)) && $(CARGO_TARGET_DIR)/debug/chaos accidents --older "$$older"
-else
-	$(CARGO_TARGET_DIR)/debug/chaos accidents $(ARGS)
-endif
+SCENARIOS += quickstart-test
+quickstart-test.help = run holdfast quickstart with the real package, sshd and Rspamd
+quickstart-test.build = build-all
+quickstart-test.packages = filters
+quickstart-test.root = yes
+quickstart-test.run = $(CHAOS) quickstart
 
-strict-receiver: deps-test build-all
-	$(CARGO_TARGET_DIR)/debug/chaos strict-receiver
+SCENARIOS += accidents
+accidents.help = check that status, plugin and page name each accident; FROM=c425f3e upgrades despite problems
+accidents.build = deps-test build-all
+accidents.root = yes
+accidents.run = $(BUILD_OLDER)$(CHAOS) accidents $(if $(FROM),--older "$$older",$(ARGS))
 
-upgrade-test: build-all
-ifdef FROM
-	older=$$(.ci/older $(FROM)) && $(CARGO_TARGET_DIR)/debug/chaos upgrade --older "$$older"
-else
-	$(CARGO_TARGET_DIR)/debug/chaos upgrade
-endif
+SCENARIOS += fuzz
+fuzz.help = fuzz the parsers, frames and records, each for SECONDS; TARGETS="imap mime" selects
+fuzz.defaults = SECONDS=60
+fuzz.build = deps
+fuzz.run = chaos-tests/fuzz/run $(SECONDS) $(TARGETS)
 
-fuzz: deps
-	chaos-tests/fuzz/run $(SECONDS) $(TARGETS)
+define NEWLINE
+
+
+endef
+
+# The rule for the scenario $1.
+define scenario_rule
+.PHONY: $1
+$(foreach default,$($1.defaults),$(eval $1: $(subst =, ?= ,$(default))))
+$(foreach variable,$($1.environment),$(eval $1: export $(variable)))
+$(foreach path,$($1.paths),$(eval $1: override export $(path) := $(abspath $($(path)))))
+$1: $($1.build)
+	$$(foreach set,$($1.packages),@.ci/packages $$(set)$$(NEWLINE))
+	$$($1.run)
+endef
+$(foreach name,$(SCENARIOS),$(eval $(call scenario_rule,$(name))))
+
+scenario_help = $($1.help)$(if $($1.defaults),; defaults: $($1.defaults))$(if $($1.root),; needs root)$(if $($1.packages),; \
+	installs the programs that it names)
+
+test-long.root = yes
+RELEASE_CHECKS = $(or $(ONLY),test-long $(foreach name,$(SCENARIOS),$(if $($(name).measures),,$(name))))
+
+# Variables on the command line, such as FROM or SEED, reach every scenario.
+release-check:
+	@.ci/release-check $(CARGO_TARGET_DIR)/release-check $(foreach name,$(RELEASE_CHECKS),$(name)$(if $($(name).root),:root))
