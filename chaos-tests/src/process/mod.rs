@@ -22,12 +22,11 @@ pub use programs::{Programs, directory};
 /// Runs a script of `chaos-tests/clients` in a network namespace of its own. Its first argument is the [`directory`].
 ///
 /// # Panics
-/// When the script fails.
+/// When the script fails, and as [`PrivateNetwork::enter_or_skip`] does.
 pub fn run_python_scenario(script: &str, arguments: &[&str]) {
-    if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
+    let Some(_network) = PrivateNetwork::enter_or_skip() else {
         return;
-    }
-    let _network = PrivateNetwork::enter();
+    };
     let script = format!("{}/clients/{script}", env!("CARGO_MANIFEST_DIR"));
     let mut python = std::process::Command::new("python3");
     let status = python.args(["-B", &script]).arg(directory()).args(arguments).status();

@@ -21,6 +21,29 @@ impl PrivateNetwork {
     #[must_use]
     pub fn enter() -> Self {
         unshare(CloneFlags::CLONE_NEWNET).expect("a private network namespace requires root");
+        Self::configure()
+    }
+
+    /// Like [`Self::enter`], but lets a test be skipped: returns `None`, and prints why, if this host refuses the namespace and
+    /// `HOLDFAST_WITHOUT_NAMESPACES` is set.
+    ///
+    /// # Panics
+    /// When the host refuses the namespace and the variable is not set.
+    #[must_use]
+    pub fn enter_or_skip() -> Option<Self> {
+        const SKIP_ENV: &str = "HOLDFAST_WITHOUT_NAMESPACES";
+        let Err(reason) = unshare(CloneFlags::CLONE_NEWNET) else {
+            return Some(Self::configure());
+        };
+        assert!(
+            std::env::var_os(SKIP_ENV).is_some(),
+            "this host cannot create a network namespace, and {SKIP_ENV} is not set: {reason}"
+        );
+        eprintln!("skipped because {SKIP_ENV} is set, and this host cannot create a network namespace: {reason}");
+        None
+    }
+
+    fn configure() -> Self {
         run("ip", &["link", "set", "lo", "up"]);
         run(
             "nft",
