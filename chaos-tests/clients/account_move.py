@@ -137,7 +137,7 @@ def wait_for_exactly(site, node, folder, subjects):
 
 
 def sessions(programs, work):
-    with Site(programs, work, accounts=3).running() as site:
+    with Site(programs, work, accounts=3, relay=None).running() as site:
         large = large_message("large", LARGE_BYTES)
         contents = Contents(site, large)
         assert_wrong_input_is_refused(site)

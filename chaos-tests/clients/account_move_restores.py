@@ -59,6 +59,7 @@ def restore_cluster(programs, work, archive, key, moment):
             ok(server.append("INBOX", None, None, b"Subject: later\r\n\r\n"))
         until("the account has one more message", lambda: site.tool_json("account", "show", ANN)["messages"] == len(found) + 1)
         assert_check_is_clean(site)
+        site.discard()
     shutil.rmtree(work)
     return found
 

@@ -1,19 +1,14 @@
-"""A JMAP client uses all nodes of a demo, and compares what it sees with IMAP. For `tests/suite/jmap_nodes.rs`; needs a network
-namespace of its own.
-
-jmap_nodes.py PROGRAMS
-"""
+"""A JMAP client uses all nodes of a demo, and compares what it sees with IMAP. A step of `features.py`."""
 
 import json
-import sys
 
-from rig.demo import ANN, BASE_PORT, PASSWORD, Demo
-from rig.host import workplace
+from rig.demo import PASSWORD
 from rig.mail import flags_in, log_in, subjects_in
 from rig.wait import until
 from rig.web import JmapClient
 
-OWNER, RECIPIENT = ANN, "user5@demo.test"
+# No other step uses these accounts.
+OWNER, RECIPIENT = "user5@demo.test", "user10@demo.test"
 MESSAGE = f"From: {OWNER}\r\nTo: {RECIPIENT}\r\nSubject: later\r\nMessage-ID: <later@demo.test>\r\n\r\nx\r\n".encode()
 
 
@@ -55,10 +50,7 @@ def selftest_and_service_page_know_jmap(demo, client):
     assert '(JMAP): <span class="good">works' in page and f"{client.origin}/.well-known/jmap" in page, page
 
 
-if __name__ == "__main__":
-    with workplace() as work:
-        demo = Demo(sys.argv[1], work / "demo", accounts=5, relay=BASE_PORT)
-        with demo.running():
-            first, second = JmapClient(demo, 1), JmapClient(demo, 2)
-            send_later(demo, first, second, import_at_one_node_and_read_at_the_others(demo, first, second))
-            selftest_and_service_page_know_jmap(demo, first)
+def run(demo, _work):
+    first, second = JmapClient(demo, 1, user=OWNER), JmapClient(demo, 2, user=OWNER)
+    send_later(demo, first, second, import_at_one_node_and_read_at_the_others(demo, first, second))
+    selftest_and_service_page_know_jmap(demo, first)

@@ -1,6 +1,5 @@
-"""Mailing lists on real processes. Needs root. `tests/suite/lists.rs` runs the first two, and `make lists-test` the others.
+"""Mailing lists on real processes. Needs root. `tests/suite/lists.rs` runs the first, and `make lists-test` the others.
 
-lists.py PROGRAMS post                     a post survives a kill, and a member leaves with one click
 lists.py PROGRAMS mailman2 VAR_DIR URLS    each old URL leads to its post; URLS has lines of a path, a tab and a subject
 lists.py PROGRAMS kills [KILLS [SEED]]     i23: members here and behind Postfix get all posts, while nodes are killed
 lists.py PROGRAMS dnsbl                    i26: Postfix refuses the clients that the site's rules deny
@@ -8,7 +7,6 @@ lists.py PROGRAMS dnsbl                    i26: Postfix refuses the clients that
 
 import collections
 import contextlib
-import email
 import itertools
 import json
 import pathlib
@@ -23,7 +21,6 @@ import urllib.parse
 import urllib.request
 
 from list_site import LIST, POSTFIX_PORT, Sink, Site, postfix, serve_dns, subjects_up_to
-from rig.demo import BOB, CID, EVE
 from rig.host import workplace
 from rig.mail import subject_of
 from rig.wait import until
@@ -31,36 +28,6 @@ from rig.web import Browser
 
 # A list queues the copies for 100 members at a time.
 LOCAL_MEMBERS, REMOTE_MEMBERS = 50, 350
-
-
-def leave_with_one_click(site, member):
-    copy = email.message_from_bytes(site.inbox(2, member)[0])
-    assert copy["List-Unsubscribe-Post"] == "List-Unsubscribe=One-Click", copy.items()
-    # The URL may name the killed node.
-    path = urllib.parse.urlsplit(re.search("<(https://[^>]+)>", copy["List-Unsubscribe"])[1]).path
-    for form, is_member in [(None, True), ({"List-Unsubscribe": "One-Click"}, False)]:
-        status, page = site.page(2, path, form)
-        assert status == 200, (status, page)
-        assert (member in json.dumps(site.lists("member", "list", LIST))) == is_member, form
-
-
-def post(programs, work):
-    with Site(programs, work).running() as site:
-        site.create_list(LIST, [BOB, CID, EVE], "archive=public")
-        site.submit(1, LIST, "first post")
-        site.kill(1)
-        for member in [BOB, CID, EVE]:
-            subjects_up_to(site, 2, member, "first post")
-            assert b"\r\nList-Unsubscribe: <" in site.inbox(3, member)[0], member
-        until("the archive has the post", lambda: "first post" in site.page(3, f"/lists/{LIST}/archive")[1])
-        leave_with_one_click(site, EVE)
-        # A second copy of the first post would be queued before this one.
-        site.submit(2, LIST, "second post")
-        for member in [BOB, CID]:
-            assert subjects_up_to(site, 3, member, "second post") == ["first post", "second post"], member
-        assert subjects_up_to(site, 3, EVE, "first post") == ["first post"]
-        trace = lambda: site.attempt("trace", "<second.post@example.net>").stdout
-        assert EVE not in until("trace shows the members", lambda: BOB in (rows := trace()) and CID in rows and rows)
 
 
 def repeat_number_and_message_id(private):
@@ -74,7 +41,7 @@ def repeat_number_and_message_id(private):
 
 
 def mailman2(programs, work, var_dir, urls):
-    with Site(programs, work, nodes=1).running() as site:
+    with Site(programs, work, nodes=1, accounts=1).running() as site:
         site.lists("import", "--mailman2", var_dir)
         added = repeat_number_and_message_id(pathlib.Path(var_dir, "archives/private"))
         site.lists("import", "--mailman2", var_dir)
@@ -167,4 +134,4 @@ def dnsbl(programs, work):
 
 if __name__ == "__main__":
     with workplace() as work:
-        {"post": post, "mailman2": mailman2, "kills": kills, "dnsbl": dnsbl}[sys.argv[2]](sys.argv[1], work, *sys.argv[3:])
+        {"mailman2": mailman2, "kills": kills, "dnsbl": dnsbl}[sys.argv[2]](sys.argv[1], work, *sys.argv[3:])

@@ -275,4 +275,6 @@ def i01_i02_clients_download_nothing_again(demo, work, old):
 if __name__ == "__main__":
     with workplace() as work:
         scenario = {"imports": imports, "migration": migration}[sys.argv[2]]
-        scenario(Demo(sys.argv[1], work / "demo", accounts=1, relay=BASE_PORT), work, *sys.argv[3:])
+        # During a migration, mail goes out to the old server.
+        relay = BASE_PORT if scenario is migration else None
+        scenario(Demo(sys.argv[1], work / "demo", accounts=1, relay=relay), work, *sys.argv[3:])

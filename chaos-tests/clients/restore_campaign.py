@@ -159,6 +159,7 @@ def restore(recording: Recording, case: Case, rng: random.Random) -> tuple[int, 
             assert_mail_is_as_stated(recording, site, report)
             if not any(row["missing_pieces"] for row in report["groups"]):
                 assert_check_is_clean(site)
+            site.discard()
     shutil.rmtree(work)
     return run.returncode, report
 

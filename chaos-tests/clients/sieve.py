@@ -1,7 +1,5 @@
-"""People upload filters with sieve-connect and use the account page, and nodes are killed while mail arrives. For
-`tests/suite/sieve.rs`; needs root and a network namespace of its own.
-
-sieve.py PROGRAMS
+"""People upload filters with sieve-connect and use the account page, and nodes are killed while mail arrives. A step of
+`features.py`.
 """
 
 import collections
@@ -9,15 +7,15 @@ import contextlib
 import shutil
 import smtplib
 import subprocess
-import sys
 import threading
 
-from rig.demo import ANN, BASE_PORT, BOB, CID, EVE, PASSWORD, Demo
-from rig.host import workplace
+from rig.demo import PASSWORD
 from rig.mail import log_in, subjects_in
 from rig.wait import until
 from rig.web import post_account_form
 
+# No other step uses these accounts.
+ANN, BOB, CID, EVE = (f"user{number}@demo.test" for number in range(6, 10))
 # With CRLF and letters beyond ASCII, which must come back as they are.
 RULES = """require ["fileinto", "mailbox", "variables", "vacation-seconds"];\r
 # Grüße\r
@@ -127,11 +125,8 @@ def export_and_import(demo, work):
     assert "--into leaves out the Sieve scripts" in notes and demo.tool_json("sieve", "list", BOB)["scripts"] == []
 
 
-if __name__ == "__main__":
-    with workplace() as work:
-        demo = Demo(sys.argv[1], work / "demo", relay=BASE_PORT)
-        with demo.running():
-            upload_rules(demo, work)
-            kill_nodes_during_delivery(demo)
-            use_account_page(demo)
-            export_and_import(demo, work)
+def run(demo, work):
+    upload_rules(demo, work)
+    kill_nodes_during_delivery(demo)
+    use_account_page(demo)
+    export_and_import(demo, work)

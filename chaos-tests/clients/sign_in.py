@@ -1,15 +1,11 @@
 """Ann signs in with a second factor while a node is killed, makes app passwords and restores mail, and the administrator ends her
-sessions. For `tests/suite/sign_in.rs`; needs a network namespace of its own.
-
-sign_in.py PROGRAMS
+sessions. A step of `features.py`.
 """
 
 import imaplib
 import subprocess
-import sys
 
-from rig.demo import ANN, BASE_PORT, PASSWORD, Demo
-from rig.host import workplace
+from rig.demo import ANN, PASSWORD
 from rig.ldap import INVALID_CREDENTIALS, dn, trusting, wait_at_all_nodes
 from rig.mail import expunge, log_in, message, ok, subjects_in
 from rig.wait import until
@@ -129,14 +125,11 @@ def remove_second_factor(demo):
     assert imap_answer(demo, NEW_PASSWORD) == "OK"
 
 
-if __name__ == "__main__":
-    with workplace() as work:
-        demo = Demo(sys.argv[1], work / "demo", relay=BASE_PORT)
-        with demo.running():
-            wait_at_all_nodes(demo, "(uid=user1)", 1)
-            key, recovery_codes = set_up_second_factor(demo)
-            browser = sign_in_while_a_node_is_killed(demo, key)
-            mail_password = use_app_passwords(demo, browser)
-            restore_deleted_mail(demo, browser, mail_password)
-            end_sessions(demo, browser, recovery_codes)
-            remove_second_factor(demo)
+def run(demo, _work):
+    wait_at_all_nodes(demo, "(uid=user1)", 1)
+    key, recovery_codes = set_up_second_factor(demo)
+    browser = sign_in_while_a_node_is_killed(demo, key)
+    mail_password = use_app_passwords(demo, browser)
+    restore_deleted_mail(demo, browser, mail_password)
+    end_sessions(demo, browser, recovery_codes)
+    remove_second_factor(demo)

@@ -1,7 +1,5 @@
-"""OpenLDAP's clients search the address book, and Apache checks log-ins while people are imported and a node is killed. For
-`tests/suite/ldap.rs`; needs root and a network namespace of its own.
-
-websites.py PROGRAMS
+"""OpenLDAP's clients search the address book, and Apache checks log-ins while people are imported and a node is killed. A step of
+`features.py`.
 """
 
 import base64
@@ -11,12 +9,11 @@ import http.client
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import threading
 
-from rig.demo import BASE_PORT, PASSWORD, Demo
-from rig.host import background, workplace
+from rig.demo import PASSWORD
+from rig.host import background
 from rig.ldap import BASE, INVALID_CREDENTIALS, SIZE_LIMIT_EXCEEDED, client, dn, search, wait_at_all_nodes
 from rig.wait import until
 
@@ -142,18 +139,15 @@ def log_in_during_faults(demo, work):
     assert set(statuses) == {200}, statuses
 
 
-if __name__ == "__main__":
-    with workplace() as work:
-        demo = Demo(sys.argv[1], work / "demo", relay=BASE_PORT)
-        with demo.running():
-            application = demo.tool_json("ldap", "application", "add", "wiki")
-            for command in ["add students", "member add students user3@demo.test", "member add staff --team students"]:
-                demo.tool(f"team {command}")
-            import_people(demo, "A1")
-            wait_at_all_nodes(demo, f"(&(uid=*)(memberOf=cn=staff,ou=teams,{BASE}))", 3)
-            complete_addresses(demo)
-            new_password = bind_and_change_a_password(demo)
-            with website(demo, application):
-                statuses = [visit("user1"), visit("user3"), visit("user4", new_password), visit("user2", "wrong"), visit("nobody")]
-                assert statuses == [200, 200, 401, 401, 401], statuses
-                log_in_during_faults(demo, work)
+def run(demo, work):
+    application = demo.tool_json("ldap", "application", "add", "wiki")
+    for command in ["add students", "member add students user3@demo.test", "member add staff --team students"]:
+        demo.tool(f"team {command}")
+    import_people(demo, "A1")
+    wait_at_all_nodes(demo, f"(&(uid=*)(memberOf=cn=staff,ou=teams,{BASE}))", 3)
+    complete_addresses(demo)
+    new_password = bind_and_change_a_password(demo)
+    with website(demo, application):
+        statuses = [visit("user1"), visit("user3"), visit("user4", new_password), visit("user2", "wrong"), visit("nobody")]
+        assert statuses == [200, 200, 401, 401, 401], statuses
+        log_in_during_faults(demo, work)

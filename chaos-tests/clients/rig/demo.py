@@ -45,6 +45,7 @@ class Demo:
         self.directory = directory
         self.cluster_file = directory / "cluster.toml"
         self.ca_file = directory / "admin/ca.pem"
+        self.nodes = range(1, nodes + 1)
         self.base_port = base_port
         self.settings = settings
         shape = f"--nodes {nodes} --shelves {shelves} --groups {groups} --accounts {accounts} --base-port {base_port}"
@@ -99,6 +100,12 @@ class Demo:
     def kill(self, node: int) -> None:
         os.kill(self.pid(node), signal.SIGKILL)
         self.killed.add(node)
+
+    def discard(self) -> None:
+        """Kills all nodes of a demo whose data is no longer needed. A clean stop would take some seconds."""
+        for node in self.nodes:
+            if node not in self.killed:
+                self.kill(node)
 
     def restart(self, node: int) -> None:
         """Starts a killed node, and waits until it listens."""

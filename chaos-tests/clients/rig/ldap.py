@@ -44,6 +44,6 @@ def search(demo: Demo, search_filter: str, attribute: str, *options: str, **sett
 
 def wait_at_all_nodes(demo: Demo, search_filter: str, count: int) -> None:
     def is_found() -> bool:
-        return all(len(search(demo, search_filter, "uid", node=node)) == count for node in [1, 2, 3])
+        return all(len(search(demo, search_filter, "uid", node=node)) == count for node in demo.nodes)
 
     until(f"each node finds {count} entries for {search_filter}", is_found)

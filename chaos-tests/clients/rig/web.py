@@ -91,12 +91,13 @@ def next_totp(key: str) -> str:
 
 
 class JmapClient:
-    """Ann's client. It uses the primary account of the second capability in `using`."""
+    """Uses the primary account of the second capability in `using`."""
 
-    def __init__(self, demo: Demo, node: int, using: Sequence[str] = JMAP_MAIL) -> None:
+    def __init__(self, demo: Demo, node: int, using: Sequence[str] = JMAP_MAIL, user: str = ANN) -> None:
         self.using = using
         self.opener = https_opener(demo.ca_file)
-        self.opener.addheaders = [("Authorization", "Basic " + base64.b64encode(f"{ANN}:{PASSWORD}".encode()).decode())]
+        login = base64.b64encode(f"{user}:{PASSWORD}".encode()).decode()
+        self.opener.addheaders = [("Authorization", f"Basic {login}")]
         self.origin = f"https://localhost:{demo.port(node, 443)}"
         self.session = json.load(self.opener.open(f"{self.origin}/.well-known/jmap"))
         self.account = self.session["primaryAccounts"][using[1]]

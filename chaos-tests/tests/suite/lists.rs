@@ -1,11 +1,6 @@
-//! Mailing lists on real processes. `chaos-tests/clients/lists.py` has the scenarios.
+//! A mailing list is imported into a real process. `chaos-tests/clients/lists.py` has the scenario.
 
 use chaos_tests::process;
-
-#[test]
-fn i23_each_member_gets_a_post_once_although_its_node_is_killed() {
-    process::run_python_scenario("lists.py", &["post"]);
-}
 
 #[test]
 fn every_old_url_leads_to_its_post_after_an_import_from_mailman_2() {

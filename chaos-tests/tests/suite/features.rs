@@ -1,0 +1,14 @@
+//! Short scenarios with other people's clients on real processes. `chaos-tests/clients/features.py` runs several as steps on
+//! one cluster, and names the step that fails.
+
+use chaos_tests::process::run_python_scenario;
+
+#[test]
+fn i19_i23_i24_jmap_lists_and_filters_work_while_nodes_are_killed() {
+    run_python_scenario("features.py", &["jmap", "lists", "sieve"]);
+}
+
+#[test]
+fn i22_i29_address_books_website_logins_and_sign_in_work_while_nodes_are_killed() {
+    run_python_scenario("features.py", &["carddav", "websites", "sign-in"]);
+}
