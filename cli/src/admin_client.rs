@@ -13,8 +13,8 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+use admin_api::{Call, Failure, FailureKind};
 use anyhow::{Context, anyhow};
-use cluster_config::admin::{Call, Failure, FailureKind};
 use cluster_config::keys::KnownKeys;
 use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, Listener, NodeConfig, tls};
 use futures::future::join_all;
@@ -165,7 +165,7 @@ impl AdminClient {
     /// # Errors
     /// See [`CallError`].
     pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> Result<C::Reply, CallError> {
-        self.exchange(node, C::IS_CHANGE, |stream| post(&node.host, stream, call))
+        self.exchange(node, C::IS_CHANGE, |stream| post(&node.host, stream, C::PATH, call))
             .await
     }
 

@@ -4,7 +4,7 @@
 //! - A node that answers is judged by the release that it runs. Any other node is judged by its last announcement.
 //! - Levels are sequential: no level is allowed before every group has adopted the previous level.
 
-use cluster_config::admin::{NextLevelRow, NodeVersionRow, UpgradeReport};
+use admin_api::{NextLevelRow, NodeVersionRow, UpgradeReport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use serde::Serialize;
 
@@ -273,7 +273,7 @@ fn describe_lagging_groups(groups: &[u32]) -> String {
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::{GroupLevelRow, LevelRow};
+    use admin_api::{GroupLevelRow, LevelRow};
     use inspect::survival::Survival;
 
     use super::*;

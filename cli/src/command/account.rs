@@ -18,12 +18,12 @@ mod vacation;
 
 use std::process::ExitCode;
 
-use anyhow::Context;
-use clap::Subcommand;
-use cluster_config::admin::{
+use admin_api::{
     AccountCreated, AccountRow, AccountSettings, AddAccount, Call, FindAccount, ListAccounts, ListWithoutScram,
     RemoveAccount, SetAccountEnabled, SetPassword, SetQuota,
 };
+use anyhow::Context;
+use clap::Subcommand;
 use serde::Serialize;
 
 use self::password::PasswordSource;

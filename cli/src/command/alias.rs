@@ -1,8 +1,8 @@
 //! `holdfast alias`: aliases and catch-alls. `@domain` receives the mail for all otherwise unknown addresses of the domain.
 
+use admin_api::{AddAlias, AliasRow, ListAliases, RemoveAlias, SetCatchAll};
 use anyhow::bail;
 use clap::Subcommand;
-use cluster_config::admin::{AddAlias, AliasRow, ListAliases, RemoveAlias, SetCatchAll};
 use mail_model::{Address, Domain};
 
 use super::{Changed, Global, domain};

@@ -1,6 +1,6 @@
 //! `holdfast announce`: posts announcements on the service page.
 
-use cluster_config::admin::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
+use admin_api::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 use serde_json::json;
 
 use super::{Global, note};

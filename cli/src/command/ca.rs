@@ -5,9 +5,9 @@ use std::io::{IsTerminal, stdin};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+use admin_api::GetAuthority;
 use anyhow::{Context, anyhow, bail};
 use clap::{Args, Subcommand};
-use cluster_config::admin::GetAuthority;
 use cluster_config::{BootstrapPlan, ClusterConfig, Inventory, Name, text, tls};
 use mail_model::{ClusterId, NodeId};
 use serde::Serialize;

@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{CapacityReport, GetCapacity, SpaceRow};
 use clap::Args;
-use cluster_config::admin::{CapacityReport, GetCapacity, SpaceRow};
 use inspect::capacity::{describe_days, describe_growth, describe_loss, problem};
 
 use super::plan::print_table;

@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 use clap::Subcommand;
-use cluster_config::admin::{CertificateRow, CertificateState, ListCertificates, RenewCertificates};
 use tokio::time::{Instant, sleep};
 
 use super::{Global, note};

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Instant;
 
-use anyhow::ensure;
-use cluster_config::admin::{
+use admin_api::{
     CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GetNode, GroupCheckRow, group_list,
 };
+use anyhow::ensure;
 use serde::Serialize;
 
 use super::{Global, account, block_on, note};

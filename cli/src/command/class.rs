@@ -1,7 +1,7 @@
 //! `holdfast class`: classes of shelves, and the groups and domains that use them.
 
+use admin_api::{ClassRow, ListClasses, SetClass};
 use clap::{Args, Subcommand};
-use cluster_config::admin::{ClassRow, ListClasses, SetClass};
 
 use super::{Changed, Global};
 use crate::admin_client::AdminClient;

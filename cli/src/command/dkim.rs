@@ -2,9 +2,9 @@
 
 use std::process::ExitCode;
 
+use admin_api::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 use anyhow::ensure;
 use clap::Subcommand;
-use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 use cluster_config::sending::Signatures;
 
 use super::{Global, note};

@@ -3,10 +3,10 @@
 use std::net::{IpAddr, SocketAddr};
 use std::process::ExitCode;
 
+use admin_api::{GetDkim, GetPublicAddresses};
 use anyhow::ensure;
 use clap::{Args, Subcommand};
 use cluster_config::Listener;
-use cluster_config::admin::{GetDkim, GetPublicAddresses};
 use mail_model::Domain;
 use serde::Serialize;
 

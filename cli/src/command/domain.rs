@@ -1,8 +1,8 @@
 //! `holdfast domain`: the domains for which the cluster accepts mail.
 
+use admin_api::{AddDomain, DomainRow, ListDomains, RemoveDomain, SetSubaddressing};
 use anyhow::{bail, ensure};
 use clap::Subcommand;
-use cluster_config::admin::{AddDomain, DomainRow, ListDomains, RemoveDomain, SetSubaddressing};
 
 use super::{Changed, Global};
 use crate::admin_client::AdminClient;

@@ -3,8 +3,8 @@
 
 use std::collections::VecDeque;
 
+use admin_api::{EventRow, ListEvents, ListPendingEvents};
 use anyhow::ensure;
-use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents};
 
 use super::{Global, note, run_until_interrupted};
 use crate::admin_client::AdminClient;

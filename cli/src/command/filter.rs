@@ -5,11 +5,11 @@ use std::io::Read;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
+use admin_api::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 use anyhow::{Context, ensure};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::Subcommand;
-use cluster_config::admin::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 use cluster_config::limits::FILTER_TEST_BYTES_MAX;
 
 use super::Global;

@@ -5,8 +5,8 @@ mod resize;
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 
+use admin_api::{FailureKind, GroupRecoveryReport, RecoverGroup};
 use clap::{Args, Subcommand};
-use cluster_config::admin::{FailureKind, GroupRecoveryReport, RecoverGroup};
 use futures::future::join_all;
 
 use super::{Global, note, status};

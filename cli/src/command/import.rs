@@ -5,7 +5,7 @@
 
 use std::process::ExitCode;
 
-use cluster_config::admin::{RenewImport, SetImporting};
+use admin_api::{RenewImport, SetImporting};
 use mail_model::{Address, InternalDate};
 use mail_transfer::source::Problem;
 use mail_transfer::{CopyOptions, Error, FetchedScripts, Progress, Report, Scripts, import_scripts};

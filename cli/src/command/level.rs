@@ -1,7 +1,7 @@
 //! Checks the cluster's level before a call whose new fields an older node would ignore.
 
+use admin_api::GetUpgrade;
 use anyhow::ensure;
-use cluster_config::admin::GetUpgrade;
 use mail_model::Level;
 
 use crate::admin_client::{AdminClient, CallError};

@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 use clap::{Args, Subcommand};
-use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 use inspect::amounts;
 use jiff::{Span, Timestamp, tz::TimeZone};
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! Helpers shared by the commands that add and remove nodes and shelves.
 
+use admin_api::{Call, Removal, group_list};
 use anyhow::{Context, ensure};
-use cluster_config::admin::{Call, Removal, group_list};
 use cluster_config::{Inventory, NodeConfig};
 
 use super::ca::unknown_node_message;

@@ -5,8 +5,8 @@ mod merge;
 
 use std::process::ExitCode;
 
+use admin_api::{ListMailboxes, MailboxRow, SetSpecialUse};
 use clap::Subcommand;
-use cluster_config::admin::{ListMailboxes, MailboxRow, SetSpecialUse};
 use mail_model::SpecialUse;
 
 use super::{Changed, Global, account};

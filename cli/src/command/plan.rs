@@ -1,7 +1,7 @@
 //! `holdfast plan`: shows the moves of replicas, and pauses, resumes or stops a rebalance.
 
+use admin_api::{ControlRebalance, GetPlan, MoveRow, PlanReport, ProposalRow, ShareRow, StuckRow};
 use clap::Subcommand;
-use cluster_config::admin::{ControlRebalance, GetPlan, MoveRow, PlanReport, ProposalRow, ShareRow, StuckRow};
 use placement::{Pace, RebalanceState};
 
 use super::config::counted;

@@ -1,10 +1,8 @@
 //! `holdfast policy`: cluster-wide settings that can change at run time. Startup settings are in the cluster file.
 
+use admin_api::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule, SetPolicy, SetQuota};
 use anyhow::ensure;
 use clap::{Args, Subcommand};
-use cluster_config::admin::{
-    ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule, SetPolicy, SetQuota,
-};
 use cluster_config::limits::{UNDELETE_DAYS_MAX, UNDELIVERABLE_DAYS_MAX};
 use futures::future;
 use futures::stream::{self, StreamExt};

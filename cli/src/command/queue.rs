@@ -6,9 +6,9 @@ mod summary;
 
 use std::process::ExitCode;
 
+use admin_api::{QueueAction, QueueFilter, QueueReason};
 use anyhow::ensure;
 use clap::{ArgGroup, Subcommand};
-use cluster_config::admin::{QueueAction, QueueFilter, QueueReason};
 use mail_model::Domain;
 
 use super::Global;

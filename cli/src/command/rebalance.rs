@@ -1,7 +1,7 @@
 //! `holdfast rebalance`: gives each shelf its share of the replicas now.
 
+use admin_api::ControlRebalance;
 use clap::{Args, ValueEnum};
-use cluster_config::admin::ControlRebalance;
 use placement::Pace;
 
 use super::{Global, plan};

@@ -2,10 +2,10 @@
 
 use std::process::ExitCode;
 
+use admin_api::{EndSessions, EndWebSessions, ListSessions, SessionRow, SessionsEnded};
 use anyhow::{Context, ensure};
 use clap::Subcommand;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{EndSessions, EndWebSessions, ListSessions, SessionRow, SessionsEnded};
 use futures::future::join_all;
 use serde::Serialize;
 

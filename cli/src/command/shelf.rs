@@ -5,13 +5,13 @@ mod purge;
 
 use std::process::ExitCode;
 
-use anyhow::{Context, anyhow};
-use clap::Subcommand;
-use cluster_config::NodeConfig;
-use cluster_config::admin::{
+use admin_api::{
     Call, Done, DrainReply, DrainShelf, GetNode, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf,
     ReplicaRow, ScrubShelf, ShelfReport, ShelfRow, ShelfState, TrustShelf,
 };
+use anyhow::{Context, anyhow};
+use clap::Subcommand;
+use cluster_config::NodeConfig;
 use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
 

@@ -2,11 +2,9 @@
 
 use std::process::ExitCode;
 
+use admin_api::{FailureKind, FilterRow, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState, UndeliverableMail};
 use anyhow::bail;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{
-    FailureKind, FilterRow, GetInventory, GetNode, NodeReport, ShelfRow, ShelfState, UndeliverableMail,
-};
 use inspect::cluster_status::{ClusterStatus, GroupStatus, NodeState, NodeStatus, ReplicaState};
 use inspect::problem::Problem;
 use tokio::time::{Instant, sleep};

@@ -2,9 +2,9 @@
 
 use std::collections::HashMap;
 
+use admin_api::{AccountRow, ChangeTeam, ListTeams, RemoveTeam, TeamMembers, TeamRow};
 use anyhow::{Context, ensure};
 use clap::Subcommand;
-use cluster_config::admin::{AccountRow, ChangeTeam, ListTeams, RemoveTeam, TeamMembers, TeamRow};
 use mail_model::{Address, Level};
 use serde::Serialize;
 use unicode_normalization::UnicodeNormalization;

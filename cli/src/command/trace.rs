@@ -2,9 +2,9 @@
 
 use std::process::ExitCode;
 
+use admin_api::{Trace as Call, TraceFilter, TraceRow};
 use anyhow::bail;
 use clap::builder::RangedU64ValueParser;
-use cluster_config::admin::{Trace as Call, TraceFilter, TraceRow};
 
 use super::{Global, moment, note};
 use crate::exit::NEEDS_ATTENTION;

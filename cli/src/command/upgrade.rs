@@ -3,10 +3,10 @@
 use std::cmp::Reverse;
 use std::process::ExitCode;
 
+use admin_api::{GetUpgrade, NextLevelRow, RaiseLevel};
 use anyhow::{Context, anyhow, bail, ensure};
 use clap::Subcommand;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{GetUpgrade, NextLevelRow, RaiseLevel};
 use inspect::cluster_status::ClusterStatus;
 use mail_model::Level;
 use tokio::time::{Instant, sleep};

@@ -2,13 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use admin_api::mailing_lists::{AddMembers, CreateList, NewMember};
+use admin_api::{AccountRow, AccountSettings, AddAccount, AddDomain, ChangeAccount, ChangeTeam, Password, TeamMembers};
 use anyhow::bail;
-use cluster_config::admin::{
-    AccountRow, AccountSettings, AddAccount, AddDomain, ChangeAccount, ChangeTeam, Password, TeamMembers,
-};
 use futures::stream::{self, StreamExt};
 use mail_model::Level;
-use mailing_list::admin::{AddMembers, CreateList, NewMember};
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::{AdminClient, CallError};

@@ -1,7 +1,7 @@
 //! Waits until a demo is ready: every listener answers, and every group has a leader and has adopted the cluster's level.
 
+use admin_api::{GetPublicAddresses, GetUpgrade};
 use anyhow::bail;
-use cluster_config::admin::{GetPublicAddresses, GetUpgrade};
 use cluster_config::{ClusterConfig, Listener, ListenerBinding, Transport};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;

@@ -1,7 +1,7 @@
 //! The demo's notes on outgoing mail. With `--relay`, the demo first waits until outgoing mail can be signed.
 
+use admin_api::{DkimReport, GetDkim, GetUpgrade};
 use anyhow::bail;
-use cluster_config::admin::{DkimReport, GetDkim, GetUpgrade};
 use cluster_config::sending::{Signatures, dkim_name};
 use cluster_config::{ClusterConfig, Listener};
 use mail_model::Level;

@@ -4,7 +4,7 @@
 use std::io::{Write, stdout};
 use std::path::Path;
 
-use cluster_config::admin::{ShelfRow, ShelfState};
+use admin_api::{ShelfRow, ShelfState};
 use cluster_config::{ClusterConfig, Listener, NodeConfig, PID_FILE, Transport};
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use inspect::problem::ProblemKind;
@@ -317,7 +317,7 @@ fn change_lines(
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::NodeReport;
+    use admin_api::NodeReport;
 
     use super::*;
 

@@ -9,8 +9,8 @@ mod tests;
 use std::fmt;
 use std::net::IpAddr;
 
+use admin_api::{DkimDomainRow, DkimReport};
 use cluster_config::ServiceConfig;
-use cluster_config::admin::{DkimDomainRow, DkimReport};
 use cluster_config::dns::PublicNode;
 use cluster_config::mta_sts::Policy;
 use cluster_config::sending::OutboundRoutes;

@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use cluster_config::admin::{
+use admin_api::{
     AccountMoveRow, AccountMoveState as State, Call, CopyProgress, GetAccountMoves, ListAccountMoves, MoveStart,
     StartAccountMoves, StopAccountMoves,
 };

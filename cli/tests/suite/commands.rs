@@ -6,15 +6,15 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command as Process, Output};
 
-use clap::error::ErrorKind;
-use clap::{Command, CommandFactory, Parser};
-use cli::command::Cli;
-use cli::levels::LevelStatus;
-use cluster_config::admin::{
+use admin_api::{
     AccountRow, AliasRow, CheckRow, CopiesRow, DomainRow, EventRow, ForeignFromRow, ForeignFromRule, GroupCheckRow,
     GroupRecoveryReport, LevelRow, LimitRow, MemberRow, NodeReport, PolicyRow, ProbeRow, QueueReason, QueueRow,
     RemovedRow, ReplicaRow, ShelfProbeReport, ShelfReport, ShelfRow, ShelfState, TraceRow, UpgradeReport,
 };
+use clap::error::ErrorKind;
+use clap::{Command, CommandFactory, Parser};
+use cli::command::Cli;
+use cli::levels::LevelStatus;
 use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
 use serde_json::Value;
@@ -251,7 +251,7 @@ fn text(text: &str) -> String {
 
 #[test]
 fn the_fields_of_rules_and_subscriptions_are_documented() {
-    use cluster_config::admin::{Effect, RuleRow, SubscriptionRow};
+    use admin_api::{Effect, RuleRow, SubscriptionRow};
     let rule = RuleRow {
         account: None,
         pattern: text("p"),
@@ -280,7 +280,7 @@ fn the_fields_of_rules_and_subscriptions_are_documented() {
 
 #[test]
 fn the_fields_of_deleted_mail_are_documented() {
-    let mut report = cluster_config::admin::DeletedReport::default();
+    let mut report = admin_api::DeletedReport::default();
     report.folders.push(Default::default());
     report.latest.push(Default::default());
     report.left_out.still_there.push(Default::default());
@@ -349,7 +349,7 @@ fn the_fields_of_lists_are_documented() {
     );
     assert_documented(
         "`account app-password list`",
-        &cluster_config::admin::AppPasswordRow {
+        &admin_api::AppPasswordRow {
             name: text("n"),
             made_ms: 1,
             used_ms: Some(1),
@@ -494,7 +494,7 @@ fn the_fields_of_the_status_are_documented() {
 
 #[test]
 fn the_fields_of_the_plan_are_documented() {
-    let report = cluster_config::admin::PlanReport {
+    let report = admin_api::PlanReport {
         moves: vec![Default::default()],
         stuck: vec![Default::default()],
         account_moves: vec![Default::default()],
@@ -506,7 +506,7 @@ fn the_fields_of_the_plan_are_documented() {
 
 #[test]
 fn the_fields_of_capacity_and_classes_are_documented() {
-    use cluster_config::admin::{CapacityReport, CapacityWarning, ClassRow};
+    use admin_api::{CapacityReport, CapacityWarning, ClassRow};
     let report = CapacityReport {
         shelves: vec![Default::default()],
         classes: vec![Default::default()],

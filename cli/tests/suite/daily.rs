@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use cluster_config::admin::{Call, ChangeQueue, FindAccount, GetNode, GetUsage, ListAccounts, ListQueue};
+use admin_api::{Call, ChangeQueue, FindAccount, GetNode, GetUsage, ListAccounts, ListQueue};
 use serde_json::{Value, json};
 
 use super::commands::assert_documented;

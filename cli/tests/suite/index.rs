@@ -1,6 +1,6 @@
 //! Tests of `holdfast index` with nodes that have a backlog, a fault or an older release.
 
-use cluster_config::admin::{IndexReport, IndexShelfRow, IndexShelfState, NodeReport};
+use admin_api::{IndexReport, IndexShelfRow, IndexShelfState, NodeReport};
 use serde_json::{Value, json};
 
 use super::commands::assert_documented;

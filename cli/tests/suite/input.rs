@@ -4,7 +4,7 @@
 use std::fs;
 use std::process::Command;
 
-use cluster_config::admin::{AddShelf, Call};
+use admin_api::{AddShelf, Call};
 use cluster_config::tls::CertificateFiles;
 use cluster_config::{BootstrapPlan, INVENTORY_FILE, Inventory, RemovedNodeEntry};
 

@@ -2,8 +2,8 @@
 
 use std::sync::{Arc, Mutex};
 
-use cluster_config::admin::{Call, GetUpgrade, ListAccounts, ListDomains};
-use mailing_list::admin::{AddMembers, FindImported, GetList, ListRow};
+use admin_api::mailing_lists::{AddMembers, FindImported, GetList, ListRow};
+use admin_api::{Call, GetUpgrade, ListAccounts, ListDomains};
 use mailing_list::limits::MEMBERS_PER_CALL;
 use serde_json::{Value, json};
 

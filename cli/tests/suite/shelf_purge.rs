@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use cluster_config::admin::{Call, PurgeReport, PurgeShelves, ShelfPurgeRow};
+use admin_api::{Call, PurgeReport, PurgeShelves, ShelfPurgeRow};
 use serde_json::{Value, json};
 
 use super::commands::assert_documented;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use cluster_config::admin::{Call, GetInventory, GetNode};
+use admin_api::{Call, GetInventory, GetNode};
 use cluster_config::keys::KeyEntry;
 use cluster_config::{BootstrapPlan, Inventory};
 use serde_json::{Value, json};

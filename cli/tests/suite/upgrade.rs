@@ -4,7 +4,7 @@
 use std::process::Output;
 use std::sync::{Arc, Mutex};
 
-use cluster_config::admin::{
+use admin_api::{
     Call, CompareGroup, CopiesRow, Done, Failure, FailureKind, GetNode, GetUpgrade, GroupLevelRow, LevelRow, MemberRow,
     NextLevelRow, NodeReport, NodeVersionRow, RaiseLevel, ReplicaRow, RestartNode, UpgradeReport,
 };

@@ -1,19 +1,9 @@
-//! The use and growth of space, and the classes of shelves. Shelves are named `node/shelf`.
+//! The use and growth of space. Shelves are named `node/shelf`.
 
 use placement::NodeLoss;
 use serde::{Deserialize, Serialize};
 
-use super::Call;
-
-/// Measures the cluster.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetCapacity {
-    /// How many of the largest accounts to list.
-    pub accounts: usize,
-}
-call!(GetCapacity, "capacity", CapacityReport);
-
-/// The reply to [`GetCapacity`].
+/// The reply to `GetCapacity`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CapacityReport {
     /// Every shelf that has ever been measured.
@@ -149,36 +139,4 @@ pub struct ShelfSpaceRow {
     pub spare_bytes: u64,
     /// The weight that is written in the node's cluster file.
     pub written_weight: Option<u32>,
-}
-
-/// Lists the classes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListClasses {}
-call!(ListClasses, "class/list", Vec<ClassRow>);
-
-/// Sets or removes the class of shelves, groups and domains: of all, or of none.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SetClass {
-    /// The class; `None` removes it.
-    pub class: Option<String>,
-    /// The shelves.
-    pub shelves: Vec<String>,
-    /// The mail groups.
-    pub groups: Vec<u32>,
-    /// The domains.
-    pub domains: Vec<String>,
-}
-call!(change SetClass, "class/set", super::Done);
-
-/// One class.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ClassRow {
-    /// Its name.
-    pub class: String,
-    /// The shelves that have it.
-    pub shelves: Vec<String>,
-    /// The groups that are bound to it.
-    pub groups: Vec<u32>,
-    /// The domains whose new accounts go to those groups.
-    pub domains: Vec<String>,
 }

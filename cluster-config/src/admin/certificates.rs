@@ -2,13 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Call;
-
-/// Lists the service's host names, and every other name with an issued or missing ACME certificate.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListCertificates {}
-call!(ListCertificates, "certificate/list", Vec<CertificateRow>);
-
 /// The ordered certificate of one host name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CertificateRow {
@@ -37,11 +30,3 @@ pub enum CertificateState {
     /// The last order for the name has failed. An earlier certificate stays in use.
     Failing,
 }
-
-/// Orders new certificates now. The reply lists the names, spelled as in [`CertificateRow`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RenewCertificates {
-    /// The host names; empty for all names of the service.
-    pub names: Vec<String>,
-}
-call!(change RenewCertificates, "certificate/renew", Vec<String>);

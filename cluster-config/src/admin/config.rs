@@ -1,19 +1,13 @@
-//! Calls about the cluster file of a node.
+//! The cluster file and the limits that a node runs with.
 
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use super::Call;
 use crate::compare::TableDigests;
 use crate::settings::Setting;
 
-/// Gets a node's effective configuration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetConfig {}
-call!(GetConfig, "config", NodeSettings);
-
-/// The reply to [`GetConfig`].
+/// The reply to `GetConfig`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeSettings {
     /// Name of the node.
@@ -62,31 +56,6 @@ pub struct ConfigState {
     pub on_disk: Option<TableDigests>,
     /// Why the file cannot be read or is invalid.
     pub error: Option<String>,
-}
-
-/// Checks whether the called node could start with a new cluster file. Changes nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CheckConfig {
-    /// The text of the new file.
-    pub text: String,
-}
-call!(CheckConfig, "config/check", ConfigCheck);
-
-/// The reply to [`CheckConfig`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ConfigCheck {
-    /// The path of the cluster file on the node's machine.
-    pub file: PathBuf,
-    /// What is wrong with the new file on that machine.
-    pub findings: StartupFindings,
-    /// The settings that the node runs with.
-    pub running: Vec<Setting>,
-    /// A cluster file with these settings, for a rollback.
-    pub running_text: String,
-    /// Whether the node's file has the new text already.
-    pub is_installed: bool,
-    /// Whether systemd would start the node again after [`super::RestartNode`].
-    pub can_restart: bool,
 }
 
 /// The output of `holdfast-node --check-startup`.

@@ -2,15 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Call;
 use crate::sending::Algorithm;
 
-/// Gets the cluster's DKIM keys, and which of them sign for each domain.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetDkim {}
-call!(GetDkim, "dkim/get", DkimReport);
-
-/// The reply to [`GetDkim`]. Empty below level 7.
+/// The reply to `GetDkim`. Empty below level 7.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DkimReport {
     /// The keys, oldest first.
@@ -51,11 +45,3 @@ pub struct DkimDomainRow {
     /// Why a key of the newest pair is not used for this domain; absent if the whole pair is used.
     pub lack: Option<String>,
 }
-
-/// Generates new keys.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RotateDkim {
-    /// Whether to remove all current keys immediately.
-    pub revoke: bool,
-}
-call!(change RotateDkim, "dkim/rotate", ());

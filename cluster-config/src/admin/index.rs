@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done};
-
 /// The state of one node's search index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IndexReport {
@@ -47,11 +45,3 @@ pub enum IndexShelfState {
     /// An index file does not answer.
     Stalled,
 }
-
-/// Queues a rebuild of the called node's search index. The reply does not wait for the rebuild.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RebuildIndex {
-    /// Any address of the account; absent for all accounts.
-    pub address: Option<String>,
-}
-call!(change RebuildIndex, "index/rebuild", Done);

@@ -1,46 +1,10 @@
-//! Copying accounts and teams from another directory server, the *source*. All calls need level 16.
-//!
-//! A copy may take longer than a call. So one call starts it, on the leader of the system group, and another polls that node. Other
-//! nodes answer the first call with [`Unavailable`](super::FailureKind::Unavailable).
+//! The state of copying accounts and teams from another directory server, the *source*.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done, NodeReport};
+use super::NodeReport;
 
-/// Starts a copy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StartSync {
-    /// Whether to carry out any number of removals.
-    pub accept_removals: bool,
-}
-call!(change StartSync, "ldap/source/sync", StartedSync);
-
-/// Starts a dry run of a copy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PreviewSync {
-    /// See [`StartSync::accept_removals`].
-    pub accept_removals: bool,
-}
-call!(PreviewSync, "ldap/source/preview", StartedSync);
-
-/// A copy that has started.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StartedSync {
-    /// The name of the node that runs it.
-    pub node: String,
-    /// Its id on that node.
-    pub id: u64,
-}
-
-/// Gets the progress of a copy from the node that runs it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetSync {
-    /// See [`StartedSync::id`].
-    pub id: u64,
-}
-call!(GetSync, "ldap/source/progress", SyncProgress);
-
-/// The reply to [`GetSync`].
+/// The reply to `GetSync`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SyncProgress {
     /// The changes to make; 0 while the source is being read.
@@ -92,14 +56,6 @@ pub struct SyncChange {
     /// What changes, in words.
     pub details: String,
 }
-
-/// Makes a copied account a local one.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UnlinkAccount {
-    /// An address of the account.
-    pub address: String,
-}
-call!(change UnlinkAccount, "ldap/source/unlink", Done);
 
 /// What one node knows about the source.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,42 +1,10 @@
-//! Calls that inspect and change a mail group's queue of local and remote deliveries.
+//! The entries of a mail group's queue, and how to select and change them.
 
-use std::collections::BTreeMap;
 use std::fmt;
 use std::str::FromStr;
 
 use mail_model::{Address, Domain};
 use serde::{Deserialize, Serialize};
-
-use super::Call;
-
-/// Lists a page of a mail group's queue.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ListQueue {
-    /// The group.
-    pub group: u32,
-    /// The selection. An older node ignores the filter and lists everything.
-    #[serde(default)]
-    pub filter: QueueFilter,
-    /// [`QueuePage::next`] of the previous page.
-    #[serde(default)]
-    pub after: Option<String>,
-}
-call!(ListQueue, "queue/list", QueuePage);
-
-/// The reply to [`ListQueue`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct QueuePage {
-    /// The deliveries.
-    pub rows: Vec<QueueRow>,
-    /// Whether more rows may follow.
-    pub more: bool,
-    /// The cursor for the next page. Absent from an older node.
-    #[serde(default)]
-    pub next: Option<String>,
-    /// The number of undeliverable messages that the group retains, regardless of the filter.
-    #[serde(default)]
-    pub undeliverable: u64,
-}
 
 /// One queued delivery of a message to one recipient.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -216,76 +184,6 @@ fn is_same_address(requested: &str, stored: &str) -> bool {
         || Address::new(requested).is_ok_and(|requested| requested.quoted().eq_ignore_ascii_case(stored))
 }
 
-/// Counts the queued deliveries of a mail group.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SumQueue {
-    /// The group.
-    pub group: u32,
-    /// The selection.
-    pub filter: QueueFilter,
-    /// The key to group by, in addition to the reason.
-    pub by: SumBy,
-}
-call!(SumQueue, "queue/sum", Vec<QueueSum>);
-
-/// The grouping key of [`SumQueue`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum SumBy {
-    /// The domain of the recipient.
-    Domain,
-    /// [`QueueRow::charged_to`], or else the reverse path.
-    Sender,
-}
-
-/// The deliveries of one domain or sender that wait for one reason, with one SMTP status.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct QueueSum {
-    /// The domain or the sender.
-    pub name: String,
-    /// Why the deliveries wait.
-    pub reason: QueueReason,
-    /// The number of deliveries.
-    pub deliveries: u64,
-    /// When the oldest delivery was queued, in milliseconds since 1970.
-    pub oldest_ms: u64,
-    /// [`QueueRow::last`] of the oldest delivery.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last: Option<String>,
-}
-
-impl QueueSum {
-    /// The sum for a single delivery.
-    #[must_use]
-    pub fn from_row(row: QueueRow, by: SumBy) -> Self {
-        let name = match by {
-            SumBy::Domain => row.domain(),
-            SumBy::Sender => row.charged_to.as_ref().unwrap_or(&row.sender),
-        };
-        Self {
-            name: name.to_owned(),
-            reason: row.reason(),
-            deliveries: 1,
-            oldest_ms: row.queued_ms,
-            last: row.last,
-        }
-    }
-
-    /// Merges this sum into the entry of `sums` with the same name, reason and kind of last reply.
-    pub fn add_to(self, sums: &mut BTreeMap<(String, QueueReason, String), Self>) {
-        // Replies often end with an address or a session id. Their first words are the status codes, or the kind of error.
-        let first_words = self.last.iter().flat_map(|last| last.split(' ').take(2));
-        let key = (self.name.clone(), self.reason, first_words.collect());
-        let mut merged = self;
-        if let Some(other) = sums.remove(&key) {
-            let deliveries = merged.deliveries + other.deliveries;
-            merged = std::cmp::min_by_key(other, merged, |sum| sum.oldest_ms);
-            merged.deliveries = deliveries;
-        }
-        sums.insert(key, merged);
-    }
-}
-
 /// Mail held by a rate limit, or held since the cluster was restored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HeldRow {
@@ -316,23 +214,7 @@ impl std::iter::Sum for UndeliverableMail {
     }
 }
 
-/// Changes queued deliveries. May be sent to any node.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ChangeQueue {
-    /// The group that holds the deliveries.
-    pub group: u32,
-    /// The action.
-    pub action: QueueAction,
-    /// The selection.
-    pub filter: QueueFilter,
-    /// Sends released mail to this address instead of its recipients. Requires the reason [`QueueReason::Undeliverable`] in the
-    /// filter, so an older node rejects the call.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub redirect: Option<String>,
-}
-call!(change ChangeQueue, "queue/change", QueueChanged);
-
-/// The action of a [`ChangeQueue`].
+/// The action of a `ChangeQueue`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum QueueAction {

@@ -1,8 +1,8 @@
-//! Restoring mail from an archive. One node runs the restore as a job, and the tool polls its progress.
+//! What a restore from an archive is to do, and what it has done.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Password, RemainingCopiesRow};
+use super::{Password, RemainingCopiesRow};
 
 /// Gets the label of an archive. A reply shows that the node can reach the archive.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -12,34 +12,6 @@ pub struct GetLabel {
     /// The credential for that location as JSON. If absent, the node uses the credential of the cluster's backup destination.
     pub place_password: Option<Password>,
 }
-call!(GetLabel, "backup/label", LabelRow);
-
-/// The fields of `backup_archive::Label`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LabelRow {
-    /// The id of the cluster that writes the archive.
-    pub cluster: [u8; 16],
-    /// The id of the backup key.
-    pub key: u64,
-    /// The backup key, sealed to the CA.
-    pub sealed_key: Vec<u8>,
-    /// The key of the CA, sealed under the recovery key.
-    pub sealed_authority_key: String,
-}
-
-/// Starts a restore and returns its job number. The node cancels a job that nobody polls.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct StartRestore {
-    /// The archive.
-    #[serde(flatten)]
-    pub archive: GetLabel,
-    /// The backup key. The node keeps the key in memory until the job ends.
-    pub key_password: Password,
-    /// What to restore.
-    #[serde(flatten)]
-    pub order: RestoreSpec,
-}
-call!(change StartRestore, "backup/restore", u64);
 
 /// Selects the mail to restore, and its destination.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,7 +58,6 @@ pub struct GetRestore {
     #[serde(default)]
     pub known_members: usize,
 }
-call!(GetRestore, "backup/restore/progress", RestoreReport);
 
 /// The reply to [`GetRestore`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,20 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Call;
-
-/// Sets the given targets. The cluster then converges on those targets.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ResizeGroups {
-    /// The new targets.
-    #[serde(flatten)]
-    pub goal: SeatGoalRow,
-    /// The administrator accepts that groups lose voters.
-    #[serde(default)]
-    pub accept_risk: bool,
-}
-call!(change ResizeGroups, "group/resize", SeatGoalRow);
-
 /// The targets that administrators have set. A target that was never set is absent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SeatGoalRow {

@@ -1,29 +1,7 @@
-//! Calls for upgrades: the levels that take a cluster from one release to the next, and the restart that makes a node run the
-//! installed release. Every release supports all levels from 0 up to its own highest level.
+//! The level that a cluster may use.
 
-use mail_model::{Level, LevelMark};
+use mail_model::LevelMark;
 use serde::{Deserialize, Serialize};
-
-use super::{Call, Done};
-
-/// Gets the allowed level, the level that each node supports, and each group's current level from the directory.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GetUpgrade {}
-call!(GetUpgrade, "upgrade", UpgradeReport);
-
-/// The reply to [`GetUpgrade`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UpgradeReport {
-    /// The level that groups may adopt. Only [`RaiseLevel`] raises this level, and nothing lowers it.
-    pub allowed: LevelRow,
-    /// Every node, with the version and level that it reported at its last start.
-    pub nodes: Vec<NodeVersionRow>,
-    /// Every group, the system group first.
-    pub groups: Vec<GroupLevelRow>,
-    /// The level after the allowed level, if the responding node supports it.
-    #[serde(default)]
-    pub next: Option<NextLevelRow>,
-}
 
 /// A level with the release that it needs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,62 +21,3 @@ impl From<LevelMark> for LevelRow {
         }
     }
 }
-
-/// The version and level that a node reported.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NodeVersionRow {
-    /// Name of the node.
-    pub node: String,
-    /// The highest level that the node supports; absent if the node has not reported a level.
-    #[serde(default)]
-    pub knows: Option<u32>,
-    /// The release that the node runs; absent whenever `knows` is absent.
-    #[serde(default)]
-    pub program: Option<String>,
-}
-
-/// The current level of a group.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct GroupLevelRow {
-    /// The group.
-    pub group: u32,
-    /// The level that the group has adopted.
-    pub level: u32,
-}
-
-/// A level that the cluster may not use yet.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct NextLevelRow {
-    /// The level's number.
-    pub level: u32,
-    /// The first release that supports the level.
-    pub program: String,
-    /// What the level changes, phrased as the end of a sentence that begins with "it brings".
-    pub brings: String,
-}
-
-impl NextLevelRow {
-    /// Describes a level. Returns `None` if the level is newer than this release.
-    #[must_use]
-    pub fn for_level(level: Level) -> Option<Self> {
-        let info = level.info()?;
-        Some(Self {
-            level: level.0,
-            program: info.release.to_owned(),
-            brings: info.summary.to_owned(),
-        })
-    }
-}
-
-/// Allows the groups to adopt the next level. Older releases cannot run in the cluster after that.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RaiseLevel {
-    /// The level to allow, which follows the currently allowed level.
-    pub to: u32,
-}
-call!(change RaiseLevel, "upgrade/raise", Done);
-
-/// Shuts the called node down gracefully. systemd then starts the installed release.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct RestartNode {}
-call!(change RestartNode, "node/restart", Done);

@@ -47,10 +47,12 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("mailstore", &["mail-message", "mail-model", "replication"]),
     ("cluster-config", &["ldap-tree", "mail-model", "placement", "sieve"]),
     ("inspect", &["cluster-config", "mail-model", "placement"]),
+    ("admin-api", &["cluster-config", "mail-model", "placement"]),
     ("backup-archive", &["mail-model"]),
     (
         "cli",
         &[
+            "admin-api",
             "backup-archive",
             "cluster-config",
             "dns-client",
@@ -266,6 +268,7 @@ const PURE_CRATES: &[&str] = &[
     "legacy-hash",
     "placement",
     "cluster-config",
+    "admin-api",
 ];
 const IMPURE_DEPENDENCIES: &[&str] = &["tokio", "tokio-rustls", "tokio-util", "futures", "axum", "nix", "rand"];
 
@@ -448,6 +451,16 @@ fn service_dependencies_follow_the_layering() {
             .filter(|name| is_guarded(name) && !allowed.contains(&name.as_str()));
         findings.extend(forbidden.map(|name| format!("{} -> {name}", member.name)));
     }
+    // A new admin call recompiles only these services.
+    let callers = ["admin", "web"];
+    let lower_services = members
+        .iter()
+        .filter(|member| is_service(&member.name) && !callers.contains(&member.name.as_str()));
+    findings.extend(
+        lower_services
+            .filter(|member| member.uses.contains("admin-api"))
+            .map(|member| format!("{} -> admin-api", member.name)),
+    );
     assert_no_findings("these services name what they must not know", findings);
     let smtp = members.iter().find(|member| member.name == "smtp-server").unwrap();
     assert!(

@@ -1,7 +1,7 @@
 //! `holdfast account address`: adds and removes the addresses of an account.
 
+use admin_api::{AddAddress, RemoveAddress};
 use clap::Subcommand;
-use cluster_config::admin::{AddAddress, RemoveAddress};
 
 use super::{call_for_account, report_change};
 use crate::admin_client::AdminClient;

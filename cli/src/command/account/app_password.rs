@@ -1,7 +1,7 @@
 //! `holdfast account app-password`: the passwords that users create for their devices.
 
+use admin_api::{ListAppPasswords, RevokeAppPasswords};
 use clap::Subcommand;
-use cluster_config::admin::{ListAppPasswords, RevokeAppPasswords};
 
 use super::report_change;
 use crate::admin_client::AdminClient;

@@ -5,8 +5,8 @@ use std::fs::File;
 use std::io::{BufWriter, Write, stdout};
 use std::path::PathBuf;
 
+use admin_api::{AccountRow, ListOutboundSettings, OutboundSettingsRow};
 use anyhow::Context;
-use cluster_config::admin::{AccountRow, ListOutboundSettings, OutboundSettingsRow};
 use user_files::sheet;
 
 use crate::admin_client::AdminClient;

@@ -1,7 +1,7 @@
 //! `holdfast account moved`: tells senders the new address of somebody who has left.
 
+use admin_api::{ListMoved, MovedRow, SetMoved};
 use anyhow::ensure;
-use cluster_config::admin::{ListMoved, MovedRow, SetMoved};
 
 use super::report_change;
 use crate::admin_client::AdminClient;

@@ -1,8 +1,8 @@
 //! `holdfast account forward` and `account allowance`: forwarding and outbound rate limits.
 
+use admin_api::{Allowance, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
 use anyhow::ensure;
 use clap::Args;
-use cluster_config::admin::{Allowance, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
 
 use super::{call_for_account, report_change};
 use crate::admin_client::AdminClient;

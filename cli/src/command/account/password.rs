@@ -2,8 +2,8 @@
 
 use std::io::{Read, stdin};
 
+use admin_api::Password;
 use anyhow::{Context, bail};
-use cluster_config::admin::Password;
 use cluster_config::{ClusterConfig, password_weakness, text};
 
 use crate::command::note;

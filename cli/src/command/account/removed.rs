@@ -1,7 +1,7 @@
 //! Removed accounts that still have mail: `holdfast account list --removed`, `restore` and `erase`.
 
+use admin_api::{AccountCreated, EraseAccount, ListRemoved, Password, RemovedRow, RestoreAccount};
 use anyhow::{bail, ensure};
-use cluster_config::admin::{AccountCreated, EraseAccount, ListRemoved, Password, RemovedRow, RestoreAccount};
 
 use super::{CreatedAccount, PasswordSource};
 use crate::admin_client::AdminClient;

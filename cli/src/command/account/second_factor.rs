@@ -1,7 +1,7 @@
 //! `holdfast account second-factor`: the authenticator apps that users set up for the web sign-in.
 
+use admin_api::RemoveSecondFactor;
 use clap::Subcommand;
-use cluster_config::admin::RemoveSecondFactor;
 
 use super::report_change;
 use crate::admin_client::AdminClient;

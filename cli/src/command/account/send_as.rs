@@ -1,7 +1,7 @@
 //! `holdfast account send-as`: manages send-as rights, and lists accounts that sent without one.
 
+use admin_api::{ListForeignFrom, ListSendAs, SetSendAs};
 use clap::{Args, Subcommand};
-use cluster_config::admin::{ListForeignFrom, ListSendAs, SetSendAs};
 
 use super::report_change;
 use crate::admin_client::AdminClient;

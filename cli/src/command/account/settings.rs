@@ -1,6 +1,6 @@
 //! `holdfast account set`, `lock` and `list --by-last-login`: the owner of an account, and its login restrictions.
 
-use cluster_config::admin::{AccountRow, AccountSettings, ChangeAccount};
+use admin_api::{AccountRow, AccountSettings, ChangeAccount};
 use mail_model::Level;
 use user_files::date;
 

@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-use cluster_config::admin::{AccountRow, GetUsage, ListOutboundSettings, UsageRow};
+use admin_api::{AccountRow, GetUsage, ListOutboundSettings, UsageRow};
 use futures::StreamExt;
 use serde::Serialize;
 

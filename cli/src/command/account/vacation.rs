@@ -1,7 +1,7 @@
 //! `holdfast account vacation`: the vacation reply that the account page shows too.
 
+use admin_api::{ListScripts, SetVacation, VacationRow};
 use anyhow::anyhow;
-use cluster_config::admin::{ListScripts, SetVacation, VacationRow};
 use user_files::date;
 
 use crate::admin_client::AdminClient;

@@ -1,9 +1,9 @@
 //! Compares an archive with the log positions that the cluster reports as archived. This detects a loss of the newest files when
 //! their receipts are missing too.
 
+use admin_api::{BackupGroupRow, GetBackup};
 use backup_archive::destination::Address;
 use backup_archive::{CheckReport, Fault, FaultKind};
-use cluster_config::admin::{BackupGroupRow, GetBackup};
 use mail_model::GroupId;
 use tokio::time::timeout;
 

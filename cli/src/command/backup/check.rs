@@ -3,10 +3,10 @@
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use admin_api::BackupCheckOutput;
 use backup_archive::destination::Address;
 use backup_archive::{CheckReport, Fault, FaultKind};
 use clap::Args;
-use cluster_config::admin::BackupCheckOutput;
 use serde::Serialize;
 
 use super::access::{KeyOption, LocationOptions};

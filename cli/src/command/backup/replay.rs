@@ -5,10 +5,10 @@
 use std::io::Write;
 use std::process::{Command, Stdio};
 
+use admin_api::{BackupCheckInput, BackupCheckOutput, GetLabel, Password};
 use anyhow::{Context, ensure};
 use backup_archive::BackupKey;
 use backup_archive::destination::{Address, Credential};
-use cluster_config::admin::{BackupCheckInput, BackupCheckOutput, GetLabel, Password};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 

@@ -3,15 +3,15 @@
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use admin_api::{
+    GetLabel, GetRestore, Password, RestoreReport, RestoreSpec, RestoredAccount, RestoredFolder, StartRestore,
+};
 use anyhow::{Context, anyhow, bail, ensure};
 use backup_archive::destination::Address;
 use backup_archive::{KeyId, Label};
 use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
 use cluster_config::NodeConfig;
-use cluster_config::admin::{
-    GetLabel, GetRestore, Password, RestoreReport, RestoreSpec, RestoredAccount, RestoredFolder, StartRestore,
-};
 use cluster_config::limits::{RESTORED_DAYS_DEFAULT, RESTORED_DAYS_MAX};
 use mail_model::ClusterId;
 use serde_json::json;

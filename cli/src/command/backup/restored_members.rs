@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::path::Path;
 
+use admin_api::mailing_lists::{AddMembers, DeliveryState, MemberOutcome, MemberRow, NewMember};
+use admin_api::{FormerMember, LeftOut, RestoredAccount};
 use anyhow::{Context, ensure};
-use cluster_config::admin::{FormerMember, LeftOut, RestoredAccount};
-use mailing_list::admin::{AddMembers, DeliveryState, MemberOutcome, MemberRow, NewMember};
 use mailing_list::limits::MEMBERS_PER_CALL;
 
 use crate::admin_client::{AdminClient, CallError};

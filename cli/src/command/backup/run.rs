@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use admin_api::{BackupGroupRow, BackupReport, GetBackup, RunBackup, group_list};
 use anyhow::{Context, bail, ensure};
 use backup_archive::destination::Address;
 use clap::Args;
-use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup, RunBackup, group_list};
 use serde::Serialize;
 use tokio::time::{Instant, sleep};
 

@@ -1,8 +1,8 @@
 //! `holdfast backup schedule` and `stop`: show or change the backup schedule, or stop backups.
 
+use admin_api::{BackupReport, GetBackup, ScheduleBackup, StopBackup};
 use anyhow::Context;
 use clap::Args;
-use cluster_config::admin::{BackupReport, GetBackup, ScheduleBackup, StopBackup};
 
 use crate::command::{Changed, Global, note};
 use crate::output;

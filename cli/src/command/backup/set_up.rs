@@ -6,14 +6,12 @@
 
 use std::path::Path;
 
+use admin_api::{ArchiveRow, BackupAccess, CreateArchive, GetAuthority, Password, ProbeArchive, SetBackupDestination};
 use anyhow::{Context, bail, ensure};
 use backup_archive::destination::{Address, Credential};
 use backup_archive::{ArchiveError, BackupKey, KeyId};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{
-    ArchiveRow, BackupAccess, CreateArchive, GetAuthority, Password, ProbeArchive, SetBackupDestination,
-};
 use cluster_config::{NodeConfig, text, tls};
 
 use super::access::{ArchiveKey, default_key_file, save_key};

@@ -3,8 +3,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{BackupGroupRow, BackupReport, GetBackup};
 use clap::Args;
-use cluster_config::admin::{BackupGroupRow, BackupReport, GetBackup};
 
 use super::schedule::{NO_BACKUP, describe_schedule};
 use crate::admin_client::{AdminClient, CallError};

@@ -8,8 +8,8 @@
 use std::path::Path;
 use std::process::Command;
 
+use admin_api::{GetConfig, LimitRow, NodeSettings};
 use anyhow::{Context, bail};
-use cluster_config::admin::{GetConfig, LimitRow, NodeSettings};
 use cluster_config::{ClusterConfig, Setting, compare};
 use serde::Serialize;
 

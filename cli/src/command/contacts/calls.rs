@@ -1,9 +1,7 @@
 //! Reads and changes the cards of one account through the admin API.
 
+use admin_api::{AddressBook, CardChange, CardChangeOutcome, ChangeCards, ListBooks, ReadCards, StoredCard};
 use anyhow::Context;
-use cluster_config::admin::{
-    AddressBook, CardChange, CardChangeOutcome, ChangeCards, ListBooks, ReadCards, StoredCard,
-};
 use vcard::VCard;
 
 use crate::admin_client::{AdminClient, CallError};

@@ -2,12 +2,12 @@
 
 use std::process::ExitCode;
 
+use admin_api::{
+    Call, DeletedCardFilter, DeletedCardSummary, DeletedCardsOutcome, ForgetCards, ListDeletedCards, UndeleteCards,
+};
 use anyhow::ensure;
 use clap::builder::RangedU64ValueParser;
 use clap::{ArgGroup, Args};
-use cluster_config::admin::{
-    Call, DeletedCardFilter, DeletedCardSummary, DeletedCardsOutcome, ForgetCards, ListDeletedCards, UndeleteCards,
-};
 use cluster_config::limits::DELETED_ROWS_MAX;
 use serde_json::json;
 

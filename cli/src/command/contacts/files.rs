@@ -5,7 +5,7 @@ use std::io::{self, BufWriter, ErrorKind, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
-use cluster_config::admin::{ListBooks, StoredCard};
+use admin_api::{ListBooks, StoredCard};
 use mail_transfer::Error;
 
 use super::calls::Books;

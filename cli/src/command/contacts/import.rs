@@ -8,8 +8,8 @@ mod report;
 use std::path::Path;
 use std::process::ExitCode;
 
+use admin_api::{AddBook, CardChange, CardChangeOutcome, CardLocation};
 use anyhow::bail;
-use cluster_config::admin::{AddBook, CardChange, CardChangeOutcome, CardLocation};
 use jiff::Timestamp;
 use user_files::contacts::{ContactFile, new_card_name};
 use vcard::{EntryOutcome, PlannedCard};

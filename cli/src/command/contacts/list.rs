@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use cluster_config::admin::StoredCard;
+use admin_api::StoredCard;
 use serde::Serialize;
 use vcard::VCard;
 

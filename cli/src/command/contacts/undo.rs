@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{CardChange, CardChangeOutcome, StoredCard};
 use anyhow::{bail, ensure};
-use cluster_config::admin::{CardChange, CardChangeOutcome, StoredCard};
 use serde::Serialize;
 use serde_json::json;
 

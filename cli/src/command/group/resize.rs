@@ -2,9 +2,9 @@
 
 use std::process::ExitCode;
 
+use admin_api::{ResizeGroups, SeatGoalRow};
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use clap::{ArgGroup, Args};
-use cluster_config::admin::{ResizeGroups, SeatGoalRow};
 
 use crate::command::Global;
 

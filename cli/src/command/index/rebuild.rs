@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use cluster_config::admin::RebuildIndex;
+use admin_api::RebuildIndex;
 use futures::future::join_all;
 use serde::Serialize;
 

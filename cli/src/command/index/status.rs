@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{GetNode, IndexReport, IndexShelfRow, IndexShelfState, NodeReport};
 use cluster_config::NodeConfig;
-use cluster_config::admin::{GetNode, IndexReport, IndexShelfRow, IndexShelfState, NodeReport};
 use serde::Serialize;
 use tokio::time::sleep;
 

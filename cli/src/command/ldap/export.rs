@@ -3,8 +3,8 @@
 use std::collections::HashMap;
 use std::io::{BufWriter, Write, stdout};
 
+use admin_api::{AccountRow, TeamRow};
 use cluster_config::LdapConfig;
-use cluster_config::admin::{AccountRow, TeamRow};
 use user_files::ldif::format_record;
 
 use super::names;

@@ -7,10 +7,10 @@ mod sync;
 
 use std::process::ExitCode;
 
+use admin_api::{ApplicationRow, ListApplications, RemoveApplication, SetApplication};
 use anyhow::Context;
 use clap::Subcommand;
 use cluster_config::LdapConfig;
-use cluster_config::admin::{ApplicationRow, ListApplications, RemoveApplication, SetApplication};
 use mail_model::Level;
 use serde::Serialize;
 

@@ -2,9 +2,9 @@
 
 use std::process::ExitCode;
 
+use admin_api::{GetNode, LastSync, NodeReport, UnlinkAccount};
 use anyhow::ensure;
 use clap::Subcommand;
-use cluster_config::admin::{GetNode, LastSync, NodeReport, UnlinkAccount};
 use inspect::cluster_status::ClusterStatus;
 use inspect::problem::{Problem, ProblemKind};
 use serde::Serialize;

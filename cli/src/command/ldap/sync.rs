@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{GetSync, PreviewSync, StartSync, StartedSync, SyncChange, SyncOutcome};
 use anyhow::Context;
-use cluster_config::admin::{GetSync, PreviewSync, StartSync, StartedSync, SyncChange, SyncOutcome};
 use mail_model::Level;
 use tokio::time::sleep;
 

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 
-use anyhow::{bail, ensure};
-use clap::builder::RangedU64ValueParser;
-use clap::{ArgGroup, Args};
-use cluster_config::admin::{
+use admin_api::{
     Call, DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
     ListDeleted, RemainingCopiesRow, Undelete as UndeleteCall,
 };
+use anyhow::{bail, ensure};
+use clap::builder::RangedU64ValueParser;
+use clap::{ArgGroup, Args};
 use cluster_config::limits::DELETED_ROWS_MAX;
 use serde_json::json;
 

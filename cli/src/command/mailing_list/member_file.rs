@@ -2,9 +2,9 @@
 //!
 //! Invariant: every line with text yields a member or an error, unless it is a comment, a title or the headings.
 
+use admin_api::mailing_lists::{DeliveryState, NewMember};
 use cluster_config::text::trimmed;
 use mail_model::Mailbox;
-use mailing_list::admin::{DeliveryState, NewMember};
 use mailing_list::limits::LINE_BYTES_MAX;
 use user_files::sheet::{Row, Sheet, unescape_formula};
 

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 
-use mailing_list::admin::{DeliveryState, ListMembers, MemberRow};
+use admin_api::mailing_lists::{DeliveryState, ListMembers, MemberRow};
 use user_files::sheet;
 
 use crate::admin_client::{AdminClient, CallError};
@@ -105,7 +105,7 @@ pub(in crate::command) fn write_csv(file: impl Write, members: &[MemberRow]) -> 
 
 #[cfg(test)]
 mod tests {
-    use mailing_list::admin::NewMember;
+    use admin_api::mailing_lists::NewMember;
 
     use super::*;
     use crate::command::mailing_list::member_file;

@@ -4,13 +4,13 @@ use std::io::stdout;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use admin_api::mailing_lists::{
+    AddMembers, ChangeMember, MemberAddress, MemberChange, MemberOutcome, NewMember, RemoveMembers,
+};
 use anyhow::{Context, ensure};
 use clap::builder::BoolishValueParser;
 use clap::{ArgGroup, Subcommand};
 use encoding_rs::Encoding;
-use mailing_list::admin::{
-    AddMembers, ChangeMember, MemberAddress, MemberChange, MemberOutcome, NewMember, RemoveMembers,
-};
 use mailing_list::limits::MEMBERS_PER_CALL;
 use serde::Serialize;
 use serde_json::json;

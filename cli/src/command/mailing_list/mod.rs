@@ -9,10 +9,10 @@ mod settings;
 
 use std::process::ExitCode;
 
+use admin_api::mailing_lists::{GetList, ListLists, ListRow, ListSummary, Moderation};
+use admin_api::{FindAccount, RemoveAccount};
 use anyhow::{Context, ensure};
 use clap::Subcommand;
-use cluster_config::admin::{FindAccount, RemoveAccount};
-use mailing_list::admin::{GetList, ListLists, ListRow, ListSummary, Moderation};
 
 use super::{Changed, Global, note};
 use crate::admin_client::{AdminClient, CallError};

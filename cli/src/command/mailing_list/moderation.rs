@@ -2,10 +2,10 @@
 
 use std::process::ExitCode;
 
-use anyhow::Context;
-use mailing_list::admin::{
+use admin_api::mailing_lists::{
     HeldPostRow, ListHeld, MemberRow, Moderate, Moderation, PostName, RemovePost, SendDigest, SettleRestored,
 };
+use anyhow::Context;
 use mailing_list::archive::post_id;
 use serde_json::json;
 

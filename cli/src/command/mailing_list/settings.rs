@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use admin_api::mailing_lists::{ChangeList, CreateList, ListRow};
 use anyhow::{Context, ensure};
-use mailing_list::admin::{ChangeList, CreateList, ListRow};
 use mailing_list::{SETTINGS, Setting, SettingKind, Settings};
 use serde::Serialize;
 

@@ -6,9 +6,9 @@ mod verify;
 
 use std::process::ExitCode;
 
+use admin_api::{ForgetOldServer, GetOldServer, MigrationStep, OldServerRow, Password, SetOldServer};
 use anyhow::{Context, ensure};
 use clap::Subcommand;
-use cluster_config::admin::{ForgetOldServer, GetOldServer, MigrationStep, OldServerRow, Password, SetOldServer};
 use mail_transfer::ServerSettings;
 
 use super::transfer::ACCOUNTS_HELP;

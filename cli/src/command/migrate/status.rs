@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-use cluster_config::admin::{ListMigrations, MigrationRow};
+use admin_api::{ListMigrations, MigrationRow};
 
 use crate::admin_client::AdminClient;
 use crate::command::{Global, note};

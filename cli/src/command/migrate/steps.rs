@@ -5,8 +5,8 @@
 use std::process::ExitCode;
 use std::sync::atomic::AtomicU64;
 
+use admin_api::{ChangeMigration, GetMigration, MigrationRow, MigrationStep};
 use anyhow::{anyhow, bail, ensure};
-use cluster_config::admin::{ChangeMigration, GetMigration, MigrationRow, MigrationStep};
 use futures::{StreamExt, stream};
 use serde::Serialize;
 

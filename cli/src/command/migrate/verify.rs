@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 
-use cluster_config::admin::{Verification, VerificationState, VerifyMigration};
+use admin_api::{Verification, VerificationState, VerifyMigration};
 use futures::{StreamExt, stream};
 use serde::Serialize;
 

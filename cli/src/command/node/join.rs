@@ -3,9 +3,9 @@
 
 use std::path::{Path, PathBuf};
 
+use admin_api::{AddNode, CheckNewNode, GetInventory};
 use anyhow::{Context, ensure};
 use clap::Args;
-use cluster_config::admin::{AddNode, CheckNewNode, GetInventory};
 use cluster_config::{ClusterConfig, NodeConfig};
 use serde::Serialize;
 

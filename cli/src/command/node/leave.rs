@@ -2,8 +2,8 @@
 
 use std::process::ExitCode;
 
+use admin_api::{DrainNode, DrainReply, GetInventory, Removal, RemoveNode};
 use clap::Args;
-use cluster_config::admin::{DrainNode, DrainReply, GetInventory, Removal, RemoveNode};
 
 use crate::admin_client::AdminClient;
 use crate::command::machines::{abandoned_replicas_note, call_other_nodes, update_inventory_after_removal};

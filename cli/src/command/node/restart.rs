@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use admin_api::RestartNode;
 use anyhow::{anyhow, bail, ensure};
 use cluster_config::NodeConfig;
-use cluster_config::admin::RestartNode;
 use inspect::cluster_status::{ClusterStatus, NodeState, NodeStatus};
 use inspect::problem::ProblemKind;
 use serde::Serialize;
@@ -271,7 +271,7 @@ fn restart_state(cluster: &ClusterStatus, name: &str, old_pid: u32) -> RestartSt
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::{MemberRow, NodeReport, ReplicaRow};
+    use admin_api::{MemberRow, NodeReport, ReplicaRow};
 
     use super::*;
 

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 
+use admin_api::{ChangeQueue, QueueAction, QueueChanged, QueueFilter, QueueReason};
 use anyhow::ensure;
-use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter, QueueReason};
 
 use super::NO_SUCH_MAIL;
 use super::list::{Listing, fetch};

@@ -3,8 +3,8 @@
 use std::pin::pin;
 use std::process::ExitCode;
 
+use admin_api::{ListQueue, QueueFilter, QueueReason, QueueRow};
 use anyhow::ensure;
-use cluster_config::admin::{ListQueue, QueueFilter, QueueReason, QueueRow};
 use futures::{StreamExt, TryStreamExt, stream};
 
 use super::NO_SUCH_MAIL;

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-use cluster_config::admin::{QueueFilter, QueueSum, SumBy, SumQueue};
+use admin_api::{QueueFilter, QueueSum, SumBy, SumQueue};
 use futures::{StreamExt, stream};
 
 use crate::admin_client::AdminClient;

@@ -1,7 +1,7 @@
 //! Waits for the new cluster, and creates the domain, the first account and the postmaster alias if they are missing.
 
+use admin_api::{AddAccount, AddAlias, AddDomain, GetDkim, Password};
 use anyhow::{anyhow, ensure};
-use cluster_config::admin::{AddAccount, AddAlias, AddDomain, GetDkim, Password};
 use mail_model::Address;
 use tokio::time::{Instant, sleep};
 

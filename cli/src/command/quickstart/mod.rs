@@ -28,8 +28,8 @@ use std::fs::File;
 use std::path::Path;
 use std::process::ExitCode;
 
+use admin_api::Password;
 use anyhow::{Context, bail, ensure};
-use cluster_config::admin::Password;
 use cluster_config::{ClusterConfig, text};
 
 use self::facts::Facts;

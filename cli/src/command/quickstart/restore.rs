@@ -2,8 +2,8 @@
 //!
 //! Invariant: what the backup lacked is stored with the cluster's keys, so a repeated command reports it too.
 
+use admin_api::GetDkim;
 use anyhow::{Context, ensure};
-use cluster_config::admin::GetDkim;
 use mail_model::Address;
 use serde::{Deserialize, Serialize};
 

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 
+use admin_api::Password;
 use anyhow::{Context, ensure};
 use clap::Parser;
 use cluster_config::Listener;
-use cluster_config::admin::Password;
 use mail_model::Address;
 
 use super::cluster_file::{public_address, shelf_name};

@@ -3,11 +3,11 @@
 use std::io::{BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, TcpStream};
 
+use admin_api::{Password, Trace, TraceRow};
 use anyhow::{Context, ensure};
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use cluster_config::Listener;
-use cluster_config::admin::{Password, Trace, TraceRow};
 use jiff::Timestamp;
 use mail_model::Address;
 use tokio::time::{Instant, sleep};

@@ -1,7 +1,7 @@
 //! `holdfast shelf add` and `remove`. The tool's cluster file need not list the shelf.
 
+use admin_api::{AddShelf, RemoveShelf, ShelfState};
 use anyhow::Context;
-use cluster_config::admin::{AddShelf, RemoveShelf, ShelfState};
 
 use super::ShelfArg;
 use crate::admin_client::AdminClient;

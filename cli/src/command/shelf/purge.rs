@@ -6,9 +6,9 @@ use std::collections::BTreeSet;
 use std::process::ExitCode;
 use std::time::Instant;
 
+use admin_api::{GetPurge, PurgeReport, PurgeShelves};
 use anyhow::bail;
 use cluster_config::NodeConfig;
-use cluster_config::admin::{GetPurge, PurgeReport, PurgeShelves};
 use futures::future::join_all;
 use inspect::amounts;
 use serde::Serialize;

@@ -10,9 +10,9 @@ use std::os::fd::AsFd;
 use std::os::unix::fs::{DirBuilderExt, symlink};
 use std::path::{Path, PathBuf};
 
+use admin_api::{GetScript, ListScripts};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{GetScript, ListScripts};
 use mail_transfer::{Error, Scripts};
 use nix::fcntl::{AT_FDCWD, OFlag, openat};
 use nix::sys::stat::Mode;

@@ -8,13 +8,11 @@ use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
+use admin_api::{ActivateScript, DeleteScript, GetScript, ListScripts, PutScript, ScriptRow, StopOwnForwarding};
 use anyhow::{Context, anyhow};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use clap::Subcommand;
-use cluster_config::admin::{
-    ActivateScript, DeleteScript, GetScript, ListScripts, PutScript, ScriptRow, StopOwnForwarding,
-};
 use mail_model::limits::SCRIPT_BYTES_MAX;
 use sieve::Script;
 

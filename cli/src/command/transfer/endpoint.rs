@@ -2,10 +2,10 @@
 
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
+use admin_api::{Call, GetScript, ListScripts, SUPERSEDED_TRANSFER_PATH};
 use async_trait::async_trait;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{Call, GetScript, ListScripts, SUPERSEDED_TRANSFER_PATH};
 use inspect::call::RawCall;
 use mail_model::Address;
 use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;

@@ -16,10 +16,8 @@ use std::fs;
 use std::io::{ErrorKind, Write};
 use std::path::Path;
 
+use admin_api::{AccountSettings, CardChange, CardChangeOutcome, CardLocation, ChangeAccount, ChangeCards, ListBooks};
 use anyhow::{Context, bail};
-use cluster_config::admin::{
-    AccountSettings, CardChange, CardChangeOutcome, CardLocation, ChangeAccount, ChangeCards, ListBooks,
-};
 use jiff::ZonedDateTime;
 use jiff::tz::TimeZone;
 use mail_model::Level;

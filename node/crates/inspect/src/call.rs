@@ -2,12 +2,14 @@
 
 use anyhow::Context;
 use bytes::Bytes;
-use cluster_config::admin::{Call, Failure};
+use cluster_config::admin::Failure;
 use cluster_config::limits::REPLY_BYTES_MAX;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::client::conn::http1;
 use hyper::{Request, StatusCode, header};
 use hyper_util::rt::TokioIo;
+use serde::Serialize;
+use serde::de::DeserializeOwned;
 use tokio::net::TcpStream;
 use tokio_rustls::client::TlsStream;
 
@@ -20,13 +22,14 @@ pub struct UnknownCall;
 ///
 /// # Errors
 /// [`UnknownCall`], a broken connection, or an answer that cannot be parsed.
-pub async fn post<C: Call>(
+pub async fn post<R: DeserializeOwned>(
     host: &str,
     stream: TlsStream<TcpStream>,
-    call: &C,
-) -> anyhow::Result<Result<C::Reply, Failure>> {
+    path: &'static str,
+    call: &impl Serialize,
+) -> anyhow::Result<Result<R, Failure>> {
     let request = RawCall {
-        path: C::PATH,
+        path,
         content_type: "application/json",
         body: serde_json::to_vec(call)?.into(),
         reply_bytes_max: REPLY_BYTES_MAX,

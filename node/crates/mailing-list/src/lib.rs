@@ -5,7 +5,6 @@
 //!
 //! Must not know: where a list is stored, and how mail is sent.
 
-pub mod admin;
 pub mod archive;
 mod copy;
 mod decide;

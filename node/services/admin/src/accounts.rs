@@ -1,6 +1,6 @@
 //! Creates, changes and removes accounts. Any address of an account identifies it.
 
-use cluster_config::admin::{
+use admin_api::{
     AccountCreated, AccountRow, AddAccount, AddAddress, Done, ListAccounts, Page, RemoveAccount, RemoveAddress,
     SetAccountEnabled, SetPassword, SetQuota,
 };

@@ -1,6 +1,6 @@
 //! Aliases and catch-all addresses.
 
-use cluster_config::admin::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
+use admin_api::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
 use cluster_directory::{
     AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, ResolveError, SetCatchAll as SetInDirectory,
     Target,

@@ -1,6 +1,6 @@
 //! Adds, lists and withdraws the announcements on the service page.
 
-use cluster_config::admin::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
+use admin_api::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
 use cluster_directory::{Announcement, Read};
 use mail_model::Level;
 

@@ -1,9 +1,7 @@
 //! The websites and programs that bind to LDAP.
 
+use admin_api::{ApplicationRow, Done, ListApplications, Page, Password, RemoveApplication, SetApplication};
 use aws_lc_rs::digest::{SHA256, digest};
-use cluster_config::admin::{
-    ApplicationRow, Done, ListApplications, Page, Password, RemoveApplication, SetApplication,
-};
 use cluster_config::generate_password;
 use cluster_directory::text::entry_name;
 use cluster_directory::{

@@ -3,7 +3,7 @@
 //! Invariant: a call is omitted from the log only if it certainly changed nothing. A call is recorded even if the caller
 //! disconnects.
 
-use cluster_config::admin::{Call, FailureKind};
+use admin_api::{Call, FailureKind};
 use node_base::events::{EventKind, Journal};
 use serde_json::Value;
 
@@ -81,7 +81,7 @@ fn without_secrets(value: Value) -> Value {
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::{GetNode, ImportAccounts, ImportRow, Password, SetPassword};
+    use admin_api::{GetNode, ImportAccounts, ImportRow, Password, SetPassword};
     use mail_model::NodeId;
     use node_base::limits::EVENTS_SERIES_WINDOW;
 

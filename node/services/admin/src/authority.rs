@@ -1,6 +1,6 @@
 //! Serves the sealed key of the cluster's CA. An administrator with the recovery key uses it to issue certificates.
 
-use cluster_config::admin::{Authority, GetAuthority, NodeIdRow};
+use admin_api::{Authority, GetAuthority, NodeIdRow};
 use cluster_directory::Read;
 
 use super::CallContext;

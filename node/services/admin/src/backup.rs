@@ -3,16 +3,16 @@
 use std::io::ErrorKind;
 use std::sync::Arc;
 
+use admin_api::{
+    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, CreateArchive, GetBackup, Password, ProbeArchive,
+    RunBackup, ScheduleBackup, SetBackupDestination, StopBackup,
+};
 use backup::limits::{BACKUP_DESTINATION_TIMEOUT, BACKUP_READBACK_TIMEOUT};
 use backup::{BackupSnapshot, Target, next_run_ms, without_absent_nodes};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Destination, Label, SealingKey};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{
-    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, CreateArchive, GetBackup, Password, ProbeArchive,
-    RunBackup, ScheduleBackup, SetBackupDestination, StopBackup,
-};
 use cluster_directory::{BeginBackupRun, Read};
 use mail_model::Level;
 use node_base::clock::now_ms;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_config::admin::{AccountSizeRow, CapacityReport, ClassRow, Done, GetCapacity, ListClasses, SetClass};
+use admin_api::{AccountSizeRow, CapacityReport, ClassRow, Done, GetCapacity, ListClasses, SetClass};
 use cluster_directory::{Read, SetClass as SetClassInDirectory};
 use mail_model::{GroupId, Level, ShelfId};
 use membership::capacity::report;

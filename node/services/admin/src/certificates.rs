@@ -1,6 +1,6 @@
 //! The certificates that the cluster orders by ACME.
 
-use cluster_config::admin::{CertificateRow, ListCertificates, RenewCertificates};
+use admin_api::{CertificateRow, ListCertificates, RenewCertificates};
 use cluster_directory::Read;
 use cluster_directory::limits::ORDER_NAMES_MAX;
 use ingress::acme;

@@ -2,10 +2,8 @@
 
 use std::time::Instant;
 
+use admin_api::{CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, MailCheckRow};
 use backup::one_line;
-use cluster_config::admin::{
-    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, MailCheckRow,
-};
 use inspect::amounts;
 use mail_model::{GroupId, MailboxId};
 use mailstore::Account;

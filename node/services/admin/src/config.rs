@@ -6,8 +6,8 @@
 use std::ffi::OsString;
 use std::process::Stdio;
 
+use admin_api::{CheckConfig, ConfigCheck, GetConfig, NodeSettings, StartupCheck, StartupFindings};
 use anyhow::{Context, bail};
-use cluster_config::admin::{CheckConfig, ConfigCheck, GetConfig, NodeSettings, StartupCheck, StartupFindings};
 use cluster_config::compare::{Change, changes};
 use cluster_config::{ClusterConfig, NodeConfig, Transport, text};
 use node_base::systemd;

@@ -2,7 +2,7 @@
 //!
 //! Invariant: the journal records which administrator reads or changes whose cards, and never their content.
 
-use cluster_config::admin::{
+use admin_api::{
     AddBook, AddressBook, CardChange, CardChangeOutcome, CardLocation, ChangeCards, ListBooks, ReadCards, StoredCard,
 };
 use mail_model::{BookId, Level};

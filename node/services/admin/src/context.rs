@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use admin_api::NodeSettings;
 use auth::{Access, Authenticator};
 use backup::{BackupStatus, Restores};
-use cluster_config::admin::NodeSettings;
 use cluster_directory::Directory;
 use delivery::DeliveryContext;
 use directory_sync::SourceSync;

@@ -4,11 +4,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use ::accounts::undelete_days;
-use backup::one_line;
-use cluster_config::admin::{
+use admin_api::{
     DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
     ListDeleted, RemainingCopiesRow, Undelete,
 };
+use backup::one_line;
 use cluster_config::limits::DELETED_ROWS_MAX;
 use cluster_directory::Read;
 use inspect::amounts::bytes;

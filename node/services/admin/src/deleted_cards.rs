@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use ::accounts::undelete_days;
-use backup::one_line;
-use cluster_config::admin::{
+use admin_api::{
     DeletedCardFilter, DeletedCardSummary, DeletedCardsOutcome, DeletedCardsReport, ForgetCards, ListDeletedCards,
     UndeleteCards,
 };
+use backup::one_line;
 use cluster_config::limits::DELETED_ROWS_MAX;
 use cluster_directory::Read;
 use mailstore::Account;

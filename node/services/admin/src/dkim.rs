@@ -1,6 +1,6 @@
 //! The keys that sign outgoing mail.
 
-use cluster_config::admin::{DkimReport, GetDkim, RotateDkim};
+use admin_api::{DkimReport, GetDkim, RotateDkim};
 use cluster_directory::Read;
 use mail_model::Level;
 

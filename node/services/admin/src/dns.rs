@@ -1,6 +1,6 @@
 //! Reports the addresses at which clients reach the nodes.
 
-use cluster_config::admin::{GetPublicAddresses, PublicAddressReport};
+use admin_api::{GetPublicAddresses, PublicAddressReport};
 use ingress::dns::public_nodes;
 use mail_model::Level;
 

@@ -1,6 +1,6 @@
 //! Domains and domain aliases.
 
-use cluster_config::admin::{AddDomain, DomainRow, Done, ListDomains, Page, RemoveDomain};
+use admin_api::{AddDomain, DomainRow, Done, ListDomains, Page, RemoveDomain};
 use cluster_directory::{
     AddDomain as AddToDirectory, AddDomainAlias, DomainKind, Read, RemoveDomain as RemoveFromDirectory,
     RemoveDomainAlias,

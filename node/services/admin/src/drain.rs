@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::{DrainNode, DrainReply, DrainShelf, group_list};
+use admin_api::{DrainNode, DrainReply, DrainShelf, group_list};
 use cluster_directory::{DrainShelf as DrainInDirectory, Topology};
 use mail_model::{GroupId, Level, ShelfId};
 use membership::context::NodeContext;

@@ -1,6 +1,6 @@
 //! Lists the cluster's journal, which every node has, and the events that this node has not submitted to the journal yet.
 
-use cluster_config::admin::{EventRow, ListEvents, ListPendingEvents, Page};
+use admin_api::{EventRow, ListEvents, ListPendingEvents, Page};
 use cluster_directory::{Event, Read, Subject};
 use node_base::names::Names;
 

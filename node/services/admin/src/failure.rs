@@ -3,11 +3,11 @@
 use std::fmt;
 
 use accounts::CreateError;
+use admin_api::{Failure, FailureKind};
 use auth::CredentialError;
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
-use cluster_config::admin::{Failure, FailureKind};
 use cluster_directory::text::InvalidText;
 use cluster_directory::{ChangeError, Unavailable};
 use mail_model::{Address, Domain};

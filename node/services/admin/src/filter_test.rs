@@ -1,8 +1,8 @@
 //! Screens an administrator's test message as if an unauthenticated client had sent it. Delivers nothing.
 
+use admin_api::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 use cluster_directory::{Directory, ResolveError, Route};
 use dkim::canonical::fields;
 use mail_message::{Author, Received, authors};

@@ -4,11 +4,11 @@
 
 use std::sync::Arc;
 
+use admin_api::{FloatingConnection, GetNode, ListFloatingConnections, NodeCall, NodeReport};
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::routing::post;
 use axum::{Json, Router};
-use cluster_config::admin::{Call, FloatingConnection, GetNode, ListFloatingConnections, NodeReport};
 use ingress::floating;
 use tokio::task::spawn_blocking;
 

@@ -1,6 +1,6 @@
 //! Recovers groups that have permanently lost a majority of their replicas.
 
-use cluster_config::admin::{GroupRecoveryReport, RecoverGroup};
+use admin_api::{GroupRecoveryReport, RecoverGroup};
 use cluster_directory::Subject;
 use mail_model::{GroupId, ShelfId};
 use membership::context::NodeContext;

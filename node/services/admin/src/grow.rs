@@ -2,7 +2,7 @@
 
 use std::net::IpAddr;
 
-use cluster_config::admin::{AddNode, AddShelf, CheckNewNode, Done};
+use admin_api::{AddNode, AddShelf, CheckNewNode, Done};
 use cluster_config::{Inventory, NodeEndpoint, NodeEntry, ShelfEntry};
 use membership::machines::{added_shelf, address, read_file};
 use membership::shelves::await_first_open;

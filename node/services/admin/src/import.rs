@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::{
+use admin_api::{
     AccountDetails, AccountSettings, CheckImport, Failure, Forwarding, ImportAccounts, ImportPlan, ImportRow,
 };
 use cluster_config::limits::IMPORT_ROWS_PER_CALL;

@@ -1,6 +1,6 @@
 //! Queues a rebuild of this node's search index, at an administrator's request.
 
-use cluster_config::admin::{Done, RebuildIndex};
+use admin_api::{Done, RebuildIndex};
 
 use super::CallContext;
 use super::accounts::find;

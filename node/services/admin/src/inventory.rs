@@ -1,6 +1,6 @@
 //! Reports the cluster's nodes and shelves, and reads them for the calls that change them.
 
-use cluster_config::admin::GetInventory;
+use admin_api::GetInventory;
 use cluster_config::{Inventory, NodeEntry};
 use cluster_directory::{DirectoryCommand, Read, Topology};
 use mail_model::Level;

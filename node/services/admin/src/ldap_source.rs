@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use cluster_config::admin::{Done, GetSync, PreviewSync, StartSync, StartedSync, SyncProgress, UnlinkAccount};
+use admin_api::{Done, GetSync, PreviewSync, StartSync, StartedSync, SyncProgress, UnlinkAccount};
 use cluster_directory::SyncAccount;
 use directory_sync::{SourceSync, StartError, SyncOptions};
 use mail_model::Level;

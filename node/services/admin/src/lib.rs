@@ -1,4 +1,4 @@
-//! The admin API: the queries and changes that `cluster_config::admin` defines. One file per subject.
+//! The admin API: the queries and changes that `admin_api` defines. One file per subject.
 //!
 //! Invariants
 //! - A caller needs an administrator certificate of this cluster. Other nodes may make only the calls in `from_nodes`.
@@ -70,11 +70,11 @@ use std::future::Future;
 use std::ops::Deref;
 use std::sync::Arc;
 
+use admin_api::{Call, GetNode, NodeReport};
 use axum::extract::{DefaultBodyLimit, State};
 use axum::response::{IntoResponse, Response};
 use axum::routing::post;
 use axum::{Extension, Json, Router};
-use cluster_config::admin::{Call, GetNode, NodeReport};
 use cluster_config::limits::{CALL_BYTES_MAX, FILTER_TEST_BYTES_MAX};
 use cluster_config::tls;
 use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;
@@ -309,7 +309,7 @@ impl AdminApi {
         let transfer_routes = Router::new()
             .route(mail_transfer::protocol::PATH, post(transfer::execute))
             .route(
-                cluster_config::admin::SUPERSEDED_TRANSFER_PATH,
+                admin_api::SUPERSEDED_TRANSFER_PATH,
                 post(account_moves::superseded::read),
             )
             .layer(DefaultBodyLimit::max(TRANSFER_CALL_BYTES_MAX));

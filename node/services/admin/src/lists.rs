@@ -1,6 +1,6 @@
 //! The allow and deny lists.
 
-use cluster_config::admin::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
+use admin_api::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 use cluster_directory::{Directory, ListSelector, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable};
 use mail_model::{AccountId, Level};
 use node_base::clock::now_ms;

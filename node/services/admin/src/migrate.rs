@@ -1,6 +1,6 @@
 //! The steps of imports and migrations that are recorded in the directory.
 
-use cluster_config::admin::{
+use admin_api::{
     ChangeMigration, Done, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
     MigrationStep, OldServerRow, Page, RenewImport, SetImporting, SetOldServer, VerificationState, VerifyMigration,
 };

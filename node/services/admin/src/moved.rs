@@ -1,6 +1,6 @@
 //! The new addresses of people who have left.
 
-use cluster_config::admin::{Done, ListMoved, MovedRow, Page, SetMoved};
+use admin_api::{Done, ListMoved, MovedRow, Page, SetMoved};
 use cluster_directory::Read;
 use mail_model::{Address, Level};
 

@@ -1,6 +1,6 @@
 //! Forwardings and per-account sending limits.
 
-use cluster_config::admin::{Allowance, Done, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
+use admin_api::{Allowance, Done, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
 use cluster_directory::Read;
 use mail_model::Level;
 

@@ -1,6 +1,6 @@
 //! App passwords, second factors, and the accounts that lack keys for SCRAM.
 
-use cluster_config::admin::{
+use admin_api::{
     AppPasswordRow, Done, ListAppPasswords, ListWithoutScram, RemoveSecondFactor, RevokeAppPasswords, WithoutScramPage,
 };
 use cluster_directory::{AppPassword, Read, RemoveAppPasswords};

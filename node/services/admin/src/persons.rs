@@ -1,6 +1,6 @@
 //! The person and the login restrictions of an account: checks what an administrator sends, and compares it with what is stored.
 
-use cluster_config::admin::{AccountDetails, AccountSettings, ChangeAccount, Done};
+use admin_api::{AccountDetails, AccountSettings, ChangeAccount, Done};
 use cluster_directory::text::checked_text;
 use cluster_directory::{AccountSummary, LoginChange, Person, PersonChange, Read, SourceStatus, UpdateAccount};
 use mail_model::{AccountId, Level};

@@ -3,9 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_config::admin::{
-    ControlRebalance, GetPlan, MoveRow, PlanReport, ProposalRow, ShareRow, StuckRow, group_list,
-};
+use admin_api::{ControlRebalance, GetPlan, MoveRow, PlanReport, ProposalRow, ShareRow, StuckRow, group_list};
 use cluster_directory::{BalanceByBytes, Read, RecordUsage, SteerRebalance, Topology};
 use mail_model::{Address, GroupId, Level};
 use membership::capacity::with_planner_input;

@@ -1,7 +1,7 @@
 //! Cluster-wide and per-domain policy.
 
 use accounts::undelete_days;
-use cluster_config::admin::{
+use admin_api::{
     Done, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule, SetPolicy, SetSubaddressing,
 };
 use cluster_config::limits::{UNDELETE_DAYS_MAX, UNDELIVERABLE_DAYS_MAX};

@@ -7,7 +7,7 @@ use std::sync::Mutex;
 
 use account_move::Mover;
 use accounts::Eraser;
-use cluster_config::admin::{Done, GetPurge, PurgeReport, PurgeShelves, ShelfPurgeRow};
+use admin_api::{Done, GetPurge, PurgeReport, PurgeShelves, ShelfPurgeRow};
 use futures::future::join_all;
 use mail_model::GroupId;
 use membership::shelves::{PurgeLeftover, PurgeObstacle};

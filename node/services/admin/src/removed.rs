@@ -1,6 +1,6 @@
 //! Removed accounts: lists those that still have mail, restores them, or erases them early.
 
-use cluster_config::admin::{AccountCreated, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
+use admin_api::{AccountCreated, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
 use cluster_directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
 use mail_model::{AccountId, Secret};
 use mailstore::Rejection;

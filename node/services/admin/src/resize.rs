@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::{ResizeGroups, SeatGoalRow};
+use admin_api::{ResizeGroups, SeatGoalRow};
 use cluster_config::excessive_replicas_per_node;
 use cluster_config::limits::REPLICAS_PER_NODE_MAX;
 use cluster_directory::limits::{BOOTSTRAP_ROWS_MAX, MAIL_GROUPS_MAX};

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use admin_api::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
 use backup::{Job, LiveArchive};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
-use cluster_config::admin::{GetLabel, GetRestore, LabelRow, RestoreReport, StartRestore};
 use cluster_config::limits::RESTORED_DAYS_MAX;
 use mail_model::{Level, MailboxName};
 use mailstore::front::RestoreFilter;

@@ -1,11 +1,11 @@
 //! The Sieve scripts of an account, and the settings of its account page.
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
-use cluster_config::admin::{
+use admin_api::{
     ActivateScript, DeleteScript, Done, GetScript, ListScripts, PutScript, ScriptRow, ScriptsReport, SetVacation,
     StopOwnForwarding, VacationRow,
 };
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use delivery::filtering::settings::{self, Change, ChangeError};
 use mail_model::{Level, ScriptName};
 use mailstore::Account;

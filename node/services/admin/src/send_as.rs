@@ -1,6 +1,6 @@
 //! Send-as rights, and the accounts that send as an address without having the right.
 
-use cluster_config::admin::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
+use admin_api::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 use cluster_directory::{Read, SendAs, SendAsState, SetSendAs as SetInDirectory};
 use delivery::is_send_as_host;
 use mail_model::{AccountId, Address, Level};

@@ -1,7 +1,7 @@
 //! Lists and ends the sessions that are logged in at this node, and ends web sessions.
 
+use admin_api::{EndSessions, EndWebSessions, ListSessions, Page, SessionRow, SessionsEnded};
 use auth::limits::SESSIONS_LISTED_MAX;
-use cluster_config::admin::{EndSessions, EndWebSessions, ListSessions, Page, SessionRow, SessionsEnded};
 use mail_model::{AccountId, Level};
 use mailstore::command::WebSessionChange;
 

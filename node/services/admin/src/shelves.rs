@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::Instant;
 
-use cluster_config::admin::{
+use admin_api::{
     Done, GetShelf, ProbeRow, ProbeShelf, RecheckShelf, ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfReport,
     TrustShelf,
 };

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::{Removal, RemoveNode, RemoveShelf, group_list};
+use admin_api::{Removal, RemoveNode, RemoveShelf, group_list};
 use cluster_directory::{DirectoryCommand, Rejection, Topology};
 use placement::{ReplicaPlace, may_retire};
 

@@ -1,6 +1,6 @@
 //! Sets the mailbox for a special use of an account, at an administrator's request.
 
-use cluster_config::admin::{Done, SetSpecialUse};
+use admin_api::{Done, SetSpecialUse};
 use mail_model::{Level, MailboxName, SpecialUse};
 
 use super::failure::ApiError;

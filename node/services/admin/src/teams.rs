@@ -2,7 +2,7 @@
 //!
 //! A call changes the team first and its addresses afterwards. Repeating an interrupted call completes it.
 
-use cluster_config::admin::{ChangeTeam, Done, ListTeams, Page, RemoveTeam, TeamMembers, TeamRow};
+use admin_api::{ChangeTeam, Done, ListTeams, Page, RemoveTeam, TeamMembers, TeamRow};
 use cluster_directory::limits::TEAM_ADDRESSES_MAX;
 use cluster_directory::text::{checked_text, entry_name};
 use cluster_directory::{

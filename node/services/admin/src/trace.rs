@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_config::admin::{Trace, TraceFilter, TraceReply, TraceRow};
+use admin_api::{Trace, TraceFilter, TraceReply, TraceRow};
 use cluster_directory::Read;
 use delivery::log::limits::NAME_LOOKUP_TIMEOUT;
 use delivery::log::{DeliveryRecord, LoggedOutcome, Query};

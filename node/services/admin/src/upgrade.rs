@@ -1,6 +1,6 @@
 //! Reports and raises levels, and restarts this node so that it runs the installed release.
 
-use cluster_config::admin::{
+use admin_api::{
     Done, GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport,
 };
 use cluster_directory::Read;

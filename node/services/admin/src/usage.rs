@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::{AccountRow, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
+use admin_api::{AccountRow, FindAccount, GetUsage, ListMailboxes, MailboxRow, UsageRow};
 use mail_model::{AccountId, GroupId};
 use mailstore::front::{Freshness, Usage};
 use mailstore::{Mailstore, Rejection, StoreError};

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use anyhow::{Context, bail, ensure};
-use cluster_config::admin::Call;
+use cluster_config::admin::NodeCall;
 use cluster_config::tls::{self, Credentials};
 use cluster_config::{Listener, NodeConfig};
 use tokio::net::TcpStream;
@@ -34,7 +34,7 @@ impl NodeCalls {
     ///
     /// # Errors
     /// When the node is unreachable, is not a member of the cluster, or returns an error.
-    pub async fn call<C: Call>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
+    pub async fn call<C: NodeCall>(&self, node: &NodeConfig, call: &C) -> anyhow::Result<C::Reply> {
         let entry = self.machines.current().node(node.name.as_str()).map(|entry| entry.id);
         let id = entry.context("the node is in the cluster file but not in the inventory")?;
         let listener = node
@@ -45,7 +45,7 @@ impl NodeCalls {
         let stream = self.tls.connect(tls::server_name(id), stream).await?;
         let chain = stream.get_ref().1.peer_certificates().unwrap_or_default();
         ensure!(self.machines.is_member(chain), "the node's key is no longer valid");
-        match inspect::call::post(&node.host, stream, call).await? {
+        match inspect::call::post(&node.host, stream, C::PATH, call).await? {
             Ok(reply) => Ok(reply),
             Err(failure) => bail!(failure.error),
         }

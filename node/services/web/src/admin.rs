@@ -12,13 +12,13 @@ use std::sync::Arc;
 use std::time::{Duration, UNIX_EPOCH};
 
 use admin::rule_rows;
+use admin_api::{RuleRow, ShelfState, SubscriptionRow};
 use askama::Template;
 use axum::Router;
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{Html, IntoResponse, Redirect};
 use axum::routing::{get, post};
-use cluster_config::admin::{RuleRow, ShelfState, SubscriptionRow};
 use cluster_config::tls::SignInToken;
 use cluster_directory::{ListSelector, Read};
 use inspect::amounts;

@@ -6,11 +6,11 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use admin_api::FilterRow;
 use askama::Template;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Html;
-use cluster_config::admin::FilterRow;
 use cluster_directory::{Announcement, Event, Read, Unavailable};
 use futures::{StreamExt, stream};
 use inspect::problem::{Problem, ProblemKind};

@@ -1,6 +1,6 @@
 //! Follows one account through the command, from the replies of the nodes. No I/O and no clock.
 
-use cluster_config::admin::{AccountMoveRow, AccountMoveState as State, MoveStart};
+use admin_api::{AccountMoveRow, AccountMoveState as State, MoveStart};
 use serde::Serialize;
 
 /// What the command waits for.

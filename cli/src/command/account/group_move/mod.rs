@@ -10,9 +10,9 @@ mod superseded;
 use std::collections::BTreeSet;
 use std::process::ExitCode;
 
+use admin_api::{AccountMoveRow, GetAccountMoves, MoveTarget};
 use anyhow::{anyhow, ensure};
 use clap::ArgGroup;
-use cluster_config::admin::{AccountMoveRow, GetAccountMoves, MoveTarget};
 use cluster_config::limits::ACCOUNT_MOVES_PER_CALL;
 use mail_model::Domain;
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::{AccountMoveRow, GetAccountMoves, MoveTarget, StartAccountMoves, StopAccountMoves};
+use admin_api::{AccountMoveRow, GetAccountMoves, MoveTarget, StartAccountMoves, StopAccountMoves};
 use cluster_config::limits::ACCOUNT_MOVES_PER_CALL;
 use tokio::time::{Instant, sleep};
 
@@ -166,7 +166,7 @@ fn summary(open_rows: &[AccountMoveRow], ended: usize, total: usize) -> (String,
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::{AccountMoveState, CopyProgress};
+    use admin_api::{AccountMoveState, CopyProgress};
 
     use super::*;
 

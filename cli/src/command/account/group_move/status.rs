@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use cluster_config::admin::{AccountMoveRow, AccountMoveState as State, ListAccountMoves};
+use admin_api::{AccountMoveRow, AccountMoveState as State, ListAccountMoves};
 
 use crate::admin_client::{AdminClient, CallError};
 use crate::command::Global;

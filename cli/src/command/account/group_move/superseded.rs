@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use cluster_config::admin::{ListSupersededCopies, SupersededCopyRow};
+use admin_api::{ListSupersededCopies, SupersededCopyRow};
 
 use crate::admin_client::AdminClient;
 use crate::command::check::mail_groups;

@@ -1,6 +1,6 @@
 //! Sends the rows of an import to the nodes in batches, and repeats those that fail temporarily.
 
-use cluster_config::admin::{Call, Failure, FailureKind, ImportPlan, ImportRow};
+use admin_api::{Call, Failure, FailureKind, ImportPlan, ImportRow};
 use cluster_config::limits::{CALL_BYTES_MAX, IMPORT_ROWS_PER_CALL};
 use futures::{StreamExt, stream};
 use tokio::time::sleep;

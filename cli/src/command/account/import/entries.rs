@@ -2,8 +2,8 @@
 
 use std::collections::HashMap;
 
+use admin_api::{AccountSettings, ImportRow, Password};
 use cluster_config::LdapConfig;
-use cluster_config::admin::{AccountSettings, ImportRow, Password};
 use ldap_tree::Dn;
 use user_files::ldif::{self, Record};
 

@@ -9,8 +9,8 @@ use std::io::{Read, Write};
 use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
+use admin_api::{ImportRow, Password};
 use anyhow::Context;
-use cluster_config::admin::{ImportRow, Password};
 use cluster_config::{generate_password, is_generated_password};
 use user_files::sheet::{self, unescape_formula};
 

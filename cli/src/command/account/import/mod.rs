@@ -13,8 +13,8 @@ mod teams;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use admin_api::{AccountDetails, AccountRow, CheckImport, ImportAccounts, ImportPlan, ImportRow};
 use anyhow::{Context, ensure};
-use cluster_config::admin::{AccountDetails, AccountRow, CheckImport, ImportAccounts, ImportPlan, ImportRow};
 use cluster_config::password_weakness;
 use encoding_rs::Encoding;
 use mail_model::Level;

@@ -4,8 +4,8 @@
 
 use std::collections::HashMap;
 
+use admin_api::{Forwarding, ImportRow, Password, QuotaSetting};
 use anyhow::{Context, bail};
-use cluster_config::admin::{Forwarding, ImportRow, Password, QuotaSetting};
 use mail_model::{Address, SASL_TEXT_BYTES_MAX};
 use user_files::date::{self, DateOrder};
 use user_files::sheet::{Row, Sheet, unescape_formula};
@@ -318,7 +318,7 @@ pub(super) fn parse_flag(heading: &str, cell: &str) -> Result<bool, String> {
 
 #[cfg(test)]
 mod tests {
-    use cluster_config::admin::AccountSettings;
+    use admin_api::AccountSettings;
 
     use super::*;
 

@@ -4,7 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
-use cluster_config::admin::{AccountRow, ChangeTeam, FailureKind, TeamMembers, TeamRow};
+use admin_api::{AccountRow, ChangeTeam, FailureKind, TeamMembers, TeamRow};
 
 use super::LineError;
 use crate::admin_client::{AdminClient, CallError};

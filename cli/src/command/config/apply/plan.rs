@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use admin_api::{CheckConfig, ConfigCheck, GetInventory};
 use anyhow::bail;
-use cluster_config::admin::{CheckConfig, ConfigCheck, GetInventory};
 use cluster_config::compare::{self, Change};
 use cluster_config::{ClusterConfig, NodeConfig, NodeEntry, Setting};
 use serde::Serialize;

@@ -7,8 +7,8 @@
 use std::path::Path;
 use std::time::Duration;
 
+use admin_api::{CheckConfig, GetConfig, RestartNode};
 use anyhow::{Context, anyhow, ensure};
-use cluster_config::admin::{CheckConfig, GetConfig, RestartNode};
 use cluster_config::compare;
 use tokio::time::{Instant, sleep};
 

@@ -2,9 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use admin_api::mailing_lists::{
+    AddMembers, ChangeList, CreateList, FindImported, GetList, MarkImported, MemberOutcome,
+};
 use mail_model::Address;
 use mailing_list::MemberKey;
-use mailing_list::admin::{AddMembers, ChangeList, CreateList, FindImported, GetList, MarkImported, MemberOutcome};
 use mailing_list::limits::{IMPORT_KEYS_PER_CALL, MEMBERS_PER_CALL};
 
 use super::plan::{self, OldList};

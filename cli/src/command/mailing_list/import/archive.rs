@@ -7,6 +7,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
+use admin_api::mailing_lists::{OldPath, SetOldUrls};
 use anyhow::{Context, ensure};
 use async_trait::async_trait;
 use flate2::read::MultiGzDecoder;
@@ -15,7 +16,6 @@ use mail_transfer::protocol::Numbers;
 use mail_transfer::source::{Catalog, FileSource, Item, Problem, Selection, Source, SourceFolder};
 use mail_transfer::{CopyOptions, Error, Progress, ReadOptions};
 use mailing_list::PostHeader;
-use mailing_list::admin::{OldPath, SetOldUrls};
 use mailing_list::archive::{post_id, post_id_without_message_id};
 use mailing_list::limits::OLD_URLS_PER_CALL;
 use mailman::pipermail;

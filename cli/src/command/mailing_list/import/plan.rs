@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use admin_api::mailing_lists::{DeliveryState, NewMember};
 use anyhow::Context;
 use mail_model::Address;
 use mailing_list::Settings;
-use mailing_list::admin::{DeliveryState, NewMember};
 use serde::Serialize;
 
 use crate::command::mailing_list::member_file::short_name;

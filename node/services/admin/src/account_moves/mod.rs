@@ -7,7 +7,7 @@ mod targets;
 #[cfg(test)]
 mod tests;
 
-use cluster_config::admin::{
+use admin_api::{
     AccountMoveRow, Done, GetAccountMoves, ListAccountMoves, MoveStart, Page, StartAccountMoves, StopAccountMoves,
 };
 use cluster_config::limits::ACCOUNT_MOVES_PER_CALL;

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use account_move::limits::COPYING_ACCOUNTS_MAX;
-use cluster_config::admin::{AccountMoveRow, AccountMoveState, CopyProgress, Page};
+use admin_api::{AccountMoveRow, AccountMoveState, CopyProgress, Page};
 use cluster_config::limits::ACCOUNT_MOVES_PER_CALL;
 use cluster_directory::{Account, AccountMove, Directory, MoveStage, Read};
 use futures::future::join_all;

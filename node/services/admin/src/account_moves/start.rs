@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_config::admin::{MoveStart, MoveTarget, StartAccountMoves};
+use admin_api::{MoveStart, MoveTarget, StartAccountMoves};
 use cluster_directory::{
     Account, AccountMove, AccountMoveStep, AccountState, Directory, MoveStage, Read, Rejection, Topology, Unavailable,
 };

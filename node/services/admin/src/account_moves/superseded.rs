@@ -1,9 +1,9 @@
 //! Lists and reads superseded copies: accounts that a group keeps since a restore or recovery, while another group serves them.
 
+use admin_api::{ListSupersededCopies, SupersededCopyRow};
 use axum::Extension;
 use axum::body::Bytes;
 use axum::extract::State;
-use cluster_config::admin::{ListSupersededCopies, SupersededCopyRow};
 use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, GroupId, Level};
 use mail_transfer::protocol::decode_request;

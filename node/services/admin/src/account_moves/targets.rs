@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_config::admin::MoveTarget;
+use admin_api::MoveTarget;
 use cluster_directory::Topology;
 use mail_model::{GroupId, ShelfId};
 use placement::{Groups, Usage, by_group};

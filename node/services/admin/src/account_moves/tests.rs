@@ -5,7 +5,7 @@ use std::future::ready;
 use std::sync::Arc;
 
 use account_move::Mover;
-use cluster_config::admin::{AccountMoveState, FailureKind, MoveStart, MoveTarget, StartAccountMoves};
+use admin_api::{AccountMoveState, FailureKind, MoveStart, MoveTarget, StartAccountMoves};
 use cluster_directory::testing::address;
 use cluster_directory::{AccountMoveStep, Directory, Growth, Read, Topology};
 use mail_model::{AccountId, GroupId, ShelfId};

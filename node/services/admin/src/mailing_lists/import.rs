@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use cluster_config::admin::Done;
+use admin_api::Done;
+use admin_api::mailing_lists::{FindImported, MarkImported, OldPath, SetOldUrls};
 use list_server::OldUrl;
-use mailing_list::admin::{FindImported, MarkImported, OldPath, SetOldUrls};
 use mailing_list::limits::{IMPORT_KEY_BYTES_MAX, IMPORT_KEYS_PER_CALL};
 use mailstore::command::ListStep;
 use mailstore::record::ObjectValue;

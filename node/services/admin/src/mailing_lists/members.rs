@@ -1,11 +1,11 @@
 //! The members of a mailing list.
 
-use cluster_config::admin::Page;
-use list_server::AddOutcome;
-use mail_model::{Address, Mailbox};
-use mailing_list::admin::{
+use admin_api::Page;
+use admin_api::mailing_lists::{
     AddMembers, ChangeMember, DeliveryState, ListMembers, MemberOutcome, MemberRow, NewMember, RemoveMembers,
 };
+use list_server::AddOutcome;
+use mail_model::{Address, Mailbox};
 use mailing_list::limits::MEMBERS_PER_CALL;
 use mailing_list::{Member, MemberState};
 use node_base::clock::now_ms;

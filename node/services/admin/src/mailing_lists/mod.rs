@@ -3,15 +3,15 @@
 pub(super) mod import;
 pub(super) mod members;
 
-use cluster_config::admin::Done;
+use admin_api::Done;
+use admin_api::mailing_lists::{
+    ChangeList, CreateList, GetList, HeldPostRow, HeldReport, ListHeld, ListLists, ListRow, ListSummary, Moderate,
+    Moderation, PostName, RemovePost, SendDigest, SettleRestored,
+};
 use cluster_directory::{AccountState, Read};
 use list_server::{Decision, HeldPost, List, ListError, OldUrl};
 use mail_model::{AccountId, GroupId, Level};
 use mailing_list::SETTINGS;
-use mailing_list::admin::{
-    ChangeList, CreateList, GetList, HeldPostRow, HeldReport, ListHeld, ListLists, ListRow, ListSummary, Moderate,
-    Moderation, PostName, RemovePost, SendDigest, SettleRestored,
-};
 
 use super::CallContext;
 use super::failure::{ApiError, address, new_address};

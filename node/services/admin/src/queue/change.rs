@@ -3,7 +3,7 @@
 //! Invariant: a recipient that the filter does not select is never held, released, bounced or removed. The queue can only change
 //! all recipients of one message at one domain together.
 
-use cluster_config::admin::{QueueAction, QueueChanged, QueueFilter, QueueRow};
+use admin_api::{QueueAction, QueueChanged, QueueFilter, QueueRow};
 use delivery::DeliveryContext;
 use delivery::limits::QUEUE_CHANGE_TIMEOUT;
 use delivery::log::{DeliveryRecord, LoggedOutcome};

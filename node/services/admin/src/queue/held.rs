@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use admin_api::{HeldRow, QueueReason};
 use async_trait::async_trait;
-use cluster_config::admin::{HeldRow, QueueReason};
 use cluster_directory::Subject;
 use delivery::DeliveryContext;
 use mail_model::GroupId;

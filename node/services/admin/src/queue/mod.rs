@@ -10,7 +10,7 @@ mod undeliverable;
 
 use std::collections::BTreeMap;
 
-use cluster_config::admin::{
+use admin_api::{
     ChangeQueue, ListQueue, QueueAction, QueueChanged, QueueFilter, QueuePage, QueueReason, QueueSum, SumBy, SumQueue,
 };
 use cluster_directory::Directory;

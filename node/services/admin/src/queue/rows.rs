@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_config::admin::{QueueReason, QueueRow};
+use admin_api::{QueueReason, QueueRow};
 use cluster_directory::{Directory, Read};
 use delivery::undeliverable::Retention;
 use mail_model::{AccountId, GroupId, Mailbox, original_address};

@@ -1,6 +1,6 @@
 //! Reads both queues of a group, and its undeliverable mail, page by page. A scan reads the nearest replica and needs no quorum.
 
-use cluster_config::admin::{QueueFilter, QueueRow};
+use admin_api::{QueueFilter, QueueRow};
 use cluster_directory::Directory;
 use delivery::queue_row;
 use mail_model::GroupId;

@@ -2,7 +2,7 @@
 
 mod undeliverable;
 
-use cluster_config::admin::QueueFilter;
+use admin_api::QueueFilter;
 use delivery::{Origin, Transaction};
 use mail_model::{Domain, ForwardPath, Host, Mailbox, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::limits::QUEUE_PAGE;

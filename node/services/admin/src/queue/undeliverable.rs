@@ -2,7 +2,7 @@
 //!
 //! Invariant: a recipient that the filter does not select is left unchanged.
 
-use cluster_config::admin::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
+use admin_api::{ChangeQueue, QueueAction, QueueChanged, QueueFilter};
 use delivery::DeliveryContext;
 use delivery::limits::QUEUE_CHANGE_TIMEOUT;
 use delivery::undeliverable::{Recipients, ReleaseError, release, remove};

@@ -1,6 +1,6 @@
 //! The latest recorded measurement of space, as bars for the administration page.
 
-use cluster_config::admin::{CapacityReport, SpaceRow};
+use admin_api::{CapacityReport, SpaceRow};
 use cluster_directory::Read;
 use inspect::amounts;
 use inspect::capacity::{describe_days, describe_growth, describe_loss};

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use admin::queue_sums;
-use cluster_config::admin::{QueueFilter, QueueSum, SumBy};
+use admin_api::{QueueFilter, QueueSum, SumBy};
 use futures::{StreamExt, stream};
 use tokio::time::{Instant, timeout_at};
 

@@ -1,6 +1,6 @@
 //! Undeliverable mail: listed, released, removed and expired.
 
-use cluster_config::admin::{FailureKind, QueueRow};
+use admin_api::{FailureKind, QueueRow};
 use cluster_directory::{PolicyChange, SetPolicy};
 use delivery::undeliverable::expire;
 use mail_model::{Address, StatusCode};

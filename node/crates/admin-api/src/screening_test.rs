@@ -4,12 +4,10 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
-use super::Call;
-
 /// Runs each screening step on a message. Nothing is delivered or counted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TestScreening {
-    /// The message with CR LF line ends, in base64. At most [`FILTER_TEST_BYTES_MAX`](crate::limits::FILTER_TEST_BYTES_MAX)
+    /// The message with CR LF line ends, in base64. At most [`FILTER_TEST_BYTES_MAX`](cluster_config::limits::FILTER_TEST_BYTES_MAX)
     /// octets.
     pub message: String,
     /// The sending host. `None` means a relay of the site.
@@ -21,7 +19,6 @@ pub struct TestScreening {
     /// Local addresses. Empty means the postmaster.
     pub recipients: Vec<String>,
 }
-call!(TestScreening, "filter/test", ScreeningTestReport);
 
 /// The reply to [`TestScreening`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

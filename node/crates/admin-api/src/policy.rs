@@ -2,12 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done};
-
 /// Gets the cluster-wide policy.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetPolicy {}
-call!(GetPolicy, "policy", PolicyRow);
 
 /// The reply to [`GetPolicy`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,14 +74,13 @@ pub struct SetPolicy {
     /// The changes, applied in this order.
     pub changes: Vec<PolicyChange>,
 }
-call!(change SetPolicy, "policy/set", Done);
 
 /// One value of [`PolicyRow`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum PolicyChange {
     /// The default quota. The caller must propagate the new value to each account without its own quota, by calling
-    /// [`SetQuota`](super::SetQuota) without a number.
+    /// [`SetQuota`](crate::SetQuota) without a number.
     DefaultQuotaBytes(Option<u64>),
     /// A domain of the cluster.
     DefaultDomain(String),
@@ -96,9 +92,9 @@ pub enum PolicyChange {
     ForeignFrom(ForeignFromRule),
     /// The whole list of IP addresses and networks.
     SendAsHosts(Vec<String>),
-    /// At most [`UNDELETE_DAYS_MAX`](crate::limits::UNDELETE_DAYS_MAX); 0 retains nothing. Also applies to mail already retained.
+    /// At most [`UNDELETE_DAYS_MAX`](cluster_config::limits::UNDELETE_DAYS_MAX); 0 retains nothing. Also applies to mail already retained.
     UndeleteDays(u32),
-    /// At most [`UNDELIVERABLE_DAYS_MAX`](crate::limits::UNDELIVERABLE_DAYS_MAX); 0 retains nothing. Also applies to mail already
+    /// At most [`UNDELIVERABLE_DAYS_MAX`](cluster_config::limits::UNDELIVERABLE_DAYS_MAX); 0 retains nothing. Also applies to mail already
     /// retained.
     UndeliverableDays(u32),
     /// The size limit for all groups together; `None` for no limit.
@@ -119,4 +115,3 @@ pub struct SetSubaddressing {
     /// The new state.
     pub enabled: bool,
 }
-call!(change SetSubaddressing, "domain/detail", Done);

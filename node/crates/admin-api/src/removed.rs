@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{AccountCreated, Call, Done, Page, Password};
+use crate::Password;
 
 /// Removes an account. Its mail is retained for `removed_mail_days` of the cluster file, and then erased.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -10,7 +10,6 @@ pub struct RemoveAccount {
     /// Any address of the account.
     pub address: String,
 }
-call!(change RemoveAccount, "account/remove", Done);
 
 /// Lists a page of removed accounts that still have mail.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,7 +18,6 @@ pub struct ListRemoved {
     #[serde(default)]
     pub after: Option<u64>,
 }
-call!(ListRemoved, "account/removed", Page<RemovedRow>);
 
 /// One removed account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,7 +43,6 @@ pub struct RestoreAccount {
     /// A new password; the old password was discarded. It is ignored for a mailing list.
     pub password: Password,
 }
-call!(change RestoreAccount, "account/restore", AccountCreated);
 
 /// Erases the mail of a removed account now.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,4 +50,3 @@ pub struct EraseAccount {
     /// The account's id.
     pub account: u64,
 }
-call!(change EraseAccount, "account/erase", Done);

@@ -1,9 +1,7 @@
 //! The moves of accounts between mail groups. All calls need level 20, and can be repeated. A call names at most
-//! [`crate::limits::ACCOUNT_MOVES_PER_CALL`] addresses.
+//! [`cluster_config::limits::ACCOUNT_MOVES_PER_CALL`] addresses.
 
 use serde::{Deserialize, Serialize};
-
-use super::{Call, Done, Page};
 
 /// Requests moves. The reply has one item for each address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -18,7 +16,6 @@ pub struct StartAccountMoves {
     #[serde(rename = "for")]
     pub addresses: Vec<String>,
 }
-call!(change StartAccountMoves, "account/move/start", Vec<MoveStart>);
 
 /// Where accounts go.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -53,7 +50,6 @@ pub struct StopAccountMoves {
     /// Any address of each account or mailing list.
     pub addresses: Vec<String>,
 }
-call!(change StopAccountMoves, "account/move/stop", Done);
 
 /// Gets the state of accounts. The reply has one item for each address: `None` if no account has it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,7 +57,6 @@ pub struct GetAccountMoves {
     /// Any address of each account or mailing list.
     pub addresses: Vec<String>,
 }
-call!(GetAccountMoves, "account/move/get", Vec<Option<AccountMoveRow>>);
 
 /// Lists a page of the moves that have not ended, or have failed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -69,7 +64,6 @@ pub struct ListAccountMoves {
     /// Lists only accounts with higher ids.
     pub after: Option<u64>,
 }
-call!(ListAccountMoves, "account/move/list", Page<AccountMoveRow>);
 
 /// Lists the copies that a group keeps since a restore or recovery, with changes that the live account lacks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,7 +71,6 @@ pub struct ListSupersededCopies {
     /// The group.
     pub group: u32,
 }
-call!(ListSupersededCopies, "account/move/superseded", Vec<SupersededCopyRow>);
 
 /// One such copy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done};
-
 /// Adds an address to an account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AddAddress {
@@ -12,7 +10,6 @@ pub struct AddAddress {
     /// The new address.
     pub address: String,
 }
-call!(change AddAddress, "account/address/add", Done);
 
 /// Removes an address from its account, unless it is the account's only address. If the primary address is removed, the next
 /// address becomes the primary.
@@ -21,4 +18,3 @@ pub struct RemoveAddress {
     /// The address.
     pub address: String,
 }
-call!(change RemoveAddress, "account/address/remove", Done);

@@ -1,9 +1,7 @@
 //! Calls that add and remove nodes and shelves. Each call is safe to repeat.
 
+use cluster_config::{Inventory, NodeEntry};
 use serde::{Deserialize, Serialize};
-
-use super::{Call, Done, DrainReply};
-use crate::{Inventory, NodeEntry};
 
 /// Gets the cluster's nodes and shelves.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -11,7 +9,6 @@ pub struct GetInventory {
     /// Whether the node first reads the inventory from a quorum of the system group, and applies that inventory.
     pub is_fresh: bool,
 }
-call!(GetInventory, "inventory", Inventory);
 
 /// Adds a node to the inventory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,12 +20,10 @@ pub struct AddNode {
     /// Replaces that node even if it is running.
     pub accept_risk: bool,
 }
-call!(change AddNode, "node/add", Inventory);
 
 /// A dry run of [`AddNode`]: fails in the same way, and changes nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckNewNode(pub AddNode);
-call!(CheckNewNode, "node/check", Done);
 
 /// Moves all replicas off a node, or cancels the drain.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,7 +35,6 @@ pub struct DrainNode {
     /// Drains the node even if that reduces the cluster's fault tolerance.
     pub accept_risk: bool,
 }
-call!(change DrainNode, "node/drain", DrainReply);
 
 /// Removes a node permanently.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,7 +46,6 @@ pub struct RemoveNode {
     /// Abandons the replicas that the node still holds.
     pub accept_risk: bool,
 }
-call!(change RemoveNode, "node/remove", Removal);
 
 /// Makes the called node create and use a shelf from its cluster file, or update the labels and weight of an existing shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,7 +57,6 @@ pub struct AddShelf {
     /// Adds the shelf even if no disk seems to be mounted at its path.
     pub accept_risk: bool,
 }
-call!(change AddShelf, "shelf/add", Inventory);
 
 /// Removes a shelf permanently.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,7 +68,6 @@ pub struct RemoveShelf {
     /// Abandons the replicas that the shelf still holds.
     pub accept_risk: bool,
 }
-call!(change RemoveShelf, "shelf/remove", Removal);
 
 /// The result of removing a node or shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,15 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{AccountRow, Call, Done};
-
 /// Looks an account up by any of its addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FindAccount {
     /// Any address of the account.
     pub address: String,
 }
-call!(FindAccount, "account/find", AccountRow);
 
 /// Gets the usage of some accounts of one group. The reply omits accounts that are not in the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,7 +17,6 @@ pub struct GetUsage {
     /// Ids of the accounts.
     pub accounts: Vec<u64>,
 }
-call!(GetUsage, "account/usage", Vec<(u64, UsageRow)>);
 
 /// The usage of one account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -45,7 +41,6 @@ pub struct ListMailboxes {
     /// An address of the account.
     pub address: String,
 }
-call!(ListMailboxes, "mailbox/list", Vec<MailboxRow>);
 
 /// Assigns a special use (RFC 6154) to a mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,7 +52,6 @@ pub struct SetSpecialUse {
     /// The full name of the mailbox; `None` selects the mailbox automatically by its name.
     pub mailbox: Option<String>,
 }
-call!(change SetSpecialUse, "mailbox/use", Done);
 
 /// One mailbox.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done};
-
 /// Grants or revokes a send-as right.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SetSendAs {
@@ -14,12 +12,10 @@ pub struct SetSendAs {
     /// Whether the account may send as `from`.
     pub allowed: bool,
 }
-call!(change SetSendAs, "send-as/set", Done);
 
 /// Lists all send-as rights.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSendAs {}
-call!(ListSendAs, "send-as/list", Vec<SendAsRow>);
 
 /// One right.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -33,7 +29,6 @@ pub struct SendAsRow {
 /// Lists the From fields that accounts have submitted and still have no right to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListForeignFrom {}
-call!(ListForeignFrom, "send-as/missing", Vec<ForeignFromRow>);
 
 /// One row of [`ListForeignFrom`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

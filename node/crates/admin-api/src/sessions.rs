@@ -4,8 +4,6 @@ use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Page};
-
 /// Lists a page of the called node's sessions, sorted by account and number.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListSessions {
@@ -14,7 +12,6 @@ pub struct ListSessions {
     /// Account and number of the last row of the previous page.
     pub after: Option<(u64, u64)>,
 }
-call!(ListSessions, "session/list", Page<SessionRow>);
 
 /// One session.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +38,6 @@ pub struct EndSessions {
     /// Only the session with this number.
     pub number: Option<u64>,
 }
-call!(change EndSessions, "session/end", SessionsEnded);
 
 /// Ends the web sessions of an account, which belong to no node. Needs level 16.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,7 +45,6 @@ pub struct EndWebSessions {
     /// An address of the account.
     pub address: String,
 }
-call!(change EndWebSessions, "session/end-web", SessionsEnded);
 
 /// The reply to [`EndSessions`] and [`EndWebSessions`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

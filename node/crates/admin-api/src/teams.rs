@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done, Page, Password};
-
 /// The direct members of a team.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TeamMembers {
@@ -34,7 +32,6 @@ pub struct ListTeams {
     /// Lists only teams that sort after this name.
     pub after: Option<String>,
 }
-call!(ListTeams, "team/list", Page<TeamRow>);
 
 /// Creates or changes a team. An absent field leaves its value unchanged. The call can be repeated.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,7 +51,6 @@ pub struct ChangeTeam {
     /// The members to remove.
     pub remove: TeamMembers,
 }
-call!(change ChangeTeam, "team/set", Done);
 
 /// Removes a team and its addresses. Its members' accounts stay.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -62,7 +58,6 @@ pub struct RemoveTeam {
     /// The team.
     pub name: String,
 }
-call!(change RemoveTeam, "team/remove", Done);
 
 /// One application.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -79,7 +74,6 @@ pub struct ListApplications {
     /// Lists only applications that sort after this name.
     pub after: Option<String>,
 }
-call!(ListApplications, "ldap/application/list", Page<ApplicationRow>);
 
 /// Adds an application, or replaces its password. The reply is the generated password, which is not stored.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -89,7 +83,6 @@ pub struct SetApplication {
     /// Whether the application is new.
     pub is_new: bool,
 }
-call!(change SetApplication, "ldap/application/set", Password);
 
 /// Removes an application.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,4 +90,3 @@ pub struct RemoveApplication {
     /// The application.
     pub name: String,
 }
-call!(change RemoveApplication, "ldap/application/remove", Done);

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done, Failure, Page, Password};
+use crate::Password;
 
-/// The part of [`AccountRow`](super::AccountRow) that an older node does not send.
+/// The part of [`AccountRow`](crate::AccountRow) that an older node does not send.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct AccountDetails {
@@ -105,15 +105,13 @@ pub struct ChangeAccount {
     /// The changes.
     pub settings: AccountSettings,
 }
-call!(change ChangeAccount, "account/set", Done);
 
 /// Creates or updates accounts. The reply has one result for each row. The call can be repeated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ImportAccounts {
-    /// At most [`IMPORT_ROWS_PER_CALL`](crate::limits::IMPORT_ROWS_PER_CALL).
+    /// At most [`IMPORT_ROWS_PER_CALL`](cluster_config::limits::IMPORT_ROWS_PER_CALL).
     pub rows: Vec<ImportRow>,
 }
-call!(change ImportAccounts, "account/import", Vec<Result<ImportPlan, Failure>>);
 
 /// Finds out what [`ImportAccounts`] would do.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,7 +119,6 @@ pub struct CheckImport {
     /// As in [`ImportAccounts`].
     pub rows: Vec<ImportRow>,
 }
-call!(CheckImport, "account/import/check", Vec<Result<ImportPlan, Failure>>);
 
 /// The wanted state of one account. An absent field leaves its value unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -182,7 +179,6 @@ pub struct SetMoved {
     /// The new address; absent to clear the entry.
     pub moved_to: Option<String>,
 }
-call!(change SetMoved, "account/moved", Done);
 
 /// Lists a page of moved addresses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -190,7 +186,6 @@ pub struct ListMoved {
     /// Lists only addresses that sort after this one.
     pub after: Option<String>,
 }
-call!(ListMoved, "account/moved/list", Page<MovedRow>);
 
 /// One moved address.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,15 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done};
-
 /// Lists the scripts of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListScripts {
     /// An address of the account.
     pub account: String,
 }
-call!(ListScripts, "sieve/list", ScriptsReport);
 
 /// The reply to [`ListScripts`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,7 +58,6 @@ pub struct GetScript {
     /// The name of the script.
     pub name: String,
 }
-call!(GetScript, "sieve/get", String);
 
 /// Stores a script.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,7 +72,6 @@ pub struct PutScript {
     #[serde(default)]
     pub activate: bool,
 }
-call!(change PutScript, "sieve/put", Done);
 
 /// Makes a valid script the active one.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -86,7 +81,6 @@ pub struct ActivateScript {
     /// The name of the script; `None` for no script.
     pub name: Option<String>,
 }
-call!(change ActivateScript, "sieve/activate", Done);
 
 /// Removes a script that is not active.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -96,7 +90,6 @@ pub struct DeleteScript {
     /// The name of the script.
     pub name: String,
 }
-call!(change DeleteScript, "sieve/delete", Done);
 
 /// Replaces the vacation reply of the account page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,7 +99,6 @@ pub struct SetVacation {
     /// The reply.
     pub vacation: VacationRow,
 }
-call!(change SetVacation, "account/vacation", Done);
 
 /// Switches off the forwarding of the account page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,4 +106,3 @@ pub struct StopOwnForwarding {
     /// An address of the account.
     pub account: String,
 }
-call!(change StopOwnForwarding, "sieve/stop-forwarding", Done);

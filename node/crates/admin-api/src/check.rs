@@ -2,15 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Call;
-
 /// Checks the stored data of an account for consistency.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckAccount {
     /// Any address of the account.
     pub address: String,
 }
-call!(CheckAccount, "check", CheckRow);
 
 /// The reply to [`CheckAccount`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,7 +33,6 @@ pub struct CheckMail {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub retained: Option<Vec<u8>>,
 }
-call!(CheckMail, "check/mail", MailCheckRow);
 
 /// The reply to [`CheckMail`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,7 +52,6 @@ pub struct CheckGroup {
     /// The group.
     pub group: u32,
 }
-call!(CheckGroup, "check/group", GroupCheckRow);
 
 /// The reply to [`CheckGroup`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,7 +72,6 @@ pub struct CompareGroup {
     /// The group.
     pub group: u32,
 }
-call!(CompareGroup, "check/copies", CopiesRow);
 
 /// The reply to [`CompareGroup`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -99,7 +93,6 @@ pub struct RecoverGroup {
     /// Whether to perform the recovery: the administrator accepts the possible data loss.
     pub accept_data_loss: bool,
 }
-call!(change RecoverGroup, "group/recover", GroupRecoveryReport);
 
 /// The reply to [`RecoverGroup`]: the surviving state of the group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

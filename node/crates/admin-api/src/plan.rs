@@ -3,8 +3,6 @@
 use placement::{Pace, RebalanceState};
 use serde::{Deserialize, Serialize};
 
-use super::Call;
-
 /// Gets the current and planned replica moves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetPlan {
@@ -12,7 +10,6 @@ pub struct GetPlan {
     #[serde(default)]
     pub is_dry_run: bool,
 }
-call!(GetPlan, "plan", PlanReport);
 
 /// Changes the state of the rebalance. An action that does not apply in the current state has no effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -30,7 +27,6 @@ pub enum ControlRebalance {
     /// Ends the rebalance.
     Stop,
 }
-call!(change ControlRebalance, "plan/steer", PlanReport);
 
 /// The reply to [`GetPlan`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Call, Done, ReplicaRow, ShelfRow};
+use crate::{ReplicaRow, ShelfRow};
 
 /// Gets the state of a shelf, and the reason for that state, from the shelf's node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -10,7 +10,6 @@ pub struct GetShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
-call!(GetShelf, "shelf", ShelfReport);
 
 /// The reply to [`GetShelf`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +40,6 @@ pub struct RecheckShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
-call!(change RecheckShelf, "shelf/look", Done);
 
 /// Scrubs a shelf: reads all its data from disk and repairs any damage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,7 +47,6 @@ pub struct ScrubShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
-call!(change ScrubShelf, "shelf/scrub", Done);
 
 /// Ends the probation of a suspect shelf.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,7 +54,6 @@ pub struct TrustShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
-call!(change TrustShelf, "shelf/trust", Done);
 
 /// Creates a new shelf in the directory of a lost shelf. The directory must be empty.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,7 +64,6 @@ pub struct ReplaceShelf {
     #[serde(default)]
     pub accept_risk: bool,
 }
-call!(change ReplaceShelf, "shelf/replace", Done);
 
 /// Moves all replicas off a shelf, or cancels the drain. May be sent to any node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -83,7 +78,6 @@ pub struct DrainShelf {
     #[serde(default)]
     pub accept_risk: bool,
 }
-call!(change DrainShelf, "shelf/drain", DrainReply);
 
 /// The reply to [`DrainShelf`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -98,7 +92,6 @@ pub struct ProbeShelf {
     /// The shelf's name on the node.
     pub shelf: String,
 }
-call!(ProbeShelf, "shelf/probe", ShelfProbeReport);
 
 /// The reply to [`ProbeShelf`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -119,12 +112,10 @@ pub struct ProbeRow {
 /// Starts removing all deleted data from the files of a node's shelves. It replaces a purge that is running there.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PurgeShelves {}
-call!(change PurgeShelves, "shelf/purge", Done);
 
 /// Gets the state of that purge; `None` if none was requested since the node started.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetPurge {}
-call!(GetPurge, "shelf/purge-status", Option<PurgeReport>);
 
 /// The state of a node's purge.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{AccountRow, Call, Done};
+use crate::AccountRow;
 
 /// Lists the app passwords of an account, oldest first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -10,7 +10,6 @@ pub struct ListAppPasswords {
     /// An address of the account.
     pub address: String,
 }
-call!(ListAppPasswords, "app-password/list", Vec<AppPasswordRow>);
 
 /// One app password.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,7 +42,6 @@ pub struct RevokeAppPasswords {
     /// The name of the app password to revoke; absent to revoke all.
     pub name: Option<String>,
 }
-call!(change RevokeAppPasswords, "app-password/revoke", Done);
 
 /// Removes the second factor of an account, whose owner has lost it. Needs level 16.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -51,7 +49,6 @@ pub struct RemoveSecondFactor {
     /// An address of the account.
     pub address: String,
 }
-call!(change RemoveSecondFactor, "second-factor/remove", Done);
 
 /// Scans one page of accounts for passwords without SCRAM keys.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -59,7 +56,6 @@ pub struct ListWithoutScram {
     /// [`WithoutScramPage::next`] of the previous page.
     pub after: Option<u64>,
 }
-call!(ListWithoutScram, "account/without-scram", WithoutScramPage);
 
 /// The reply to [`ListWithoutScram`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

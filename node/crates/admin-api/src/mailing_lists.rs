@@ -1,68 +1,146 @@
-//! The calls of the admin API for mailing lists. `cluster_config::admin` has the rules for all calls. All need level 17.
-//!
-//! The field `list` of a call is any address of the list.
+//! Calls about mailing lists. All need level 17.
 
 use std::collections::BTreeMap;
 
-use cluster_config::admin::{Call, Done, Page};
 use serde::{Deserialize, Serialize};
 
-macro_rules! call {
-    ($name:ident, $path:literal, $reply:ty, $is_change:literal) => {
-        impl Call for $name {
-            const PATH: &'static str = concat!("/v1/mailing-list/", $path);
-            const IS_CHANGE: bool = $is_change;
-            type Reply = $reply;
-        }
-    };
+/// Lists all lists that are not disabled, by address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListLists {}
+
+/// Describes a list. The reply is `None` if no account has the address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GetList {
+    /// Any address of the list.
+    pub list: String,
 }
 
-/// Defines calls whose fields need no explanation of their own.
-macro_rules! calls {
-    ($(#[doc = $doc:literal] $name:ident { $($field:ident: $type:ty),* } $path:literal -> $reply:ty, change: $is_change:literal;)*) => {$(
-        #[doc = $doc]
-        #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-        #[allow(missing_docs, reason = "the description of the call covers its fields")]
-        pub struct $name {
-            $(pub $field: $type),*
-        }
-        call!($name, $path, $reply, $is_change);
-    )*};
+/// Creates a list, or completes an interrupted creation. The list never exists without these settings.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CreateList {
+    /// The address of the new list.
+    pub address: String,
+    /// Pairs of the name of a setting and its value.
+    pub settings: Vec<(String, String)>,
 }
 
-calls! {
-    /// Lists all lists that are not disabled, by address.
-    ListLists {} "list" -> Vec<ListSummary>, change: false;
-    /// Describes a list. The reply is `None` if no account has the address.
-    GetList { list: String } "show" -> Option<ListRow>, change: false;
-    /// Creates a list, or completes an interrupted creation. The list never exists without these settings.
-    CreateList { address: String, settings: Vec<(String, String)> } "create" -> ListRow, change: true;
-    /// Changes settings: all, or none if one is invalid.
-    ChangeList { list: String, settings: Vec<(String, String)> } "set" -> Done, change: true;
-    /// Lists a page of members, in a fixed order. `after` is the last address of the previous page.
-    ListMembers { list: String, after: Option<String> } "member/list" -> Page<MemberRow>, change: false;
-    /// Adds members without asking them. Those who are members stay as they are.
-    AddMembers { list: String, members: Vec<NewMember>, sends_welcome: bool } "member/add" -> Vec<MemberOutcome>, change: true;
-    /// Removes members, and tells nobody.
-    RemoveMembers { list: String, members: Vec<MemberAddress> } "member/remove" -> Vec<MemberOutcome>, change: true;
-    /// Changes one member.
-    ChangeMember { list: String, address: String, change: MemberChange } "member/set" -> MemberRow, change: true;
-    /// Lists what waits for a moderator.
-    ListHeld { list: String } "held" -> HeldReport, change: false;
-    /// Decides on a held post, which `item` names by its number, or on a request to join, which it names by its address.
-    Moderate { list: String, item: String, decision: Moderation } "moderate" -> Done, change: true;
-    /// Sends a digest now. The reply is the number of its posts.
-    SendDigest { list: String } "digest" -> usize, change: true;
-    /// Removes a post from the archive.
-    RemovePost { list: String, post: PostName } "remove-post" -> Done, change: true;
-    /// Sends or drops the messages that a restore of the cluster has set aside. The reply is their number.
-    SettleRestored { list: String, sends: bool } "restored" -> usize, change: true;
-    /// Stores the URLs of a pipermail archive, each with the id of its post.
-    SetOldUrls { list: String, old_urls: Vec<(OldPath, String)> } "import/old-urls" -> Done, change: true;
-    /// Records that an import has brought what the keys stand for. A key has ASCII letters, digits and slashes.
-    MarkImported { list: String, import_keys: Vec<String> } "import/mark" -> Done, change: true;
-    /// Tells for each key whether [`MarkImported`] has recorded it.
-    FindImported { list: String, import_keys: Vec<String> } "import/find" -> Vec<bool>, change: false;
+/// Changes settings: all, or none if one is invalid.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangeList {
+    /// Any address of the list.
+    pub list: String,
+    /// Pairs of the name of a setting and its value.
+    pub settings: Vec<(String, String)>,
+}
+
+/// Lists a page of members, in a fixed order.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListMembers {
+    /// Any address of the list.
+    pub list: String,
+    /// The last address of the previous page.
+    pub after: Option<String>,
+}
+
+/// Adds members without asking them. Those who are members stay as they are.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddMembers {
+    /// Any address of the list.
+    pub list: String,
+    /// The members.
+    pub members: Vec<NewMember>,
+    /// Whether new members get the welcome message.
+    pub sends_welcome: bool,
+}
+
+/// Removes members, and tells nobody.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemoveMembers {
+    /// Any address of the list.
+    pub list: String,
+    /// The members.
+    pub members: Vec<MemberAddress>,
+}
+
+/// Changes one member.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ChangeMember {
+    /// Any address of the list.
+    pub list: String,
+    /// The address of the member.
+    pub address: String,
+    /// The new values.
+    pub change: MemberChange,
+}
+
+/// Lists what waits for a moderator.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListHeld {
+    /// Any address of the list.
+    pub list: String,
+}
+
+/// Decides on a held post, which `item` names by its number, or on a request to join, which it names by its address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Moderate {
+    /// Any address of the list.
+    pub list: String,
+    /// The number of a post, or the address of a request.
+    pub item: String,
+    /// The decision.
+    pub decision: Moderation,
+}
+
+/// Sends a digest now. The reply is the number of its posts.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SendDigest {
+    /// Any address of the list.
+    pub list: String,
+}
+
+/// Removes a post from the archive.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemovePost {
+    /// Any address of the list.
+    pub list: String,
+    /// The post.
+    pub post: PostName,
+}
+
+/// Sends or drops the messages that a restore of the cluster has set aside. The reply is their number.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SettleRestored {
+    /// Any address of the list.
+    pub list: String,
+    /// Whether to send the messages. Otherwise they are dropped.
+    pub sends: bool,
+}
+
+/// Stores the URLs of a pipermail archive, each with the id of its post.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetOldUrls {
+    /// Any address of the list.
+    pub list: String,
+    /// Pairs of an old path and the id of its post.
+    pub old_urls: Vec<(OldPath, String)>,
+}
+
+/// Records that an import has brought what the keys stand for. A key has ASCII letters, digits and slashes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MarkImported {
+    /// Any address of the list.
+    pub list: String,
+    /// The keys.
+    pub import_keys: Vec<String>,
+}
+
+/// Tells for each key whether [`MarkImported`] has recorded it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FindImported {
+    /// Any address of the list.
+    pub list: String,
+    /// The keys.
+    pub import_keys: Vec<String>,
 }
 
 /// One line of the list of lists.
@@ -107,7 +185,7 @@ pub struct ListRow {
     pub restored: usize,
 }
 
-/// Whether a member gets mail; see [`crate::MemberState`].
+/// Whether a member gets mail; see `mailing_list::MemberState`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum DeliveryState {
@@ -239,7 +317,7 @@ pub enum Moderation {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PostName {
-    /// See [`crate::archive::post_id`].
+    /// See `mailing_list::archive::post_id`.
     Id(String),
     /// The number of its page in an imported pipermail archive.
     OldPage(u64),

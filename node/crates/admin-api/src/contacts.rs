@@ -3,15 +3,12 @@
 use mail_model::{CardOrigin, CardTag};
 use serde::{Deserialize, Serialize};
 
-use super::Call;
-
 /// Lists the books of an account. The default book is the first.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListBooks {
     /// An address of the account.
     pub account: String,
 }
-call!(ListBooks, "contacts/books", Vec<AddressBook>);
 
 /// One address book.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,7 +39,6 @@ pub struct AddBook {
     /// The name that clients show.
     pub title: String,
 }
-call!(change AddBook, "contacts/add-book", String);
 
 /// Where a card is.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -61,7 +57,6 @@ pub struct ReadCards {
     /// The last card of the previous page.
     pub after: Option<CardLocation>,
 }
-call!(ReadCards, "contacts/cards", Vec<StoredCard>);
 
 /// One card.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -84,7 +79,6 @@ pub struct ChangeCards {
     /// The journal records only the length of a field with this name.
     pub card_changes: Vec<CardChange>,
 }
-call!(change ChangeCards, "contacts/change", Vec<CardChangeOutcome>);
 
 /// A conditional change of one card.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -133,10 +127,9 @@ pub struct ListDeletedCards {
     pub account: String,
     /// The selection.
     pub filter: DeletedCardFilter,
-    /// How many cards the reply lists, at most [`DELETED_ROWS_MAX`](crate::limits::DELETED_ROWS_MAX).
+    /// How many cards the reply lists, at most [`DELETED_ROWS_MAX`](cluster_config::limits::DELETED_ROWS_MAX).
     pub limit: usize,
 }
-call!(ListDeletedCards, "contacts/deleted", DeletedCardsReport);
 
 /// The reply to [`ListDeletedCards`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -170,7 +163,6 @@ pub struct UndeleteCards {
     /// The selection.
     pub filter: DeletedCardFilter,
 }
-call!(change UndeleteCards, "contacts/undelete", DeletedCardsOutcome);
 
 /// Permanently purges deleted cards.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -180,7 +172,6 @@ pub struct ForgetCards {
     /// The selection.
     pub filter: DeletedCardFilter,
 }
-call!(change ForgetCards, "contacts/forget", DeletedCardsOutcome);
 
 /// The result of one [`UndeleteCards`] or [`ForgetCards`] call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,0 +1,40 @@
+//! Calls about the use of space, and about the classes of shelves.
+
+use serde::{Deserialize, Serialize};
+
+/// Measures the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct GetCapacity {
+    /// How many of the largest accounts to list.
+    pub accounts: usize,
+}
+
+/// Lists the classes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListClasses {}
+
+/// Sets or removes the class of shelves, groups and domains: of all, or of none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetClass {
+    /// The class; `None` removes it.
+    pub class: Option<String>,
+    /// The shelves.
+    pub shelves: Vec<String>,
+    /// The mail groups.
+    pub groups: Vec<u32>,
+    /// The domains.
+    pub domains: Vec<String>,
+}
+
+/// One class.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClassRow {
+    /// Its name.
+    pub class: String,
+    /// The shelves that have it.
+    pub shelves: Vec<String>,
+    /// The groups that are bound to it.
+    pub groups: Vec<u32>,
+    /// The domains whose new accounts go to those groups.
+    pub domains: Vec<String>,
+}

@@ -1,0 +1,132 @@
+//! The admin API between the administration tools and the nodes: its calls and replies. The transport is HTTP/1.1 with mutual
+//! TLS, one `POST` per call, with JSON bodies.
+//!
+//! `calls.rs` has the table of all calls, and each other file the types of one subject. Types that lower services use are defined in
+//! `cluster_config::admin`, so that a new call does not recompile those services.
+//!
+//! Invariants
+//! - The path alone identifies a call. A released call keeps its path and its meaning.
+//! - Fields are only added, with a default, so tool and node may be of different versions.
+//!
+//! Must not know: HTTP, JSON, what a node does with a call.
+
+mod account_moves;
+mod accounts;
+mod addresses;
+mod aliases;
+mod announcements;
+mod authority;
+mod backup;
+mod calls;
+mod capacity;
+mod certificates;
+mod check;
+mod config;
+mod contacts;
+mod deleted;
+mod dkim;
+mod dns;
+mod domains;
+mod events;
+mod index;
+mod ldap_source;
+mod lists;
+mod machines;
+pub mod mailing_lists;
+mod migration;
+mod outbound;
+mod passwords;
+mod persons;
+mod plan;
+mod policy;
+mod queue;
+mod removed;
+mod reply;
+mod restore;
+mod screening_test;
+mod scripts;
+mod seats;
+mod send_as;
+mod sessions;
+mod shelves;
+mod sizes;
+mod teams;
+mod trace;
+mod upgrade;
+
+pub use account_moves::{
+    AccountMoveRow, AccountMoveState, CopyProgress, GetAccountMoves, ListAccountMoves, ListSupersededCopies, MoveStart,
+    MoveTarget, SUPERSEDED_TRANSFER_PATH, StartAccountMoves, StopAccountMoves, SupersededCopyRow,
+};
+pub use accounts::{AccountCreated, AccountRow, AddAccount, ListAccounts, SetAccountEnabled, SetPassword, SetQuota};
+pub use addresses::{AddAddress, RemoveAddress};
+pub use aliases::{AddAlias, AliasRow, ListAliases, RemoveAlias, SetCatchAll};
+pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
+pub use authority::{Authority, GetAuthority, NodeIdRow};
+pub use backup::{
+    ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, CreateArchive, GetBackup, ProbeArchive, RunBackup,
+    ScheduleBackup, SetBackupDestination, StopBackup,
+};
+pub use calls::{CALLS, Call, CallInfo};
+pub use capacity::{ClassRow, GetCapacity, ListClasses, SetClass};
+pub use certificates::{ListCertificates, RenewCertificates};
+pub use check::{
+    CheckAccount, CheckGroup, CheckMail, CheckRow, CompareGroup, CopiesRow, GroupCheckRow, GroupRecoveryReport,
+    MailCheckRow, RecoverGroup,
+};
+pub use cluster_config::admin::*;
+pub use config::{CheckConfig, ConfigCheck, GetConfig};
+pub use contacts::{
+    AddBook, AddressBook, CardChange, CardChangeOutcome, CardLocation, ChangeCards, DeletedCardFilter,
+    DeletedCardSummary, DeletedCardsOutcome, DeletedCardsReport, ForgetCards, ListBooks, ListDeletedCards, ReadCards,
+    StoredCard, UndeleteCards,
+};
+pub use deleted::{
+    DeletedFilter, DeletedFolderRow, DeletedMailOutcome, DeletedReport, DeletedRow, ExcludedMail, ForgetDeleted,
+    ListDeleted, Undelete,
+};
+pub use dkim::{GetDkim, RotateDkim};
+pub use dns::{GetPublicAddresses, PublicAddressReport};
+pub use domains::{AddDomain, DomainRow, ListDomains, RemoveDomain};
+pub use events::{EventRow, ListEvents, ListPendingEvents};
+pub use index::RebuildIndex;
+pub use ldap_source::{GetSync, PreviewSync, StartSync, StartedSync, UnlinkAccount};
+pub use lists::{ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule};
+pub use machines::{AddNode, AddShelf, CheckNewNode, DrainNode, GetInventory, Removal, RemoveNode, RemoveShelf};
+pub use migration::{
+    ChangeMigration, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
+    MigrationStep, OldServerRow, RenewImport, SetImporting, SetOldServer, VerifyMigration,
+};
+pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, SetAllowance, SetForwarding};
+pub use passwords::{
+    AppPasswordRow, ListAppPasswords, ListWithoutScram, RemoveSecondFactor, RevokeAppPasswords, WithoutScramPage,
+};
+pub use persons::{
+    AccountDetails, AccountSettings, ChangeAccount, CheckImport, Forwarding, ImportAccounts, ImportPlan, ImportRow,
+    ListMoved, MovedRow, QuotaSetting, SetMoved,
+};
+pub use plan::{ControlRebalance, GetPlan, MoveRow, PlanReport, ProposalRow, ShareRow, StuckRow};
+pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule, SetPolicy, SetSubaddressing};
+pub use queue::{ChangeQueue, ListQueue, QueuePage, QueueSum, SumBy, SumQueue};
+pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
+pub use reply::{Done, Page};
+pub use restore::{LabelRow, StartRestore};
+pub use screening_test::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
+pub use scripts::{
+    ActivateScript, DeleteScript, GetScript, ListScripts, PutScript, ScriptRow, ScriptsReport, SetVacation,
+    StopOwnForwarding, VacationRow,
+};
+pub use seats::ResizeGroups;
+pub use send_as::{ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
+pub use sessions::{EndSessions, EndWebSessions, ListSessions, SessionRow, SessionsEnded};
+pub use shelves::{
+    DrainReply, DrainShelf, GetPurge, GetShelf, ProbeRow, ProbeShelf, PurgeReport, PurgeShelves, RecheckShelf,
+    ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfPurgeRow, ShelfReport, TrustShelf,
+};
+pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse, UsageRow};
+pub use teams::{
+    ApplicationRow, ChangeTeam, ListApplications, ListTeams, RemoveApplication, RemoveTeam, SetApplication,
+    TeamMembers, TeamRow,
+};
+pub use trace::{Trace, TraceReply, TraceRow};
+pub use upgrade::{GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport};

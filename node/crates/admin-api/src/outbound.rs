@@ -1,0 +1,49 @@
+//! An account's outbound mail: forwarding, and the rate limit for sending to other sites.
+
+use serde::{Deserialize, Serialize};
+
+/// Sets the forwarding of an account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetForwarding {
+    /// An address of the account.
+    pub address: String,
+    /// Local or remote addresses; empty turns forwarding off.
+    pub targets: Vec<String>,
+    /// Whether the account also keeps a copy of forwarded mail.
+    pub keeps_copy: bool,
+}
+
+/// Sets the sending rate limit of an account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SetAllowance {
+    /// An address of the account.
+    pub address: String,
+    /// The rate limit; absent for the default from the cluster file.
+    pub allowance: Option<Allowance>,
+}
+
+/// A sending rate limit: the number of remote recipients after which further mail is held.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Allowance {
+    /// Remote recipients per hour.
+    pub per_hour: u32,
+    /// Remote recipients per day.
+    pub per_day: u32,
+}
+
+/// Lists the accounts that forward their mail or have their own rate limit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ListOutboundSettings {}
+
+/// One row of [`ListOutboundSettings`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OutboundSettingsRow {
+    /// The account's first address.
+    pub address: String,
+    /// The forwarding targets; empty if the account's mail is not forwarded.
+    pub forwarded_to: Vec<String>,
+    /// Whether the account also keeps a copy of forwarded mail.
+    pub keeps_copy: bool,
+    /// The account's own rate limit; absent if the default from the cluster file applies.
+    pub allowance: Option<Allowance>,
+}

@@ -1,0 +1,31 @@
+//! Restoring mail from an archive. One node runs the restore as a job, and the tool polls its progress.
+
+use serde::{Deserialize, Serialize};
+
+use crate::{GetLabel, Password, RestoreSpec};
+
+/// The fields of `backup_archive::Label`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LabelRow {
+    /// The id of the cluster that writes the archive.
+    pub cluster: [u8; 16],
+    /// The id of the backup key.
+    pub key: u64,
+    /// The backup key, sealed to the CA.
+    pub sealed_key: Vec<u8>,
+    /// The key of the CA, sealed under the recovery key.
+    pub sealed_authority_key: String,
+}
+
+/// Starts a restore and returns its job number. The node cancels a job that nobody polls.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StartRestore {
+    /// The archive.
+    #[serde(flatten)]
+    pub archive: GetLabel,
+    /// The backup key. The node keeps the key in memory until the job ends.
+    pub key_password: Password,
+    /// What to restore.
+    #[serde(flatten)]
+    pub order: RestoreSpec,
+}
