@@ -1,6 +1,6 @@
 //! Checks the cluster's level before a call whose new fields an older node would ignore.
 
-use admin_api::GetUpgrade;
+use admin_api::{GetUpgrade, level_needed};
 use anyhow::ensure;
 use mail_model::Level;
 
@@ -13,9 +13,6 @@ pub(crate) async fn has_reached(client: &AdminClient, level: Level) -> Result<bo
 
 /// Fails unless the cluster has reached `level`.
 pub(super) async fn ensure_reached(client: &AdminClient, level: Level) -> anyhow::Result<()> {
-    ensure!(
-        has_reached(client, level).await?,
-        "this needs level {level}: holdfast upgrade finish brings it, and holdfast upgrade status says how to get there"
-    );
+    ensure!(has_reached(client, level).await?, level_needed(level));
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! The moves of accounts between mail groups. All calls need level 20, and can be repeated. A call names at most
+//! The moves of accounts between mail groups. All calls can be repeated. A call names at most
 //! [`cluster_config::limits::ACCOUNT_MOVES_PER_CALL`] addresses.
 
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,8 @@
-//! The table of all calls: whether a call reads or changes, its type, its path below `/v1/`, and its reply.
+//! The table of all calls: whether a call reads or changes, its type, its path below `/v1/`, its reply, and the level that
+//! it needs. A call that needs a level only for some values declares none, and its handler checks.
 
 use cluster_config::Inventory;
+use mail_model::Level;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -13,6 +15,8 @@ pub trait Call: Serialize + DeserializeOwned + Send + Sync + 'static {
     const PATH: &'static str;
     /// Whether the call changes state. A read-only call may be retried on any node.
     const IS_CHANGE: bool;
+    /// The level below which a node refuses the call.
+    const LEVEL: Level;
     /// The reply to a successful call.
     type Reply: Serialize + DeserializeOwned + Send + 'static;
 }
@@ -24,29 +28,38 @@ pub struct CallInfo {
     pub path: &'static str,
     /// See [`Call::IS_CHANGE`].
     pub is_change: bool,
+    /// See [`Call::LEVEL`].
+    pub level: Level,
 }
 
 macro_rules! calls {
     (@is_change read) => { false };
     (@is_change change) => { true };
-    ($($kind:ident $call:ty, $path:literal -> $reply:ty;)*) => {
+    (@level) => { Level::FIRST };
+    (@level $level:ident) => { Level::$level };
+    ($($kind:ident $call:ty, $path:literal -> $reply:ty $(, level $level:ident)?;)*) => {
         $(impl Call for $call {
             const PATH: &'static str = concat!("/v1/", $path);
             const IS_CHANGE: bool = calls!(@is_change $kind);
+            const LEVEL: Level = calls!(@level $($level)?);
             type Reply = $reply;
         })*
 
         /// All calls.
-        pub const CALLS: &[CallInfo] = &[$(CallInfo { path: <$call as Call>::PATH, is_change: <$call>::IS_CHANGE }),*];
+        pub const CALLS: &[CallInfo] = &[$(CallInfo {
+            path: <$call as Call>::PATH,
+            is_change: <$call>::IS_CHANGE,
+            level: <$call>::LEVEL,
+        }),*];
     };
 }
 
 calls! {
-    change StartAccountMoves, "account/move/start" -> Vec<MoveStart>;
-    change StopAccountMoves, "account/move/stop" -> Done;
-    read GetAccountMoves, "account/move/get" -> Vec<Option<AccountMoveRow>>;
-    read ListAccountMoves, "account/move/list" -> Page<AccountMoveRow>;
-    read ListSupersededCopies, "account/move/superseded" -> Vec<SupersededCopyRow>;
+    change StartAccountMoves, "account/move/start" -> Vec<MoveStart>, level ACCOUNT_MOVES;
+    change StopAccountMoves, "account/move/stop" -> Done, level ACCOUNT_MOVES;
+    read GetAccountMoves, "account/move/get" -> Vec<Option<AccountMoveRow>>, level ACCOUNT_MOVES;
+    read ListAccountMoves, "account/move/list" -> Page<AccountMoveRow>, level ACCOUNT_MOVES;
+    read ListSupersededCopies, "account/move/superseded" -> Vec<SupersededCopyRow>, level ACCOUNT_MOVES;
 
     read ListAccounts, "account/list" -> Page<AccountRow>;
     change AddAccount, "account/add" -> AccountCreated;
@@ -62,27 +75,27 @@ calls! {
     change RemoveAlias, "alias/remove" -> Done;
     change SetCatchAll, "alias/catch-all" -> Done;
 
-    change AddAnnouncement, "announcement/add" -> u64;
-    change WithdrawAnnouncement, "announcement/withdraw" -> Done;
-    read ListAnnouncements, "announcement/list" -> Vec<AnnouncementRow>;
+    change AddAnnouncement, "announcement/add" -> u64, level SERVICE_ADDRESSES;
+    change WithdrawAnnouncement, "announcement/withdraw" -> Done, level SERVICE_ADDRESSES;
+    read ListAnnouncements, "announcement/list" -> Vec<AnnouncementRow>, level SERVICE_ADDRESSES;
 
     read GetNode, "node" -> NodeReport;
     read GetAuthority, "authority" -> Authority;
 
     read GetBackup, "backup/get" -> BackupReport;
-    read ProbeArchive, "backup/reach" -> Option<ArchiveRow>;
-    change CreateArchive, "backup/make" -> ();
-    change SetBackupDestination, "backup/place" -> u64;
-    change RunBackup, "backup/run" -> u64;
-    change ScheduleBackup, "backup/schedule" -> ();
-    change StopBackup, "backup/stop" -> ();
+    read ProbeArchive, "backup/reach" -> Option<ArchiveRow>, level BACKUP;
+    change CreateArchive, "backup/make" -> (), level BACKUP;
+    change SetBackupDestination, "backup/place" -> u64, level BACKUP;
+    change RunBackup, "backup/run" -> u64, level BACKUP;
+    change ScheduleBackup, "backup/schedule" -> (), level BACKUP;
+    change StopBackup, "backup/stop" -> (), level BACKUP;
 
-    read GetCapacity, "capacity" -> CapacityReport;
-    read ListClasses, "class/list" -> Vec<ClassRow>;
-    change SetClass, "class/set" -> Done;
+    read GetCapacity, "capacity" -> CapacityReport, level CAPACITY;
+    read ListClasses, "class/list" -> Vec<ClassRow>, level CAPACITY;
+    change SetClass, "class/set" -> Done, level CAPACITY;
 
-    read ListCertificates, "certificate/list" -> Vec<CertificateRow>;
-    change RenewCertificates, "certificate/renew" -> Vec<String>;
+    read ListCertificates, "certificate/list" -> Vec<CertificateRow>, level SERVICE_ADDRESSES;
+    change RenewCertificates, "certificate/renew" -> Vec<String>, level SERVICE_ADDRESSES;
 
     read CheckAccount, "check" -> CheckRow;
     read CheckMail, "check/mail" -> MailCheckRow;
@@ -93,20 +106,20 @@ calls! {
     read GetConfig, "config" -> NodeSettings;
     read CheckConfig, "config/check" -> ConfigCheck;
 
-    read ListBooks, "contacts/books" -> Vec<AddressBook>;
-    change AddBook, "contacts/add-book" -> String;
-    read ReadCards, "contacts/cards" -> Vec<StoredCard>;
-    change ChangeCards, "contacts/change" -> Vec<CardChangeOutcome>;
-    read ListDeletedCards, "contacts/deleted" -> DeletedCardsReport;
-    change UndeleteCards, "contacts/undelete" -> DeletedCardsOutcome;
-    change ForgetCards, "contacts/forget" -> DeletedCardsOutcome;
+    read ListBooks, "contacts/books" -> Vec<AddressBook>, level CONTACTS;
+    change AddBook, "contacts/add-book" -> String, level CONTACTS;
+    read ReadCards, "contacts/cards" -> Vec<StoredCard>, level CONTACTS;
+    change ChangeCards, "contacts/change" -> Vec<CardChangeOutcome>, level CONTACTS;
+    read ListDeletedCards, "contacts/deleted" -> DeletedCardsReport, level CONTACTS;
+    change UndeleteCards, "contacts/undelete" -> DeletedCardsOutcome, level CONTACTS;
+    change ForgetCards, "contacts/forget" -> DeletedCardsOutcome, level CONTACTS;
 
-    read ListDeleted, "mailbox/deleted" -> DeletedReport;
-    change Undelete, "mailbox/undelete" -> DeletedMailOutcome;
-    change ForgetDeleted, "mailbox/forget" -> DeletedMailOutcome;
+    read ListDeleted, "mailbox/deleted" -> DeletedReport, level UNDELETE;
+    change Undelete, "mailbox/undelete" -> DeletedMailOutcome, level UNDELETE;
+    change ForgetDeleted, "mailbox/forget" -> DeletedMailOutcome, level UNDELETE;
 
     read GetDkim, "dkim/get" -> DkimReport;
-    change RotateDkim, "dkim/rotate" -> ();
+    change RotateDkim, "dkim/rotate" -> (), level OUTBOUND_MAIL;
 
     read GetPublicAddresses, "dns/public" -> PublicAddressReport;
 
@@ -119,14 +132,14 @@ calls! {
 
     change RebuildIndex, "index/rebuild" -> Done;
 
-    change StartSync, "ldap/source/sync" -> StartedSync;
-    read PreviewSync, "ldap/source/preview" -> StartedSync;
+    change StartSync, "ldap/source/sync" -> StartedSync, level SIGN_IN;
+    read PreviewSync, "ldap/source/preview" -> StartedSync, level SIGN_IN;
     read GetSync, "ldap/source/progress" -> SyncProgress;
-    change UnlinkAccount, "ldap/source/unlink" -> Done;
+    change UnlinkAccount, "ldap/source/unlink" -> Done, level SIGN_IN;
 
-    change SetRule, "list/set" -> String;
-    change RemoveRule, "list/remove" -> String;
-    read ListRules, "list/rules" -> Vec<RuleRow>;
+    change SetRule, "list/set" -> String, level SCREENING;
+    change RemoveRule, "list/remove" -> String, level SCREENING;
+    read ListRules, "list/rules" -> Vec<RuleRow>, level SCREENING;
     read ListSubscriptions, "list/subscriptions" -> Vec<SubscriptionRow>;
 
     read GetInventory, "inventory" -> Inventory;
@@ -137,47 +150,47 @@ calls! {
     change AddShelf, "shelf/add" -> Inventory;
     change RemoveShelf, "shelf/remove" -> Removal;
 
-    read lists::ListLists, "mailing-list/list" -> Vec<lists::ListSummary>;
-    read lists::GetList, "mailing-list/show" -> Option<lists::ListRow>;
-    change lists::CreateList, "mailing-list/create" -> lists::ListRow;
-    change lists::ChangeList, "mailing-list/set" -> Done;
-    read lists::ListMembers, "mailing-list/member/list" -> Page<lists::MemberRow>;
-    change lists::AddMembers, "mailing-list/member/add" -> Vec<lists::MemberOutcome>;
-    change lists::RemoveMembers, "mailing-list/member/remove" -> Vec<lists::MemberOutcome>;
-    change lists::ChangeMember, "mailing-list/member/set" -> lists::MemberRow;
-    read lists::ListHeld, "mailing-list/held" -> lists::HeldReport;
-    change lists::Moderate, "mailing-list/moderate" -> Done;
-    change lists::SendDigest, "mailing-list/digest" -> usize;
-    change lists::RemovePost, "mailing-list/remove-post" -> Done;
-    change lists::SettleRestored, "mailing-list/restored" -> usize;
-    change lists::SetOldUrls, "mailing-list/import/old-urls" -> Done;
-    change lists::MarkImported, "mailing-list/import/mark" -> Done;
-    read lists::FindImported, "mailing-list/import/find" -> Vec<bool>;
+    read lists::ListLists, "mailing-list/list" -> Vec<lists::ListSummary>, level MAILING_LISTS;
+    read lists::GetList, "mailing-list/show" -> Option<lists::ListRow>, level MAILING_LISTS;
+    change lists::CreateList, "mailing-list/create" -> lists::ListRow, level MAILING_LISTS;
+    change lists::ChangeList, "mailing-list/set" -> Done, level MAILING_LISTS;
+    read lists::ListMembers, "mailing-list/member/list" -> Page<lists::MemberRow>, level MAILING_LISTS;
+    change lists::AddMembers, "mailing-list/member/add" -> Vec<lists::MemberOutcome>, level MAILING_LISTS;
+    change lists::RemoveMembers, "mailing-list/member/remove" -> Vec<lists::MemberOutcome>, level MAILING_LISTS;
+    change lists::ChangeMember, "mailing-list/member/set" -> lists::MemberRow, level MAILING_LISTS;
+    read lists::ListHeld, "mailing-list/held" -> lists::HeldReport, level MAILING_LISTS;
+    change lists::Moderate, "mailing-list/moderate" -> Done, level MAILING_LISTS;
+    change lists::SendDigest, "mailing-list/digest" -> usize, level MAILING_LISTS;
+    change lists::RemovePost, "mailing-list/remove-post" -> Done, level MAILING_LISTS;
+    change lists::SettleRestored, "mailing-list/restored" -> usize, level MAILING_LISTS;
+    change lists::SetOldUrls, "mailing-list/import/old-urls" -> Done, level MAILING_LISTS;
+    change lists::MarkImported, "mailing-list/import/mark" -> Done, level MAILING_LISTS;
+    read lists::FindImported, "mailing-list/import/find" -> Vec<bool>, level MAILING_LISTS;
 
-    change SetImporting, "import/set" -> ImportPause;
-    read RenewImport, "import/renew" -> Done;
-    change SetOldServer, "migrate/server/set" -> Done;
-    change ForgetOldServer, "migrate/server/forget" -> Done;
-    read GetOldServer, "migrate/server" -> Option<OldServerRow>;
-    change ChangeMigration, "migrate/change" -> Done;
-    read GetMigration, "migrate/account" -> Option<MigrationRow>;
-    read ListMigrations, "migrate/list" -> Page<MigrationRow>;
-    read VerifyMigration, "migrate/verify" -> VerificationState;
+    change SetImporting, "import/set" -> ImportPause, level IMPORT;
+    read RenewImport, "import/renew" -> Done, level IMPORT;
+    change SetOldServer, "migrate/server/set" -> Done, level IMPORT;
+    change ForgetOldServer, "migrate/server/forget" -> Done, level IMPORT;
+    read GetOldServer, "migrate/server" -> Option<OldServerRow>, level IMPORT;
+    change ChangeMigration, "migrate/change" -> Done, level IMPORT;
+    read GetMigration, "migrate/account" -> Option<MigrationRow>, level IMPORT;
+    read ListMigrations, "migrate/list" -> Page<MigrationRow>, level IMPORT;
+    read VerifyMigration, "migrate/verify" -> VerificationState, level IMPORT;
 
-    change SetForwarding, "account/forward" -> Done;
-    change SetAllowance, "account/allowance" -> Done;
+    change SetForwarding, "account/forward" -> Done, level OUTBOUND_MAIL;
+    change SetAllowance, "account/allowance" -> Done, level OUTBOUND_MAIL;
     read ListOutboundSettings, "account/outward" -> Vec<OutboundSettingsRow>;
 
     read ListAppPasswords, "app-password/list" -> Vec<AppPasswordRow>;
-    change RevokeAppPasswords, "app-password/revoke" -> Done;
-    change RemoveSecondFactor, "second-factor/remove" -> Done;
-    read ListWithoutScram, "account/without-scram" -> WithoutScramPage;
+    change RevokeAppPasswords, "app-password/revoke" -> Done, level APP_PASSWORDS;
+    change RemoveSecondFactor, "second-factor/remove" -> Done, level SIGN_IN;
+    read ListWithoutScram, "account/without-scram" -> WithoutScramPage, level APP_PASSWORDS;
 
-    change ChangeAccount, "account/set" -> Done;
-    change ImportAccounts, "account/import" -> Vec<Result<ImportPlan, Failure>>;
-    read CheckImport, "account/import/check" -> Vec<Result<ImportPlan, Failure>>;
-    change SetMoved, "account/moved" -> Done;
-    read ListMoved, "account/moved/list" -> Page<MovedRow>;
+    change ChangeAccount, "account/set" -> Done, level PERSONS;
+    change ImportAccounts, "account/import" -> Vec<Result<ImportPlan, Failure>>, level PERSONS;
+    read CheckImport, "account/import/check" -> Vec<Result<ImportPlan, Failure>>, level PERSONS;
+    change SetMoved, "account/moved" -> Done, level PERSONS;
+    read ListMoved, "account/moved/list" -> Page<MovedRow>, level PERSONS;
 
     read GetPlan, "plan" -> PlanReport;
     change ControlRebalance, "plan/steer" -> PlanReport;
@@ -195,29 +208,29 @@ calls! {
     change RestoreAccount, "account/restore" -> AccountCreated;
     change EraseAccount, "account/erase" -> Done;
 
-    read GetLabel, "backup/label" -> LabelRow;
-    change StartRestore, "backup/restore" -> u64;
+    read GetLabel, "backup/label" -> LabelRow, level BACKUP;
+    change StartRestore, "backup/restore" -> u64, level BACKUP;
     read GetRestore, "backup/restore/progress" -> RestoreReport;
 
     read TestScreening, "filter/test" -> ScreeningTestReport;
 
     read ListScripts, "sieve/list" -> ScriptsReport;
     read GetScript, "sieve/get" -> String;
-    change PutScript, "sieve/put" -> Done;
-    change ActivateScript, "sieve/activate" -> Done;
-    change DeleteScript, "sieve/delete" -> Done;
-    change SetVacation, "account/vacation" -> Done;
-    change StopOwnForwarding, "sieve/stop-forwarding" -> Done;
+    change PutScript, "sieve/put" -> Done, level SIEVE;
+    change ActivateScript, "sieve/activate" -> Done, level SIEVE;
+    change DeleteScript, "sieve/delete" -> Done, level SIEVE;
+    change SetVacation, "account/vacation" -> Done, level SIEVE;
+    change StopOwnForwarding, "sieve/stop-forwarding" -> Done, level SIEVE;
 
     change ResizeGroups, "group/resize" -> SeatGoalRow;
 
-    change SetSendAs, "send-as/set" -> Done;
-    read ListSendAs, "send-as/list" -> Vec<SendAsRow>;
-    read ListForeignFrom, "send-as/missing" -> Vec<ForeignFromRow>;
+    change SetSendAs, "send-as/set" -> Done, level ACCOUNT_RULES;
+    read ListSendAs, "send-as/list" -> Vec<SendAsRow>, level ACCOUNT_RULES;
+    read ListForeignFrom, "send-as/missing" -> Vec<ForeignFromRow>, level ACCOUNT_RULES;
 
     read ListSessions, "session/list" -> Page<SessionRow>;
     change EndSessions, "session/end" -> SessionsEnded;
-    change EndWebSessions, "session/end-web" -> SessionsEnded;
+    change EndWebSessions, "session/end-web" -> SessionsEnded, level SIGN_IN;
 
     read GetShelf, "shelf" -> ShelfReport;
     change RecheckShelf, "shelf/look" -> Done;
@@ -234,12 +247,12 @@ calls! {
     read ListMailboxes, "mailbox/list" -> Vec<MailboxRow>;
     change SetSpecialUse, "mailbox/use" -> Done;
 
-    read ListTeams, "team/list" -> Page<TeamRow>;
-    change ChangeTeam, "team/set" -> Done;
-    change RemoveTeam, "team/remove" -> Done;
-    read ListApplications, "ldap/application/list" -> Page<ApplicationRow>;
-    change SetApplication, "ldap/application/set" -> Password;
-    change RemoveApplication, "ldap/application/remove" -> Done;
+    read ListTeams, "team/list" -> Page<TeamRow>, level LDAP;
+    change ChangeTeam, "team/set" -> Done, level LDAP;
+    change RemoveTeam, "team/remove" -> Done, level LDAP;
+    read ListApplications, "ldap/application/list" -> Page<ApplicationRow>, level LDAP;
+    change SetApplication, "ldap/application/set" -> Password, level LDAP;
+    change RemoveApplication, "ldap/application/remove" -> Done, level LDAP;
 
     read Trace, "trace" -> TraceReply;
 
@@ -260,6 +273,19 @@ mod tests {
         for call in CALLS {
             assert!(paths.insert(call.path), "{}", call.path);
         }
+    }
+
+    #[test]
+    fn calls_of_an_upgrade_need_no_level() {
+        let levels = [
+            GetNode::LEVEL,
+            GetUpgrade::LEVEL,
+            RaiseLevel::LEVEL,
+            RestartNode::LEVEL,
+            CheckConfig::LEVEL,
+            GetInventory::LEVEL,
+        ];
+        assert!(levels.iter().all(|level| level.is_first()), "{levels:?}");
     }
 
     #[test]

@@ -1,4 +1,4 @@
-//! The address books of an account. Every call needs level 19.
+//! The address books of an account.
 
 use mail_model::{CardOrigin, CardTag};
 use serde::{Deserialize, Serialize};

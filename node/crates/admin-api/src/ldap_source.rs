@@ -1,4 +1,4 @@
-//! Copying accounts and teams from another directory server, the *source*. All calls need level 16.
+//! Copying accounts and teams from another directory server, the *source*.
 //!
 //! A copy may take longer than a call. So one call starts it, on the leader of the system group, and another polls that node. Other
 //! nodes answer the first call with [`Unavailable`](crate::FailureKind::Unavailable).

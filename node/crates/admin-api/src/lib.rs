@@ -129,4 +129,6 @@ pub use teams::{
     TeamMembers, TeamRow,
 };
 pub use trace::{Trace, TraceReply, TraceRow};
-pub use upgrade::{GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport};
+pub use upgrade::{
+    GetUpgrade, GroupLevelRow, NextLevelRow, NodeVersionRow, RaiseLevel, RestartNode, UpgradeReport, level_needed,
+};

@@ -1,4 +1,4 @@
-//! Calls about mailing lists. All need level 17.
+//! Calls about mailing lists.
 
 use std::collections::BTreeMap;
 

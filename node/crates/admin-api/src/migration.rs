@@ -1,4 +1,4 @@
-//! Imports of mail, and the migration from an old server. All calls need level 13. The mail itself is not sent as JSON: the crate
+//! Imports of mail, and the migration from an old server. The mail itself is not sent as JSON: the crate
 //! `mail-transfer` defines those requests.
 
 use serde::{Deserialize, Serialize};

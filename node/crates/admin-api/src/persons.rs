@@ -1,4 +1,4 @@
-//! Persons, login restrictions, moved addresses, and the import of accounts. All calls need level 12.
+//! Persons, login restrictions, moved addresses, and the import of accounts.
 
 use serde::{Deserialize, Serialize};
 

@@ -1,4 +1,4 @@
-//! Teams, and the applications that bind to LDAP. All calls need level 15.
+//! Teams, and the applications that bind to LDAP.
 
 use serde::{Deserialize, Serialize};
 

@@ -6,6 +6,14 @@ use serde::{Deserialize, Serialize};
 
 use crate::LevelRow;
 
+/// The message for a call or command that needs a higher level than the cluster has.
+#[must_use]
+pub fn level_needed(level: Level) -> String {
+    format!(
+        "this needs level {level}: holdfast upgrade finish brings it, and holdfast upgrade status says how to get there"
+    )
+}
+
 /// Gets the allowed level, the level that each node supports, and each group's current level from the directory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GetUpgrade {}

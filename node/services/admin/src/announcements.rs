@@ -2,11 +2,9 @@
 
 use admin_api::{AddAnnouncement, AnnouncementRow, Done, ListAnnouncements, WithdrawAnnouncement};
 use cluster_directory::{Announcement, Read};
-use mail_model::Level;
 
 use super::CallContext;
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 pub(super) async fn add(node: CallContext, call: AddAnnouncement) -> Result<u64, ApiError> {
     let text = call.text.trim().replace("\r\n", "\n");
@@ -22,7 +20,6 @@ pub(super) async fn add(node: CallContext, call: AddAnnouncement) -> Result<u64,
             character.escape_unicode()
         )));
     }
-    ensure_level(&node, Level::SERVICE_ADDRESSES).await?;
     Ok(node.directory.add_announcement(text).await?)
 }
 
@@ -30,14 +27,12 @@ pub(super) async fn withdraw(
     node: CallContext,
     WithdrawAnnouncement { number }: WithdrawAnnouncement,
 ) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::SERVICE_ADDRESSES).await?;
     let command = cluster_directory::WithdrawAnnouncement { number };
     node.directory.change(command).await?;
     Ok(Done {})
 }
 
 pub(super) async fn list(node: CallContext, _: ListAnnouncements) -> Result<Vec<AnnouncementRow>, ApiError> {
-    ensure_level(&node, Level::SERVICE_ADDRESSES).await?;
     let announcements = node.directory.announcements(Read::Fresh).await?;
     let row = |Announcement { number, time_ms, text }| AnnouncementRow { number, time_ms, text };
     Ok(announcements.into_iter().map(row).collect())

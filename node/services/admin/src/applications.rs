@@ -7,16 +7,13 @@ use cluster_directory::text::entry_name;
 use cluster_directory::{
     Application, Read, RemoveApplication as RemoveFromDirectory, SetApplication as SetInDirectory,
 };
-use mail_model::Level;
 use uuid::Uuid;
 
 use super::CallContext;
 use super::failure::ApiError;
-use super::level::ensure_level;
 use super::limits::APPLICATION_PASSWORD_GROUPS;
 
 pub(super) async fn list(node: CallContext, call: ListApplications) -> Result<Page<ApplicationRow>, ApiError> {
-    ensure_level(&node, Level::LDAP).await?;
     let page = node.directory.applications(call.after, Read::Fresh).await?;
     let row = |Application { name, created_ms, .. }| ApplicationRow { name, created_ms };
     Ok(Page {
@@ -26,7 +23,6 @@ pub(super) async fn list(node: CallContext, call: ListApplications) -> Result<Pa
 }
 
 pub(super) async fn set(node: CallContext, call: SetApplication) -> Result<Password, ApiError> {
-    ensure_level(&node, Level::LDAP).await?;
     let password = generate_password(APPLICATION_PASSWORD_GROUPS, |end| rand::random_range(..end));
     let mut command = SetInDirectory {
         name: entry_name(&call.name)?,
@@ -42,7 +38,6 @@ pub(super) async fn set(node: CallContext, call: SetApplication) -> Result<Passw
 }
 
 pub(super) async fn remove(node: CallContext, call: RemoveApplication) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::LDAP).await?;
     let name = entry_name(&call.name)?;
     node.directory.change(RemoveFromDirectory { name }).await?;
     tracing::info!(application = call.name, "application removed");

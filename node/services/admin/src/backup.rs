@@ -21,7 +21,6 @@ use tokio::time::timeout;
 
 use super::CallContext;
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 /// Reads the current backup state from the directory.
 pub(super) async fn current_state(node: &CallContext) -> Result<BackupSnapshot, ApiError> {
@@ -60,7 +59,6 @@ pub(super) async fn get(node: CallContext, _: GetBackup) -> Result<BackupReport,
 }
 
 pub(super) async fn probe(node: CallContext, call: ProbeArchive) -> Result<Option<ArchiveRow>, ApiError> {
-    ensure_level(&node, Level::BACKUP).await?;
     let destination = connect_destination(&call.place, &call.secret)?;
     let probe_archive = async {
         let label = match Archive::open(destination.clone()).await {
@@ -84,7 +82,6 @@ pub(super) async fn probe(node: CallContext, call: ProbeArchive) -> Result<Optio
 }
 
 pub(super) async fn create_archive(node: CallContext, call: CreateArchive) -> Result<(), ApiError> {
-    ensure_level(&node, Level::BACKUP).await?;
     let sealed = node.directory.sealed_authority_key(Read::Fresh).await?;
     let label = Label {
         cluster: node.local.plan.cluster,
@@ -111,7 +108,6 @@ pub(super) async fn create_archive(node: CallContext, call: CreateArchive) -> Re
 }
 
 pub(super) async fn set_destination(node: CallContext, call: SetBackupDestination) -> Result<u64, ApiError> {
-    ensure_level(&node, Level::BACKUP).await?;
     let directory = &node.directory;
     let key = SealingKey::from_bytes(&decode_secret(&call.secret_key)?).ok_or_else(unreadable_secret_error)?;
     let target = Target::new(address(&call.place)?, credential(&call.secret)?, key).map_err(ApiError::refused)?;
@@ -135,13 +131,11 @@ pub(super) async fn set_destination(node: CallContext, call: SetBackupDestinatio
 }
 
 pub(super) async fn run(node: CallContext, _: RunBackup) -> Result<u64, ApiError> {
-    ensure_level(&node, Level::BACKUP).await?;
     node.directory.change(BeginBackupRun { after_ms: None }).await?;
     latest_run(&node).await
 }
 
 pub(super) async fn schedule(node: CallContext, call: ScheduleBackup) -> Result<(), ApiError> {
-    ensure_level(&node, Level::BACKUP).await?;
     let command = cluster_directory::ScheduleBackup {
         at_minute: call.at_minute,
         every_days: call.every_days,
@@ -152,7 +146,6 @@ pub(super) async fn schedule(node: CallContext, call: ScheduleBackup) -> Result<
 }
 
 pub(super) async fn stop(node: CallContext, _: StopBackup) -> Result<(), ApiError> {
-    ensure_level(&node, Level::BACKUP).await?;
     node.directory.change(cluster_directory::StopBackup {}).await?;
     Ok(())
 }

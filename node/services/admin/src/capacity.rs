@@ -4,17 +4,15 @@ use std::collections::BTreeMap;
 
 use admin_api::{AccountSizeRow, CapacityReport, ClassRow, Done, GetCapacity, ListClasses, SetClass};
 use cluster_directory::{Read, SetClass as SetClassInDirectory};
-use mail_model::{GroupId, Level, ShelfId};
+use mail_model::{GroupId, ShelfId};
 use membership::capacity::report;
 use tokio::task::spawn_blocking;
 
 use super::CallContext;
 use super::failure::{ApiError, domain};
-use super::level::ensure_level;
 use super::plan::topology;
 
 pub(super) async fn get(node: CallContext, call: GetCapacity) -> Result<CapacityReport, ApiError> {
-    ensure_level(&node, Level::CAPACITY).await?;
     let mut topology = topology(&node).await?;
     let measurement = Box::pin(node.meter.measure(&topology)).await?;
     topology.capacity.usage = measurement.usage;
@@ -33,7 +31,6 @@ pub(super) async fn get(node: CallContext, call: GetCapacity) -> Result<Capacity
 }
 
 pub(super) async fn list_classes(node: CallContext, _: ListClasses) -> Result<Vec<ClassRow>, ApiError> {
-    ensure_level(&node, Level::CAPACITY).await?;
     let capacity = topology(&node).await?.capacity;
     let mut rows: BTreeMap<String, ClassRow> = BTreeMap::new();
     for (shelf, class) in capacity.shelf_classes {
@@ -53,7 +50,6 @@ pub(super) async fn list_classes(node: CallContext, _: ListClasses) -> Result<Ve
 }
 
 pub(super) async fn set_class(node: CallContext, call: SetClass) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::CAPACITY).await?;
     let command = SetClassInDirectory {
         class: call.class,
         shelves: (call.shelves.iter().map(|name| find_shelf(&node, name))).collect::<Result<_, _>>()?,

@@ -4,14 +4,13 @@ use admin_api::{CertificateRow, ListCertificates, RenewCertificates};
 use cluster_directory::Read;
 use cluster_directory::limits::ORDER_NAMES_MAX;
 use ingress::acme;
-use mail_model::{Domain, Level};
+use mail_model::Domain;
 
 use super::CallContext;
 use super::failure::{ApiError, domain};
-use super::level::ensure_level;
 
 pub(super) async fn list(node: CallContext, _: ListCertificates) -> Result<Vec<CertificateRow>, ApiError> {
-    ensure_acme(&node).await?;
+    ensure_acme(&node)?;
     let directory = &node.directory;
     let orders = directory.orders(Read::Fresh).await?;
     let names = directory.certificate_records(Read::Fresh).await?;
@@ -19,7 +18,7 @@ pub(super) async fn list(node: CallContext, _: ListCertificates) -> Result<Vec<C
 }
 
 pub(super) async fn renew(node: CallContext, call: RenewCertificates) -> Result<Vec<String>, ApiError> {
-    ensure_acme(&node).await?;
+    ensure_acme(&node)?;
     let (config, directory) = (&node.local.config, &node.directory);
     let mut names = call
         .names
@@ -42,7 +41,7 @@ pub(super) async fn renew(node: CallContext, call: RenewCertificates) -> Result<
     Ok(names.iter().map(Domain::to_string).collect())
 }
 
-async fn ensure_acme(node: &CallContext) -> Result<(), ApiError> {
+fn ensure_acme(node: &CallContext) -> Result<(), ApiError> {
     if node.local.config.acme.is_none() {
         return Err(ApiError::refused(format_args!(
             "node {} orders no certificates, since it was started without [acme] in its cluster file: see {}",
@@ -50,5 +49,5 @@ async fn ensure_acme(node: &CallContext) -> Result<(), ApiError> {
             cluster_config::page("docs/admin/certificates.md")
         )));
     }
-    ensure_level(node, Level::SERVICE_ADDRESSES).await
+    Ok(())
 }

@@ -17,11 +17,9 @@ use vcard::VCard;
 use super::CallContext;
 use super::accounts::find_person;
 use super::failure::ApiError;
-use super::level::ensure_level;
 use super::transfer::record_access;
 
 pub(super) async fn find(node: &CallContext, address: &str) -> Result<Account, ApiError> {
-    ensure_level(node, Level::CONTACTS).await?;
     let (id, account) = find_person(node, address).await?;
     if !node.store.supports_contacts(account.group) {
         let (group, level) = (account.group, Level::CONTACTS);
@@ -34,7 +32,7 @@ pub(super) async fn find(node: &CallContext, address: &str) -> Result<Account, A
 
 pub(super) async fn find_to_read(node: &CallContext, address: &str) -> Result<Account, ApiError> {
     let account = find(node, address).await?;
-    record_access(node, &node.caller, account.id(), "contacts read", address);
+    record_access(node, account.id(), "contacts read", address);
     Ok(account)
 }
 

@@ -20,7 +20,6 @@ use mailstore::front::{
 use tokio::time::Instant;
 
 use super::failure::ApiError;
-use super::level::ensure_level;
 use super::{CallContext, accounts};
 use crate::limits::UNDELETE_STEPS_TIMEOUT;
 
@@ -65,7 +64,6 @@ pub(super) async fn forget(node: CallContext, call: ForgetDeleted) -> Result<Del
 }
 
 async fn find(node: &CallContext, address: &str) -> Result<Account, ApiError> {
-    ensure_level(node, Level::UNDELETE).await?;
     let (id, account) = accounts::find(node, address).await?;
     if !node.store.supports_undelete(account.group) {
         let (group, level) = (account.group, Level::UNDELETE);

@@ -6,7 +6,6 @@ use mail_model::Level;
 
 use super::CallContext;
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 pub(super) async fn get(node: CallContext, _: GetDkim) -> Result<DkimReport, ApiError> {
     let directory = &node.directory;
@@ -24,7 +23,6 @@ pub(super) async fn get(node: CallContext, _: GetDkim) -> Result<DkimReport, Api
 }
 
 pub(super) async fn rotate(node: CallContext, call: RotateDkim) -> Result<(), ApiError> {
-    ensure_level(&node, Level::OUTBOUND_MAIL).await?;
     let command = cluster_directory::RotateDkim { revokes: call.revoke };
     node.directory.change(command).await?;
     Ok(())

@@ -5,9 +5,6 @@ use std::fmt;
 use accounts::CreateError;
 use admin_api::{Failure, FailureKind};
 use auth::CredentialError;
-use axum::Json;
-use axum::http::StatusCode;
-use axum::response::{IntoResponse, Response};
 use cluster_directory::text::InvalidText;
 use cluster_directory::{ChangeError, Unavailable};
 use mail_model::{Address, Domain};
@@ -54,17 +51,6 @@ impl ApiError {
 impl fmt::Display for ApiError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0.error)
-    }
-}
-
-impl IntoResponse for ApiError {
-    fn into_response(self) -> Response {
-        let status = match self.0.kind {
-            FailureKind::Refused => StatusCode::CONFLICT,
-            FailureKind::Unavailable => StatusCode::SERVICE_UNAVAILABLE,
-            FailureKind::Uncertain => StatusCode::GATEWAY_TIMEOUT,
-        };
-        (status, Json(self.0)).into_response()
     }
 }
 

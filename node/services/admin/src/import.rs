@@ -62,7 +62,6 @@ struct Changes {
 
 impl Importer {
     async fn new(node: CallContext, is_dry_run: bool) -> Result<Self, ApiError> {
-        ensure_level(&node, Level::PERSONS).await?;
         let mut domains = BTreeMap::new();
         loop {
             let page = node

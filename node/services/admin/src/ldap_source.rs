@@ -5,12 +5,10 @@ use std::sync::Arc;
 use admin_api::{Done, GetSync, PreviewSync, StartSync, StartedSync, SyncProgress, UnlinkAccount};
 use cluster_directory::SyncAccount;
 use directory_sync::{SourceSync, StartError, SyncOptions};
-use mail_model::Level;
 
 use super::CallContext;
 use super::accounts::find_person;
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 pub(super) async fn start(node: CallContext, call: StartSync) -> Result<StartedSync, ApiError> {
     start_sync(node, false, call.accept_removals).await
@@ -21,7 +19,6 @@ pub(super) async fn preview(node: CallContext, call: PreviewSync) -> Result<Star
 }
 
 async fn start_sync(node: CallContext, is_dry_run: bool, accepts_removals: bool) -> Result<StartedSync, ApiError> {
-    ensure_level(&node, Level::SIGN_IN).await?;
     let options = SyncOptions {
         is_dry_run,
         accepts_removals,
@@ -42,7 +39,6 @@ pub(super) async fn progress(node: CallContext, call: GetSync) -> Result<SyncPro
 
 /// Needs no `[ldap_source]`, so that it still works when the source is gone.
 pub(super) async fn unlink(node: CallContext, call: UnlinkAccount) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::SIGN_IN).await?;
     let (account, _) = find_person(&node, &call.address).await?;
     let command = SyncAccount {
         account,

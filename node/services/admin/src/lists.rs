@@ -2,14 +2,13 @@
 
 use admin_api::{Effect, ListRules, ListSubscriptions, RemoveRule, RuleRow, SetRule, SubscriptionRow};
 use cluster_directory::{Directory, ListSelector, Read, RemoveListRule, RuleEffect, RuleName, RuleTerms, Unavailable};
-use mail_model::{AccountId, Level};
+use mail_model::AccountId;
 use node_base::clock::now_ms;
 use screening::lists::{Pattern, SetRuleError, set_rule, to_admin_effect};
 
 use super::CallContext;
 use super::accounts::find;
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 pub(super) async fn set(node: CallContext, call: SetRule) -> Result<String, ApiError> {
     let owner = owner(&node, call.account.as_deref()).await?;
@@ -58,9 +57,7 @@ pub(super) async fn rules(node: CallContext, call: ListRules) -> Result<Vec<Rule
     let selector = match call {
         ListRules::OfSite => ListSelector::Owner(owner(&node, None).await?),
         ListRules::OfAccount(address) => ListSelector::Owner(owner(&node, Some(&address)).await?),
-        ListRules::All => ensure_level(&node, Level::SCREENING)
-            .await
-            .map(|()| ListSelector::All)?,
+        ListRules::All => ListSelector::All,
     };
     Ok(rule_rows(&node.directory, selector, Read::Fresh).await?)
 }
@@ -69,16 +66,15 @@ pub(super) async fn subscriptions(node: CallContext, _: ListSubscriptions) -> Re
     Ok(node.delivery.screening.lists().subscriptions(&node.local.name))
 }
 
-/// Resolves the owner of a list. Fails if the cluster's level does not support lists.
+/// Resolves the owner of a list.
 async fn owner(node: &CallContext, account: Option<&str>) -> Result<Option<AccountId>, ApiError> {
-    ensure_level(node, Level::SCREENING).await?;
     match account {
         Some(address) => Ok(Some(find(node, address).await?.0)),
         None => Ok(None),
     }
 }
 
-/// Returns the rules of the selected lists, except the rules of removed accounts. Needs [`Level::SCREENING`].
+/// Returns the rules of the selected lists, except the rules of removed accounts. Needs [`mail_model::Level::SCREENING`].
 pub async fn rule_rows(directory: &Directory, selector: ListSelector, read: Read) -> Result<Vec<RuleRow>, Unavailable> {
     let (all, now_ms) = (directory.list_rules(selector, read).await?.rules, now_ms());
     let mut rows = Vec::new();

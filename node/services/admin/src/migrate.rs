@@ -21,7 +21,6 @@ use super::level::ensure_level;
 use super::limits::{QUEUED_MAIL_POLL_INTERVAL, QUEUED_MAIL_TIMEOUT};
 
 pub(super) async fn set_importing(node: CallContext, call: SetImporting) -> Result<ImportPause, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     let (id, account) = find(&node, &call.address).await?;
     let was_paused = account.stage == Some(Stage::Importing);
     // An account with mail is in use, and stays so. Its folders still reserve the UIDs of their source.
@@ -39,12 +38,10 @@ pub(super) async fn set_importing(node: CallContext, call: SetImporting) -> Resu
 }
 
 pub(super) async fn renew_import(node: CallContext, call: RenewImport) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     change(&node, find(&node, &call.address).await?.0, TransferStep::RenewImport).await
 }
 
 pub(super) async fn set_server(node: CallContext, call: SetOldServer) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     if call.server.sieve_port.is_some() {
         ensure_level(&node, Level::OLD_SERVER_SIEVE_PORT).await?;
     }
@@ -71,7 +68,6 @@ pub(super) async fn set_server(node: CallContext, call: SetOldServer) -> Result<
 }
 
 pub(super) async fn forget_server(node: CallContext, _: ForgetOldServer) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     node.directory
         .change(cluster_directory::SetOldServer { server: None })
         .await?;
@@ -79,7 +75,6 @@ pub(super) async fn forget_server(node: CallContext, _: ForgetOldServer) -> Resu
 }
 
 pub(super) async fn get_server(node: CallContext, _: GetOldServer) -> Result<Option<OldServerRow>, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     Ok(node
         .directory
         .old_server(Read::Fresh)
@@ -96,7 +91,6 @@ pub(super) async fn get_server(node: CallContext, _: GetOldServer) -> Result<Opt
 }
 
 pub(super) async fn step(node: CallContext, call: ChangeMigration) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     let (id, account) = find_person(&node, &call.address).await?;
     let step = match call.step {
         MigrationStep::Start { login } => {
@@ -124,7 +118,6 @@ pub(super) async fn step(node: CallContext, call: ChangeMigration) -> Result<Don
 }
 
 pub(super) async fn verify(node: CallContext, call: VerifyMigration) -> Result<VerificationState, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     let (id, account) = find_person(&node, &call.address).await?;
     let summary = node.directory.transfer(id, Read::Fresh).await?;
     let transfer = summary.map(|summary| summary.transfer);
@@ -194,13 +187,11 @@ async fn change(node: &CallContext, account: AccountId, step: TransferStep) -> R
 }
 
 pub(super) async fn get(node: CallContext, call: GetMigration) -> Result<Option<MigrationRow>, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     let (id, _) = find(&node, &call.address).await?;
     Ok(node.directory.transfer(id, Read::Fresh).await?.map(row))
 }
 
 pub(super) async fn list(node: CallContext, call: ListMigrations) -> Result<Page<MigrationRow>, ApiError> {
-    ensure_level(&node, Level::IMPORT).await?;
     let page = node.directory.transfers(call.after.map(AccountId), Read::Fresh).await?;
     Ok(Page {
         rows: page.rows.into_iter().map(row).collect(),

@@ -2,14 +2,12 @@
 
 use admin_api::{Done, ListMoved, MovedRow, Page, SetMoved};
 use cluster_directory::Read;
-use mail_model::{Address, Level};
+use mail_model::Address;
 
 use super::CallContext;
 use super::failure::{ApiError, address, new_address};
-use super::level::ensure_level;
 
 pub(super) async fn set(node: CallContext, call: SetMoved) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::PERSONS).await?;
     let address = address(&call.address)?;
     let moved_to = call.moved_to.as_deref().map(new_address).transpose()?;
     if moved_to.as_ref() == Some(&address) {
@@ -27,7 +25,6 @@ pub(super) async fn set(node: CallContext, call: SetMoved) -> Result<Done, ApiEr
 }
 
 pub(super) async fn list(node: CallContext, call: ListMoved) -> Result<Page<MovedRow>, ApiError> {
-    ensure_level(&node, Level::PERSONS).await?;
     let after = call.after.as_deref().map(address).transpose()?;
     let page = node.directory.moved(after, Read::Fresh).await?;
     let row = |(old, new): &(Address, Address)| MovedRow {

@@ -8,10 +8,8 @@ use super::CallContext;
 use super::accounts::find_person;
 use super::aliases::{format_target, parse_members};
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 pub(super) async fn forward(node: CallContext, call: SetForwarding) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::OUTBOUND_MAIL).await?;
     let (account, _) = find_person(&node, &call.address).await?;
     let command = cluster_directory::SetForwarding {
         account,
@@ -24,7 +22,6 @@ pub(super) async fn forward(node: CallContext, call: SetForwarding) -> Result<Do
 }
 
 pub(super) async fn set_allowance(node: CallContext, call: SetAllowance) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::OUTBOUND_MAIL).await?;
     let (account, _) = find_person(&node, &call.address).await?;
     let allowance = call
         .allowance

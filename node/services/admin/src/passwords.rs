@@ -4,12 +4,11 @@ use admin_api::{
     AppPasswordRow, Done, ListAppPasswords, ListWithoutScram, RemoveSecondFactor, RevokeAppPasswords, WithoutScramPage,
 };
 use cluster_directory::{AppPassword, Read, RemoveAppPasswords};
-use mail_model::{AccountId, Level};
+use mail_model::AccountId;
 
 use super::CallContext;
 use super::accounts::{find_person, row};
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 pub(super) async fn list(node: CallContext, call: ListAppPasswords) -> Result<Vec<AppPasswordRow>, ApiError> {
     let (_, account) = find_person(&node, &call.address).await?;
@@ -24,7 +23,6 @@ pub(super) async fn list(node: CallContext, call: ListAppPasswords) -> Result<Ve
 }
 
 pub(super) async fn revoke(node: CallContext, call: RevokeAppPasswords) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::APP_PASSWORDS).await?;
     let (account, record) = find_person(&node, &call.address).await?;
     let id_of = |name: &String| {
         let found = record.app_passwords.iter().find(|app| app.name == *name);
@@ -42,7 +40,6 @@ pub(super) async fn revoke(node: CallContext, call: RevokeAppPasswords) -> Resul
 }
 
 pub(super) async fn remove_second_factor(node: CallContext, call: RemoveSecondFactor) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::SIGN_IN).await?;
     let (account, _) = find_person(&node, &call.address).await?;
     let command = cluster_directory::RemoveSecondFactor { account, version: None };
     node.directory.change(command).await?;
@@ -51,7 +48,6 @@ pub(super) async fn remove_second_factor(node: CallContext, call: RemoveSecondFa
 }
 
 pub(super) async fn without_scram(node: CallContext, call: ListWithoutScram) -> Result<WithoutScramPage, ApiError> {
-    ensure_level(&node, Level::APP_PASSWORDS).await?;
     let (accounts, next) = auth::without_scram(&node.directory, call.after.map(AccountId), Read::Fresh).await?;
     Ok(WithoutScramPage {
         rows: accounts.iter().map(|summary| row(&node, summary)).collect(),

@@ -14,7 +14,6 @@ use super::failure::ApiError;
 use super::level::ensure_level;
 
 pub(super) async fn change(node: CallContext, call: ChangeAccount) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::PERSONS).await?;
     let (account, _) = find_person(&node, &call.address).await?;
     let current = details(&node.delivery.zone, &summary(&node, account).await?);
     let difference = Difference::between(&node.delivery.zone, &current, &call.settings)?;

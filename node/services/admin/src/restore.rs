@@ -7,11 +7,10 @@ use backup::{Job, LiveArchive};
 use backup_archive::destination::{Address, Credential, connect};
 use backup_archive::{Archive, ArchiveError, Reader};
 use cluster_config::limits::RESTORED_DAYS_MAX;
-use mail_model::{Level, MailboxName};
+use mail_model::MailboxName;
 use mailstore::front::RestoreFilter;
 
 use super::failure::{ApiError, address};
-use super::level::ensure_level;
 use super::{CallContext, accounts};
 
 pub(super) async fn label(node: CallContext, call: GetLabel) -> Result<LabelRow, ApiError> {
@@ -85,7 +84,6 @@ pub(super) async fn report(node: CallContext, call: GetRestore) -> Result<Restor
 
 /// Opens the archive. Another node may be able to reach a backup destination that this node cannot.
 async fn open(node: &CallContext, call: &GetLabel) -> Result<Archive, ApiError> {
-    ensure_level(node, Level::BACKUP).await?;
     let destination: Address = call.place.parse().map_err(ApiError::refused)?;
     let credential = match (&call.place_password, &destination) {
         (Some(text), _) => {

@@ -7,7 +7,7 @@ use admin_api::{
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use delivery::filtering::settings::{self, Change, ChangeError};
-use mail_model::{Level, ScriptName};
+use mail_model::ScriptName;
 use mailstore::Account;
 use mailstore::command::ScriptChange;
 use mailstore::front::Freshness;
@@ -18,16 +18,10 @@ use tokio::task::spawn_blocking;
 use super::CallContext;
 use super::accounts::find_person;
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 async fn account(node: &CallContext, address: &str) -> Result<Account, ApiError> {
     let (id, account) = find_person(node, address).await?;
     Ok(node.store.account(id, account.group))
-}
-
-async fn account_to_change(node: &CallContext, address: &str) -> Result<Account, ApiError> {
-    ensure_level(node, Level::SIEVE).await?;
-    account(node, address).await
 }
 
 fn script_name(text: &str) -> Result<ScriptName, ApiError> {
@@ -101,10 +95,7 @@ pub(super) async fn delete(node: CallContext, call: DeleteScript) -> Result<Done
 }
 
 async fn change(node: &CallContext, address: &str, change: ScriptChange) -> Result<Done, ApiError> {
-    account_to_change(node, address)
-        .await?
-        .change_scripts(change, None)
-        .await?;
+    account(node, address).await?.change_scripts(change, None).await?;
     Ok(Done {})
 }
 
@@ -128,7 +119,7 @@ pub(super) async fn stop_forwarding(node: CallContext, call: StopOwnForwarding) 
 }
 
 async fn change_settings(node: &CallContext, address: &str, change: Change) -> Result<Done, ApiError> {
-    match settings::change(&node.delivery, &account_to_change(node, address).await?, change).await {
+    match settings::change(&node.delivery, &account(node, address).await?, change).await {
         Ok(()) => Ok(Done {}),
         Err(ChangeError::Invalid(reason)) => Err(ApiError::refused(reason)),
         Err(ChangeError::Store(error)) => Err(error.into()),

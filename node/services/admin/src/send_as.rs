@@ -3,15 +3,13 @@
 use admin_api::{Done, ForeignFromRow, ListForeignFrom, ListSendAs, SendAsRow, SetSendAs};
 use cluster_directory::{Read, SendAs, SendAsState, SetSendAs as SetInDirectory};
 use delivery::is_send_as_host;
-use mail_model::{AccountId, Address, Level};
+use mail_model::{AccountId, Address};
 
 use super::CallContext;
 use super::accounts::find_person;
 use super::failure::{ApiError, address, domain};
-use super::level::ensure_level;
 
 pub(super) async fn set(node: CallContext, call: SetSendAs) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::ACCOUNT_RULES).await?;
     let (directory, allowed) = (&node.directory, call.allowed);
     let (account, _) = find_person(&node, &call.account).await?;
     let right = match call.from.strip_prefix('@') {
@@ -78,7 +76,6 @@ pub(super) async fn missing(node: CallContext, _: ListForeignFrom) -> Result<Vec
 
 /// The accounts that have send-as rights or recorded foreign From addresses, each with its primary address.
 async fn senders(node: &CallContext) -> Result<Vec<(AccountId, String, SendAsState)>, ApiError> {
-    ensure_level(node, Level::ACCOUNT_RULES).await?;
     let directory = &node.directory;
     let (mut accounts, mut after) = (Vec::new(), None);
     loop {

@@ -2,13 +2,12 @@
 
 use admin_api::{EndSessions, EndWebSessions, ListSessions, Page, SessionRow, SessionsEnded};
 use auth::limits::SESSIONS_LISTED_MAX;
-use mail_model::{AccountId, Level};
+use mail_model::AccountId;
 use mailstore::command::WebSessionChange;
 
 use super::CallContext;
 use super::accounts::find;
 use super::failure::ApiError;
-use super::level::ensure_level;
 
 pub(super) async fn list(node: CallContext, call: ListSessions) -> Result<Page<SessionRow>, ApiError> {
     let after = call.after.map(|(account, number)| (AccountId(account), number));
@@ -34,7 +33,6 @@ pub(super) async fn end(node: CallContext, call: EndSessions) -> Result<Sessions
 }
 
 pub(super) async fn end_web(node: CallContext, call: EndWebSessions) -> Result<SessionsEnded, ApiError> {
-    ensure_level(&node, Level::SIGN_IN).await?;
     let (account, record) = find(&node, &call.address).await?;
     if !node.store.supports_web_sessions(record.group) {
         return Ok(SessionsEnded { ended: 0 });

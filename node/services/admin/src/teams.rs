@@ -9,16 +9,14 @@ use cluster_directory::{
     AddAlias, ChangeTeam as ChangeInDirectory, Identifier, Members, Read, Rejection, RemoveAlias,
     RemoveTeam as RemoveFromDirectory, Target, TeamSummary,
 };
-use mail_model::{AccountId, Address, Level};
+use mail_model::{AccountId, Address};
 use uuid::Uuid;
 
 use super::CallContext;
 use super::failure::{ApiError, new_address};
-use super::level::ensure_level;
 use super::persons::parse_uuid;
 
 pub(super) async fn list(node: CallContext, call: ListTeams) -> Result<Page<TeamRow>, ApiError> {
-    ensure_level(&node, Level::LDAP).await?;
     let page = node.directory.teams(call.after, Read::Fresh).await?;
     let row = |TeamSummary { team, addresses, .. }| TeamRow {
         name: team.name,
@@ -48,7 +46,6 @@ fn members(members: &TeamMembers) -> Result<Members, ApiError> {
 }
 
 pub(super) async fn change(node: CallContext, call: ChangeTeam) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::LDAP).await?;
     let (name, uuid) = (entry_name(&call.name)?, parse_uuid(call.uuid.as_deref())?);
     let before = node.directory.team(&name, Read::Fresh).await?;
     let current = before.map(|summary| summary.addresses).unwrap_or_default();
@@ -134,7 +131,6 @@ async fn replace_addresses(
 }
 
 pub(super) async fn remove(node: CallContext, call: RemoveTeam) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::LDAP).await?;
     let name = entry_name(&call.name)?;
     let Some(summary) = node.directory.team(&name, Read::Fresh).await? else {
         return Err(ApiError::refused(Rejection::NoSuchTeam { name }));

@@ -5,9 +5,7 @@
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
 
-use axum::Extension;
-use axum::body::Bytes;
-use axum::extract::State;
+use bytes::Bytes;
 use cluster_directory::{Read, Rejection, Stage};
 use mail_model::{AccountId, Level};
 use mail_transfer::protocol::{Request, decode_request, encode_reply};
@@ -15,12 +13,12 @@ use mail_transfer::{Endpoint, Error};
 use migration::LocalEndpoint;
 use tokio::time::Instant;
 
+use super::CallContext;
 use super::accounts::find;
 use super::audit::record_change;
 use super::failure::ApiError;
 use super::level::ensure_level;
 use super::limits::TRANSFER_AUDIT_INTERVAL;
-use super::{Administrator, CallContext};
 
 /// When the journal last got a line for an administrator, an account, and a kind of access.
 #[derive(Default)]
@@ -42,28 +40,17 @@ impl TransferAudits {
 }
 
 /// Records an access to an account's data in the journal, unless the same one was recorded lately.
-pub(super) fn record_access(
-    node: &CallContext,
-    administrator: &str,
-    id: AccountId,
-    access: &'static str,
-    address: &str,
-) {
-    if node.transfer_audits.is_due((administrator.to_owned(), id, access)) {
+pub(super) fn record_access(node: &CallContext, id: AccountId, access: &'static str, address: &str) {
+    if node.transfer_audits.is_due((node.caller.clone(), id, access)) {
         record_change(
             &node.local.journal,
-            administrator,
+            &node.caller,
             format!("{access} address={address:?}"),
         );
     }
 }
 
-pub(super) async fn execute(
-    State(node): State<CallContext>,
-    Extension(administrator): Extension<Administrator>,
-    body: Bytes,
-) -> Result<Vec<u8>, ApiError> {
-    node.authorize(&administrator)?;
+pub(super) async fn execute(node: CallContext, body: Bytes) -> Result<Vec<u8>, ApiError> {
     let (address, request) =
         decode_request(&body).map_err(|error| ApiError::refused(format_args!("failed to parse the call: {error}")))?;
     drop(body);
@@ -78,7 +65,7 @@ pub(super) async fn execute(
         return Err(ApiError::refused(Rejection::WrongStage { stage: account.stage }));
     }
     let access = if request.is_change() { "mail write" } else { "mail read" };
-    record_access(&node, &administrator.0, id, access, &address);
+    record_access(&node, id, access, &address);
     let endpoint = LocalEndpoint {
         account: node.store.account(id, account.group),
         has_import_level,

@@ -13,17 +13,15 @@ use admin_api::{
 use cluster_config::limits::ACCOUNT_MOVES_PER_CALL;
 use cluster_directory::{Account, AccountMoveStep, ChangeAccountMove, ChangeError, Directory, Read, Rejection};
 use futures::future::join_all;
-use mail_model::{AccountId, Level};
+use mail_model::AccountId;
 
 use self::progress::ProgressReader;
 use super::CallContext;
 use super::failure::{ApiError, address};
-use super::level::ensure_level;
 use super::plan::topology;
 use crate::limits::ACCOUNT_MOVE_CONCURRENCY;
 
 pub(super) async fn start(node: CallContext, call: StartAccountMoves) -> Result<Vec<MoveStart>, ApiError> {
-    ensure_level(&node, Level::ACCOUNT_MOVES).await?;
     let topology = topology(&node).await?;
     let measurement = Box::pin(node.meter.measure(&topology));
     let shelf_name = |shelf| node.local.names.qualified_shelf(shelf);
@@ -38,19 +36,16 @@ pub(super) async fn start(node: CallContext, call: StartAccountMoves) -> Result<
 }
 
 pub(super) async fn stop(node: CallContext, call: StopAccountMoves) -> Result<Done, ApiError> {
-    ensure_level(&node, Level::ACCOUNT_MOVES).await?;
     stop_moves(&node.directory, &call.addresses).await?;
     Ok(Done {})
 }
 
 pub(super) async fn get(node: CallContext, call: GetAccountMoves) -> Result<Vec<Option<AccountMoveRow>>, ApiError> {
-    ensure_level(&node, Level::ACCOUNT_MOVES).await?;
     let reader = ProgressReader::new(&node.directory, &node.store).await?;
     reader.get(&call.addresses).await
 }
 
 pub(super) async fn list(node: CallContext, call: ListAccountMoves) -> Result<Page<AccountMoveRow>, ApiError> {
-    ensure_level(&node, Level::ACCOUNT_MOVES).await?;
     let reader = ProgressReader::new(&node.directory, &node.store).await?;
     reader.list(call.after.map(AccountId)).await
 }

@@ -1,9 +1,7 @@
 //! Lists and reads superseded copies: accounts that a group keeps since a restore or recovery, while another group serves them.
 
 use admin_api::{ListSupersededCopies, SupersededCopyRow};
-use axum::Extension;
-use axum::body::Bytes;
-use axum::extract::State;
+use bytes::Bytes;
 use cluster_directory::{Directory, Read};
 use mail_model::{AccountId, GroupId, Level};
 use mail_transfer::protocol::decode_request;
@@ -11,15 +9,14 @@ use mailstore::record::MoveState;
 use mailstore::{Mailstore, StoreError};
 use migration::LocalEndpoint;
 
+use crate::CallContext;
 use crate::accounts::find;
 use crate::failure::ApiError;
 use crate::level::ensure_level;
 use crate::queue::mail_group;
 use crate::transfer::{answer, record_access};
-use crate::{Administrator, CallContext};
 
 pub(crate) async fn list(node: CallContext, call: ListSupersededCopies) -> Result<Vec<SupersededCopyRow>, ApiError> {
-    ensure_level(&node, Level::ACCOUNT_MOVES).await?;
     copies_in(&node.directory, &node.store, mail_group(call.group)?).await
 }
 
@@ -48,12 +45,7 @@ pub(super) async fn exists(store: &Mailstore, account: AccountId, group: GroupId
 }
 
 /// Answers a request of an export.
-pub(crate) async fn read(
-    State(node): State<CallContext>,
-    Extension(administrator): Extension<Administrator>,
-    body: Bytes,
-) -> Result<Vec<u8>, ApiError> {
-    node.authorize(&administrator)?;
+pub(crate) async fn read(node: CallContext, body: Bytes) -> Result<Vec<u8>, ApiError> {
     let parsed = body
         .split_first_chunk()
         .and_then(|(group, rest)| Some((*group, decode_request(rest).ok()?)));
@@ -68,7 +60,7 @@ pub(crate) async fn read(
             "group {group} has no superseded copy of this account: holdfast account move --superseded lists them"
         )));
     }
-    record_access(&node, &administrator.0, id, "superseded mail read", &address);
+    record_access(&node, id, "superseded mail read", &address);
     let endpoint = LocalEndpoint {
         account: node.store.superseded_copy(id, group),
         has_import_level: true,

@@ -10,12 +10,11 @@ use admin_api::mailing_lists::{
 };
 use cluster_directory::{AccountState, Read};
 use list_server::{Decision, HeldPost, List, ListError, OldUrl};
-use mail_model::{AccountId, GroupId, Level};
+use mail_model::{AccountId, GroupId};
 use mailing_list::SETTINGS;
 
 use super::CallContext;
 use super::failure::{ApiError, address, new_address};
-use super::level::ensure_level;
 
 impl From<ListError> for ApiError {
     fn from(error: ListError) -> Self {
@@ -30,7 +29,6 @@ impl From<ListError> for ApiError {
 
 /// `None` if the address is free for a list. Refuses an address that belongs to a person, or to a disabled list.
 async fn try_find(node: &CallContext, text: &str) -> Result<Option<List>, ApiError> {
-    ensure_level(node, Level::MAILING_LISTS).await?;
     let address = address(text)?;
     if let Some(list) = Box::pin(node.lists.find(&address, Read::Fresh)).await? {
         return Ok(Some(list));
@@ -86,7 +84,6 @@ async fn row(list: &List) -> Result<ListRow, ApiError> {
 }
 
 pub(super) async fn list(node: CallContext, _: ListLists) -> Result<Vec<ListSummary>, ApiError> {
-    ensure_level(&node, Level::MAILING_LISTS).await?;
     let lists = Box::pin(node.lists.all(Read::Fresh)).await?;
     let summary = |(address, list): (String, Option<List>)| {
         let list = list.as_ref();
