@@ -340,16 +340,10 @@ pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<Accoun
 
 /// Like [`fetch_all`], with the accounts that are mailing lists.
 pub(super) async fn fetch_all_with_lists(client: &AdminClient) -> anyhow::Result<Vec<AccountRow>> {
-    let mut accounts = Vec::new();
-    let mut after = None;
-    loop {
-        let page = client.call_any(&ListAccounts { after }).await?;
-        accounts.extend(page.rows);
-        match accounts.last() {
-            Some(last) if page.more => after = Some(last.account),
-            _ => break,
-        }
-    }
+    let page = |last: Option<&AccountRow>| ListAccounts {
+        after: last.map(|row| row.account),
+    };
+    let mut accounts = client.call_pages(page).await?;
     accounts.sort_by(|left, right| sort_key(left).cmp(&sort_key(right)));
     Ok(accounts)
 }

@@ -137,16 +137,10 @@ async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<
 
 /// Fetches all pages of aliases, and all catch-alls.
 pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<AliasRow>> {
-    let mut aliases: Vec<AliasRow> = Vec::new();
-    let mut after = None;
-    loop {
-        let page = client.call_any(&ListAliases { after }).await?;
-        aliases.extend(page.rows);
-        match aliases.last() {
-            Some(last) if page.more => after = Some(last.address.clone()),
-            _ => break,
-        }
-    }
+    let page = |last: Option<&AliasRow>| ListAliases {
+        after: last.map(|row| row.address.clone()),
+    };
+    let mut aliases = client.call_pages(page).await?;
     let domains = domain::fetch_all(client).await?;
     let catch_alls = domains.into_iter().filter_map(|row| {
         Some(AliasRow {

@@ -114,16 +114,10 @@ pub(super) async fn check_new_address(client: &AdminClient, address: &str) -> an
 
 /// Fetches all pages of domains.
 pub(crate) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<DomainRow>> {
-    let mut domains: Vec<DomainRow> = Vec::new();
-    let mut after = None;
-    loop {
-        let page = client.call_any(&ListDomains { after }).await?;
-        domains.extend(page.rows);
-        match domains.last() {
-            Some(last) if page.more => after = Some(last.domain.clone()),
-            _ => return Ok(domains),
-        }
-    }
+    let page = |last: Option<&DomainRow>| ListDomains {
+        after: last.map(|row| row.domain.clone()),
+    };
+    Ok(client.call_pages(page).await?)
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {

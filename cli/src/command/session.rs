@@ -91,16 +91,13 @@ async fn fetch_node_sessions<'n>(
     node: &'n NodeConfig,
     account: Option<u64>,
 ) -> Result<Vec<NodeSession<'n>>, CallError> {
-    let (mut sessions, mut after) = (Vec::new(), None);
-    loop {
-        let page = client.call(node, &ListSessions { account, after }).await?;
-        after = page.rows.last().map(|last| (last.account, last.number));
-        let node = node.name.as_str();
-        sessions.extend(page.rows.into_iter().map(|row| NodeSession { node, row }));
-        if !page.more || after.is_none() {
-            return Ok(sessions);
-        }
-    }
+    let page = |last: Option<&SessionRow>| ListSessions {
+        account,
+        after: last.map(|row| (row.account, row.number)),
+    };
+    let rows = client.call_pages_on(node, page).await?;
+    let node = node.name.as_str();
+    Ok(rows.into_iter().map(|row| NodeSession { node, row }).collect())
 }
 
 fn row(NodeSession { node, row }: &NodeSession<'_>) -> Vec<Cell> {

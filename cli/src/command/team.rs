@@ -142,15 +142,10 @@ impl Settings {
 /// Fetches all pages of teams.
 pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<TeamRow>> {
     level::ensure_reached(client, Level::LDAP).await?;
-    let mut teams: Vec<TeamRow> = Vec::new();
-    loop {
-        let after = teams.last().map(|team| team.name.clone());
-        let page = client.call_any(&ListTeams { after }).await?;
-        teams.extend(page.rows);
-        if !page.more {
-            return Ok(teams);
-        }
-    }
+    let page = |last: Option<&TeamRow>| ListTeams {
+        after: last.map(|row| row.name.clone()),
+    };
+    Ok(client.call_pages(page).await?)
 }
 
 /// The form in which LDAP compares the names of teams.

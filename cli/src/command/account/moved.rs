@@ -58,15 +58,10 @@ pub(super) fn run(global: &Global, client: &AdminClient, command: &Moved) -> any
 }
 
 fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
-    let mut all: Vec<MovedRow> = Vec::new();
-    loop {
-        let after = all.last().map(|row| row.address.clone());
-        let page = global.block_on(client.call_any(&ListMoved { after }))??;
-        all.extend(page.rows);
-        if !page.more {
-            break;
-        }
-    }
+    let page = |last: Option<&MovedRow>| ListMoved {
+        after: last.map(|row| row.address.clone()),
+    };
+    let all = global.block_on(client.call_pages(page))??;
     if global.json {
         return output::json(&all);
     }

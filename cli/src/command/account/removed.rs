@@ -13,16 +13,10 @@ use crate::prompt;
 const LIST_REMOVED_HINT: &str = "holdfast account list --removed lists them";
 
 pub(in crate::command) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
-    let mut removed_accounts: Vec<RemovedRow> = Vec::new();
-    loop {
-        let after = removed_accounts.last().map(|last| last.account);
-        let page = client.call_any(&ListRemoved { after }).await?;
-        let is_last = page.rows.is_empty() || !page.more;
-        removed_accounts.extend(page.rows);
-        if is_last {
-            return Ok(removed_accounts);
-        }
-    }
+    let page = |last: Option<&RemovedRow>| ListRemoved {
+        after: last.map(|row| row.account),
+    };
+    Ok(client.call_pages(page).await?)
 }
 
 pub(super) fn list(global: &Global, client: &AdminClient) -> anyhow::Result<()> {

@@ -137,15 +137,10 @@ fn set_password(
 }
 
 fn list(global: &Global, client: &AdminClient, config: &LdapConfig) -> anyhow::Result<()> {
-    let mut applications: Vec<ApplicationRow> = Vec::new();
-    loop {
-        let after = applications.last().map(|row| row.name.clone());
-        let page = global.block_on(client.call_any(&ListApplications { after }))??;
-        applications.extend(page.rows);
-        if !page.more {
-            break;
-        }
-    }
+    let page = |last: Option<&ApplicationRow>| ListApplications {
+        after: last.map(|row| row.name.clone()),
+    };
+    let applications = global.block_on(client.call_pages(page))??;
     if global.json {
         return output::json(&applications);
     }

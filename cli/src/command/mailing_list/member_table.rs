@@ -22,20 +22,13 @@ const CSV_HEADINGS: [&str; 9] = [
 
 /// Fetches all pages of members, sorted by address.
 pub(in crate::command) async fn fetch_all(client: &AdminClient, list: &str) -> Result<Vec<MemberRow>, CallError> {
-    let mut members: Vec<MemberRow> = Vec::new();
-    loop {
-        let call = ListMembers {
-            list: list.to_owned(),
-            after: members.last().map(|row| row.member.address.clone()),
-        };
-        let page = client.call_any(&call).await?;
-        let is_last = page.rows.is_empty() || !page.more;
-        members.extend(page.rows);
-        if is_last {
-            members.sort_by_cached_key(|row| row.member.address.to_lowercase());
-            return Ok(members);
-        }
-    }
+    let page = |last: Option<&MemberRow>| ListMembers {
+        list: list.to_owned(),
+        after: last.map(|row| row.member.address.clone()),
+    };
+    let mut members = client.call_pages(page).await?;
+    members.sort_by_cached_key(|row| row.member.address.to_lowercase());
+    Ok(members)
 }
 
 fn state(row: &MemberRow) -> Cell {

@@ -11,16 +11,12 @@ use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 
 pub(super) fn fetch_all(global: &Global, client: &AdminClient) -> anyhow::Result<Vec<MigrationRow>> {
-    let mut all: Vec<MigrationRow> = Vec::new();
-    loop {
-        let after = all.last().map(|row| row.account);
-        let page = global.block_on(client.call_any(&ListMigrations { after }))??;
-        all.extend(page.rows);
-        if !page.more {
-            all.sort_by(|one, other| one.address.cmp(&other.address));
-            return Ok(all);
-        }
-    }
+    let page = |last: Option<&MigrationRow>| ListMigrations {
+        after: last.map(|row| row.account),
+    };
+    let mut all = global.block_on(client.call_pages(page))??;
+    all.sort_by(|one, other| one.address.cmp(&other.address));
+    Ok(all)
 }
 
 pub(super) fn show(global: &Global, client: &AdminClient) -> anyhow::Result<ExitCode> {

@@ -29,15 +29,10 @@ pub(super) fn run(global: &Global, client: &AdminClient) -> anyhow::Result<ExitC
 }
 
 async fn fetch_all(client: &AdminClient) -> Result<Vec<AccountMoveRow>, CallError> {
-    let mut moves: Vec<AccountMoveRow> = Vec::new();
-    loop {
-        let after = moves.last().map(|row| row.account);
-        let page = client.call_any(&ListAccountMoves { after }).await?;
-        moves.extend(page.rows);
-        if !page.more {
-            return Ok(moves);
-        }
-    }
+    let page = |last: Option<&AccountMoveRow>| ListAccountMoves {
+        after: last.map(|row| row.account),
+    };
+    client.call_pages(page).await
 }
 
 fn needs_attention(row: &AccountMoveRow) -> bool {
