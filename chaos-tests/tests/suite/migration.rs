@@ -20,5 +20,5 @@ fn i01_i02_people_migrate_from_dovecot_and_download_nothing_again() {
 /// `make migration-campaign` has 200 runs.
 #[test]
 fn nothing_is_missing_when_a_migration_under_faults_ends_with_0() {
-    run_python_scenario("migration_campaign.py", &["1", "2"]);
+    run_python_scenario("migration_campaign.py", &["1", "4"]);
 }
