@@ -1,5 +1,5 @@
 # What a Holdfast cluster should wake somebody for, and what can wait until the morning. docs/admin/monitoring.md says
-# how it is used and what to do about each. `severity` is `page` or `ticket`.
+# how it is used. `severity` is `page` or `ticket`, and `description` says what to do.
 groups:
   - name: holdfast
     rules:
@@ -9,14 +9,14 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $value }} groups have no leader; the mail of their accounts waits"
-          description: "`holdfast status` shows which, and why."
+          description: "`holdfast status` shows which, and docs/admin/troubleshoot.md how to restore the quorum. If it shows a leader for each group, only Prometheus cannot reach a node."
       - alert: HoldfastNodeDown
         expr: up{job="holdfast"} == 0
         for: 2m
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          description: "The others serve, as long as it is the only one. `journalctl -u holdfast-node@NAME` on its machine."
+          description: "The others serve, as long as it is the only one, so keep them up. Read `journalctl -u holdfast-node@NAME` on its machine."
       # Of more nodes than are down: for those there is the alert above.
       - alert: HoldfastNodeSilent
         expr: holdfast_nodes_silent > scalar(count(up{job="holdfast"} == 0) or vector(0))
@@ -24,7 +24,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "{{ $labels.instance }} does not hear {{ $value }} other nodes"
-          description: "They are up, and the network between them is not: UDP port 900, in both directions."
+          description: "They are up, and cannot reach each other. Check UDP port 900 in both directions, and the clocks."
       - alert: HoldfastShelfOut
         expr: holdfast_shelf_in_use == 0
         for: 1m
@@ -44,44 +44,49 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} has {{ $value | humanizePercentage }} left"
+          description: "Free space: see shelf-full in docs/admin/events.md."
       - alert: HoldfastShelfFull
         expr: holdfast_shelf_free_bytes / holdfast_shelf_bytes < 0.05
         for: 1m
         labels: { severity: page }
         annotations:
           summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} is full"
+          description: "Free space: see shelf-full in docs/admin/events.md."
       - alert: HoldfastCapacity
         expr: max(holdfast_problems{kind="capacity"}) > 0
         for: 1h
         labels: { severity: ticket }
         annotations:
           summary: "A shelf will be full within 30 days, or there is no space for the loss of a node: see `holdfast capacity`"
+          description: "Add shelves, or rebalance: see docs/admin/capacity.md."
       - alert: HoldfastClassUnmet
         expr: max(holdfast_problems{kind="class-unmet"}) > 0
         for: 1h
         labels: { severity: ticket }
         annotations:
           summary: "Replicas cannot be on shelves of their class: `holdfast status` names the groups"
+          description: "Add shelves, or rebalance: see docs/admin/capacity.md."
       - alert: HoldfastShelfSlow
         expr: shelf_sync_seconds{quantile="0.99"} > 0.5
         for: 10m
         labels: { severity: ticket }
         annotations:
           summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync"
-          description: "A disk that is slow for long is often one that is about to fail."
+          description: "Users are unaffected, but a disk that stays slow is often about to fail. Check it with `smartctl -a`."
       - alert: HoldfastShelfNotScrubbed
         expr: time() - (holdfast_shelf_scrubbed_seconds > 0) > 21 * 86400
         for: 1h
         labels: { severity: ticket }
         annotations:
           summary: "Shelf {{ $labels.shelf }} of {{ $labels.instance }} was last read as a whole {{ $value | humanizeDuration }} ago"
-          description: "Each shelf reads all that it has every week. `holdfast shelf scrub` has it done now."
+          description: "Only the weekly scrub finds bit rot in unread mail. See `holdfast shelf explain`, and run `holdfast shelf scrub`."
       - alert: HoldfastReplicasBehind
         expr: holdfast_replicas_behind_entries > 10000
         for: 10m
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} log entries to catch up with"
+          description: "Wait for the node to catch up, then check its disk and network."
       - alert: HoldfastClockWrong
         expr: holdfast_clock_in_order == 0
         for: 1m
@@ -115,20 +120,21 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} messages for other sites wait for an administrator"
+          description: "Held mail never leaves by itself, and its senders are not told. Release or remove it: see docs/admin/sending.md."
       - alert: HoldfastOutboundOld
         expr: max(holdfast_outbound_oldest_seconds) > 86400
         for: 10m
         labels: { severity: ticket }
         annotations:
           summary: "A message for another site has waited for {{ $value | humanizeDuration }}"
-          description: "`holdfast queue summary` shows why."
+          description: "`holdfast queue summary` shows the failing domains and their replies."
       - alert: HoldfastOutboundDeep
         expr: sum(holdfast_outbound_queued) - sum(holdfast_outbound_held) > 1000
         for: 1h
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} messages wait for other sites"
-          description: "`holdfast queue summary` shows why."
+          description: "`holdfast queue summary` shows the failing domains and their replies."
       - alert: HoldfastOutboundRefused
         expr: |
           sum(increase(holdfast_outbound_attempts_total{result="failed"}[1h]))
@@ -137,19 +143,21 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: Other sites refuse more than one recipient in ten
-          description: "The site may be on a block list. `holdfast trace` has the replies."
+          description: "`holdfast trace --outcome failed` has the replies. Check the block lists that they name, and run `holdfast dns check`."
       - alert: HoldfastRouteFailing
         expr: max(holdfast_problems{kind="route-failing"}) > 0
         for: 10m
         labels: { severity: page }
         annotations:
           summary: "Mail cannot leave: `holdfast status` names the smarthost and the error"
+          description: "The mail waits in the queue. Fix what the error names, such as a password or a blocked port 25."
       - alert: HoldfastConfigProblem
         expr: max(holdfast_problems{kind=~"config-invalid|config-differs"}) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:
           summary: "A cluster file is invalid, or the nodes differ: `holdfast status` names them"
+          description: "`holdfast config show` names the differing keys. Correct the file, and run `holdfast config apply`."
       - alert: HoldfastLdapSourceProblem
         expr: max(holdfast_problems{kind="ldap-source"}) > 0
         for: 15m
@@ -165,7 +173,7 @@ groups:
         labels: { severity: page }
         annotations:
           summary: More than one recipient in twenty is put off
-          description: "Senders try again, so that nothing is lost yet. `holdfast trace` has the replies."
+          description: "Senders try again, so that nothing is lost yet. `holdfast trace --outcome deferred` has the replies."
       - alert: HoldfastCertificateEnds
         # An ordered certificate may live for a day only. The next alert watches over its renewal.
         expr: holdfast_certificate_end_seconds - time() < 14 * 86400 unless holdfast_certificate_ordered == 1
@@ -173,7 +181,7 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "The {{ $labels.certificate }} certificate of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
-          description: "A renewed certificate for mail clients counts after a reload of the node, any other after a restart."
+          description: "Renew it: see docs/admin/certificates.md. A renewed certificate for mail clients counts after a reload of the node, any other after a restart."
       - alert: HoldfastCertificateFailed
         expr: max(holdfast_certificates_failing) > 0
         for: 2h
@@ -187,29 +195,34 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} has no room for clients at {{ $labels.listener }}"
+          description: "Search the node's log for `no room for a connection` to see who has reached the [limits] of the cluster file."
       - alert: HoldfastLimitReached
         expr: sum by (instance, limit) (increase(holdfast_limit_reached_total{limit!="refused-recipients"}[10m])) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} keeps refusing clients at its limit {{ $labels.limit }}"
+          description: "Search the node's log for `limit reached` to see the client. Add your relay or webmail server to `trusted_from`."
       - alert: HoldfastBalancerRefused
         expr: sum by (instance, listener) (increase(holdfast_proxy_headers_refused_total[10m])) > 0
         for: 10m
         labels: { severity: ticket }
         annotations:
           summary: "A balancer sends no PROXY header of version 2 to {{ $labels.instance }} at {{ $labels.listener }}"
+          description: "Configure the balancer to send it (HAProxy: `send-proxy-v2`)."
       - alert: HoldfastLoginsDenied
         expr: sum(rate(holdfast_logins_total{outcome="denied"}[15m])) > 1
         for: 15m
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value | humanize }} wrong passwords a second: somebody is guessing"
+          description: "The nodes throttle this, and fail2ban can block it: see docs/admin/monitoring.md."
       - alert: HoldfastPasswordGuessing
         expr: increase(holdfast_events_total{kind="password-guessing"}[1h]) > 0
         labels: { severity: ticket }
         annotations:
           summary: "Somebody guesses the password of an account: `holdfast events` names it"
+          description: "The node stops that. Make sure that the account has a good password."
       # A filter takes up to a minute to start again.
       - alert: HoldfastFilterAbsent
         expr: holdfast_filter_absent > 0
@@ -217,68 +230,80 @@ groups:
         labels: { severity: page }
         annotations:
           summary: "A filter gives {{ $labels.instance }} no verdicts: mail is deferred or unchecked"
+          description: "Start or repair the filter that `holdfast status` names."
       - alert: HoldfastFilterHostFailing
         expr: holdfast_filter_hosts_failing > 0
         for: 5m
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} hosts of filters fail {{ $labels.instance }}: `holdfast status` names them"
+          description: "Start or repair the filter that `holdfast status` names."
       - alert: HoldfastListFailing
         expr: holdfast_lists_failing > 0
         for: 30m
         labels: { severity: ticket }
         annotations:
           summary: "A subscribed list is missing, empty or stale at {{ $labels.instance }}: `holdfast status` names it"
+          description: "`holdfast list subscriptions` says what is wrong with the list."
       - alert: HoldfastBackupFailing
         expr: max(holdfast_backup_groups_failing) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:
           summary: "A node cannot write the backup of {{ $value }} groups: `holdfast backup status` says why"
+          description: "Repair the destination. `holdfast backup status` has the details."
       - alert: HoldfastBackupBehind
         expr: max(holdfast_backup_log_behind_seconds - holdfast_backup_log_every_seconds) > 300
         for: 5m
         labels: { severity: ticket }
         annotations:
           summary: "The backup lacks the changes of the last {{ $value | humanizeDuration }}"
+          description: "Repair the destination. `holdfast backup status` has the details."
       - alert: HoldfastBackupOld
         expr: max(holdfast_backup_age_seconds - holdfast_backup_every_seconds) > 86400
         for: 15m
         labels: { severity: ticket }
         annotations:
           summary: "A run of the backup is {{ $value | humanizeDuration }} overdue"
+          description: "Repair the destination. `holdfast backup status` has the details."
       - alert: HoldfastBackupGap
         expr: max(holdfast_backup_gaps_open) > 0 or sum(increase(holdfast_events_total{kind="backup-gap"}[1h])) > 0
         labels: { severity: ticket }
         annotations:
           summary: "The backup has a gap: `holdfast backup status` says from when to when"
+          description: "Repair the destination. `holdfast backup status` has the details."
       - alert: HoldfastBackupIncomplete
         expr: max(holdfast_backup_missing_pieces) > 0 or max(holdfast_backup_bases_unreadable) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:
           summary: "The backup lacks message bodies, or a base cannot be read: `holdfast backup status` names the groups"
+          description: "`holdfast backup run` replaces an unreadable base. `holdfast check --mail` names messages without an intact replica: restore them, or delete them and run `holdfast mailbox forget`."
       - alert: HoldfastGroupsCrowded
         expr: max(holdfast_groups_crowded) > 0
         for: 15m
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} groups have several replicas on one node: `holdfast status` names it"
+          description: "They move apart once another node has a healthy, undrained shelf with free space."
       - alert: HoldfastAccountMoveFailed
         expr: max(holdfast_account_moves{stage="failed"}) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $value }} moves of accounts have failed: `holdfast account move --status` says why"
+          description: "Remove the cause and repeat the move, or dismiss it with `holdfast account move --stop`."
       - alert: HoldfastWorkerFailed
         expr: increase(holdfast_events_total{kind="worker-failed"}[1h]) > 0
         labels: { severity: ticket }
         annotations:
           summary: "Background work of a node has panicked: `holdfast events` has the message"
+          description: "See worker-failed in docs/admin/events.md."
       - alert: HoldfastKeyFailed
         expr: increase(holdfast_events_total{kind=~"key-failed|secrets-lost"}[1h]) > 0
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} cannot renew its key, or lacks the secrets of the cluster: `holdfast events` says why"
+          description: "See key-failed in docs/admin/events.md."
       # The events that docs/admin/events.md marks with "now", where no other alert has them.
       - alert: HoldfastEventUrgent
         expr: sum by (kind) (increase(holdfast_events_total{kind=~"shelf-unmended|copies-differ|losses|account-copy-lost"}[1h])) > 0
@@ -304,3 +329,4 @@ groups:
         labels: { severity: ticket }
         annotations:
           summary: "{{ $labels.instance }} was started {{ $value }} times within an hour"
+          description: "Read `journalctl -u holdfast-node@NAME` on its machine, and keep the other nodes up."

@@ -81,7 +81,7 @@ impl Metrics {
         describe_counter!("holdfast_dns_answers_total", "DNS queries, by response code");
         describe_counter!(
             "holdfast_dnsbl_answers_total",
-            "queries for the site's own DNS lists, by list and result"
+            "queries for the site's own DNS lists, by list (bl or wl) and result: listed, unlisted, refused, servfail or bad-query"
         );
         describe_counter!(
             "holdfast_dns_limited_total",
@@ -199,10 +199,9 @@ impl Metrics {
             "time between two responses from another node; normally a tenth of a second"
         );
         describe_limits();
-        describe_counter!(
-            "holdfast_mta_sts_requests_total",
-            "requests for our MTA-STS policy, by result: served or unknown-host"
-        );
+        describe_shelves();
+        describe_transport();
+        describe_mail_services();
         describe_screening();
         describe_ldap();
         describe_jmap();
@@ -239,6 +238,56 @@ impl Metrics {
     }
 }
 
+fn describe_shelves() {
+    describe_histogram!("shelf_sync_seconds", "time to sync the shelf's log");
+    describe_counter!("shelf_syncs_total", "syncs of the shelf's log");
+    describe_histogram!("shelf_batch_bytes", "bytes that one sync of the shelf's log covers");
+    describe_counter!(
+        "shelf_misreads_total",
+        "reads that failed and were repeated, by outcome: right later, or wrong each time"
+    );
+    describe_counter!(
+        "shelf_mended_pieces_total",
+        "damaged or missing pieces of messages that were replaced from another replica"
+    );
+    describe_counter!(
+        "shelf_failures_total",
+        "calls to the shelf's disk that failed, by class"
+    );
+    describe_counter!(
+        "shelf_mark_failures_total",
+        "marks of what the shelf has acknowledged that could not be written"
+    );
+}
+
+fn describe_transport() {
+    describe_counter!(
+        "holdfast_transport_calls_total",
+        "calls to other nodes, by class and outcome"
+    );
+    describe_counter!(
+        "holdfast_transport_bytes_total",
+        "bytes of calls to other nodes, by class"
+    );
+    describe_counter!(
+        "holdfast_transport_refused_handshakes_total",
+        "handshakes that were refused at the port for other nodes"
+    );
+    describe_counter!(
+        "holdfast_transport_refused_requests_total",
+        "requests of other nodes that were refused for overload, by class"
+    );
+}
+
+fn describe_mail_services() {
+    describe_counter!(
+        "holdfast_mta_sts_requests_total",
+        "requests for our MTA-STS policy, by result: served or unknown-host"
+    );
+    describe_counter!("holdfast_pop3_sent_bytes_total", "bytes sent over POP3");
+    describe_counter!("holdfast_pop3_deleted_total", "messages deleted over POP3");
+}
+
 fn describe_screening() {
     describe_counter!("holdfast_sender_checks_total", "checks of senders, by check and result");
     describe_counter!(
@@ -251,15 +300,15 @@ fn describe_screening() {
     );
     describe_counter!(
         "holdfast_sieve_runs_total",
-        "runs of an account's Sieve scripts on a message, by result"
+        "runs of an account's Sieve scripts on a message, by result: ok or failed"
     );
     describe_counter!(
         "holdfast_sieve_replies_total",
-        "vacation replies, rejections and notes about failed scripts, by result"
+        "vacation replies, rejections and notes about failed scripts, by result: sent or dropped"
     );
     describe_counter!(
         "holdfast_managesieve_commands_total",
-        "ManageSieve commands on scripts, by result"
+        "ManageSieve commands on scripts, by result: ok or refused"
     );
     describe_counter!(
         "holdfast_screened_total",
@@ -289,28 +338,40 @@ fn describe_screening() {
 }
 
 fn describe_ldap() {
-    describe_counter!("holdfast_ldap_requests_total", "LDAP requests, by operation and result");
+    describe_counter!(
+        "holdfast_ldap_requests_total",
+        "LDAP requests, by operation (bind, search, compare, extended or write) and result: ok, refused or unavailable"
+    );
     describe_histogram!(
         "holdfast_ldap_search_seconds",
         "time to run an LDAP search and send its entries"
     );
-    describe_counter!("holdfast_ldap_loads_total", "loads of the LDAP entries, by result");
-    describe_gauge!("holdfast_ldap_entries", "LDAP entries that this node has, by kind");
+    describe_counter!(
+        "holdfast_ldap_loads_total",
+        "loads of the LDAP entries, by result: ok or failed"
+    );
+    describe_gauge!(
+        "holdfast_ldap_entries",
+        "LDAP entries that this node has, by kind: person, team, application, or omitted for having an older entry's name"
+    );
 }
 
 fn describe_jmap() {
     describe_counter!(
         "holdfast_jmap_requests_total",
-        "JMAP requests, by endpoint and HTTP status"
+        "JMAP requests, by endpoint (session, api, upload, download or events) and HTTP status"
     );
-    describe_counter!("holdfast_jmap_calls_total", "JMAP method calls, by method and result");
+    describe_counter!(
+        "holdfast_jmap_calls_total",
+        "JMAP method calls, by method (its name, or unknown) and result: ok, or the type of the error"
+    );
     describe_counter!(
         "holdfast_jmap_submissions_total",
-        "attempts to send a JMAP submission, by result"
+        "attempts to send a JMAP submission, by result: sent, refused or deferred"
     );
     describe_counter!(
         "holdfast_jmap_sanitized_html_total",
-        "HTML bodies that went through the sanitiser, by result"
+        "sanitised HTML bodies, by result: ok; or refused (too complex) or failed (a bug), both shown as plain text"
     );
     describe_gauge!("holdfast_jmap_event_sources", "open JMAP event sources");
     describe_gauge!(
@@ -319,7 +380,7 @@ fn describe_jmap() {
     );
     describe_counter!(
         "holdfast_jmap_cache_evictions_total",
-        "accounts that the JMAP cache has dropped for lack of room"
+        "accounts that the JMAP cache has dropped for lack of room; if that is frequent, raise jmap_cache_messages"
     );
 }
 
@@ -343,7 +404,10 @@ fn describe_index() {
         "messages that this node has added to its search index"
     );
     counter!("holdfast_index_messages_total").increment(0);
-    describe_counter!("holdfast_index_reads_total", "reads of search index files, by result");
+    describe_counter!(
+        "holdfast_index_reads_total",
+        "reads of search index files, by result: ok, missing, damaged, outdated, failed or timeout"
+    );
     for result in ["ok", "missing", "damaged", "outdated", "failed", "timeout"] {
         counter!("holdfast_index_reads_total", "result" => result).increment(0);
     }

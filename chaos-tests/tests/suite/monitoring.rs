@@ -1,4 +1,4 @@
-//! Checks that nodes export every metric that the dashboard or an alert queries, and that the guide documents every alert.
+//! Checks that nodes export every metric that the dashboard or an alert queries, and that every alert says what to do.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -135,13 +135,15 @@ fn nodes_export_every_metric_used_by_dashboard_and_alerts() {
 }
 
 #[test]
-fn guide_documents_every_alert() {
+fn every_alert_says_what_to_do() {
     let rules = read("node/packaging/holdfast.rules.yml");
-    let guide = read("docs/admin/monitoring.md");
-    assert!(!alerts(&rules).is_empty());
-    let undocumented: Vec<&str> = alerts(&rules)
+    let alerts = alerts(&rules);
+    assert!(!alerts.is_empty());
+    let definitions = rules.split("- alert: ").skip(1);
+    let undocumented: Vec<&str> = alerts
         .into_iter()
-        .filter(|alert| !guide.contains(&format!("`{alert}`")))
+        .zip(definitions)
+        .filter_map(|(alert, definition)| (!definition.contains(" description: ")).then_some(alert))
         .collect();
     assert!(undocumented.is_empty(), "{undocumented:?}");
 }

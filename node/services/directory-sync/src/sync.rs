@@ -280,10 +280,13 @@ impl Worker for SourceSync {
     const NAME: &'static str = "ldap-source";
 
     async fn work(&self) {
-        describe_counter!(SYNCS_METRIC, "copies from the other directory server, by result");
+        describe_counter!(
+            SYNCS_METRIC,
+            "copies from the other directory server, by result: ok or failed"
+        );
         describe_counter!(
             CHECKS_METRIC,
-            "passwords that the other directory server was to check, by result"
+            "passwords that the other directory server was to check, by result: accepted, denied or unavailable"
         );
         describe_gauge!(
             SERVERS_METRIC,

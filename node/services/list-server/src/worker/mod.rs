@@ -200,7 +200,7 @@ impl Lists {
 fn describe_metrics() {
     describe_counter!(
         "holdfast_list_messages_total",
-        "messages to mailing lists, by what has become of them"
+        "messages to mailing lists, by result: accepted, held, rejected, discarded, command or bounce"
     );
     describe_counter!(
         "holdfast_list_copies_total",
