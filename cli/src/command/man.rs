@@ -4,10 +4,9 @@ use std::fs;
 use std::path::PathBuf;
 
 use anyhow::Context;
-use clap::CommandFactory;
 use serde::Serialize;
 
-use super::{Cli, Global};
+use super::{Global, help};
 
 /// Write the man pages, one for each command
 #[derive(clap::Args)]
@@ -28,7 +27,7 @@ struct ManPagesOutput {
 
 pub(super) fn run(global: &Global, man: &Man) -> anyhow::Result<()> {
     let dir = &man.out;
-    let result = fs::create_dir_all(dir).and_then(|()| clap_mangen::generate_to(Cli::command(), dir));
+    let result = fs::create_dir_all(dir).and_then(|()| clap_mangen::generate_to(help::command(), dir));
     result.with_context(|| format!("write the pages into {}", dir.display()))?;
     let dir = dir.display().to_string();
     global.report_done(

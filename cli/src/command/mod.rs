@@ -1,4 +1,5 @@
-//! The subcommands of `holdfast`, one file each. To add one, add a file, a variant of [`Command`] and a line in [`run`].
+//! The subcommands of `holdfast`, one file each. To add one, add a file, a variant of [`Command`], a line in [`run`], and its
+//! heading and JSON fields in [`help`].
 
 pub(crate) mod account;
 mod alias;
@@ -21,6 +22,7 @@ mod events;
 mod export;
 mod filter;
 mod group;
+pub mod help;
 mod import;
 mod index;
 mod init;
@@ -59,7 +61,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use anyhow::bail;
-use clap::{ColorChoice, CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
+use clap::{ColorChoice, FromArgMatches, Parser, Subcommand, ValueEnum};
 use cluster_config::ClusterConfig;
 use serde::Serialize;
 
@@ -207,7 +209,7 @@ impl Cli {
         // Help and usage errors need the color setting before the command line is parsed.
         let color = color_choice_from_args(&arguments);
         output::set_colors(color);
-        let mut command = Self::command().color(color);
+        let mut command = help::command().color(color);
         let matches = command.clone().get_matches_from(arguments);
         Self::from_arg_matches(&matches).unwrap_or_else(|error| error.format(&mut command).exit())
     }

@@ -1,5 +1,5 @@
 //! Checks the command line against its help and the documentation: every command has valid examples, every documented command
-//! exists, and docs/admin/json-and-exit-codes.md lists each exit status and each JSON field.
+//! exists, docs/admin/json-and-exit-codes.md lists each exit status, and the help describes each JSON field.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -14,6 +14,7 @@ use admin_api::{
 use clap::error::ErrorKind;
 use clap::{Command, CommandFactory, Parser};
 use cli::command::Cli;
+use cli::command::help::json_fields;
 use cli::levels::LevelStatus;
 use inspect::cluster_status::ClusterStatus;
 use serde::Serialize;
@@ -190,16 +191,34 @@ fn every_documented_command_parses() {
     assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
-/// The page on JSON and exit statuses.
-fn exit_codes_page() -> String {
-    fs::read_to_string(root().join("docs/admin/json-and-exit-codes.md")).unwrap()
+/// Whether a text names a level of the cluster by its number, as in "from level 14 on" or "[level](upgrade.md) 6".
+fn names_a_level(text: &str) -> bool {
+    text.to_lowercase().split("level").skip(1).any(|rest| {
+        let after_link = rest.strip_prefix("](").and_then(|link| link.split_once(')'));
+        let rest = after_link.map_or(rest, |(_, rest)| rest).trim_start_matches('s');
+        rest.trim_start()
+            .starts_with(|character: char| character.is_ascii_digit())
+    })
+}
+
+/// A new cluster has all levels, so only somebody who upgrades needs to know what came with which.
+#[test]
+fn only_the_upgrade_page_tells_administrators_about_levels() {
+    assert!(names_a_level("From level\n14 on") && names_a_level("It needs [level](upgrade.md#releases) 6."));
+    assert!(!names_a_level("the next [level](upgrade.md). 3 levels of folders"));
+    let is_for_developers = |path: &str| path.contains("docs/developer/");
+    let mut pages = pages();
+    pages.retain(|(path, page)| !is_for_developers(path) && names_a_level(page));
+    let names: Vec<_> = pages.iter().filter_map(|(path, _)| path.rsplit('/').next()).collect();
+    assert_eq!(names, ["upgrade.md"]);
 }
 
 #[test]
 fn every_exit_status_is_documented() {
-    let page = exit_codes_page();
+    let page = fs::read_to_string(root().join("docs/admin/json-and-exit-codes.md")).unwrap();
     let (_, statuses) = page.split_once("## Exit statuses\n").unwrap();
     let (statuses, _) = statuses.split_once("\n## ").unwrap();
+    let mut explained_count = 0;
     for (name, command) in commands() {
         let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
         let Some((_, status_text)) = help.split_once("Exit status") else {
@@ -209,9 +228,14 @@ fn every_exit_status_is_documented() {
         for number in numbers.filter(|number| !number.is_empty()) {
             assert!(statuses.contains(&format!("\n| {number} | ")), "{name}: {number}");
         }
-        let row = format!("\n| `{}` | ", name.trim_start_matches("holdfast "));
-        assert!(name == "holdfast" || statuses.contains(&row), "{name} has no row");
+        // Each command has its own reasons for status 3, and the page leaves them to the help.
+        assert!(status_text.contains(" 3 "), "{name} does not explain status 3");
+        explained_count += 1;
     }
+    assert!(
+        explained_count >= 39,
+        "only {explained_count} commands explain their exit statuses"
+    );
 }
 
 /// Collects the keys of a value, at any depth.
@@ -228,21 +252,18 @@ fn collect_keys(value: &Value, found_keys: &mut BTreeSet<String>) {
     }
 }
 
-/// Fails unless the page has every key of `value` in the row of `command`, or in the section that the row refers to.
+/// Fails unless the help describes every key of `value`, for each command that `commands` names in backquotes.
 #[track_caller]
-pub(super) fn assert_documented(command: &str, value: &impl Serialize) {
-    let page = exit_codes_page();
-    let (_, json) = page.split_once("\n## JSON\n").unwrap();
-    let (rows, status) = json.split_once("\n### `status`\n").unwrap();
-    let row = rows.lines().find(|line| line.starts_with(&format!("| {command} | ")));
-    let row = row.unwrap_or_else(|| panic!("no row for {command}"));
-    let section = if command == "`status`" { status } else { "" };
+pub(super) fn assert_documented(commands: &str, value: &impl Serialize) {
     let mut json_keys = BTreeSet::new();
     collect_keys(&serde_json::to_value(value).unwrap(), &mut json_keys);
     assert!(!json_keys.is_empty());
-    let is_documented = |key: &&String| [row, section].iter().any(|text| text.contains(&format!("`{key}`")));
-    let missing: Vec<_> = json_keys.iter().filter(|key| !is_documented(key)).collect();
-    assert!(missing.is_empty(), "{command} lacks {missing:?}");
+    for command in commands.split(", ") {
+        let fields = json_fields::describe(command.trim_matches('`'));
+        let is_documented = |key: &&String| fields.contains(&format!("`{key}`"));
+        let missing: Vec<_> = json_keys.iter().filter(|key| !is_documented(key)).collect();
+        assert!(missing.is_empty(), "{command} lacks {missing:?}");
+    }
 }
 
 fn text(text: &str) -> String {
