@@ -206,11 +206,12 @@ fn names_a_level(text: &str) -> bool {
 fn only_the_upgrade_page_tells_administrators_about_levels() {
     assert!(names_a_level("From level\n14 on") && names_a_level("It needs [level](upgrade.md#releases) 6."));
     assert!(!names_a_level("the next [level](upgrade.md). 3 levels of folders"));
-    let is_for_developers = |path: &str| path.contains("docs/developer/");
-    let mut pages = pages();
-    pages.retain(|(path, page)| !is_for_developers(path) && names_a_level(page));
-    let names: Vec<_> = pages.iter().filter_map(|(path, _)| path.rsplit('/').next()).collect();
-    assert_eq!(names, ["upgrade.md"]);
+    let is_exempt = |path: &str| path.contains("docs/developer/") || path.ends_with("docs/admin/upgrade.md");
+    let checked = pages().into_iter().filter(|(path, _)| !is_exempt(path));
+    let offenders: Vec<_> = checked
+        .filter_map(|(path, page)| names_a_level(&page).then_some(path))
+        .collect();
+    assert!(offenders.is_empty(), "{offenders:?}");
 }
 
 #[test]
