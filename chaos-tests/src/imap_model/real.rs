@@ -35,7 +35,7 @@ pub fn run(seeds: Range<u64>, protocols: Protocols, mut report: impl FnMut(u64, 
     let runtime = Builder::new_current_thread().enable_all().build().expect("a runtime");
     for first in seeds.clone().step_by(RUNS_PER_CLUSTER) {
         let runs: Vec<(u64, u32)> = (first..seeds.end).zip(1..).take(RUNS_PER_CLUSTER).collect();
-        let mut cluster = Cluster::start(Shape {
+        let mut cluster = Cluster::bootstrap(Shape {
             shelves: 1,
             accounts: runs.last().map_or(0, |(_, user)| *user),
             ..Shape::SMALL

@@ -11,16 +11,18 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::Instant;
 
-use cluster_config::{ClusterConfig, LOCK_FILE, PID_FILE};
+use cluster_config::{ClusterConfig, Inventory, LOCK_FILE, PID_FILE};
 use nix::fcntl::{Flock, FlockArg};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tempfile::TempDir;
 
+use super::backoff::Backoff;
 use super::demo::Demo;
-use super::limits::{GREETING_TIMEOUT, LOG_LINES, POLL_INTERVAL, START_TIMEOUT, WAIT_TIMEOUT};
+use super::limits::{GREETING_TIMEOUT, LOG_LINES, START_TIMEOUT, WAIT_TIMEOUT};
 use super::ports::Ports;
 use super::programs::Programs;
+use super::template::Template;
 use crate::fault_fs::{Calls, Fault, FaultId, Loss, LostData, Mount};
 
 /// The size of a cluster.
@@ -59,6 +61,10 @@ pub struct Cluster {
     /// The programs with which the next demo and the next node start.
     programs: Programs,
     demo: Option<Demo>,
+    /// Known if a demo of this run bootstrapped the cluster.
+    recovery_key: Option<String>,
+    /// Whether the cluster is a copy whose nodes have not registered their own ports yet.
+    has_template_ports: bool,
     /// Manually started nodes, by node number.
     children: Vec<(u16, Child)>,
     /// The mounts by node and shelf, if the shelves are on mounts.
@@ -66,34 +72,82 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    /// Bootstraps a cluster in its own directory and returns once it is ready.
+    /// Starts a cluster in its own directory and returns once it is ready. It may be a copy: see [`Self::prepare`].
     ///
     /// # Panics
     /// When the cluster does not become ready.
     #[must_use]
     pub fn start(shape: Shape) -> Self {
+        Self::start_with_spare_ports(shape, 0)
+    }
+
+    /// Like [`Self::start`], and reserves ports for nodes that a test adds later.
+    ///
+    /// # Panics
+    /// When the cluster does not become ready.
+    #[must_use]
+    pub fn start_with_spare_ports(shape: Shape, spare_nodes: u16) -> Self {
+        let mut cluster = match Template::of(shape) {
+            Some(template) => Self::copy(&template, shape, spare_nodes),
+            None => Self::new(shape, Ports::reserve(shape.nodes + spare_nodes), temporary_dir()),
+        };
+        cluster.start_demo();
+        cluster
+    }
+
+    /// Returns a stopped cluster, for [`Self::start_demo`]. Under cargo-nextest it is a copy of the run's template of this shape.
+    ///
+    /// # Panics
+    /// When the bootstrap fails.
+    #[must_use]
+    pub fn prepare(shape: Shape) -> Self {
+        match Template::of(shape) {
+            Some(template) => Self::copy(&template, shape, 0),
+            None => Self::bootstrap(shape).stopped(),
+        }
+    }
+
+    /// Like [`Self::start`], but never a copy. For tests that need a cluster without a past restart, and for shapes that only one
+    /// test has.
+    ///
+    /// # Panics
+    /// When the cluster does not become ready.
+    #[must_use]
+    pub fn bootstrap(shape: Shape) -> Self {
         Self::start_with(shape, Programs::under_test())
     }
 
-    /// Like [`Self::start`], with the programs of another release.
+    /// Like [`Self::bootstrap`], with the programs of another release.
     ///
     /// # Panics
     /// When the cluster does not become ready.
     #[must_use]
     pub fn start_with(shape: Shape, programs: &Programs) -> Self {
-        Self::start_with_spare_ports(shape, programs, 0)
-    }
-
-    /// Like [`Self::start_with`], and reserves ports for nodes that a test adds later.
-    ///
-    /// # Panics
-    /// When the cluster does not become ready.
-    #[must_use]
-    pub fn start_with_spare_ports(shape: Shape, programs: &Programs, spare_nodes: u16) -> Self {
-        let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
-        let mut cluster = Self::new(shape, spare_nodes, root.expect("a directory can be made"));
+        let mut cluster = Self::new(shape, Ports::reserve(shape.nodes), temporary_dir());
         cluster.install(programs);
         cluster.start_demo();
+        cluster
+    }
+
+    /// Bootstraps and stops the cluster that becomes a template.
+    pub(super) fn bootstrap_template(shape: Shape) -> Self {
+        let mut cluster = Self::new(shape, Ports::reserve_for_template(shape.nodes), temporary_dir());
+        cluster.start_demo();
+        cluster.stopped()
+    }
+
+    fn stopped(mut self) -> Self {
+        let exit_statuses = self.stop();
+        assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
+        self
+    }
+
+    fn copy(template: &Template, shape: Shape, spare_nodes: u16) -> Self {
+        let mut cluster = Self::new(shape, Ports::reserve(shape.nodes + spare_nodes), temporary_dir());
+        template.copy_to(&cluster.dir);
+        cluster.rewrite_ports();
+        cluster.recovery_key = Some(template.recovery_key());
+        cluster.has_template_ports = true;
         cluster
     }
 
@@ -103,8 +157,7 @@ impl Cluster {
     /// When `archive` is not such a directory, packed by tar and zstd.
     #[must_use]
     pub fn unpack(archive: &Path) -> Self {
-        let root = tempfile::Builder::new().prefix("holdfast-").tempdir();
-        let root = root.expect("a directory can be made");
+        let root = temporary_dir();
         let dir = root.path().join(DIR);
         fs::create_dir(&dir).expect("the directory is new");
         let mut tar = Command::new("tar");
@@ -120,20 +173,22 @@ impl Cluster {
             // The demo does not create missing accounts.
             accounts: 0,
         };
-        let cluster = Self::new(shape, 0, root);
+        let cluster = Self::new(shape, Ports::reserve(shape.nodes), root);
         cluster.rewrite_ports();
         cluster
     }
 
     /// Creates a cluster that is not running yet.
-    fn new(shape: Shape, spare_nodes: u16, root: TempDir) -> Self {
+    fn new(shape: Shape, ports: Ports, root: TempDir) -> Self {
         Self {
             shape,
             dir: root.path().join(DIR),
             root: Some(root),
-            ports: Ports::reserve(shape.nodes + spare_nodes),
+            ports,
             programs: Programs::under_test().clone(),
             demo: None,
+            recovery_key: None,
+            has_template_ports: false,
             children: Vec::new(),
             mounts: BTreeMap::new(),
         }
@@ -166,9 +221,7 @@ impl Cluster {
     /// When the cluster does not become ready, or nothing can be mounted.
     #[must_use]
     pub fn start_on_mounts(shape: Shape, seed: u64) -> Self {
-        let mut cluster = Self::start(shape);
-        let exit_statuses = cluster.stop();
-        assert!(exit_statuses.iter().all(ExitStatus::success), "{exit_statuses:?}");
+        let mut cluster = Self::prepare(shape);
         // A short probation lets leaders return within the time of a test.
         cluster.add_setting("limits", "shelf_probation_s = 2");
         for node in cluster.nodes() {
@@ -233,7 +286,7 @@ impl Cluster {
         lost
     }
 
-    /// Runs the demo on the cluster's directory, after [`Self::stop`] or [`Self::unpack`], and returns its `ready` line.
+    /// Runs the demo on the cluster's directory, while it is stopped, and returns its `ready` line.
     ///
     /// # Panics
     /// When the demo does not become ready, or is already running.
@@ -261,8 +314,37 @@ impl Cluster {
             .args(["--groups", &groups.to_string(), "--accounts", &accounts.to_string()])
             .args(["--base-port", &self.ports.base.to_string()])
             .args(arguments);
-        self.demo = Some(Demo::start(demo));
-        self.demo.as_mut().expect("just set").line("ready", START_TIMEOUT)
+        let demo = self.demo.insert(Demo::start(demo));
+        let ready_line = demo.line("ready", START_TIMEOUT);
+        let mut lines = demo.skipped_lines.iter();
+        if let Some(line) = lines.find(|line| line.starts_with("recovery key of this cluster")) {
+            self.recovery_key = line.rsplit_once(' ').map(|(_, key)| key.to_owned());
+        }
+        if std::mem::take(&mut self.has_template_ports) {
+            self.wait_until_ports_are_registered();
+        }
+        ready_line
+    }
+
+    /// Waits until every node knows the ports of all nodes. Until then, the status reports that the cluster file differs.
+    fn wait_until_ports_are_registered(&self) {
+        let expected = Vec::from_iter(self.nodes().map(|node| Some(self.port(node, 900))));
+        for node in self.nodes() {
+            wait_for(&format!("n{node} knows the ports of all nodes"), || {
+                let entries = Inventory::load(&self.node_dir(node)).ok()??.nodes;
+                let ports = entries.iter().map(|entry| entry.reach.as_ref()?.node_port);
+                ports.eq(expected.iter().copied()).then_some(())
+            });
+        }
+    }
+
+    /// The recovery key that the demo showed at the bootstrap.
+    ///
+    /// # Panics
+    /// When the cluster was unpacked.
+    #[must_use]
+    pub fn recovery_key(&self) -> &str {
+        self.recovery_key.as_deref().expect("the demo showed a recovery key")
     }
 
     /// Kills all nodes and moves their directory to the returned path. The cluster is then a new demo with at most as many nodes,
@@ -537,9 +619,8 @@ impl Cluster {
         exit_statuses
     }
 
-    /// Kills nodes that the demo could not stop, so that none outlives its test. A node is identified by the file in its command
-    /// line.
-    fn kill_leftover_nodes(&self) {
+    /// Kills all nodes, so that none outlives its test. A node is identified by the file in its command line.
+    fn kill_remaining_nodes(&self) {
         let file = self.file().into_os_string().into_encoded_bytes();
         for entry in fs::read_dir("/proc").into_iter().flatten().flatten() {
             let command_line = fs::read(entry.path().join("cmdline")).unwrap_or_default();
@@ -583,10 +664,13 @@ impl Drop for Cluster {
         }
         // A node whose calls hang does not stop.
         self.mounts.values().for_each(Mount::heal);
+        // A clean stop would take seconds, and nothing needs the data.
+        self.kill_remaining_nodes();
         if let Some(demo) = self.demo.take() {
             demo.stop(Signal::SIGTERM);
+            // A demo that was not ready may have started more nodes.
+            self.kill_remaining_nodes();
         }
-        self.kill_leftover_nodes();
         for (_, child) in &mut self.children {
             let _ = child.kill();
             let _ = child.wait();
@@ -594,6 +678,11 @@ impl Drop for Cluster {
         // Unmount before their parent directory is removed.
         self.mounts.clear();
     }
+}
+
+fn temporary_dir() -> TempDir {
+    let dir = tempfile::Builder::new().prefix("holdfast-").tempdir();
+    dir.expect("a directory can be made")
 }
 
 /// Whether a server on this port sends a greeting.
@@ -612,6 +701,7 @@ fn sends_greeting(port: u16) -> bool {
 /// On a timeout.
 pub(super) fn wait_for<T>(condition: &str, mut poll: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + WAIT_TIMEOUT;
+    let mut backoff = Backoff::new();
     loop {
         if let Some(found) = poll() {
             return found;
@@ -621,6 +711,6 @@ pub(super) fn wait_for<T>(condition: &str, mut poll: impl FnMut() -> Option<T>) 
             "waited for {} s: {condition}",
             WAIT_TIMEOUT.as_secs()
         );
-        thread::sleep(POLL_INTERVAL);
+        backoff.sleep();
     }
 }

@@ -7,13 +7,17 @@ pub const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long mail may stay queued after its groups were unreachable. Queued mail is retried at least every five minutes.
 pub const QUEUE_DRAIN_TIMEOUT: Duration = Duration::from_secs(420);
 /// Consecutive polls that must find the queue empty. The queried replica may not know of recently queued mail yet.
-pub const EMPTY_QUEUE_POLLS: u32 = 20;
+pub const EMPTY_QUEUE_POLLS: u32 = 5;
 /// Timeout for starting a cluster, including its bootstrap. The demo's own timeout is shorter.
 pub const START_TIMEOUT: Duration = Duration::from_secs(240);
 /// Timeout for stopping a cluster. The demo's own timeout is shorter.
 pub const STOP_TIMEOUT: Duration = Duration::from_secs(60);
 /// Poll interval while waiting for a state.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// Poll interval of a long wait, and of polls that start the operator's tool.
+pub const SLOW_POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// Age at which the cluster templates of a test run are removed. No run takes this long.
+pub const TEMPLATE_TTL: Duration = Duration::from_secs(6 * 3_600);
 /// Timeout for a rebalance of a few hundred megabytes.
 pub const REBALANCE_TIMEOUT: Duration = Duration::from_secs(900);
 /// Poll interval while waiting for a rebalance.
@@ -31,4 +35,5 @@ pub const LOG_LINES: usize = 30;
 
 const _: () = assert!(REPLY_TIMEOUT.as_secs() < WAIT_TIMEOUT.as_secs());
 const _: () = assert!(WAIT_TIMEOUT.as_secs() < START_TIMEOUT.as_secs());
-const _: () = assert!(POLL_INTERVAL.as_millis() < GREETING_TIMEOUT.as_millis());
+const _: () = assert!(POLL_INTERVAL.as_millis() < SLOW_POLL_INTERVAL.as_millis());
+const _: () = assert!(SLOW_POLL_INTERVAL.as_millis() < GREETING_TIMEOUT.as_millis());

@@ -6,6 +6,7 @@
 //!
 //! Must not know: the internals of a node. It uses only ports, signals, documented files, and the operator's tool.
 
+mod backoff;
 pub mod client;
 mod cluster;
 mod demo;
@@ -13,6 +14,7 @@ pub mod limits;
 mod ports;
 mod private_network;
 mod programs;
+mod template;
 mod tool;
 
 pub use cluster::{Cluster, Shape};

@@ -17,6 +17,8 @@ const BASE_PORT_MAX: u16 = 31 * PORTS_PER_NODE;
 /// The offset of the guard port, which no service uses.
 const GUARD_OFFSET: u16 = 899;
 const QUIC_OFFSET: u16 = 900;
+/// Added to the base port of a template. No service has the resulting offsets for QUIC and for the admin API.
+const TEMPLATE_SHIFT: u16 = 2;
 /// The TCP port offsets that a node may use.
 const TCP_OFFSETS: [u16; 16] = [24, 25, 53, 80, 90, 91, 110, 143, 190, 389, 443, 465, 587, 636, 993, 995];
 
@@ -32,10 +34,20 @@ impl Ports {
     /// # Panics
     /// On a timeout.
     pub(super) fn reserve(nodes: u16) -> Self {
+        Self::reserve_shifted(nodes, 0)
+    }
+
+    /// Reserves ports that no copy of a template ever has. The nodes of a copy also try the template's addresses until they have
+    /// registered their own, and would accept a node of another copy there, because it has the same key.
+    pub(super) fn reserve_for_template(nodes: u16) -> Self {
+        Self::reserve_shifted(nodes, TEMPLATE_SHIFT)
+    }
+
+    fn reserve_shifted(nodes: u16, shift: u16) -> Self {
         let deadline = Instant::now() + WAIT_TIMEOUT;
         loop {
             let bases = (BASE_PORT_MIN..=BASE_PORT_MAX - PORTS_PER_NODE * nodes).step_by(usize::from(PORTS_PER_NODE));
-            if let Some(ports) = bases.into_iter().find_map(|base| Self::try_reserve(base, nodes)) {
+            if let Some(ports) = bases.into_iter().find_map(|base| Self::try_reserve(base, nodes, shift)) {
                 return ports;
             }
             assert!(
@@ -46,19 +58,22 @@ impl Ports {
         }
     }
 
-    fn try_reserve(base: u16, nodes: u16) -> Option<Self> {
+    fn try_reserve(base: u16, nodes: u16, shift: u16) -> Option<Self> {
         let guard = |node: u16| {
             let address = |port: u16| ("127.0.0.1", base + PORTS_PER_NODE * node + port);
             let guard = UdpSocket::bind(address(GUARD_OFFSET)).ok()?;
-            UdpSocket::bind(address(QUIC_OFFSET)).ok()?;
+            UdpSocket::bind(address(QUIC_OFFSET + shift)).ok()?;
             TCP_OFFSETS
                 .iter()
-                .try_for_each(|port| TcpListener::bind(address(*port)).map(drop))
+                .try_for_each(|port| TcpListener::bind(address(port + shift)).map(drop))
                 .ok()?;
             Some(guard)
         };
         let guards = (1..=nodes).map(guard).collect::<Option<_>>()?;
-        Some(Self { base, _guards: guards })
+        Some(Self {
+            base: base + shift,
+            _guards: guards,
+        })
     }
 }
 
@@ -70,6 +85,6 @@ mod tests {
     fn two_clusters_get_different_ports() {
         let (one, other) = (Ports::reserve(3), Ports::reserve(3));
         assert!(one.base.abs_diff(other.base) >= 3 * PORTS_PER_NODE);
-        assert!(Ports::try_reserve(one.base + PORTS_PER_NODE, 3).is_none());
+        assert!(Ports::try_reserve(one.base + PORTS_PER_NODE, 3, 0).is_none());
     }
 }

@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::client::retry_while_temporary;
 use super::cluster::{Cluster, wait_for};
-use super::limits::{EMPTY_QUEUE_POLLS, POLL_INTERVAL, QUEUE_DRAIN_TIMEOUT};
+use super::limits::{EMPTY_QUEUE_POLLS, QUEUE_DRAIN_TIMEOUT, SLOW_POLL_INTERVAL};
 use super::programs::Programs;
 
 /// Replicas of a group, if there are enough shelves.
@@ -197,7 +197,7 @@ impl Cluster {
                 Instant::now() < deadline,
                 "queued mail was not delivered in time: {waiting:#?}"
             );
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep(SLOW_POLL_INTERVAL);
         }
     }
 

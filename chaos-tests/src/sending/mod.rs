@@ -111,8 +111,7 @@ pub fn run(faults: &[SenderFault]) -> Result<Report, String> {
 /// When the cluster does not start.
 #[must_use]
 pub fn start_relaying_cluster(shape: Shape, port: u16) -> Cluster {
-    let mut cluster = Cluster::start(shape);
-    cluster.stop();
+    let mut cluster = Cluster::prepare(shape);
     relay_to(&cluster, port);
     cluster.start_demo();
     cluster

@@ -4,7 +4,7 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
 
@@ -28,7 +28,7 @@ fn wait_for_status(cluster: &Cluster, is_reached: impl Fn(&Value) -> bool) {
             return;
         }
         assert!(started.elapsed() < WAIT_TIMEOUT, "{status}");
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(SLOW_POLL_INTERVAL);
     }
 }
 

@@ -180,16 +180,13 @@ impl Follower {
 
 #[test]
 fn mail_survives_a_node_kill_and_a_demo_restart() {
-    let mut demo = Cluster::start(Shape::SMALL);
+    let mut demo = Cluster::bootstrap(Shape::SMALL);
     demo.wait_until_fully_replicated();
     let (status, _) = demo.status();
     assert_eq!(status["survives_now"], "the loss of any one node with all its shelves");
 
     // The system group stores the material for issuing certificates, and the recovery key unlocks it.
-    let (_, recovery_key) = demo
-        .output_line_starting_with("recovery key of this cluster")
-        .rsplit_once(' ')
-        .unwrap();
+    let recovery_key = demo.recovery_key();
     let out = demo.dir().join("new-n2");
     let arguments = ["ca", "issue", "--node", "n2", "--out", out.to_str().unwrap()];
     let issue_output = demo.tool_with_stdin(recovery_key, &arguments);

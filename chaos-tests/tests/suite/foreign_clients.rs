@@ -292,7 +292,7 @@ fn uids(read: &[FetchedMessage]) -> BTreeMap<&str, Vec<u32>> {
 
 #[test]
 fn every_message_arrives_once_and_unchanged() {
-    let cluster = Cluster::start(Shape {
+    let cluster = Cluster::bootstrap(Shape {
         groups: 6,
         accounts: ACCOUNTS,
         ..Shape::SMALL
@@ -358,7 +358,7 @@ fn read_with_curl(cluster: &Cluster, read: &[FetchedMessage], dir: &Path) {
 
 #[test]
 fn multiappend_is_atomic() {
-    let cluster = Cluster::start(Shape {
+    let cluster = Cluster::bootstrap(Shape {
         groups: 2,
         accounts: 1,
         ..Shape::SMALL

@@ -12,7 +12,7 @@ use std::thread;
 
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
 use chaos_tests::process::limits::POLL_INTERVAL;
-use chaos_tests::process::{Cluster, Programs, Shape, directory};
+use chaos_tests::process::{Cluster, Shape, directory};
 use cluster_config::{INVENTORY_FILE, Inventory};
 
 const USER: &str = "user1@demo.test";
@@ -25,7 +25,7 @@ fn node_and_shelf_changes_work_under_client_load() {
         groups: 1,
         accounts: 1,
     };
-    let mut cluster = Cluster::start_with_spare_ports(shape, Programs::under_test(), 1);
+    let mut cluster = Cluster::start_with_spare_ports(shape, 1);
     let mut reader = Imap::log_in(cluster.port(1, 143), USER, "demo").expect("it is served");
     let (port, (stop, stopped)) = (cluster.port(1, 24), mpsc::channel::<()>());
     let sender = thread::spawn(move || {
@@ -202,10 +202,7 @@ fn assert_refusal_survives_restarts(cluster: &mut Cluster) {
 
 /// Follows the steps that the tool prints.
 fn join(cluster: &mut Cluster, verb: &str, node: u16) {
-    let (_, key) = cluster
-        .output_line_starting_with("recovery key of this cluster")
-        .rsplit_once(' ')
-        .expect("a key");
+    let key = cluster.recovery_key();
     let arguments = ["node", verb, &format!("n{node}"), "--here"];
     check_output(&cluster.tool_with_stdin(key, &arguments), 0, "as that user").unwrap();
     check_output(&cluster.tool(&arguments), 0, "was already registered").unwrap();

@@ -7,7 +7,7 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::process::client::{ClientError, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use chaos_tests::sending::start_relaying_cluster;
 use serde_json::Value;
@@ -130,7 +130,7 @@ fn nodes_export_every_metric_used_by_dashboard_and_alerts() {
             return;
         }
         assert!(Instant::now() < deadline, "no node shows {missing:?}, but {exported:?}");
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(SLOW_POLL_INTERVAL);
     }
 }
 

@@ -6,7 +6,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use chaos_tests::process::client::{Pop3, Smtp, SmtpProtocol};
-use chaos_tests::process::limits::{POLL_INTERVAL, QUEUE_DRAIN_TIMEOUT, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{QUEUE_DRAIN_TIMEOUT, SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
@@ -54,7 +54,7 @@ fn count(cluster: &Cluster, node: u16, account: usize) -> usize {
 
 #[test]
 fn i05_m13_unreachable_recipients_get_the_message_later_exactly_once() {
-    let mut cluster = Cluster::start(SHAPE);
+    let mut cluster = Cluster::bootstrap(SHAPE);
     let placement = placement(&cluster.status().0);
     let down = two_to_kill(&placement);
     let entry_node = cluster.nodes().find(|node| !down.contains(node)).unwrap();
@@ -86,7 +86,7 @@ fn i05_m13_unreachable_recipients_get_the_message_later_exactly_once() {
     let deadline = Instant::now() + WAIT_TIMEOUT;
     let mut queued = cluster.queued();
     while queued.is_empty() && Instant::now() < deadline {
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(SLOW_POLL_INTERVAL);
         queued = cluster.queued();
     }
     assert!(

@@ -184,7 +184,7 @@ fn restore_past_archive_end_is_refused_only_if_changes_are_missing() {
 fn a_restore_finds_a_moved_account_an_erased_one_and_the_removed_members_of_a_list() {
     const OTHER: &str = "user2@demo.test";
     const LIST: &str = "news@demo.test";
-    let cluster = Cluster::start(Shape { groups: 2, ..SHAPE });
+    let cluster = Cluster::bootstrap(Shape { groups: 2, ..SHAPE });
     let (dir, csv) = (
         cluster.dir().with_file_name("archive"),
         cluster.dir().with_file_name("members.csv"),

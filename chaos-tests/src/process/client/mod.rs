@@ -11,7 +11,6 @@ mod smtp;
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;
-use std::thread;
 use std::time::Instant;
 
 pub use imap::{Appended, Fetched, Imap, Selected};
@@ -19,7 +18,8 @@ pub use jmap::{EventSource, Jmap, JmapServer, jmap_request};
 pub use pop3::Pop3;
 pub use smtp::{RecipientOutcome, Smtp, SmtpProtocol};
 
-use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, POLL_INTERVAL, REPLY_TIMEOUT, WAIT_TIMEOUT};
+use super::backoff::Backoff;
+use super::limits::{LINE_BYTES_MAX, LITERAL_BYTES_MAX, REPLY_TIMEOUT, WAIT_TIMEOUT};
 
 /// Why a command failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -65,9 +65,10 @@ pub fn retry_while_temporary<T, E>(
     mut attempt: impl FnMut() -> Result<T, E>,
 ) -> Result<T, E> {
     let deadline = Instant::now() + WAIT_TIMEOUT;
+    let mut backoff = Backoff::new();
     loop {
         match attempt() {
-            Err(error) if is_temporary(&error) && Instant::now() < deadline => thread::sleep(POLL_INTERVAL),
+            Err(error) if is_temporary(&error) && Instant::now() < deadline => backoff.sleep(),
             outcome => return outcome,
         }
     }

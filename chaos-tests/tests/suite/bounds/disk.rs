@@ -10,7 +10,7 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{POLL_INTERVAL, SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 
 use super::support::{BackgroundClient, RawImap};
@@ -106,7 +106,7 @@ impl Rig {
                 return;
             }
             assert!(Instant::now() < deadline, "n{node} is not said to be full: {status:#}");
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep(SLOW_POLL_INTERVAL);
         }
     }
 

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::thread;
 use std::time::Instant;
 
-use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use rcgen::{CertificateParams, KeyPair, date_time_ymd};
 
@@ -48,7 +48,7 @@ impl Rig {
                 return;
             }
             assert!(Instant::now() < deadline, "{expected_reason:?} is not said: {shelf}");
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep(SLOW_POLL_INTERVAL);
         }
     }
 

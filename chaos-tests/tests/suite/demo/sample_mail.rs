@@ -27,7 +27,7 @@ fn restart_with_sample_mail(demo: &mut Cluster) {
 
 #[test]
 fn sample_mail_is_added_once_and_only_to_an_empty_account() {
-    let mut demo = Cluster::start(Shape {
+    let mut demo = Cluster::bootstrap(Shape {
         nodes: 1,
         ..Shape::SMALL
     });

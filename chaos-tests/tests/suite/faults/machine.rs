@@ -8,7 +8,7 @@ use std::thread;
 use std::time::Instant;
 
 use chaos_tests::fault_fs::{Fault, Loss, may_mount};
-use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{POLL_INTERVAL, SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use nix::sys::signal::{Signal, kill};
 use serde_json::Value;
@@ -55,10 +55,7 @@ fn lose_and_restore(cluster: &mut Cluster) {
 
 /// Recreates a node's state directory, and starts the node.
 fn restore(cluster: &mut Cluster, node: u16, new_shelves: &[&str]) {
-    let (_, key) = cluster
-        .output_line_starting_with("recovery key of this cluster")
-        .rsplit_once(' ')
-        .expect("a key");
+    let key = cluster.recovery_key();
     let node_name = format!("n{node}");
     let arguments = [&["node", "restore", &node_name], new_shelves].concat();
     let restored = cluster.tool_with_stdin(key, &arguments);
@@ -231,7 +228,7 @@ fn group_recover_restores_service_after_losing_two_of_three_nodes() {
     let deadline = Instant::now() + WAIT_TIMEOUT;
     while !is_reported(&tool(&cluster, &["events"], true)) {
         assert!(Instant::now() < deadline, "nobody tells that two nodes are silent");
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(SLOW_POLL_INTERVAL);
     }
 
     // The first call only reports, and changes nothing.
@@ -310,7 +307,7 @@ fn given_up_nodes_follow_the_recovery_once_they_learn_of_it() {
 
 #[test]
 fn single_shelf_without_acknowledgement_record_serves_its_data() {
-    let mut cluster = Cluster::start(Shape {
+    let mut cluster = Cluster::bootstrap(Shape {
         nodes: 1,
         shelves: 1,
         ..TWO_SHELVES

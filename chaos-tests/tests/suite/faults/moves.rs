@@ -5,7 +5,7 @@ use std::time::Instant;
 
 use chaos_tests::fault_fs::{Fault, LinkError, may_mount};
 use chaos_tests::process::client::{ClientError, Imap, Smtp, SmtpProtocol, retry_while_temporary};
-use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{POLL_INTERVAL, SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::{Value, json};
 
@@ -41,7 +41,7 @@ fn wait_for_replica_count(cluster: &Cluster, shelf: &str, condition: impl Fn(usi
             "{shelf} has {} copies",
             replica_count_on(cluster, shelf)
         );
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(SLOW_POLL_INTERVAL);
     }
 }
 
@@ -217,6 +217,6 @@ fn wait_for_event(cluster: &Cluster, kind: &str) {
         .any(|told| told == kind)
     {
         assert!(started_at.elapsed() < WAIT_TIMEOUT, "{kind} is not told");
-        thread::sleep(POLL_INTERVAL);
+        thread::sleep(SLOW_POLL_INTERVAL);
     }
 }

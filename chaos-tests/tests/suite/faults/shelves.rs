@@ -7,7 +7,7 @@ use std::time::Instant;
 
 use chaos_tests::fault_fs::{Calls, Fault, FileKind, Files, LinkError, may_mount};
 use chaos_tests::process::client::Imap;
-use chaos_tests::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
+use chaos_tests::process::limits::{SLOW_POLL_INTERVAL, WAIT_TIMEOUT};
 use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
@@ -75,7 +75,7 @@ impl Rig {
             .all(is_elsewhere)
         {
             assert!(Instant::now() < deadline, "n{node} still leads");
-            thread::sleep(POLL_INTERVAL);
+            thread::sleep(SLOW_POLL_INTERVAL);
         }
     }
 

@@ -12,7 +12,7 @@ use std::thread;
 use chaos_tests::machines::check_host_support;
 use chaos_tests::process::client::retry_while_temporary;
 use chaos_tests::process::limits::WAIT_TIMEOUT;
-use chaos_tests::process::{Cluster, PrivateNetwork, Programs, Shape};
+use chaos_tests::process::{Cluster, PrivateNetwork, Shape};
 use cluster_config::tls;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -182,7 +182,7 @@ impl Fixture {
             groups: 1,
             accounts: 1,
         };
-        let mut cluster = Cluster::start_with_spare_ports(shape, Programs::under_test(), 1);
+        let mut cluster = Cluster::start_with_spare_ports(shape, 1);
         expect(&cluster, "certificate list", 1, "without [acme]");
         let pebble = Pebble::new("127.0.0.1");
         let binding = pebble.require_account_binding();

@@ -254,8 +254,7 @@ fn wait_for_renewals(cluster: &Cluster, expected: &[u32]) {
 }
 
 fn with_recovery_key(cluster: &Cluster, arguments: &[&str]) {
-    let key_line = cluster.output_line_starting_with("recovery key of this cluster");
-    let (_, key) = key_line.rsplit_once(' ').expect("a key");
+    let key = cluster.recovery_key();
     check_output(&cluster.tool_with_stdin(key, arguments), 0, "").unwrap();
 }
 

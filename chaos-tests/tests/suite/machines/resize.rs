@@ -7,7 +7,7 @@ use std::thread;
 
 use chaos_tests::process::client::{ClientError, Imap, retry_while_temporary};
 use chaos_tests::process::limits::POLL_INTERVAL;
-use chaos_tests::process::{Cluster, Programs, Shape};
+use chaos_tests::process::{Cluster, Shape};
 use serde_json::Value;
 
 use super::{USER, check_output, deliver, eventually, expect, join, wait_until};
@@ -22,7 +22,7 @@ fn one_shelf_grows_to_three_nodes_and_five_voters_and_back_under_clients() {
         groups: 1,
         accounts: 1,
     };
-    let mut cluster = Cluster::start_with_spare_ports(shape, Programs::under_test(), 2);
+    let mut cluster = Cluster::start_with_spare_ports(shape, 2);
     let mut reader = Imap::log_in(cluster.port(1, 143), USER, "demo").expect("it is served");
     let (port, (stop, stopped)) = (cluster.port(1, 24), mpsc::channel::<()>());
     deliver(port, 0);
