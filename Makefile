@@ -144,25 +144,27 @@ demo: build
 # cargo-nextest runs tests of all programs side by side, where it is installed.
 NEXTEST := $(shell command -v cargo-nextest)
 ifdef NEXTEST
-RUN_TESTS := cargo nextest run
+BUILD_TESTS := cargo nextest run --workspace --locked --no-run
+RUN_TESTS := .ci/nextest
 else
-RUN_TESTS := cargo test
+BUILD_TESTS := cargo test --workspace --locked --no-run
+RUN_TESTS := cargo test --workspace --locked
 endif
 
 build-tests: deps-test build-all
-	$(RUN_TESTS) --workspace --locked --no-run
+	$(BUILD_TESTS)
 
 # The tests of webmail run in its directory, so they get absolute paths.
 test test-long: export HOLDFAST_PROGRAMS := $(abspath $(CARGO_TARGET_DIR)/debug)
 RUN_WEBMAIL_TESTS := $(NPM) test -- tests/unit/*.test.ts tests/browser/walk.test.ts tests/browser/walls.test.ts
 
 test: deps-test webmail
-	$(RUN_TESTS) --workspace --locked
+	$(RUN_TESTS)
 	$(RUN_WEBMAIL_TESTS)
 
 # Needs cargo-nextest; without it, `make test` runs these tests too.
 test-long: deps-test webmail
-	cargo nextest run --workspace --locked --profile long
+	.ci/nextest long
 	$(RUN_WEBMAIL_TESTS)
 
 # The table of scenarios. Each is a target, and has these fields:
