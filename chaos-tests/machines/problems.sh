@@ -15,7 +15,7 @@ eventually() {
     local deadline=$((SECONDS + 90))
     until "$@" 2>errors; do
         ((SECONDS < deadline)) || { echo "timed out: $*"; cat errors; return 1; } >&2
-        sleep 0.3
+        sleep 1
     done
 }
 

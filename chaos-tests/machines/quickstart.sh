@@ -61,8 +61,9 @@ read_inbox() {
     curl_at "$1" "imaps://mail.example.org/INBOX;MAILINDEX=[1-$count]"
 }
 
-three_machines_are_set_up_despite_a_kill_in_each_step() {
-    local options=$THREE_MACHINES
+# The arguments are the steps, of 1 to 11, in which quickstart is killed.
+three_machines_are_set_up_despite_kills() {
+    local options=$THREE_MACHINES pid
     install_on_n1
     for node in n1 n2 n3; do start_fake_filter $node; done
     start_smarthost
@@ -74,16 +75,14 @@ three_machines_are_set_up_despite_a_kill_in_each_step() {
     on n1 '! blkid --probe /dev/sdb && [ ! -e /etc/holdfast ]'
     on n3 '[ "$(e2label /dev/sdc)" = home ] && wipefs -q --all /dev/sdc'
 
-    for step in $(seq 11); do
+    for step in "$@"; do
         : >log
         quickstart "$options" >log 2>&1 &
-        until grep -q "^\[$step/11\]" log; do
-            kill -0 $! || expect log "[$step/11]"
-            sleep 0.01
-        done
+        pid=$!
+        grep -q "^\[$step/11\]" <(tail -n +1 -s 0.01 --pid="$pid" -f log) || expect log "[$step/11]"
         # The last steps may end by themselves first.
         kill -9 "$(pgrep -f '^holdfast quickstart')" 2>/dev/null || true
-        wait $! || true
+        wait "$pid" || true
         cat log >>all-logs
     done
     rm -f relayed

@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use mail_model::Level;
 use tempfile::TempDir;
 
-use crate::campaign::{self, Counts, SHAPE, Violation, World};
+use crate::campaign::{self, Counts, Load, SHAPE, Violation, World};
 use crate::process::{self, Cluster, Programs};
 
 /// Seed for the messages.
@@ -81,6 +81,18 @@ pub fn simulate_older() -> TempDir {
 /// # Panics
 /// When a node or the operator's tool does not do what it should.
 pub fn run(older: &Path) -> Result<Report, Violation> {
+    run_with_load(Load::Always, older)
+}
+
+/// [`run`] for the test suite: clients send at their full pace only while a node stops and while the level is raised.
+///
+/// # Errors
+/// As [`run`].
+pub fn run_in_suite(older: &Path) -> Result<Report, Violation> {
+    run_with_load(Load::AroundFaults, older)
+}
+
+fn run_with_load(load: Load, older: &Path) -> Result<Report, Violation> {
     let older = Programs::in_dir(older);
     let mut cluster = Cluster::start_with(SHAPE, &older);
     let older_max_level = cluster.status().0["nodes"][0]["knows"].as_u64();
@@ -93,9 +105,11 @@ pub fn run(older: &Path) -> Result<Report, Violation> {
             older: &older,
             older_max_level,
             started,
+            load,
         };
         level = upgrade.run()?;
         took = started.elapsed();
+        world.wait_for_each_operation();
         Ok(())
     })?;
     Ok(Report {
@@ -113,6 +127,7 @@ struct Upgrade<'u> {
     /// See [`Report`].
     older_max_level: Option<u64>,
     started: Instant,
+    load: Load,
 }
 
 impl Upgrade<'_> {
@@ -128,6 +143,7 @@ impl Upgrade<'_> {
             }
             None => self.full_restart(newer)?,
         }
+        self.world.restore_load();
         let level = self.cluster.finish_upgrade();
         self.print_progress(&format!("level {level} is in force"));
         if self.older_max_level < Some(level) {
@@ -170,8 +186,12 @@ impl Upgrade<'_> {
     }
 
     fn stop(&mut self, node: u16) {
+        self.world.restore_load();
         self.world.mark_down(node);
         self.cluster.stop_node(node);
+        if self.load == Load::AroundFaults {
+            self.world.reduce_load();
+        }
     }
 
     /// Starts a node, and waits until the next one may be stopped.

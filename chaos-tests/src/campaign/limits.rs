@@ -32,9 +32,11 @@ pub(super) const MESSAGES_PER_SESSION: u32 = 12;
 pub(super) const OPERATIONS_PER_SESSION: u32 = 8;
 /// Pause between two messages of one client, in milliseconds.
 pub(super) const PACE_MS_MAX: u64 = 60;
-/// Maximum pause between two messages in the test suite, once the cluster has survived a fault. It leaves CPU time for concurrent
-/// tests.
-pub(super) const REDUCED_LOAD_PACE_MS_MAX: u64 = 400;
+/// Maximum pause between two operations in the test suite, once the cluster has survived a fault. It leaves CPU time for
+/// concurrent tests.
+pub(super) const REDUCED_LOAD_PACE_MS_MAX: u64 = 1_000;
+/// Operations of each kind that a run in the test suite does at least.
+pub(super) const OPERATIONS_MIN: u32 = 11;
 /// Maximum recipient accounts of one message.
 pub(super) const RECIPIENTS_MAX: usize = 3;
 /// Maximum deletions in one POP3 session.

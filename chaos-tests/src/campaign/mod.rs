@@ -28,7 +28,8 @@ use std::time::Duration;
 
 pub use self::fault_kind::FaultKind;
 use self::limits::{ACCOUNTS, GROUPS, NODES, SHELVES};
-use self::rounds::{Load, Rounds};
+pub(crate) use self::rounds::Load;
+use self::rounds::Rounds;
 pub use self::world::Counts;
 use self::world::NodeSession;
 pub(crate) use self::world::World;

@@ -1,6 +1,6 @@
 //! Clients that flag, move and remove messages that they find, over IMAP and over POP3.
 
-use std::thread::{self, Scope, ScopedJoinHandle};
+use std::thread::{Scope, ScopedJoinHandle};
 
 use rand::RngExt;
 use rand::seq::IndexedRandom;
@@ -11,7 +11,6 @@ use super::message;
 use super::verify;
 use super::world::{Client, NodeSession, SessionError, World};
 use crate::process::client::Imap;
-use crate::process::limits::POLL_INTERVAL;
 
 /// Starts all of these clients.
 pub(super) fn start<'scope>(
@@ -31,7 +30,7 @@ type SessionFn = fn(&World, NodeSession, u32, &mut Client) -> Result<(), Session
 
 fn run_client_loop(world: &World, protocol: &str, client: &mut Client, run_session: SessionFn) {
     while world.is_running() {
-        thread::sleep(POLL_INTERVAL);
+        world.pace_changes(&mut client.rng);
         let account = World::random_account(&mut client.rng);
         let Some(node_session) = world.choose_session(None, &mut client.rng) else {
             client.reset_wait();
@@ -81,7 +80,7 @@ fn mutate_messages(
             _ => flag(world, &mut session, account, uid, number)?,
         }
         client.reset_wait();
-        thread::sleep(POLL_INTERVAL);
+        world.pace_changes(&mut client.rng);
     }
     Ok(session.log_out()?)
 }

@@ -23,7 +23,7 @@ const WRITES_PER_FLIP: u32 = 10;
 
 /// When clients send at their full pace.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Load {
+pub(crate) enum Load {
     Always,
     /// From the start of a round until the other nodes have served requests after its fault.
     AroundFaults,
@@ -97,6 +97,9 @@ impl<'r> Rounds<'r> {
             let (times, pause) = self.report.faults.entry(fault).or_default();
             (*times, *pause) = (*times + 1, self.longest_pause.max(*pause));
             self.spot_check_accounts()?;
+        }
+        if self.load == Load::AroundFaults {
+            self.world.wait_for_each_operation();
         }
         Ok(())
     }

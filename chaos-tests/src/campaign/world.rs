@@ -16,9 +16,12 @@ use rand::{RngExt, SeedableRng};
 
 use super::Violation;
 use super::ledger::Ledger;
-use super::limits::{ACCOUNTS, DRAIN_TIMEOUT, PACE_MS_MAX, REDUCED_LOAD_PACE_MS_MAX, TEMPORARY_FAILURE_TIMEOUT};
+use super::limits::{
+    ACCOUNTS, DRAIN_TIMEOUT, OPERATIONS_MIN, PACE_MS_MAX, REDUCED_LOAD_PACE_MS_MAX, TEMPORARY_FAILURE_TIMEOUT,
+};
 use crate::process::Cluster;
 use crate::process::client::{ClientError, Imap, Pop3, Smtp, SmtpProtocol};
+use crate::process::limits::{POLL_INTERVAL, WAIT_TIMEOUT};
 
 /// The POP3 response code for a maildrop that another session has locked (RFC 2449).
 const MAILDROP_LOCKED: &str = "[IN-USE]";
@@ -87,6 +90,16 @@ pub struct Counts {
     pub unanswered: u32,
     /// Commands that got a temporary failure.
     pub deferred: u32,
+}
+
+impl Counts {
+    /// How often the rarest kind of operation succeeded.
+    #[must_use]
+    pub fn rarest_operation(&self) -> u32 {
+        let deliveries = self.smtp.min(self.lmtp).min(self.appended);
+        let changes = self.moved.min(self.expunged).min(self.deleted).min(self.flagged);
+        deliveries.min(changes)
+    }
 }
 
 impl AddAssign for Counts {
@@ -205,11 +218,25 @@ impl World {
 
     pub(super) fn begin_round(&self, round: u32) {
         self.round.store(round, Ordering::SeqCst);
+        self.restore_load();
+    }
+
+    /// Clients send at their full pace.
+    pub(crate) fn restore_load(&self) {
         self.is_load_reduced.store(false, Ordering::SeqCst);
     }
 
-    /// Clients send less until the next round begins.
-    pub(super) fn reduce_load(&self) {
+    /// Lets the clients work at their full pace until each kind of operation has run often enough, however slow the machine is.
+    pub(crate) fn wait_for_each_operation(&self) {
+        self.restore_load();
+        let deadline = Instant::now() + WAIT_TIMEOUT;
+        while self.counts().rarest_operation() < OPERATIONS_MIN && self.is_running() && Instant::now() < deadline {
+            thread::sleep(POLL_INTERVAL);
+        }
+    }
+
+    /// Clients send less until the load is restored.
+    pub(crate) fn reduce_load(&self) {
         self.is_load_reduced.store(true, Ordering::SeqCst);
     }
 
@@ -220,6 +247,15 @@ impl World {
             false => PACE_MS_MAX,
         };
         thread::sleep(Duration::from_millis(rng.random_range(0..ms_max)));
+    }
+
+    /// Pauses between two operations of a client that changes messages.
+    pub(super) fn pace_changes(&self, rng: &mut StdRng) {
+        if self.is_load_reduced.load(Ordering::SeqCst) {
+            self.pace(rng);
+        } else {
+            thread::sleep(POLL_INTERVAL);
+        }
     }
 
     pub(super) fn round(&self) -> u32 {

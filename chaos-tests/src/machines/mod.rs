@@ -2,8 +2,8 @@
 //! mounts and host name, a file system with private writes, and bare disks.
 //!
 //! The scripts are in `chaos-tests/machines`: `world.sh` and `machine.sh` set the machines up, and `bin` has stand-ins for
-//! systemd, `ssh` and `scp`. Names are in `/etc/hosts`, and disks are loop devices. The host's programs are available, because
-//! its file system is the lower layer.
+//! systemd, `ssh`, `scp` and `gzip`. Names are in `/etc/hosts`, and disks are loop devices. The host's programs are available,
+//! because its file system is the lower layer.
 //!
 //! Invariant: nothing outlives the `World` or the test process, however that process ends. The first process of the PID namespace
 //! exits when its input closes. That ends all other processes, which releases the mounts, networks and disks.

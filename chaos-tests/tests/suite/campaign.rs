@@ -1,4 +1,4 @@
-//! The short campaigns that every run of the suite includes; `make chaos` has longer ones.
+//! The campaigns of the test suite; `make chaos` has longer ones.
 
 use chaos_tests::campaign::{self, FaultKind, Report};
 use chaos_tests::fault_fs::may_mount;
@@ -7,15 +7,7 @@ const SEED: u64 = 1;
 
 fn assert_all_operations_ran(report: &Report) {
     let counts = &report.counts;
-    report.assert_did_work(&[
-        counts.smtp,
-        counts.lmtp,
-        counts.appended,
-        counts.moved,
-        counts.expunged,
-        counts.deleted,
-        counts.flagged,
-    ]);
+    report.assert_did_work(&[counts.rarest_operation()]);
     assert!(
         counts.unanswered > 0,
         "nothing was hit in the middle of a command: {report}"
@@ -37,5 +29,29 @@ fn mixed_faults_lose_and_duplicate_no_acknowledged_mail() {
             FaultKind::ALL.len(),
             "another seed strikes with all: {report}"
         );
+    }
+}
+
+/// Runs one round of each fault.
+fn run_each_once(faults: &[FaultKind]) -> Report {
+    let rounds = faults.len().try_into().expect("a few faults");
+    let report = campaign::run_in_suite(SEED, rounds, faults);
+    assert_eq!(report.faults.len(), faults.len(), "{report}");
+    report.assert_did_work(&[report.counts.rarest_operation()]);
+    report
+}
+
+#[test]
+fn each_node_fault_loses_and_duplicates_no_acknowledged_mail() {
+    if may_mount() {
+        let report = run_each_once(&[FaultKind::Kill, FaultKind::PowerCut, FaultKind::Partition]);
+        assert_all_operations_ran(&report);
+    }
+}
+
+#[test]
+fn cut_link_and_full_shelf_lose_and_duplicate_no_acknowledged_mail() {
+    if may_mount() {
+        run_each_once(&[FaultKind::LinkCut, FaultKind::Full]);
     }
 }

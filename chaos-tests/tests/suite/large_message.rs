@@ -8,7 +8,6 @@
 mod message;
 mod watch;
 
-use std::process::ExitStatus;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::thread;
 
@@ -129,21 +128,33 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
 
 /// The indexer holds up to `BUILDER_BYTES_MAX` whatever the size of the messages, and at times of its own choice. That would hide
 /// the growth that this test looks for, or be mistaken for it.
-fn start_without_index() -> Cluster {
-    let mut cluster = Cluster::start(SHAPE);
-    assert!(cluster.stop().iter().all(ExitStatus::success));
+fn start_without_index(nodes: u16) -> Cluster {
+    let mut cluster = Cluster::prepare(Shape { nodes, ..SHAPE });
     cluster.add_setting("cluster", "search_index = false");
     cluster.start_demo();
     cluster
 }
 
 #[test]
+fn message_of_50_mb_is_streamed_by_a_single_node_in_bounded_memory() {
+    assert_memory_is_bounded(1);
+}
+
+#[test]
 fn message_of_50_mb_is_streamed_at_every_node_in_bounded_memory() {
-    let cluster = start_without_index();
-    let mut sessions: Vec<_> = (1..=3).map(|account| Sessions::open(&cluster, account)).collect();
+    assert_memory_is_bounded(3);
+}
+
+/// Sends one message to each node, over SMTP at n1, LMTP at n2 and IMAP at n3, and reads each at every node.
+fn assert_memory_is_bounded(nodes: u16) {
+    let cluster = start_without_index(nodes);
+    let mut sessions: Vec<_> = cluster
+        .nodes()
+        .map(|node| Sessions::open(&cluster, node.into()))
+        .collect();
     let watch = Watch::start(&cluster);
     warm_up(&cluster, &watch, &mut sessions);
-    let leaders = watch.stable_leaders(&cluster);
+    let leaders = (nodes > 1).then(|| watch.stable_leaders(&cluster));
     watch.begin();
 
     for (step, node) in cluster.nodes().enumerate() {
@@ -170,7 +181,9 @@ fn message_of_50_mb_is_streamed_at_every_node_in_bounded_memory() {
     let growths = watch.growths();
     eprintln!("{watch}");
     assert!(growths.iter().all(|growth| *growth < GROWTH_MAX), "{watch}");
-    watch.assert_heartbeats_were_on_time(&cluster, &leaders);
+    if let Some(leaders) = leaders {
+        watch.assert_heartbeats_were_on_time(&cluster, &leaders);
+    }
     let check = cluster.tool(&["check"]);
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
 }

@@ -60,6 +60,9 @@ const ROUNDS: [Fault; 8] = [
     Fault::Nothing,
 ];
 
+/// The rounds of the short tests. Each kill of fetchmail's node costs the 15 seconds of the maildrop's lock.
+const SHORT_ROUNDS: [Fault; 2] = [Fault::OtherIsKilled, Fault::OwnIsKilled];
+
 /// A cluster, and the choice of nodes to kill.
 struct Fixture {
     cluster: Cluster,
@@ -433,11 +436,21 @@ mod maildir {
     }
 
     #[test]
+    fn mbsync_stays_in_sync_across_two_node_kills() {
+        assert_stays_in_sync(&SHORT_ROUNDS);
+    }
+
+    #[test]
     fn mbsync_stays_in_sync_across_node_kills() {
+        let copy = assert_stays_in_sync(&ROUNDS);
+        assert!(copy.expected.len() > 60, "{}", copy.expected.len());
+    }
+
+    fn assert_stays_in_sync(rounds: &[Fault]) -> Copy {
         let mut copy = Copy::new();
         let first = copy.mbsync.run(&copy.scene.endpoint(1));
         assert!(first.status.success(), "{}", output_text(&first));
-        for fault in ROUNDS {
+        for &fault in rounds {
             let was_interrupted = (0..ATTEMPTS_MAX).any(|_| {
                 copy.edit();
                 copy.synchronize(fault)
@@ -447,8 +460,9 @@ mod maildir {
         let last = copy.mbsync.run(&copy.scene.endpoint(2));
         assert!(last.status.success(), "{}", output_text(&last));
         copy.assert_in_sync("at the end");
-        assert!(copy.expected.len() > 60, "{}", copy.expected.len());
+        assert!(copy.expected.len() > 7 * rounds.len(), "{}", copy.expected.len());
         copy.scene.assert_healthy();
+        copy
     }
 }
 
@@ -570,14 +584,23 @@ mod maildrop {
     }
 
     #[test]
+    fn fetchmail_gets_each_message_once_across_two_node_kills() {
+        assert_gets_each_message_once(&SHORT_ROUNDS);
+    }
+
+    #[test]
     fn fetchmail_gets_each_message_once_across_node_kills() {
+        assert_gets_each_message_once(&ROUNDS);
+    }
+
+    fn assert_gets_each_message_once(rounds: &[Fault]) {
         let mut fixture = Fixture::new();
         let mut ledger = Ledger::default();
         let fetching = FETCH_MODES.map(|(account, fetching)| {
             let dir = fixture.dir.path().join(format!("fetched{account}"));
             Fetchmail::new(&dir, account, fetching)
         });
-        for (round, fault) in ROUNDS.into_iter().enumerate() {
+        for (round, &fault) in rounds.iter().enumerate() {
             deliver(&mut fixture, &mut ledger, round * MESSAGES_PER_ROUND);
             fetch(&mut fixture, &fetching, fault);
             for ((account, _), fetchmail) in FETCH_MODES.iter().zip(&fetching) {
@@ -596,7 +619,7 @@ mod maildrop {
                 .filter(|message| message.user == address(account))
                 .count()
         };
-        assert_eq!((count_for(1), count_for(2)), (ROUNDS.len() * MESSAGES_PER_ROUND, 0));
+        assert_eq!((count_for(1), count_for(2)), (rounds.len() * MESSAGES_PER_ROUND, 0));
         fixture.assert_healthy();
     }
 }

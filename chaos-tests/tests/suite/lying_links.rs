@@ -23,7 +23,8 @@ const TASK_ENV: &str = "LYING_LINKS_TASK";
 const DIR_ENV: &str = "LYING_LINKS_DIR";
 /// The first line that a child process prints. Anything before it comes from the test harness.
 const START_MARKER: &str = "begins";
-const SEED_COUNT: u64 = 3;
+/// The last seed of `make test-long`, unless `LYING_LINKS_SEEDS` names another.
+const LAST_SEED: u64 = 3;
 /// Entries that are acknowledged before the power is cut.
 const ACKNOWLEDGED_ENTRIES: u64 = 40;
 /// Bits flipped in each damaged file. A single flipped bit might hit unused space.
@@ -38,8 +39,8 @@ const GROUP: GroupId = GroupId(1);
 const TRANSIENT_FAULT_DURATION: Duration = Duration::from_millis(300);
 const WAIT_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// Runs a test with each seed. `LYING_LINKS_SEEDS` requests more seeds than the suite has time for.
-fn for_each_seed(test: fn(u64)) {
+/// Runs a test with the first seed, or the task of a child process.
+fn with_first_seed(test: fn(u64)) {
     if let Ok(task) = std::env::var(TASK_ENV) {
         println!("\n{START_MARKER}");
         use_shelf(
@@ -49,12 +50,9 @@ fn for_each_seed(test: fn(u64)) {
         // Exit here, so that the test harness's summary is not mistaken for an answer.
         std::process::exit(0);
     }
-    if !may_mount() {
-        return;
+    if may_mount() {
+        test(1);
     }
-    let seed_count = std::env::var("LYING_LINKS_SEEDS").ok();
-    let seed_count = seed_count.map(|seed_count| seed_count.parse().expect("a number"));
-    (1..=seed_count.unwrap_or(SEED_COUNT)).for_each(test);
 }
 
 // The processes that use the shelf.
@@ -335,140 +333,147 @@ fn has_all_entries(output: &str, acknowledged: u64) -> bool {
 
 #[test]
 fn openings_lose_nothing() {
-    for_each_seed(|seed| {
-        let rig = Rig::new(seed);
-        let flipped = |files, one_in| Fault::FlippedReads { files, one_in };
-        for fault in [
-            flipped(Files::Of(FileKind::Wal), 1),
-            flipped(Files::Of(FileKind::Wal), 7),
-            flipped(Files::Of(FileKind::Manifest), 2),
-            flipped(Files::All, 30),
-            Fault::ShortReads { one_in: 2 },
-            Fault::Listings(Listing::Empty),
-            Fault::Listings(Listing::Garbled),
-            Fault::Missing { one_in: 3 },
-            Fault::Flapping {
-                up: Duration::from_millis(30),
-                down: Duration::from_millis(30),
-                error: LinkError::NotConnected,
-            },
-        ] {
-            let acknowledged = rig.write_and_cut_power(seed);
-            rig.mount.inject(fault);
-            for _ in 0..3 {
-                let output = rig.run("open");
-                let is_honest = has_all_entries(&output, acknowledged)
-                    || output.starts_with("refused")
-                    || output.starts_with("failed");
-                assert!(
-                    is_honest,
-                    "seed {seed}, {fault:?}, {acknowledged} acknowledged: {output}"
-                );
-            }
-            rig.mount.heal();
+    with_first_seed(check_openings);
+}
+
+fn check_openings(seed: u64) {
+    let rig = Rig::new(seed);
+    let flipped = |files, one_in| Fault::FlippedReads { files, one_in };
+    for fault in [
+        flipped(Files::Of(FileKind::Wal), 1),
+        flipped(Files::Of(FileKind::Wal), 7),
+        flipped(Files::Of(FileKind::Manifest), 2),
+        flipped(Files::All, 30),
+        Fault::ShortReads { one_in: 2 },
+        Fault::Listings(Listing::Empty),
+        Fault::Listings(Listing::Garbled),
+        Fault::Missing { one_in: 3 },
+        Fault::Flapping {
+            up: Duration::from_millis(30),
+            down: Duration::from_millis(30),
+            error: LinkError::NotConnected,
+        },
+    ] {
+        let acknowledged = rig.write_and_cut_power(seed);
+        rig.mount.inject(fault);
+        for _ in 0..3 {
             let output = rig.run("open");
+            let is_honest =
+                has_all_entries(&output, acknowledged) || output.starts_with("refused") || output.starts_with("failed");
             assert!(
-                has_all_entries(&output, acknowledged),
-                "seed {seed}, after {fault:?}, {acknowledged} acknowledged: {output}"
+                is_honest,
+                "seed {seed}, {fault:?}, {acknowledged} acknowledged: {output}"
             );
         }
-    });
+        rig.mount.heal();
+        let output = rig.run("open");
+        assert!(
+            has_all_entries(&output, acknowledged),
+            "seed {seed}, after {fault:?}, {acknowledged} acknowledged: {output}"
+        );
+    }
 }
 
 /// A fault that persists during the examination is diagnosed correctly, and the shelf is used again once it ends.
 #[test]
 fn verdicts_name_the_fault() {
-    for_each_seed(|seed| {
-        let rig = Rig::new(seed);
-        rig.write_and_cut_power(seed);
-        let (files, one_in) = (Files::All, 1);
-        let flapping = Fault::Flapping {
-            up: Duration::from_millis(20),
-            down: Duration::from_millis(20),
-            error: LinkError::NotConnected,
-        };
-        for (fault, verdict) in [
-            (Fault::LinkCut(LinkError::NotConnected), "link down"),
-            (Fault::LinkCut(LinkError::Io), "link down"),
-            (Fault::LinkCut(LinkError::Stale), "link down"),
-            (Fault::Listings(Listing::Empty), "link down"),
-            (Fault::Listings(Listing::Garbled), "link down"),
-            (Fault::Missing { one_in }, "link down"),
-            (Fault::FlippedReads { files, one_in }, "link down"),
-            (Fault::FlippedWrites { files, one_in }, "link down"),
-            (flapping, "link down"),
-            (Fault::Full, "no space"),
-            (Fault::ReadOnly, "no permission"),
-            (Fault::NoPermission, "no permission"),
-        ] {
-            rig.mount.inject(fault);
-            let mut judge = rig.start("judge");
-            let mut output_lines = BufReader::new(judge.stdout.take().expect("a pipe"))
-                .lines()
-                .map(|line| line.expect("text"));
-            let expected = format!("{verdict}: Examine");
-            assert!(output_lines.any(|line| line == expected), "seed {seed}, {fault:?}");
-            rig.mount.heal();
-            let last = output_lines.last().unwrap_or_default();
-            let is_diagnosed = last == TRANSIENT_LINK_VERDICT || (verdict != "link down" && last.ends_with(": Use"));
-            assert!(is_diagnosed, "seed {seed}, after {fault:?}: {last}");
-            assert!(judge.wait().expect("it ends").success());
-        }
-    });
+    with_first_seed(check_verdicts);
+}
+
+fn check_verdicts(seed: u64) {
+    let rig = Rig::new(seed);
+    rig.write_and_cut_power(seed);
+    let (files, one_in) = (Files::All, 1);
+    let flapping = Fault::Flapping {
+        up: Duration::from_millis(20),
+        down: Duration::from_millis(20),
+        error: LinkError::NotConnected,
+    };
+    for (fault, verdict) in [
+        (Fault::LinkCut(LinkError::NotConnected), "link down"),
+        (Fault::LinkCut(LinkError::Io), "link down"),
+        (Fault::LinkCut(LinkError::Stale), "link down"),
+        (Fault::Listings(Listing::Empty), "link down"),
+        (Fault::Listings(Listing::Garbled), "link down"),
+        (Fault::Missing { one_in }, "link down"),
+        (Fault::FlippedReads { files, one_in }, "link down"),
+        (Fault::FlippedWrites { files, one_in }, "link down"),
+        (flapping, "link down"),
+        (Fault::Full, "no space"),
+        (Fault::ReadOnly, "no permission"),
+        (Fault::NoPermission, "no permission"),
+    ] {
+        rig.mount.inject(fault);
+        let mut judge = rig.start("judge");
+        let mut output_lines = BufReader::new(judge.stdout.take().expect("a pipe"))
+            .lines()
+            .map(|line| line.expect("text"));
+        let expected = format!("{verdict}: Examine");
+        assert!(output_lines.any(|line| line == expected), "seed {seed}, {fault:?}");
+        rig.mount.heal();
+        let last = output_lines.last().unwrap_or_default();
+        let is_diagnosed = last == TRANSIENT_LINK_VERDICT || (verdict != "link down" && last.ends_with(": Use"));
+        assert!(is_diagnosed, "seed {seed}, after {fault:?}: {last}");
+        assert!(judge.wait().expect("it ends").success());
+    }
 }
 
 /// Slowness is not a fault of a shelf, and intermittent faults never cause a shelf to be given up.
 #[test]
 fn transient_faults_never_cause_a_shelf_to_be_given_up() {
-    for_each_seed(|seed| {
-        let rig = Rig::new(seed);
-        rig.write_and_cut_power(seed);
-        let calls = Calls::All;
-        for fault in [
-            Fault::Hang {
-                calls,
-                duration: Some(TRANSIENT_FAULT_DURATION),
-            },
-            Fault::Slow {
-                calls,
-                delay: Duration::from_millis(5),
-            },
-            Fault::Missing { one_in: 2 },
-            Fault::ShortReads { one_in: 2 },
-            Fault::FlippedReads {
-                files: Files::All,
-                one_in: 9,
-            },
-        ] {
-            rig.mount.inject(fault);
-            let judge = rig.start("judge");
-            thread::sleep(TRANSIENT_FAULT_DURATION);
-            rig.mount.heal();
-            let output = judge.wait_with_output().expect("it ends");
-            let stdout = String::from_utf8_lossy(&output.stdout);
-            let last = stdout.lines().last().unwrap_or_default();
-            assert_eq!(last, TRANSIENT_LINK_VERDICT, "seed {seed}, after {fault:?}: {stdout}");
-        }
-    });
+    with_first_seed(check_transient_faults);
+}
+
+fn check_transient_faults(seed: u64) {
+    let rig = Rig::new(seed);
+    rig.write_and_cut_power(seed);
+    let calls = Calls::All;
+    for fault in [
+        Fault::Hang {
+            calls,
+            duration: Some(TRANSIENT_FAULT_DURATION),
+        },
+        Fault::Slow {
+            calls,
+            delay: Duration::from_millis(5),
+        },
+        Fault::Missing { one_in: 2 },
+        Fault::ShortReads { one_in: 2 },
+        Fault::FlippedReads {
+            files: Files::All,
+            one_in: 9,
+        },
+    ] {
+        rig.mount.inject(fault);
+        let judge = rig.start("judge");
+        thread::sleep(TRANSIENT_FAULT_DURATION);
+        rig.mount.heal();
+        let output = judge.wait_with_output().expect("it ends");
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        let last = stdout.lines().last().unwrap_or_default();
+        assert_eq!(last, TRANSIENT_LINK_VERDICT, "seed {seed}, after {fault:?}: {stdout}");
+    }
 }
 
 /// A shelf with persistent damage loses its contents. Such damage comes from the medium, or was written while the link was
 /// faulty. All kinds of files are tested concurrently, since most of the time is spent waiting for high-water marks.
 #[test]
 fn damage_is_distinguished_from_a_faulty_link() {
-    for_each_seed(|seed| {
-        thread::scope(|scope| {
-            for kind in [
-                FileKind::Wal,
-                FileKind::Sst,
-                FileKind::Blob,
-                FileKind::Manifest,
-                FileKind::Current,
-                FileKind::Identity,
-            ] {
-                scope.spawn(move || assert_damage_is_diagnosed(kind, seed));
-            }
-        });
+    with_first_seed(check_damage);
+}
+
+fn check_damage(seed: u64) {
+    thread::scope(|scope| {
+        for kind in [
+            FileKind::Wal,
+            FileKind::Sst,
+            FileKind::Blob,
+            FileKind::Manifest,
+            FileKind::Current,
+            FileKind::Identity,
+        ] {
+            scope.spawn(move || assert_damage_is_diagnosed(kind, seed));
+        }
     });
 }
 
@@ -497,12 +502,29 @@ fn assert_damage_is_diagnosed(kind: FileKind, seed: u64) {
 /// A disk that falsely reported syncs has lost acknowledged data, and reading the disk cannot reveal the loss.
 #[test]
 fn falsely_reported_syncs_are_detected() {
-    for_each_seed(|seed| {
-        let rig = Rig::new(seed);
-        rig.write_and_cut_power(seed);
-        rig.mount.inject(Fault::LyingSyncs);
-        rig.write_until_high_water_mark();
-        rig.mount.heal();
-        assert_eq!(rig.run("judge"), "media damage: GiveUp", "seed {seed}");
-    });
+    with_first_seed(check_false_syncs);
+}
+
+fn check_false_syncs(seed: u64) {
+    let rig = Rig::new(seed);
+    rig.write_and_cut_power(seed);
+    rig.mount.inject(Fault::LyingSyncs);
+    rig.write_until_high_water_mark();
+    rig.mount.heal();
+    assert_eq!(rig.run("judge"), "media damage: GiveUp", "seed {seed}");
+}
+
+#[test]
+fn all_checks_pass_with_other_seeds() {
+    if !may_mount() {
+        return;
+    }
+    let last_seed = std::env::var("LYING_LINKS_SEEDS").map_or(LAST_SEED, |count| count.parse().expect("a number"));
+    for seed in 2..=last_seed {
+        check_openings(seed);
+        check_verdicts(seed);
+        check_transient_faults(seed);
+        check_damage(seed);
+        check_false_syncs(seed);
+    }
 }

@@ -11,7 +11,7 @@
 //! - DNS is `/etc/hosts`. `outside` is an external host that no node's firewall knows.
 //! - `chaos-tests/machines/bin` has stand-ins for `systemctl`, `journalctl`, `ssh` and `scp`. Its `systemctl` runs the unit's
 //!   `ExecStart` with the unit's user, capabilities, limits and writable paths, waits for the ready notification, and restarts it
-//!   as `Restart` says. It does not restart a killed node.
+//!   as `Restart` says. It does not restart a killed node. Its `gzip` does not compress.
 
 use std::path::Path;
 
@@ -92,6 +92,17 @@ cat /run/units/holdfast-node@$(hostname -s).service.said
 
 #[test]
 fn manual_setup_builds_a_cluster_that_survives_the_loss_of_a_machine() {
+    // `operate.md` restarts n3.
+    follow_pages(&PAGES[..2], &["n3"]);
+}
+
+#[test]
+fn manually_built_cluster_is_upgraded_as_the_page_says() {
+    follow_pages(&PAGES, &["n1", "n2", "n3"]);
+}
+
+/// Runs the pages, which restart the nodes in `restarted`, and checks the resulting cluster.
+fn follow_pages(names: &[&str], restarted: &[&str]) {
     if let Err(reason) = check_host_support() {
         assert!(
             std::env::var_os(SKIP_ENV).is_some(),
@@ -102,12 +113,13 @@ fn manual_setup_builds_a_cluster_that_survives_the_loss_of_a_machine() {
         return;
     }
     let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let pages = PAGES.map(|name| {
+    let pages = names.iter().map(|name| {
         let page = std::fs::read_to_string(source.join(name)).expect("the page is there");
         let blocks = blocks(&page).unwrap_or_else(|error| panic!("{name}: {error}"));
         assert!(!blocks.is_empty(), "{name} has no command that runs anywhere");
         (name, blocks)
     });
+    let pages = Vec::from_iter(pages);
     let installation = Installation::begin(&source);
     let mut transcript = String::new();
     for (name, blocks) in &pages {
@@ -127,7 +139,7 @@ fn manual_setup_builds_a_cluster_that_survives_the_loss_of_a_machine() {
             "nothing showed {expected:?}:\n{transcript}"
         );
     }
-    installation.check_confinement();
+    installation.check_confinement(restarted);
     installation.lose_a_machine();
 }
 
@@ -195,7 +207,7 @@ impl Installation {
         self.world.run_checked(host, commands, PASSWORD, variables)
     }
 
-    fn check_confinement(&self) {
+    fn check_confinement(&self, restarted: &[&str]) {
         self.run_checked(OUTSIDE, CHECK_PORTS);
         for machine in &MACHINES {
             let output = self.run_checked(machine.name, INSPECT_NODE);
@@ -203,8 +215,9 @@ impl Installation {
                 output.contains("READY=1\n") && output.contains("WATCHDOG=1\n"),
                 "{output}"
             );
-            // The upgrade restarted each node.
-            assert!(output.contains("STOPPING=1\n"), "{output}");
+            if restarted.contains(&machine.name) {
+                assert!(output.contains("STOPPING=1\n"), "{output}");
+            }
         }
     }
 

@@ -2,13 +2,23 @@
 
 use chaos_tests::machines::{MachineSpec, THREE_MACHINES, run_steps, should_skip};
 
-#[test]
-fn three_machines_are_set_up_despite_a_kill_in_each_step() {
+fn set_up_three_machines(killed_steps: &str) {
     if !should_skip() {
         let machines = THREE_MACHINES.map(|machine| MachineSpec { disks: 2, ..machine });
-        let steps = "three_machines_are_set_up_despite_a_kill_in_each_step";
-        print!("{}", run_steps("quickstart.sh", &machines, steps));
+        let steps = format!("three_machines_are_set_up_despite_kills {killed_steps}");
+        print!("{}", run_steps("quickstart.sh", &machines, &steps));
     }
+}
+
+#[test]
+fn three_machines_are_set_up_despite_two_kills() {
+    // While it creates the keys, and while it starts the nodes.
+    set_up_three_machines("6 8");
+}
+
+#[test]
+fn three_machines_are_set_up_despite_a_kill_in_each_step() {
+    set_up_three_machines("{1..11}");
 }
 
 #[test]

@@ -5,8 +5,17 @@ use chaos_tests::sending::{self, Receiver, SenderFault};
 use nix::sys::signal::{Signal, kill};
 
 #[test]
+fn kill_before_remote_250_loses_nothing_and_repeats_only_in_flight_mail() {
+    assert_repeats_only_in_flight_mail(&[SenderFault::KillBefore]);
+}
+
+#[test]
 fn kill_around_remote_250_loses_nothing_and_repeats_only_in_flight_mail() {
-    let report = sending::run(&[SenderFault::KillBefore, SenderFault::KillAfter]).unwrap();
+    assert_repeats_only_in_flight_mail(&[SenderFault::KillBefore, SenderFault::KillAfter]);
+}
+
+fn assert_repeats_only_in_flight_mail(faults: &[SenderFault]) {
+    let report = sending::run(faults).unwrap();
     assert!(
         report.duplicated > 0,
         "the first kill met no message in flight: {report}"

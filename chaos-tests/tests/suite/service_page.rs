@@ -276,24 +276,43 @@ fn an_owner_makes_an_app_password_that_the_administrator_revokes(cluster: &Clust
     assert_eq!(without_scram.trim(), "[]");
 }
 
+/// Starts a cluster in a private network, unless this machine has no namespaces. Each test has its own thread, and the network
+/// ends with that thread.
+fn start_in_private_network(start: fn(Shape) -> Cluster) -> Option<(Cluster, PrivateNetwork)> {
+    if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
+        return None;
+    }
+    let network = PrivateNetwork::enter();
+    Some((start(Shape::SMALL), network))
+}
+
 #[test]
 fn i33_service_page_and_selftest_report_client_visible_state() {
-    if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
+    // The events of a copy would already say that n3 was shut down.
+    let Some((mut cluster, network)) = start_in_private_network(Cluster::bootstrap) else {
         return;
-    }
-    // Each test has its own thread, and the private network ends with that thread.
-    let network = PrivateNetwork::enter();
-    let mut cluster = Cluster::start(Shape::SMALL);
+    };
     let file_with_webmail = fs::read_to_string(cluster.file()).expect("the demo wrote it");
     cluster.remove_webmail_from_file();
     autoconfig_serves_settings_without_revealing_accounts(&cluster);
-    other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(&mut cluster);
     an_owner_makes_an_app_password_that_the_administrator_revokes(&cluster);
     the_page_shows_a_blocked_port_and_an_announcement_as_text(&cluster, &network);
+    fs::write(cluster.file(), file_with_webmail).expect("it can be changed");
+    nodes_may_request_only_reports_from_each_other(&cluster);
+    users_and_a_signed_in_administrator_see_a_node_that_is_down(&mut cluster);
+}
+
+#[test]
+fn selftest_compares_the_service_with_the_cluster_file() {
+    let Some((mut cluster, network)) = start_in_private_network(Cluster::start) else {
+        return;
+    };
+    let file_with_webmail = fs::read_to_string(cluster.file()).expect("the demo wrote it");
+    cluster.remove_webmail_from_file();
+    tool(&cluster, &["domain", "add", "second.test"], 0);
+    other_servers_get_the_mta_sts_policy_and_the_selftest_compares_it(&mut cluster);
     cluster_ca_certificate_is_a_fault_when_acme_is_configured(&cluster);
     disabled_port_is_verified_closed(&cluster, &network);
     fs::write(cluster.file(), file_with_webmail).expect("it can be changed");
     webmail_works_or_lacks_only_its_files(&cluster);
-    nodes_may_request_only_reports_from_each_other(&cluster);
-    users_and_a_signed_in_administrator_see_a_node_that_is_down(&mut cluster);
 }

@@ -1,6 +1,7 @@
 //! The short, seeded simulation that every run of the suite includes. `make simulate` runs the long version.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -16,7 +17,7 @@ use replication::limits::ELECTION_TIMEOUT_MS_MIN;
 use replication::{Class, GroupClient, ReplicaPlace, simulation};
 use shelf::Crash;
 
-fn run_seeds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
+fn run_seeds(seeds: Range<u64>, shape: Shape) -> Vec<Report> {
     let run = |seed| match sim::run(seed, shape) {
         Ok(report) => {
             assert!(report.acknowledged > 20, "seed {seed} did next to nothing: {report:?}");
@@ -29,6 +30,11 @@ fn run_seeds(seeds: std::ops::Range<u64>, shape: Shape) -> Vec<Report> {
 
 #[test]
 fn three_nodes_lose_and_duplicate_nothing() {
+    run_seeds(1..5, Shape::THREE_NODES);
+}
+
+#[test]
+fn three_nodes_lose_and_duplicate_nothing_with_other_seeds() {
     let reports = run_seeds(1..13, Shape::THREE_NODES);
     for fault_name in ["newer program", "older program", "level raised"] {
         let mut faults = reports.iter().flat_map(|report| report.faults.keys());
@@ -43,7 +49,12 @@ fn three_nodes_lose_and_duplicate_nothing() {
 
 #[test]
 fn one_node_with_three_shelves_loses_and_duplicates_nothing() {
-    run_seeds(100..108, Shape::ONE_NODE);
+    run_seeds(100..103, Shape::ONE_NODE);
+}
+
+#[test]
+fn one_node_loses_and_duplicates_nothing_with_other_seeds() {
+    run_seeds(103..108, Shape::ONE_NODE);
 }
 
 #[test]
@@ -56,8 +67,17 @@ fn five_nodes_with_three_voters_lose_and_duplicate_nothing() {
 
 #[test]
 fn groups_are_added_and_resized_with_a_fault_at_each_step() {
+    add_and_resize_groups(800..801);
+}
+
+#[test]
+fn groups_are_added_and_resized_with_other_seeds() {
+    add_and_resize_groups(800..803);
+}
+
+fn add_and_resize_groups(seeds: Range<u64>) {
     let mut fault_counts = BTreeMap::new();
-    for seed in 800..803 {
+    for seed in seeds {
         let report = sim::seats::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
         assert!(report.acknowledged > 100, "seed {seed} did next to nothing: {report:?}");
         fault_counts.extend(report.faults);
@@ -69,8 +89,17 @@ fn groups_are_added_and_resized_with_a_fault_at_each_step() {
 
 #[test]
 fn node_and_shelf_changes_survive_a_fault_at_each_step() {
+    change_nodes_and_shelves(900..901);
+}
+
+#[test]
+fn node_and_shelf_changes_survive_faults_with_other_seeds() {
+    change_nodes_and_shelves(900..902);
+}
+
+fn change_nodes_and_shelves(seeds: Range<u64>) {
     let mut fault_counts = BTreeMap::new();
-    for seed in 900..902 {
+    for seed in seeds {
         let report = growth::run(seed).unwrap_or_else(|violation| panic!("seed {seed}: {violation}"));
         assert!(
             report.acknowledged > 100 && report.successions >= 10,
@@ -97,7 +126,16 @@ fn checker_detects_that_a_risky_change_weakens_a_group() {
 
 #[test]
 fn wrong_clocks_do_not_lead_and_do_not_move_log_time() {
-    for seed in 300..306 {
+    run_with_wrong_clocks(300..301);
+}
+
+#[test]
+fn wrong_clocks_are_harmless_with_other_seeds() {
+    run_with_wrong_clocks(301..306);
+}
+
+fn run_with_wrong_clocks(seeds: Range<u64>) {
+    for seed in seeds {
         match sim::run_clocks(seed) {
             Ok(report) => assert!(report.acknowledged > 20, "seed {seed} did next to nothing: {report:?}"),
             Err(violation) => panic!("seed {seed}: {violation}"),
@@ -117,7 +155,16 @@ fn p4_hung_disk_blocks_no_group() {
 
 #[test]
 fn unfit_shelf_transfers_leadership_once_to_a_fit_one() {
-    for (seed, shape) in (500..503).flat_map(|seed| [(seed, Shape::ONE_NODE), (seed, Shape::THREE_NODES)]) {
+    mark_shelves_unfit(500..501);
+}
+
+#[test]
+fn unfit_shelf_transfers_leadership_with_other_seeds() {
+    mark_shelves_unfit(501..503);
+}
+
+fn mark_shelves_unfit(seeds: Range<u64>) {
+    for (seed, shape) in seeds.flat_map(|seed| [(seed, Shape::ONE_NODE), (seed, Shape::THREE_NODES)]) {
         match sim::run_unfit_shelves(seed, shape) {
             Ok(report) => {
                 assert!(
@@ -336,7 +383,7 @@ fn same_seed_gives_the_same_run() {
 }
 
 /// Seeds for the runs with a disabled rule.
-const SEEDS: std::ops::Range<u64> = 600..602;
+const SEEDS: Range<u64> = 600..602;
 
 fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) -> Result<Report, Violation>) {
     for seed in SEEDS {

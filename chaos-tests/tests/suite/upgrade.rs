@@ -6,7 +6,7 @@ use chaos_tests::upgrade;
 #[test]
 fn i12_rolling_upgrade_and_rollback_lose_no_acknowledged_mail() {
     let older = upgrade::simulate_older();
-    let report = upgrade::run(older.path()).unwrap_or_else(|violation| panic!("{violation}"));
+    let report = upgrade::run_in_suite(older.path()).unwrap_or_else(|violation| panic!("{violation}"));
     println!("{report}");
     assert_eq!(report.older_max_level.map(|level| level + 1), Some(report.level));
     let counts = &report.counts;

@@ -21,23 +21,28 @@ const THREE_NODES: Shape = Shape {
 /// What `holdfast shelf explain` prints for a shelf whose link is at fault.
 const LINK_VERDICTS: [&str; 2] = ["verdict: transient link", "verdict: link down"];
 
-fn run_campaign(fault_kind: FaultKind) {
+fn run_campaign(fault_kind: FaultKind, rounds: u32) {
     if !may_mount() {
         return;
     }
-    let report = campaign::run_in_suite(SEED, ROUNDS, &[fault_kind]);
+    let report = campaign::run_in_suite(SEED, rounds, &[fault_kind]);
     let counts = &report.counts;
     report.assert_did_work(&[counts.smtp, counts.lmtp, counts.appended, counts.flagged]);
 }
 
 #[test]
 fn shelf_link_cut_causes_no_loss_and_no_temporary_failures() {
-    run_campaign(FaultKind::LinkCut);
+    run_campaign(FaultKind::LinkCut, ROUNDS);
 }
 
 #[test]
 fn i06_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
-    run_campaign(FaultKind::LyingLink);
+    run_campaign(FaultKind::LyingLink, 2);
+}
+
+#[test]
+fn repeatedly_corrupting_link_serves_no_bad_data_and_causes_no_rebuild() {
+    run_campaign(FaultKind::LyingLink, ROUNDS);
 }
 
 /// Makes a link faulty for `duration` in a running cluster. The shelf behind the link must be diagnosed correctly, keep its
