@@ -279,10 +279,7 @@ fn an_owner_makes_an_app_password_that_the_administrator_revokes(cluster: &Clust
 /// Starts a cluster in a private network, unless this machine has no namespaces. Each test has its own thread, and the network
 /// ends with that thread.
 fn start_in_private_network(start: fn(Shape) -> Cluster) -> Option<(Cluster, PrivateNetwork)> {
-    if std::env::var_os("HOLDFAST_WITHOUT_NAMESPACES").is_some() {
-        return None;
-    }
-    let network = PrivateNetwork::enter();
+    let network = PrivateNetwork::enter_or_skip()?;
     Some((start(Shape::SMALL), network))
 }
 
