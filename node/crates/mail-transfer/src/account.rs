@@ -3,9 +3,9 @@
 use async_trait::async_trait;
 use mail_model::{FlagSet, MailboxId, MailboxName, ModSeq, Uid};
 
-use crate::digest::Digest;
+use crate::digest::{Digest, Sameness, StoredDigest};
 use crate::error::Error;
-use crate::protocol::{Added, DeletedPage, Description, Entry, Folder, Message, NewFolder, Page, Reply, Request};
+use crate::protocol::{Added, Description, Entry, Folder, Message, NewFolder, Page, Reply, Request};
 
 /// Whatever executes requests for one account: a node, or a client of its admin API.
 #[async_trait]
@@ -18,6 +18,20 @@ pub trait Endpoint: Send + Sync {
 pub(crate) struct Account<'e> {
     endpoint: &'e dyn Endpoint,
     step: u64,
+}
+
+/// The mail that undelete retains.
+#[derive(Default)]
+pub(crate) struct Deleted {
+    pub(crate) digests: Vec<Digest>,
+    /// The names of deleted folders.
+    pub(crate) folders: Vec<String>,
+}
+
+/// Fails if a failover has led to an older node. The next attempt asks that node what it knows.
+fn select(digest: StoredDigest, sameness: Sameness) -> Result<Digest, Error> {
+    let digest = digest.select(sameness);
+    digest.ok_or_else(|| Error::Temporary("a node of an older release has answered".to_owned()))
 }
 
 macro_rules! call {
@@ -64,16 +78,31 @@ impl<'e> Account<'e> {
     }
 
     /// The digests of the next messages of a folder.
-    pub(crate) async fn digests(&self, folder: MailboxId, from: Uid) -> Result<Page<(Entry, Digest)>, Error> {
-        Ok(call!(self, Request::Digests(folder, from), Reply::Digests(page) => page))
+    pub(crate) async fn digests(
+        &self,
+        folder: MailboxId,
+        from: Uid,
+        sameness: Sameness,
+    ) -> Result<Page<(Entry, Digest)>, Error> {
+        let page = call!(self, Request::Digests(folder, from), Reply::Digests(page) => page);
+        let items = page.items.into_iter();
+        let items = items.map(|(entry, digest)| Ok((entry, select(digest, sameness)?)));
+        Ok(Page {
+            items: items.collect::<Result<_, Error>>()?,
+            unreadable: page.unreadable,
+            keywords: page.keywords,
+            next: page.next,
+        })
     }
 
     /// All mail that undelete retains.
-    pub(crate) async fn deleted(&self) -> Result<DeletedPage, Error> {
-        let (mut all, mut next) = (DeletedPage::default(), Some((ModSeq(0), 0)));
+    pub(crate) async fn deleted(&self, sameness: Sameness) -> Result<Deleted, Error> {
+        let (mut all, mut next) = (Deleted::default(), Some((ModSeq(0), 0)));
         while let Some(from) = next {
             let page = call!(self, Request::Deleted(from), Reply::Deleted(page) => page);
-            all.digests.extend(page.digests);
+            for digest in page.digests {
+                all.digests.push(select(digest, sameness)?);
+            }
             all.folders.extend(page.folders);
             next = page.next;
         }

@@ -1,7 +1,8 @@
 //! Decides when two messages are the same.
 //!
-//! Copies of one message differ in their headers, because each server and each copying tool adds fields of its own. So the
-//! *identity* is the Message-ID with the text below the header. Drafts that share a Message-ID have different identities.
+//! Copies of one message differ in their headers, because each server and each copying tool adds fields of its own. So the *identity*
+//! covers only the fields that the author wrote, and the text below the header. Drafts that share a Message-ID have different
+//! identities, and so have the messages of a program that uses one Message-ID for all of them.
 
 use blake3::Hasher;
 use mail_message::FieldReader;
@@ -9,57 +10,147 @@ use minicbor::{Decode, Encode};
 
 use crate::limits::IDENTITY_FIELDS_BYTES_MAX;
 
-const MESSAGE_ID: &str = "Message-ID";
-
-/// Without a Message-ID, the other fields tell apart messages with one text, such as the reports of a nightly job.
-const IDENTITY_FIELDS: &[&str] = &[MESSAGE_ID, "Date", "From", "Subject"];
+const IDENTITY_FIELDS: [&str; 4] = ["Message-ID", "Date", "From", "Subject"];
 
 /// The first half of a BLAKE3 hash.
 pub(crate) type ShortHash = [u8; 16];
 
-/// What a message is compared by.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
-pub struct Digest {
+/// What two messages must have in common to count as one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Sameness {
+    /// Message-ID, Date, From, Subject and text. Tags that filters put before the subject, such as `[SPAM]`, are ignored.
+    #[default]
+    HeaderAndText,
+    /// Message-ID and text; the other three fields count only without a Message-ID. Nodes up to 0.22.0 know no closer identity.
+    IdAndText,
+    /// All bytes.
+    Bytes,
+}
+
+/// What a message is compared by, under one [`Sameness`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Digest {
     /// Equal for all copies of a message.
-    #[cbor(n(0), with = "minicbor::bytes")]
     pub(crate) identity: ShortHash,
     /// Equal for copies with the same bytes.
-    #[cbor(n(1), with = "minicbor::bytes")]
     pub(crate) hash: ShortHash,
 }
 
 impl Digest {
-    /// Computes the digest of a whole message.
-    #[must_use]
-    pub fn of(message: &[u8]) -> Self {
-        let mut identity = Hasher::new();
-        hash_fields(&mut identity, message);
-        hash_text(&mut identity, message);
-        Self {
-            identity: shorten(identity.finalize().as_bytes()),
-            hash: shorten(blake3::hash(message).as_bytes()),
-        }
+    pub(crate) fn of(message: &[u8], sameness: Sameness) -> Self {
+        let hash = hash_bytes(message);
+        let identity = match sameness {
+            Sameness::HeaderAndText => identities(message).header_and_text,
+            Sameness::IdAndText => identities(message).id_and_text,
+            Sameness::Bytes => hash,
+        };
+        Self { identity, hash }
     }
 }
 
-fn shorten(hash: &[u8; 32]) -> ShortHash {
-    std::array::from_fn(|index| hash[index])
+/// The identities of a stored message under each [`Sameness`], as a node sends them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct StoredDigest {
+    #[cbor(n(0), with = "minicbor::bytes")]
+    id_and_text: ShortHash,
+    #[cbor(n(1), with = "minicbor::bytes")]
+    hash: ShortHash,
+    /// Older nodes do not send it.
+    #[cbor(n(2), with = "minicbor::bytes")]
+    header_and_text: Option<ShortHash>,
 }
 
-fn hash_fields(hasher: &mut Hasher, message: &[u8]) {
-    let mut reader = FieldReader::new(IDENTITY_FIELDS, IDENTITY_FIELDS_BYTES_MAX);
+impl StoredDigest {
+    /// Computes the digest of a whole message.
+    #[must_use]
+    pub fn of(message: &[u8]) -> Self {
+        let identities = identities(message);
+        Self {
+            id_and_text: identities.id_and_text,
+            hash: hash_bytes(message),
+            header_and_text: Some(identities.header_and_text),
+        }
+    }
+
+    /// Returns `None` if the node does not know this identity.
+    pub(crate) fn select(self, sameness: Sameness) -> Option<Digest> {
+        let identity = match sameness {
+            Sameness::HeaderAndText => self.header_and_text?,
+            Sameness::IdAndText => self.id_and_text,
+            Sameness::Bytes => self.hash,
+        };
+        Some(Digest {
+            identity,
+            hash: self.hash,
+        })
+    }
+}
+
+/// Equal for messages with the same bytes.
+pub(crate) fn hash_bytes(message: &[u8]) -> ShortHash {
+    shorten(blake3::hash(message))
+}
+
+fn shorten(hash: blake3::Hash) -> ShortHash {
+    std::array::from_fn(|index| hash.as_bytes()[index])
+}
+
+struct Identities {
+    id_and_text: ShortHash,
+    header_and_text: ShortHash,
+}
+
+fn identities(message: &[u8]) -> Identities {
+    let [id, date, from, subject] = field_values(message);
+    let mut hasher = Hasher::new();
+    hasher.update(&id).update(b"\n");
+    if matches!(&id[..], b"" | b"<>") {
+        for value in [&date, &from, &subject] {
+            hasher.update(value).update(b"\n");
+        }
+    }
+    hash_text(&mut hasher, message);
+    let id_and_text = shorten(hasher.finalize());
+
+    let mut hasher = Hasher::new();
+    for value in [&id_and_text[..], &date, &from, without_tags(&subject)] {
+        hasher.update(value).update(b"\n");
+    }
+    Identities {
+        id_and_text,
+        header_and_text: shorten(hasher.finalize()),
+    }
+}
+
+/// The values of [`IDENTITY_FIELDS`], without white space. An absent field is empty.
+fn field_values(message: &[u8]) -> [Vec<u8>; 4] {
+    let mut reader = FieldReader::new(&IDENTITY_FIELDS, IDENTITY_FIELDS_BYTES_MAX);
     reader.push(message);
     let fields = reader.finish();
-    for name in IDENTITY_FIELDS {
+    IDENTITY_FIELDS.map(|name| {
         let field = fields
             .iter()
             .find(|field| field.name.eq_ignore_ascii_case(name.as_bytes()));
         let mut value = field.map(|field| field.value.to_vec()).unwrap_or_default();
         value.retain(|byte| !byte.is_ascii_whitespace());
-        hasher.update(&value).update(b"\n");
-        if *name == MESSAGE_ID && !matches!(&value[..], b"" | b"<>") {
-            break;
-        }
+        value
+    })
+}
+
+/// Removes leading tags such as `[SPAM]` and `***SPAM***` from a subject without white space.
+fn without_tags(mut subject: &[u8]) -> &[u8] {
+    let stars = |text: &[u8]| text.iter().take_while(|byte| **byte == b'*').count();
+    loop {
+        let (start, closing) = match subject {
+            [b'[', ..] => (1, b']'),
+            [b'*', ..] => (stars(subject), b'*'),
+            _ => return subject,
+        };
+        let Some(length) = subject[start..].iter().position(|byte| *byte == closing) else {
+            return subject;
+        };
+        let end = &subject[start + length..];
+        subject = &end[stars(end).max(1)..];
     }
 }
 
@@ -79,7 +170,7 @@ mod tests {
     use super::*;
 
     fn identity(message: &str) -> ShortHash {
-        Digest::of(message.as_bytes()).identity
+        Digest::of(message.as_bytes(), Sameness::default()).identity
     }
 
     #[test]
@@ -87,11 +178,11 @@ mod tests {
         let original = "Message-ID: <1@a>\r\nSubject: hi\r\n\r\nFrom here\r\nto there\r\n";
         for copy in [
             "Received: by b\r\nmessage-id:\r\n <1@a>\r\nX-TUID: x\r\nSubject: [SPAM] hi\r\n\r\nFrom here\r\nto there\r\n",
-            "Message-ID: <1@a>\n\n>From here\nto there\n\n",
-            "Message-ID: <1@a>\r\n\r\n>>From here\r\nto there",
+            "Message-ID: <1@a>\nSubject: *** SPAM *** [ext] hi\n\n>From here\nto there\n\n",
+            "Subject:\r\n hi\r\nMessage-ID: <1@a>\r\n\r\n>>From here\r\nto there",
         ] {
             assert_eq!(identity(copy), identity(original), "{copy:?}");
-            assert_ne!(Digest::of(copy.as_bytes()), Digest::of(original.as_bytes()));
+            assert_ne!(hash_bytes(copy.as_bytes()), hash_bytes(original.as_bytes()));
         }
     }
 
@@ -102,14 +193,35 @@ mod tests {
             "Message-ID: <1@a>\r\n\r\ndraft 2",
             "Message-ID: <1@a>\r\n\r\n>draft",
             "Message-ID: <2@a>\r\n\r\ndraft",
+            "Message-ID: <1@a>\r\nFrom: printer@a\r\n\r\ndraft",
+            "Message-ID: <1@a>\r\nDate: Mon, 1 Jun 2020 03:00 +0000\r\n\r\ndraft",
+            "Message-ID: <1@a>\r\nSubject: [a\r\n\r\ndraft",
+            "Message-ID: <1@a>\r\nSubject: ***\r\n\r\ndraft",
             "Date: Mon, 1 Jun 2020 03:00 +0000\r\n\r\nbackup done",
             "Date: Tue, 2 Jun 2020 03:00 +0000\r\n\r\nbackup done",
-            "Message-ID: <>\r\nSubject: a\r\n",
-            "Message-ID: <>\r\nSubject: b\r\n",
+            "Message-ID: <>\r\nSubject: [a]\r\n",
+            "Message-ID: <>\r\nSubject: [b]\r\n",
         ];
         assert_eq!(
             std::collections::BTreeSet::from(messages.map(identity)).len(),
             messages.len()
         );
+    }
+
+    #[test]
+    fn releases_read_each_others_digests() {
+        #[derive(Encode, Decode)]
+        struct Released(
+            #[cbor(n(0), with = "minicbor::bytes")] ShortHash,
+            #[cbor(n(1), with = "minicbor::bytes")] ShortHash,
+        );
+        let message = b"Message-ID: <1@a>\r\nSubject: hi\r\n\r\ntext\r\n";
+        let released: Released = minicbor::decode(&minicbor::to_vec(StoredDigest::of(message)).unwrap()).unwrap();
+        assert_eq!(released.0, hash_bytes(b"<1@a>\n\ntext\n"));
+
+        let stored: StoredDigest = minicbor::decode(&minicbor::to_vec(released).unwrap()).unwrap();
+        assert_eq!(stored.select(Sameness::HeaderAndText), None);
+        let expected = Digest::of(message, Sameness::IdAndText);
+        assert_eq!(stored.select(Sameness::IdAndText), Some(expected));
     }
 }

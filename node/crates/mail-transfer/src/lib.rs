@@ -39,7 +39,7 @@ mod writer;
 
 pub use account::Endpoint;
 pub use copy::{BackupFolder, CopyOptions, copy};
-pub use digest::Digest;
+pub use digest::{Sameness, StoredDigest};
 pub use error::Error;
 pub use export::export;
 pub use mail_client::Login;

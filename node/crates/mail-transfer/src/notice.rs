@@ -8,6 +8,7 @@ use mail_model::{Address, FlagSet, InternalDate, Mailbox, MailboxName, Uid};
 
 use crate::account::Endpoint;
 use crate::copy::{CopyOptions, copy};
+use crate::digest::Sameness;
 use crate::error::Error;
 use crate::progress::Progress;
 use crate::protocol::{Entry, Message, Numbers};
@@ -40,7 +41,11 @@ impl InactiveScript {
             },
             is_pending: false,
         };
-        let (options, progress) = (CopyOptions::default(), Progress::default());
+        let options = CopyOptions {
+            sameness: Sameness::IdAndText,
+            ..CopyOptions::default()
+        };
+        let progress = Progress::default();
         Box::pin(copy(&mut source, endpoint, &options, &progress))
             .await
             .map(drop)

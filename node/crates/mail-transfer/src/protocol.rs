@@ -7,7 +7,7 @@
 use mail_model::{FlagSet, InternalDate, Keyword, MailboxId, MailboxName, ModSeq, SpecialUse, Uid, UidValidity};
 use minicbor::{Decode, Encode};
 
-use crate::digest::Digest;
+use crate::digest::{Sameness, StoredDigest};
 
 /// The path of these requests in the admin API. The body is an address and a [`Request`].
 pub const PATH: &str = "/v1/mail/transfer";
@@ -93,7 +93,7 @@ pub enum Reply {
     #[n(3)]
     Messages(#[n(0)] Page<Message>),
     #[n(4)]
-    Digests(#[n(0)] Page<(Entry, Digest)>),
+    Digests(#[n(0)] Page<(Entry, StoredDigest)>),
     #[n(5)]
     Deleted(#[n(0)] DeletedPage),
     /// The folder, and whether it has the source's numbers.
@@ -118,6 +118,19 @@ pub struct Description {
     pub subscriptions: Vec<MailboxName>,
     #[n(3)]
     pub quota_bytes: Option<u64>,
+    /// Whether digests have the identity of [`Sameness::HeaderAndText`]. Older nodes do not send it.
+    #[n(4)]
+    pub has_header_identity: Option<bool>,
+}
+
+impl Description {
+    /// Returns `wanted`, or the closest that the node knows.
+    pub(crate) fn supported(&self, wanted: Sameness) -> Sameness {
+        match (wanted, self.has_header_identity) {
+            (Sameness::HeaderAndText, None | Some(false)) => Sameness::IdAndText,
+            _ => wanted,
+        }
+    }
 }
 
 /// One folder of an account.
@@ -228,7 +241,7 @@ pub struct Page<T> {
 #[derive(Debug, Default, Encode, Decode)]
 pub struct DeletedPage {
     #[n(0)]
-    pub digests: Vec<Digest>,
+    pub digests: Vec<StoredDigest>,
     /// The names of deleted folders.
     #[n(1)]
     pub folders: Vec<String>,

@@ -21,7 +21,7 @@ use mail_model::{FlagSet, MailboxId, MailboxName, Uid};
 use self::target::Target;
 use self::views::Views;
 use crate::account::{Account, Endpoint};
-use crate::digest::Digest;
+use crate::digest::{Digest, Sameness, hash_bytes};
 use crate::error::Error;
 use crate::inventory::{Inventory, Match};
 use crate::limits::{COPY_ATTEMPTS_MAX, COPY_RETRY_DELAY};
@@ -43,8 +43,8 @@ pub struct CopyOptions {
     pub includes_deleted: bool,
     /// Whether messages that the folder has already get the flags of the source.
     pub copies_flags: bool,
-    /// Whether messages are the same only if all their bytes are. Otherwise their identity decides.
-    pub needs_same_bytes: bool,
+    /// When two messages count as one.
+    pub sameness: Sameness,
     /// Whether to count only.
     pub is_dry_run: bool,
     /// The rules for folder names.
@@ -55,17 +55,6 @@ pub struct CopyOptions {
     pub only: Option<BTreeMap<MailboxName, Uid>>,
     /// The folders of the account whose messages count as absent.
     pub ignored: BTreeSet<MailboxName>,
-}
-
-impl CopyOptions {
-    fn for_matching(&self, digest: Digest) -> Digest {
-        let identity = if self.needs_same_bytes {
-            digest.hash
-        } else {
-            digest.identity
-        };
-        Digest { identity, ..digest }
-    }
 }
 
 /// A hidden folder that expires.
@@ -105,8 +94,9 @@ pub async fn copy(
     let mut retries = Retries::default();
     while !options.is_dry_run && report.compared.is_none() {
         progress.begin_comparison();
-        let mut verifier = Verifier::default();
         let comparison = async {
+            let (_, account) = Account::open(endpoint).await?;
+            let mut verifier = Verifier::new(account.supported(options.sameness));
             verifier.read(source, &options.map, progress).await?;
             verifier
                 .compare(endpoint, &options.map, !options.includes_deleted)
@@ -188,6 +178,8 @@ struct Run<'r> {
     catalog: &'r Catalog,
     /// The account before the attempt.
     before: Description,
+    /// That of the options, as far as the node knows it.
+    sameness: Sameness,
     inventory: Inventory,
     views: Views,
     /// The names of the folders that the owner has deleted.
@@ -209,9 +201,10 @@ impl<'r> Run<'r> {
         (catalog, folders): (&'r Catalog, &[NamedFolder]),
     ) -> Result<Self, Error> {
         let (account, before) = Account::open(endpoint).await?;
+        let sameness = before.supported(options.sameness);
         let mut views = Views::of(catalog);
         let (inventory, deleted_folders) =
-            survey::take_inventory(&account, before.folders.clone(), options, &mut views).await?;
+            survey::take_inventory(&account, before.folders.clone(), options, sameness, &mut views).await?;
         let mut report = Report::default();
         catalog
             .problems
@@ -230,6 +223,7 @@ impl<'r> Run<'r> {
             options,
             catalog,
             before,
+            sameness,
             inventory,
             views,
             deleted_folders,
@@ -279,7 +273,7 @@ impl<'r> Run<'r> {
         if target.takes_all || is_in_sequence && self.inventory.is_empty() {
             return true;
         }
-        let digest = self.options.for_matching(Digest::of(&message.bytes));
+        let digest = Digest::of(&message.bytes, self.sameness);
         if let Some(stored) = target.id.and_then(|id| self.inventory.claim(digest, Match::Exact(id))) {
             target.count_present(stored, &message.entry, self.options.copies_flags);
             return false;
@@ -333,7 +327,7 @@ impl<'r> Run<'r> {
         loop {
             let is_wanted = |message: &Message| {
                 let digest = wanted.get(&message.entry.uid);
-                digest.is_some_and(|digest| digest.hash == Digest::of(&message.bytes).hash)
+                digest.is_some_and(|digest| digest.hash == hash_bytes(&message.bytes))
             };
             match self.source.next().await? {
                 Item::Message(message) if is_wanted(&message) => {

@@ -6,17 +6,19 @@ use mail_model::{FlagSet, Uid};
 
 use super::CopyOptions;
 use super::views::Views;
-use crate::account::Account;
+use crate::account::{Account, Deleted};
+use crate::digest::Sameness;
 use crate::error::Error;
 use crate::inventory::{Inventory, Place, Stored};
 use crate::limits::INVENTORY_ROUNDS_MAX;
-use crate::protocol::{DeletedPage, Folder};
+use crate::protocol::Folder;
 
 /// Returns the messages of the account, and the names of its deleted folders. A damaged message counts as absent.
 pub(super) async fn take_inventory(
     account: &Account<'_>,
     mut folders: Vec<Folder>,
     options: &CopyOptions,
+    sameness: Sameness,
     views: &mut Views,
 ) -> Result<(Inventory, BTreeSet<String>), Error> {
     let (mut messages, mut read_until) = (Vec::new(), BTreeMap::new());
@@ -34,7 +36,7 @@ pub(super) async fn take_inventory(
             let from = read_until.insert(folder.id, folder.uid_next).unwrap_or(1);
             let mut next = u32::try_from(from).ok().and_then(Uid::new);
             while let Some(from) = next {
-                let page = account.digests(folder.id, from).await?;
+                let page = account.digests(folder.id, from, sameness).await?;
                 next = page.next;
                 let items = page.items.into_iter();
                 let described = items.filter(|(entry, _)| u64::from(entry.uid.get()) < folder.uid_next);
@@ -43,7 +45,7 @@ pub(super) async fn take_inventory(
                     continue;
                 }
                 messages.extend(described.map(|(entry, digest)| Stored {
-                    digest: options.for_matching(digest),
+                    digest,
                     place: Place::Folder(folder.id),
                     uid: entry.uid,
                     flags: if options.copies_flags {
@@ -58,12 +60,12 @@ pub(super) async fn take_inventory(
     }
     // A deleted message does not say where it was, and most were outside the target folder.
     let deleted = if options.includes_deleted || options.map.into.is_some() {
-        DeletedPage::default()
+        Deleted::default()
     } else {
-        account.deleted().await?
+        account.deleted(sameness).await?
     };
     messages.extend(deleted.digests.into_iter().map(|digest| Stored {
-        digest: options.for_matching(digest),
+        digest,
         place: Place::Deleted,
         uid: Uid::MIN,
         flags: FlagSet::default(),

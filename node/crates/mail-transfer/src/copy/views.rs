@@ -5,7 +5,7 @@
 use std::collections::HashMap;
 
 use super::target::Target;
-use crate::digest::{Digest, ShortHash};
+use crate::digest::{Digest, ShortHash, hash_bytes};
 use crate::protocol::Message;
 use crate::source::Catalog;
 
@@ -40,7 +40,7 @@ impl Views {
             return false;
         };
         let folder = Some(target.index);
-        let first = *first_seen.entry(Digest::of(&message.bytes).hash).or_insert(folder);
+        let first = *first_seen.entry(hash_bytes(&message.bytes)).or_insert(folder);
         target.is_view && first != folder
     }
 }

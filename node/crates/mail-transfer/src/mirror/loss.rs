@@ -8,7 +8,7 @@ use mail_model::{MailboxId, MailboxName, Uid};
 
 use super::Pass;
 use super::plan::Plan;
-use crate::digest::{Digest, ShortHash};
+use crate::digest::{Sameness, ShortHash, hash_bytes};
 use crate::error::Error;
 use crate::limits::{SUDDEN_LOSS_MESSAGES, SUDDEN_LOSS_MESSAGES_MIN, SUDDEN_LOSS_PERCENT};
 use crate::protocol::Folder;
@@ -97,7 +97,7 @@ impl Pass<'_> {
             let selection = uids.clone().map_or(Selection::From(Uid::MIN), Selection::Only);
             let mut next = selection.first_from(Uid::MIN);
             while let Some(from) = next {
-                let page = self.account.digests(*folder, from).await?;
+                let page = self.account.digests(*folder, from, Sameness::Bytes).await?;
                 let selected = page.items.iter().filter(|(entry, _)| selection.contains(entry.uid));
                 messages.extend(selected.map(|(entry, digest)| (digest.hash, entry.date.utc_seconds)));
                 next = page.next.and_then(|next| selection.first_from(next));
@@ -126,7 +126,7 @@ async fn drop_those_in_folder(
     source.open_without_uidls(index, Selection::Only(candidates)).await?;
     loop {
         match source.next().await? {
-            Item::Message(message) => drop(gone.remove(&Digest::of(&message.bytes).hash)),
+            Item::Message(message) => drop(gone.remove(&hash_bytes(&message.bytes))),
             Item::Problem(_) => {}
             Item::End(_) => return Ok(()),
         }

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 
 use super::Mirror;
 use crate::account::{Account, Endpoint};
-use crate::digest::Digest;
+use crate::digest::{Digest, Sameness};
 use crate::error::Error;
 use crate::names::{FolderMap, name_folders};
-use crate::protocol::NewFolder;
+use crate::protocol::{Message, NewFolder};
 use crate::report::Report;
 use crate::source::{Item, LiveSource, Selection};
 use crate::verify::AbsentMessage;
@@ -45,11 +45,12 @@ impl Mirror {
             let mut writer = BatchWriter::new(account.prepare(new_folder).await?.0, false);
             let selection = Selection::Only(identities.keys().copied().collect());
             source.open_without_uidls(folder.index, selection).await?;
+            let is_as_compared = |message: &Message| {
+                identities.get(&message.entry.uid) == Some(&Digest::of(&message.bytes, Sameness::default()).identity)
+            };
             loop {
                 match source.next().await? {
-                    Item::Message(message)
-                        if identities.get(&message.entry.uid) == Some(&Digest::of(&message.bytes).identity) =>
-                    {
+                    Item::Message(message) if is_as_compared(&message) => {
                         writer.push(&mut account, message).await?;
                         added += 1;
                     }

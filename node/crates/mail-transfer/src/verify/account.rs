@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use mail_model::{MailboxId, MailboxName, Uid};
 
 use crate::account::Account;
-use crate::digest::ShortHash;
+use crate::digest::{Sameness, ShortHash};
 use crate::error::Error;
 use crate::protocol::Folder;
 
@@ -39,6 +39,7 @@ impl AccountContents {
         &mut self,
         account: &Account<'_>,
         top: Option<&MailboxName>,
+        sameness: Sameness,
     ) -> Result<bool, Error> {
         let mut folders = account.folders().await?;
         folders.retain(|folder| top.is_none_or(|top| folder.name.is_below(top)));
@@ -46,7 +47,7 @@ impl AccountContents {
         for folder in &folders {
             let mut contents = earlier.remove(&folder.id).unwrap_or_default();
             if contents.uid_next != folder.uid_next || contents.messages.len() != folder.messages as usize {
-                contents.read_changes(account, folder).await?;
+                contents.read_changes(account, folder, sameness).await?;
                 has_changed = true;
             }
             self.0.insert(folder.id, contents);
@@ -56,7 +57,7 @@ impl AccountContents {
 }
 
 impl FolderContents {
-    async fn read_changes(&mut self, account: &Account<'_>, folder: &Folder) -> Result<(), Error> {
+    async fn read_changes(&mut self, account: &Account<'_>, folder: &Folder, sameness: Sameness) -> Result<(), Error> {
         self.uid_next = folder.uid_next;
         if folder.messages == 0 {
             self.messages.clear();
@@ -71,7 +72,7 @@ impl FolderContents {
             None => Some(Uid::MIN),
         };
         while let Some(from) = next {
-            let page = account.digests(folder.id, from).await?;
+            let page = account.digests(folder.id, from, sameness).await?;
             let readable = page
                 .items
                 .iter()

@@ -15,7 +15,7 @@ use mail_model::{InternalDate, MailboxName, Uid, UidValidity};
 use self::account::AccountContents;
 use self::source::SourceContents;
 use crate::account::{Account, Endpoint};
-use crate::digest::ShortHash;
+use crate::digest::{Sameness, ShortHash};
 use crate::error::Error;
 use crate::limits::COMPARISON_ROUNDS_MAX;
 use crate::names::FolderMap;
@@ -77,6 +77,13 @@ impl std::fmt::Display for AbsentMessage {
 }
 
 impl Verifier {
+    pub(crate) fn new(sameness: Sameness) -> Self {
+        Self {
+            source: SourceContents::new(sameness),
+            ..Self::default()
+        }
+    }
+
     /// Reads all folders of the source that `map` does not exclude.
     ///
     /// # Errors
@@ -131,15 +138,16 @@ impl Verifier {
         counts_deleted: bool,
     ) -> Result<Comparison, Error> {
         let (account, _) = Account::open(endpoint).await?;
+        let sameness = self.source.sameness;
         // The owner may move a message into a folder that was read already.
         for _ in 0..COMPARISON_ROUNDS_MAX {
-            if !self.account.read_changes(&account, map.into.as_ref()).await? {
+            if !self.account.read_changes(&account, map.into.as_ref(), sameness).await? {
                 break;
             }
         }
         let mut comparison = self.count(&[]);
         if counts_deleted && !comparison.absent.is_empty() {
-            let deleted = account.deleted().await?.digests;
+            let deleted = account.deleted(sameness).await?.digests;
             let absent_from_folders = comparison.absent_outside_views();
             comparison = self.count(&Vec::from_iter(deleted.iter().map(|digest| digest.identity)));
             comparison.deleted = absent_from_folders - comparison.absent_outside_views();

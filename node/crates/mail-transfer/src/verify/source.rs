@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{InternalDate, MailboxName, Uid, UidValidity};
 
-use crate::digest::{Digest, ShortHash};
+use crate::digest::{Digest, Sameness, ShortHash};
 use crate::error::Error;
 use crate::names::{FolderMap, name_folders};
 use crate::progress::Progress;
@@ -14,6 +14,7 @@ use crate::source::{Catalog, Item, LiveSource, Problem, Selection, Source, Sourc
 /// What a source had when it was last read.
 #[derive(Debug, Default)]
 pub(super) struct SourceContents {
+    pub(super) sameness: Sameness,
     pub(super) folders: Vec<FolderContents>,
     pub(super) notes: Vec<String>,
     /// What could not be read outside the folders.
@@ -23,6 +24,7 @@ pub(super) struct SourceContents {
 /// One folder of a source.
 #[derive(Debug, Default)]
 pub(super) struct FolderContents {
+    sameness: Sameness,
     pub(super) name: Vec<String>,
     pub(super) name_here: Option<MailboxName>,
     pub(super) is_view: bool,
@@ -35,6 +37,13 @@ pub(super) struct FolderContents {
 }
 
 impl SourceContents {
+    pub(super) fn new(sameness: Sameness) -> Self {
+        Self {
+            sameness,
+            ..Self::default()
+        }
+    }
+
     pub(super) fn unreadable(&self) -> Vec<String> {
         let in_folders = self.folders.iter().flat_map(|folder| &folder.unreadable);
         self.unreadable.iter().chain(in_folders).cloned().collect()
@@ -50,7 +59,7 @@ impl SourceContents {
         self.restart(&catalog);
         for (index, folder) in catalog.folders.iter().enumerate() {
             if map.name_of(&folder.name).is_some() {
-                let mut contents = FolderContents::new(folder);
+                let mut contents = FolderContents::new(folder, self.sameness);
                 let read = contents.read(source, index, Selection::From(Uid::MIN), progress).await;
                 self.add(contents, read)?;
             }
@@ -71,7 +80,7 @@ impl SourceContents {
         for (index, folder) in catalog.folders.iter().enumerate() {
             let mut contents = earlier
                 .remove(&folder.name)
-                .unwrap_or_else(|| FolderContents::new(folder));
+                .unwrap_or_else(|| FolderContents::new(folder, self.sameness));
             contents.name_here = names_here.remove(&index);
             let read = match state.read_folder(source, &catalog, index).await {
                 Ok(status) => contents.read_changes(source, index, status, progress).await,
@@ -84,7 +93,7 @@ impl SourceContents {
 
     /// Takes the problems of the catalog, and returns the folders that were read before.
     fn restart(&mut self, catalog: &Catalog) -> Vec<FolderContents> {
-        let earlier = std::mem::take(self).folders;
+        let earlier = std::mem::replace(self, Self::new(self.sameness)).folders;
         for problem in catalog.problems.iter().cloned() {
             match problem {
                 Problem::Missing(text) => self.unreadable.push(text),
@@ -105,8 +114,9 @@ impl SourceContents {
 }
 
 impl FolderContents {
-    fn new(folder: &SourceFolder) -> Self {
+    fn new(folder: &SourceFolder, sameness: Sameness) -> Self {
         Self {
+            sameness,
             name: folder.name.clone(),
             is_view: folder.view.is_some(),
             ..Self::default()
@@ -133,7 +143,7 @@ impl FolderContents {
             match source.next().await? {
                 Item::Message(message) => {
                     progress.count_message(message.bytes.len());
-                    let identity = Digest::of(&message.bytes).identity;
+                    let identity = Digest::of(&message.bytes, self.sameness).identity;
                     self.messages.insert(message.entry.uid, (message.entry.date, identity));
                 }
                 Item::Problem(Problem::Missing(text)) => self.unreadable.push(text),

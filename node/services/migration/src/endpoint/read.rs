@@ -3,7 +3,7 @@
 //! Invariant: each page reflects everything that was acknowledged before, because consecutive requests may reach different nodes.
 
 use mail_model::{MailboxId, MailboxName, ModSeq, Uid};
-use mail_transfer::Digest;
+use mail_transfer::StoredDigest;
 use mail_transfer::limits::BATCH_BYTES;
 use mail_transfer::protocol::{DeletedPage, Description, Entry, Folder, Message, Page};
 use mailstore::front::{BodyReader, Freshness};
@@ -48,6 +48,7 @@ impl LocalEndpoint {
             folders: folders.collect(),
             subscriptions: subscriptions.filter_map(|name| MailboxName::new(name).ok()).collect(),
             quota_bytes: self.account.quota(Freshness::Seen).await?.quota_bytes,
+            has_header_identity: Some(true),
         })
     }
 
@@ -75,9 +76,13 @@ impl LocalEndpoint {
         self.read_page(folder, from, BATCH_BYTES, message).await
     }
 
-    pub(super) async fn digests(&self, folder: MailboxId, from: Uid) -> Result<Page<(Entry, Digest)>, StoreError> {
+    pub(super) async fn digests(
+        &self,
+        folder: MailboxId,
+        from: Uid,
+    ) -> Result<Page<(Entry, StoredDigest)>, StoreError> {
         let digest = |Details { summary, .. }: &Details, mailbox: &Selected, bytes: Vec<u8>| {
-            (entry(summary.uid, &summary.hot, mailbox), Digest::of(&bytes))
+            (entry(summary.uid, &summary.hot, mailbox), StoredDigest::of(&bytes))
         };
         self.read_page(folder, from, DIGEST_PAGE_BYTES, digest).await
     }
@@ -95,7 +100,7 @@ impl LocalEndpoint {
                 }
                 bytes += message.size as usize;
                 match async { read_all(self.account.read_by_id(message.body).await?).await }.await {
-                    Ok(body) => page.digests.push(Digest::of(&body)),
+                    Ok(body) => page.digests.push(StoredDigest::of(&body)),
                     Err(StoreError::Expunged) => {}
                     Err(error) if error.is_unreadable() => {}
                     Err(error) => return Err(error),

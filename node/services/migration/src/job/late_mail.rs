@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use cluster_directory::{CopyResult, TransferReport};
 use mail_model::{MailboxName, Uid, UidValidity};
-use mail_transfer::{CopyOptions, Error, FolderMap, Mirror, Progress, Report, Verifier, name_folders};
+use mail_transfer::{CopyOptions, Error, FolderMap, Mirror, Progress, Report, Sameness, Verifier, name_folders};
 
 use super::Job;
 use crate::cursors::Cursors;
@@ -20,7 +20,7 @@ impl Job<'_> {
         let mut cursors = Cursors::from_record(copy);
         // A message that the owner has sent to a list comes back with the identity of the copy in Sent.
         let options = CopyOptions {
-            needs_same_bytes: true,
+            sameness: Sameness::Bytes,
             ..CopyOptions::default()
         };
         let (report, on_old_server) = self.merge_new_mail(None, options, &mut cursors).await?;

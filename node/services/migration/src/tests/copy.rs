@@ -138,6 +138,37 @@ async fn end_of_a_folder_that_becomes_readable_keeps_its_numbers() {
     assert_eq!(target.folders().await, source.folders);
 }
 
+/// Answers as a node that knows only the identity by Message-ID and text.
+struct OlderNode<'e>(&'e LocalEndpoint);
+
+#[async_trait]
+impl Endpoint for OlderNode<'_> {
+    async fn execute(&self, request: Request) -> Result<Reply, Error> {
+        let mut reply = self.0.execute(request).await?;
+        if let Reply::Description(description) = &mut reply {
+            description.has_header_identity = None;
+        }
+        Ok(reply)
+    }
+}
+
+#[tokio::test]
+async fn merge_adds_a_message_that_shares_only_its_id_and_text_with_another() {
+    let node = node_at_import_level(1).await;
+    let target = endpoint(&node, 1).await;
+    target.append("INBOX", "scan").await;
+    let mut source = FakeServer::default();
+    source.add("INBOX", "scan");
+    source.folder("INBOX").messages[0].bytes = [b"From: printer2@a.org\r\n", &text("scan")[..]].concat();
+
+    let (options, progress) = (CopyOptions::default(), Progress::default());
+    let older = OlderNode(&target);
+    for (node, added) in [(&older as &dyn Endpoint, 0), (&target, 1), (&target, 0)] {
+        let report = copy(&mut source, node, &options, &progress).await.unwrap();
+        assert_eq!((report.sum(|folder| folder.added), report.missing_count), (added, 0));
+    }
+}
+
 /// Renames INBOX, which moves all its messages, just after the first description of the account.
 struct MovingOwner<'e>(&'e LocalEndpoint, AtomicUsize);
 
