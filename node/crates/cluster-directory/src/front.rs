@@ -9,6 +9,7 @@
 mod account_moves;
 mod backup;
 mod capacity;
+mod codec;
 mod persons;
 mod teams;
 #[cfg(test)]
@@ -18,7 +19,6 @@ mod transfers;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use mail_model::{AccountId, Address, Domain, GroupId, Level, LevelMark};
 use replication::{Command, GroupClient, ProposeError, Token};
 
@@ -29,8 +29,7 @@ use super::query::{
     LoginRecord, LoginReply, Page, RemovedSummary, Reply, Request, Resolution, Route, Topology,
 };
 use super::record::{
-    self, Account, Announcement, Cluster, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, SecretName,
-    SendAsState,
+    Account, Announcement, Cluster, DkimDomain, DkimKeys, Orders, OutboundSettings, Policy, SecretName, SendAsState,
 };
 use super::rejection::Rejection;
 
@@ -146,14 +145,14 @@ impl Directory {
     /// When the change was rejected, or could not be committed in time.
     pub async fn change(&self, command: impl Into<DirectoryCommand>) -> Result<ChangeReply, ChangeError> {
         let command = command.into();
-        let payload = Bytes::from(record::encode(&command));
+        let payload = codec::encode_command(&command);
         let command = Command {
             payload,
             blob: None,
             level: command.level(),
         };
         let applied = self.client.propose(GroupId::SYSTEM, command, CHANGE_TIMEOUT).await?;
-        match record::decode(&applied.reply) {
+        match codec::decode_change_reply(&applied.reply) {
             Ok(ChangeReply::Rejected(rejection)) => Err(rejection.into()),
             Ok(outcome) => Ok(outcome),
             Err(reason) => Err(ChangeError::Unreadable(reason)),
@@ -653,10 +652,10 @@ impl Directory {
                 index.await.map_err(Unavailable::new)?
             }
         };
-        let request = Bytes::from(record::encode(request));
+        let request = codec::encode_request(request);
         let answer = self.client.query(GroupId::SYSTEM, token, request, LOCAL_READ_TIMEOUT);
         let answer = answer.await.map_err(Unavailable::new)?;
-        record::decode(&answer.reply).map_err(Unavailable::new)
+        codec::decode_reply(&answer.reply).map_err(Unavailable::new)
     }
 }
 

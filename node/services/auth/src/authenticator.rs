@@ -12,6 +12,7 @@ use std::time::Instant;
 
 use cluster_config::OauthConfig;
 use cluster_directory::{Account, Credential, Directory, LoginRecord, Read, Scope, Stage, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, GroupId, Secret};
 use net::client_network::ClientNetwork;
 use node_base::clock::now_ms;
@@ -235,27 +236,31 @@ impl Authenticator {
     }
 
     /// Like [`Self::log_in`], for any purpose.
-    pub async fn log_in_for(
-        &self,
+    pub fn log_in_for<'a>(
+        &'a self,
         purpose: Purpose,
-        name: &str,
-        password: &Secret,
+        name: &'a str,
+        password: &'a Secret,
         peer: IpAddr,
-    ) -> Result<LoggedIn, LoginError> {
-        Ok(count_login(self.attempt(name, &Proof::from_password(password, purpose), peer).await)?.0)
+    ) -> BoxFuture<'a, Result<LoggedIn, LoginError>> {
+        Box::pin(
+            async move { Ok(count_login(self.attempt(name, &Proof::from_password(password, purpose), peer).await)?.0) },
+        )
     }
 
     /// Like [`Self::log_in_for`], with a password that a trusted website at `peer` got from one of its users. A failure does not
     /// slow the website's other users.
-    pub async fn log_in_at_website(
-        &self,
+    pub fn log_in_at_website<'a>(
+        &'a self,
         purpose: Purpose,
-        name: &str,
-        password: &Secret,
+        name: &'a str,
+        password: &'a Secret,
         peer: IpAddr,
-    ) -> Result<LoggedIn, LoginError> {
-        let proof = Proof::from_password(password, purpose);
-        Ok(count_login(self.attempt_from(name, &proof, peer, true).await)?.0)
+    ) -> BoxFuture<'a, Result<LoggedIn, LoginError>> {
+        Box::pin(async move {
+            let proof = Proof::from_password(password, purpose);
+            Ok(count_login(self.attempt_from(name, &proof, peer, true).await)?.0)
+        })
     }
 
     /// The salt to send to a SCRAM client. Unknown names get a fake salt.
@@ -273,47 +278,53 @@ impl Authenticator {
     }
 
     /// [`Self::log_in`] by SCRAM. Returns the server's signature, too.
-    pub async fn log_in_by_scram(
-        &self,
-        name: &str,
+    pub fn log_in_by_scram<'a>(
+        &'a self,
+        name: &'a str,
         proof: ScramProof,
         peer: IpAddr,
-    ) -> Result<(LoggedIn, ServerSignature), LoginError> {
-        let (user, verified) = count_login(self.attempt(name, &Proof::Scram(proof), peer).await)?;
-        Ok((user, verified.signature))
+    ) -> BoxFuture<'a, Result<(LoggedIn, ServerSignature), LoginError>> {
+        Box::pin(async move {
+            let (user, verified) = count_login(self.attempt(name, &Proof::Scram(proof), peer).await)?;
+            Ok((user, verified.signature))
+        })
     }
 
     /// Logs in the account that a bearer token names. `claimed_name` is the name that the client sent with the token, and may be
     /// empty. Cancel safe.
-    pub async fn log_in_by_token(
-        &self,
-        claimed_name: &str,
-        token: &Secret,
+    pub fn log_in_by_token<'a>(
+        &'a self,
+        claimed_name: &'a str,
+        token: &'a Secret,
         peer: IpAddr,
-    ) -> Result<LoggedIn, LoginError> {
-        let attempt = async {
-            let issuer = self.issuer().ok_or(LoginError::NoIssuerKeys)?;
-            let name = issuer.validate_token(token).await?;
-            self.admit_identified(&name, claimed_name.trim(), peer).await
-        };
-        count_login(attempt.await)
+    ) -> BoxFuture<'a, Result<LoggedIn, LoginError>> {
+        Box::pin(async move {
+            let attempt = async {
+                let issuer = self.issuer().ok_or(LoginError::NoIssuerKeys)?;
+                let name = issuer.validate_token(token).await?;
+                self.admit_identified(&name, claimed_name.trim(), peer).await
+            };
+            count_login(attempt.await)
+        })
     }
 
     /// Logs in the account whose owner has come back from the issuer with this authorization code. Also returns when the
     /// owner logged in there, in milliseconds since 1970. Cancel safe.
-    pub async fn log_in_by_openid(
-        &self,
-        flow: &CodeFlow,
-        code: &str,
+    pub fn log_in_by_openid<'a>(
+        &'a self,
+        flow: &'a CodeFlow,
+        code: &'a str,
         peer: IpAddr,
-    ) -> Result<(LoggedIn, u64), LoginError> {
-        let attempt = async {
-            let issuer = self.issuer().ok_or(LoginError::NoIssuerKeys)?;
-            let (name, authenticated_ms) = Box::pin(issuer.redeem_code(flow, code)).await?;
-            let user = self.admit_identified(&name, "", peer).await?;
-            Ok((user, authenticated_ms.unwrap_or(u64::MAX).min(now_ms())))
-        };
-        count_login(attempt.await)
+    ) -> BoxFuture<'a, Result<(LoggedIn, u64), LoginError>> {
+        Box::pin(async move {
+            let attempt = async {
+                let issuer = self.issuer().ok_or(LoginError::NoIssuerKeys)?;
+                let (name, authenticated_ms) = Box::pin(issuer.redeem_code(flow, code)).await?;
+                let user = self.admit_identified(&name, "", peer).await?;
+                Ok((user, authenticated_ms.unwrap_or(u64::MAX).min(now_ms())))
+            };
+            count_login(attempt.await)
+        })
     }
 
     /// Logs in the account that the issuer has named.

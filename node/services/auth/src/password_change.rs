@@ -2,6 +2,7 @@
 
 use cluster_config::password_weakness;
 use cluster_directory::{Account, Credential, Stage};
+use futures::future::BoxFuture;
 use mail_model::Secret;
 use tokio::task::spawn_blocking;
 
@@ -36,29 +37,31 @@ impl Authenticator {
     ///
     /// # Errors
     /// When the password may not be set, or cannot be hashed now.
-    pub async fn accept_new_password(
-        &self,
-        user: &LoggedIn,
-        account: &Account,
-        old: &Secret,
-        new: &Secret,
+    pub fn accept_new_password<'a>(
+        &'a self,
+        user: &'a LoggedIn,
+        account: &'a Account,
+        old: &'a Secret,
+        new: &'a Secret,
         refuses_weak: bool,
-    ) -> Result<AcceptedPassword, PasswordRefusal> {
-        if account.source.is_some() {
-            return Err(PasswordRefusal::AtSource);
-        }
-        if account.stage.is_some_and(Stage::is_before_switch) {
-            return Err(PasswordRefusal::OnOldServer);
-        }
-        if account.login_rules.must_change_password && new == old {
-            return Err(PasswordRefusal::Unchanged);
-        }
-        let credentials = self.make_credentials(new).await.map_err(PasswordRefusal::Credential)?;
-        let (new, address) = (new.clone(), user.address.to_string());
-        let weakness = spawn_blocking(move || password_weakness(new.expose(), &address)).await;
-        match weakness.map_err(|_| PasswordRefusal::Credential(CredentialError::Busy))? {
-            Some(reason) if refuses_weak => Err(PasswordRefusal::Weak(reason)),
-            weakness => Ok(AcceptedPassword { credentials, weakness }),
-        }
+    ) -> BoxFuture<'a, Result<AcceptedPassword, PasswordRefusal>> {
+        Box::pin(async move {
+            if account.source.is_some() {
+                return Err(PasswordRefusal::AtSource);
+            }
+            if account.stage.is_some_and(Stage::is_before_switch) {
+                return Err(PasswordRefusal::OnOldServer);
+            }
+            if account.login_rules.must_change_password && new == old {
+                return Err(PasswordRefusal::Unchanged);
+            }
+            let credentials = self.make_credentials(new).await.map_err(PasswordRefusal::Credential)?;
+            let (new, address) = (new.clone(), user.address.to_string());
+            let weakness = spawn_blocking(move || password_weakness(new.expose(), &address)).await;
+            match weakness.map_err(|_| PasswordRefusal::Credential(CredentialError::Busy))? {
+                Some(reason) if refuses_weak => Err(PasswordRefusal::Weak(reason)),
+                weakness => Ok(AcceptedPassword { credentials, weakness }),
+            }
+        })
     }
 }

@@ -35,6 +35,7 @@ use std::sync::Arc;
 use cluster_directory::Directory;
 use dav_wire::Name;
 pub use dav_wire::{Method, Refusal};
+use futures::future::BoxFuture;
 use mail_model::{AccountId, Address, GroupId};
 use mailstore::Mailstore;
 use net::budget::Budgets;
@@ -79,16 +80,18 @@ pub struct User {
 
 impl CardDav {
     /// Answers a request. Cancel safe only if [`Method::is_safe`]: a change may take several steps.
-    pub async fn handle(&self, user: &User, request: Request) -> Response {
-        let answer = async {
-            let (mut scope, target) = Scope::begin(self, user, &request).await?;
-            if let Some(header) = &request.headers.if_lists {
-                condition::check_if_header(&scope, &target, header).await?;
-                scope.require_unchanged_cards();
-            }
-            method::run(Arc::new(scope), target, request).await
-        };
-        Box::pin(answer).await.unwrap_or_else(Response::from)
+    pub fn handle<'a>(&'a self, user: &'a User, request: Request) -> BoxFuture<'a, Response> {
+        Box::pin(async move {
+            let answer = async {
+                let (mut scope, target) = Scope::begin(self, user, &request).await?;
+                if let Some(header) = &request.headers.if_lists {
+                    condition::check_if_header(&scope, &target, header).await?;
+                    scope.require_unchanged_cards();
+                }
+                method::run(Arc::new(scope), target, request).await
+            };
+            Box::pin(answer).await.unwrap_or_else(Response::from)
+        })
     }
 }
 

@@ -10,6 +10,7 @@
 
 use cluster_directory::{Directory, Forward, Read, Recipient, ResolveError, Unavailable};
 use dkim::{Dkim, NotReady};
+use futures::future::BoxFuture;
 use mail_message::{delivered_to_field, return_path_field};
 use mail_model::{Address, GroupId, Mailbox, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::command::{RecipientSelection, RemoteRecipient};
@@ -126,19 +127,21 @@ impl Notifier {
 
     /// Like [`Self::send`], for a bounce. `lost` are recipients in the outbound queue of `group` for whom no mailbox has the
     /// message. The message is retained for them if the bounce reaches no local mailbox and then fails at another site.
-    pub async fn send_bounce(
-        &self,
-        dsn_recipients: &DsnRecipients,
-        bounce: &GeneratedMessage<'_>,
+    pub fn send_bounce<'a>(
+        &'a self,
+        dsn_recipients: &'a DsnRecipients,
+        bounce: &'a GeneratedMessage<'a>,
         group: GroupId,
         lost: Option<RecipientSelection>,
-    ) -> Result<(), NotifyError> {
-        self.store
-            .deliver_generated(bounce, dsn_recipients.accounts.iter().map(local_recipient))
-            .await?;
-        let lost = lost.filter(|_| dsn_recipients.accounts.is_empty());
-        self.send_to_other_sites(dsn_recipients, bounce, group, (Originator::Cluster, lost))
-            .await
+    ) -> BoxFuture<'a, Result<(), NotifyError>> {
+        Box::pin(async move {
+            self.store
+                .deliver_generated(bounce, dsn_recipients.accounts.iter().map(local_recipient))
+                .await?;
+            let lost = lost.filter(|_| dsn_recipients.accounts.is_empty());
+            self.send_to_other_sites(dsn_recipients, bounce, group, (Originator::Cluster, lost))
+                .await
+        })
     }
 
     /// Queues the reply of a filter for its remote recipients. It counts against the rate limit of the mail that `owner` forwards.

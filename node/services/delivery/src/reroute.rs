@@ -7,6 +7,7 @@
 use std::sync::Arc;
 
 use cluster_directory::{Read, Stage, Unavailable};
+use futures::future::BoxFuture;
 use mail_model::{ForwardPath, Mailbox, ReversePath, StatusCode};
 use mailstore::front::OutboundQueue;
 use mailstore::query::OutboundEntry;
@@ -31,23 +32,25 @@ pub enum Rerouting {
 }
 
 /// Delivers the message of a row to one of its recipients, if that is an account which is served here.
-pub async fn reroute(
-    context: &Arc<DeliveryContext>,
-    queue: &OutboundQueue,
-    entry: &OutboundEntry,
-    recipient: &OutboundRecipient,
-) -> Rerouting {
-    match stage_of(context, &recipient.mailbox).await {
-        Ok(None | Some(Some(Stage::OnOldServer))) => Rerouting::Remote,
-        Ok(Some(Some(Stage::Switching))) | Err(_) => Rerouting::Undecided,
-        Ok(Some(_)) => match Box::pin(deliver(context, queue, entry, recipient)).await {
-            Ok(()) => Rerouting::Delivered,
-            Err(refusal) => {
-                let (status, text) = describe(&refusal);
-                Rerouting::Refused(status, text)
-            }
-        },
-    }
+pub fn reroute<'a>(
+    context: &'a Arc<DeliveryContext>,
+    queue: &'a OutboundQueue,
+    entry: &'a OutboundEntry,
+    recipient: &'a OutboundRecipient,
+) -> BoxFuture<'a, Rerouting> {
+    Box::pin(async move {
+        match stage_of(context, &recipient.mailbox).await {
+            Ok(None | Some(Some(Stage::OnOldServer))) => Rerouting::Remote,
+            Ok(Some(Some(Stage::Switching))) | Err(_) => Rerouting::Undecided,
+            Ok(Some(_)) => match Box::pin(deliver(context, queue, entry, recipient)).await {
+                Ok(()) => Rerouting::Delivered,
+                Err(refusal) => {
+                    let (status, text) = describe(&refusal);
+                    Rerouting::Refused(status, text)
+                }
+            },
+        }
+    })
 }
 
 /// `None` if the address is not that of an account. Only an account costs a fresh read.

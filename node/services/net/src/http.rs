@@ -8,6 +8,7 @@ use std::sync::Arc;
 use anyhow::{Context, ensure};
 use axum::Router;
 use bytes::Bytes;
+use futures::future::BoxFuture;
 use http_body_util::{BodyExt, Full, Limited};
 use hyper::body::Body;
 use hyper::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE, USER_AGENT};
@@ -69,43 +70,51 @@ pub fn https_client<B: Body<Data: Send> + Send>(root: Option<&Path>) -> anyhow::
 }
 
 /// Fetches the headers and body at `url` with [`https_client`]. Follows no redirect. The caller must apply a timeout.
-pub async fn download(url: &str, root: Option<PathBuf>, bytes_max: usize) -> anyhow::Result<(HeaderMap, Bytes)> {
-    successful(send(Request::get(url), Bytes::new(), root, bytes_max).await?)
+pub fn download(
+    url: &str,
+    root: Option<PathBuf>,
+    bytes_max: usize,
+) -> BoxFuture<'_, anyhow::Result<(HeaderMap, Bytes)>> {
+    Box::pin(async move { successful(send(Request::get(url), Bytes::new(), root, bytes_max).await?) })
 }
 
 /// Like [`download`], for a JSON document that needs this `Authorization` header.
-pub async fn get_json(
-    url: &str,
+pub fn get_json<'a>(
+    url: &'a str,
     root: Option<PathBuf>,
-    authorization: &str,
+    authorization: &'a str,
     bytes_max: usize,
-) -> anyhow::Result<Bytes> {
-    let request = Request::get(url)
-        .header(ACCEPT, "application/json")
-        .header(AUTHORIZATION, authorization);
-    Ok(successful(send(request, Bytes::new(), root, bytes_max).await?)?.1)
+) -> BoxFuture<'a, anyhow::Result<Bytes>> {
+    Box::pin(async move {
+        let request = Request::get(url)
+            .header(ACCEPT, "application/json")
+            .header(AUTHORIZATION, authorization);
+        Ok(successful(send(request, Bytes::new(), root, bytes_max).await?)?.1)
+    })
 }
 
 /// Posts a form to `url` with [`https_client`], and returns the status and the JSON body. The caller must apply a timeout.
-pub async fn post_form(
-    url: &str,
+pub fn post_form<'a>(
+    url: &'a str,
     root: Option<PathBuf>,
-    form: &[(&str, &str)],
-    authorization: Option<&str>,
+    form: &'a [(&'a str, &'a str)],
+    authorization: Option<&'a str>,
     bytes_max: usize,
-) -> anyhow::Result<(StatusCode, Bytes)> {
-    let pairs = Vec::from_iter(
-        form.iter()
-            .map(|(name, value)| format!("{name}={}", percent_encode(value))),
-    );
-    let mut request = Request::post(url)
-        .header(ACCEPT, "application/json")
-        .header(CONTENT_TYPE, "application/x-www-form-urlencoded");
-    if let Some(authorization) = authorization {
-        request = request.header(AUTHORIZATION, authorization);
-    }
-    let (head, body) = send(request, pairs.join("&").into(), root, bytes_max).await?;
-    Ok((head.status, body))
+) -> BoxFuture<'a, anyhow::Result<(StatusCode, Bytes)>> {
+    Box::pin(async move {
+        let pairs = Vec::from_iter(
+            form.iter()
+                .map(|(name, value)| format!("{name}={}", percent_encode(value))),
+        );
+        let mut request = Request::post(url)
+            .header(ACCEPT, "application/json")
+            .header(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        if let Some(authorization) = authorization {
+            request = request.header(AUTHORIZATION, authorization);
+        }
+        let (head, body) = send(request, pairs.join("&").into(), root, bytes_max).await?;
+        Ok((head.status, body))
+    })
 }
 
 async fn send(

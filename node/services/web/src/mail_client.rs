@@ -91,10 +91,10 @@ impl MailClients {
         let (name, outcome) = match &credentials {
             Some(Credentials::Password(name, password)) => (
                 name.as_str(),
-                Box::pin(auth.log_in_for(self.purpose, name, password, client)).await,
+                auth.log_in_for(self.purpose, name, password, client).await,
             ),
             Some(Credentials::Token(token)) if auth.issuer().is_some() => {
-                ("", Box::pin(auth.log_in_by_token("", token, client)).await)
+                ("", auth.log_in_by_token("", token, client).await)
             }
             _ => return Err(Denial::new(401, "the server does not know this form of credentials")),
         };

@@ -131,7 +131,16 @@ pub(crate) enum Answer<T> {
     Done(#[n(0)] T),
     /// Nothing was done.
     #[n(1)]
-    Rejected(#[n(0)] Rejection),
+    Rejected(#[cbor(n(0), decode_with = "decode_rejection")] Rejection),
+}
+
+/// Keeps the large decoder of [`Rejection`] out of that of each [`Answer`], which is compiled in every crate that awaits one.
+fn decode_rejection<C>(decoder: &mut minicbor::Decoder<'_>, _: &mut C) -> Result<Rejection, minicbor::decode::Error> {
+    #[inline(never)]
+    fn decode(decoder: &mut minicbor::Decoder<'_>) -> Result<Rejection, minicbor::decode::Error> {
+        decoder.decode()
+    }
+    decode(decoder)
 }
 
 /// The rejection in an encoded [`Answer`]. A result is not decoded.

@@ -301,11 +301,16 @@ impl Mailstore {
         query: Q,
         timeout: Duration,
     ) -> Result<(Q::Reply, Token), StoreError> {
-        let any_query: AnyQuery = query.into();
-        let request = Bytes::from(codec::encode(&any_query));
+        let request = encode_query(&query.into());
         let answer = self.client().query(group, min_token, request, timeout).await?;
         Ok((decode_answer(&answer.reply)?, answer.token))
     }
+}
+
+/// Not inlined, so that the crates that await a query do not compile the encoder again.
+#[inline(never)]
+fn encode_query(query: &AnyQuery) -> Bytes {
+    codec::encode(query).into()
 }
 
 fn decode_answer<T: for<'b> minicbor::Decode<'b, ()>>(answer: &[u8]) -> Result<T, StoreError> {

@@ -15,8 +15,7 @@ use replication::{Command, Token};
 use tokio::sync::Notify;
 use tokio::time::Instant;
 
-use super::{Account, Body, Copies, Freshness, StoreError, decode_answer, watch};
-use crate::codec;
+use super::{Account, Body, Copies, Freshness, StoreError, decode_answer, encode_query, watch};
 use crate::command::{AnyCommand, GroupCommand, rejection_in};
 use crate::limits::{COMMAND_TIMEOUT, READ_TIMEOUT, REDIRECT_DELAY};
 use crate::query::{AnyQuery, GroupQuery, ReadSuperseded};
@@ -195,7 +194,7 @@ impl Account {
                 true => AnyQuery::ReadSuperseded(ReadSuperseded::new(&query)),
                 false => query,
             };
-            (Bytes::from(codec::encode(&query)), is_bound)
+            (encode_query(&query), is_bound)
         };
         let (answer, group) = self.ask(freshness, request, is_bound, timeout).await?;
         Ok((decode_answer(&answer)?, group))

@@ -16,6 +16,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cluster_directory::Read;
+use futures::future::BoxFuture;
 use mail_model::{AccountId, ForwardPath, GroupId, Level, ListFacts, MessageDsn, RecipientDsn, ReversePath};
 use mailstore::DeliveryId;
 use mailstore::front::{BodyWriter, DeliverRecipient, Delivery};
@@ -188,27 +189,29 @@ impl Transaction {
     ///
     /// # Errors
     /// Why the recipient is refused. The other recipients are unaffected.
-    pub async fn add_recipient(&mut self, path: ForwardPath, dsn: RecipientDsn) -> Result<(), Refusal> {
-        let (admitted, destinations) = match self.resolve(&path).await {
-            Ok(destinations) => (self.admit(&destinations).await, destinations),
-            Err(refusal) => (Err(refusal), Vec::new()),
-        };
-        match &admitted {
-            Ok(()) => self.recipients.push(AcceptedRecipient {
-                path,
-                dsn,
-                destinations,
-                verdicts: Vec::new(),
-            }),
-            Err(refusal) => self.record(
-                &MessageInfo::default(),
-                &path,
-                &destinations,
-                (self.origin.refusal_outcome)(refusal),
-                None,
-            ),
-        }
-        admitted
+    pub fn add_recipient(&mut self, path: ForwardPath, dsn: RecipientDsn) -> BoxFuture<'_, Result<(), Refusal>> {
+        Box::pin(async move {
+            let (admitted, destinations) = match self.resolve(&path).await {
+                Ok(destinations) => (self.admit(&destinations).await, destinations),
+                Err(refusal) => (Err(refusal), Vec::new()),
+            };
+            match &admitted {
+                Ok(()) => self.recipients.push(AcceptedRecipient {
+                    path,
+                    dsn,
+                    destinations,
+                    verdicts: Vec::new(),
+                }),
+                Err(refusal) => self.record(
+                    &MessageInfo::default(),
+                    &path,
+                    &destinations,
+                    (self.origin.refusal_outcome)(refusal),
+                    None,
+                ),
+            }
+            admitted
+        })
     }
 
     async fn admit(&mut self, destinations: &[Destination]) -> Result<(), Refusal> {
@@ -324,24 +327,26 @@ impl Transaction {
     }
 
     /// Delivers the complete message of `bytes` bytes.
-    pub async fn deliver(mut self, mut message: Message, bytes: u64) -> Delivered {
-        if self.is_verification_only {
-            return self.refuse_message(message, Refusal::OnlyBounces);
-        }
-        Box::pin(message.flush()).await;
-        let Some(content) = message.content.take().filter(|_| message.body.is_ok()) else {
-            return self.accept(message, bytes).await;
-        };
-        let message_id = message.message_id();
-        let refusals = Box::pin(self.screen(*content, &MessageInfo { message_id, bytes })).await;
-        let mut delivered = if self.recipients.is_empty() {
-            message.abort();
-            Delivered::refused(Vec::new())
-        } else {
-            Box::pin(self.accept(message, bytes)).await
-        };
-        delivered.answers = with_refusals(delivered.answers, &refusals);
-        delivered
+    pub fn deliver(mut self, mut message: Message, bytes: u64) -> BoxFuture<'static, Delivered> {
+        Box::pin(async move {
+            if self.is_verification_only {
+                return self.refuse_message(message, Refusal::OnlyBounces);
+            }
+            Box::pin(message.flush()).await;
+            let Some(content) = message.content.take().filter(|_| message.body.is_ok()) else {
+                return self.accept(message, bytes).await;
+            };
+            let message_id = message.message_id();
+            let refusals = Box::pin(self.screen(*content, &MessageInfo { message_id, bytes })).await;
+            let mut delivered = if self.recipients.is_empty() {
+                message.abort();
+                Delivered::refused(Vec::new())
+            } else {
+                Box::pin(self.accept(message, bytes)).await
+            };
+            delivered.answers = with_refusals(delivered.answers, &refusals);
+            delivered
+        })
     }
 
     /// Accepts a message for all recipients that remain after screening.

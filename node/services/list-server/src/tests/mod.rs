@@ -119,10 +119,7 @@ impl World {
         }
         let (mut message, text) = (transaction.start_message().await, text.replace('\n', "\r\n"));
         message.push(text.as_bytes()).await;
-        Box::pin(transaction.deliver(message, text.len() as u64))
-            .await
-            .answers
-            .remove(0)
+        transaction.deliver(message, text.len() as u64).await.answers.remove(0)
     }
 
     /// Sends a message that `from` has really written.
