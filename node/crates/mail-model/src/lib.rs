@@ -8,6 +8,7 @@ mod dsn;
 mod entry_name;
 mod envelope;
 mod flag;
+mod footprint;
 mod ids;
 mod level;
 pub mod limits;
@@ -30,6 +31,7 @@ pub use dsn::{MessageDsn, Notify, RecipientDsn, Returned, StatusCode, original_a
 pub use entry_name::{EntryName, InvalidEntryName};
 pub use envelope::{ForwardPath, Host, Mailbox, ReversePath, is_atom_byte};
 pub use flag::{FlagSet, InvalidKeyword, Keyword, SystemFlags};
+pub use footprint::Footprint;
 pub use ids::{AccountId, BlobId, ClusterId, GroupId, InvalidId, LogIndex, MailboxId, NodeId, ReplicaId, ShelfId};
 pub use level::{Level, LevelInfo, LevelMark};
 pub use limits::{

@@ -5,8 +5,12 @@ use std::time::Duration;
 use cluster_directory::limits::EXPANSION_RECIPIENTS_MAX;
 use mail_message::limits::TRACE_NAME_BYTES_MAX;
 use mail_model::{DOMAIN_BYTES_MAX, LOCAL_BYTES_MAX};
-use mailstore::limits::{COMMAND_TIMEOUT, PATH_BYTES_MAX, PREFIX_BYTES_MAX, STORED_SENDER_TTL_MS};
+use mailstore::limits::{
+    COMMAND_TIMEOUT, PATH_BYTES_MAX, PREFIX_BYTES_MAX, STORED_SENDER_TTL_MS, UPLOAD_IDLE_TIMEOUT_MS,
+};
+use net::budget::limits::{UPLOAD_BYTES_PER_SECOND_MIN, UPLOAD_LAG_MAX};
 use net::limits::ADMIN_REQUEST_TIMEOUT;
+use replication::PIECE_BYTES;
 
 /// Maximum number of accounts that the recipients of one message resolve to. Each account gets its own trace headers of about 500
 /// bytes, or 2 MiB per message in all. A recipient that would exceed the limit is refused, over SMTP with 452 4.5.3.
@@ -104,6 +108,10 @@ const _: () = assert!(2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX + 4 < PATH_BYTES_MA
 // our own text.
 const _: () =
     assert!(3 * (2 * LOCAL_BYTES_MAX + DOMAIN_BYTES_MAX) + 2 * TRACE_NAME_BYTES_MAX + 1_024 < PREFIX_BYTES_MAX);
+// Even the slowest permitted upload sends its next piece before the group sweeps the upload as idle.
+const _: () = assert!(
+    PIECE_BYTES as u64 / UPLOAD_BYTES_PER_SECOND_MIN as u64 + UPLOAD_LAG_MAX.as_secs() < UPLOAD_IDLE_TIMEOUT_MS / 1_000
+);
 
 mail_model::limits_table!("node: delivery":
     ACCOUNTS_MAX, QUOTA_CHECK_TIMEOUT as "QUOTA_WITHIN", QUOTA_CHECK_CONCURRENCY as "QUOTAS_AT_ONCE",

@@ -1,9 +1,9 @@
 //! The messages of an APPEND while they stream into the mail store.
 
 use imap_wire::AppendMessage;
-use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
+use mail_model::{FlagSet, Footprint, InternalDate, MailboxId, MailboxName, Uid};
 use mailstore::StoreError;
-use mailstore::front::{BodyWriter, Footprint, MailboxView, NewMessage, PendingAppend};
+use mailstore::front::{BodyWriter, MailboxView, NewMessage, PendingAppend};
 use mailstore::query::Quota;
 use mailstore::record::Amount;
 use net::budget::{ReachedLimit, Upload};

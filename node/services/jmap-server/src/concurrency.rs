@@ -4,8 +4,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex};
 
 use jmap_wire::{Meter, Problem};
-use mail_model::AccountId;
-use mailstore::front::Footprint;
+use mail_model::{AccountId, Footprint};
 use net::budget::{Client, Upload, Uploads};
 use node_base::lock;
 

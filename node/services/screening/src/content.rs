@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use futures::stream::{self, BoxStream, StreamExt};
-use mailstore::front::Footprint;
+use mail_model::Footprint;
 use nix::sys::statvfs::statvfs;
 use tokio::task::spawn_blocking;
 

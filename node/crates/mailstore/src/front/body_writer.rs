@@ -11,7 +11,7 @@ use bytes::Bytes;
 use futures::FutureExt;
 use futures::future::BoxFuture;
 use mail_model::limits::MESSAGE_BYTES_MAX;
-use mail_model::{GroupId, Level, LogIndex};
+use mail_model::{Footprint, GroupId, Level, LogIndex};
 use replication::PIECE_BYTES;
 use replication::piece::{self, EncodedPiece, PieceError, PieceSplitter, PieceSummary};
 use tokio::task::JoinSet;
@@ -29,15 +29,6 @@ use crate::state::BodySource;
 struct Target {
     group: GroupId,
     error: Option<StoreError>,
-}
-
-/// The resources that a message uses before it is stored in a mailbox.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Footprint {
-    /// Memory of this node.
-    pub memory_bytes: u64,
-    /// Uploaded bytes before compression, counted once for each group.
-    pub disk_bytes: u64,
 }
 
 /// A streaming writer for one message.

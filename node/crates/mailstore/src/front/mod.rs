@@ -70,7 +70,7 @@ pub use account::Account;
 pub use account_move::AccountCopy;
 pub use append::{NewMessage, PendingAppend};
 pub use body_reader::BodyReader;
-pub use body_writer::{Body, BodyWriter, Footprint};
+pub use body_writer::{Body, BodyWriter};
 pub use closer::{DeliveryCloser, OpenDeliveries};
 pub use contacts::{AddedCards, DeletedCard};
 pub use deleted::{DeletedFilter, DeletedFolder, DeletedMail, DeletedSelection, SenderAndSubject, StepProgress};

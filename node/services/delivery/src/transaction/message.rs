@@ -5,9 +5,9 @@
 use dkim::Signing;
 use mail_message::limits::DSN_HEADER_BYTES_MAX;
 use mail_message::{Author, Field, FieldReader, HeaderFilter};
-use mail_model::Address;
+use mail_model::{Address, Footprint};
 use mailstore::StoreError;
-use mailstore::front::{BodyWriter, Footprint};
+use mailstore::front::BodyWriter;
 use screening::{ContentWriter, ForgedResultsFilter};
 
 use super::submission::Submission;

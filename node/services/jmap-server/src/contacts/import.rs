@@ -7,9 +7,9 @@ use std::collections::HashSet;
 
 use encoding_rs::Encoding;
 use jmap_wire::{Arguments, MethodError, Object};
-use mail_model::BookId;
+use mail_model::{BookId, Footprint};
 use mailstore::command::{ContactOutcome, ContactRejection};
-use mailstore::front::{Footprint, Freshness};
+use mailstore::front::Freshness;
 use mailstore::query::Card;
 use mailstore::record::DataKind;
 use serde_json::{Value, json};

@@ -4,7 +4,7 @@ use futures::future::join_all;
 use jmap_server::limits::{JMAP_CONCURRENT_DOWNLOADS_MAX, JMAP_CONCURRENT_PUSHES_MAX};
 use jmap_server::{Activity, PushOptions};
 use jmap_wire::limits::{JMAP_FILTER_NODES_MAX, JMAP_REQUEST_VALUES_MAX, JMAP_SORT_KEYS_MAX};
-use mailstore::front::Footprint;
+use mail_model::Footprint;
 use node_testing::{OtherNode, TestNode};
 use serde_json::{Value, json};
 

@@ -2,9 +2,6 @@
 
 use std::time::Duration;
 
-use mailstore::limits::UPLOAD_IDLE_TIMEOUT_MS;
-use replication::PIECE_BYTES;
-
 /// A site (IPv4 /26, IPv6 /48) has the connection and rate limits of this many hosts.
 pub const HOSTS_PER_SITE: u32 = 4;
 /// A provider (IPv4 /21, IPv6 /32) has the connection and rate limits of this many hosts.
@@ -72,10 +69,6 @@ const _: () = assert!(HOST_PERCENT < SITE_PERCENT && SITE_PERCENT < PROVIDER_PER
 const _: () = assert!(PROVIDER_PERCENT < CROWDED_PERCENT && CROWDED_PERCENT < UNAUTHENTICATED_PERCENT);
 const _: () = assert!(
     UPLOAD_DISK_BYTES_MIN < UPLOAD_DISK_BYTES_MAX && HEAVY_COMMANDS_PER_ACCOUNT_MAX < HEAVY_COMMANDS_PER_NODE_MAX
-);
-// Even the slowest permitted upload sends its next piece before the group sweeps the upload as idle.
-const _: () = assert!(
-    PIECE_BYTES as u64 / UPLOAD_BYTES_PER_SECOND_MIN as u64 + UPLOAD_LAG_MAX.as_secs() < UPLOAD_IDLE_TIMEOUT_MS / 1_000
 );
 // The longest pause enforces a host's rate limit even if the host uses all its connections.
 const _: () = assert!(

@@ -10,7 +10,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use mailstore::front::Footprint;
+use mail_model::Footprint;
 // Tests can pause this clock.
 use tokio::time::Instant;
 

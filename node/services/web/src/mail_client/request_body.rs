@@ -4,8 +4,7 @@ use std::net::IpAddr;
 
 use axum::body::{Body, BodyDataStream, Bytes, HttpBody};
 use futures::StreamExt;
-use mail_model::AccountId;
-use mailstore::front::Footprint;
+use mail_model::{AccountId, Footprint};
 use net::budget::{Client, Upload};
 use tokio::time::{Instant, timeout, timeout_at};
 
