@@ -80,44 +80,46 @@ impl Jmap {
     ///
     /// # Errors
     /// When the request as a whole is refused.
-    pub async fn process(&self, user: &User, body: &[u8]) -> Result<Value, Problem> {
-        let capabilities = self.capabilities(user);
-        let mut request = Request::parse(body, capabilities)?;
-        request.using.retain(|name| capabilities.contains(&name.as_str()));
-        let memory = RequestMemory::new(self, user);
-        let mut call = Call::new(self, user, self.account_of(user)?);
-        call.budget = JsonBudget::metered(&memory);
-        call.budget.charge_bytes(request.memory_bytes).map_err(Failure)?;
-        let wants_created_ids = request.created_ids.is_some();
-        (call.using, call.created_ids) = (request.using, request.created_ids.unwrap_or_default());
-        let mut responses = Vec::new();
-        for Invocation {
-            name,
-            arguments,
-            call_id,
-        } in request.calls
-        {
-            // A call that finds all its data in memory never waits, and must not keep the thread for a whole batch.
-            if !responses.is_empty() {
-                tokio::task::yield_now().await;
+    pub fn process<'a>(&'a self, user: &'a User, body: &'a [u8]) -> BoxFuture<'a, Result<Value, Problem>> {
+        Box::pin(async move {
+            let capabilities = self.capabilities(user);
+            let mut request = Request::parse(body, capabilities)?;
+            request.using.retain(|name| capabilities.contains(&name.as_str()));
+            let memory = RequestMemory::new(self, user);
+            let mut call = Call::new(self, user, self.account_of(user)?);
+            call.budget = JsonBudget::metered(&memory);
+            call.budget.charge_bytes(request.memory_bytes).map_err(Failure)?;
+            let wants_created_ids = request.created_ids.is_some();
+            (call.using, call.created_ids) = (request.using, request.created_ids.unwrap_or_default());
+            let mut responses = Vec::new();
+            for Invocation {
+                name,
+                arguments,
+                call_id,
+            } in request.calls
+            {
+                // A call that finds all its data in memory never waits, and must not keep the thread for a whole batch.
+                if !responses.is_empty() {
+                    tokio::task::yield_now().await;
+                }
+                let result = call.run(&name, into_object(arguments), &responses).await;
+                let implicit_set = call.implicit_set.take().filter(|_| result.is_ok());
+                responses.push(call.response(name, result, &call_id));
+                if let Some(failure) = call.implicit_failure.take() {
+                    responses.push(call.response("ContactCard/set".to_owned(), Err(failure), &call_id));
+                }
+                if let Some(arguments) = implicit_set {
+                    let result = email::set_with(&mut call, arguments).await;
+                    responses.push(call.response("Email/set".to_owned(), result, &call_id));
+                }
             }
-            let result = call.run(&name, into_object(arguments), &responses).await;
-            let implicit_set = call.implicit_set.take().filter(|_| result.is_ok());
-            responses.push(call.response(name, result, &call_id));
-            if let Some(failure) = call.implicit_failure.take() {
-                responses.push(call.response("ContactCard/set".to_owned(), Err(failure), &call_id));
+            let mut response = json!({"sessionState": self.session_state(user)});
+            response["methodResponses"] = responses.into();
+            if wants_created_ids {
+                response["createdIds"] = json!(call.created_ids);
             }
-            if let Some(arguments) = implicit_set {
-                let result = email::set_with(&mut call, arguments).await;
-                responses.push(call.response("Email/set".to_owned(), result, &call_id));
-            }
-        }
-        let mut response = json!({"sessionState": self.session_state(user)});
-        response["methodResponses"] = responses.into();
-        if wants_created_ids {
-            response["createdIds"] = json!(call.created_ids);
-        }
-        Ok(response)
+            Ok(response)
+        })
     }
 }
 

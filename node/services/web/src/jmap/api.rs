@@ -42,7 +42,7 @@ pub(super) async fn handle(State(service): State<Arc<Service>>, request: Parts, 
     let (jmap, _session) = (service.jmap.clone(), service.web.clients.sessions.token());
     // In a task of its own, the request is not cut short between two calls when its client hangs up.
     let processing = tokio::spawn(async move {
-        let json = without_noncharacters(Box::pin(jmap.process(&user, &bytes)).await?.to_string());
+        let json = without_noncharacters(jmap.process(&user, &bytes).await?.to_string());
         // The calls have taken effect, so their response is sent even if the budget is used up. Later requests are refused then.
         let _ = charge.charge(in_memory(json.len()));
         Ok::<_, Problem>(Unsent {
