@@ -44,6 +44,7 @@ pub fn every_limit() -> Vec<mail_model::Limit> {
         ingress::dns::limits::table(),
         outbound::smtp_client::limits::table(),
         dkim::limits::table(),
+        dkim_canonical::limits::table(),
         backup_archive::limits::table(),
         inspect::limits::table(),
         spf::limits::table(),

@@ -4,7 +4,7 @@ use admin_api::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use cluster_directory::{Directory, ResolveError, Route};
-use dkim::canonical::fields;
+use dkim_canonical::fields;
 use mail_message::{Author, Received, authors};
 use mail_model::{Address, Mailbox, ReversePath};
 use mailstore::DeliveryId;

@@ -1,7 +1,7 @@
 //! Signs outgoing mail (RFC 6376, RFC 8463) with keys that the cluster makes. `docs/developer/dkim.md` has the states.
 //!
 //! On the node that leads the system group, `plan` decides and `rotator` acts; `published` queries the name servers. On every
-//! node `follower` reads the directory, `signing` and `canonical` digest a message, `key` signs it, and `report` builds the
+//! node `follower` reads the directory, `signing` digests a message, `key` signs it, and `report` builds the
 //! status report. `prefix` finds the signatures again when the message is sent.
 //!
 //! Invariants
@@ -11,7 +11,6 @@
 //!
 //! Must not know: who sent a message. Callers pass only mail whose From field the site is responsible for.
 
-pub mod canonical;
 mod follower;
 mod key;
 pub mod limits;

@@ -29,8 +29,6 @@ pub const DKIM_REASON_BYTES_MAX: usize = 600;
 pub const SIGNED_FIELDS_BYTES_MAX: usize = 512 << 10;
 /// Maximum number of signed header fields. A signature lists each field, and must fit into the message's prefix.
 pub const SIGNED_FIELDS_MAX: usize = 48;
-/// Size of the buffer in which a canonical body is collected for hashing, in bytes.
-pub const HASH_BUFFER_BYTES: usize = 8 << 10;
 
 const _: () = assert!(2 * DKIM_KEY_RETENTION_MS < DKIM_ROTATION_INTERVAL.as_secs() * 1_000);
 const _: () = assert!(DKIM_DOMAIN_BATCH_MAX * (DOMAIN_BYTES_MAX + DKIM_REASON_BYTES_MAX + 32) < DKIM_STEP_BYTES_MAX);
@@ -41,5 +39,5 @@ mail_model::limits_table!("node: dkim":
     DKIM_READY_TIMEOUT as "DKIM_READY_WITHIN", DKIM_MISSING_CHECK_INTERVAL_MAX as "DKIM_LACKING_EVERY",
     DKIM_SIGNING_CHECK_INTERVAL as "DKIM_SIGNING_EVERY", DKIM_DOMAIN_BATCH_MAX as "DKIM_DOMAINS_AT_ONCE",
     DKIM_SERVERS_MAX, DKIM_ALIASES_MAX, DKIM_REASON_BYTES_MAX as "DKIM_LACK_BYTES_MAX", SIGNED_FIELDS_BYTES_MAX,
-    SIGNED_FIELDS_MAX, HASH_BUFFER_BYTES as "HASHED_AT_ONCE_BYTES",
+    SIGNED_FIELDS_MAX,
 );

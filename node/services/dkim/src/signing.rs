@@ -4,10 +4,10 @@
 
 use std::mem::replace;
 
+use dkim_canonical::{Body, CRLF, Form, fields};
 use mail_message::{Author, HeaderFilter, authors};
 use mail_model::Domain;
 
-use super::canonical::{Body, CRLF, Form, fields};
 use super::limits::{SIGNED_FIELDS_BYTES_MAX, SIGNED_FIELDS_MAX};
 
 /// Fields that a signature names once more than the message has them, so that nobody can add one (RFC 6376 section 8.15).

@@ -48,7 +48,7 @@ fn signed_bytes(fields: &[u8], signature: &str) -> Vec<u8> {
 
 fn relaxed(name: &str, value: &[u8]) -> Vec<u8> {
     let name = name.as_bytes();
-    canonical::Field { name, value }.canonical(canonical::Form::Relaxed)
+    dkim_canonical::Field { name, value }.canonical(dkim_canonical::Form::Relaxed)
 }
 
 #[test]

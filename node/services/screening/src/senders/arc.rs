@@ -5,7 +5,7 @@
 //! - A forwarder is trusted only if the whole chain is valid, and all later hops are listed too.
 //! - A chain whose newest seal is not from a listed forwarder costs nothing: it is not verified, and has no result.
 
-use dkim::canonical::{Field, Form};
+use dkim_canonical::{Field, Form};
 use futures::{StreamExt, TryStreamExt, stream};
 use mail_model::Domain;
 

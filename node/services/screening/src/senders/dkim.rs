@@ -1,7 +1,7 @@
 //! Verifies the DKIM signatures of a message (RFC 6376 section 6): first against the header, and then against the body for the
 //! signatures that have not failed.
 
-use dkim::canonical::{Field, Form};
+use dkim_canonical::{Field, Form};
 use futures::{StreamExt, stream};
 use mail_model::{Domain, is_list_field};
 

@@ -1,6 +1,6 @@
 //! Runs the checks that need the message content, and holds the results of all checks.
 
-use ::dkim::canonical::{Body, Field, Form, fields};
+use dkim_canonical::{Body, Field, Form, fields};
 use futures::TryStreamExt;
 use futures::future::join;
 use mail_message::authors;

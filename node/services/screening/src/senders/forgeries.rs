@@ -7,7 +7,7 @@
 
 use std::borrow::Cow;
 
-use dkim::canonical::{CRLF, is_blank};
+use dkim_canonical::{CRLF, is_blank};
 use mail_message::decode_text;
 use mail_model::Domain;
 

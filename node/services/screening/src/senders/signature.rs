@@ -10,7 +10,7 @@ use aws_lc_rs::signature::{ED25519, RSA_PKCS1_1024_8192_SHA256_FOR_LEGACY_USE_ON
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD_NO_PAD;
 use cluster_config::sending::{Algorithm, dkim_name, tag};
-use dkim::canonical::{CRLF, Field, Form};
+use dkim_canonical::{CRLF, Field, Form};
 use mail_model::Domain;
 
 use super::lookups::Lookups;

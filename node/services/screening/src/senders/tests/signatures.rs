@@ -4,7 +4,7 @@ use aws_lc_rs::digest::{SHA256, digest};
 use aws_lc_rs::signature::{Ed25519KeyPair, KeyPair};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use dkim::canonical::{Form, fields};
+use dkim_canonical::{Form, fields};
 use mail_message::Received;
 use mail_model::InternalDate;
 

@@ -3,11 +3,13 @@
 //! The implementations in `mail_auth` 0.13 are not used: they hash whitespace lines at the end of a body, and treat a form feed
 //! as a blank.
 
+pub mod limits;
+
 use std::mem::take;
 
 use aws_lc_rs::digest::{Context, SHA256};
 
-use super::limits::HASH_BUFFER_BYTES;
+use self::limits::HASH_BUFFER_BYTES;
 
 /// The line ending of messages and of their canonical forms.
 pub const CRLF: &[u8] = b"\r\n";
