@@ -5,6 +5,7 @@
 pub mod admin_client;
 pub mod bootstrap;
 pub mod command;
+mod config_syntax;
 mod demo;
 mod dns;
 pub mod exit;

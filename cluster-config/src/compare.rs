@@ -109,7 +109,9 @@ mod tests {
 
     fn settings(dir: &str, extra: &str) -> Vec<Setting> {
         let file = Path::new(dir).join("cluster.toml");
-        ClusterConfig::parse(&file, &format!("{FILE}{extra}")).unwrap().settings
+        ClusterConfig::parse(&file, &format!("{FILE}{extra}"), crate::SyntaxChecks::NONE)
+            .unwrap()
+            .settings
     }
 
     #[test]

@@ -28,6 +28,7 @@ use crate::oauth::OauthConfig;
 use crate::outbound::{OutboundConfig, SenderConfig};
 use crate::settings::Setting;
 use crate::site::SiteConfig;
+use crate::syntax::SyntaxChecks;
 use crate::tls::CertificateFiles;
 use crate::{text, validate};
 
@@ -47,10 +48,12 @@ pub const SHELF_IDENTITY_FILE: &str = "holdfast-shelf";
 pub const NEW_SHELF_FILE: &str = "holdfast-shelf.new";
 
 /// A validated cluster file.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct ClusterConfig {
     /// The absolute path of the file.
     pub file: PathBuf,
+    /// The checks that the file has passed, for reading it again.
+    pub syntax: SyntaxChecks,
     /// The name of the cluster.
     pub name: Name,
     /// The cluster id to bootstrap with; if `None`, an id is generated.
@@ -277,15 +280,15 @@ impl ClusterConfig {
     ///
     /// # Errors
     /// When the file cannot be read or is invalid. The error lists all problems.
-    pub fn load(file: &Path) -> Result<Self, ConfigError> {
-        Self::load_with_text(file).map(|(config, _)| config)
+    pub fn load(file: &Path, syntax: SyntaxChecks) -> Result<Self, ConfigError> {
+        Self::load_with_text(file, syntax).map(|(config, _)| config)
     }
 
     /// Like [`Self::load`], but also returns the text of the file, decoded to UTF-8.
     ///
     /// # Errors
     /// As [`Self::load`].
-    pub fn load_with_text(file: &Path) -> Result<(Self, String), ConfigError> {
+    pub fn load_with_text(file: &Path, syntax: SyntaxChecks) -> Result<(Self, String), ConfigError> {
         let absolute = std::path::absolute(file);
         let display_path = absolute.as_deref().unwrap_or(file);
         let read_error = |error: &io::Error| ConfigError::Read {
@@ -294,7 +297,7 @@ impl ClusterConfig {
         };
         let file = absolute.as_ref().map_err(read_error)?;
         let text = text::read_file(file).map_err(|error| read_error(&error))?;
-        Ok((Self::parse(file, &text)?, text))
+        Ok((Self::parse(file, &text, syntax)?, text))
     }
 
     /// Like [`Self::load`], for callers that only contact the nodes. If the file has problems, returns them together with a
@@ -302,14 +305,14 @@ impl ClusterConfig {
     ///
     /// # Errors
     /// As [`Self::load`], if the valid keys are not enough to contact every node.
-    pub fn load_leniently(file: &Path) -> Result<(Self, Option<ConfigError>), ConfigError> {
-        let error = match Self::load(file) {
+    pub fn load_leniently(file: &Path, syntax: SyntaxChecks) -> Result<(Self, Option<ConfigError>), ConfigError> {
+        let error = match Self::load(file, syntax) {
             Ok(config) => return Ok((config, None)),
             Err(error) => error,
         };
         let config = match &error {
             ConfigError::Problems { file, .. } => {
-                (text::read_file(file).ok()).and_then(|text| validate::parse_leniently(file, &text))
+                (text::read_file(file).ok()).and_then(|text| validate::parse_leniently(file, &text, syntax))
             }
             ConfigError::Read { .. } => None,
         };
@@ -323,8 +326,8 @@ impl ClusterConfig {
     ///
     /// # Errors
     /// All problems found in the text.
-    pub fn parse(file: &Path, text: &str) -> Result<Self, ConfigError> {
-        validate::parse(file, text).map_err(|problems| ConfigError::Problems {
+    pub fn parse(file: &Path, text: &str, syntax: SyntaxChecks) -> Result<Self, ConfigError> {
+        validate::parse(file, text, syntax).map_err(|problems| ConfigError::Problems {
             file: file.to_owned(),
             problems,
         })

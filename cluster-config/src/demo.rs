@@ -205,7 +205,7 @@ mod tests {
             base_port,
         };
         let text = cluster_file(&shape)?;
-        Ok(ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap())
+        Ok(ClusterConfig::parse(Path::new("/d/cluster.toml"), &text, crate::SyntaxChecks::NONE).unwrap())
     }
 
     #[test]
@@ -241,7 +241,7 @@ mod tests {
         let mut text = plain.clone();
         for (relay_text, host, port) in [("Relay.example.:25", "relay.example", 25), ("[::1]:2525", "::1", 2_525)] {
             text = with_relay(&text, Some(&relay_text.parse().unwrap()));
-            let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap();
+            let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text, crate::SyntaxChecks::NONE).unwrap();
             let relays = config.outbound.unwrap().smarthosts;
             assert!(matches!(&relays[..], [relay] if relay.name() == host && relay.port == port));
             assert_eq!(config.service.zone.unwrap().as_str(), "demo.test");
@@ -264,7 +264,7 @@ mod tests {
         let with_both_options =
             |text: &str| with_screening(&with_relay(text, "relay:25".parse().ok().as_ref()), resolver);
         let text = with_both_options(&plain);
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap();
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text, crate::SyntaxChecks::NONE).unwrap();
         assert_eq!(config.inbound.unwrap().resolvers, Vec::from_iter(resolver));
         assert_eq!(config.service.verified_mx_host().unwrap().as_str(), "mx.demo.test");
         assert_eq!(with_both_options(&text), text);
@@ -273,9 +273,9 @@ mod tests {
 
     #[test]
     fn out_of_range_demo_sizes_are_rejected() {
-        assert_eq!(demo(0, 20_000), Err(DemoError::Nodes));
-        assert_eq!(demo(DEMO_NODES_MAX + 1, 20_000), Err(DemoError::Nodes));
-        assert_eq!(demo(3, 61_600), Err(DemoError::Ports));
+        assert_eq!(demo(0, 20_000).err(), Some(DemoError::Nodes));
+        assert_eq!(demo(DEMO_NODES_MAX + 1, 20_000).err(), Some(DemoError::Nodes));
+        assert_eq!(demo(3, 61_600).err(), Some(DemoError::Ports));
         let shape = DemoShape {
             nodes: 1,
             shelves: 0,

@@ -296,7 +296,7 @@ mod tests {
             state_dir = "s"
             shelf = [{ name = "a", path = "a" }]
         "#;
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file, crate::SyntaxChecks::NONE).unwrap();
         let spf = config.outbound_routes().unwrap().spf().unwrap();
         assert_eq!(spf, "v=spf1 ip4:192.0.2.1 ip4:192.0.2.7 ip6:2001:db8::7 ~all");
     }

@@ -46,11 +46,12 @@ use crate::name::Name;
 use crate::network::{InvalidNetwork, Networks};
 use crate::settings::{line_of, settings};
 use crate::site::SiteConfig;
+use crate::syntax::SyntaxChecks;
 use crate::tls::{CertificateFiles, RESERVED_SUFFIX};
 
 /// Checks `text`, the contents of `file`, whose path is absolute.
-pub(crate) fn parse(file: &Path, text: &str) -> Result<ClusterConfig, Vec<Problem>> {
-    let mut report = Report::new(file, text);
+pub(crate) fn parse(file: &Path, text: &str, syntax: SyntaxChecks) -> Result<ClusterConfig, Vec<Problem>> {
+    let mut report = Report::new(file, text, syntax);
     if let Some(tables) = tables::read(&mut report)
         && report.problems.is_empty()
         && let Some(mut config) = cluster(&mut report, file, &tables)
@@ -65,8 +66,8 @@ pub(crate) fn parse(file: &Path, text: &str) -> Result<ClusterConfig, Vec<Proble
 }
 
 /// Builds a configuration from the valid parts of `text`. Returns `None` if it would lack a node or the name of the service.
-pub(crate) fn parse_leniently(file: &Path, text: &str) -> Option<ClusterConfig> {
-    let mut report = Report::new(file, text);
+pub(crate) fn parse_leniently(file: &Path, text: &str, syntax: SyntaxChecks) -> Option<ClusterConfig> {
+    let mut report = Report::new(file, text, syntax);
     let tables = tables::read(&mut report)?;
     let config = cluster(&mut report, file, &tables)?;
     let has_all_nodes = !config.nodes.is_empty() && config.nodes.len() == tables.nodes.len();
@@ -76,14 +77,16 @@ pub(crate) fn parse_leniently(file: &Path, text: &str) -> Option<ClusterConfig> 
 
 /// Collects problems, with the context needed to locate them.
 struct Report<'a> {
+    syntax: SyntaxChecks,
     text: &'a str,
     dir: PathBuf,
     problems: Vec<Problem>,
 }
 
 impl<'a> Report<'a> {
-    fn new(file: &Path, text: &'a str) -> Self {
+    fn new(file: &Path, text: &'a str, syntax: SyntaxChecks) -> Self {
         Self {
+            syntax,
             text,
             dir: file.parent().unwrap_or(Path::new("/")).to_owned(),
             problems: Vec::new(),
@@ -280,6 +283,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
             logo: site.logo.as_ref().map(|logo| report.path(logo.get_ref())),
         },
         settings: Vec::new(),
+        syntax: report.syntax,
     })
 }
 

@@ -12,6 +12,7 @@ use tokio::sync::watch;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
+use crate::config_syntax::SYNTAX;
 use crate::limits::CONFIG_CHECK_INTERVAL;
 
 /// The worker that rereads the file, and the handle to its result. Cheap to clone.
@@ -48,7 +49,7 @@ impl ConfigWatch {
 
     async fn refresh(&self) {
         let file = self.file.clone();
-        if let Ok(loaded) = spawn_blocking(move || ClusterConfig::load(&file)).await {
+        if let Ok(loaded) = spawn_blocking(move || ClusterConfig::load(&file, SYNTAX)).await {
             if let Ok(config) = &loaded {
                 self.weights.send_replace(written_weights(config));
             }

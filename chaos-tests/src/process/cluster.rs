@@ -165,7 +165,8 @@ impl Cluster {
         let unpacked = tar.arg(archive).arg("--directory").arg(&dir).status();
         assert!(unpacked.is_ok_and(|status| status.success()), "{tar:?} fails");
 
-        let config = ClusterConfig::load(&dir.join(CLUSTER_FILE)).expect("the archive has a cluster file");
+        let config = ClusterConfig::load(&dir.join(CLUSTER_FILE), cluster_config::SyntaxChecks::NONE)
+            .expect("the archive has a cluster file");
         let shape = Shape {
             nodes: config.nodes.len().try_into().expect("a few nodes"),
             shelves: config.nodes[0].shelves.len().try_into().expect("a few shelves"),

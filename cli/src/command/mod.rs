@@ -66,6 +66,7 @@ use cluster_config::ClusterConfig;
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
+use crate::config_syntax::SYNTAX;
 use crate::limits::PROGRESS_DELAY;
 use crate::output;
 use crate::progress::Progress;
@@ -253,13 +254,13 @@ impl Global {
 
     /// Loads the cluster file.
     fn cluster(&self) -> anyhow::Result<ClusterConfig> {
-        Ok(ClusterConfig::load(&self.cluster_file()?)?)
+        Ok(ClusterConfig::load(&self.cluster_file()?, SYNTAX)?)
     }
 
     /// A client for a command that takes nothing from the cluster file but the nodes' addresses and the certificates. Other
     /// mistakes in that file are only warnings, so that they do not lock the administrator out.
     fn client(&self) -> anyhow::Result<AdminClient> {
-        let (config, problems) = ClusterConfig::load_leniently(&self.cluster_file()?)?;
+        let (config, problems) = ClusterConfig::load_leniently(&self.cluster_file()?, SYNTAX)?;
         if let Some(problems) = problems {
             problems
                 .to_string()

@@ -15,6 +15,7 @@ use nix::fcntl::{Flock, FlockArg};
 
 use super::resolver;
 use crate::bootstrap::{NodeLocations, PlannedCluster};
+use crate::config_syntax::SYNTAX;
 
 const CLUSTER_FILE: &str = "cluster.toml";
 const LOCK_FILE: &str = "demo.lock";
@@ -94,7 +95,7 @@ impl DemoDir {
             )
         };
         if file.exists() {
-            let config = ClusterConfig::load(&file)?;
+            let config = ClusterConfig::load(&file, SYNTAX)?;
             if let Some(difference) = shape.differs_from(&config) {
                 bail!(
                     "the demo in {} {difference}: omit the option, or name another directory with --dir DIR",
@@ -106,13 +107,13 @@ impl DemoDir {
             if text == old_text {
                 return Ok(config);
             }
-            let config = ClusterConfig::parse(&file, &text)?;
+            let config = ClusterConfig::parse(&file, &text, SYNTAX)?;
             return self.write(&file, &text).map(|()| config);
         }
         let site = site_name.map(|name| format!("\n[site]\nname = \"{name}\"\n"));
         let text = cluster_file(&shape.or_default())? + &site.unwrap_or_default();
         let text = with_options(&text, shape.or_default().base_port);
-        let config = ClusterConfig::parse(&file, &text)?;
+        let config = ClusterConfig::parse(&file, &text, SYNTAX)?;
         if let Some(port) = find_port_in_use(&config) {
             bail!("{port}: choose other ports with --base-port PORT, or stop the program that uses the port");
         }
@@ -225,7 +226,7 @@ mod tests {
                 ..NO_OPTIONS
             };
             let text = cluster_file(&shape.or_default()).unwrap();
-            find_port_in_use(&ClusterConfig::parse(Path::new("/d/cluster.toml"), &text).unwrap()).is_none()
+            find_port_in_use(&ClusterConfig::parse(Path::new("/d/cluster.toml"), &text, SYNTAX).unwrap()).is_none()
         };
         // Ports repeat every thousand, so a smaller step keeps two demos apart.
         let offset = NEXT_INDEX.fetch_add(1, Ordering::Relaxed) * 7 + u16::try_from(std::process::id() % 700).unwrap();

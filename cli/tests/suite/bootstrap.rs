@@ -38,7 +38,7 @@ impl Fixture {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("cluster.toml");
         fs::write(&file, demo::cluster_file(&shape).unwrap()).unwrap();
-        let config = ClusterConfig::load(&file).unwrap();
+        let config = ClusterConfig::load(&file, cluster_config::SyntaxChecks::NONE).unwrap();
         Self { dir, config }
     }
 

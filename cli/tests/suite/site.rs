@@ -41,7 +41,7 @@ impl Site {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("cluster.toml");
         fs::write(&file, text).unwrap();
-        let config = ClusterConfig::load(&file).unwrap();
+        let config = ClusterConfig::load(&file, cluster_config::SyntaxChecks::NONE).unwrap();
         let bundles = dir.path().join("bundles");
         let locations = NodeLocations {
             local_nodes: &[],

@@ -10,7 +10,7 @@ const FILE: &str = "[cluster]\nname = \"c\"\n\n[service]\nnames = [\"mail.exampl
                     labels = { rack = \"r1\" }\n";
 
 fn setting(key: &str) -> (String, String) {
-    let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap();
+    let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE, crate::SyntaxChecks::NONE).unwrap();
     let found = config.settings.into_iter().find(|setting| setting.key == key);
     let found = found.unwrap_or_else(|| panic!("no setting {key}"));
     (found.value, found.from)
@@ -55,7 +55,7 @@ fn listener_settings_distinguish_own_from_inherited_values() {
 #[test]
 fn search_index_is_on_by_default_and_has_a_setting_only_if_set() {
     let state = |text: &str| {
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), text).unwrap();
+        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), text, crate::SyntaxChecks::NONE).unwrap();
         let row = config.settings.iter().find(|row| row.key == "cluster: search_index");
         (config.search_index, row.map(|row| row.value.clone()))
     };
@@ -89,7 +89,12 @@ fn every_documented_key_has_a_setting() {
         "[service]",
         "[service]\nzone = 'mail.example.org'\ndnsbl_from = ['::1']",
     );
-    let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &format!("{file}{sending}")).unwrap();
+    let config = ClusterConfig::parse(
+        Path::new("/d/cluster.toml"),
+        &format!("{file}{sending}"),
+        crate::SyntaxChecks::NONE,
+    )
+    .unwrap();
     let page = include_str!("../../../docs/admin/cluster-file.md");
     let (_, tables) = page.split_once("## `[cluster]`").unwrap();
     let cells = tables.lines().filter(|line| line.starts_with("| `"));
@@ -110,7 +115,7 @@ fn every_documented_key_has_a_setting() {
 fn dnsbl_from_has_a_setting_only_if_the_file_sets_it() {
     let value = |lines: &str| {
         let file = FILE.replace("[service]", &format!("[service]\nzone = 'mail.example.org'\n{lines}"));
-        let settings = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file)
+        let settings = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, crate::SyntaxChecks::NONE)
             .unwrap()
             .settings;
         let found = settings.into_iter().find(|row| row.key == "service: dnsbl_from");

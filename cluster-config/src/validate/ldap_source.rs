@@ -1,6 +1,5 @@
 //! Checks `[ldap_source]`, and fills in the defaults of its kind.
 
-use ldap_tree::Dn;
 use toml::Spanned;
 
 use super::Report;
@@ -112,7 +111,7 @@ fn servers(report: &mut Report<'_>, list: &Spanned<Vec<Spanned<String>>>) -> Vec
 
 fn base(report: &mut Report<'_>, key: &str, text: &Spanned<String>) -> String {
     let base = text.get_ref().trim();
-    if base.is_empty() || Dn::parse(base).is_err() {
+    if base.is_empty() || (report.syntax.dn)(base).is_err() {
         let advice = "write a DN such as ou=people,dc=example,dc=org";
         report.add(Some(text.span()), key, format!("{base:?} is not a DN"), advice);
     }

@@ -1,6 +1,5 @@
 //! Checks `[ldap]`, and the keys elsewhere that need that table.
 
-use ldap_tree::Dn;
 use toml::Spanned;
 
 use super::Report;
@@ -34,11 +33,11 @@ pub(super) fn check(report: &mut Report<'_>, file: &ClusterFile) -> Option<LdapC
 
 fn base(report: &mut Report<'_>, text: &Spanned<String>) -> String {
     let base = text.get_ref().trim();
-    let what = match Dn::parse(base) {
+    let what = match (report.syntax.dn)(base) {
         _ if base.is_empty() => "it is empty".to_owned(),
         _ if base.len() > LDAP_BASE_BYTES_MAX => format!("it is longer than {LDAP_BASE_BYTES_MAX} bytes"),
         Err(error) => format!("{base:?} is not a DN: {error}"),
-        Ok(_) => return base.to_owned(),
+        Ok(()) => return base.to_owned(),
     };
     let advice = "write a DN such as dc=example,dc=org";
     report.add(Some(text.span()), "ldap: base", what, advice);

@@ -1,6 +1,5 @@
 //! Checks `[sieve]`.
 
-use sieve::Script;
 use toml::Spanned;
 
 use super::Report;
@@ -9,7 +8,7 @@ use crate::file::SieveTable;
 
 pub(super) fn check(report: &mut Report<'_>, table: &SieveTable) -> SieveConfig {
     let mut script = |key: &str, text: &Spanned<String>| {
-        if let Err(error) = Script::compile(text.get_ref().as_bytes()) {
+        if let Err(error) = (report.syntax.script)(text.get_ref()) {
             let advice = "write the script itself here, between ''' and '''";
             report.add(
                 Some(text.span()),

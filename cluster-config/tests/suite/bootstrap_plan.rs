@@ -140,7 +140,12 @@ fn differences_from_the_cluster_file_are_listed() {
     };
     let config = |tables: &[String]| {
         let head = "[cluster]\nname = \"example\"\ngroups = 2\n[service]\nnames = [\"mail.example.org\"]\n";
-        ClusterConfig::parse(Path::new("/c/cluster.toml"), &format!("{head}{}", tables.concat())).unwrap()
+        ClusterConfig::parse(
+            Path::new("/c/cluster.toml"),
+            &format!("{head}{}", tables.concat()),
+            cluster_config::SyntaxChecks::NONE,
+        )
+        .unwrap()
     };
     let same = ["n1", "n2", "n3"].map(|name| table(name, "", "shelf1"));
     assert!(plan.differences(&config(&same)).is_empty());

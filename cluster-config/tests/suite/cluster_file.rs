@@ -5,8 +5,13 @@ use std::path::Path;
 use cluster_config::limits::{
     DELIVERY_LOG_DAYS_DEFAULT, GROUPS_DEFAULT, MESSAGE_BYTES_DEFAULT, MESSAGE_SIZE_LIMIT_MIN_BYTES,
 };
-use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, MailRole, Problem};
+use cluster_config::{ClusterConfig, ConfigError, Listener, LmtpSocket, MailRole, Problem, SyntaxChecks};
 use mail_model::limits::MESSAGE_BYTES_MAX;
+
+const SYNTAX: SyntaxChecks = SyntaxChecks {
+    dn: |text| ldap_tree::Dn::parse(text).map(drop).map_err(|error| error.to_string()),
+    ..SyntaxChecks::NONE
+};
 
 /// Two machines; line numbers below count from `[cluster]` as 1.
 pub(crate) const TWO_NODES: &str = r#"[cluster]
@@ -47,7 +52,7 @@ path = "../shelves/./a"
 "#;
 
 pub(crate) fn parse(text: &str) -> Result<ClusterConfig, ConfigError> {
-    ClusterConfig::parse(Path::new("/etc/holdfast/cluster.toml"), text)
+    ClusterConfig::parse(Path::new("/etc/holdfast/cluster.toml"), text, SYNTAX)
 }
 
 pub(crate) fn problems(text: &str) -> Vec<Problem> {
@@ -668,13 +673,16 @@ fn cluster_without_nodes_or_shelves_is_rejected() {
 fn read_error_names_the_file() {
     let dir = tempfile::tempdir().unwrap();
     let file = dir.path().join("cluster.toml");
-    let error = ClusterConfig::load(&file).unwrap_err();
+    let error = ClusterConfig::load(&file, SYNTAX).unwrap_err();
     assert!(
         matches!(&error, ConfigError::Read { .. }) && error.to_string().contains("cluster.toml"),
         "{error}"
     );
     std::fs::write(&file, TWO_NODES).unwrap();
-    assert_eq!(ClusterConfig::load(&file).unwrap().file, file);
+    assert_eq!(ClusterConfig::load(&file, SYNTAX).unwrap().file, file);
     std::fs::write(&file, [0xff]).unwrap();
-    assert!(matches!(ClusterConfig::load(&file), Err(ConfigError::Read { .. })));
+    assert!(matches!(
+        ClusterConfig::load(&file, SYNTAX),
+        Err(ConfigError::Read { .. })
+    ));
 }

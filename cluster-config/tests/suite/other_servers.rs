@@ -244,7 +244,14 @@ fn each_invalid_outbound_key_is_reported() {
 fn smarthost_password_is_read_from_file_and_never_shown() {
     let dir = tempfile::tempdir().unwrap();
     let text = outbound_file("", &format!("{SMARTHOST}user = 'site'\npassword_file = 'password'"));
-    let load = || ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
+    let load = || {
+        ClusterConfig::parse(
+            &dir.path().join("cluster.toml"),
+            &text,
+            cluster_config::SyntaxChecks::NONE,
+        )
+        .unwrap()
+    };
     let missing = load().check_referenced_files().unwrap_err().to_string();
     assert!(
         missing.contains("smarthost relay.example.net: password_file: read /"),
@@ -262,7 +269,12 @@ fn smarthost_password_is_read_from_file_and_never_shown() {
     );
 
     let text = outbound_file("", &format!("{SMARTHOST}user = 'site'\n{OAUTH}"));
-    let config = ClusterConfig::parse(&dir.path().join("cluster.toml"), &text).unwrap();
+    let config = ClusterConfig::parse(
+        &dir.path().join("cluster.toml"),
+        &text,
+        cluster_config::SyntaxChecks::NONE,
+    )
+    .unwrap();
     let missing = config.check_referenced_files().unwrap_err().to_string();
     assert!(missing.contains("oauth: client_secret_file: read /"), "{missing}");
 }

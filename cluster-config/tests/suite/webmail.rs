@@ -12,7 +12,7 @@ fn parse(lines: &str) -> Result<ClusterConfig, ConfigError> {
         "cluster.name = 'c'\nnode = [{{ name = 'n1', host = 'h', state_dir = 's', shelf = [{{ name = 'a', path = 'a' }}] }}]\n\
          [service]\nnames = ['mail.a.org']\nimap_names = ['imap.a.org']\n{lines}"
     );
-    ClusterConfig::parse(Path::new("/d/cluster.toml"), &text)
+    ClusterConfig::parse(Path::new("/d/cluster.toml"), &text, cluster_config::SyntaxChecks::NONE)
 }
 
 /// The key and description of the only problem.

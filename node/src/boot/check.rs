@@ -13,6 +13,7 @@ use net::unix::BoundUnix;
 
 use super::levels;
 use super::setup::{Setup, node_socket};
+use crate::config_syntax::SYNTAX;
 use crate::listener::Listeners;
 
 /// Performs the steps of [`run`](super::run) that can fail because of the cluster file or the files that it names.
@@ -56,7 +57,7 @@ fn load(request: &StartupCheck) -> anyhow::Result<Setup> {
     let (file, name) = (&request.file, &request.node);
     match &request.text {
         Some(text) => Setup::new(
-            ClusterConfig::parse(file, text)?,
+            ClusterConfig::parse(file, text, SYNTAX)?,
             text.clone(),
             name,
             Level::MAX_SUPPORTED,
@@ -111,7 +112,10 @@ mod tests {
         let port = other.local_addr().unwrap().port();
         let text = "[cluster]\nname = 'c'\n[service]\nnames = ['a.org']\n[[node]]\nname = 'n1'\nhost = 'h'\nstate_dir = 's'\n\
                     shelf = [{ name = 'a', path = 'a' }]";
-        let mut node = ClusterConfig::parse(Path::new("/d/c"), text).unwrap().nodes.remove(0);
+        let mut node = ClusterConfig::parse(Path::new("/d/c"), text, SYNTAX)
+            .unwrap()
+            .nodes
+            .remove(0);
         let mut check = |address: [u8; 4], tcp_ports| {
             let bind = vec![address.into()];
             node.listeners = [(Listener::Imap, cluster_config::ListenerBinding { bind, port })].into();

@@ -20,6 +20,7 @@ use replication::{GroupPlan, ReplicaPlace};
 use shelf::ShelfConfig;
 
 use super::RemovedError;
+use crate::config_syntax::SYNTAX;
 
 /// The configuration and identity that a node starts with.
 pub(crate) struct Setup {
@@ -41,7 +42,7 @@ pub(crate) struct Setup {
 impl Setup {
     /// Reads everything that node `name` needs to start, for a binary that supports levels up to `max_supported_level`.
     pub(crate) fn load(file: &Path, name: &str, max_supported_level: Level) -> anyhow::Result<Self> {
-        let (config, text) = ClusterConfig::load_with_text(file)?;
+        let (config, text) = ClusterConfig::load_with_text(file, SYNTAX)?;
         Self::new(config, text, name, max_supported_level)
     }
 
@@ -264,7 +265,7 @@ mod tests {
         }
         assert!(!error.contains("holdfast init"), "{error}");
 
-        let config = ClusterConfig::load(&file).unwrap();
+        let config = ClusterConfig::load(&file, SYNTAX).unwrap();
         let node = config.node("n2").unwrap();
         let denied = advice(Some(io::ErrorKind::PermissionDenied), node, "holdfast");
         let remedy = format!("chown -R holdfast: {}", node.state_dir.display());

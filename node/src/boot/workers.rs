@@ -99,6 +99,7 @@ pub(super) fn start(
             machines: local.machines.clone(),
             shelves: local.shelves.clone(),
             file: local.config.file.clone(),
+            syntax: local.config.syntax,
         }),
         workers.start(LoginRecorder::open(
             auth.clone(),

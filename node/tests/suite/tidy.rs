@@ -46,7 +46,7 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("replication", &["mail-model", "placement", "shelf"]),
     ("cluster-directory", &["mail-model", "placement", "replication"]),
     ("mailstore", &["mail-message", "mail-model", "replication"]),
-    ("cluster-config", &["ldap-tree", "mail-model", "placement", "sieve"]),
+    ("cluster-config", &["mail-model", "placement"]),
     ("inspect", &["cluster-config", "mail-model", "placement"]),
     ("admin-api", &["cluster-config", "mail-model", "placement"]),
     ("backup-archive", &["mail-model"]),

@@ -38,6 +38,7 @@ use self::options::{Backup, Host};
 use self::programs::Programs;
 use super::backup::rebuild::IncompleteBackup;
 use super::{Global, SYSTEM_FILE, note};
+use crate::config_syntax::SYNTAX;
 use crate::exit::NEEDS_ATTENTION;
 use crate::machine::Machine;
 use crate::{output, prompt};
@@ -88,7 +89,7 @@ impl<'a> Site<'a> {
         groups: Option<usize>,
     ) -> anyhow::Result<(String, ClusterConfig)> {
         let text = cluster_file::generate(options, targets, groups)?;
-        let config = ClusterConfig::parse(Path::new(SYSTEM_FILE), &text);
+        let config = ClusterConfig::parse(Path::new(SYSTEM_FILE), &text, SYNTAX);
         Ok((text, config.context("these options do not give a valid cluster file")?))
     }
 }

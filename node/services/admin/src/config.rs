@@ -42,7 +42,7 @@ pub(super) async fn check(node: CallContext, call: CheckConfig) -> Result<Config
     let on_disk = on_disk.map_err(ApiError::unavailable)?;
     // The file may have newer comments than at startup, and shelves that were added without a restart.
     let has_running_settings = |text: &String| {
-        let parsed = ClusterConfig::parse(&config.file, text);
+        let parsed = ClusterConfig::parse(&config.file, text, config.syntax);
         let is_about_shelves = |change: &Change| change.key.contains(": shelf ");
         parsed.is_ok_and(|parsed| changes(&config.settings, &parsed.settings).iter().all(is_about_shelves))
     };

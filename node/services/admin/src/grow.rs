@@ -101,7 +101,9 @@ pub(super) async fn add_shelf(node: CallContext, call: AddShelf) -> Result<Inven
     }
     let topology = inventory::changeable_topology(&node).await?;
     // Use the node's own cluster file, because the node reads the shelf's path from that file at its next start.
-    let config = read_file(&local.config.file).await.map_err(ApiError::refused)?;
+    let config = read_file(&local.config.file, local.config.syntax)
+        .await
+        .map_err(ApiError::refused)?;
     let configured = config.node(&local.name).and_then(|node_config| {
         Some((
             node_config,

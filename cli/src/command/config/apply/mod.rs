@@ -22,6 +22,7 @@ use self::rollout::{Rollout, RolloutError};
 use super::webmail_certificate_warning;
 use crate::admin_client::AdminClient;
 use crate::command::{Global, block_on, note};
+use crate::config_syntax::SYNTAX;
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::RESTART_TIMEOUT;
 use crate::{output, prompt};
@@ -61,7 +62,7 @@ pub(in crate::command) struct Apply {
 
 pub(super) fn run(global: &Global, apply: &Apply) -> anyhow::Result<ExitCode> {
     let file = apply.file.clone().map_or_else(|| global.cluster_file(), Ok)?;
-    let (_, text) = ClusterConfig::load_with_text(&file)?;
+    let (_, text) = ClusterConfig::load_with_text(&file, SYNTAX)?;
     let client = current_client(global, &text)?;
     let plan = global.block_on(Plan::check(&client, &text))??;
     if !global.json && (!global.quiet || apply.dry_run) {
@@ -88,7 +89,7 @@ pub(super) fn run(global: &Global, apply: &Apply) -> anyhow::Result<ExitCode> {
         }
     }
     // Relative paths refer to the directory of the installed file.
-    let applied = ClusterConfig::parse(&client.config().file, &text).ok();
+    let applied = ClusterConfig::parse(&client.config().file, &text, SYNTAX).ok();
     if let Some(warning) = applied.as_ref().and_then(webmail_certificate_warning) {
         note(&warning);
     }
@@ -104,7 +105,7 @@ fn current_client(global: &Global, text: &str) -> anyhow::Result<AdminClient> {
         Ok(config) => config,
         Err(_) => {
             let file = std::path::absolute(global.cluster_file()?).context("find the cluster file")?;
-            ClusterConfig::parse(&file, text)?
+            ClusterConfig::parse(&file, text, SYNTAX)?
         }
     };
     AdminClient::new(config)

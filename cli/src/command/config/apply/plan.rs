@@ -10,6 +10,7 @@ use cluster_config::{ClusterConfig, NodeConfig, NodeEntry, Setting};
 use serde::Serialize;
 
 use crate::admin_client::AdminClient;
+use crate::config_syntax::SYNTAX;
 use crate::limits::REPLY_TIMEOUT;
 use crate::output;
 
@@ -119,7 +120,7 @@ impl NodePlan {
     fn new(node: &NodeConfig, entry: &NodeEntry, check: ConfigCheck, text: &str) -> Result<Self, Vec<String>> {
         let mut errors = [check.findings.fatal, check.findings.unusable_files].concat();
         // Relative paths are resolved on the node's machine.
-        let new = ClusterConfig::parse(&check.file, text).map_err(|error| vec![error.to_string()])?;
+        let new = ClusterConfig::parse(&check.file, text, SYNTAX).map_err(|error| vec![error.to_string()])?;
         let changes = compare::changes(&check.running, &new.settings);
         let shelves = Vec::from_iter(entry.shelves.iter().map(|shelf| shelf.name.as_str()));
         errors.extend(

@@ -287,7 +287,8 @@ mod tests {
 
     #[test]
     fn ports_are_probed_at_client_address_and_disabled_ones_expected_closed() {
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap();
+        let config =
+            ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE, cluster_config::SyntaxChecks::NONE).unwrap();
         let expected = [
             "imap.a.org at n1.a.org:143 true",
             "imap.a.org at 192.0.2.1:993 true",
@@ -316,7 +317,8 @@ mod tests {
     fn carddav_is_probed_over_https_only_if_it_is_on() {
         for (keys, expected) in [("", None), ("carddav = true,", Some(443))] {
             let file = FILE.replace("imap_names", &format!("web = true, {keys} imap_names"));
-            let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+            let config =
+                ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
             let ports = Port::all_for_node(&config, &config.nodes[0]);
             let carddav = ports.iter().filter(|port| port.service == Service::CardDav);
             assert!(carddav.map(|port| port.number).eq(expected));
@@ -327,8 +329,12 @@ mod tests {
     fn webmail_is_probed_under_its_first_name_only_if_it_is_on() {
         for (names, expected) in [("", None), ("'w.a.org', 'v.a.org'", Some("w.a.org at n1.a.org:443"))] {
             let keys = format!("web = true, jmap = true, webmail_names = [{names}], imap_names");
-            let config =
-                ClusterConfig::parse(Path::new("/d/cluster.toml"), &FILE.replace("imap_names", &keys)).unwrap();
+            let config = ClusterConfig::parse(
+                Path::new("/d/cluster.toml"),
+                &FILE.replace("imap_names", &keys),
+                cluster_config::SyntaxChecks::NONE,
+            )
+            .unwrap();
             let mut ports = Port::all_for_node(&config, &config.nodes[0]).into_iter();
             let webmail = ports.find(|port| port.service == Service::Webmail);
             let found = webmail.map(|port| format!("{} at {}:{}", port.name, port.host, port.number));
@@ -340,7 +346,8 @@ mod tests {
     fn i15_ldap_ports_need_a_certificate_for_the_ldap_name() {
         let file = FILE.replace("imap_names", "ldap_names = ['ldap.a.org'], imap_names");
         let file = format!("ldap.base = 'dc=a,dc=org'\n{file}ldap = {{ enabled = false }}");
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+        let config =
+            ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
         let expected = ["ldap.a.org at n1.a.org:389 false", "ldap.a.org at n1.a.org:636 true"];
         assert_eq!(probed_ports(&config, &config.nodes[0])[6..], expected);
     }

@@ -352,7 +352,12 @@ mod tests {
             groups: 1,
             base_port: 20_000,
         };
-        let mut config = ClusterConfig::parse(Path::new("/d/c"), &demo::cluster_file(&shape).unwrap()).unwrap();
+        let mut config = ClusterConfig::parse(
+            Path::new("/d/c"),
+            &demo::cluster_file(&shape).unwrap(),
+            cluster_config::SyntaxChecks::NONE,
+        )
+        .unwrap();
         config.service.plaintext_passwords_from = Networks::default();
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let port = Port {

@@ -89,7 +89,8 @@ fn query(name: &str, kind: RecordType) -> Message {
 impl Fixture {
     fn new() -> Self {
         Self {
-            config: ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE).unwrap(),
+            config: ClusterConfig::parse(Path::new("/d/cluster.toml"), FILE, cluster_config::SyntaxChecks::NONE)
+                .unwrap(),
             nodes: (1..=3).map(node).collect(),
             domains: Vec::new(),
             texts: Vec::new(),
@@ -444,7 +445,8 @@ fn the_zone_announces_an_mta_sts_policy_only_if_the_cluster_file_has_one() {
         .into();
     assert_eq!(fixture.code(&format!("_mta-sts.{ZONE}"), TXT), ResponseCode::NXDomain);
     let file = format!("{FILE}web = true\n[mta_sts]\ndomains = ['example.org', 'a.{ZONE}']");
-    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    fixture.config =
+        ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
     let id = fixture.config.service.mta_sts.as_ref().unwrap().id();
     let record = format!("v=STSv1; id={id}day20000");
     fixture.nodes[0].is_healthy = false;
@@ -460,7 +462,8 @@ fn the_zone_announces_jmap_only_if_it_is_on() {
     let (mut fixture, name) = (Fixture::new(), format!("_jmap._tcp.{ZONE}"));
     assert_eq!(fixture.code(&name, SRV), ResponseCode::NXDomain);
     let file = format!("{FILE}web = true\njmap = true");
-    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    fixture.config =
+        ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
     assert_eq!(fixture.dig(&name, SRV), format!("0 1 443 {ZONE}."));
 }
 
@@ -469,7 +472,8 @@ fn the_zone_announces_carddav_and_its_path_only_if_it_is_on() {
     let (mut fixture, name) = (Fixture::new(), format!("_carddavs._tcp.{ZONE}"));
     assert_eq!(fixture.code(&name, TXT), ResponseCode::NXDomain);
     let file = format!("{FILE}web = true\ncarddav = true");
-    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    fixture.config =
+        ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
     assert_eq!(fixture.dig(&name, SRV), format!("0 1 443 {ZONE}."));
     assert_eq!(fixture.dig(&name, TXT), "path=/dav/");
 }
@@ -479,7 +483,8 @@ fn names_of_webmail_lead_to_the_healthy_nodes_with_https() {
     let (mut fixture, alias_target) = (Fixture::new(), format!("webmail.{ZONE}"));
     assert_eq!(fixture.code(&alias_target, A), ResponseCode::NXDomain);
     let file = format!("{FILE}web = true\njmap = true\nwebmail_names = ['webmail.example.org', 'w.{ZONE}']");
-    fixture.config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+    fixture.config =
+        ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
     fixture.nodes[0].is_healthy = false;
     fixture.nodes[1].ports.remove(&443);
     for name in [alias_target, format!("w.{ZONE}")] {

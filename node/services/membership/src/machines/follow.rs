@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory};
+use cluster_config::{ClusterConfig, INVENTORY_FILE, Inventory, SyntaxChecks};
 use mail_model::ShelfId;
 use node_base::worker::Worker;
 use tokio::task::{JoinHandle, spawn_blocking};
@@ -27,6 +27,8 @@ pub struct InventoryFollower {
     pub shelves: Arc<Shelves>,
     /// The cluster file.
     pub file: PathBuf,
+    /// The checks of that file.
+    pub syntax: SyntaxChecks,
 }
 
 /// For each shelf: the inventory revision and shelf epoch of the last inventory copy, and the task that writes that copy.
@@ -42,9 +44,9 @@ enum ApplyError {
 }
 
 /// Reads the current cluster file.
-pub async fn read_file(file: &Path) -> anyhow::Result<ClusterConfig> {
+pub async fn read_file(file: &Path, syntax: SyntaxChecks) -> anyhow::Result<ClusterConfig> {
     let file = file.to_owned();
-    Ok(spawn_blocking(move || ClusterConfig::load(&file)).await??)
+    Ok(spawn_blocking(move || ClusterConfig::load(&file, syntax)).await??)
 }
 
 #[async_trait]
@@ -81,12 +83,13 @@ impl InventoryFollower {
             machines,
             shelves,
             file,
+            syntax,
         } = self;
         if let Some(shelf_ids) = self.own_shelves(&machines.current()) {
             shelves.set_expected(&shelf_ids).await;
         }
         let inventory = machines.save().await.map_err(ApplyError::Unsaved)?;
-        let config = read_file(file).await.map_err(ApplyError::File)?;
+        let config = read_file(file, *syntax).await.map_err(ApplyError::File)?;
         if let Some((entry, node)) = machines
             .own_entry(&inventory)
             .zip(config.node(machines.node_config.name.as_str()))

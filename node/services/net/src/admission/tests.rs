@@ -100,7 +100,9 @@ fn admission_from_config(lines: &str) -> Admission {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("cluster.toml");
     std::fs::write(&path, text).unwrap();
-    Admission::new(AdmissionLimits::from_config(&ClusterConfig::load(&path).unwrap()))
+    Admission::new(AdmissionLimits::from_config(
+        &ClusterConfig::load(&path, cluster_config::SyntaxChecks::NONE).unwrap(),
+    ))
 }
 
 fn numbered_peer(provider: u16, site: u16, host: u16) -> Peer {

@@ -251,7 +251,12 @@ impl Site {
              [[node]]\nname = 'n1'\nhost = '192.0.2.1'\nstate_dir = 'state'\n\
              sender = {{ addresses = ['192.0.2.2'], helo = 'out.here.test' }}\n[[node.shelf]]\nname = 'a'\npath = 'a'\n"
         );
-        let config = ClusterConfig::parse(&self.dir.path().join("cluster.toml"), &text).unwrap();
+        let config = ClusterConfig::parse(
+            &self.dir.path().join("cluster.toml"),
+            &text,
+            cluster_config::SyntaxChecks::NONE,
+        )
+        .unwrap();
         let resolver = Resolver::new(&[resolver(records).await]);
         SmtpClient::new(
             &config,

@@ -87,7 +87,7 @@ pub fn inbound_with(hosts: &[&FakeSpamd], lines: &str) -> InboundConfig {
         .to_owned();
     let hosts = Vec::from_iter(hosts.iter().map(|host| host.host())).join(", ");
     write!(text, "hosts = [{hosts}]\n{lines}").expect("writes");
-    let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text);
+    let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &text, cluster_config::SyntaxChecks::NONE);
     config
         .expect("the cluster file is valid")
         .inbound

@@ -184,7 +184,8 @@ mod tests {
              [[node]]\nname = 'n1'\nhost = 'h'\nstate_dir = 's'\nshelf = [{{ name = 'a', path = 'a' }}]\n\
              listeners.https.port = 8443"
         );
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), &file).unwrap();
+        let config =
+            ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE).unwrap();
         let node = &config.nodes[0];
         (servers(&config.service, node), contacts_server(&config, node))
     }
@@ -201,7 +202,8 @@ mod tests {
             shelf = [{ name = "a", path = "a" }]
             listeners = { pop3.enabled = false, pop3s.enabled = false, submissions.enabled = false, imaps.port = 1993 }
         "#;
-        let config = ClusterConfig::parse(Path::new("/d/cluster.toml"), file).unwrap();
+        let config =
+            ClusterConfig::parse(Path::new("/d/cluster.toml"), file, cluster_config::SyntaxChecks::NONE).unwrap();
         let servers = servers(&config.service, &config.nodes[0]);
         let endpoints = servers
             .iter()

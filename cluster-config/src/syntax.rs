@@ -1,0 +1,21 @@
+//! Checks the values of the cluster file that are written in other languages.
+//!
+//! The programs pass these checks in. Nearly every crate depends on this one, and would otherwise be recompiled with each change to the
+//! Sieve interpreter or the LDAP parser.
+
+/// Each function returns why a text is invalid.
+#[derive(Clone, Copy, Debug)]
+pub struct SyntaxChecks {
+    /// Checks a Sieve script.
+    pub script: fn(&str) -> Result<(), String>,
+    /// Checks a distinguished name of LDAP.
+    pub dn: fn(&str) -> Result<(), String>,
+}
+
+impl SyntaxChecks {
+    /// Accepts every text. For tests of other keys.
+    pub const NONE: Self = Self {
+        script: |_| Ok(()),
+        dn: |_| Ok(()),
+    };
+}
