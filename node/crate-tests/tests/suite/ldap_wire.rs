@@ -1,10 +1,9 @@
 //! Decoding and encoding, with bytes that are written out.
 
 use bytes::{BufMut, BytesMut};
-
-use crate::limits::{ATTRIBUTES_MAX, FILTER_DEPTH_MAX, FILTER_ITEMS_MAX, MESSAGE_BYTES_MAX};
-use crate::testing::{self, Reply};
-use crate::*;
+use ldap_wire::limits::{ATTRIBUTES_MAX, FILTER_DEPTH_MAX, FILTER_ITEMS_MAX, MESSAGE_BYTES_MAX};
+use ldap_wire::testing::{self, Reply};
+use ldap_wire::*;
 
 fn decode(bytes: &[u8]) -> Result<Option<Request>, FramingError> {
     let mut decoder = Decoder::default();

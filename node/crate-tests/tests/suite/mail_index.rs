@@ -1,11 +1,10 @@
 //! Compares segments with the scan, on generated texts.
 
+use mail_index::limits::{MESSAGE_WORD_BYTES_MAX, RECORD_BYTES_MAX, SEGMENT_MESSAGES_MAX};
+use mail_index::{Builder, Column, Error, Query, Scope, Segment};
 use mail_message::{TextMatch, TextPlace, TextSink};
 use rand::rngs::SmallRng;
 use rand::{RngExt, SeedableRng};
-
-use crate::limits::{MESSAGE_WORD_BYTES_MAX, RECORD_BYTES_MAX, SEGMENT_MESSAGES_MAX};
-use crate::{Builder, Column, Error, Query, Scope, Segment};
 
 const LABEL: &str = "test";
 const LETTERS: &str = "aaabbbcAB1  \n.-@\0éÉe\u{301}ßẞİςΣж—\u{ad}\u{200b}日日本語がか\u{3099}한글ภาษ€😀";

@@ -3,9 +3,8 @@
 use std::time::Instant;
 
 use mail_model::ScriptName;
-
-use super::*;
-use crate::limits::{COMMAND_BYTES_MAX, DROPPED_BYTES_MAX, LINE_BYTES_MAX};
+use managesieve_wire::limits::{COMMAND_BYTES_MAX, DROPPED_BYTES_MAX, LINE_BYTES_MAX};
+use managesieve_wire::*;
 
 const LOGIN: &str = "AUTHENTICATE \"PLAIN\" \"AGEAYg==\"\r\n";
 

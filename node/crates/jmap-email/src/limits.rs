@@ -17,7 +17,7 @@ pub const KEPT_HEADER_BYTES_MAX: usize = 2 << 20;
 pub const HEADER_JSON_BYTES_MAX: usize = 16 << 20;
 
 /// Memory that a JSON object with a few members takes without their values, in bytes.
-pub(crate) const JSON_OBJECT_BYTES: usize = 768;
+pub const JSON_OBJECT_BYTES: usize = 768;
 
 /// Bytes of all body values of one Email. Further text is truncated.
 pub const BODY_VALUES_BYTES_MAX: usize = 32 << 20;

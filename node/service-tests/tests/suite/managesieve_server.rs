@@ -1,10 +1,11 @@
 //! Sessions against a node in memory.
 
+use std::sync::Arc;
+
+use managesieve_server::{ManageSieveContext, serve};
 use net::peer::Peer;
 use node_testing::transcript::{Client, pair};
 use node_testing::{TestNode, node_at_import_level, node_at_sieve_level};
-
-use super::*;
 
 async fn log_in(node: &TestNode) -> Client {
     let context = ManageSieveContext {

@@ -1,20 +1,21 @@
 //! The book of a node in memory.
 
+use std::sync::Arc;
+
 use cluster_directory::{
     ActivateAccount, AddAddress, AddMailingList, ChangeReply, DirectoryCommand, DisableAccount, EnableAccount,
-    LoginChange, PersonChange, RemoveAccount, UpdateAccount,
+    LoginChange, PersonChange, Read, RemoveAccount, UpdateAccount,
 };
 use mail_model::{AccountId, Address, CardId};
 use node_testing::{TestNode, node_at_contacts_level};
+use people_book::*;
 use vcard::VCard;
-
-use super::*;
 
 struct Site {
     book: PeopleBook,
     /// The accounts of Ann and Bob, and one that has no person.
     accounts: [AccountId; 3],
-    _node: TestNode,
+    node: TestNode,
 }
 
 impl Site {
@@ -25,7 +26,7 @@ impl Site {
         let site = Self {
             book: PeopleBook::new(directory, "Staff"),
             accounts: [0, 1, 2].map(|index| rows[index].account),
-            _node: node,
+            node,
         };
         site.describe(0, |person| person.name = Some("Ann".to_owned())).await;
         site.describe(1, |person| person.name = Some("Bob".to_owned())).await;
@@ -33,7 +34,7 @@ impl Site {
     }
 
     async fn change(&self, command: impl Into<DirectoryCommand>) -> ChangeReply {
-        self.book.directory.change(command).await.unwrap()
+        self.node.services.directory.change(command).await.unwrap()
     }
 
     async fn describe(&self, index: u8, fill: impl FnOnce(&mut PersonChange)) {
@@ -94,7 +95,8 @@ async fn locked_and_expired_persons_keep_their_cards_and_a_list_has_none() {
     site.update(bob, None, vec![LoginChange::Expires(Some(1))]).await;
     let address = Address::new("news@demo.test").unwrap();
     let list = site
-        .book
+        .node
+        .services
         .directory
         .add_account(AddMailingList { address })
         .await
@@ -114,7 +116,7 @@ async fn book_is_kept_until_a_person_changes_and_is_the_same_at_every_node() {
     assert_ne!(after.tag, before.tag);
     let is_same = [0, 1].map(|index| after.cards[index].tag == before.cards[index].tag);
     assert_eq!(is_same, [true, false]);
-    let other = PeopleBook::new(site.book.directory.clone(), "Staff");
+    let other = PeopleBook::new(site.node.services.directory.clone(), "Staff");
     assert_eq!(other.people().await.unwrap().tag, after.tag);
     let emails = "EMAIL;TYPE=WORK,PREF:user1@demo.test\r\nEMAIL;TYPE=WORK:ann@demo.test\r\n";
     assert!(site.card_of_ann().await.contains(emails));

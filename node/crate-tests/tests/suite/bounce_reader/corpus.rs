@@ -6,11 +6,11 @@ use std::path::{Path, PathBuf};
 
 use bounce_reader::Bounce;
 
-use crate::any_bytes::checked;
+use crate::bounce_reader::any_bytes::checked;
 
 /// The path, the text in lower case and the verdict of each message.
 fn classified(folder: &str) -> Vec<(PathBuf, String, Bounce)> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
     let paths = fs::read_dir(root.join(folder))
         .into_iter()
         .flatten()

@@ -5,7 +5,7 @@ use bounce_reader::limits::HEAD_BYTES;
 use mail_message::{Dsn, DsnAction, ReportedRecipient};
 use mail_model::{InternalDate, MessageDsn, StatusCode};
 
-use crate::any_bytes::checked;
+use crate::bounce_reader::any_bytes::checked;
 
 const DAEMON: &str = "MAILER-DAEMON@mx.test";
 

@@ -2,9 +2,9 @@
 
 mod any_request;
 
-use crate as wire;
-use crate::limits::*;
-use crate::*;
+use dav_wire as wire;
+use dav_wire::limits::*;
+use dav_wire::*;
 
 const SYNC: &str = "<?xml version='1.0'?><sync-collection xmlns='DAV:' xmlns:c='urn:c'><sync-token>a&amp;&#13;\
     <![CDATA[<]]></sync-token><limit><nresults>5</nresults></limit><prop><getetag/><c:x y='1'/></prop></sync-collection>";

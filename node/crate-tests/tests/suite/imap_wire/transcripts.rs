@@ -1,6 +1,6 @@
 //! Transcripts for each command, and for the replies that the state machine generates itself.
 
-use crate::harness::{selected_transcript, transcript};
+use crate::imap_wire::harness::{selected_transcript, transcript};
 
 #[test]
 fn capability_changes_with_the_log_in() {

@@ -1,7 +1,8 @@
 //! Body parts, their lists and their values (RFC 8621 4.1.4).
 
+use jmap_email::has_attachment;
+
 use super::*;
-use crate::has_attachment;
 
 /// A part with `letter` as its body. `kind` is its type, and perhaps a disposition after a space.
 fn leaf(kind: &str, letter: char) -> String {

@@ -2,11 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
+use jmap_email::readable_text;
+
 use super::*;
-use crate::readable_text;
 
 fn corpus() -> impl Iterator<Item = PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
     let entries = |path: PathBuf| {
         std::fs::read_dir(path)
             .into_iter()

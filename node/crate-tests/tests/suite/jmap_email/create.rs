@@ -1,7 +1,8 @@
 //! The constraints on a created Email (RFC 8621 4.6).
 
+use jmap_email::limits::{DRAFT_NEST_MAX, DRAFT_PARTS_MAX};
+
 use super::*;
-use crate::limits::{DRAFT_NEST_MAX, DRAFT_PARTS_MAX};
 
 #[track_caller]
 fn assert_invalid(email: Value, expected: &[&str]) {

@@ -1,7 +1,8 @@
 //! Header forms and header properties (RFC 8621 4.1.2, 4.1.3).
 
+use jmap_email::received_time;
+
 use super::*;
-use crate::received_time;
 
 const ADDRESS_EXAMPLE: &str = "To: \"  James Smythe\" <james@example.com>, Friends:\r\n  jane@example.com, \
                                =?UTF-8?Q?John_Sm=C3=AEth?=\r\n  <john@example.com>;\r\n\r\n";

@@ -13,10 +13,9 @@ use std::collections::HashMap;
 use std::ops::Range;
 
 use jiff::Timestamp;
+use jmap_email::{Draft, EmailReader, Projection, ProjectionArgs, part_content};
 use mail_message::{Structure, StructureReader, TransferReader};
 use serde_json::{Value, json};
-
-use crate::{Draft, EmailReader, Projection, ProjectionArgs, part_content};
 
 fn names(list: &[&str]) -> Option<Vec<String>> {
     Some(list.iter().map(|name| (*name).to_owned()).collect())

@@ -1,11 +1,11 @@
 //! Property tests. `PROPTEST_RNG_SEED` in the Cargo configuration seeds them.
 
+use jmap_email::highlight;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::sample::select;
 
 use super::*;
-use crate::highlight;
 
 const HEADER_PIECES: &[&str] = &[
     "a",

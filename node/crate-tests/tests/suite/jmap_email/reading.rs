@@ -1,7 +1,8 @@
 //! The arguments of Email/get and Email/parse (RFC 8621 4.2, 4.9), and how much of a message they read.
 
+use jmap_email::limits::{EMAIL_PROPERTIES_MAX, HEADER_JSON_BYTES_MAX, JSON_OBJECT_BYTES};
+
 use super::*;
-use crate::limits::{EMAIL_PROPERTIES_MAX, HEADER_JSON_BYTES_MAX, JSON_OBJECT_BYTES};
 
 const METADATA: [&str; 7] = [
     "id",
@@ -183,10 +184,8 @@ fn a_list_view_reads_only_the_header_and_the_start_of_one_part() {
 #[test]
 fn what_the_structure_knows_needs_no_range() {
     assert!(!Projection::new(&args(&METADATA), false).unwrap().needs_message());
-    assert_eq!(
-        read_chunks(b"", b"A: b\r\n\r\ntext", &args(&["bodyStructure", "hasAttachment"]), 1).1,
-        []
-    );
+    let (_, ranges) = read_chunks(b"", b"A: b\r\n\r\ntext", &args(&["bodyStructure", "hasAttachment"]), 1);
+    assert!(ranges.is_empty(), "{ranges:?}");
 }
 
 #[test]

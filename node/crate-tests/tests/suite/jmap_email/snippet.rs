@@ -1,6 +1,6 @@
 //! Search snippets (RFC 8621 5).
 
-use crate::highlight;
+use jmap_email::highlight;
 
 fn marked(text: &str, terms: &[&str], bytes_max: Option<usize>) -> Option<String> {
     highlight(text, &super::names(terms).unwrap(), bytes_max)

@@ -1,13 +1,13 @@
 //! Cards that other clients have written or edited: repeated lines, odd labels, and parameters that have become stale.
 
+use jscontact::limits::JSCONTACT_LABEL_BYTES_MAX;
+use jscontact::search::{self, Field};
+use jscontact::{create, patch, view};
 use serde_json::{Value, json};
 use vcard::VCard;
 
 use super::patches::difference;
 use super::{card, id_of, object};
-use crate::limits::JSCONTACT_LABEL_BYTES_MAX;
-use crate::search::{self, Field};
-use crate::{create, patch, view};
 
 /// A new card, after a client has replaced a text in it and kept everything else.
 fn edited(mut new: Value, from: &str, to: &str) -> VCard {

@@ -6,10 +6,9 @@ mod patches;
 mod random;
 mod views;
 
+use jscontact::{Object, patch, view};
 use serde_json::Value;
 use vcard::VCard;
-
-use crate::{Object, patch, view};
 
 /// As an iPhone writes it, in version 3.0, followed by a change.
 const APPLE: &str = include_str!("../../../../../chaos-tests/fuzz/seeds/jscontact/apple");

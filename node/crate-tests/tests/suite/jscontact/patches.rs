@@ -1,11 +1,11 @@
 //! From JSContact to vCard.
 
+use jscontact::limits::{JSCONTACT_COMPONENTS_MAX, JSCONTACT_SEPARATOR_BYTES_MAX};
+use jscontact::{Refusal, create, patch, view};
 use serde_json::{Value, json};
 use vcard::VCard;
 
 use super::{APPLE, MODERN, card, id_of, object, seed_card};
-use crate::limits::{JSCONTACT_COMPONENTS_MAX, JSCONTACT_SEPARATOR_BYTES_MAX};
-use crate::{Refusal, create, patch, view};
 
 /// Sets the value at a path, checks that it reads back, and returns the lines that have gone (`-`) and come (`+`).
 #[track_caller]

@@ -1,10 +1,10 @@
 //! Seeded sequences of changes, and damaged cards.
 
+use jscontact::{Object, create, view};
 use serde_json::{Value, json};
 
 use super::any_card::{check, check_change};
 use super::{APPLE, MODERN, object, seed_card};
-use crate::{Object, create, view};
 
 const TEXTS: [&str; 6] = ["a", "Zoë  B", "a;b,c:d", "back\\nslash\\", "two\nlines", "\"^n' ~/"];
 

@@ -1,11 +1,11 @@
 //! From vCard to JSContact.
 
+use jscontact::limits::{JSCONTACT_COMPONENTS_MAX, JSCONTACT_PARTS_MAX};
+use jscontact::search::{self, Field};
+use jscontact::{Refusal, patch, view};
 use serde_json::{Value, json};
 
 use super::{APPLE, MODERN, card, seed_card};
-use crate::limits::{JSCONTACT_COMPONENTS_MAX, JSCONTACT_PARTS_MAX};
-use crate::search::{self, Field};
-use crate::{Refusal, patch, view};
 
 /// The entries of a map without their ids, ordered by their text.
 fn entries(map: &Value) -> Value {

@@ -4,7 +4,7 @@ use ldap_tree::limits::ENTRIES_MAX;
 use ldap_tree::{Contents, Effort, Tree, Viewer};
 use ldap_wire::{Code, ListTarget, ListView, Paging, ResponseControl, Scope, Search, Sort, SortKey};
 
-use crate::site::{BASE, PEOPLE, build, find, names, person, request, run, team};
+use crate::ldap_tree::site::{BASE, PEOPLE, build, find, names, person, request, run, team};
 
 /// The persons `u00000` and so on. Their surnames are `s0` to `s6`, in turn.
 fn site(numbers: impl Iterator<Item = u64>) -> Contents {

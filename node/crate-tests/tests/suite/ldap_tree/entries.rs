@@ -3,7 +3,7 @@
 use ldap_tree::{BindName, Contents, Effort, Tree, Viewer};
 use ldap_wire::{Assertion, Code, Compare, Scope};
 
-use crate::site::{BASE, PEOPLE, build, find, names, person, request, run, small_site, team};
+use crate::ldap_tree::site::{BASE, PEOPLE, build, find, names, person, request, run, small_site, team};
 
 const ANN: &str = "uid=amiller,ou=people,dc=lab,dc=test";
 const EVE: &str = "uid=eve,ou=people,dc=lab,dc=test";

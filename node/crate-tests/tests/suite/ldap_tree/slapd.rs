@@ -25,8 +25,8 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 
-use crate::site::{BASE, PEOPLE, build, request, run};
-use crate::slapd_data::{self, pick};
+use crate::ldap_tree::site::{BASE, PEOPLE, build, request, run};
+use crate::ldap_tree::slapd_data::{self, pick};
 
 const PROGRAM: &str = "/usr/sbin/slapd";
 

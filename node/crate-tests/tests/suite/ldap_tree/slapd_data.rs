@@ -9,7 +9,7 @@ use rand::RngExt;
 use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 
-use crate::site::{BASE, person, team};
+use crate::ldap_tree::site::{BASE, person, team};
 
 const GIVEN_NAMES: &[&str] = &[
     "Ann",

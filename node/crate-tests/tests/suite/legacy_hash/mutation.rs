@@ -3,8 +3,8 @@
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
-use crate::any_text::check;
-use crate::vectors;
+use crate::legacy_hash::any_text::check;
+use crate::legacy_hash::vectors;
 
 #[test]
 fn mutated_hashes_cause_no_panic() {

@@ -2,7 +2,7 @@
 
 use legacy_hash::LegacyHash;
 
-use crate::vectors::{self, PASSWORD};
+use crate::legacy_hash::vectors::{self, PASSWORD};
 
 #[test]
 fn every_hash_accepts_only_its_password() {

@@ -12,7 +12,7 @@ use nix::unistd::{Group, Pid, User, getuid};
 use tempfile::TempDir;
 use tokio::net::UnixStream;
 
-use crate::script::{master, password, uid};
+use crate::mail_client::script::{master, password, uid};
 
 const MESSAGES: [&str; 2] = ["Subject: one\r\n\r\n.a\r\n", "Subject: second\r\n\r\nb\r\n"];
 

@@ -3,7 +3,7 @@
 use mail_client::Listing;
 use mail_model::SpecialUse;
 
-use crate::script::{imap, uid};
+use crate::mail_client::script::{imap, uid};
 
 fn names(listing: &Listing) -> Vec<String> {
     listing.folders.iter().map(|folder| folder.name.join("|")).collect()

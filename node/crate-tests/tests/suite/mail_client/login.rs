@@ -2,7 +2,7 @@
 
 use mail_client::{ClientError, ImapClient, Login, Pop3Client};
 
-use crate::script::{master, password, server};
+use crate::mail_client::script::{master, password, server};
 
 async fn imap_error(transcript: &str, login: &Login) -> ClientError {
     ImapClient::login(server(transcript), login).await.err().unwrap()

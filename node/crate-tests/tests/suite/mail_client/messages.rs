@@ -3,7 +3,7 @@
 use mail_client::{ClientError, RemoteMessage};
 use mail_model::{InternalDate, SystemFlags};
 
-use crate::script::{imap, uid};
+use crate::mail_client::script::{imap, uid};
 
 async fn list_from_5(responses: &str) -> Result<Vec<RemoteMessage>, ClientError> {
     let transcript = format!("C: h2 UID FETCH 5:* (UID FLAGS INTERNALDATE RFC822.SIZE)\n{responses}\nS: h2 OK");

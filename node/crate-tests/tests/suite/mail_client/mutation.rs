@@ -3,7 +3,7 @@
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
-use crate::any_server::{Protocol, check, observe};
+use crate::mail_client::any_server::{Protocol, check, observe};
 
 const IMAP: &str = r#"* OK [CAPABILITY IMAP4rev1] ready
 h1 OK [CAPABILITY IMAP4rev1 NAMESPACE CONDSTORE] done

@@ -2,7 +2,7 @@
 
 use mail_client::{ClientError, SieveClient};
 
-use crate::script::{master, server};
+use crate::mail_client::script::{master, server};
 
 const LOGIN: &str = r#"S: "SASL" "PLAIN"
                        S: OK "ready"

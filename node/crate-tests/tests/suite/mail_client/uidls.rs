@@ -2,7 +2,7 @@
 
 use mail_client::{RemoteMessage, match_uidls};
 
-use crate::script::{imap, pop3, uid};
+use crate::mail_client::script::{imap, pop3, uid};
 
 /// Matches an inbox of (size, header line) with a maildrop of (size, header line, UIDL). Returns the UIDLs in the order of the
 /// inbox, with `-` for none.

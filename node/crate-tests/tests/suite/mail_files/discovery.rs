@@ -9,7 +9,7 @@ use mail_files::{Content, Folder, FolderReader, FolderWriter, OpenError, ReadOpt
 use nix::sys::stat::Mode;
 use nix::unistd::{geteuid, mkfifo};
 
-use crate::harness::{Contents, Directory, SEPARATOR, names, open, subscriptions};
+use crate::mail_files::harness::{Contents, Directory, SEPARATOR, names, open, subscriptions};
 
 #[test]
 fn values_can_move_between_threads() {

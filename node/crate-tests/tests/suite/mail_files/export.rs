@@ -12,7 +12,7 @@ use rand::rngs::StdRng;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{RngExt, SeedableRng};
 
-use crate::harness::{Contents, Directory, SEPARATOR, bytes, names, subscriptions};
+use crate::mail_files::harness::{Contents, Directory, SEPARATOR, bytes, names, subscriptions};
 
 pub(crate) const FORMATS: [ExportFormat; 2] = [ExportFormat::Maildir, ExportFormat::Mbox];
 pub(crate) const UID_VALIDITY: u32 = 1_234;

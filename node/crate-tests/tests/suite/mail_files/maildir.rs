@@ -1,6 +1,6 @@
 //! Maildir with the lists of Dovecot and Courier, and trees of `.eml` files.
 
-use crate::harness::{Contents, Directory, SEPARATOR_SECONDS, names, open, subscriptions};
+use crate::mail_files::harness::{Contents, Directory, SEPARATOR_SECONDS, names, open, subscriptions};
 
 #[test]
 fn dovecot_lists_give_uids_uidls_and_keywords() {

@@ -8,7 +8,7 @@ use mail_files::{Folder, ReadOptions, Store};
 use mail_model::SpecialUse;
 use mail_model::limits::MESSAGE_BYTES_MAX;
 
-use crate::harness::{Contents, Directory, SEPARATOR, SEPARATOR_SECONDS, bytes, flag_names, names, open};
+use crate::mail_files::harness::{Contents, Directory, SEPARATOR, SEPARATOR_SECONDS, bytes, flag_names, names, open};
 
 fn mbox(messages: &[&str]) -> String {
     messages

@@ -7,7 +7,7 @@ use std::process::Command;
 use mail_files::{Message, ReadOptions};
 use serde_json::{Value, json};
 
-use crate::harness::{Contents, Directory, bytes, flag_names, subscriptions};
+use crate::mail_files::harness::{Contents, Directory, bytes, flag_names, subscriptions};
 
 fn sha256(directory: &Directory, message: &Message) -> String {
     let path = directory.write("message", bytes(message));
@@ -41,7 +41,7 @@ fn check_folder(directory: &Directory, contents: &Contents, expected: &Value) {
 
 fn check_sample(name: &str, inbox: Option<&str>) {
     let sample = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("../../../../shared/legacy")
+        .join("../../../shared/legacy")
         .join(name);
     let Ok(expected) = fs::read(sample.join("expected.json")) else {
         return;

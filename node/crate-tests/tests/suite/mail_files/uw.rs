@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use crate::harness::{Contents, Directory, SEPARATOR_SECONDS};
+use crate::mail_files::harness::{Contents, Directory, SEPARATOR_SECONDS};
 
 fn mbx(records: &[String]) -> String {
     format!(

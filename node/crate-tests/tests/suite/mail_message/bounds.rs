@@ -134,7 +134,10 @@ fn multipart_with_overlong_boundary_becomes_text() {
     for (len, parts) in [(limits::BOUNDARY_BYTES_MAX, 2), (limits::BOUNDARY_BYTES_MAX + 1, 1)] {
         let boundary = "b".repeat(len);
         let message = format!("Content-Type: multipart/mixed; boundary={boundary}\r\n\r\n--{boundary}\r\n\r\nx");
-        assert_eq!(crate::support::check(message.as_bytes()).parts.len(), parts);
+        assert_eq!(
+            crate::mail_message::support::check(message.as_bytes()).parts.len(),
+            parts
+        );
     }
 }
 
@@ -164,7 +167,7 @@ fn boundary_may_use_rfc_2231_continuations() {
     for boundary_param in ["boundary*=us-ascii''a%20b", "boundary*0=\"a \"; boundary*1=b"] {
         let message = format!("Content-Type: multipart/mixed; {boundary_param}\r\n\r\n--a b\r\n\r\nx\r\n--a b--\r\n");
         assert_eq!(
-            crate::support::check(message.as_bytes()).parts.len(),
+            crate::mail_message::support::check(message.as_bytes()).parts.len(),
             2,
             "{boundary_param}"
         );

@@ -1,7 +1,8 @@
 //! ENVELOPE, BODY and BODYSTRUCTURE, compared with the examples of RFC 3501.
 
-use crate::support::check;
 use mail_message::{append_body, append_body_structure, append_envelope};
+
+use crate::mail_message::support::check;
 
 fn forms(message: &str) -> (String, String, String) {
     let structure = check(message.as_bytes());

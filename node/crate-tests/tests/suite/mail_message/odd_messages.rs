@@ -1,7 +1,8 @@
 //! Parsing of unusual and malformed messages.
 
-use crate::support::{check, outline, section};
 use mail_message::{SectionText, Structure};
+
+use crate::mail_message::support::{check, outline, section};
 
 const MIXED: &str = "Content-Type: multipart/mixed; boundary=b\r\n\r\n";
 

@@ -1,11 +1,12 @@
 //! Any input has the same structure however it is chunked, and that structure satisfies all invariants.
 
-use crate::support::{check, read};
 use mail_message::{
     Author, Field, FieldReader, RecordError, SearchScope, SentDate, StructureRow, TextSearch, authors, decode_text,
     fold, limits, unfold,
 };
 use proptest::prelude::*;
+
+use crate::mail_message::support::{check, read};
 
 /// Fragments of valid and malformed messages.
 fn fragment() -> impl Strategy<Value = Vec<u8>> {

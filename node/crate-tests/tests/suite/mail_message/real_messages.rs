@@ -2,9 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::support::check;
 use mail_message::{PartKind, SearchScope, Structure, TextSearch};
 use mail_parser::{Message, MessageParser, MimeHeaders, PartType};
+
+use crate::mail_message::support::check;
 
 /// The MIME shapes that mail clients usually write.
 const TYPICAL: [&str; 4] = [
@@ -83,7 +84,7 @@ fn real_messages_parse_to_valid_structures() {
             "{message}"
         );
     }
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
     let mut paths = Vec::new();
     messages(&root, &mut paths);
     paths.sort();

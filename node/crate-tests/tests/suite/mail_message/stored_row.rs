@@ -1,7 +1,8 @@
 //! Rows that were stored stay readable.
 
-use crate::support::read;
 use mail_message::{RecordError, StructureRow, limits};
+
+use crate::mail_message::support::read;
 
 const MESSAGE: &[u8] = b"From: Ann <a@b>\r\nSubject: Re: hi\r\nDate: 1 Jan 2020 00:00:00 +0100\r\nMessage-ID: <m@x>\r\n\
     References: <r@x>\r\nContent-Type: multipart/mixed; boundary=b\r\n\r\n--b\r\nContent-Type: text/plain; charset=utf-8\r\n\

@@ -2,7 +2,7 @@
 
 use mail_message::{Preview, TextPlace, TextReader, TextSink, collation_key, fold, text_version};
 
-use crate::support::read;
+use crate::mail_message::support::read;
 
 const PINNED_VERSION: &str = "text 1, parser 4, Unicode ((17, 0, 0), (18, 0, 0))";
 const PINNED_CHECKSUM: u64 = 0xa803_5695_f2c0_dcf7;

@@ -1,7 +1,8 @@
 //! The AUTHORIZATION state. `AGFubgBkZW1v` is `\0ann\0demo`, `AGFubgB4` is `\0ann\0x`.
 
-use crate::harness::{Session, config, play};
 use pop3_wire::{AuthPolicy, CloseReason, Config, Tls};
+
+use crate::pop3_wire::harness::{Session, config, play};
 
 fn new_session() -> Session {
     Session::new(config(), &[b"A: b\r\n\r\nbody\r\n"])

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::harness::{Session, config, play};
 use pop3_wire::{CloseReason, Event, Machine, Maildrop, limits};
+
+use crate::pop3_wire::harness::{Session, config, play};
 
 fn new_session() -> Session {
     Session::new(config(), &[])

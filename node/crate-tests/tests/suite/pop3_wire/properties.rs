@@ -1,8 +1,9 @@
 //! Properties for arbitrary input and arbitrary chunking.
 
-use crate::harness::{Session, config};
 use pop3_wire::{AuthPolicy, Config, CrlfSize, Tls};
 use proptest::prelude::*;
+
+use crate::pop3_wire::harness::{Session, config};
 
 /// Fragments that reach deep states of the machine, mixed with arbitrary bytes.
 fn any_input() -> impl Strategy<Value = Vec<u8>> {

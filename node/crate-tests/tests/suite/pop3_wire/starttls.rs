@@ -1,7 +1,8 @@
 //! STLS (RFC 2595 4).
 
-use crate::harness::{Session, config, play};
 use pop3_wire::{AuthPolicy, Config, Event, Machine, Refusal, Tls};
+
+use crate::pop3_wire::harness::{Session, config, play};
 
 fn with_tls() -> Session {
     let config = Config {

@@ -1,7 +1,8 @@
 //! The TRANSACTION and UPDATE states.
 
-use crate::harness::{Commit, Session, play};
 use pop3_wire::{CloseReason, Event, Machine, Maildrop, Refusal, WrongAnswer};
+
+use crate::pop3_wire::harness::{Commit, Session, play};
 
 const FIRST: &[u8] = b"A: b\r\n\r\n.dot\nline\rend";
 const SECOND: &[u8] = b"C: d\r\n\r\none\r\ntwo\r\nthree\r\n";

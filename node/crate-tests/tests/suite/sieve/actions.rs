@@ -3,7 +3,7 @@
 use mail_model::SpecialUse;
 use sieve::ActionKind;
 
-use crate::harness::Delivery;
+use crate::sieve::harness::Delivery;
 
 #[test]
 fn control_flow_and_actions() {

@@ -2,8 +2,8 @@
 
 use sieve::{Content, Unreadable};
 
-use crate::any_script::MESSAGE;
-use crate::harness::Delivery;
+use crate::sieve::any_script::MESSAGE;
+use crate::sieve::harness::Delivery;
 
 const CASES: &str = r#"
     5173 4 | body :raw :contains "X-Score" | false

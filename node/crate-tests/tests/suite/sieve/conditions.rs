@@ -3,8 +3,8 @@
 use mail_model::SpecialUse;
 use sieve::{DuplicateCheck, KnownMailbox};
 
-use crate::any_script::MESSAGE;
-use crate::harness::Delivery;
+use crate::sieve::any_script::MESSAGE;
+use crate::sieve::harness::Delivery;
 
 #[test]
 fn logic_header_and_size() {

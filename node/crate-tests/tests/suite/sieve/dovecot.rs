@@ -31,9 +31,9 @@ use std::process::Command;
 
 use sieve::{ActionKind, Content, Message, Outcome};
 
-use crate::any_script::MESSAGE;
-use crate::generator::Generator;
-use crate::harness::Delivery;
+use crate::sieve::any_script::MESSAGE;
+use crate::sieve::generator::Generator;
+use crate::sieve::harness::Delivery;
 
 const GROUPS: usize = 8;
 const GROUP_TESTS: usize = 10;
@@ -206,7 +206,7 @@ fn corpus() -> Vec<PathBuf> {
                 .map(|entry| entry.unwrap().path()),
         )
     };
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
     let mut paths = Vec::from_iter(entries(&root).iter().flat_map(|dir| entries(dir)));
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "eml"));
     paths.sort();

@@ -2,8 +2,8 @@
 
 use sieve::Script;
 
-use crate::any_script::require_all;
-use crate::harness::{Delivery, rows, verdict};
+use crate::sieve::any_script::require_all;
+use crate::sieve::harness::{Delivery, rows, verdict};
 
 #[test]
 fn tokens_and_structure() {
@@ -188,5 +188,5 @@ fn strings() {
         "#,
     );
     let outcome = Delivery::new().run_exactly(r#"require "fileinto"; fileinto "${hex:61}${a}";"#);
-    assert_eq!(crate::harness::summary(&outcome), "fileinto ${hex:61}${a}");
+    assert_eq!(crate::sieve::harness::summary(&outcome), "fileinto ${hex:61}${a}");
 }

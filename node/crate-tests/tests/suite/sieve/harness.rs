@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use sieve::{Content, Facts, Message, Outcome, Program, RunOptions, Script, Settings, SiteScripts};
 
-use crate::any_script::{MESSAGE, facts, require_all};
+use crate::sieve::any_script::{MESSAGE, facts, require_all};
 
 /// Everything about a delivery but the active script.
 pub(crate) struct Delivery {

@@ -3,7 +3,7 @@
 use mail_model::limits::SCRIPT_BYTES_MAX;
 use sieve::limits::*;
 
-use crate::harness::{Delivery, summary, verdict};
+use crate::sieve::harness::{Delivery, summary, verdict};
 
 /// Repeats `command`, with a number in place of `#`.
 fn numbered(command: &str, count: usize) -> String {

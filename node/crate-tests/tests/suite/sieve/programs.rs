@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use sieve::{ActionKind, AutoReply, Forward, Needs, Program, Settings};
 
-use crate::any_script::require_all;
-use crate::harness::{Delivery, rows, summary};
+use crate::sieve::any_script::require_all;
+use crate::sieve::harness::{Delivery, rows, summary};
 
 #[test]
 fn included_scripts() {

@@ -6,8 +6,8 @@ use std::sync::Arc;
 use rand::RngExt;
 use sieve::{Content, Forward, Message, Program, Script, Settings, SiteScripts};
 
-use crate::any_script::{MESSAGE, check, require_all, run_checked};
-use crate::generator::Generator;
+use crate::sieve::any_script::{MESSAGE, check, require_all, run_checked};
+use crate::sieve::generator::Generator;
 
 #[test]
 fn generated_scripts_need_exactly_the_steps_that_they_report() {

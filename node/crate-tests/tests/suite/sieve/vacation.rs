@@ -3,7 +3,7 @@
 use mail_model::Mailbox;
 use sieve::{ActionKind, Vacation};
 
-use crate::harness::{Delivery, rows, summary};
+use crate::sieve::harness::{Delivery, rows, summary};
 
 fn reply(delivery: &Delivery, script: &str) -> Vacation {
     match delivery.run(script).actions.remove(0).kind {

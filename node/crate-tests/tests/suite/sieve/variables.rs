@@ -1,6 +1,6 @@
 //! Variables (RFC 5229) and flags (RFC 5232).
 
-use crate::harness::Delivery;
+use crate::sieve::harness::Delivery;
 
 #[test]
 fn expansion_and_modifiers() {

@@ -1,7 +1,8 @@
 //! AUTH on submission (RFC 4954). `AGFubgBkZW1v` is `\0ann\0demo`, `AGFubgB4` is `\0ann\0x`.
 
-use crate::harness::{Session, config, play};
 use smtp_wire::{AuthPolicy, CloseReason, Config, Profile, Tls, limits};
+
+use crate::smtp_wire::harness::{Session, config, play};
 
 fn submission(auth: AuthPolicy) -> Config {
     Config {

@@ -1,7 +1,8 @@
 //! BDAT (RFC 3030).
 
-use crate::harness::{Session, config, continue_transcript, play};
 use smtp_wire::{CloseReason, Fault, Profile, limits};
+
+use crate::smtp_wire::harness::{Session, config, continue_transcript, play};
 
 fn with_recipient(profile: Profile) -> Session {
     let mut session = Session::new(config(profile));

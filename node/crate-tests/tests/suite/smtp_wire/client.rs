@@ -9,7 +9,7 @@ use smtp_wire::Profile;
 use smtp_wire::client::{Client, Config, Envelope, Failure, Login, Outcome, Step, Tls};
 use smtp_wire::limits::{RECIPIENTS_SENT_MAX, REPLY_READ_BYTES_MAX, REPLY_STORED_BYTES_MAX, SEND_BUFFER_BYTES};
 
-use crate::harness::{self, Session};
+use crate::smtp_wire::harness::{self, Session};
 
 fn mailbox(address: &str) -> Mailbox {
     let (local, domain) = address.rsplit_once('@').unwrap();

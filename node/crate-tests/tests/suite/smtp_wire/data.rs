@@ -1,7 +1,8 @@
 //! DATA: what ends it, what is refused within it, and that nothing is smuggled through it.
 
-use crate::harness::{Session, config, play};
 use smtp_wire::{Fault, Profile};
+
+use crate::smtp_wire::harness::{Session, config, play};
 
 const ENVELOPE: &[u8] = b"HELO a\r\nMAIL FROM:<a@b.example>\r\nRCPT TO:<user1@demo.test>\r\nDATA\r\n";
 

@@ -1,7 +1,8 @@
 //! What happens at each limit of a connection.
 
-use crate::harness::{Session, config};
 use smtp_wire::{CloseReason, Profile, limits};
+
+use crate::smtp_wire::harness::{Session, config};
 
 fn smtp() -> Session {
     let mut session = Session::new(config(Profile::Smtp));

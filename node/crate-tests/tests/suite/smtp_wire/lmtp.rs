@@ -1,7 +1,8 @@
 //! LMTP (RFC 2033).
 
-use crate::harness::{config, play};
 use smtp_wire::{Fault, Profile};
+
+use crate::smtp_wire::harness::{config, play};
 
 #[test]
 fn each_accepted_recipient_has_a_reply_after_the_data() {

@@ -1,7 +1,8 @@
 //! Commands of plain SMTP, each as a transcript.
 
-use crate::harness::{Session, config, continue_transcript, play, wire};
 use smtp_wire::{CloseReason, Event, HelloVerb, Machine, Profile, WrongAnswer, replies};
+
+use crate::smtp_wire::harness::{Session, config, continue_transcript, play, wire};
 
 #[test]
 fn a_message_is_delivered_to_the_accepted_recipients() {

@@ -1,7 +1,8 @@
 //! STARTTLS (RFC 3207).
 
-use crate::harness::{Session, config, continue_transcript, play};
 use smtp_wire::{Config, Event, Machine, Profile, Tls, replies};
+
+use crate::smtp_wire::harness::{Session, config, continue_transcript, play};
 
 fn with_tls() -> Config {
     Config {

@@ -2,8 +2,9 @@
 
 use std::time::Duration;
 
-use crate::harness::{Session, config};
 use smtp_wire::{CloseReason, Event, Machine, Profile, limits};
+
+use crate::smtp_wire::harness::{Session, config};
 
 #[test]
 fn command_timeout_starts_when_the_session_begins_to_wait() {

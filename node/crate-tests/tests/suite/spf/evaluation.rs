@@ -2,7 +2,7 @@
 
 use spf::Sender;
 
-use crate::zone::{ann, check};
+use crate::spf::zone::{ann, check};
 
 const HOSTS: &str = "
     192.0.2.1 PTR liar.bank.test

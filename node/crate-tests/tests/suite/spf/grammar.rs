@@ -1,6 +1,6 @@
 //! Tests each rule of the grammar in RFC 7208 section 12, with terms that are just valid and just invalid.
 
-use crate::zone::{ann, check};
+use crate::spf::zone::{ann, check};
 
 fn result(record: &str) -> &'static str {
     check(&format!("bank.test TXT {record}"), ann("192.0.2.1")).0

@@ -12,7 +12,7 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use spf::Sender;
 
-use crate::zone::{ann, check};
+use crate::spf::zone::{ann, check};
 
 const SEED: u64 = 7_208;
 const CASES: usize = 20_000;

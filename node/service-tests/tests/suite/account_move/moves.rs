@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+use account_move::limits::FIRST_PAUSE_MS;
+use account_move::{MoveWorker, Outcome};
 use cluster_directory::AccountMoveStep::{Start, Stop};
 use cluster_directory::{
     BackupBase, BackupDestination, BackupProgress, BeginErasure, ChangeAccountMove, ChangeError, MoveStage, Read,
@@ -16,8 +18,6 @@ use node_base::worker::Worker;
 use tokio::time::{Instant, sleep};
 
 use super::world::{World, append, mail};
-use crate::limits::FIRST_PAUSE_MS;
-use crate::{MoveWorker, Outcome};
 
 #[tokio::test(start_paused = true)]
 async fn account_moves_there_and_back_and_leaves_nothing_behind() {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use account_move::{MoveError, Mover, Outcome};
 use bytes::Bytes;
 use cluster_directory::testing::{add_active_account, bootstrap_with_domain};
 use cluster_directory::{
@@ -21,8 +22,6 @@ use replication::{
     Applied, BoxFuture, CheckedPiece, Command, Feed, GroupClient, PIECE_BYTES, ProposeError, QueryReply, ReadError,
     StateMachine, Token,
 };
-
-use crate::{MoveError, Mover, Outcome};
 
 pub(super) const GROUPS: [GroupId; 3] = [GroupId::SYSTEM, ONE, TWO];
 

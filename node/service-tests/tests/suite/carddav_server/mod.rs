@@ -7,14 +7,15 @@ mod rfc4918;
 mod rfc6352;
 mod rfc6578;
 
-use dav_wire::Element;
+use carddav_server::*;
+use dav_wire::{Element, Name};
 use futures::TryStreamExt;
-use mail_model::BookId;
+use mail_model::{AccountId, Address, BookId};
 use mailstore::Account;
 use mailstore::command::{CardCondition, ContactOperation, PutCard};
+use mailstore::record::CardPlace;
 use node_testing::{OtherNode, TestNode, TestServices, node_at_contacts_level};
-
-use super::*;
+use people_book::PeopleBook;
 
 const PRINCIPAL: &str = "/dav/principals/user1@demo.test/";
 const HOME: &str = "/dav/addressbooks/user1@demo.test/";
@@ -110,7 +111,10 @@ impl Client {
         let names = Vec::from_iter((0..count).map(|number| format!("{number:05}")));
         let puts = names.iter().map(|name| {
             let put = PutCard::new(
-                book::place(book, name),
+                CardPlace {
+                    book,
+                    name: name.clone(),
+                },
                 CardCondition::absent(),
                 name.clone(),
                 card(name, lines),

@@ -1,9 +1,9 @@
 //! CardDAV.
 
+use carddav_server::limits::{CARDDAV_CHUNK_BYTES, CARDDAV_FILTER_TESTS_MAX};
 use mail_model::limits::CARD_BYTES_MAX;
 
 use super::*;
-use crate::limits::{CARDDAV_CHUNK_BYTES, CARDDAV_FILTER_TESTS_MAX};
 
 async fn query(client: &Client, content: &str) -> Answer {
     client.report(BOOK, "c:addressbook-query", content).await

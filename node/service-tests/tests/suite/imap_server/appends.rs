@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
+use imap_server::limits::MULTIAPPEND_TIMEOUT;
 use node_testing::TestNode;
 use tokio::time::Instant;
 
-use super::super::limits::MULTIAPPEND_TIMEOUT;
 use super::harness::{Client, account, assert_store_consistent, node_and_client};
 
 /// Asserts that nothing was appended and that the session continues.

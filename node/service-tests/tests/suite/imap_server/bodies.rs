@@ -51,7 +51,7 @@ fn odd_messages() -> Vec<Vec<u8>> {
 
 /// Messages from other software, if a corpus exists next to the workspace. Messages with a NUL cannot be appended.
 fn corpus(count: usize) -> Vec<Vec<u8>> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus");
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus");
     let mut paths = Vec::new();
     collect_files(&root, &mut paths);
     paths.sort();

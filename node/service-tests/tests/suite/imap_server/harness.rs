@@ -11,6 +11,8 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use imap_server::ImapContext;
+use imap_server::serve;
 use mail_model::Secret;
 use mailbox::MailLayer;
 use mailstore::Account;
@@ -21,9 +23,6 @@ use node_testing::transcript::Stream;
 use node_testing::{OtherNode, PASSWORD, TestNode, TestServices, node_with_accounts};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader, DuplexStream, ReadHalf, WriteHalf};
 use tokio::time::timeout;
-
-use super::super::serve;
-use crate::ImapContext;
 
 /// The buffer size of the in-memory stream between client and session.
 const STREAM_BYTES: usize = 8 << 10;

@@ -15,7 +15,7 @@ use super::harness::{Client, assert_store_consistent, node_and_client};
 async fn session_future_takes_three_kibibytes_plus_its_connection() {
     let node = node_with_accounts(1).await;
     let (_client, connection) = transcript::pair(Peer::Local, None);
-    let bytes = size_of_val(&crate::serve(connection, super::harness::context(&node.services)));
+    let bytes = size_of_val(&imap_server::serve(connection, super::harness::context(&node.services)));
     assert!(bytes <= 3 << 10, "{bytes}");
 }
 
@@ -123,7 +123,7 @@ async fn client_that_never_reads_is_disconnected() {
         Some("* 1 FETCH (BODY[] {200014}")
     );
     tokio::time::pause();
-    tokio::time::sleep(2 * super::super::limits::WRITE_TIMEOUT).await;
+    tokio::time::sleep(2 * imap_server::limits::WRITE_TIMEOUT).await;
     tokio::time::resume();
     // The client gets only the bytes that the stream had buffered.
     let mut buffered = 0;
@@ -168,7 +168,7 @@ async fn client_that_reads_an_octet_a_second_is_disconnected() {
     assert_eq!(slow.line().await.as_deref(), Some("* 1 FETCH (BODY[] {200014}"));
     tokio::time::pause();
     let start = Instant::now();
-    while start.elapsed() < 3 * super::super::limits::WRITE_TIMEOUT {
+    while start.elapsed() < 3 * imap_server::limits::WRITE_TIMEOUT {
         slow.octets(1).await;
         tokio::time::sleep(Duration::from_secs(1)).await;
     }

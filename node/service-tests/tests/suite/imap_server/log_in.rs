@@ -111,7 +111,7 @@ async fn repeated_login_failures_close_the_connection() {
     let node = node_with_accounts(1).await;
     let mut client = Client::connect(&node.services);
     client.run("S# 1").await;
-    for _ in 1..super::super::limits::LOGIN_FAILURES_MAX {
+    for _ in 1..imap_server::limits::LOGIN_FAILURES_MAX {
         client
             .run("C: a LOGIN user1@demo.test wrong\nS: a NO [AUTHENTICATIONFAILED] …")
             .await;

@@ -1,12 +1,12 @@
 //! NOTIFY (RFC 5465). The first client listens, and the second client makes changes at another node.
 
+use imap_server::limits::NOTIFIED_MESSAGES_MAX;
 use mail_model::{Level, MailboxId, SpecialUse};
 use mailstore::front::{Change, Freshness};
 use mailstore::limits::MESSAGES_PER_APPEND;
 use mailstore::testing::{Fault, name};
 use replication::limits::FEED_EVENTS_MAX;
 
-use super::super::limits::NOTIFIED_MESSAGES_MAX;
 use super::condstore::Fixture;
 
 const INBOX: MailboxId = MailboxId(1);

@@ -70,7 +70,7 @@ impl Client {
             let arguments = call[1].as_object_mut().unwrap();
             arguments.entry("accountId").or_insert(self.user.account_id().into());
         }
-        let session = crate::raw::session(self);
+        let session = crate::jmap_server::raw::session(self);
         let using = Vec::from_iter(session["capabilities"].as_object().unwrap().keys());
         let request = json!({"using": using, "methodCalls": calls}).to_string();
         let response = self.jmap.process(&self.user, request.as_bytes()).await.unwrap();

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::client::{Client, start, text};
-use crate::raw::request;
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::request;
 
 const SENDER_CHECK: &str = "holdfast.invalid:senderCheck";
 const HTML: &str = "Content-Type: text/html\n\n<p onclick=a()>b<script>c()</script><img src=http://a.test/d></p>";

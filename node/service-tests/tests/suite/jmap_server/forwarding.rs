@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::client::{Client, start};
+use crate::jmap_server::client::{Client, start};
 
 const TO_ANN: &str = "redirect \"ann@b.org\";";
 const TO_EVE: &str = "if false { keep; } else { if true { redirect \"eve@b.org\"; } }";

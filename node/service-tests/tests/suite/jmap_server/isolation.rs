@@ -8,8 +8,10 @@ use mail_model::Footprint;
 use node_testing::{OtherNode, TestNode};
 use serde_json::{Value, json};
 
-use crate::client::{Client, start, text};
-use crate::raw::{CORE, core_limit, import_on_day, listen, next_event, problem_type, reference, refusal, request};
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::{
+    CORE, core_limit, import_on_day, listen, next_event, problem_type, reference, refusal, request,
+};
 
 /// Two users whose accounts are in one group.
 async fn neighbours() -> (TestNode, Client, Client) {

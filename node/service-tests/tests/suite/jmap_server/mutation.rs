@@ -1,6 +1,6 @@
 //! Runs the body of the fuzz target on its seeds, and on each of them with one byte dropped or replaced.
 
-use crate::any_request::check;
+use crate::jmap_server::any_request::check;
 
 const SEEDS: [&[u8]; 2] = [
     include_bytes!("../../../../../chaos-tests/fuzz/seeds/jmap/query"),

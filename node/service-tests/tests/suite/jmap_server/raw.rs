@@ -3,7 +3,7 @@
 use jmap_server::{EventSource, Problem, PushOptions, Urls};
 use serde_json::{Value, json};
 
-use crate::client::{Client, text};
+use crate::jmap_server::client::{Client, text};
 
 pub(crate) const CORE: &str = "urn:ietf:params:jmap:core";
 

@@ -3,8 +3,8 @@
 use mailstore::front::Freshness;
 use serde_json::{Value, json};
 
-use crate::client::start;
-use crate::raw::{CORE, import_on_day, listen, next_states, reference, request, session};
+use crate::jmap_server::client::start;
+use crate::jmap_server::raw::{CORE, import_on_day, listen, next_states, reference, request, session};
 
 const QUOTA: &str = "urn:ietf:params:jmap:quota";
 

@@ -7,8 +7,8 @@ use mailstore::limits::SCRIPT_BYTES_PER_ACCOUNT;
 use mailstore::record::ObjectValue;
 use serde_json::{Value, json};
 
-use crate::client::{Client, start, text};
-use crate::raw::{listen, next_states, session, sorted};
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::{listen, next_states, session, sorted};
 
 const SIEVE: &str = "urn:ietf:params:jmap:sieve";
 

@@ -1,8 +1,9 @@
 //! Joining and leaving.
 
+use list_server::limits::NOTICES_PER_ADDRESS_MAX;
+use list_server::{JoinOutcome, JoinRequest};
+
 use super::*;
-use crate::limits::NOTICES_PER_ADDRESS_MAX;
-use crate::{JoinOutcome, JoinRequest};
 
 const ANN: &str = "ann@lax.example";
 

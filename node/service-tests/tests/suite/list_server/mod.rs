@@ -9,13 +9,12 @@ use cluster_directory::Read;
 use delivery::log::LoggedOutcome;
 use delivery::{Answer, Origin, Relayer, Transaction};
 use dkim::Dkim;
+use list_server::{List, Lists};
 use mail_model::{Address, ForwardPath, Mailbox, MessageDsn, RecipientDsn, ReversePath};
 use mailing_list::Member;
 use mailstore::command::OutboundChange;
 use net::peer::Peer;
 use node_testing::{TestNode, node_for_mailing_lists};
-
-use crate::{List, Lists};
 
 const LIST: &str = "news@demo.test";
 /// SPF lets this host send for `lax.example` and `strict.example`.

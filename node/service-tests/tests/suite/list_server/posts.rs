@@ -4,13 +4,13 @@ use std::collections::BTreeSet;
 
 use cluster_directory::{ChangeTeam, Members};
 use delivery::Refusal;
+use list_server::limits::{COPIES_PER_ENTRY, MEMBERS_PER_ENTRY};
+use list_server::{Decision, ListError};
 use mailstore::Rejection;
 use mailstore::command::{EnsureAccount, Reopen};
 use replication::{Command, GroupClient};
 
 use super::*;
-use crate::limits::{COPIES_PER_ENTRY, MEMBERS_PER_ENTRY};
-use crate::{Decision, ListError};
 
 const ANN: &str = "ann@lax.example";
 

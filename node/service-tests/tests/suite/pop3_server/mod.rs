@@ -13,9 +13,8 @@ use net::peer::Peer;
 use node_testing::faults::{Fault, faulty_node};
 use node_testing::transcript::{Client, TestTls, pair};
 use node_testing::{PASSWORD, TestNode, TestServices, node_with_accounts};
-
-use super::serve;
-use crate::Pop3Context;
+use pop3_server::Pop3Context;
+use pop3_server::serve;
 
 const LOCAL: Peer = Peer::Ip(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST));
 const REMOTE: Peer = Peer::Ip(std::net::IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 7)));

@@ -25,10 +25,9 @@ use mailstore::Account;
 use net::peer::Peer;
 use node_testing::transcript::{Client, TestTls, pair};
 use node_testing::{PASSWORD, TestServices};
+use smtp_server::SmtpContext;
+use smtp_server::serve;
 use smtp_wire::Profile;
-
-use super::serve;
-use crate::SmtpContext;
 
 /// The address of a remote client.
 const REMOTE_IP: [u8; 4] = [192, 0, 2, 7];

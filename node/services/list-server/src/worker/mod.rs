@@ -134,7 +134,7 @@ impl Lists {
     }
 
     /// Runs each step once. Returns whether there is more to do.
-    pub(crate) async fn take_turn(&self, account: &Account) -> Result<bool, ListError> {
+    pub async fn take_turn(&self, account: &Account) -> Result<bool, ListError> {
         let (_, Some(schedule)) = account.list_state(Freshness::Latest).await? else {
             return Ok(false);
         };
@@ -180,7 +180,7 @@ impl Lists {
     }
 
     /// Does the work of all lists that is due, in place of a [`ListWorker`].
-    #[cfg(any(test, feature = "testing"))]
+    #[cfg(feature = "testing")]
     pub async fn settle(&self) {
         for list in self
             .all(Read::Fresh)

@@ -9,7 +9,7 @@ use replication::PIECE_BYTES;
 
 use super::fixture::Fixture;
 use super::mail::odd_message;
-use crate::tests::utf8::deliver;
+use crate::imap_server::utf8::deliver;
 
 const INDEXED_ITEMS: [&str; 7] = [
     "BODY.PEEK[HEADER.FIELDS (To)]",

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
+use imap_server::serve;
 use indexer::{Depth, Updater};
 use mail_index::Segment;
 use mailbox::Index;
@@ -18,9 +19,8 @@ use node_testing::faults::{Fault, FaultyNode, faulty_node};
 use node_testing::{PASSWORD, TestServices};
 use tempfile::TempDir;
 
-use crate::serve;
-use crate::tests::harness::{Client, account, context};
-use crate::tests::utf8::raise_level;
+use crate::imap_server::harness::{Client, account, context};
+use crate::imap_server::utf8::raise_level;
 
 /// The file that marks a directory as a shelf.
 pub(super) const SHELF_FILE: &str = "holdfast-shelf";

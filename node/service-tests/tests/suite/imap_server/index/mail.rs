@@ -357,7 +357,7 @@ pub(super) fn generated(rng: &mut SmallRng) -> Vec<Vec<u8>> {
 /// At most `count` messages from other software, if a corpus exists next to the workspace. A message with a NUL cannot be
 /// appended.
 pub(super) fn corpus(rng: &mut SmallRng, count: usize) -> Vec<Vec<u8>> {
-    let mut paths = files_below(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/corpus"));
+    let mut paths = files_below(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/corpus"));
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "eml"));
     paths.shuffle(rng);
     let messages = paths.iter().map(|path| fs::read(path).unwrap());

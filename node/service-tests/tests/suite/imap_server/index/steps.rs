@@ -15,7 +15,7 @@ use tokio::time::Instant;
 use super::commands::{Commands, View};
 use super::fixture::{Fixture, TIMEOUT, files_below};
 use super::mail::{self, pick};
-use crate::tests::utf8::deliver;
+use crate::imap_server::utf8::deliver;
 
 /// Has all of the initial mail, and never changes.
 pub(super) const POOL: &str = "Pool";

@@ -3,8 +3,8 @@
 use node_testing::OtherNode;
 use serde_json::json;
 
-use crate::client::{Client, start, text};
-use crate::raw::{core_limit, import_on_day, problem_type};
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::{core_limit, import_on_day, problem_type};
 
 const WITH_ATTACHED_MESSAGE: &str = "Content-Type: multipart/mixed; boundary=b\n\n--b\n\ntext\n--b\n\
     Content-Type: message/rfc822\n\nSubject: inner\nContent-Transfer-Encoding: base64\n\naGVsbG8=\n--b--\n";

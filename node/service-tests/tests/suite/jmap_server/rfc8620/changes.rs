@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use serde_json::{Value, json};
 
-use crate::client::{Client, start, text};
-use crate::raw::{import_on_day, sorted};
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::{import_on_day, sorted};
 
 const TYPES: [&str; 6] = ["Mailbox", "Thread", "Email", "Identity", "EmailSubmission", "Quota"];
 

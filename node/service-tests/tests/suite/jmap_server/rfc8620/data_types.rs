@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use crate::client::{start, text, using};
-use crate::raw::{CORE, import_on_day, request};
+use crate::jmap_server::client::{start, text, using};
+use crate::jmap_server::raw::{CORE, import_on_day, request};
 
 #[tokio::test]
 async fn s1_2_ids_are_short_url_safe_and_begin_with_a_letter() {

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::client::{start, using};
-use crate::raw::{CORE, core_limit, problem_type, refusal, request};
+use crate::jmap_server::client::{start, using};
+use crate::jmap_server::raw::{CORE, core_limit, problem_type, refusal, request};
 
 #[tokio::test]
 async fn s3_3_calls_run_in_order_and_go_on_after_an_error() {

@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use crate::client::{start, text};
-use crate::raw::{core_limit, import_on_day};
+use crate::jmap_server::client::{start, text};
+use crate::jmap_server::raw::{core_limit, import_on_day};
 
 const TYPES: [&str; 7] = [
     "Mailbox",

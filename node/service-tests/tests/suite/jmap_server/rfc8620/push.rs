@@ -8,8 +8,8 @@ use node_testing::OtherNode;
 use serde_json::json;
 use tokio::time::{advance, pause};
 
-use crate::client::{Client, start, text};
-use crate::raw::{import_on_day, listen, next_event, next_states};
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::{import_on_day, listen, next_event, next_states};
 
 #[tokio::test]
 async fn s7_1_a_state_change_has_the_states_of_get_for_what_has_changed_at_any_node() {

@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::client::{Client, start, text};
-use crate::raw::import_on_day;
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::import_on_day;
 
 /// Creates mailboxes below a new one. Returns the filter for them, and their ids.
 async fn mailboxes(client: &Client, names: &[&str]) -> (Value, Vec<String>) {

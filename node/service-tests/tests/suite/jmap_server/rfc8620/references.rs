@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::client::{Client, start};
-use crate::raw::{import_on_day, reference};
+use crate::jmap_server::client::{Client, start};
+use crate::jmap_server::raw::{import_on_day, reference};
 
 /// The response to an echo of `arguments`, after two echoes with the call id `a`, and an error with `e`.
 async fn echo_after_others(client: &Client, arguments: Value) -> Value {

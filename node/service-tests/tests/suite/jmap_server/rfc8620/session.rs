@@ -2,8 +2,8 @@
 
 use serde_json::json;
 
-use crate::client::{start, text, using};
-use crate::raw::{CORE, core_limit, request, session, sorted};
+use crate::jmap_server::client::{start, text, using};
+use crate::jmap_server::raw::{CORE, core_limit, request, session, sorted};
 
 #[tokio::test]
 async fn s2_the_session_has_every_property_and_the_suggested_limits() {

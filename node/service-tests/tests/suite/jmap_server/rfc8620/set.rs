@@ -2,8 +2,8 @@
 
 use serde_json::{Value, json};
 
-use crate::client::{Client, start, text};
-use crate::raw::{core_limit, import_on_day};
+use crate::jmap_server::client::{Client, start, text};
+use crate::jmap_server::raw::{core_limit, import_on_day};
 
 /// The SetError of an update that fails.
 async fn update_error(client: &Client, kind: &str, id: &str, patch: Value) -> Value {

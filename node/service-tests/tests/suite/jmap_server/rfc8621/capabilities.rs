@@ -3,7 +3,7 @@
 use jmap_server::Urls;
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 #[tokio::test]
 async fn s1_3_session_has_the_three_capabilities_with_their_limits() {

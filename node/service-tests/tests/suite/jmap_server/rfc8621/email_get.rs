@@ -1,7 +1,7 @@
 //! `Email/get` and `Email/changes` (4.2, 4.3).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 fn names_of(object: &Value) -> Value {
     object.as_object().unwrap().keys().cloned().collect()

@@ -1,7 +1,7 @@
 //! `Email/import` (4.8).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 #[tokio::test]
 async fn s4_8_message_with_utf8_in_its_header_is_stored_as_it_is() {

@@ -1,7 +1,7 @@
 //! `Email/parse` (4.9).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 #[tokio::test]
 async fn s4_9_blobs_are_parsed_or_not_parsable_or_not_found() {

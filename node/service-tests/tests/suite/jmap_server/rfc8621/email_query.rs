@@ -1,7 +1,7 @@
 //! `Email/query` (4.4).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// Four emails, named `a` to `d` by their arrival. `a` and `b` are one thread.
 struct Corpus {

@@ -1,7 +1,7 @@
 //! `Email/queryChanges` (4.5).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// The results of a query, as a client keeps them.
 struct View {

@@ -3,7 +3,7 @@
 use mailstore::limits::{KEYWORDS_PER_MESSAGE, MAILBOXES_PER_EMAIL};
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 #[tokio::test]
 async fn s4_6_created_email_gets_message_id_and_date_and_reports_four_properties() {

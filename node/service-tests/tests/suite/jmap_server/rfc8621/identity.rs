@@ -4,7 +4,7 @@ use cluster_directory::AddAddress;
 use mail_model::Address;
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 #[tokio::test]
 async fn s6_own_address_is_an_identity_that_can_be_changed_but_not_destroyed() {

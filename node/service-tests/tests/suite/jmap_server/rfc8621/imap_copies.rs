@@ -4,7 +4,7 @@ use mail_model::{FlagSet, Keyword, MailboxId, MailboxObjectId, SystemFlags, Uid}
 use mailstore::command::StoreMode;
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// An email in the inbox, which IMAP has copied to the archive. Both copies have UID 1.
 struct Copies {

@@ -1,7 +1,7 @@
 //! The Mailbox object, `Mailbox/get` and `Mailbox/changes` (2 to 2.2).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 #[tokio::test]
 async fn s2_1_get_returns_all_mailboxes_with_all_properties_and_distinct_roles() {

@@ -1,7 +1,7 @@
 //! `Mailbox/query` and `Mailbox/queryChanges` (2.3, 2.4).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// Creates `x-b`, `x-b/x-d`, `x-b/y-a`, `x-b/y-a/x-e` and `X-c`, and returns their ids in that order.
 async fn tree(client: &Client) -> [String; 5] {

@@ -1,7 +1,7 @@
 //! `Mailbox/set` (2.5), and the constraints of a mailbox (2).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// Runs a call in which everything has to succeed.
 async fn set_all(client: &Client, arguments: Value) -> Value {

@@ -43,7 +43,7 @@ use node_base::worker::Worker;
 use node_testing::{TestNode, TestServices};
 use serde_json::{Value, json};
 
-use crate::client::{Client, text};
+use crate::jmap_server::client::{Client, text};
 
 /// A message with a text, a file, and an attached message that has a file too.
 const NESTED: &str = "From: ann@a.test\nSubject: outer\nContent-Type: multipart/mixed; boundary=o\n\n\

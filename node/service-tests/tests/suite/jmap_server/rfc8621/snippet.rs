@@ -1,7 +1,7 @@
 //! `SearchSnippet/get` (5).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// The subject and the preview.
 async fn snippet(client: &Client, id: &str, filter: &Value) -> Value {

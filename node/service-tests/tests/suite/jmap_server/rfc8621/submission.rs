@@ -4,7 +4,7 @@ use cluster_directory::{SendAs, SetSendAs};
 use mail_model::Domain;
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 fn recipients_of(submission: &Value) -> Value {
     let recipients = submission["envelope"]["rcptTo"].as_array().unwrap();

@@ -4,7 +4,7 @@ use mailstore::limits::SUBMISSION_LEASE_MS;
 use node_testing::faults::{Fault, FaultyNode, with_faults};
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 const RECIPIENTS: [&str; 2] = ["user2@demo.test", "a@far.example"];
 

@@ -4,7 +4,7 @@ use cluster_directory::{PolicyChange, SetPolicy};
 use mailstore::limits::OUTBOUND_RECIPIENTS_MAX;
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// The error for a submission. Asserts that it has left no trace.
 async fn refusal(node: &TestNode, client: &Client, submission: Value) -> Value {

@@ -1,7 +1,7 @@
 //! Submissions that are sent later (7, RFC 4865).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 /// Lets the time of [`Client::schedule_draft`] come.
 async fn pass_the_time(node: &TestNode, client: &Client) {

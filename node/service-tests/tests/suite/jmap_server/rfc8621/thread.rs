@@ -1,7 +1,7 @@
 //! Threads (3).
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 #[tokio::test]
 async fn s3_every_email_has_a_thread_that_is_sorted_by_arrival_and_stable() {

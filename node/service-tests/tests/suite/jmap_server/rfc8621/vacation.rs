@@ -7,7 +7,7 @@ use mailstore::record::ReplyContent;
 use sieve::AutoReply;
 
 use super::*;
-use crate::client::start;
+use crate::jmap_server::client::start;
 
 const KIND: &str = "VacationResponse";
 

@@ -7,12 +7,12 @@ use mailstore::limits::OPERATIONS_PER_COMMAND;
 use serde_json::json;
 
 use super::{CONTACTS, default_book, in_default_book, not_created, put, put_of, start, vcard};
-use crate::client::text;
-use crate::raw::{listen, next_states, request, session};
+use crate::jmap_server::client::text;
+use crate::jmap_server::raw::{listen, next_states, request, session};
 
 #[tokio::test]
 async fn s1_4_1_the_capability_comes_with_the_level_and_changes_the_session_state() {
-    let ((_node, client), (_old_node, mut old)) = (start().await, crate::client::start().await);
+    let ((_node, client), (_old_node, mut old)) = (start().await, crate::jmap_server::client::start().await);
     let (new_session, id) = (session(&client), client.user.account_id());
     assert_eq!(new_session["capabilities"][CONTACTS], json!({}));
     assert_eq!(new_session["primaryAccounts"][CONTACTS], id);

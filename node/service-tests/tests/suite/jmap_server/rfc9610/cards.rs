@@ -6,7 +6,7 @@ use node_testing::OtherNode;
 use serde_json::{Value, json};
 
 use super::{default_book, in_default_book, not_created, put, put_of, start, stored, vcard};
-use crate::client::{Client, text};
+use crate::jmap_server::client::{Client, text};
 
 const LINES: &str = "FN:Ann\nX-Mine;a=b:fol\n ded\nitem1.EMAIL;type=INTERNET;PROP-ID=e:a@a.test\nitem1.X-ABLabel:club";
 

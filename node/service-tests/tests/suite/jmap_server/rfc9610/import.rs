@@ -4,7 +4,7 @@ use jmap_server::limits::JMAP_CONTACT_PROBLEMS_MAX;
 use serde_json::{Value, json};
 
 use super::{put, put_of, start, stored, vcard};
-use crate::client::{Client, text};
+use crate::jmap_server::client::{Client, text};
 
 const METHOD: &str = "ContactCard/import";
 

@@ -4,7 +4,7 @@ use mail_model::limits::CARD_BYTES_MAX;
 use serde_json::json;
 
 use super::{in_default_book, not_created, put, put_of, start, stored, vcard};
-use crate::client::text;
+use crate::jmap_server::client::text;
 
 const PNG: &[u8] = b"\x89PNG\r\n\x1a\n";
 

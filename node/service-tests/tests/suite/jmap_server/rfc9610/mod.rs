@@ -15,7 +15,7 @@ use mailstore::record::CardPlace;
 use node_testing::{TestNode, node_at_contacts_level};
 use serde_json::{Value, json};
 
-use crate::client::Client;
+use crate::jmap_server::client::Client;
 
 const CONTACTS: &str = "urn:ietf:params:jmap:contacts";
 

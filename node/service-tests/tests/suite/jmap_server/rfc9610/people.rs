@@ -6,8 +6,8 @@ use people_book::PeopleBook;
 use serde_json::json;
 
 use super::{CONTACTS, in_default_book, start};
-use crate::client::{Client, text};
-use crate::raw::session;
+use crate::jmap_server::client::{Client, text};
+use crate::jmap_server::raw::session;
 
 const PEOPLE: &str = "People";
 

@@ -4,7 +4,7 @@ use jmap_server::limits::JMAP_CARD_TERMS_MAX;
 use serde_json::{Value, json};
 
 use super::{default_book, put, put_of, start};
-use crate::client::{Client, text};
+use crate::jmap_server::client::{Client, text};
 
 const CARDS: [&str; 3] = [
     "FN:Dr Ann Zander\nN:Zander,Ortiz;Ann;;Dr;;Ortiz\nNICKNAME:Nan,Annie\nORG:Lab;Optics\nitem1.EMAIL:ann@work.test\n\

@@ -1,0 +1,23 @@
+//! Tests that use only the public interface of a crate below the services: parsers, file formats and clients. Each crate has one
+//! module.
+//!
+//! They share one program, so that they are linked once and compile no library a second time. Tests of private items stay in
+//! their crates.
+
+mod bounce_reader;
+mod dav_wire;
+mod imap_wire;
+mod jmap_email;
+mod jscontact;
+mod ldap_tree;
+mod ldap_wire;
+mod legacy_hash;
+mod mail_client;
+mod mail_files;
+mod mail_index;
+mod mail_message;
+mod managesieve_wire;
+mod pop3_wire;
+mod sieve;
+mod smtp_wire;
+mod spf;
