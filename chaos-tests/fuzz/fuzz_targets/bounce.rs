@@ -4,7 +4,7 @@
 use libfuzzer_sys::fuzz_target;
 
 // The crate's own tests run the same check.
-#[path = "../../../node/crates/bounce-reader/tests/suite/any_bytes.rs"]
+#[path = "../../../node/crate-tests/tests/suite/bounce_reader/any_bytes.rs"]
 mod any_bytes;
 
 fuzz_target!(|input: &[u8]| {

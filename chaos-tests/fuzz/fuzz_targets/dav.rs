@@ -6,7 +6,7 @@ use dav_wire as wire;
 use libfuzzer_sys::fuzz_target;
 
 // The crate's own mutation test runs the same check.
-#[path = "../../../node/crates/dav-wire/src/tests/any_request.rs"]
+#[path = "../../../node/crate-tests/tests/suite/dav_wire/any_request.rs"]
 mod any_request;
 
 fuzz_target!(|input: &[u8]| {

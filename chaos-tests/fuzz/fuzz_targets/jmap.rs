@@ -5,7 +5,7 @@
 use libfuzzer_sys::fuzz_target;
 
 // The crate's own mutation test runs the same check.
-#[path = "../../../node/services/jmap-server/tests/suite/any_request.rs"]
+#[path = "../../../node/service-tests/tests/suite/jmap_server/any_request.rs"]
 mod any_request;
 
 fuzz_target!(|input: &[u8]| {

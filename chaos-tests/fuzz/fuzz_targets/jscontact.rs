@@ -6,7 +6,7 @@ use jscontact::{Object, patch, view};
 use libfuzzer_sys::fuzz_target;
 
 // The crate's own tests run the same check.
-#[path = "../../../node/crates/jscontact/src/tests/any_card.rs"]
+#[path = "../../../node/crate-tests/tests/suite/jscontact/any_card.rs"]
 mod any_card;
 
 fuzz_target!(|input: &[u8]| {

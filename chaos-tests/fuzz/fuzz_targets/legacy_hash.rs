@@ -4,7 +4,7 @@
 use libfuzzer_sys::fuzz_target;
 
 // The crate's own mutation test runs the same check.
-#[path = "../../../node/crates/legacy-hash/tests/suite/any_text.rs"]
+#[path = "../../../node/crate-tests/tests/suite/legacy_hash/any_text.rs"]
 mod any_text;
 
 fuzz_target!(|input: &[u8]| any_text::check(input));

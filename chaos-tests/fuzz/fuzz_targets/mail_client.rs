@@ -4,7 +4,7 @@
 use libfuzzer_sys::fuzz_target;
 
 // The crate's own mutation test runs the same check.
-#[path = "../../../node/crates/mail-client/tests/suite/any_server.rs"]
+#[path = "../../../node/crate-tests/tests/suite/mail_client/any_server.rs"]
 mod any_server;
 
 fuzz_target!(|input: &[u8]| any_server::check(input));

@@ -6,7 +6,7 @@ use libfuzzer_sys::fuzz_target;
 use mail_message::{MessageRewriter, FieldReader, SearchScope, SentDate, StructureRow, TextSearch, decode_text, fold, unfold};
 
 // The invariants for any message, shared with the crate's own tests.
-#[path = "../../../node/crates/mail-message/tests/suite/support/mod.rs"]
+#[path = "../../../node/crate-tests/tests/suite/mail_message/support/mod.rs"]
 #[expect(dead_code, reason = "those tests need more of it")]
 mod support;
 

@@ -6,7 +6,7 @@ use libfuzzer_sys::fuzz_target;
 use pop3_wire::{AuthPolicy, Config, Machine, Tls};
 
 // The state machine and maildrop of the crate's own transcript tests.
-#[path = "../../../node/crates/pop3-wire/tests/wire/harness.rs"]
+#[path = "../../../node/crate-tests/tests/suite/pop3_wire/harness.rs"]
 #[allow(dead_code, reason = "the transcripts use all of it")]
 mod harness;
 

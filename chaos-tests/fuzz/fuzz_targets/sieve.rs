@@ -4,7 +4,7 @@
 use libfuzzer_sys::fuzz_target;
 
 // The crate's own mutation test runs the same check.
-#[path = "../../../node/crates/sieve/tests/suite/any_script.rs"]
+#[path = "../../../node/crate-tests/tests/suite/sieve/any_script.rs"]
 mod any_script;
 
 fuzz_target!(|input: &[u8]| {

@@ -6,7 +6,7 @@ use libfuzzer_sys::fuzz_target;
 use smtp_wire::{AuthPolicy, Config, Machine, Profile, Tls};
 
 // The state machine and session of the crate's own transcript tests.
-#[path = "../../../node/crates/smtp-wire/tests/wire/harness.rs"]
+#[path = "../../../node/crate-tests/tests/suite/smtp_wire/harness.rs"]
 #[allow(dead_code, reason = "the transcripts use all of it")]
 mod harness;
 

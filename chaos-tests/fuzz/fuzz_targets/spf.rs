@@ -7,7 +7,7 @@ use spf::Sender;
 use spf::limits::{SPF_HOSTS_MAX, SPF_TERMS_MAX};
 
 // The zone of the crate's own tests.
-#[path = "../../../node/crates/spf/tests/suite/zone.rs"]
+#[path = "../../../node/crate-tests/tests/suite/spf/zone.rs"]
 mod zone;
 
 fuzz_target!(|input: &[u8]| {

@@ -27,6 +27,3 @@ pub use self::multistatus::{Multistatus, Propstats};
 pub use self::refusal::Refusal;
 pub use self::request::{PropertyUpdate, Selection, SyncCollection, result_limit};
 pub use self::writer::Xml;
-
-#[cfg(test)]
-mod tests;

@@ -21,8 +21,6 @@ mod readable_text;
 mod reader;
 mod received;
 mod snippet;
-#[cfg(test)]
-mod tests;
 
 pub use body_lists::has_attachment;
 pub use body_part::part_content;

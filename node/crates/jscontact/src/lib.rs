@@ -24,8 +24,6 @@ mod patch;
 mod scalar;
 mod schema;
 pub mod search;
-#[cfg(test)]
-mod tests;
 mod unit;
 mod view;
 

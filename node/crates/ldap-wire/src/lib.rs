@@ -21,10 +21,8 @@ pub mod oid;
 mod outcome;
 mod request;
 pub mod response;
-#[cfg(any(test, feature = "testing"))]
+#[cfg(feature = "testing")]
 pub mod testing;
-#[cfg(test)]
-mod tests;
 
 pub use self::control::{ListTarget, ListView, Paging, ResponseControl, SearchControls, Sort, SortKey};
 pub use self::decode::{Decoder, FramingError};

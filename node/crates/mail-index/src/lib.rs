@@ -20,8 +20,6 @@ pub mod limits;
 mod postings;
 mod query;
 mod segment;
-#[cfg(test)]
-mod tests;
 mod words;
 
 pub use self::bitset::Bitset;

@@ -9,8 +9,6 @@ mod command;
 pub mod limits;
 mod reply;
 mod server;
-#[cfg(test)]
-mod tests;
 mod tokens;
 
 pub use command::Request;

@@ -11,8 +11,6 @@ mod audit;
 pub mod limits;
 mod mover;
 mod plan;
-#[cfg(test)]
-mod tests;
 mod worker;
 
 pub use self::mover::{MoveError, Mover, Outcome, Report};

@@ -94,6 +94,3 @@ impl CardDav {
         })
     }
 }
-
-#[cfg(test)]
-mod tests;

@@ -56,8 +56,6 @@ mod status;
 mod store;
 mod subscribe;
 mod subscription;
-#[cfg(test)]
-mod tests;
 mod unreadable;
 mod updates;
 

@@ -20,8 +20,6 @@ mod records;
 mod sign_in;
 #[cfg(feature = "testing")]
 mod test_tokens;
-#[cfg(test)]
-mod tests;
 mod txn;
 mod worker;
 

@@ -8,8 +8,6 @@
 
 mod requests;
 mod session;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

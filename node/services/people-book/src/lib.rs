@@ -7,8 +7,6 @@
 //! Must not know: any protocol.
 
 mod card;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

@@ -17,8 +17,6 @@ mod quit;
 mod retrieve;
 #[allow(clippy::module_inception)]
 mod session;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

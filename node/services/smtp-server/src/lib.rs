@@ -17,8 +17,6 @@ mod rcpt;
 mod reply_map;
 #[allow(clippy::module_inception)]
 mod session;
-#[cfg(test)]
-mod tests;
 
 use std::sync::Arc;
 

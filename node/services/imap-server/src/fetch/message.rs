@@ -279,28 +279,26 @@ async fn write_items(
 
 #[cfg(test)]
 mod tests {
-    use mail_model::Uid;
-    use mailstore::front::Freshness;
+    use mail_model::{FlagSet, Uid};
+    use mailstore::front::{Freshness, NewMessage};
+    use mailstore::testing::{ANN, Cluster, DATE, ONE, name};
 
     use super::*;
-    use crate::tests::harness::{account, node_and_client};
 
     #[tokio::test]
     async fn encoding_missed_by_an_older_parser_is_recovered() {
-        let (node, mut client) = node_and_client().await;
-        client
-            .append(
-                "INBOX",
-                b"Content-Type: image/png\r\nContent-Transfer-Encoding: \"base64\"\r\n\r\nAAAA",
-            )
-            .await;
-        let account = account(&node).await;
-        let inbox = account
-            .mailbox(mail_model::MailboxName::inbox(), Freshness::Latest)
-            .await
-            .unwrap()
-            .info
-            .id;
+        let cluster = Cluster::new(&[ONE]);
+        let account = cluster.mailstore().account(ANN, ONE);
+        account.ensure(None).await.unwrap();
+        let inbox = account.mailbox(name("INBOX"), Freshness::Latest).await.unwrap().info.id;
+        let text = b"Content-Type: image/png\r\nContent-Transfer-Encoding: \"base64\"\r\n\r\nAAAA";
+        let message = NewMessage {
+            body: cluster.body(&[ONE], text).await,
+            flags: FlagSet::default(),
+            date: DATE,
+            pop3: None,
+        };
+        account.append(inbox, message).await.unwrap();
         let mut summary = account.summaries(inbox, &[Uid::MIN], true).await.unwrap().0.remove(0);
         let stored = summary.structure.as_mut().unwrap();
         let mut old_row = StructureRow::decode(&stored.bytes).unwrap();
