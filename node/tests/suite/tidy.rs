@@ -331,8 +331,13 @@ struct Member {
     uses: BTreeSet<String>,
 }
 
-fn members() -> Vec<Member> {
+/// The workspace crates, as `cargo metadata` describes them.
+fn packages() -> Vec<Value> {
     let metadata: Value = serde_json::from_str(&cargo(&["metadata", "--no-deps", "--format-version", "1"])).unwrap();
+    metadata["packages"].as_array().unwrap().clone()
+}
+
+fn members() -> Vec<Member> {
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     let member = |package: &Value| Member {
         name: text(&package["name"]),
@@ -344,7 +349,7 @@ fn members() -> Vec<Member> {
             .map(|dependency| text(&dependency["name"]))
             .collect(),
     };
-    metadata["packages"].as_array().unwrap().iter().map(member).collect()
+    packages().iter().map(member).collect()
 }
 
 /// Returns (name, version, licence) of every package that is built, including those for tests and build scripts.
@@ -880,6 +885,47 @@ fn no_unfinished_markers_or_skipped_tests() {
         ("FIX", "ME"),
     ]);
     assert_no_findings("unfinished", lines_with(sources(), &markers));
+}
+
+/// Returns `file` and the files of all modules below it. `dir` is the directory of its child modules.
+fn module_files(file: &Path, dir: &Path) -> Vec<PathBuf> {
+    let text = fs::read_to_string(file).unwrap();
+    let children = text
+        .lines()
+        .filter(|line| line.starts_with("mod ") || line.starts_with("pub"))
+        .filter_map(|line| line.strip_suffix(';')?.split_once("mod "));
+    let mut files = vec![file.to_owned()];
+    for (_, name) in children {
+        let child_dir = dir.join(name);
+        let candidates = [child_dir.with_extension("rs"), child_dir.join("mod.rs")];
+        if let Some(child) = candidates.iter().find(|path| path.exists()) {
+            files.extend(module_files(child, &child_dir));
+        }
+    }
+    files
+}
+
+/// Cargo would skip such tests without a warning.
+#[test]
+fn targets_without_a_test_program_contain_no_tests() {
+    let packages = packages();
+    let targets = packages
+        .iter()
+        .flat_map(|package| package["targets"].as_array().unwrap());
+    let untested = targets.filter(|target| target["test"] == false);
+    let files: Vec<PathBuf> = untested
+        .map(|target| Path::new(target["src_path"].as_str().unwrap()))
+        .flat_map(|file| module_files(file, file.parent().unwrap()))
+        .collect();
+    assert!(files.iter().any(|file| file.ends_with("smtp-server/src/context.rs")));
+    let texts = files
+        .iter()
+        .map(|file| (file.display().to_string(), fs::read_to_string(file).unwrap()));
+    let attributes = ["#[test]", "#[tokio::test", "#[cfg(test)]"].map(str::to_owned);
+    assert_no_findings(
+        "tests that never run, because their target has `test = false`",
+        lines_with(texts, &attributes),
+    );
 }
 
 #[test]
