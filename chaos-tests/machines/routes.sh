@@ -1,5 +1,8 @@
 # The steps of `chaos routes`. They run as those of names.sh do, and use its helpers.
 #
+# Three nodes send by MX, over IPv6, through a smarthost, past greylisting, and under MTA-STS and DANE. Mail of a partitioned or
+# killed leader must arrive once.
+#
 # n1 and n2 are senders, and n3 is not. The machine `far` is Postfix, as every other site. nsd serves all zones from the root
 # down, and unbound validates those below signed.example.
 . "$SOURCE/chaos-tests/machines/names.sh"

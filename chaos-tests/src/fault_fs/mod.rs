@@ -1,5 +1,10 @@
 //! A fault-injecting FUSE file system. Writes below the mount point go to a local backing directory, and a test controls which
-//! faults affect them. docs/developer/testing.md says what a power cut loses.
+//! faults affect them.
+//!
+//! A power cut discards what is not durable. A file's bytes are durable after a sync that began after they were written; `close` and
+//! `sync_file_range` do not count. A name is durable after a sync of its directory. Modes, times and the rename of a directory are
+//! durable at once, the last with all earlier changes of names. `Loss::Some` keeps a random part of the unsynced data, so later
+//! writes may survive earlier ones.
 //!
 //! It runs on threads of the test process. When that process ends for any reason, the kernel aborts the connection, which
 //! releases all blocked callers. The next process that mounts removes the dead mount.

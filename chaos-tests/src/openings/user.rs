@@ -185,7 +185,7 @@ fn durably(begin: impl FnOnce(Completion)) -> Outcome<()> {
 fn wait_for_high_water_mark(shelf: &Shelf, config: &ShelfConfig) {
     let expected_mark = shelf.high_water().to_le_bytes();
     let has_mark = |file: fs::DirEntry| {
-        // The batch number in each of the two slots, see docs/developer/formats.md.
+        // The batch number in each of the two slots, see `shelf/src/high_water.rs`.
         let bytes = fs::read(file.path()).unwrap_or_default();
         [25, 4096 + 25]
             .iter()

@@ -411,7 +411,7 @@ impl Cluster {
         line.unwrap_or_else(|| panic!("no line {start:?} of the demo in {:#?}", demo.skipped_lines))
     }
 
-    /// Returns a node's port for the service with this standard port (DESIGN section 6).
+    /// Returns a node's port for the service with this standard port.
     #[must_use]
     pub fn port(&self, node: u16, standard_port: u16) -> u16 {
         self.ports.base + 1_000 * node + standard_port

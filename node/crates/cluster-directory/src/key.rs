@@ -1,5 +1,7 @@
-//! The registry of the directory's keys. Each first byte is assigned once and never reused; `docs/developer/directory.md` has the
-//! table.
+//! The registry of the directory's keys. Each first byte is assigned once and never reused.
+//!
+//! The comment of each table gives its key after that byte, and its value. A table without a key has one row. Accounts and
+//! replicas have 8 bytes, groups 4, nodes and shelves 16. An empty value is only the version byte 1.
 //!
 //! Invariants
 //! - No key starts with `0xFF`: such keys belong to replication.
@@ -11,103 +13,175 @@ use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId
 
 use super::record::{RuleName, SecretName, Target};
 
+/// The cluster's id, counters, level, and the time of the last recovery.
+/// Value: `Cluster`.
 pub(super) const CLUSTER: &[u8] = &[0x01];
+/// The site's policy.
+/// Value: `Policy`.
 pub(super) const POLICY: &[u8] = &[0x02];
+/// Nodes.
+/// Key: node. Value: `Node`.
 pub(super) const NODES: &[u8] = &[0x03];
+/// Shelves.
+/// Key: shelf. Value: `Shelf`.
 pub(super) const SHELVES: &[u8] = &[0x04];
+/// Groups.
+/// Key: group. Value: `Group`.
 pub(super) const GROUPS: &[u8] = &[0x05];
+/// Replicas. From level 4 on, the row of a retired one is deleted later.
+/// Key: replica. Value: `Replica`.
 pub(super) const REPLICAS: &[u8] = &[0x06];
+/// Domains and domain aliases.
+/// Key: domain.
 pub(super) const DOMAINS: &[u8] = &[0x10];
+/// Accounts in use.
+/// Key: account. Value: `Account`.
 pub(super) const ACCOUNTS: &[u8] = &[0x11];
+/// The addresses of accounts.
+/// Key: address. Value: the account.
 pub(super) const ADDRESSES: &[u8] = &[0x12];
+/// Aliases.
+/// Key: address. Value: the targets.
 pub(super) const ALIASES: &[u8] = &[0x13];
 /// The reverse index from a target to its referrers, which prevents the removal of a referenced target.
+/// Key: target, kind of referrer (1 byte, see `references.rs`), referrer as text. A target is `01` address `00`, `02`
+/// account, `03` remote address `00`, or `04` team name in lower case `00`. Value: empty.
 pub(super) const REFERENCES: &[u8] = &[0x14];
+/// Removed accounts whose mail is not erased yet.
+/// Key: account. Value: `RemovedAccount`.
 pub(super) const REMOVED: &[u8] = &[0x15];
 /// The domain aliases of a domain.
+/// Key: domain `00` domain alias. Value: empty.
 pub(super) const DOMAIN_ALIASES: &[u8] = &[0x16];
+/// Erased accounts, whose ids stay used.
+/// Key: account. Value: empty.
 pub(super) const ERASED: &[u8] = &[0x17];
+/// The send-as rights of accounts. From level 3 on.
+/// Key: account. Value: `SendAsState`.
 pub(super) const SEND_AS_STATES: &[u8] = &[0x18];
+/// The person behind an account. The row stays until the account is erased. From level 12 on.
+/// Key: account. Value: `Person`.
 pub(super) const PERSONS: &[u8] = &[0x19];
-/// The account of the person with a uid.
+/// The account of the person with a uid. A person renamed at level 15 or later also keeps the first uid, which is in
+/// the DN. From level 12 on.
+/// Key: uid in lower case.
 pub(super) const UIDS: &[u8] = &[0x1A];
-/// The account of the person with a UUID.
+/// The account of the person with a UUID. From level 12 on.
+/// Key: UUID (16 bytes).
 pub(super) const UUIDS: &[u8] = &[0x1B];
-/// The new address of somebody who has left.
+/// The new address of somebody who has left. The row is deleted when the old address gets a new owner. From level 12
+/// on.
+/// Key: old address.
 pub(super) const MOVED: &[u8] = &[0x1C];
-/// The accounts that are being imported or migrated.
+/// The accounts that are being imported or migrated. From level 13 on.
+/// Key: account. Value: `Transfer`.
 pub(super) const TRANSFERS: &[u8] = &[0x1D];
-/// The server that accounts migrate from.
+/// The server that accounts migrate from. From level 13 on.
+/// Value: `OldServer`, with the wrapped master password.
 pub(super) const OLD_SERVER: &[u8] = &[0x1E];
 
-/// The key of the cluster's CA, sealed.
+/// The key of the cluster's CA, sealed. The recovery key opens it.
 pub(super) const AUTHORITY: &[u8] = &[0x20];
 /// The journal.
+/// Key: number (8 bytes). Value: `Event`.
 pub(super) const EVENTS: &[u8] = &[0x21];
+/// Removed nodes. The rows are never deleted. From level 4 on.
+/// Key: node. Value: `RemovedNode`.
 pub(super) const REMOVED_NODES: &[u8] = &[0x22];
+/// Removed shelves. The rows are never deleted. From level 4 on.
+/// Key: shelf. Value: `RemovedShelf`.
 pub(super) const REMOVED_SHELVES: &[u8] = &[0x23];
-/// The counter of changes to nodes and shelves.
+/// The counter of changes to nodes and shelves. It also counts changes to keys. From level 4 on.
 pub(super) const MACHINE_CHANGES: &[u8] = &[0x24];
+/// Secrets that are sealed to the nodes. From level 5 on.
+/// Key: `SecretName` (1 byte). Value: `SealedSecret`.
 pub(super) const SECRETS: &[u8] = &[0x25];
 
-/// The goal for seats and groups, and the groups that are forming.
+/// The goal for seats and groups, and the groups that are forming. From level 4 on.
+/// Value: `Seats`.
 pub(super) const SEATS: &[u8] = &[0x28];
-/// Ranges of replica ids whose rows were deleted.
+/// Ranges of replica ids whose rows were deleted. Adjacent ranges merge, so there is at most about one for each live
+/// replica. From level 4 on.
+/// Key: first id. Value: last id.
 pub(super) const DELETED_REPLICAS: &[u8] = &[0x29];
-/// The current or most recent rebalance.
+/// The current or most recent rebalance. From level 4 on.
 pub(super) const REBALANCE: &[u8] = &[0x30];
-/// The ACME account, and the order in progress.
+/// The ACME account, and the order in progress. From level 6 on.
+/// Value: `Orders`.
 pub(super) const ORDERS: &[u8] = &[0x31];
-/// The certificate of each host name.
+/// The certificate of each host name. From level 6 on.
+/// Key: name. Value: `NameRecord`.
 pub(super) const CERTIFICATES: &[u8] = &[0x32];
-/// The keys that sign outgoing mail.
+/// The keys that sign outgoing mail. From level 7 on.
+/// Value: `DkimKeys`.
 pub(super) const DKIM_KEYS: &[u8] = &[0x48];
-/// The DKIM keys that sign for each domain.
+/// The DKIM keys that sign for each domain. From level 7 on.
+/// Key: domain. Value: `DkimDomain`.
 pub(super) const DKIM_DOMAINS: &[u8] = &[0x49];
-/// The settings of the backup.
+/// The settings of the backup. From level 10 on.
+/// Value: `Backup`.
 pub(super) const BACKUP: &[u8] = &[0x60];
-/// How far each group is archived.
+/// How far each group is archived. From level 10 on.
+/// Key: group. Value: `GroupBackup`.
 pub(super) const GROUP_BACKUPS: &[u8] = &[0x61];
-/// The latest range of log entries that are all backup reports.
+/// The latest range of log entries that are all backup reports. From level 10 on.
+/// Value: `ReportEntries`.
 pub(super) const BACKUP_REPORTS: &[u8] = &[0x62];
-/// The holder of the floating addresses, and its term.
+/// The holder of the floating addresses, and its term. From level 6 on.
+/// Value: `FloatingTerm`.
 pub(super) const FLOATING_TERM: &[u8] = &[0x40];
-/// Forwarding and sending rate limit of an account.
+/// Forwarding and sending rate limit of an account. From level 7 on.
+/// Key: account. Value: `OutboundSettings`.
 pub(super) const OUTBOUND_SETTINGS: &[u8] = &[0x44];
-/// How many rules the allow and deny lists have, and how often they have changed.
+/// How many rules the allow and deny lists have, and how often they have changed. From level 8 on.
 pub(super) const LISTS_HEAD: &[u8] = &[0x4C];
-/// The rules of the allow and deny lists.
+/// The rules of the allow and deny lists. From level 8 on.
+/// Key: account (0 for the site), pattern. Value: `ListRule`.
 pub(super) const LIST_RULES: &[u8] = &[0x4D];
 
+/// Teams. A team's addresses are aliases whose target is the team. From level 15 on.
+/// Key: name in lower case. Value: `Team`.
 pub(super) const TEAMS: &[u8] = &[0x50];
-/// The websites and programs that bind to LDAP.
+/// The websites and programs that bind to LDAP. From level 15 on.
+/// Key: name in lower case. Value: `Application`.
 pub(super) const APPLICATIONS: &[u8] = &[0x51];
-/// The log index of the last change to anything that LDAP shows.
+/// The log index of the last change to anything that LDAP shows. It exists once a node with `[ldap]` has proposed
+/// `TrackPeople`. From level 15 on.
 pub(super) const PEOPLE_VERSION: &[u8] = &[0x52];
-/// The outcome of the latest copy from another directory server.
+/// The outcome of the latest copy from another directory server. From level 16 on.
+/// Value: `SyncReport`.
 pub(super) const SYNC_REPORT: &[u8] = &[0x53];
-/// The accounts that are mailing lists.
+/// The accounts that are mailing lists. From level 17 on.
+/// Key: account. Value: its id.
 pub(super) const MAILING_LISTS: &[u8] = &[0x54];
 
-/// The accounts that are moving to another group, or have failed to.
+/// The accounts that are moving to another group, or have failed to. From level 20 on.
+/// Key: account. Value: `AccountMove`.
 pub(super) const ACCOUNT_MOVES: &[u8] = &[0x78];
-/// The number of the last such move.
+/// The number of the last such move. From level 20 on.
 pub(super) const LAST_MOVE: &[u8] = &[0x79];
 
-/// The announcements on the service page.
+/// The announcements on the service page. From level 6 on.
 pub(super) const ANNOUNCEMENTS: &[u8] = &[0x38];
 
+/// The class of each shelf. From level 20 on.
+/// Key: shelf. Value: the name of the class.
 pub(super) const SHELF_CLASSES: &[u8] = &[0x70];
+/// The class of each group. From level 20 on.
+/// Key: group. Value: the name of the class.
 pub(super) const GROUP_CLASSES: &[u8] = &[0x71];
-/// The class of a domain's new accounts.
+/// The class of a domain's new accounts. From level 20 on.
+/// Key: domain. Value: the name of the class.
 pub(super) const DOMAIN_CLASSES: &[u8] = &[0x72];
-/// The latest measurement of shelves, groups and domains.
+/// The latest measurement of shelves, groups and domains. From level 20 on.
+/// Value: `placement::Usage`.
 pub(super) const USAGE: &[u8] = &[0x73];
-/// The free space of each group: the small part of [`USAGE`] that each new account reads.
+/// The free space of each group: the small part of [`USAGE`] that each new account reads. From level 20 on.
 pub(super) const GROUP_SPACE: &[u8] = &[0x74];
-/// The first measurement of each day.
+/// The first measurement of each day. The last 31 are kept. From level 20 on.
+/// Key: day since 1970 (8 bytes).
 pub(super) const USAGE_HISTORY: &[u8] = &[0x75];
-/// Exists if balancing counts bytes.
+/// Exists if balancing counts bytes. From level 20 on.
 pub(super) const COUNTS_BYTES: &[u8] = &[0x76];
 
 const SEPARATOR: &[u8] = &[0];

@@ -2,7 +2,7 @@
 //! groups and replicas. It is the state of group 0, the system group (DESIGN D16, M12).
 //!
 //! [`DirectoryMachine`] is the state machine. Nodes that serve clients query and change it through [`Directory`], and
-//! [`DirectoryCommand`] lists the possible changes. `docs/developer/directory.md` has the table of keys and the rules.
+//! [`DirectoryCommand`] lists the possible changes. `key.rs` lists the tables, and `docs/developer/directory.md` has the rules.
 //!
 //! Invariants
 //! - Account, group and replica ids come from counters that only grow. No id is reused, even after a removal.

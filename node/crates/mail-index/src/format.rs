@@ -12,7 +12,8 @@ use crate::limits::{READ_BYTES_MAX, SEGMENT_MESSAGES_MAX};
 const MAGIC: &[u8; 4] = b"HFix";
 /// Incremented whenever the layout or the splitting into words changes.
 const VERSION: u32 = 1;
-/// The magic number, the version, and the length and checksum of the table of contents.
+/// The magic number, the version, and the length and CRC-32C of the table of contents. The last three are
+/// little-endian `u32`.
 const PREFIX_BYTES: usize = 16;
 
 /// Why a segment cannot be used.

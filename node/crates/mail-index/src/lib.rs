@@ -1,6 +1,6 @@
 //! The file format of the search index (DESIGN D33). A *segment* is an immutable file that describes some messages of one
 //! mailbox: it has a dictionary of their words for each [`Scope`], and a record of each message in each [`Column`].
-//! `docs/developer/index.md` has the layout.
+//! `format.rs` has the layout, and `docs/developer/index.md` the design.
 //!
 //! Invariants
 //! - A lookup never contradicts [`mail_message::TextMatch`] on the indexed text. Where words do not decide, it says "maybe".

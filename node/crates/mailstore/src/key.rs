@@ -1,5 +1,5 @@
 //! Builds and parses the keys of all [tables](crate::tables). Numbers are big-endian, so that keys
-//! sort numerically. `docs/developer/formats.md` has the same table with the records.
+//! sort numerically.
 //!
 //! Invariants
 //! - No key starts with `0xFF`, because replication reserves those keys.

@@ -1,4 +1,4 @@
-//! Groups on a deterministic runtime: one thread, virtual time, everything random drawn from one seed (DESIGN 8.2).
+//! Groups on a deterministic runtime: one thread, virtual time, everything random drawn from one seed.
 //!
 //! Lets a simulator run [`crate::Replicator`] on it without depending on openraft.
 

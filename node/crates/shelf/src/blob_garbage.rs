@@ -1,7 +1,15 @@
 //! Garbage collection: reclaims the space of deleted bodies by copying the live pieces out of their blob files.
 //!
 //! RocksDB could copy the pieces during compactions, but one unreadable piece would then stop all writes, and would do so again
-//! after every reopen. `docs/developer/shelves.md` describes the steps of a round, and the state after a crash.
+//! after every reopen.
+//!
+//! The steps of a round:
+//! 1. Choose the files with the largest share of garbage, and read their keys.
+//! 2. Rewrite each piece under its key, unless the key changes meanwhile. Damaged pieces are repaired from another replica, and one
+//!    without a good copy keeps its file alive. After a crash, a piece exists once or twice with the same bytes, and the next round
+//!    may copy it again.
+//! 3. Wait until no snapshot sees the old versions, and compact the keys. RocksDB removes the files that no key refers to. After a
+//!    crash, any later compaction does the same.
 //!
 //! Invariants
 //! - A damaged piece is reported and stays where it is. At worst, the space of its file is not reclaimed.

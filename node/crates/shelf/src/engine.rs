@@ -19,7 +19,7 @@ use mail_model::LevelMark;
 
 use crate::error::ShelfError;
 
-/// The column families of a shelf. Their names are stored on disk, but their numbers are not (see `docs/developer/formats.md`).
+/// The column families of a shelf. Their names are stored on disk, but their numbers are not (see `key.rs`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Column {
     /// Log entries without their blobs, purge markers, records of freed blobs.

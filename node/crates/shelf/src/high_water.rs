@@ -3,6 +3,10 @@
 //! RocksDB recovers the longest intact prefix of its log and does not report what it dropped. So the number of the last
 //! acknowledged batch is written to other disks. A shelf that recovers less than that has lost acknowledged writes.
 //!
+//! A file has two slots of 64 bytes, at offsets 0 and 4096. A slot has the version (1 byte), the shelf id (16), a counter (8), the
+//! batch number (8), a CRC-32C over all of these (4), and then zeros. Integers are little-endian. Of all files of a shelf, the
+//! valid slot with the highest number counts.
+//!
 //! Invariants
 //! - No write waits for a mark: a late or missing mark only weakens the detection of lost writes.
 //! - Each location has its own thread, which writes only the latest number. So a hung location delays nothing else.

@@ -1,5 +1,21 @@
-//! The registry of key layouts and their tags. Tags are never reused or renumbered. `docs/developer/formats.md` describes the
-//! same layouts.
+//! The registry of key layouts and their tags. Tags are never reused or renumbered.
+//!
+//! `R` is the replica id (u64), `G` the generation (u32), and `I` and `J` are log indexes (u64). The values of the columns `log`
+//! (except freed blobs), `vote` and `shelf` are sealed, and `record.rs` defines them.
+//!
+//! | column | key | value | lifetime |
+//! |---|---|---|---|
+//! | `log` | `R 0 00` | `MarkerRecord` | replaced by each purge |
+//! | `log` | `R 0 01 I` | `EntryRecord` | from append to truncation or purge |
+//! | `log` | `R G 02 I J` | the version byte: entry `I` freed the blob of entry `J` | from apply of `I` to the purge past `I` |
+//! | `vote` | `R 0 01` | the vote, as replication encodes it | replaced |
+//! | `state` | `R G` key | applied state, defined by the layers above | from apply to apply |
+//! | `blob` | `R G I` | the piece record of entry `I`, unwrapped | until truncation, or the purge past the entry that freed it |
+//! | `shelf` | `01 R` | `ReplicaRecord` | forever, so that an id stays used |
+//! | `shelf` | `02` | the number of the last batch (u64, big-endian) | replaced by each batch and each other synced write |
+//! | `shelf` | `03 R` | a second copy of the vote, written in the same batch | replaced |
+//! | `shelf` | `04` | `ScrubRow` of the running scrub | replaced by each page, until the scrub ends |
+//! | `shelf` | `05` | `ScrubRow` of the last complete scrub | replaced |
 //!
 //! Invariants
 //! - Keys of a replica start with its id and a generation, big-endian, so that all rows of one generation of one

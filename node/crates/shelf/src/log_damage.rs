@@ -4,6 +4,11 @@
 //! sectors may survive. A torn write may safely be truncated. Damage may hide acknowledged writes, so opening a damaged log
 //! fails.
 //!
+//! An invalid record counts as damage in any of these cases:
+//! - One flipped bit explains its checksum, and lost zeros do not.
+//! - None of its sectors ends in a zero, and the next record is intact.
+//! - It lies before a recorded length, or before a batch that was acknowledged.
+//!
 //! Invariant: a state that a power failure can produce is never reported as damage.
 
 use std::fmt;

@@ -12,6 +12,9 @@
 //! | `db`, `db.undone` | an open was rolled back | remove `db.undone` |
 //! | `db.displaced` | nothing proves yet that `db` is the newer one | remove it after that proof, or else quarantine it |
 //!
+//! `db` was verified later if it has the manifest that `log-lengths` records, or a later one, and `db.before` has none in that range.
+//! A rollback keeps the `db.displaced` of an earlier attempt.
+//!
 //! Invariants
 //! - `db.before` is renamed into place last. It contains the files on which two directory listings agreed.
 //! - A rollback deletes only extra links, and files that the open created.

@@ -1,11 +1,23 @@
 //! The stored record of a body piece: splitting, compression, hashing, and verification on read (DESIGN D3, D19).
 //!
+//! A body is cut into pieces of 262,144 bytes, and the last one may be shorter. An empty body is one empty piece. The integers of a
+//! record are little-endian:
+//!
+//! | offset | bytes | field |
+//! |---|---|---|
+//! | 0 | 1 | version, 1 |
+//! | 1 | 1 | codec: 0 raw, 1 zstd, 2 no data, because no replica had an intact copy when the record was made |
+//! | 2 | 2 | key id; 0 is clear text |
+//! | 4 | 4 | plain length |
+//! | 8 | 4 | position: `FFFFFFFF` for a piece that is a whole body, else its number from 0 |
+//! | 12 | 32 | BLAKE3 of the plain bytes: the hash of a whole body, else the chaining value of that subtree |
+//! | 44 | | the plain bytes, as the codec wrote them |
+//!
 //! Invariants
 //! - [`decode`] returns the bytes that were encoded or an error, never other bytes.
 //! - The values of all pieces of a body combine to the BLAKE3 of the body ([`root_of`]), so a partial read checks only the pieces
 //!   that it reads, while the whole body still has a single hash.
 //! - A value is valid for only one position in the body, because BLAKE3 counts the chunks before a subtree.
-//! - The layout is the one in `docs/developer/formats.md`, version 1.
 //!
 //! Must not know: where records are stored, who reads them.
 

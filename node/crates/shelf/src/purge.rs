@@ -1,5 +1,15 @@
 //! The purge of a shelf: rewrites its files, so that none has anything that was deleted before the purge began.
-//! `docs/developer/shelves.md` lists the stages, and the state after a crash.
+//!
+//! The stages:
+//! 1. Each replica applies and purges its log up to the group's latest entry, unless the backup or a member needs it. This removes
+//!    entries, freed bodies and abandoned snapshots.
+//! 2. Flush, wait until no view sees deleted rows, and compact every table. This replaces write-ahead logs and tables.
+//! 3. Pad the manifest until RocksDB replaces it, and empty RocksDB's text log: both have keys, which contain names. Record the last
+//!    blob file.
+//! 4. Collect each blob file up to that one that has any garbage. This removes bodies.
+//! 5. Wait until a listing has no old file. Name other directories, and schedule the next purge.
+//!
+//! After a crash in stages 1 to 3, the purge is still due and begins again. After a later crash it continues at stage 4.
 //!
 //! Invariants
 //! - A purge changes no row, and never removes quarantined data (DESIGN P7).

@@ -2,7 +2,8 @@
 //!
 //! Invariants
 //! - A sealed value is: version (1 byte), CRC-32C (4 bytes, little-endian) over version, key and body, then the body. RocksDB
-//!   also checks its blocks, but this checksum additionally covers memory errors and a value under the wrong key.
+//!   also checks its blocks, but this checksum additionally covers memory errors and a value under the wrong key. The key of a small
+//!   file is its name.
 //! - A value that cannot be unsealed is damaged, never "missing" (DESIGN D10). A value from a newer release is neither damaged
 //!   nor missing.
 //! - Field numbers are never reused; old versions stay readable.

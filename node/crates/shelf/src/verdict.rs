@@ -1,5 +1,18 @@
 //! Diagnoses a shelf that is not in use from its openings, examinations and incidents, and decides the next action.
-//! `docs/developer/shelves.md` has the table.
+//!
+//! | verdict | evidence |
+//! |---|---|
+//! | transient link | an uncached reread was correct; also for a shelf in use |
+//! | link down | not connected, no such device, timeout, stale handle, no shelf in the directory, or two reads differ; all calls fail alike |
+//! | media damage | one of the three cases below |
+//! | damaged in flight | the same after link faults, which may have corrupted the writes |
+//! | newer program | the shelf's format or level is unknown to this program |
+//!
+//! The cases of media damage:
+//! 1. A table block has the same bad checksum after a reopening, however much later. Either all rereads gave that checksum, or
+//!    nothing else failed.
+//! 2. Another error repeats three times, such repeats are most of the errors, and examinations in between found nothing else.
+//! 3. Acknowledged writes are missing.
 //!
 //! Invariants
 //! - A shelf is abandoned only for the same checksum mismatch in two openings, for other damage that was identical

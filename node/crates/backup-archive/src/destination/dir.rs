@@ -1,4 +1,5 @@
-//! A backup destination in a local directory.
+//! A backup destination in a local directory. It writes each file as `.part…`, syncs it, and renames it without replacing
+//! anything.
 //!
 //! Invariants
 //! - Files other than the label are written only to a directory that has a label. So nothing is written below an unmounted mount

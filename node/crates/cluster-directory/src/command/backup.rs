@@ -1,4 +1,13 @@
-//! The backup commands. `docs/developer/backup.md` describes the states.
+//! The backup commands. `docs/developer/backup.md` says who sends them.
+//!
+//! | command | effect |
+//! |---|---|
+//! | `SetBackupDestination` with a new address, `StopBackup` | start a new epoch and delete the groups' rows. Reports from another epoch are rejected |
+//! | `BeginBackupRun` | makes a base due for every group |
+//! | `ResumeBackupLog` | moves a group's position to a frozen state, unless another node got further. A gap is then open if the group was archived before |
+//! | `ReportBackup` | records a node's durable segments and bases, running bases and errors |
+//!
+//! Reports alone produce no segment, so an idle cluster stays idle.
 //!
 //! Invariants
 //! - A node's report about one destination never applies to another destination.

@@ -33,7 +33,16 @@ impl fmt::Display for AccountState {
     }
 }
 
-/// One login credential of an account. Higher layers interpret the scheme.
+/// One login credential of an account. Higher layers interpret the scheme, and may use any credential whose scheme they know.
+///
+/// | scheme | value | used for |
+/// |---|---|---|
+/// | `ARGON2ID` | PHC string | every check of a password |
+/// | `SCRAM-SHA-256` | `iterations:salt$StoredKey:ServerKey`, in base64 | the SCRAM mechanism |
+/// | `SHA-256` | the hash, in base64 | app passwords, which are random |
+///
+/// Passwords are OpaqueStrings (RFC 8265). A password that SASLprep changes has SCRAM keys for both forms. The SCRAM keys of an
+/// account's app passwords share its salt. Keys with more iterations than `SCRAM_CLIENT_ITERATIONS_MAX` count as missing.
 #[derive(Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Credential {
     /// Name of the scheme, in capitals.

@@ -1,4 +1,4 @@
-//! The rows of a mail group. One file per kind; `docs/developer/formats.md` lists them with their keys.
+//! The rows of a mail group. One file per kind; `tables.rs` lists them with their keys.
 //!
 //! Invariants: field numbers are never reused; every row begins with its version.
 

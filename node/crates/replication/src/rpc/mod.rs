@@ -1,4 +1,4 @@
-//! The encoding of requests and replies between nodes. `docs/developer/replication.md` has the table.
+//! The encoding of requests and replies between nodes. `rows.rs` lists them.
 //!
 //! A frame is a version byte, a row of numbered fields, and then raw bytes that should not be copied: entry heads, blobs and
 //! payloads. The row holds their lengths.

@@ -1,4 +1,10 @@
 //! The fixed header rows at the start of frames. Variant and field numbers are never reused once a release has written them.
+//!
+//! | class of connection | requests |
+//! |---|---|
+//! | vote | `Vote`, `Transfer`, `ReadIndex`, `LogEnd`, `Liveness`, `Seen`; `Append` and `Shared` without entries; from level 4 on, `Confirm` and `RollCall` |
+//! | log | `Append`, `Shared` (to one shelf), `Propose`, `Query`, `Follow`, `SnapshotInstall`, `Digest`, `Admit` |
+//! | bulk | `Blob`, and all other steps of a snapshot |
 
 use mail_model::{BlobId, GroupId, Level, LevelMark, LogIndex, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};

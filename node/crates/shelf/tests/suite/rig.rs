@@ -90,7 +90,7 @@ impl Rig {
         };
         files.flatten().any(|file| {
             let bytes = fs::read(file.path()).unwrap_or_default();
-            // The batch number in each of the two slots, see docs/developer/formats.md.
+            // The batch number in each of the two slots, see `shelf/src/high_water.rs`.
             let slots = [25, 4096 + 25].map(|at| bytes.get(at..at + 8) == Some(expected.to_le_bytes().as_slice()));
             slots.contains(&true)
         })

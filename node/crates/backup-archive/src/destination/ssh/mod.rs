@@ -1,5 +1,6 @@
 //! A backup destination on another machine. The system's `ssh` (module `program`) starts `holdfast backup serve` on that machine
-//! (`serve`), and one connection (`connection`) carries all calls as frames (`wire`).
+//! (`serve`), and one connection (`connection`) carries all calls as frames (`wire`). If the connection breaks, each call is retried
+//! once.
 
 mod connection;
 mod program;

@@ -2,7 +2,15 @@
 //!
 //! The sender pages through its view: first the rows, then the blobs that the receiver reports missing, then the install request.
 //! The receiver stages them alongside its current state. Verified blobs already on the receiver's shelf are not sent again. Only
-//! the last step changes the receiver's state, by switching a pointer. `docs/developer/replication.md` has the steps.
+//! the last step changes the receiver's state, by switching a pointer.
+//!
+//! | step | at the receiver |
+//! |---|---|
+//! | first page of rows | deletes the rows of any earlier snapshot, but keeps its blobs, which belong to the same entries |
+//! | list missing blobs, by page | keeps the intact blobs that the rows refer to, and deletes the others |
+//! | checksums of missing blobs | reuses matching blobs that a retired or doubtful replica of the group has left |
+//! | blobs, about 1 MiB at a time | verifies and stores them. They bypass the write-ahead log, so a crash may lose any of them |
+//! | install | flushes the blobs, then switches the pointer. Other steps wait |
 //!
 //! Invariants
 //! - Nothing is installed until every blob that the state refers to is present and matches its BLAKE3, or is known to be lost.
