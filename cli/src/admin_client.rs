@@ -221,6 +221,12 @@ impl AdminClient {
         self.call_in_order(&self.config.nodes, call).await
     }
 
+    /// Like [`Self::call_any`], for a call that older releases lack. `None` means that only such nodes were available and that
+    /// nothing changed, so the caller can fall back to released calls.
+    pub(crate) async fn call_if_known<C: Call>(&self, call: &C) -> Result<Option<C::Reply>, CallError> {
+        if_known(self.call_any(call).await)
+    }
+
     /// Like [`Self::call_any`], but tries `nodes` in the given order.
     ///
     /// # Errors
@@ -340,6 +346,14 @@ impl AdminClient {
             (_, Some(_)) => format!("cannot be reached: {error:#}"),
             _ => format!("{error:#}"),
         }
+    }
+}
+
+/// Turns the error of nodes that lack a call into `None`. See [`AdminClient::call_if_known`].
+pub(crate) fn if_known<T>(outcome: Result<T, CallError>) -> Result<Option<T>, CallError> {
+    match outcome {
+        Err(error) if error.is_unknown_call() => Ok(None),
+        outcome => outcome.map(Some),
     }
 }
 

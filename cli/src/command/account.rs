@@ -350,7 +350,12 @@ pub(super) async fn fetch_all_with_lists(client: &AdminClient) -> anyhow::Result
 
 /// Returns the domain and local part of the account's first address.
 fn sort_key(account: &AccountRow) -> Option<(&str, &str)> {
-    let (local, domain) = account.addresses.first()?.rsplit_once('@')?;
+    address_order(account.addresses.first()?)
+}
+
+/// Returns the domain and local part, by which addresses are sorted.
+pub(super) fn address_order(address: &str) -> Option<(&str, &str)> {
+    let (local, domain) = address.rsplit_once('@')?;
     Some((domain, local))
 }
 

@@ -1,6 +1,6 @@
 //! `holdfast alias`: aliases and catch-alls. `@domain` receives the mail for all otherwise unknown addresses of the domain.
 
-use admin_api::{AddAlias, AliasRow, ListAliases, RemoveAlias, SetCatchAll};
+use admin_api::{AddAlias, AliasRow, FindAlias, ListAliases, RemoveAlias, SetCatchAll};
 use anyhow::bail;
 use clap::Subcommand;
 use mail_model::{Address, Domain};
@@ -123,15 +123,23 @@ async fn remove(client: &AdminClient, alias: &str, targets: &[String]) -> anyhow
 }
 
 /// The targets of an alias or catch-all, if it exists.
-async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<Vec<String>>> {
-    let normalized = match alias.strip_prefix('@') {
-        Some(domain) => format!("@{}", Domain::new(domain)?),
-        None => Address::new(alias)?.to_string(),
+pub(super) async fn targets_of(client: &AdminClient, alias: &str) -> anyhow::Result<Option<Vec<String>>> {
+    if let Some(text) = alias.strip_prefix('@') {
+        let name = Domain::new(text)?;
+        let mut domains = domain::fetch_all(client).await?.into_iter();
+        let found = domains.find(|row| row.domain == name.as_str());
+        return Ok(found.and_then(|row| row.catch_all).map(|target| vec![target]));
+    }
+    let call = FindAlias {
+        address: Address::new(alias)?.to_string(),
     };
-    let found = fetch_all(client)
-        .await?
-        .into_iter()
-        .find(|row| row.address == normalized);
+    let found = match client.call_if_known(&call).await? {
+        Some(found) => found,
+        None => fetch_all(client)
+            .await?
+            .into_iter()
+            .find(|row| row.address == call.address),
+    };
     Ok(found.map(|row| row.targets))
 }
 

@@ -1,7 +1,9 @@
 //! `holdfast policy`: cluster-wide settings that can change at run time. Startup settings are in the cluster file.
 
-use admin_api::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule, SetPolicy, SetQuota};
-use anyhow::ensure;
+use admin_api::{
+    ApplyDefaultQuota, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule, SetPolicy, SetQuota,
+};
+use anyhow::{anyhow, ensure};
 use clap::{Args, Subcommand};
 use cluster_config::limits::{UNDELETE_DAYS_MAX, UNDELIVERABLE_DAYS_MAX};
 use futures::future;
@@ -187,8 +189,37 @@ async fn apply_changes(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
     if quota.is_none() {
         return Ok(());
     }
-    // Groups store the quotas of their accounts, not the policy, so each account with the default quota is updated. An account
-    // that is still being created gets its quota on completion.
+    // The policy has changed for certain, so no later error is reported as an unknown outcome.
+    let failures = apply_default_quota(client).await.map_err(|error| {
+        anyhow!("the policy is set, and some accounts may not have the new quota; repeat the command: {error:#}")
+    })?;
+    ensure!(
+        failures.is_empty(),
+        "the policy is set, and {} accounts did not get the new quota; repeat the command:\n{}",
+        failures.len(),
+        failures.join("\n")
+    );
+    Ok(())
+}
+
+/// Returns a line for each account that did not get the quota.
+async fn apply_default_quota(client: &AdminClient) -> anyhow::Result<Vec<String>> {
+    let mut failures = Vec::new();
+    let mut after = None;
+    loop {
+        let Some(progress) = client.call_if_known(&ApplyDefaultQuota { after }).await? else {
+            return set_each_quota(client).await;
+        };
+        failures.extend(progress.failures);
+        after = progress.next;
+        if after.is_none() {
+            return Ok(failures);
+        }
+    }
+}
+
+/// Does the work of [`ApplyDefaultQuota`] for nodes that lack that call.
+async fn set_each_quota(client: &AdminClient) -> anyhow::Result<Vec<String>> {
     let accounts = account::fetch_all_with_lists(client).await?.into_iter();
     let updates = accounts
         .filter(|account| account.quota_bytes.is_none() && account.state != "creating")
@@ -199,12 +230,5 @@ async fn apply_changes(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
             updates.err().map(|error| format!("{account_name}: {error:#}"))
         });
     let updates = stream::iter(updates).buffer_unordered(QUOTA_UPDATE_CONCURRENCY);
-    let failures: Vec<_> = updates.filter_map(future::ready).collect().await;
-    ensure!(
-        failures.is_empty(),
-        "the policy is set, and {} accounts did not get the new quota; repeat the command:\n{}",
-        failures.len(),
-        failures.join("\n")
-    );
-    Ok(())
+    Ok(updates.filter_map(future::ready).collect().await)
 }

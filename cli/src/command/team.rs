@@ -2,10 +2,12 @@
 
 use std::collections::HashMap;
 
-use admin_api::{AccountRow, ChangeTeam, ListTeams, RemoveTeam, TeamMembers, TeamRow};
+use admin_api::{
+    AccountRow, AddTeam, AddTeamMembers, ChangeTeam, ListTeams, NamedMembers, RemoveTeam, RemoveTeamMembers, TeamRow,
+};
 use anyhow::{Context, ensure};
 use clap::Subcommand;
-use mail_model::{Address, Level};
+use mail_model::Level;
 use serde::Serialize;
 use unicode_normalization::UnicodeNormalization;
 
@@ -92,33 +94,40 @@ struct Shown<'a> {
 
 pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
     let client = global.client()?;
-    let teams = global.block_on(fetch_all(&client))??;
     let (what, done) = match command {
-        Team::List => return list(global, &client, &teams),
-        Team::Show { name } => return show(global, &client, find(&teams, name)?),
+        Team::List => return list(global, &client, &global.block_on(fetch_all(&client))??),
+        Team::Show { name } => return show(global, &client, find(&global.block_on(fetch_all(&client))??, name)?),
         Team::Add(settings) => {
-            ensure!(
-                find(&teams, &settings.name).is_err(),
-                "the team {:?} exists already: holdfast team set changes it",
-                settings.name
-            );
-            global.block_on(client.call_any(&settings.to_call(None)))??;
+            let call = AddTeam {
+                name: settings.name.clone(),
+                description: settings.description.clone(),
+                addresses: settings.addresses().unwrap_or_default(),
+            };
+            global.block_on(client.call_any(&call))??;
             (&settings.name, "added")
         }
         Team::Set(settings) => {
             let is_given = settings.description.is_some() || !settings.address.is_empty();
             ensure!(is_given, "name what to change: --description or --address");
-            global.block_on(client.call_any(&settings.to_call(Some(find(&teams, &settings.name)?))))??;
+            let call = ChangeTeam {
+                name: settings.name.clone(),
+                description: settings.description.clone(),
+                addresses: settings.addresses(),
+                ..ChangeTeam::default()
+            };
+            global.block_on(client.call_any(&call))??;
             (&settings.name, "changed")
         }
         Team::Remove { name } => {
-            let stored = find(&teams, name)?.name.clone();
-            global.block_on(client.call_any(&RemoveTeam { name: stored }))??;
+            global.block_on(client.call_any(&RemoveTeam { name: name.clone() }))??;
             (name, "removed")
         }
-        Team::Member(member @ (Member::Add(members) | Member::Remove(members))) => {
-            let call = global.block_on(member_call(&client, &teams, member))??;
-            global.block_on(client.call_any(&call))??;
+        Team::Member(Member::Add(members)) => {
+            global.block_on(client.call_any(&AddTeamMembers(members.named())))??;
+            (&members.name, "changed")
+        }
+        Team::Member(Member::Remove(members)) => {
+            global.block_on(client.call_any(&RemoveTeamMembers(members.named())))??;
             (&members.name, "changed")
         }
     };
@@ -127,14 +136,19 @@ pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
 }
 
 impl Settings {
-    fn to_call(&self, stored: Option<&TeamRow>) -> ChangeTeam {
+    /// `None` without `--address`.
+    fn addresses(&self) -> Option<Vec<String>> {
         let addresses = self.address.iter().filter(|text| !text.eq_ignore_ascii_case("none"));
-        ChangeTeam {
-            name: stored.map_or(&self.name, |team| &team.name).clone(),
-            creates: stored.is_none(),
-            description: self.description.clone(),
-            addresses: (!self.address.is_empty()).then(|| addresses.cloned().collect()),
-            ..ChangeTeam::default()
+        (!self.address.is_empty()).then(|| addresses.cloned().collect())
+    }
+}
+
+impl Members {
+    fn named(&self) -> NamedMembers {
+        NamedMembers {
+            name: self.name.clone(),
+            addresses: self.addresses.clone(),
+            teams: self.team.clone(),
         }
     }
 }
@@ -161,42 +175,6 @@ pub(super) fn as_stored(text: &str) -> String {
 fn find<'t>(teams: &'t [TeamRow], name: &str) -> anyhow::Result<&'t TeamRow> {
     let found = teams.iter().find(|team| name_key(&team.name) == name_key(name));
     found.with_context(|| format!("there is no team {name:?}: holdfast team list shows all"))
-}
-
-/// Refuses to remove who is not a direct member, since that person would keep their access.
-async fn member_call(client: &AdminClient, teams: &[TeamRow], command: &Member) -> anyhow::Result<ChangeTeam> {
-    let (Member::Add(given) | Member::Remove(given)) = command;
-    let team = find(teams, &given.name)?;
-    let is_removal = matches!(command, Member::Remove(_));
-    let advice = format!("is not a direct member: holdfast team show {:?} lists them", team.name);
-    let (accounts, mut members) = (account::fetch_all(client).await?, TeamMembers::default());
-    for text in &given.addresses {
-        let advice_for_teams = || format!("{text:?} is not an address; a nested team needs --team");
-        let address = Address::new(text).ok().with_context(advice_for_teams)?.to_string();
-        let row = accounts.iter().find(|row| row.addresses.contains(&address));
-        let account = row
-            .with_context(|| format!("no account has the address {address}"))?
-            .account;
-        ensure!(
-            !is_removal || team.members.accounts.contains(&account),
-            "{address} {advice}"
-        );
-        members.accounts.push(account);
-    }
-    for name in &given.team {
-        let name = &find(teams, name)?.name;
-        ensure!(
-            !is_removal || team.members.teams.contains(name),
-            "the team {name:?} {advice}"
-        );
-        members.teams.push(name.clone());
-    }
-    let mut call = ChangeTeam {
-        name: team.name.clone(),
-        ..ChangeTeam::default()
-    };
-    *if is_removal { &mut call.remove } else { &mut call.add } = members;
-    Ok(call)
 }
 
 fn by_number(accounts: &[AccountRow]) -> HashMap<u64, &AccountRow> {

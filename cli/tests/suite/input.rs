@@ -167,14 +167,18 @@ fn site_with_accounts() -> Site {
     let mut site = Site::new();
     site.close(1);
     site.mock_node(0, |path| {
+        let removed = r#"{"account":3,"addresses":["eve@a.b"],"removed_ms":1,"kept_until_ms":2}"#;
+        let alias = r#"{"address":"all@a.b","targets":["ann@a.b","cy@a.b"]}"#;
         let rows = match path {
             "/v1/account/list" => {
                 r#"{"account":1,"group":1,"state":"active","addresses":["ann@a.b"],"created_ms":1},
                 {"account":2,"group":1,"state":"active","addresses":["\ufeffbob@a.b"],"created_ms":1}"#
             }
-            "/v1/account/removed" => r#"{"account":3,"addresses":["eve@a.b"],"removed_ms":1,"kept_until_ms":2}"#,
-            "/v1/alias/list" => r#"{"address":"all@a.b","targets":["ann@a.b","cy@a.b"]}"#,
+            "/v1/account/removed" => removed,
+            "/v1/alias/list" => alias,
             "/v1/domain/list" | "/v1/events" => "",
+            "/v1/account/removed/find" => return Some((200, removed.to_owned())),
+            "/v1/alias/find" => return Some((200, alias.to_owned())),
             _ => return Some((200, "{}".to_owned())),
         };
         Some((200, format!(r#"{{"rows":[{rows}],"more":false}}"#)))

@@ -11,6 +11,7 @@ mod index;
 mod input;
 mod mailing_lists;
 mod node_restore;
+mod node_rules;
 mod shelf_purge;
 mod site;
 mod status;

@@ -100,10 +100,7 @@ pub(super) fn set_allowance(global: &Global, client: &AdminClient, command: &All
         command.default || allowance.is_some(),
         "give the recipients per hour and per day, or --default"
     );
-    ensure!(
-        limits.is_none_or(|(per_hour, per_day)| per_hour <= per_day),
-        "the hourly limit must not exceed the daily limit"
-    );
+    allowance.map_or(Ok(()), Allowance::check).map_err(anyhow::Error::msg)?;
     let call = SetAllowance {
         address: address.clone(),
         allowance,

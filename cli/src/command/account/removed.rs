@@ -1,16 +1,13 @@
 //! Removed accounts that still have mail: `holdfast account list --removed`, `restore` and `erase`.
 
-use admin_api::{AccountCreated, EraseAccount, ListRemoved, Password, RemovedRow, RestoreAccount};
-use anyhow::{bail, ensure};
+use admin_api::{AccountCreated, EraseAccount, FindRemoved, ListRemoved, Password, RemovedRow, RestoreAccount};
+use anyhow::ensure;
 
 use super::{CreatedAccount, PasswordSource};
 use crate::admin_client::AdminClient;
 use crate::command::{Changed, Global, backup};
 use crate::output::{self, Cell, Rows, Tone};
 use crate::prompt;
-
-/// The hint for an account that is unknown or ambiguous.
-const LIST_REMOVED_HINT: &str = "holdfast account list --removed lists them";
 
 pub(in crate::command) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<RemovedRow>> {
     let page = |last: Option<&RemovedRow>| ListRemoved {
@@ -58,7 +55,7 @@ pub(super) fn restore(
     password: &PasswordSource,
 ) -> anyhow::Result<()> {
     // Look up the account before prompting for the password.
-    let removed = find_removed(global.block_on(fetch_all(client))??, account)?;
+    let removed = global.block_on(find(client, account))??;
     let call = RestoreAccount {
         account: removed.account,
         password: match removed.is_list {
@@ -77,7 +74,7 @@ pub(super) fn restore(
 }
 
 pub(super) fn erase(global: &Global, client: &AdminClient, account: &str, is_confirmed: bool) -> anyhow::Result<()> {
-    let removed = find_removed(global.block_on(fetch_all(client))??, account)?;
+    let removed = global.block_on(find(client, account))??;
     if !is_confirmed {
         let (name, time) = (display_name(&removed), output::time(removed.removed_ms));
         let question = format!("Erase all mail of {name}, removed {time} UTC? This cannot be undone.");
@@ -102,55 +99,12 @@ fn display_name(removed: &RemovedRow) -> &str {
 }
 
 /// The removed account that has this number, or had this address.
-fn find_removed(removed_accounts: Vec<RemovedRow>, account: &str) -> anyhow::Result<RemovedRow> {
-    let is_match = |removed: &RemovedRow| {
-        let mut addresses = removed.addresses.iter();
-        removed.account.to_string() == account || addresses.any(|address| address.eq_ignore_ascii_case(account))
+async fn find(client: &AdminClient, account: &str) -> anyhow::Result<RemovedRow> {
+    let call = FindRemoved {
+        account: account.to_owned(),
     };
-    let retained = removed_accounts
-        .into_iter()
-        .filter(|removed| removed.kept_until_ms.is_some());
-    let mut matches: Vec<RemovedRow> = retained.filter(is_match).collect();
-    match (matches.pop(), matches.len()) {
-        (Some(only_match), 0) => Ok(only_match),
-        (Some(_), other_count) => bail!(
-            "{} removed accounts had the address {account}; name one by its number: {LIST_REMOVED_HINT}",
-            other_count + 1
-        ),
-        (None, _) => bail!("there is no removed account {account} whose mail is kept; {LIST_REMOVED_HINT}"),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn ambiguous_removed_address_requires_the_account_number() {
-        let removed = |account, address: &str, kept_until_ms| RemovedRow {
-            account,
-            addresses: vec![address.to_owned()],
-            removed_ms: 1,
-            kept_until_ms,
-            is_list: false,
-        };
-        let all = || {
-            vec![
-                removed(7, "ann@a.org", Some(2)),
-                removed(8, "bob@a.org", None),
-                removed(9, "ann@a.org", Some(3)),
-                removed(10, "bob@a.org", Some(3)),
-            ]
-        };
-        let found = |account: &str| find_removed(all(), account).map(|removed| removed.account);
-        assert_eq!(found("7").unwrap(), 7);
-        assert_eq!(found("Bob@a.org").unwrap(), 10, "the other one cannot be had any more");
-        assert!(
-            found("ann@a.org")
-                .unwrap_err()
-                .to_string()
-                .starts_with("2 removed accounts")
-        );
-        assert!(found("8").is_err() && found("eve@a.org").is_err());
+    match client.call_if_known(&call).await? {
+        Some(removed) => Ok(removed),
+        None => call.select(fetch_all(client).await?).map_err(anyhow::Error::msg),
     }
 }

@@ -178,7 +178,7 @@ mod tests {
     fn nobody_gets_the_contacts_of_another() {
         let split = |text: &str, addresses: &[&str]| {
             let addresses = Vec::from_iter(addresses.iter().map(|address| (*address).to_owned()));
-            let people = crate::command::transfer::accounts::select(&addresses, || Ok(Vec::new()))?;
+            let people = crate::command::transfer::accounts::select(&addresses, |_| Ok(Vec::new()))?;
             let (shares, others) = split(
                 read(text.as_bytes(), ReadOptions::default())?.entries,
                 &Vec::from_iter(&people),

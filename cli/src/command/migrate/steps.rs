@@ -66,7 +66,7 @@ pub(super) fn advance(
     arguments: &[String],
     step: &MigrationStep,
 ) -> anyhow::Result<ExitCode> {
-    let people = accounts::select(arguments, || {
+    let people = accounts::select(arguments, |_| {
         let rows = fetch_all(global, client)?.into_iter();
         let fitting = rows.filter(|row| *step == MigrationStep::Stop || row.stage != "importing");
         Ok(fitting.map(|row| row.address).collect())

@@ -1,12 +1,12 @@
 //! Waits for the new cluster, and creates the domain, the first account and the postmaster alias if they are missing.
 
-use admin_api::{AddAccount, AddAlias, AddDomain, GetDkim, Password};
+use admin_api::{AddAccount, AddAlias, AddDomain, FindAccount, GetDkim, Password};
 use anyhow::{anyhow, ensure};
 use mail_model::Address;
 use tokio::time::{Instant, sleep};
 
 use crate::admin_client::AdminClient;
-use crate::command::{account, alias, domain, status};
+use crate::command::{alias, domain, status};
 use crate::limits::{NEW_CLUSTER_TIMEOUT, POLL_INTERVAL};
 
 pub(super) async fn create(client: &AdminClient, address: &Address, password: &Password) -> anyhow::Result<()> {
@@ -39,20 +39,15 @@ async fn try_create(client: &AdminClient, address: &Address, password: &Password
     if domain::fetch_all(client).await?.iter().all(|row| row.domain != domain) {
         client.call_any(&AddDomain { domain, alias_of: None }).await?;
     }
-    let accounts = account::fetch_all(client).await?.into_iter();
-    let complete_accounts = accounts.filter(|row| row.state != "creating");
-    let mut taken = Vec::from_iter(complete_accounts.flat_map(|row| row.addresses));
-    if !taken.contains(&address) {
+    if !has_account(client, &address).await? {
         let call = AddAccount {
             address: address.clone(),
             password: password.clone(),
             quota_bytes: None,
         };
         client.call_any(&call).await?;
-        taken.push(address.clone());
     }
-    taken.extend(alias::fetch_all(client).await?.into_iter().map(|row| row.address));
-    if !taken.contains(&postmaster) {
+    if !has_address(client, &postmaster).await? {
         let call = AddAlias {
             address: postmaster,
             targets: vec![address],
@@ -66,4 +61,18 @@ async fn try_create(client: &AdminClient, address: &Address, password: &Password
         "the cluster has not generated its DKIM keys: see holdfast dkim show"
     );
     Ok(())
+}
+
+/// Whether an account has this address. An account whose creation was interrupted does not count.
+async fn has_account(client: &AdminClient, address: &str) -> anyhow::Result<bool> {
+    let address = address.to_owned();
+    match client.call_any(&FindAccount { address }).await {
+        Err(error) if error.is_refusal() => Ok(false),
+        found => Ok(found?.state != "creating"),
+    }
+}
+
+/// Whether an account or an alias has this address.
+pub(super) async fn has_address(client: &AdminClient, address: &str) -> anyhow::Result<bool> {
+    Ok(has_account(client, address).await? || alias::targets_of(client, address).await?.is_some())
 }

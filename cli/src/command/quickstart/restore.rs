@@ -2,7 +2,7 @@
 //!
 //! Invariant: what the backup lacked is stored with the cluster's keys, so a repeated command reports it too.
 
-use admin_api::GetDkim;
+use admin_api::{GetDkim, ListAccounts};
 use anyhow::{Context, ensure};
 use mail_model::Address;
 use serde::{Deserialize, Serialize};
@@ -11,7 +11,7 @@ use super::keys::{self, NewCluster};
 use super::{Site, first_account};
 use crate::admin_client::AdminClient;
 use crate::command::backup::rebuild::RestoreSource;
-use crate::command::{Global, account, alias, note};
+use crate::command::{Global, note};
 
 /// The file with the [`Record`], in the administrator's directory.
 const RECORD_FILE: &str = "restored.json";
@@ -58,20 +58,16 @@ pub(super) fn prepare(
 
 /// Waits until the cluster is ready, and warns if it lacks the address that gets the alerts.
 pub(super) async fn wait_for_cluster(client: &AdminClient, address: &Address) -> anyhow::Result<()> {
-    let addresses = first_account::when_healthy(client, async || {
+    let has_address = first_account::when_healthy(client, async || {
         // The DNS records, which come next, include the keys. They are new unless the recovery key was given.
         let dkim = client.call_any(&GetDkim {}).await?;
-        let accounts = account::fetch_all(client).await?;
         ensure!(
-            !dkim.keys.is_empty() || accounts.is_empty(),
+            !dkim.keys.is_empty() || client.call_any(&ListAccounts { after: None }).await?.rows.is_empty(),
             "the cluster has not generated its DKIM keys: see holdfast dkim show"
         );
-        let aliases = alias::fetch_all(client).await?.into_iter().map(|row| row.address);
-        Ok(Vec::from_iter(
-            accounts.into_iter().flat_map(|row| row.addresses).chain(aliases),
-        ))
+        first_account::has_address(client, &address.to_string()).await
     });
-    if !addresses.await?.contains(&address.to_string()) {
+    if !has_address.await? {
         note(&format!(
             "warning: the backup has no address {address}, which gets the alerts: create it, or change [alerts] in the cluster file"
         ));

@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 use std::fs::File;
 
+use admin_api::matches_pattern;
 use anyhow::{Context, anyhow, bail, ensure};
 use cluster_config::text::{self, trimmed};
 use mail_model::Address;
@@ -54,10 +55,10 @@ impl Person {
     }
 }
 
-/// Resolves arguments to people, each once. `candidates` returns the addresses that a pattern can match.
+/// Resolves arguments to people, each once. `candidates` returns at least the addresses that match a pattern.
 pub(in crate::command) fn select(
     arguments: &[String],
-    candidates: impl Fn() -> anyhow::Result<Vec<String>>,
+    candidates: impl Fn(&str) -> anyhow::Result<Vec<String>>,
 ) -> anyhow::Result<Vec<Person>> {
     let mut people = Vec::new();
     for argument in arguments {
@@ -70,8 +71,8 @@ pub(in crate::command) fn select(
             );
             continue;
         } else if is_from_pattern {
-            let mut matching = candidates()?;
-            matching.retain(|address| matches(&argument.to_lowercase(), address));
+            let mut matching = candidates(argument)?;
+            matching.retain(|address| matches_pattern(argument, address));
             ensure!(!matching.is_empty(), "no account matches {argument}");
             matching
         } else {
@@ -106,21 +107,6 @@ pub(in crate::command) fn ensure_distinct(
         }
     }
     Ok(())
-}
-
-/// Whether `text` matches a pattern in which `*` stands for anything.
-fn matches(pattern: &str, text: &str) -> bool {
-    let Some((first, pattern)) = pattern.split_once('*') else {
-        return pattern == text;
-    };
-    let (middle, last) = pattern.rsplit_once('*').unwrap_or(("", pattern));
-    let between = text.strip_prefix(first).and_then(|rest| rest.strip_suffix(last));
-    between.is_some_and(|between| {
-        let mut parts = middle.split('*');
-        parts
-            .try_fold(between, |rest, part| Some(rest.split_once(part)?.1))
-            .is_some()
-    })
 }
 
 fn parse_list(list: &str) -> anyhow::Result<Vec<Person>> {
@@ -183,12 +169,5 @@ mod tests {
         assert!(ensure_distinct(&people, |person| person.fill("/srv/{user}")).is_err());
         assert!(ensure_distinct(&people, |person| person.fill("/mail/{domain}/{user}")).is_ok());
         assert!(parse_list("ann@a.org ../bob").unwrap()[0].fill("/srv/{user}").is_err());
-    }
-
-    #[test]
-    fn patterns_match_whole_addresses() {
-        let matching = ["*", "*@a.org", "a*n@*.org", "ann@a.org*"].map(|pattern| matches(pattern, "ann@a.org"));
-        let others = ["*@a.or", "nn*", "ann@*@a.org", "*b*"].map(|pattern| matches(pattern, "ann@a.org"));
-        assert_eq!((matching, others), ([true; 4], [false; 4]));
     }
 }

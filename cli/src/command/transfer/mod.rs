@@ -9,14 +9,15 @@ pub(super) mod source;
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
+use admin_api::{MatchAccounts, MatchRow};
 use futures::{StreamExt, stream};
 use mail_transfer::{Error, Progress, Report};
 
 use self::accounts::Person;
 use self::report::Outcome;
 pub(super) use self::report::{Kind, show_findings};
-use super::{Global, block_on, note};
-use crate::admin_client::AdminClient;
+use super::{Global, account, block_on, note};
+use crate::admin_client::{AdminClient, if_known};
 use crate::exit::NEEDS_ATTENTION;
 use crate::limits::{PROGRESS_REDRAW_INTERVAL, TRANSFER_JOBS_DEFAULT, TRANSFER_JOBS_MAX};
 
@@ -92,12 +93,8 @@ pub(super) fn select_accounts(
     client: &AdminClient,
     arguments: &[String],
 ) -> anyhow::Result<Vec<Person>> {
-    accounts::select(arguments, || {
-        let rows = global.block_on(super::account::fetch_all(client))??;
-        Ok(rows
-            .into_iter()
-            .filter_map(|row| row.addresses.into_iter().next())
-            .collect())
+    accounts::select(arguments, |pattern| {
+        global.block_on(candidates(client, pattern, false))?
     })
 }
 
@@ -107,10 +104,27 @@ pub(super) fn select_accounts_and_lists(
     client: &AdminClient,
     arguments: &[String],
 ) -> anyhow::Result<Vec<Person>> {
-    accounts::select(arguments, || {
-        let rows = global
-            .block_on(super::account::fetch_all_with_lists(client))??
-            .into_iter();
-        Ok(rows.filter_map(|row| row.addresses.into_iter().next()).collect())
+    accounts::select(arguments, |pattern| {
+        global.block_on(candidates(client, pattern, true))?
     })
+}
+
+/// The primary addresses that match `pattern`, sorted by domain and local part. From older nodes, all primary addresses.
+async fn candidates(client: &AdminClient, pattern: &str, includes_lists: bool) -> anyhow::Result<Vec<String>> {
+    let page = |last: Option<&MatchRow>| MatchAccounts {
+        pattern: pattern.to_owned(),
+        includes_lists,
+        after: last.map(|row| row.account),
+    };
+    let Some(rows) = if_known(client.call_pages(page).await)? else {
+        let mut rows = account::fetch_all_with_lists(client).await?;
+        rows.retain(|row| includes_lists || !row.details.is_list);
+        return Ok(rows
+            .into_iter()
+            .filter_map(|row| row.addresses.into_iter().next())
+            .collect());
+    };
+    let mut addresses = Vec::from_iter(rows.into_iter().map(|row| row.address));
+    addresses.sort_by(|left, right| account::address_order(left).cmp(&account::address_order(right)));
+    Ok(addresses)
 }

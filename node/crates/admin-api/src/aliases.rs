@@ -10,6 +10,13 @@ pub struct ListAliases {
     pub after: Option<String>,
 }
 
+/// Gets the targets of one alias, if it exists.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FindAlias {
+    /// The alias address.
+    pub address: String,
+}
+
 /// One alias.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AliasRow {

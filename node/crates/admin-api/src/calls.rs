@@ -62,6 +62,7 @@ calls! {
     read ListSupersededCopies, "account/move/superseded" -> Vec<SupersededCopyRow>, level ACCOUNT_MOVES;
 
     read ListAccounts, "account/list" -> Page<AccountRow>;
+    read MatchAccounts, "account/match" -> Page<MatchRow>;
     change AddAccount, "account/add" -> AccountCreated;
     change SetAccountEnabled, "account/enable" -> Done;
     change SetPassword, "account/password" -> Done;
@@ -71,6 +72,7 @@ calls! {
     change RemoveAddress, "account/address/remove" -> Done;
 
     read ListAliases, "alias/list" -> Page<AliasRow>;
+    read FindAlias, "alias/find" -> Option<AliasRow>;
     change AddAlias, "alias/add" -> Done;
     change RemoveAlias, "alias/remove" -> Done;
     change SetCatchAll, "alias/catch-all" -> Done;
@@ -197,6 +199,7 @@ calls! {
 
     read GetPolicy, "policy" -> PolicyRow;
     change SetPolicy, "policy/set" -> Done;
+    change ApplyDefaultQuota, "policy/apply-quota" -> DefaultQuotaProgress;
     change SetSubaddressing, "domain/detail" -> Done;
 
     read ListQueue, "queue/list" -> QueuePage;
@@ -205,6 +208,7 @@ calls! {
 
     change RemoveAccount, "account/remove" -> Done;
     read ListRemoved, "account/removed" -> Page<RemovedRow>;
+    read FindRemoved, "account/removed/find" -> RemovedRow;
     change RestoreAccount, "account/restore" -> AccountCreated;
     change EraseAccount, "account/erase" -> Done;
 
@@ -248,6 +252,9 @@ calls! {
     change SetSpecialUse, "mailbox/use" -> Done;
 
     read ListTeams, "team/list" -> Page<TeamRow>, level LDAP;
+    change AddTeam, "team/add" -> Done, level LDAP;
+    change AddTeamMembers, "team/member/add" -> Done, level LDAP;
+    change RemoveTeamMembers, "team/member/remove" -> Done, level LDAP;
     change ChangeTeam, "team/set" -> Done, level LDAP;
     change RemoveTeam, "team/remove" -> Done, level LDAP;
     read ListApplications, "ldap/application/list" -> Page<ApplicationRow>, level LDAP;

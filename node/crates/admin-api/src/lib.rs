@@ -36,6 +36,7 @@ pub mod mailing_lists;
 mod migration;
 mod outbound;
 mod passwords;
+mod patterns;
 mod persons;
 mod plan;
 mod policy;
@@ -60,7 +61,7 @@ pub use account_moves::{
 };
 pub use accounts::{AccountCreated, AccountRow, AddAccount, ListAccounts, SetAccountEnabled, SetPassword, SetQuota};
 pub use addresses::{AddAddress, RemoveAddress};
-pub use aliases::{AddAlias, AliasRow, ListAliases, RemoveAlias, SetCatchAll};
+pub use aliases::{AddAlias, AliasRow, FindAlias, ListAliases, RemoveAlias, SetCatchAll};
 pub use announcements::{AddAnnouncement, AnnouncementRow, ListAnnouncements, WithdrawAnnouncement};
 pub use authority::{Authority, GetAuthority, NodeIdRow};
 pub use backup::{
@@ -101,14 +102,18 @@ pub use outbound::{Allowance, ListOutboundSettings, OutboundSettingsRow, SetAllo
 pub use passwords::{
     AppPasswordRow, ListAppPasswords, ListWithoutScram, RemoveSecondFactor, RevokeAppPasswords, WithoutScramPage,
 };
+pub use patterns::{MatchAccounts, MatchRow, matches_pattern};
 pub use persons::{
     AccountDetails, AccountSettings, ChangeAccount, CheckImport, Forwarding, ImportAccounts, ImportPlan, ImportRow,
     ListMoved, MovedRow, QuotaSetting, SetMoved,
 };
 pub use plan::{ControlRebalance, GetPlan, MoveRow, PlanReport, ProposalRow, ShareRow, StuckRow};
-pub use policy::{ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule, SetPolicy, SetSubaddressing};
+pub use policy::{
+    ApplyDefaultQuota, DefaultQuotaProgress, ForeignFromRule, GetPolicy, PolicyChange, PolicyRow, SecondFactorRule,
+    SetPolicy, SetSubaddressing,
+};
 pub use queue::{ChangeQueue, ListQueue, QueuePage, QueueSum, SumBy, SumQueue};
-pub use removed::{EraseAccount, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
+pub use removed::{EraseAccount, FindRemoved, ListRemoved, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};
 pub use restore::{LabelRow, StartRestore};
 pub use screening_test::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
@@ -125,8 +130,8 @@ pub use shelves::{
 };
 pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse, UsageRow};
 pub use teams::{
-    ApplicationRow, ChangeTeam, ListApplications, ListTeams, RemoveApplication, RemoveTeam, SetApplication,
-    TeamMembers, TeamRow,
+    AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, ListApplications, ListTeams, NamedMembers, RemoveApplication,
+    RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamRow,
 };
 pub use trace::{Trace, TraceReply, TraceRow};
 pub use upgrade::{

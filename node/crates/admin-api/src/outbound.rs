@@ -31,6 +31,19 @@ pub struct Allowance {
     pub per_day: u32,
 }
 
+impl Allowance {
+    /// Checks the limits against each other. The tool does so too, because older nodes do not.
+    ///
+    /// # Errors
+    /// The message for the administrator.
+    pub fn check(self) -> Result<(), &'static str> {
+        if self.per_hour > self.per_day {
+            return Err("the hourly limit must not exceed the daily limit");
+        }
+        Ok(())
+    }
+}
+
 /// Lists the accounts that forward their mail or have their own rate limit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListOutboundSettings {}
@@ -46,4 +59,15 @@ pub struct OutboundSettingsRow {
     pub keeps_copy: bool,
     /// The account's own rate limit; absent if the default from the cluster file applies.
     pub allowance: Option<Allowance>,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hourly_limit_may_equal_but_not_exceed_the_daily_limit() {
+        let is_valid = |per_hour| Allowance { per_hour, per_day: 10 }.check().is_ok();
+        assert_eq!([0, 10, 11].map(is_valid), [true, true, false]);
+    }
 }

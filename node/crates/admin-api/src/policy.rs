@@ -115,3 +115,20 @@ pub struct SetSubaddressing {
     /// The new state.
     pub enabled: bool,
 }
+
+/// Gives the policy's default quota to some of the accounts that have no quota of their own. After a change of that default, the
+/// caller repeats this call until [`DefaultQuotaProgress::next`] is absent.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ApplyDefaultQuota {
+    /// Continues with the accounts that have higher ids.
+    pub after: Option<u64>,
+}
+
+/// The reply to [`ApplyDefaultQuota`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DefaultQuotaProgress {
+    /// The accounts that did not get the quota, each as `ADDRESS: cause`.
+    pub failures: Vec<String>,
+    /// The value of `after` for the next call; absent after the last account.
+    pub next: Option<u64>,
+}

@@ -19,6 +19,40 @@ pub struct ListRemoved {
     pub after: Option<u64>,
 }
 
+/// Finds the one removed account that can still be restored, and that has this number or had this address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FindRemoved {
+    /// The account's number, or a former address.
+    pub account: String,
+}
+
+impl FindRemoved {
+    /// Selects the reply among all removed accounts. For a node that lacks this call, the tool does that.
+    ///
+    /// # Errors
+    /// The message for the administrator, if no account matches or several do.
+    pub fn select(&self, mut rows: Vec<RemovedRow>) -> Result<RemovedRow, String> {
+        let account = &self.account;
+        let hint = "holdfast account list --removed lists them";
+        rows.retain(|row| {
+            let had_address = row
+                .addresses
+                .iter()
+                .any(|address| address.eq_ignore_ascii_case(account));
+            row.kept_until_ms.is_some() && (had_address || row.account.to_string() == *account)
+        });
+        match rows.len() {
+            0 => Err(format!(
+                "there is no removed account {account} whose mail is kept; {hint}"
+            )),
+            1 => Ok(rows.remove(0)),
+            count => Err(format!(
+                "{count} removed accounts had the address {account}; name one by its number: {hint}"
+            )),
+        }
+    }
+}
+
 /// One removed account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemovedRow {
@@ -49,4 +83,39 @@ pub struct RestoreAccount {
 pub struct EraseAccount {
     /// The account's id.
     pub account: u64,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn ambiguous_removed_address_requires_the_account_number() {
+        let removed = |account, address: &str, kept_until_ms| RemovedRow {
+            account,
+            addresses: vec![address.to_owned()],
+            removed_ms: 1,
+            kept_until_ms,
+            is_list: false,
+        };
+        let all = || {
+            vec![
+                removed(7, "ann@a.org", Some(2)),
+                removed(8, "bob@a.org", None),
+                removed(9, "ann@a.org", Some(3)),
+                removed(10, "bob@a.org", Some(3)),
+            ]
+        };
+        let found = |account: &str| {
+            FindRemoved {
+                account: account.to_owned(),
+            }
+            .select(all())
+            .map(|removed| removed.account)
+        };
+        assert_eq!(found("7").unwrap(), 7);
+        assert_eq!(found("Bob@a.org").unwrap(), 10, "the other one cannot be had any more");
+        assert!(found("ann@a.org").unwrap_err().starts_with("2 removed accounts"));
+        assert!(found("8").is_err() && found("eve@a.org").is_err());
+    }
 }

@@ -52,6 +52,36 @@ pub struct ChangeTeam {
     pub remove: TeamMembers,
 }
 
+/// Creates a team. Refused if a team of this name exists.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddTeam {
+    /// The name, which never changes.
+    pub name: String,
+    /// What the team is for.
+    pub description: Option<String>,
+    /// The addresses at which all members get mail.
+    pub addresses: Vec<String>,
+}
+
+/// Members of a team, as an administrator writes them.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NamedMembers {
+    /// The team.
+    pub name: String,
+    /// One address of each person.
+    pub addresses: Vec<String>,
+    /// The names of nested teams.
+    pub teams: Vec<String>,
+}
+
+/// Adds direct members to a team: all of them, or none. The call can be repeated.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AddTeamMembers(pub NamedMembers);
+
+/// Removes direct members from a team: all of them, or none. Refused if one of them is not a direct member.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RemoveTeamMembers(pub NamedMembers);
+
 /// Removes a team and its addresses. Its members' accounts stay.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RemoveTeam {

@@ -5,14 +5,15 @@ use admin_api::{
     SetAccountEnabled, SetPassword, SetQuota,
 };
 use cluster_directory::{
-    Account, AccountSummary, AddAddress as AddToAccount, DisableAccount, EnableAccount, Read,
+    Account, AccountSummary, AddAddress as AddToAccount, Directory, DisableAccount, EnableAccount, Read,
     RemoveAccount as RemoveFromDirectory, RemoveAddress as RemoveFromAccount, SetCredentials,
     SetQuota as SetQuotaInDirectory,
 };
 use mail_model::{AccountId, Secret};
+use mailstore::Mailstore;
 
-use super::CallContext;
 use super::failure::{ApiError, address, new_address};
+use super::{CallContext, weak_passwords};
 
 pub(super) async fn list(node: CallContext, call: ListAccounts) -> Result<Page<AccountRow>, ApiError> {
     let page = node.directory.accounts(call.after.map(AccountId), Read::Fresh).await?;
@@ -36,11 +37,12 @@ pub(super) fn row(node: &CallContext, summary: &AccountSummary) -> AccountRow {
 
 pub(super) async fn add(node: CallContext, call: AddAccount) -> Result<AccountCreated, ApiError> {
     let address = new_address(&call.address)?;
+    weak_passwords::check(&node.local.config, &call.password, &call.address).await?;
     let password = Secret::new(call.password.0);
     let (directory, store, auth) = (&node.directory, &node.store, &node.auth);
     let (account, group) = accounts::create(directory, store, auth, address, &password, call.quota_bytes).await?;
     // A concurrent policy change skips accounts that are still being created.
-    if let Err(error) = set_store_quota(&node, account).await {
+    if let Err(error) = set_store_quota(&node.directory, &node.store, account).await {
         tracing::warn!(%account, %error, "failed to apply the current quota policy to a new account");
     }
     tracing::info!(%account, %group, "account created");
@@ -78,6 +80,7 @@ pub(super) async fn set_password(node: CallContext, call: SetPassword) -> Result
             "until the switch the old server checks the password: change it there, or use holdfast account lock",
         ));
     }
+    weak_passwords::check(&node.local.config, &call.password, &call.address).await?;
     let credentials = node.auth.make_credentials(&Secret::new(call.password.0)).await?;
     let command = SetCredentials { account, credentials };
     node.directory.change(command).await?;
@@ -90,7 +93,7 @@ pub(super) async fn set_quota(node: CallContext, call: SetQuota) -> Result<Done,
     let quota_bytes = call.quota_bytes;
     let command = SetQuotaInDirectory { account, quota_bytes };
     node.directory.change(command).await?;
-    set_store_quota(&node, account).await?;
+    set_store_quota(&node.directory, &node.store, account).await?;
     tracing::info!(%account, ?quota_bytes, "quota set");
     Ok(Done {})
 }
@@ -113,13 +116,16 @@ pub(super) async fn remove_address(node: CallContext, call: RemoveAddress) -> Re
 }
 
 /// Copies the account's effective quota from the directory to its group.
-pub(super) async fn set_store_quota(node: &CallContext, account: AccountId) -> Result<(), ApiError> {
-    let directory = &node.directory;
+pub(super) async fn set_store_quota(
+    directory: &Directory,
+    store: &Mailstore,
+    account: AccountId,
+) -> Result<(), ApiError> {
     let policy = directory.policy(Read::Fresh).await?;
     let record = directory.account(account, Read::Fresh).await?;
     let record = record.ok_or_else(|| ApiError::refused("the account was removed meanwhile"))?;
     let quota = record.effective_quota(policy.default_quota_bytes);
-    let handle = node.store.account(account, record.group);
+    let handle = store.account(account, record.group);
     Ok(handle.set_quota(quota).await?)
 }
 

@@ -1,9 +1,9 @@
 //! Aliases and catch-all addresses.
 
-use admin_api::{AddAlias, AliasRow, Done, ListAliases, Page, RemoveAlias, SetCatchAll};
+use admin_api::{AddAlias, AliasRow, Done, FindAlias, ListAliases, Page, RemoveAlias, SetCatchAll};
 use cluster_directory::{
-    AddAlias as AddToDirectory, Read, RemoveAlias as RemoveFromDirectory, ResolveError, SetCatchAll as SetInDirectory,
-    Target,
+    AddAlias as AddToDirectory, AliasSummary, Read, RemoveAlias as RemoveFromDirectory, ResolveError,
+    SetCatchAll as SetInDirectory, Target,
 };
 use delivery::is_site;
 use mail_model::{Level, Mailbox};
@@ -17,18 +17,38 @@ pub(super) async fn list(node: CallContext, call: ListAliases) -> Result<Page<Al
     let page = node.directory.aliases(after, Read::Fresh).await?;
     let mut rows = Vec::with_capacity(page.rows.len());
     for summary in page.rows {
-        let mut targets = Vec::with_capacity(summary.targets.len());
-        for target in &summary.targets {
-            targets.push(format_target(&node, target).await?);
-        }
-        rows.push(AliasRow {
-            address: summary.address.to_string(),
-            targets,
-        });
+        rows.push(row(&node, summary).await?);
     }
     Ok(Page {
         rows,
         more: page.has_more,
+    })
+}
+
+/// The directory has no query for one alias, and a new query would need a new level.
+pub(super) async fn find(node: CallContext, call: FindAlias) -> Result<Option<AliasRow>, ApiError> {
+    let wanted = address(&call.address)?;
+    let mut after = None;
+    loop {
+        let page = node.directory.aliases(after, Read::Fresh).await?;
+        after = page.rows.last().map(|last| last.address.clone());
+        if let Some(summary) = page.rows.into_iter().find(|summary| summary.address == wanted) {
+            return row(&node, summary).await.map(Some);
+        }
+        if !page.has_more {
+            return Ok(None);
+        }
+    }
+}
+
+async fn row(node: &CallContext, summary: AliasSummary) -> Result<AliasRow, ApiError> {
+    let mut targets = Vec::with_capacity(summary.targets.len());
+    for target in &summary.targets {
+        targets.push(format_target(node, target).await?);
+    }
+    Ok(AliasRow {
+        address: summary.address.to_string(),
+        targets,
     })
 }
 

@@ -6,13 +6,13 @@ use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;
 
 use crate::dispatch::Handlers;
 use crate::failure::ApiError;
-use crate::limits::CARD_CALL_BYTES_MAX;
+use crate::limits::{CARD_CALL_BYTES_MAX, TEAM_CALL_BYTES_MAX};
 use crate::{
     CallContext, account_moves, accounts, aliases, announcements, applications, authority, backup, capacity,
-    certificates, check, config, contacts, deleted, deleted_cards, dkim, dns, domains, drain, events, filter_test,
-    groups, grow, import, index, inventory, ldap_source, lists, mailing_lists, migrate, moved, outbound, passwords,
-    persons, plan, policy, purge, queue, removed, resize, restore, scripts, send_as, sessions, shelves, shrink,
-    special_use, teams, trace, transfer, upgrade, usage,
+    certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domains, drain, events,
+    filter_test, groups, grow, import, index, inventory, ldap_source, lists, mailing_lists, migrate, moved, outbound,
+    passwords, patterns, persons, plan, policy, purge, queue, removed, resize, restore, scripts, send_as, sessions,
+    shelves, shrink, special_use, team_members, teams, trace, transfer, upgrade, usage,
 };
 
 pub(super) fn all() -> Handlers {
@@ -22,6 +22,7 @@ pub(super) fn all() -> Handlers {
         .call(config::check)
         .call(authority::get)
         .call(accounts::list)
+        .call(patterns::list)
         .call(accounts::add)
         .call(accounts::set_enabled)
         .call(accounts::remove)
@@ -54,8 +55,10 @@ pub(super) fn all() -> Handlers {
         .call(passwords::without_scram)
         .call(policy::get)
         .call(policy::set)
+        .call(default_quota::apply)
         .call(policy::set_detail)
         .call(teams::list)
+        .call(teams::add)
         .call(teams::change)
         .call(teams::remove)
         .call(mailing_lists::list)
@@ -95,12 +98,14 @@ pub(super) fn all() -> Handlers {
         .call(outbound::set_allowance)
         .call(outbound::list)
         .call(removed::list)
+        .call(removed::find)
         .call(removed::restore)
         .call(removed::erase)
         .call(domains::list)
         .call(domains::add)
         .call(domains::remove)
         .call(aliases::list)
+        .call(aliases::find)
         .call(aliases::add)
         .call(aliases::remove)
         .call(aliases::set_catch_all)
@@ -180,6 +185,8 @@ pub(super) fn all() -> Handlers {
         .call(announcements::list)
         .call(announcements::withdraw)
         .large_call(filter_test::try_message, CALL_BYTES_MAX + FILTER_TEST_BYTES_MAX / 3 * 4)
+        .large_call(team_members::add, TEAM_CALL_BYTES_MAX)
+        .large_call(team_members::remove, TEAM_CALL_BYTES_MAX)
         .large_call(contacts::change, CARD_CALL_BYTES_MAX)
         .binary_call(
             mail_transfer::protocol::PATH,

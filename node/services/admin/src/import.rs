@@ -20,13 +20,13 @@ use futures::{StreamExt, stream};
 use mail_model::{AccountId, Address, Domain, Level, Secret};
 use tokio::sync::Mutex;
 
-use super::CallContext;
 use super::accounts::{set_store_quota, summary};
 use super::aliases::{format_target, parse_members};
 use super::failure::{ApiError, address, new_address};
 use super::level::ensure_level;
 use super::limits::IMPORT_CONCURRENCY;
 use super::persons::{Difference, details};
+use super::{CallContext, weak_passwords};
 
 type Results = Vec<Result<ImportPlan, Failure>>;
 
@@ -156,6 +156,9 @@ impl Importer {
             None => None,
         };
         let hashed = self.hashed_password(row).await?;
+        if let Some(password) = row.password.as_ref().filter(|_| !plan.had_password) {
+            weak_passwords::check(&node.local.config, password, &row.address).await?;
+        }
         let quota_bytes = existing.as_ref().and_then(|stored| stored.quota_bytes);
         let is_disabled = existing
             .as_ref()
@@ -318,7 +321,7 @@ impl Importer {
         }
         // Also if the directory has the quota already: an earlier attempt may have stopped before this step.
         if changes.plan.is_new || row.quota.is_some() {
-            set_store_quota(node, account).await?;
+            set_store_quota(&node.directory, &node.store, account).await?;
         }
         let was_disabled = changes
             .existing

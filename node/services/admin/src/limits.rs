@@ -28,6 +28,18 @@ pub const MOVE_AUDIT_ATTEMPTS_MAX: usize = 10;
 /// Delay between those attempts.
 pub const MOVE_AUDIT_RETRY_DELAY: Duration = Duration::from_secs(2);
 
+/// Accounts whose groups get a new default quota concurrently.
+pub const DEFAULT_QUOTA_CONCURRENCY: usize = 32;
+/// A call that applies the default quota starts with no further account after this time. The caller then calls again.
+pub const DEFAULT_QUOTA_TIMEOUT: Duration = Duration::from_secs(30);
+/// Number of matching accounts after which a page of the accounts that match a pattern ends.
+pub const MATCH_ROWS_MAX: usize = 5_000;
+
+/// Largest call that adds or removes members of a team. It has room for the addresses of the largest team.
+pub const TEAM_CALL_BYTES_MAX: usize = 4 << 20;
+/// Addresses of such a call that are looked up concurrently.
+pub const TEAM_LOOKUP_CONCURRENCY: usize = 64;
+
 /// Members of a mailing list in one page.
 pub const LIST_MEMBER_ROWS_MAX: usize = 5_000;
 
@@ -54,6 +66,11 @@ const _: () = assert!(
     UNDELETE_STEPS_TIMEOUT.as_secs() + mailstore::limits::COMMAND_TIMEOUT.as_secs()
         < net::limits::ADMIN_REQUEST_TIMEOUT.as_secs()
 );
+const _: () = assert!(
+    DEFAULT_QUOTA_TIMEOUT.as_secs() + mailstore::limits::COMMAND_TIMEOUT.as_secs()
+        < net::limits::ADMIN_REQUEST_TIMEOUT.as_secs()
+);
+const _: () = assert!(64 * cluster_directory::limits::TEAM_ACCOUNTS_MAX < TEAM_CALL_BYTES_MAX);
 
 // The directory accepts every cluster that `holdfast init` plans.
 const _: () = assert!(cluster_config::limits::VERSION_1_ROWS_MAX == cluster_directory::limits::BOOTSTRAP_ROWS_MAX);
@@ -76,5 +93,6 @@ mail_model::limits_table!("node":
     NEW_SHELF_TIMEOUT as "NEW_SHELF_WITHIN", STARTUP_CHECK_TIMEOUT, IMPORT_CONCURRENCY,
     TRANSFER_AUDIT_INTERVAL, APPLICATION_PASSWORD_GROUPS, LIST_MEMBER_ROWS_MAX, CARD_CALL_BYTES_MAX,
     DELETED_CARDS_PER_CALL, ACCOUNT_MOVE_CONCURRENCY, MOVE_PROGRESS_TIMEOUT, MOVE_AUDIT_ATTEMPTS_MAX,
-    MOVE_AUDIT_RETRY_DELAY, QUEUED_MAIL_TIMEOUT, QUEUED_MAIL_POLL_INTERVAL,
+    MOVE_AUDIT_RETRY_DELAY, QUEUED_MAIL_TIMEOUT, QUEUED_MAIL_POLL_INTERVAL, DEFAULT_QUOTA_CONCURRENCY,
+    DEFAULT_QUOTA_TIMEOUT, MATCH_ROWS_MAX, TEAM_CALL_BYTES_MAX, TEAM_LOOKUP_CONCURRENCY,
 );

@@ -22,6 +22,9 @@ pub(super) async fn forward(node: CallContext, call: SetForwarding) -> Result<Do
 }
 
 pub(super) async fn set_allowance(node: CallContext, call: SetAllowance) -> Result<Done, ApiError> {
+    call.allowance
+        .map_or(Ok(()), Allowance::check)
+        .map_err(ApiError::refused)?;
     let (account, _) = find_person(&node, &call.address).await?;
     let allowance = call
         .allowance

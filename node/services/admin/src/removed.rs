@@ -1,14 +1,14 @@
 //! Removed accounts: lists those that still have mail, restores them, or erases them early.
 
-use admin_api::{AccountCreated, Done, EraseAccount, ListRemoved, Page, RemovedRow, RestoreAccount};
+use admin_api::{AccountCreated, Done, EraseAccount, FindRemoved, ListRemoved, Page, RemovedRow, RestoreAccount};
 use cluster_directory::{BeginErasure, Read, RemovedSummary, RestoreAccount as RestoreInDirectory};
 use mail_model::{AccountId, Secret};
 use mailstore::Rejection;
 use mailstore::front::Freshness;
 
-use super::CallContext;
 use super::accounts::set_store_quota;
 use super::failure::ApiError;
+use super::{CallContext, weak_passwords};
 
 pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<RemovedRow>, ApiError> {
     let after = call.after.map(AccountId);
@@ -32,9 +32,21 @@ pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<Re
     })
 }
 
+pub(super) async fn find(node: CallContext, call: FindRemoved) -> Result<RemovedRow, ApiError> {
+    let mut rows: Vec<RemovedRow> = Vec::new();
+    loop {
+        let after = rows.last().map(|last| last.account);
+        let page = list(node.clone(), ListRemoved { after }).await?;
+        rows.extend(page.rows);
+        if !page.more {
+            return call.select(rows).map_err(ApiError::refused);
+        }
+    }
+}
+
 pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<AccountCreated, ApiError> {
     let account = AccountId(call.account);
-    let record = find(&node, account).await?.record;
+    let record = by_id(&node, account).await?.record;
     let (group, is_list) = (record.group, record.is_list);
     // An account whose creation never finished has no mailboxes to restore.
     let lookup = node.store.account(account, group).quota(Freshness::Latest).await;
@@ -44,9 +56,12 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
             _ => error.into(),
         });
     }
-    let credentials = match is_list {
-        true => Vec::new(),
-        false => node.auth.make_credentials(&Secret::new(call.password.0)).await?,
+    let credentials = if is_list {
+        Vec::new()
+    } else {
+        let address = record.addresses().next().map(ToString::to_string).unwrap_or_default();
+        weak_passwords::check(&node.local.config, &call.password, &address).await?;
+        node.auth.make_credentials(&Secret::new(call.password.0)).await?
     };
     let command = RestoreInDirectory { account, credentials };
     node.directory.change(command).await?;
@@ -54,7 +69,7 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
         super::mailing_lists::wake(&node, account, group).await;
     }
     // The policy may have changed since the account was removed.
-    set_store_quota(&node, account).await?;
+    set_store_quota(&node.directory, &node.store, account).await?;
     tracing::info!(%account, "account restored");
     Ok(AccountCreated {
         account: account.0,
@@ -73,7 +88,7 @@ pub(super) async fn erase(node: CallContext, call: EraseAccount) -> Result<Done,
     Ok(Done {})
 }
 
-async fn find(node: &CallContext, account: AccountId) -> Result<RemovedSummary, ApiError> {
+async fn by_id(node: &CallContext, account: AccountId) -> Result<RemovedSummary, ApiError> {
     let previous_id = account.0.checked_sub(1).map(AccountId);
     let page = node.directory.removed_accounts(previous_id, Read::Fresh).await?;
     let found = page.rows.into_iter().find(|removed| removed.account == account);

@@ -2,11 +2,11 @@
 //!
 //! A call changes the team first and its addresses afterwards. Repeating an interrupted call completes it.
 
-use admin_api::{ChangeTeam, Done, ListTeams, Page, RemoveTeam, TeamMembers, TeamRow};
+use admin_api::{AddTeam, ChangeTeam, Done, ListTeams, Page, RemoveTeam, TeamMembers, TeamRow};
 use cluster_directory::limits::TEAM_ADDRESSES_MAX;
 use cluster_directory::text::{checked_text, entry_name};
 use cluster_directory::{
-    AddAlias, ChangeTeam as ChangeInDirectory, Identifier, Members, Read, Rejection, RemoveAlias,
+    AddAlias, ChangeTeam as ChangeInDirectory, Directory, Identifier, Members, Read, Rejection, RemoveAlias,
     RemoveTeam as RemoveFromDirectory, Target, TeamSummary,
 };
 use mail_model::{AccountId, Address};
@@ -45,12 +45,69 @@ fn members(members: &TeamMembers) -> Result<Members, ApiError> {
     })
 }
 
+/// Looks up a team. Like LDAP, it ignores the case of all letters; the directory ignores only the case of ASCII letters.
+async fn look_up(directory: &Directory, text: &str) -> Result<Option<TeamSummary>, ApiError> {
+    let name = entry_name(text)?;
+    let found = directory.team(&name, Read::Fresh).await?;
+    if found.is_some() || name.is_ascii() {
+        return Ok(found);
+    }
+    let wanted = name.to_lowercase();
+    let mut after = None;
+    loop {
+        let page = directory.teams(after, Read::Fresh).await?;
+        after = page.rows.last().map(|last| last.team.name.clone());
+        let found = page.rows.into_iter().find(|row| row.team.name.to_lowercase() == wanted);
+        if found.is_some() || !page.has_more {
+            return Ok(found);
+        }
+    }
+}
+
+/// Looks up a team that has to exist.
+pub(super) async fn find(directory: &Directory, name: &str) -> Result<TeamSummary, ApiError> {
+    let found = look_up(directory, name).await?;
+    found.ok_or_else(|| ApiError::refused(Rejection::NoSuchTeam { name: name.to_owned() }))
+}
+
+pub(super) async fn add(node: CallContext, call: AddTeam) -> Result<Done, ApiError> {
+    create(&node.directory, call).await
+}
+
+async fn create(directory: &Directory, call: AddTeam) -> Result<Done, ApiError> {
+    if look_up(directory, &call.name).await?.is_some() {
+        return Err(ApiError::refused(format_args!(
+            "the team {:?} exists already: holdfast team set changes it",
+            call.name
+        )));
+    }
+    let change = ChangeTeam {
+        name: call.name,
+        creates: true,
+        description: call.description,
+        addresses: Some(call.addresses),
+        ..ChangeTeam::default()
+    };
+    save(directory, change).await
+}
+
 pub(super) async fn change(node: CallContext, call: ChangeTeam) -> Result<Done, ApiError> {
-    let (name, uuid) = (entry_name(&call.name)?, parse_uuid(call.uuid.as_deref())?);
-    let before = node.directory.team(&name, Read::Fresh).await?;
+    save(&node.directory, call).await
+}
+
+async fn save(directory: &Directory, call: ChangeTeam) -> Result<Done, ApiError> {
+    let uuid = parse_uuid(call.uuid.as_deref())?;
+    let (name, before) = if call.creates {
+        let name = entry_name(&call.name)?;
+        let before = directory.team(&name, Read::Fresh).await?;
+        (name, before)
+    } else {
+        let before = find(directory, &call.name).await?;
+        (before.team.name.clone(), Some(before))
+    };
     let current = before.map(|summary| summary.addresses).unwrap_or_default();
     let wanted = match &call.addresses {
-        Some(texts) => available_addresses(&node, texts, &current).await?,
+        Some(texts) => available_addresses(directory, texts, &current).await?,
         None => current.clone(),
     };
     let description = call.description.as_deref();
@@ -62,10 +119,10 @@ pub(super) async fn change(node: CallContext, call: ChangeTeam) -> Result<Done, 
         add: members(&call.add)?,
         source: None,
     };
-    node.directory.change(command).await?;
+    directory.change(command).await?;
     tracing::info!(team = name, "team changed");
     let has_changed = call.creates || description.is_some() || [call.add, call.remove] != <[TeamMembers; 2]>::default();
-    let result = replace_addresses(&node, &name, &current, &wanted).await;
+    let result = replace_addresses(directory, &name, &current, &wanted).await;
     result.map_err(|error| match has_changed {
         true => ApiError::uncertain(format_args!("the team is saved, but not its addresses: {error}")),
         false => error,
@@ -75,7 +132,7 @@ pub(super) async fn change(node: CallContext, call: ChangeTeam) -> Result<Done, 
 
 /// Parses the addresses that a team is to have, and refuses those that lead elsewhere or are not in a domain of the cluster.
 async fn available_addresses(
-    node: &CallContext,
+    directory: &Directory,
     texts: &[String],
     current: &[Address],
 ) -> Result<Vec<Address>, ApiError> {
@@ -88,13 +145,13 @@ async fn available_addresses(
         .iter()
         .map(|text| new_address(text))
         .collect::<Result<Vec<_>, _>>()?;
-    let domains = node.directory.domain_names(Read::Fresh).await?;
+    let domains = directory.domain_names(Read::Fresh).await?;
     for address in addresses.iter().filter(|address| !current.contains(address)) {
         let domain = address.domain().clone();
         if !domains.contains(&domain) {
             return Err(ApiError::refused(Rejection::NoSuchDomain { domain }));
         }
-        let owner = node.directory.owner(Identifier::Address(address.clone()), Read::Fresh);
+        let owner = directory.owner(Identifier::Address(address.clone()), Read::Fresh);
         if owner.await?.is_some() {
             return Err(ApiError::refused(format_args!(
                 "{address} belongs to an account, an alias or another team"
@@ -105,14 +162,14 @@ async fn available_addresses(
 }
 
 async fn replace_addresses(
-    node: &CallContext,
+    directory: &Directory,
     team: &str,
     current: &[Address],
     wanted: &[Address],
 ) -> Result<(), ApiError> {
     let targets = || vec![Target::Team(team.to_owned())];
     for address in wanted.iter().filter(|address| !current.contains(address)).cloned() {
-        node.directory
+        directory
             .change(AddAlias {
                 address,
                 targets: targets(),
@@ -120,7 +177,7 @@ async fn replace_addresses(
             .await?;
     }
     for address in current.iter().filter(|address| !wanted.contains(address)).cloned() {
-        node.directory
+        directory
             .change(RemoveAlias {
                 address,
                 targets: targets(),
@@ -131,17 +188,58 @@ async fn replace_addresses(
 }
 
 pub(super) async fn remove(node: CallContext, call: RemoveTeam) -> Result<Done, ApiError> {
-    let name = entry_name(&call.name)?;
-    let Some(summary) = node.directory.team(&name, Read::Fresh).await? else {
-        return Err(ApiError::refused(Rejection::NoSuchTeam { name }));
-    };
+    let summary = find(&node.directory, &call.name).await?;
+    let name = summary.team.name.clone();
     if let Some(parent) = summary.parent {
         return Err(ApiError::refused(format_args!(
             "the team is a member of {parent:?}: first run holdfast team member remove {parent:?} --team {name:?}"
         )));
     }
-    replace_addresses(&node, &name, &summary.addresses, &[]).await?;
+    replace_addresses(&node.directory, &name, &summary.addresses, &[]).await?;
     node.directory.change(RemoveFromDirectory { name }).await?;
     tracing::info!(team = summary.team.name, "team removed");
     Ok(Done {})
+}
+
+#[cfg(test)]
+mod tests {
+    use node_testing::node_at_ldap_level;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn name_in_another_case_is_the_same_team() {
+        let node = node_at_ldap_level(0).await;
+        let directory = &node.services.directory;
+        let new_team = |name: &str| AddTeam {
+            name: name.to_owned(),
+            description: None,
+            addresses: Vec::new(),
+        };
+        let set_address = |name: &str| ChangeTeam {
+            name: name.to_owned(),
+            addresses: Some(vec!["doctors@demo.test".to_owned()]),
+            ..ChangeTeam::default()
+        };
+        create(directory, new_team("Ärzte Nord")).await.unwrap();
+        for name in ["Ärzte NORD", " ärzte  nord", "A\u{308}rzte\u{a0}Nord"] {
+            let refusal = create(directory, new_team(name)).await.unwrap_err();
+            assert_eq!(
+                refusal.to_string(),
+                format!("the team {name:?} exists already: holdfast team set changes it")
+            );
+        }
+
+        save(directory, set_address("ärzte nord")).await.unwrap();
+        let teams = directory.teams(None, Read::Fresh).await.unwrap().rows;
+        assert_eq!(teams.len(), 1);
+        assert_eq!(teams[0].team.name, "Ärzte Nord");
+        assert_eq!(teams[0].addresses, [Address::new("doctors@demo.test").unwrap()]);
+
+        let refusal = save(directory, set_address("Ärzte Süd")).await.unwrap_err();
+        assert_eq!(
+            refusal.to_string(),
+            "there is no team \"Ärzte Süd\": holdfast team list shows all"
+        );
+    }
 }
