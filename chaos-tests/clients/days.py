@@ -4,6 +4,7 @@ Whoever adds something that is stored has somebody do it here.
 """
 
 import imaplib
+import json
 import poplib
 import re
 import smtplib
@@ -25,6 +26,8 @@ POSTMASTER = "postmaster@demo.test"
 # Café and 日本語 are in modified UTF-7 (RFC 3501, section 5.1.3).
 QUOTES = 'with \\\\ and \\"quotes\\"'
 FOLDERS = ["Work/2026/Caf&AOk-", "&ZeVnLIqe-", QUOTES, "Sent Items", "Trips/Rome/Photos", "Gone", "Again"]
+CARD = "BEGIN:VCARD\r\nVERSION:3.0\r\nUID:{0}\r\nFN:{1}\r\nEMAIL:{0}@far.example\r\nX-KEPT:as it is\r\nEND:VCARD\r\n"
+LIST = "news@demo.test"
 
 # Line ends stay as they are: this matches none.
 imaplib.MapCRLF = re.compile(b"(?!)")
@@ -75,6 +78,11 @@ def first(demo):
         ok(server.select("INBOX"))
         ok(server.copy("1:4", "Archive"))
         ok(server.store("2:5", "+FLAGS", r"(\Seen $MDNSent)"))
+    with imap(demo, 1, DORA) as server:
+        # A mailbox gets an index from 32 messages on.
+        for number in range(33):
+            text = f"Subject: note {number}\r\n\r\nOf {('comets', 'quasars', 'pulsars')[number % 3]}.\r\n"
+            ok(server.append("Archive", None, None, text.encode()))
 
 
 def second(demo):
@@ -167,6 +175,14 @@ def last(demo):
         demo.tool("team add lab --address lab@demo.test")
         demo.tool(f"team member add lab {ANN} --team staff")
         demo.tool("ldap application add wiki")
+    if demo.knows("contacts import"):
+        demo.tool(f"contacts import {ANN} -", CARD.format("fay", "Fay Müller") + CARD.format("gus", "Gus"))
+        # Undoing an import leaves a deleted card.
+        imported = json.loads(demo.tool(f"contacts import {ANN} - --book Work --json", CARD.format("hal", "Hal")))
+        demo.tool(f"contacts undo {ANN} {imported['import_ms']}")
+    if demo.knows("mailing-list create"):
+        demo.tool(f"mailing-list create {LIST} --owner {POSTMASTER}")
+        demo.tool(f"mailing-list member add {LIST} {CID} fay@far.example")
     if demo.knows("list show"):
         demo.tool("list deny 198.51.100.0/24 --comment flood")
         demo.tool(f"list junk offers.example --for {ANN}")
@@ -186,6 +202,9 @@ def last(demo):
             demo.tool("backup stop")
     demo.tool(f"account disable {LOCKED}")
     demo.tool(f"account remove {LEAVER}")
+    if demo.knows("index status"):
+        [index] = demo.told("index status --wait")
+        assert all(any(shelf["bytes"] for shelf in node["shelves"]) for node in index["nodes"]), index
 
 
 def deliver(server, to, name):

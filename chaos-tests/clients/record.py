@@ -20,6 +20,7 @@ import tempfile
 import days
 from remember import remember
 from rig.demo import BASE_PORT, Demo
+from rig.mail import ok
 
 RELEASED = pathlib.Path(__file__).parent.parent / "released"
 # What would go after a while is kept for as long as can be: ten years.
@@ -29,7 +30,7 @@ ADMINISTRATOR = {
     "policy show": [],
     "domain list": [],
     "alias list": [],
-    "account list": [],
+    "account list": ["last_login_ms"],
     "account list --removed": [],
     "events --after 0": [],
     "trace @ --limit 1000": ["detail", "detail_by_name"],
@@ -39,7 +40,14 @@ ADMINISTRATOR = {
     "list show --all": [],
     f"sieve list {days.ANN}": [],
     f"sieve list {days.BOB}": [],
+    f"contacts list {days.ANN}": [],
+    f"contacts deleted {days.ANN}": [],
+    f"mailing-list member list {days.LIST}": [],
 }
+# These commands print what a user has stored.
+EXPORTS = [f"sieve get {days.ANN} rules", f"contacts export {days.ANN}"]
+# Searches in Dora's Archive. A release that has an index answers them from it.
+SEARCHES = ["SUBJECT 2", "TEXT comet", "NOT BODY quasars"]
 # Logs tell of the machine; the others are of a running process.
 LEFT_OUT = ["log", "LOG*", "pid", "demo.lock"]
 
@@ -53,6 +61,17 @@ def facts(demo):
             if row.get("number", 0) is not None:
                 row = {key: value for key, value in row.items() if key not in changing}
                 yield f"holdfast {command} {json.dumps(row)}"
+    for command in filter(demo.knows, EXPORTS):
+        yield f"export {json.dumps([command, demo.tool(command).splitlines()])}"
+
+
+def searches(demo):
+    """The UIDs that each search finds."""
+    with days.imap(demo, 2, days.DORA) as server:
+        ok(server.select("Archive", readonly=True))
+        for query in SEARCHES:
+            [uids] = ok(server.uid("SEARCH", query))
+            yield f"search {json.dumps([days.DORA, 'Archive', query, uids.decode()])}"
 
 
 def record(programs, name, base_port):
@@ -73,6 +92,7 @@ def record(programs, name, base_port):
             days.second(demo)
         with demo.running():
             remembered = list(remember(demo.port(2, 143), demo.port(2, 110), days.PASSWORD, days.PEOPLE))
+            remembered += searches(demo)
             days.last(demo)
             remembered = [*facts(demo), *remembered]
         left_out = [f"--exclude={name}" for name in LEFT_OUT]
