@@ -33,7 +33,9 @@ def fill(source):
 
 
 def sync(demo, *options, status=0):
-    return demo.tool_json("ldap", "sync", *options, status=status)
+    report = demo.tool_json("ldap", "sync", *options, status=status)
+    demo.wait_until_applied()
+    return report
 
 
 def accounts(demo):

@@ -67,6 +67,7 @@ def upload_rules(demo, work):
     assert "Grüße" in copy.read_text()
     stored = subprocess.run(demo.command("sieve", "get", ANN), stdout=subprocess.PIPE).stdout
     assert stored == good.read_bytes(), stored
+    demo.wait_until_applied()
 
 
 def kill_nodes_during_delivery(demo):
@@ -98,6 +99,7 @@ def kill_nodes_during_delivery(demo):
 def use_account_page(demo):
     post_account_form(demo, EVE, f"action=forward&forward_to={BOB}&keeps_copy=on")
     demo.tool(f"account vacation {EVE} --subject Away --text Soon.")
+    demo.wait_until_applied()
     assert "It is <strong>on</strong>" in post_account_form(demo, EVE, "")
     send(demo, 2, CID, EVE, "question")
     until("the copy and the reply arrive", lambda: subjects(demo, BOB)["question"] and subjects(demo, CID)["Away"])

@@ -47,6 +47,7 @@ def set_up_second_factor(demo):
     assert len(set(recovery_codes)) == 10, recovery_codes
     assert has_second_factor(demo)
     browser.submit("You are signed out.", action="sign-out")
+    demo.wait_until_applied()
     return key, recovery_codes
 
 
@@ -103,6 +104,7 @@ def restore_deleted_mail(demo, browser, password):
 
 def end_sessions(demo, browser, recovery_codes):
     def sign_in_again(password=PASSWORD):
+        demo.wait_until_applied()
         browser.reload(SIGN_IN_PAGE)
         browser.sign_in(CODE_PAGE, password)
         browser.type_code(ACCOUNT_PAGE, recovery_codes.pop())
@@ -120,6 +122,7 @@ def end_sessions(demo, browser, recovery_codes):
 
 def remove_second_factor(demo):
     demo.tool_json("account", "second-factor", "remove", ANN)
+    demo.wait_until_applied()
     assert not has_second_factor(demo)
     Browser(demo, 3).sign_in(ACCOUNT_PAGE, NEW_PASSWORD)
     assert imap_answer(demo, NEW_PASSWORD) == "OK"

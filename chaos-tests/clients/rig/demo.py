@@ -163,6 +163,18 @@ class Demo:
         """Whether this release of the tool has a command."""
         return self.run(*command.split(), "--help").returncode == 0
 
+    def wait_until_applied(self) -> None:
+        """Waits until every running replica has applied all acknowledged changes.
+
+        Delivery and login read the node's own replica, which may be behind, even at the node that took the change.
+        """
+
+        def is_applied() -> bool:
+            groups = json.loads(self.attempt("status").stdout)["groups"]
+            return all(row["state"] == "down" or row["lag"] == 0 for group in groups for row in group["replicas"])
+
+        until("every replica has applied the committed log", is_applied)
+
     def wait_for_event(self, kind: str) -> None:
         until(f"{kind} is logged", lambda: any(event["kind"] == kind for event in self.told("events --after 0")))
 

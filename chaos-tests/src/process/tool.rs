@@ -77,6 +77,22 @@ impl Cluster {
         });
     }
 
+    /// Waits until every running replica has applied all acknowledged changes.
+    ///
+    /// A change is acknowledged once a quorum has it, but delivery and login read the node's own replica, which may be behind.
+    /// That includes the node that took the change. Call this between a change and a session that must see its effect.
+    ///
+    /// # Panics
+    /// On a timeout.
+    pub fn wait_until_applied(&self) {
+        let has_applied = |replica: &Value| replica["state"] == "down" || replica["lag"] == 0;
+        let is_applied = |group: &Value| group["replicas"].as_array().expect("a list").iter().all(has_applied);
+        wait_for("every replica has applied the committed log", || {
+            let (status, _) = self.status();
+            status["groups"].as_array()?.iter().all(is_applied).then_some(())
+        });
+    }
+
     /// Scrubs a shelf and waits until that is done. Damaged data has then been replaced, individually or as a whole.
     ///
     /// # Panics

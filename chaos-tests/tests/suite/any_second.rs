@@ -220,6 +220,7 @@ fn run_scenario(cluster: &mut Cluster, load: &Load) -> (Vec<Range<u64>>, u64) {
     let (paused, began) = (load.pause(), now_ms());
     tool_stdout(cluster, &["account", "remove", USERS[1]]);
     tool_stdout(cluster, &["account", "add", USERS[1], "--password-stdin"]);
+    cluster.wait_until_applied();
     for history in load.ledger().histories.iter_mut().filter(|history| history.user == 1) {
         let from = history.expunged.as_ref().map_or(began, |expunged| expunged.start);
         let until = history.expunged.as_ref().map_or(u64::MAX, |expunged| expunged.end);

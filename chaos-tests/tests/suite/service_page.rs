@@ -65,6 +65,7 @@ fn assert_contains_all(text: &str, parts: &[&str]) {
 
 fn autoconfig_serves_settings_without_revealing_accounts(cluster: &Cluster) {
     tool(cluster, &["domain", "add", "second.test"], 0);
+    cluster.wait_until_applied();
     let imaps = cluster.port(1, 993);
     let autoconfig = |address: &str| {
         let host = format!("Host: autoconfig.{}", address.split_once('@').expect("an address").1);
@@ -122,6 +123,7 @@ fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, 
     assert_contains_all(&tool(cluster, &["selftest"], 0), &["on site only", "leads to TLS"]);
     tool(cluster, &["announce", "\u{1b}[2J"], 1);
     tool(cluster, &["announce", HOSTILE_TEXT], 0);
+    cluster.wait_until_applied();
     network.refuse(cluster.port(2, 993));
     let page = curl(cluster, &["-i", "--http2", &url(cluster, 1, "/")]);
     let finding = format!("Port {} of server n2: the connection is refused.", cluster.port(2, 993));
@@ -152,6 +154,7 @@ fn the_page_shows_a_blocked_port_and_an_announcement_as_text(cluster: &Cluster, 
     network.heal();
     tool(cluster, &["announce", "--withdraw", "1"], 0);
     tool(cluster, &["announce", "--withdraw", "1"], 1);
+    cluster.wait_until_applied();
     assert!(!curl(cluster, &[&url(cluster, 1, "/")]).contains("alert(1)"));
 }
 

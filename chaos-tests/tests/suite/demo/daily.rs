@@ -46,6 +46,7 @@ fn fill_a_mailbox(demo: &Cluster) {
     session.append("Sent", "", &[b'x'; 8_192], true).unwrap();
     session.log_out().unwrap();
     run(demo, &["account", "quota", BOB, "4K"], 0);
+    demo.wait_until_applied();
     let sizes = run(demo, &["account", "list", "--by-size"], 0);
     assert!(
         sizes.starts_with("bob@demo.test\t8.0 KiB\t4.0 KiB\t200%\t1\t"),
@@ -84,9 +85,11 @@ fn restore_deleted_folder(demo: &Cluster) {
     tool("mailbox forget bob@demo.test --subject secret", 0);
 
     tool("account quota bob@demo.test 1K", 0);
+    demo.wait_until_applied();
     tool("mailbox undelete bob@demo.test --folder Board", 1);
     tool("mailbox undelete bob@demo.test --from ann@ --over-quota", 0);
     tool("account quota bob@demo.test none", 0);
+    demo.wait_until_applied();
     bob.select("Board").unwrap();
     bob.idle().unwrap();
     tool("mailbox undelete bob@demo.test --folder Board", 0);
@@ -118,6 +121,7 @@ fn retry_and_remove(demo: &Cluster) {
     run(demo, &["queue", "remove", id], 1);
     assert!(run(demo, &["trace", id], 0).contains("an administrator removed it from the queue"));
     run(demo, &["account", "quota", BOB, "none"], 0);
+    demo.wait_until_applied();
     run(demo, &["queue", "retry"], 0);
     // Ann has both messages and the notice. Bob has his own message and one of the two.
     for (name, messages) in [(ANN, 3), (BOB, 2)] {

@@ -57,6 +57,7 @@ fn people_are_imported_exported_locked_and_referred_to_their_new_address() {
     let options = ["--generate-passwords", &passwords, "--must-change-password"];
     assert_eq!(import(&people, &options), json!([0, 1, 2]));
     assert_eq!(import(&people, &options), json!([0, 0, 3]));
+    demo.wait_until_applied();
     let generated = fs::read_to_string(&passwords).unwrap();
     let (_, max_password) = generated.trim_end().split_once("max@demo.test,").unwrap();
     assert_eq!(login_error(&demo, "noether@demo.test", "long secret of ida"), "");
@@ -69,6 +70,7 @@ fn people_are_imported_exported_locked_and_referred_to_their_new_address() {
     assert!(!run(&demo, &["--json", "events"], 0).contains("long secret"));
 
     run(&demo, &["account", "lock", "ida@demo.test"], 0);
+    demo.wait_until_applied();
     assert!(login_error(&demo, "ida@demo.test", "long secret of ida").contains("[CONTACTADMIN]"));
     assert_eq!(delivery_error(&demo, "ida@demo.test"), "");
 
@@ -84,6 +86,7 @@ fn people_are_imported_exported_locked_and_referred_to_their_new_address() {
 
     run(&demo, &["account", "moved", "old@demo.test", "old@example.net"], 0);
     run(&demo, &["account", "remove", "old@demo.test"], 0);
+    demo.wait_until_applied();
     let refusal = delivery_error(&demo, "old@demo.test");
     assert!(
         refusal.contains("551 5.1.6 the recipient has moved, please try <old@example.net>"),
