@@ -224,9 +224,17 @@ fn levels_of(name: &str) -> Vec<Level> {
     (first..=last.0).map(Level).collect()
 }
 
-fn replay_at_its_levels(name: &str, log: &Log) -> String {
+/// The first and the last level at which a log is valid. A change that begins at some level is still in effect at the last.
+fn outer_levels_of(name: &str) -> Vec<Level> {
+    let levels = levels_of(name);
+    let mut outer = vec![levels[0], levels[levels.len() - 1]];
+    outer.dedup();
+    outer
+}
+
+fn replay_at_levels(name: &str, log: &Log, levels: Vec<Level>) -> String {
     let replay = |level| replay::replay(&format!("{name} at level {level}"), log, level);
-    levels_of(name).into_iter().map(replay).collect()
+    levels.into_iter().map(replay).collect()
 }
 
 fn logs() -> impl Iterator<Item = (&'static str, Log)> {
@@ -241,11 +249,11 @@ fn logs() -> impl Iterator<Item = (&'static str, Log)> {
     })
 }
 
-#[test]
-fn golden_logs_replay_with_identical_effects() {
+/// Replays each log at the levels that `levels` gives for its name.
+fn assert_identical_effects(levels: fn(&str) -> Vec<Level>) {
     let reports: Vec<String> = std::thread::scope(|scope| {
         let replays: Vec<_> = logs()
-            .map(|(name, log)| scope.spawn(move || replay_at_its_levels(name, &log)))
+            .map(|(name, log)| scope.spawn(move || replay_at_levels(name, &log, levels(name))))
             .collect();
         replays
             .into_iter()
@@ -257,6 +265,16 @@ fn golden_logs_replay_with_identical_effects() {
         report.is_empty(),
         "replicas of this program and of the one that wrote these logs would differ:\n{report}"
     );
+}
+
+#[test]
+fn golden_logs_replay_with_identical_effects() {
+    assert_identical_effects(outer_levels_of);
+}
+
+#[test]
+fn golden_logs_replay_at_every_level() {
+    assert_identical_effects(levels_of);
 }
 
 /// Catches a table that was declared for the group, although each of its keys names an account.
@@ -390,7 +408,7 @@ fn every_script_has_its_log() {
 fn record(name: &str, machine: Machine, script: fn(&mut Recorder)) {
     let log = Recorder::record(machine, levels_of(name)[0], script);
     assert_eq!(
-        replay_at_its_levels(name, &log),
+        replay_at_levels(name, &log, levels_of(name)),
         "",
         "the same log gives the same state"
     );

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use mail_model::{AccountId, Level, LogIndex};
 
-use super::log::{Entry, Machine};
+use super::log::{Entry, Log, Machine, Rows};
 use super::{levels_of, logs};
 use crate::command::{AnyCommand, ChangeMove, MoveStep, UploadPiece};
 use crate::query::{CheckAccount, CheckBodies, GetBody, GetHolding, GetMissingBodies, GetMovePage, MovedBody};
@@ -202,10 +202,19 @@ fn move_during(name: &str, entries: &[&Entry]) -> BTreeSet<u8> {
     groups.finish(name)
 }
 
-#[test]
-fn every_kind_of_row_moves_with_its_account_while_the_account_changes() {
+/// Whether the large steps of a log change over 20,000 rows. Such logs take most of the time, and fill no table of their own.
+fn is_bulk(log: &Log) -> bool {
+    let large_steps = log.steps.iter().filter_map(|step| match step.changes.rows {
+        Rows::Many { count, .. } => Some(count),
+        Rows::Few(_) => None,
+    });
+    large_steps.sum::<u64>() > 20_000
+}
+
+/// Moves the accounts of the selected mail logs, and returns the tables that had rows.
+fn move_during_logs(is_selected: impl Fn(&Log) -> bool) -> BTreeSet<u8> {
     let mut moved_tables = BTreeSet::new();
-    for (name, log) in logs().filter(|(_, log)| matches!(log.machine, Machine::Mail)) {
+    for (name, log) in logs().filter(|(_, log)| matches!(log.machine, Machine::Mail) && is_selected(log)) {
         let entries = log.steps.iter().flat_map(|step| &step.entries);
         let entries = Vec::from_iter(entries.take_while(|entry| !interferes(entry)).take(300));
         // Most logs delete at their end what they have added.
@@ -217,6 +226,17 @@ fn every_kind_of_row_moves_with_its_account_while_the_account_changes() {
             moved_tables.extend(move_during(name, &entries[..length]));
         }
     }
+    moved_tables
+}
+
+#[test]
+fn accounts_with_many_rows_move_while_they_change() {
+    assert!(move_during_logs(is_bulk).contains(&AccountTable::Hot.prefix()));
+}
+
+#[test]
+fn every_kind_of_row_moves_with_its_account_while_the_account_changes() {
+    let moved_tables = move_during_logs(|log| !is_bulk(log));
     let of_move = [AccountTable::MovedBody, AccountTable::ChangedKey];
     let own = AccountTable::ALL.iter().filter(|table| !of_move.contains(table));
     let all = BTreeSet::from_iter(own.map(|table| table.prefix()).chain(tables::TIME_INDEXES));
