@@ -1,20 +1,22 @@
 //! Checks that this release fully reads the data that earlier releases stored, and continues to work with it, both at the earlier
-//! release's level and at the highest level. `chaos-tests/released` has an archive of each release, and next to each archive a
+//! release's level and at the highest level. `chaos-tests/released` has archives of some releases, and next to each archive a
 //! record of what users and the administrator could see (`chaos-tests/clients/record.py`).
 
 mod backups;
+mod described;
 mod rebuilt;
 mod recorded;
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::{Command, ExitStatus, Output};
+use std::process::{ExitStatus, Output};
 use std::thread;
 
 use chaos_tests::clients::{Endpoint, Python};
 use chaos_tests::process::Cluster;
 use chaos_tests::process::client::{Appended, ClientError, Imap, Pop3, Smtp, SmtpProtocol, retry_while_temporary};
+use chaos_tests::sending::Receiver;
 use cluster_config::Inventory;
 use mail_model::Level;
 use serde_json::Value;
@@ -102,6 +104,24 @@ fn assert_mail_intact(cluster: &Cluster, accounts: &BTreeSet<&str>, facts: &BTre
     });
 }
 
+/// Checks that scripts and cards have their recorded text, and that each node's searches find the recorded messages.
+fn assert_exports_and_searches(cluster: &Cluster, recorded: &Recorded) {
+    for (command, lines) in &recorded.exports {
+        let output = cluster.tool(&Vec::from_iter(command.split(' ')));
+        assert_success(&output);
+        let text = String::from_utf8_lossy(&output.stdout);
+        assert_eq!(Vec::from_iter(text.lines()), *lines, "{command}");
+    }
+    for node in cluster.nodes() {
+        for [account, mailbox, query, uids] in &recorded.searches {
+            let mut session = Imap::log_in(cluster.port(node, 143), account, PASSWORD).expect("it lets in");
+            session.untagged(&format!("EXAMINE {mailbox}")).expect("it is there");
+            let found = session.untagged(&format!("UID SEARCH {query}")).expect("a result");
+            assert_eq!(found.trim_end(), format!("* SEARCH {uids}"), "n{node}: {query}");
+        }
+    }
+}
+
 /// Checks that disabled and removed accounts cannot log in, then reinstates them and checks that they can.
 fn reinstate_accounts(cluster: &Cluster, recorded: &Recorded) {
     let address = |row: &Value| row["addresses"][0].as_str().expect("an address").to_owned();
@@ -120,9 +140,13 @@ fn reinstate_accounts(cluster: &Cluster, recorded: &Recorded) {
     for account in &locked {
         assert_success(&cluster.tool(&["account", "enable", account]));
     }
+    for row in recorded.rows_of("account list").filter(|row| row["is_locked"] == true) {
+        assert_success(&cluster.tool(&["account", "unlock", &address(row)]));
+    }
     for account in &removed {
         assert_success(&cluster.tool_with_stdin(PASSWORD, &["account", "restore", account, "--password-stdin"]));
     }
+    cluster.wait_until_applied();
 }
 
 /// Checks that a delivery that was waiting for space is still queued. After five days it expires, and the postmaster is notified.
@@ -237,13 +261,17 @@ fn assert_archive_usable(archive: &Path) {
     let accounts = recorded.accounts();
     let mut cluster = Cluster::unpack(archive);
     renew_certificates(&cluster, &recorded.recovery_key);
-    cluster.start_demo();
+    // Some aliases lead to other sites.
+    let relay = Receiver::start().expect("a port is free");
+    let demo_options = ["--relay", &format!("127.0.0.1:{}", relay.port)];
+    cluster.start_demo_with(&demo_options);
 
     // Queued mail expires eventually.
     assert_tool_output(&cluster, &recorded, &["queue"]);
     assert_still_queued(&cluster, &recorded);
     reinstate_accounts(&cluster, &recorded);
     assert_mail_intact(&cluster, &accounts, &recorded.facts);
+    assert_exports_and_searches(&cluster, &recorded);
 
     // `days.py` left a shelf drained, and the level can be raised only while the cluster is healthy.
     assert_success(&cluster.tool(&["shelf", "drain", "n3/shelf2", "--cancel"]));
@@ -251,6 +279,7 @@ fn assert_archive_usable(archive: &Path) {
     // Accounts were enabled and restored.
     assert_tool_output(&cluster, &recorded, &["queue", "account"]);
     assert_mail_intact(&cluster, &accounts, &recorded.facts);
+    assert_exports_and_searches(&cluster, &recorded);
 
     append_everywhere(&cluster, &recorded);
     deliver_everywhere(&cluster, &recorded);
@@ -264,51 +293,31 @@ fn assert_archive_usable(archive: &Path) {
     assert!(lost.is_empty(), "{lost:#?}");
 
     assert!(cluster.stop().iter().all(ExitStatus::success));
-    cluster.start_demo();
+    cluster.start_demo_with(&demo_options);
     assert_mail_intact(&cluster, &accounts, &facts);
 }
 
-#[test]
-fn data_of_each_release_is_intact_and_usable() {
-    let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("released");
-    archives(&dir).iter().for_each(|archive| assert_archive_usable(archive));
-    let larger = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../shared/released");
-    if larger.is_dir() {
-        assert_described_archives_are_intact(&larger);
-    }
+fn released_dir() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("released")
 }
 
-/// Compares each archive in `dir` with its expected description. The program `describe` in `dir` produces the descriptions.
-fn assert_described_archives_are_intact(dir: &Path) {
-    for archive in archives(dir) {
-        let expected = fs::read_to_string(archive.to_string_lossy().replace(".tar.zst", ".expected.json"));
-        let expected = expected.expect("it is beside the archive");
-        let accounts = expected.matches("\"subscribed\": ").count().to_string();
-        let mut cluster = Cluster::unpack(&archive);
-        cluster.start_demo();
-        let compare = |cluster: &Cluster| {
-            // Run sequentially, because only one session at a time can open a maildrop.
-            for node in cluster.nodes() {
-                let ports = [143, 110].map(|port| cluster.port(node, port).to_string());
-                let description = Command::new(dir.join("describe")).args(ports).arg(&accounts).output();
-                let description = description.expect("the program runs");
-                assert_success(&description);
-                let description = String::from_utf8(description.stdout).expect("JSON");
-                let first_difference = description
-                    .lines()
-                    .zip(expected.lines())
-                    .find(|(description, expected)| description != expected);
-                assert!(
-                    description == expected,
-                    "n{node}, of {}: {first_difference:?}",
-                    archive.display()
-                );
-            }
-        };
-        compare(&cluster);
-        raise_level(&cluster);
-        compare(&cluster);
-        rebuilt::on_one_node_with_the_backup_key(&mut cluster);
-        compare(&cluster);
-    }
+/// Declares one test for each archive, so that they run in parallel, and a test that no archive is left out.
+macro_rules! archive_tests {
+    ($($test:ident: $commit:literal,)*) => {
+        $(#[test]
+        fn $test() {
+            assert_archive_usable(&released_dir().join(concat!($commit, ".tar.zst")));
+        })*
+
+        #[test]
+        fn every_archive_has_a_test() {
+            let tested = BTreeSet::from([$(released_dir().join(concat!($commit, ".tar.zst"))),*]);
+            assert_eq!(BTreeSet::from_iter(archives(&released_dir())), tested);
+        }
+    };
+}
+
+archive_tests! {
+    data_of_0_1_0_is_intact_and_usable: "66f3db8",
+    data_of_0_22_0_is_intact_and_usable: "ed454933",
 }

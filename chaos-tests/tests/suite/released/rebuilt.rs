@@ -90,7 +90,7 @@ fn assert_refused(former: &Path) {
 
 #[test]
 fn cluster_is_rebuilt_from_backup_and_recovery_key_without_resending() {
-    let released = Path::new(env!("CARGO_MANIFEST_DIR")).join("released");
+    let released = super::released_dir();
     let recorded = Recorded::read(&released.join("66f3db8.txt"));
     let (accounts, relay) = (recorded.accounts(), Receiver::start().expect("a port is free"));
     let mut cluster = Cluster::unpack(&released.join("66f3db8.tar.zst"));

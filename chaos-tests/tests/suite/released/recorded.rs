@@ -7,10 +7,15 @@ use std::path::Path;
 use serde_json::Value;
 
 /// The record beside an archive.
+#[derive(Default)]
 pub(super) struct Recorded {
     pub(super) recovery_key: String,
     /// Rows that the operator's tool printed, each with the command's arguments.
     pub(super) rows: Vec<(Vec<String>, Value)>,
+    /// Commands that print scripts or cards, each with the lines that it printed.
+    pub(super) exports: Vec<(String, Vec<String>)>,
+    /// IMAP searches: the account, the mailbox, the query, and the UIDs that it found.
+    pub(super) searches: Vec<[String; 4]>,
     /// The facts that `remember.py` collected.
     pub(super) facts: BTreeSet<String>,
 }
@@ -18,11 +23,7 @@ pub(super) struct Recorded {
 impl Recorded {
     pub(super) fn read(file: &Path) -> Self {
         let text = fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
-        let mut recorded = Self {
-            recovery_key: String::new(),
-            rows: Vec::new(),
-            facts: BTreeSet::new(),
-        };
+        let mut recorded = Self::default();
         for line in text.lines() {
             let row = |json: &str| serde_json::from_str(json).unwrap_or_else(|error| panic!("{error}: {line}"));
             match line.split_once(' ').expect("more than a word") {
@@ -32,6 +33,8 @@ impl Recorded {
                     let command = command.split(' ').map(str::to_owned).collect();
                     recorded.rows.push((command, row(json)));
                 }
+                ("export", json) => recorded.exports.push(serde_json::from_str(json).expect(line)),
+                ("search", json) => recorded.searches.push(serde_json::from_str(json).expect(line)),
                 _ => drop(recorded.facts.insert(line.to_owned())),
             }
         }
