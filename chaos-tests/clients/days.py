@@ -148,6 +148,7 @@ def last(demo):
         with smtplib.SMTP("127.0.0.1", demo.port(2, 587), "client.example") as submission:
             patiently(lambda: submission.login(ANN, PASSWORD))
             submission.sendmail(ANN, ["fay@far.example", "gus@farther.example"], LETTERS["plain"])
+        demo.wait_until_applied()
         demo.tool(f"queue hold --from {ANN}")
     if "--undeliverable-days" in demo.tool("policy set --help"):
         demo.tool("policy set --undeliverable-days 3650 --undeliverable-size 2G")
@@ -155,6 +156,7 @@ def last(demo):
         # This sender is too long for an SRS address, so it is stored.
         with smtplib.SMTP("127.0.0.1", demo.port(1, 25), "client.example") as smtp:
             smtp.sendmail("x" * 60 + "@sender.example", ["tickets@demo.test"], LETTERS["plain"])
+        demo.wait_until_applied()
         demo.tool("queue hold --to Inbox.K7@far.example")
     if demo.knows("account import"):
         demo.tool(f"account set {ANN} --name Ann --uid ann.b --end-date 2099-03-31")

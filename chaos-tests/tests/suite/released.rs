@@ -319,5 +319,6 @@ macro_rules! archive_tests {
 
 archive_tests! {
     data_of_0_1_0_is_intact_and_usable: "66f3db8",
+    data_of_0_11_0_is_intact_and_usable: "c425f3e",
     data_of_0_22_0_is_intact_and_usable: "ed454933",
 }
