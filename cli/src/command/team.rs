@@ -110,7 +110,7 @@ pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
             let is_given = settings.description.is_some() || !settings.address.is_empty();
             ensure!(is_given, "name what to change: --description or --address");
             let call = ChangeTeam {
-                name: settings.name.clone(),
+                name: global.block_on(name_for_any_release(&client, &settings.name))??,
                 description: settings.description.clone(),
                 addresses: settings.addresses(),
                 ..ChangeTeam::default()
@@ -119,7 +119,10 @@ pub(super) fn run(global: &Global, command: &Team) -> anyhow::Result<()> {
             (&settings.name, "changed")
         }
         Team::Remove { name } => {
-            global.block_on(client.call_any(&RemoveTeam { name: name.clone() }))??;
+            let call = RemoveTeam {
+                name: global.block_on(name_for_any_release(&client, name))??,
+            };
+            global.block_on(client.call_any(&call))??;
             (name, "removed")
         }
         Team::Member(Member::Add(members)) => {
@@ -160,6 +163,14 @@ pub(super) async fn fetch_all(client: &AdminClient) -> anyhow::Result<Vec<TeamRo
         after: last.map(|row| row.name.clone()),
     };
     Ok(client.call_pages(page).await?)
+}
+
+/// Nodes up to 0.22.0 ignore only the case of ASCII letters, so any other name is looked up first.
+async fn name_for_any_release(client: &AdminClient, name: &str) -> anyhow::Result<String> {
+    if name.is_ascii() {
+        return Ok(name.to_owned());
+    }
+    Ok(find(&fetch_all(client).await?, name)?.name.clone())
 }
 
 /// The form in which LDAP compares the names of teams.

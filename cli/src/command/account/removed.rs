@@ -60,7 +60,7 @@ pub(super) fn restore(
         account: removed.account,
         password: match removed.is_list {
             true => Password(String::new()),
-            false => password.read(client.config(), account)?,
+            false => password.read(client.config(), display_name(&removed))?,
         },
     };
     let made: AccountCreated = global.block_on(client.call_any(&call))??;

@@ -7,6 +7,8 @@ use admin_api::{Call, FailureKind};
 use node_base::events::{EventKind, Journal};
 use serde_json::Value;
 
+use crate::limits::AUDIT_ADDRESSES_MAX;
+
 /// A change in progress. It is recorded on drop.
 pub(super) struct Audit {
     journal: Journal,
@@ -57,7 +59,7 @@ fn describe_call<C: Call>(call: &C) -> String {
     parts.join(" ")
 }
 
-/// Removes the fields that hold passwords, secrets, scripts and cards, at any depth. Shortens the rows of an import.
+/// Removes the fields that hold passwords, secrets, scripts and cards, at any depth. Shortens long lists.
 fn without_secrets(value: Value) -> Value {
     match value {
         Value::Array(rows) if rows.len() > 1 && rows[0].get("address").is_some() => {
@@ -71,6 +73,9 @@ fn without_secrets(value: Value) -> Value {
             .map(|(name, value)| match value {
                 Value::Array(rows) if matches!(&*name, "import_keys" | "old_urls" | "card_changes") => {
                     (name, Value::from(rows.len()))
+                }
+                Value::Array(items) if name == "addresses" && items.len() > AUDIT_ADDRESSES_MAX => {
+                    (name, Value::from(items.len()))
                 }
                 value => (name, without_secrets(value)),
             })
@@ -96,6 +101,14 @@ mod tests {
         }];
         let line = describe_call(&ImportAccounts { rows });
         assert!(line.contains("bob@a.org") && !line.contains("sesame"), "{line}");
+    }
+
+    #[test]
+    fn long_lists_of_addresses_are_counted() {
+        let members = |count| serde_json::json!({"addresses": vec!["bob@a.org"; count]});
+        assert_eq!(without_secrets(members(2)), members(2));
+        let counted = without_secrets(members(AUDIT_ADDRESSES_MAX + 1));
+        assert_eq!(counted["addresses"], AUDIT_ADDRESSES_MAX + 1);
     }
 
     #[tokio::test(start_paused = true)]

@@ -81,6 +81,9 @@ const _: () =
 /// How often the journal records that an administrator is still importing or exporting an account's mail.
 pub const TRANSFER_AUDIT_INTERVAL: Duration = Duration::from_secs(600);
 
+/// The addresses of one call that the journal lists. Of more, it records the number.
+pub const AUDIT_ADDRESSES_MAX: usize = 100;
+
 /// How long `holdfast migrate finish` waits for the mail that is queued for the old server to be delivered here.
 pub const QUEUED_MAIL_TIMEOUT: Duration = Duration::from_secs(15);
 
@@ -94,5 +97,5 @@ mail_model::limits_table!("node":
     TRANSFER_AUDIT_INTERVAL, APPLICATION_PASSWORD_GROUPS, LIST_MEMBER_ROWS_MAX, CARD_CALL_BYTES_MAX,
     DELETED_CARDS_PER_CALL, ACCOUNT_MOVE_CONCURRENCY, MOVE_PROGRESS_TIMEOUT, MOVE_AUDIT_ATTEMPTS_MAX,
     MOVE_AUDIT_RETRY_DELAY, QUEUED_MAIL_TIMEOUT, QUEUED_MAIL_POLL_INTERVAL, DEFAULT_QUOTA_CONCURRENCY,
-    DEFAULT_QUOTA_TIMEOUT, MATCH_ROWS_MAX, TEAM_CALL_BYTES_MAX, TEAM_LOOKUP_CONCURRENCY,
+    DEFAULT_QUOTA_TIMEOUT, MATCH_ROWS_MAX, TEAM_CALL_BYTES_MAX, TEAM_LOOKUP_CONCURRENCY, AUDIT_ADDRESSES_MAX,
 );
