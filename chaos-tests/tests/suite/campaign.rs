@@ -55,3 +55,10 @@ fn cut_link_and_full_shelf_lose_and_duplicate_no_acknowledged_mail() {
         run_each_once(&[FaultKind::LinkCut, FaultKind::Full]);
     }
 }
+
+#[test]
+fn hanging_forbidden_and_rotting_shelves_lose_and_duplicate_no_acknowledged_mail() {
+    if may_mount() {
+        run_each_once(&[FaultKind::Hang, FaultKind::NoPermission, FaultKind::Rot]);
+    }
+}

@@ -128,15 +128,15 @@ fn warm_up(cluster: &Cluster, watch: &Watch, sessions: &mut [Sessions]) {
 
 /// The indexer holds up to `BUILDER_BYTES_MAX` whatever the size of the messages, and at times of its own choice. That would hide
 /// the growth that this test looks for, or be mistaken for it.
-fn start_without_index(nodes: u16) -> Cluster {
-    let mut cluster = Cluster::prepare(Shape { nodes, ..SHAPE });
+fn start_without_index() -> Cluster {
+    let mut cluster = Cluster::prepare(SHAPE);
     cluster.add_setting("cluster", "search_index = false");
     cluster.start_demo();
     cluster
 }
 
 #[test]
-fn message_of_50_mb_is_streamed_by_a_single_node_in_bounded_memory() {
+fn message_of_50_mb_is_delivered_replicated_and_read_in_bounded_memory() {
     assert_memory_is_bounded(1);
 }
 
@@ -145,19 +145,19 @@ fn message_of_50_mb_is_streamed_at_every_node_in_bounded_memory() {
     assert_memory_is_bounded(3);
 }
 
-/// Sends one message to each node, over SMTP at n1, LMTP at n2 and IMAP at n3, and reads each at every node.
-fn assert_memory_is_bounded(nodes: u16) {
-    let cluster = start_without_index(nodes);
+/// Sends one message to each of the first nodes, over SMTP at n1, LMTP at n2 and IMAP at n3, and reads each at every node.
+fn assert_memory_is_bounded(messages: usize) {
+    let cluster = start_without_index();
     let mut sessions: Vec<_> = cluster
         .nodes()
         .map(|node| Sessions::open(&cluster, node.into()))
         .collect();
     let watch = Watch::start(&cluster);
     warm_up(&cluster, &watch, &mut sessions);
-    let leaders = (nodes > 1).then(|| watch.stable_leaders(&cluster));
+    let leaders = watch.stable_leaders(&cluster);
     watch.begin();
 
-    for (step, node) in cluster.nodes().enumerate() {
+    for (step, node) in cluster.nodes().enumerate().take(messages) {
         let text = message(1_000_000 + step as u64, LARGE_BYTES);
         let account_sessions = &mut sessions[step];
         match step {
@@ -181,9 +181,7 @@ fn assert_memory_is_bounded(nodes: u16) {
     let growths = watch.growths();
     eprintln!("{watch}");
     assert!(growths.iter().all(|growth| *growth < GROWTH_MAX), "{watch}");
-    if let Some(leaders) = leaders {
-        watch.assert_heartbeats_were_on_time(&cluster, &leaders);
-    }
+    watch.assert_heartbeats_were_on_time(&cluster, &leaders);
     let check = cluster.tool(&["check"]);
     assert!(check.status.success(), "{}", String::from_utf8_lossy(&check.stdout));
 }
