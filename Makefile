@@ -406,4 +406,5 @@ RELEASE_CHECKS = $(or $(ONLY),test-long $(foreach name,$(SCENARIOS),$(if $($(nam
 
 # Variables on the command line, such as FROM or SEED, reach every scenario.
 release-check:
+	$(foreach name,$(filter-out test-long $(SCENARIOS),$(ONLY)),$(error $(name) is no scenario: make help lists them))
 	@.ci/release-check $(CARGO_TARGET_DIR)/release-check $(foreach name,$(RELEASE_CHECKS),$(name)$(if $($(name).root),:root))

@@ -86,7 +86,7 @@ def kills(programs, work, count="20", seed="1"):
         for number in range(1, int(count) + 1):
             before = {node: queued_copies(site, node) for node in nodes}
             until("a post is accepted", try_to_post)
-            busy, copies = until("a node hands it out", busy_node)
+            busy, copies = until("a node hands it out", busy_node, interval_max_s=0.05)
             victim = busy if number % 4 else draw.choice([node for node in nodes if node != busy])
             site.kill(victim)
             interrupted += victim == busy and copies < len(local + remote)

@@ -17,14 +17,19 @@ LOGIN_INTERVAL_S = 0.2
 TEMPORARY_CODES = ("[UNAVAILABLE]", "[SYS/TEMP]", "[IN-USE]", "(454,")
 
 
-def until(what: str, condition: Callable[[], T | None], timeout_s: float = PATIENCE_S) -> T:
+def until(
+    what: str,
+    condition: Callable[[], T | None],
+    timeout_s: float = PATIENCE_S,
+    interval_max_s: float = POLL_INTERVAL_MAX_S,
+) -> T:
     """Waits until `condition` returns something true, and returns that."""
     deadline = time.monotonic() + timeout_s
     interval_s = POLL_INTERVAL_MIN_S
     while not (result := condition()):
         assert time.monotonic() < deadline, f"timed out waiting until {what}"
         time.sleep(interval_s)
-        interval_s = min(1.5 * interval_s, POLL_INTERVAL_MAX_S)
+        interval_s = min(1.5 * interval_s, interval_max_s)
     return result
 
 
