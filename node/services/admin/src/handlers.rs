@@ -4,9 +4,9 @@ use admin_api::{GetNode, NodeReport, SUPERSEDED_TRANSFER_PATH};
 use cluster_config::limits::{CALL_BYTES_MAX, FILTER_TEST_BYTES_MAX};
 use mail_transfer::limits::TRANSFER_CALL_BYTES_MAX;
 
-use crate::dispatch::Handlers;
 use crate::failure::ApiError;
 use crate::limits::{CARD_CALL_BYTES_MAX, TEAM_CALL_BYTES_MAX};
+use crate::registry::Handlers;
 use crate::{
     CallContext, account_moves, accounts, aliases, announcements, applications, authority, backup, capacity,
     certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domains, drain, events,

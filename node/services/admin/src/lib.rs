@@ -58,6 +58,7 @@ mod plan;
 mod policy;
 mod purge;
 mod queue;
+mod registry;
 mod removed;
 mod resize;
 mod restore;
@@ -76,13 +77,32 @@ mod upgrade;
 mod usage;
 mod weak_passwords;
 
+use std::ops::Deref;
+use std::sync::Arc;
+
 pub use self::config::Startup;
 pub use self::context::AdminContext;
-use self::dispatch::CallContext;
-pub use self::dispatch::{Actor, Dispatcher, Reply};
+pub use self::dispatch::{Actor, Dispatcher};
 pub use self::lists::rule_rows;
 pub use self::move_audit::MoveAudit;
 pub use self::purge::PurgeJob;
 pub use self::queue::{HeldMail, HeldMailMonitor, sums as queue_sums};
+pub use self::registry::Reply;
 pub use self::server::AdminApi;
 pub use self::transfer::TransferAudits;
+
+/// The context of one call.
+#[derive(Clone)]
+struct CallContext {
+    context: Arc<AdminContext>,
+    /// The name of the administrator.
+    caller: String,
+}
+
+impl Deref for CallContext {
+    type Target = AdminContext;
+
+    fn deref(&self) -> &AdminContext {
+        &self.context
+    }
+}

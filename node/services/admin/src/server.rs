@@ -20,8 +20,9 @@ use tokio::net::TcpStream;
 use tokio::time::timeout;
 use tokio_rustls::TlsAcceptor;
 
-use crate::dispatch::{Actor, Dispatcher, Reply};
+use crate::dispatch::{Actor, Dispatcher};
 use crate::failure::ApiError;
+use crate::registry::Reply;
 use crate::{AdminContext, from_nodes};
 
 /// The API of this node.
