@@ -30,7 +30,17 @@ fn run_seeds(seeds: Range<u64>, shape: Shape) -> Vec<Report> {
 
 #[test]
 fn three_nodes_lose_and_duplicate_nothing() {
-    run_seeds(1..5, Shape::THREE_NODES);
+    let reports = run_seeds(1..5, Shape::THREE_NODES);
+    for fault in ["newer program", "older program"] {
+        let is_injected = reports.iter().any(|report| report.faults.contains_key(fault));
+        assert!(is_injected, "no {fault}");
+    }
+}
+
+#[test]
+fn raising_the_level_under_faults_loses_and_duplicates_nothing() {
+    let mut reports = (5..13).flat_map(|seed| run_seeds(seed..seed + 1, Shape::THREE_NODES));
+    assert!(reports.any(|report| report.level == NEXT_LEVEL), "no level was raised");
 }
 
 #[test]
@@ -407,11 +417,26 @@ fn assert_rule_is_needed<R: std::fmt::Debug>(rule: R, run: impl Fn(u64, bool) ->
     println!("without {rule:?}: {violation}");
 }
 
-#[test]
-fn disabling_any_safety_rule_causes_a_violation() {
-    for rule in Rule::ALL {
+fn assert_safety_rules_are_needed(rules: &[Rule]) {
+    for rule in rules {
         assert_rule_is_needed(rule, |seed, is_in_force| rules::run(seed, *rule, is_in_force));
     }
+}
+
+// Three tests share the rules, so that none takes long.
+#[test]
+fn disabling_the_first_safety_rules_causes_violations() {
+    assert_safety_rules_are_needed(&Rule::ALL[..2]);
+}
+
+#[test]
+fn disabling_the_next_safety_rules_causes_violations() {
+    assert_safety_rules_are_needed(&Rule::ALL[2..4]);
+}
+
+#[test]
+fn disabling_the_remaining_safety_rules_causes_violations() {
+    assert_safety_rules_are_needed(&Rule::ALL[4..]);
 }
 
 #[test]
