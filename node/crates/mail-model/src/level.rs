@@ -137,6 +137,10 @@ const LEVELS: &[LevelInfo] = &[
         summary: "more Sieve extensions, a keep that leaves spam in Junk, posts to lists from relay hosts, POSIX accounts in LDAP, \
                  and JMAP push subscriptions",
     },
+    LevelInfo {
+        release: "0.26.0",
+        summary: "shared mailboxes, folders and address books, administrative roles, API tokens, the audit log, and password reset",
+    },
 ];
 
 impl Level {
@@ -282,6 +286,21 @@ impl Level {
 
     /// From this level on, a JMAP submission records which recipients its attempts have reached.
     pub const SUBMISSION_PROGRESS: Self = Self(24);
+
+    /// From this level on, an account, a folder or an address book can be shared, and a command can name who asks for it.
+    pub const SHARING: Self = Self(25);
+
+    /// From this level on, the directory stores administrative roles and API tokens.
+    pub const ADMIN_ROLES: Self = Self(25);
+
+    /// From this level on, admin calls are recorded in the audit log.
+    pub const AUDIT_LOG: Self = Self(25);
+
+    /// From this level on, the directory stores the history of mail traffic and used space.
+    pub const STATISTICS: Self = Self(25);
+
+    /// From this level on, an account can have a recovery address, by which a forgotten password is reset.
+    pub const PASSWORD_RESET: Self = Self(25);
 
     /// The highest level that this release supports.
     #[expect(clippy::cast_possible_truncation, reason = "a short list")]
