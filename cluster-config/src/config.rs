@@ -131,6 +131,8 @@ pub struct ServiceConfig {
     pub webmail_names: Vec<Domain>,
     /// The directory with the built files of webmail; if `None`, the node looks where they are installed.
     pub webmail_dir: Option<PathBuf>,
+    /// The console and the HTTP API.
+    pub console: crate::ConsoleConfig,
     /// The MTA-STS policy of the site's own domains, if configured.
     pub mta_sts: Option<crate::mta_sts::Policy>,
     /// Clients that may send a password without TLS.

@@ -14,10 +14,15 @@ use crate::limits::{DEMO_NODES_MAX, DEMO_PORT_STEP, DEMO_SHELVES_MAX, GROUPS_MAX
 const ZONE_LINE: &str = "zone = \"mail.demo.test\"\n";
 /// The zone line for a demo with a relay. This zone contains the DKIM records of the demo's domain.
 const RELAY_ZONE_LINE: &str = "zone = \"demo.test\" # for --relay\n";
-/// Markers around the tables of a relay.
 /// Older releases have written no such line, and would reject the key that it stands for.
 const HOLD_LINE: &str = "# With --relay, mail of suspected accounts is held. Remove this line to end that.\n";
+/// Stands for `console_names`, `console_from` and `console_second_factor`. Older tools would reject these keys, and can still read
+/// the file of a demo that has this comment.
+pub const CONSOLE_LINE: &str = "# The console is at console.localhost, for this machine and without a second factor. Remove this line to end that.\n";
+/// The name that [`CONSOLE_LINE`] gives the console. Browsers resolve all names below `localhost` by themselves.
+pub(crate) const CONSOLE_NAME: &str = "console.localhost";
 const EDIT_HEADER_TABLE: &str = "[sieve]\neditheader = true\n";
+/// Markers around the tables of a relay.
 const RELAY_MARKERS: [&str; 2] = [
     "\n# From here: holdfast demo --relay\n",
     "# Up to here: holdfast demo --relay\n",
@@ -88,7 +93,7 @@ pub fn cluster_file(shape: &DemoShape) -> Result<String, DemoError> {
         return Err(DemoError::Groups);
     }
     let mut text = format!(
-        "# A demo cluster: every node on this machine, nothing reachable from outside.\n{HOLD_LINE}\
+        "# A demo cluster: every node on this machine, nothing reachable from outside.\n{HOLD_LINE}{CONSOLE_LINE}\
          [cluster]\nname = \"demo\"\ngroups = {}\n\n[service]\nnames = [\"localhost\", \"mail.demo.test\"]\n\
          {ZONE_LINE}web = true\nmanagesieve = true\njmap = true\ncarddav = true\npeople_book = \"Staff\"\n\
          webmail_names = [\"webmail.localhost\"]\ndnsbl_from = [\"127.0.0.0/8\", \"::1\"]\n\n\

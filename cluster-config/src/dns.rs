@@ -130,6 +130,12 @@ pub fn webmail_name(zone: &Domain) -> String {
     format!("webmail.{zone}")
 }
 
+/// Like [`webmail_name`], for a name of the console.
+#[must_use]
+pub fn console_name(zone: &Domain) -> String {
+    format!("console.{zone}")
+}
+
 /// The name of a node in NS records.
 #[must_use]
 pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
@@ -138,10 +144,10 @@ pub fn ns_name(node: &PublicNode, zone: &Domain) -> String {
 
 impl ServiceConfig {
     /// The listeners that a name serves: the listeners of the name's roles, or of all mail roles if the name has no role. A
-    /// name of webmail serves only HTTPS.
+    /// name of webmail or of the console serves only HTTPS.
     #[must_use]
     pub fn listeners_of(&self, name: &Domain) -> Vec<Listener> {
-        if self.webmail_names.contains(name) {
+        if self.browser_names().contains(name) {
             return vec![Listener::Https];
         }
         let has_role = |role: &MailRole| self.role_names.get(role).is_some_and(|names| names.contains(name));

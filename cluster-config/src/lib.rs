@@ -13,6 +13,7 @@ mod carddav;
 mod certificate;
 pub mod compare;
 mod config;
+mod console;
 pub mod demo;
 pub mod dns;
 mod error;
@@ -60,6 +61,7 @@ pub use config::{
     AccountBinding, AcmeConfig, ClusterConfig, LOCK_FILE, Limits, LmtpSocket, NEW_SHELF_FILE, NodeConfig, PID_FILE,
     Peer, SHELF_IDENTITY_FILE, SHELVES_CREATED_FILE, SHELVES_CREATED_NOTE, ServiceConfig, ShelfDir,
 };
+pub use console::ConsoleConfig;
 pub use error::{ConfigError, Problem};
 pub use inbound::{
     AtMost, BlockAction, BlockList, FilterConfig, FilterHost, FilterKind, InboundConfig, ListKind, ListSource,

@@ -237,6 +237,22 @@ fn optional_services(rows: &mut Rows<'_>, config: &ClusterConfig, file: &Cluster
     if let Some(dir) = &service.webmail_dir {
         rows.add("service: webmail_dir", dir.display(), span(&table.webmail_dir), NONE);
     }
+    let console = &service.console;
+    if let Some(list) = table.console_names.as_ref().filter(|_| !console.names.is_empty()) {
+        let names = join_with_commas(&console.names);
+        rows.add("service: console_names", names, Some(list.span()), NONE);
+    }
+    if let Some((list, networks)) = table.console_from.as_ref().zip(console.networks.as_ref()) {
+        rows.add("service: console_from", networks, Some(list.span()), NONE);
+    }
+    if let Some(value) = &table.console_second_factor {
+        rows.add(
+            "service: console_second_factor",
+            value.get_ref(),
+            Some(value.span()),
+            DEFAULT,
+        );
+    }
 }
 
 fn acme(rows: &mut Rows<'_>, config: &ClusterConfig, file: &ClusterFile) {

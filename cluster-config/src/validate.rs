@@ -6,6 +6,7 @@
 
 mod acme;
 mod alerts;
+mod console;
 mod inbound;
 mod ldap_source;
 mod ldap_table;
@@ -232,6 +233,7 @@ fn cluster(report: &mut Report<'_>, path: &Path, file: &ClusterFile) -> Option<C
     }
     web_services::check(report, &file.service, &service, &nodes);
     webmail::check(report, &file.service, &service);
+    console::check(report, &file.service, &service, &nodes);
     service.mta_sts = mta_sts
         .as_ref()
         .map(|table| mta_sts::check(report, table, &service, &nodes));
@@ -368,6 +370,7 @@ fn service(report: &mut Report<'_>, table: &ServiceTable) -> ServiceConfig {
         people_book: table.people_book.as_ref().map(|title| title.get_ref().clone()),
         webmail_names: service_names(report, webmail::NAMES_KEY, webmail::listed_names(table), &[]),
         webmail_dir: table.webmail_dir.as_ref().map(|dir| report.path(dir.get_ref())),
+        console: console::read(report, table),
         mta_sts: None,
         plaintext_passwords_from: report.networks(
             "service: plaintext_passwords_from",

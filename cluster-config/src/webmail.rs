@@ -17,9 +17,15 @@ impl ClusterConfig {
 }
 
 impl ServiceConfig {
-    /// The names that need a certificate for HTTPS only: [`Self::policy_hosts`] and the names of webmail.
+    /// The names of webmail and of the console. Only browsers and HTTP clients connect to them.
+    #[must_use]
+    pub fn browser_names(&self) -> Vec<Domain> {
+        [&self.webmail_names[..], &self.console.names].concat()
+    }
+
+    /// The names that need a certificate for HTTPS only: [`Self::policy_hosts`] and [`Self::browser_names`].
     #[must_use]
     pub fn https_only_names(&self) -> Vec<Domain> {
-        [self.policy_hosts(), self.webmail_names.clone()].concat()
+        [self.policy_hosts(), self.browser_names()].concat()
     }
 }

@@ -56,15 +56,11 @@ fn reverse_name(address: IpAddr) -> String {
 }
 
 impl Site {
-    /// The names of the service and of webmail that can be in the DNS, which excludes `localhost` and webmail below it.
+    /// The names of the service, of webmail and of the console that can be in the DNS, which excludes `localhost` and the pages below it.
     fn names(&self) -> Vec<Domain> {
         let mut names = self.service.all_names();
-        let webmail_names = self.service.webmail_names.iter();
-        names.extend(
-            webmail_names
-                .filter(|name| name.as_str().rsplit('.').next() != Some("localhost"))
-                .cloned(),
-        );
+        let browser_names = self.service.browser_names().into_iter();
+        names.extend(browser_names.filter(|name| name.as_str().rsplit('.').next() != Some("localhost")));
         names.retain(|name| name.as_str().contains('.'));
         names
     }

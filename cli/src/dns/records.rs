@@ -75,6 +75,9 @@ fn service_names_section(site: &Site) -> Section {
     let (service, mut records) = (&site.service, Vec::new());
     for name in site.names().iter().filter(|name| site.zone_of(name.as_str()).is_none()) {
         let data = match &service.zone {
+            Some(zone) if !site.has_other_records(name) && service.console.names.contains(name) => {
+                vec![Data::Cname(dns::console_name(zone))]
+            }
             Some(zone) if !site.has_other_records(name) => match service.webmail_names.contains(name) {
                 true => vec![Data::Cname(dns::webmail_name(zone))],
                 false => vec![Data::Cname(zone.to_string())],

@@ -20,7 +20,7 @@ pub(super) fn check(
     if let Some(name) = service
         .all_names()
         .iter()
-        .chain(&service.webmail_names)
+        .chain(&service.browser_names())
         .find(|name| !has_http && !service.is_in_zone(name))
     {
         let what = format!("the CA checks {name} over port 80, and no node has the listener http");

@@ -59,7 +59,7 @@ pub(super) fn check_dnsbl(report: &mut Report<'_>, table: &ServiceTable, service
     }
     let list_zones = [BLOCK_LIST_LABEL, ALLOW_LIST_LABEL].map(|label| Domain::new(&format!("{label}.{zone}")));
     for list_zone in list_zones.iter().flatten() {
-        for name in service.all_names().iter().chain(&service.webmail_names) {
+        for name in service.all_names().iter().chain(&service.browser_names()) {
             if is_within_zone(name.as_str(), list_zone) {
                 let what = format!("the list {list_zone} would hide the name {name}");
                 report.add(Some(list.span()), DNSBL, what, "give the service another name");

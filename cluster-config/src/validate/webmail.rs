@@ -41,7 +41,7 @@ pub(super) fn check(report: &mut Report<'_>, table: &ServiceTable, service: &Ser
 }
 
 /// What else the name is used for. Domains can be added at any time, so their hosts are recognized by the first label.
-fn other_purpose(name: &Domain, service: &ServiceConfig) -> Option<&'static str> {
+pub(super) fn other_purpose(name: &Domain, service: &ServiceConfig) -> Option<&'static str> {
     let label = name.as_str().split('.').next().unwrap_or_default();
     if service.all_names().contains(name) {
         Some("already a name of the service")

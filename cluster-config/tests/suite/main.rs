@@ -3,6 +3,7 @@
 mod bootstrap_plan;
 mod carddav;
 mod cluster_file;
+mod console;
 mod jmap;
 mod ldap;
 mod ldap_source;

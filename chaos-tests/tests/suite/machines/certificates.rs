@@ -208,6 +208,7 @@ impl Fixture {
     /// Adds the CA and a second name to the cluster file, and makes each node serve DNS at the address that resolvers query.
     fn configure(&self, file: &Path, binding: &str) {
         let text = fs::read_to_string(file).expect("the demo wrote it");
+        let text = text.replace(cluster_config::demo::CONSOLE_LINE, "");
         let mut text = text.replace("webmail.localhost", WEBMAIL);
         for node in self.cluster.nodes() {
             let base_port = format!("base_port = {}\n", self.cluster.port(node, 0));

@@ -152,7 +152,7 @@ fn warnings(config: &ClusterConfig, validity_left: Option<Duration>) -> Vec<Stri
     );
     lines.extend(too_many_groups_warning(config, config.groups as usize));
     lines.extend(untrusted_policy_warning(config));
-    lines.extend(webmail_certificate_warning(config));
+    lines.extend(browser_certificate_warning(config));
     lines.extend(config.settings.iter().filter_map(likely_typo_warning));
     lines
 }
@@ -175,10 +175,10 @@ fn untrusted_policy_warning(config: &ClusterConfig) -> Option<String> {
     (is_public && config.acme.is_none() && config.service.certificate.is_none()).then(|| warning.to_owned())
 }
 
-/// Warns of a name of webmail that a local node's certificate of the cluster's own CA lacks. No node can renew that certificate,
-/// because signing needs the recovery key.
-fn webmail_certificate_warning(config: &ClusterConfig) -> Option<String> {
-    let names = &config.service.webmail_names;
+/// Warns of a name of webmail or of the console that a local node's certificate of the cluster's own CA lacks. No node can renew
+/// that certificate, because signing needs the recovery key.
+fn browser_certificate_warning(config: &ClusterConfig) -> Option<String> {
+    let names = &config.service.browser_names();
     if names.is_empty() || config.acme.is_some() || config.service.certificate.is_some() {
         return None;
     }
@@ -186,7 +186,7 @@ fn webmail_certificate_warning(config: &ClusterConfig) -> Option<String> {
     let errors = certificates.filter_map(|files| check_service_certificate(&files, names, SystemTime::now()).err());
     errors.flatten().find_map(|error| match error {
         CertificateError::NameNotCovered { name, .. } => Some(format!(
-            "the nodes' certificate does not cover {name}, so browsers reject webmail: \
+            "the nodes' certificate does not cover {name}, so browsers reject that name: \
              issue a new one with holdfast ca issue --service --out new-service"
         )),
         _ => None,

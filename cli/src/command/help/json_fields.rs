@@ -134,7 +134,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
         &["selftest"],
         "`verdict` (`ok`, `impaired` or `down`), `findings` (sentences), nodes that are `away`, and `checks`: `node`, \
          `service` (`imap`, `pop3`, `submission`, `smtp`, `jmap`, `push`, `webmail`, `carddav`, `managesieve`, `ldap`, \
-         `web` or `mta-sts`), `mode` (`plaintext`, `starttls` or `tls`), `port`, `state` (see service-page.md), `reason`.",
+         `console`, `web` or `mta-sts`), `mode` (`plaintext`, `starttls` or `tls`), `port`, `state` (see service-page.md), `reason`.",
     ),
     (&["announce"], "It adds the announcement's `number`."),
     (&["announce --list"], "array of `number`, `time_ms`, `text`."),

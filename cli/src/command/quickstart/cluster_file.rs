@@ -32,10 +32,12 @@ pub(super) fn generate(options: &Quickstart, targets: &[Target], groups: Option<
          # Mail clients can edit filters and vacation replies.\nmanagesieve = true\n\
          # Mail clients can use JMAP on the port of the service page.\njmap = true\n\
          # Webmail needs JMAP, and a host name of its own.\nwebmail_names = [\"{}\"]\n\
+         # Administration in the browser, and the HTTP API. console_from limits both to some networks.\nconsole_names = [\"{}\"]\n\
          # Users can keep their contacts here, and sync them over CardDAV.\ncarddav = true\n\
          # The title of a read-only address book in which every user sees the people of the site.\npeople_book = \"Staff\"\n",
         options.service_name(),
-        options.webmail_name()
+        options.unused_name("webmail"),
+        options.unused_name("console")
     );
     if !options.no_acme {
         let directory = quoted(&options.acme_directory);

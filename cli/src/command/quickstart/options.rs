@@ -134,14 +134,14 @@ impl Quickstart {
         self.name.as_ref().map_or_else(default, Domain::to_string)
     }
 
-    /// `webmail.DOMAIN`, with a number after `webmail` if that is the name of the service or of a machine.
-    pub(super) fn webmail_name(&self) -> String {
+    /// `LABEL.DOMAIN`, with a number after the label if that is the name of the service or of a machine.
+    pub(super) fn unused_name(&self, label: &str) -> String {
         let (domain, service_name) = (self.address.domain(), self.service_name());
         let is_taken = |name: &str| name == service_name || self.hosts.iter().any(|host| host.name.as_str() == name);
-        let (mut name, mut number) = (format!("webmail.{domain}"), 1);
+        let (mut name, mut number) = (format!("{label}.{domain}"), 1);
         while is_taken(&name) {
             number += 1;
-            name = format!("webmail{number}.{domain}");
+            name = format!("{label}{number}.{domain}");
         }
         name
     }

@@ -283,6 +283,9 @@ impl Setup<'_> {
         if let Some(url) = config.webmail_url(&config.nodes[0]) {
             output::line(&format!("  - Or use webmail: {url}"))?;
         }
+        if let Some(url) = config.console_url(&config.nodes[0]) {
+            output::line(&format!("  - Administer the cluster in the console: {url}"))?;
+        }
         if is_restore {
             output::line(
                 "  - Mail for other sites is held, and may have left before: holdfast queue list --reason restored",

@@ -247,7 +247,7 @@ fn webmail_gets_a_name_that_nothing_else_has() {
         assert_eq!(config.webmail_url(&config.nodes[0]).unwrap(), expected);
     }
     let options = parse("ann@example.org webmail.example.org").unwrap();
-    assert_eq!(options.webmail_name(), "webmail2.example.org");
+    assert_eq!(options.unused_name("webmail"), "webmail2.example.org");
 }
 
 #[test]

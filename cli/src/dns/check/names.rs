@@ -1,4 +1,4 @@
-//! Checks a name that mail clients or the users of webmail connect to.
+//! Checks a name that mail clients or browsers connect to.
 
 use cluster_config::dns;
 use mail_model::Domain;
@@ -13,9 +13,12 @@ pub(super) async fn check_service_name(checker: &Checker<'_, impl Dns>, name: &D
 
 async fn evaluate(checker: &Checker<'_, impl Dns>, name: &Domain) -> Outcome {
     let site = checker.site;
-    let impact = match site.service.webmail_names.contains(name) {
-        true => "browsers do not reach this cluster's webmail",
-        false => "mail clients that are given this name fail, or reach another server",
+    let impact = if site.service.webmail_names.contains(name) {
+        "browsers do not reach this cluster's webmail"
+    } else if site.service.console.names.contains(name) {
+        "browsers do not reach this cluster's console"
+    } else {
+        "mail clients that are given this name fail, or reach another server"
     };
     let host = checker.resolve_cluster_host(name.as_str(), impact).await?;
     let (service, address_list) = (&site.service, comma_list(&host.addresses));

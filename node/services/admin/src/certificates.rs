@@ -28,7 +28,7 @@ pub(super) async fn renew(node: CallContext, call: RenewCertificates) -> Result<
     for name in &names {
         if !acme::is_wanted(name, config, directory).await? {
             return Err(ApiError::refused(format_args!(
-                "{name} is not a name of the service or of webmail, and not autoconfig, autodiscover or mta-sts of its domains"
+                "{name} is not a name of the service, of webmail or of the console, and not autoconfig, autodiscover or mta-sts of its domains"
             )));
         }
     }

@@ -47,6 +47,7 @@ use crate::visitor::Visitor;
 pub(super) struct Routes {
     pub(super) of_site: Router,
     pub(super) of_webmail: Router,
+    pub(super) of_console: Router,
 }
 
 /// `refuses_weak_passwords` is the setting `refuse_weak_passwords` of the cluster file.
@@ -60,6 +61,7 @@ pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_
         .route(openid::CALLBACK_PATH, get(openid::finish));
     Routes {
         of_site: routes.clone().with_state(state.clone()),
+        of_console: routes.clone().with_state(state.clone()),
         of_webmail: routes.merge(webmail::routes()).with_state(AccountPageState {
             is_webmail: true,
             ..state

@@ -22,6 +22,7 @@ mod cookie;
 mod dav;
 mod download;
 mod history;
+mod hosts;
 mod jmap;
 mod latest;
 pub mod limits;
@@ -103,7 +104,7 @@ pub fn server(
     let node_context = reports.node.clone();
     let service = &node_context.config.service;
     let port = node.listeners.get(&Listener::Https).map(|listener| listener.port);
-    let names = [service.all_names(), service.webmail_names.clone()].concat();
+    let names = [service.all_names(), service.browser_names()].concat();
     let http_routes = redirect::routes(port.map(|port| Origin::new(names, port)));
     let http_routes = http_routes.merge(acme::routes(acme));
     let https_routes = match port {
@@ -161,12 +162,13 @@ impl Site {
             branding.clone(),
             node.config.refuse_weak_passwords,
         );
-        // Both origins share these, and with them the limits of each account.
-        let shared = Router::new()
+        let common = Router::new()
             .route("/style.css", get(style))
             .merge(branding.routes())
-            .merge(jmap::routes(&self.context))
             .fallback(async || ErrorPage::not_found());
+        // Webmail and the site share these, and with them the limits of each account.
+        let shared = common.clone().merge(jmap::routes(&self.context));
+        let console = account.of_console.merge(common);
         let site = Router::new()
             .route("/", get(service_page::page))
             .route("/ca.crt", get(authority::download))
@@ -177,11 +179,12 @@ impl Site {
             .merge(mta_sts::routes(service.mta_sts.as_ref()))
             .with_state(Arc::new(self));
         let client = webmail::routes(service.webmail_dir.as_deref(), branding);
-        let routes = webmail::split_by_host(
+        let routes = hosts::split_by_host(
             service.webmail_names.clone(),
             client.merge(account.of_webmail).merge(shared.clone()),
             site.merge(account.of_site).merge(shared),
         );
+        let routes = hosts::split_off_console(&service.console, console, routes);
         // Send HSTS only on the standard port: a browser applies the header to all ports of a name, and a demo must not do that
         // to localhost.
         if port != Listener::Https.standard_port() {

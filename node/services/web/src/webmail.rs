@@ -13,19 +13,16 @@ use std::sync::Arc;
 
 use askama::Template;
 use axum::Router;
-use axum::extract::{Path as UrlPath, Request, State};
+use axum::extract::{Path as UrlPath, State};
 use axum::http::uri::Authority;
 use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::{Html, IntoResponse, Redirect, Response};
 use axum::routing::get;
-use hyper::service::Service;
-use hyper_util::service::TowerToHyperService;
 use mail_model::Domain;
 
 use self::files::Files;
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
-use crate::redirect::requested_host;
 use crate::visitor::Visitor;
 use crate::{ErrorPage, render};
 
@@ -73,21 +70,6 @@ pub(super) fn routes(directory: Option<&Path>, branding: Arc<Branding>) -> Route
             get(async || empty_frame(UNSUBSCRIBE_FRAME_POLICY)),
         )
         .with_state(Arc::new(Client { files, branding }))
-}
-
-/// Passes requests for one of `names` to `webmail`, and all others to `site`.
-pub(super) fn split_by_host(names: Vec<Domain>, webmail: Router, site: Router) -> Router {
-    if names.is_empty() {
-        return site;
-    }
-    Router::new().fallback(move |request: Request| {
-        let host = requested_host(request.uri(), request.headers());
-        let routes = match host.is_some_and(|host| names.contains(&host)) {
-            true => webmail.clone(),
-            false => site.clone(),
-        };
-        TowerToHyperService::new(routes).call(request)
-    })
 }
 
 async fn page(State(client): State<Arc<Client>>, visitor: Visitor, uri: Uri) -> Response {

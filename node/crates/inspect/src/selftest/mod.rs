@@ -8,6 +8,7 @@
 //! - A reason contains no address and no text from a server, so it is safe to show to unauthenticated visitors.
 
 mod carddav;
+mod console;
 mod ldap;
 mod port;
 mod probe;

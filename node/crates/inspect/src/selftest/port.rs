@@ -32,6 +32,8 @@ pub enum Service {
     ManageSieve,
     /// LDAP.
     Ldap,
+    /// The console.
+    Console,
     /// The service page.
     Web,
     /// The MTA-STS policy, and the certificate of the MX host that it names.
@@ -41,7 +43,7 @@ pub enum Service {
 
 impl Service {
     /// All, in the order of the table.
-    pub const ALL: [Self; 12] = [
+    pub const ALL: [Self; 13] = [
         Self::Imap,
         Self::Pop3,
         Self::Submission,
@@ -52,6 +54,7 @@ impl Service {
         Self::CardDav,
         Self::ManageSieve,
         Self::Ldap,
+        Self::Console,
         Self::Web,
         Self::MtaSts,
     ];
@@ -70,6 +73,7 @@ impl Service {
             Self::CardDav => "Contacts (CardDAV)",
             Self::ManageSieve => "Filters (ManageSieve)",
             Self::Ldap => "Address book (LDAP)",
+            Self::Console => "Console",
             Self::Web => "Service page",
             Self::MtaSts => "TLS policy (MTA-STS)",
         }
@@ -85,7 +89,7 @@ impl Service {
             Self::Smtp => (Listener::Smtp, None),
             Self::ManageSieve => (Listener::ManageSieve, None),
             Self::Ldap => (Listener::Ldap, Some(Listener::Ldaps)),
-            Self::Web | Self::Jmap | Self::Push | Self::Webmail | Self::CardDav => {
+            Self::Web | Self::Jmap | Self::Push | Self::Webmail | Self::Console | Self::CardDav => {
                 (Listener::Http, Some(Listener::Https))
             }
             Self::MtaSts => (Listener::Smtp, Some(Listener::Https)),
@@ -147,7 +151,11 @@ impl Port {
                     continue;
                 }
                 Service::Webmail => {
-                    ports.extend(Self::for_webmail(config, node));
+                    ports.extend(Self::for_names(config, node, service, &config.service.webmail_names));
+                    continue;
+                }
+                Service::Console => {
+                    ports.extend(Self::for_names(config, node, service, &config.service.console.names));
                     continue;
                 }
                 Service::Jmap if !config.service.jmap => continue,
@@ -171,10 +179,10 @@ impl Port {
         ports
     }
 
-    /// The HTTPS port under the first name of webmail. The probe connects to the node's host, so the name need not resolve.
-    fn for_webmail(config: &ClusterConfig, node: &NodeConfig) -> Option<Self> {
-        let name = config.service.webmail_names.first()?.clone();
-        let port = Self::for_listener(config, node, Service::Webmail, Listener::Https, &[Mode::Tls])?;
+    /// The HTTPS port under the first of `names`. The probe connects to the node's host, so the name need not resolve.
+    fn for_names(config: &ClusterConfig, node: &NodeConfig, service: Service, names: &[Domain]) -> Option<Self> {
+        let name = names.first()?.clone();
+        let port = Self::for_listener(config, node, service, Listener::Https, &[Mode::Tls])?;
         Some(Self { name, ..port })
     }
 

@@ -12,7 +12,7 @@ use tokio_rustls::TlsConnector;
 
 use super::port::{Mode, Port, Service};
 use super::report::{Check, State};
-use super::{carddav, ldap, webmail};
+use super::{carddav, console, ldap, webmail};
 use crate::limits::{PROBE_ANSWER_BYTES_MAX, PROBE_CONNECT_TIMEOUT, PROBE_SESSION_TIMEOUT};
 
 /// The PROXY header that a load balancer sends for its own connections.
@@ -164,6 +164,11 @@ async fn run_session(
             results.push((webmail::probe(stream, &port.name).await?, None));
             return Ok(());
         }
+        Service::Console => {
+            let stream = tls_handshake(stream, port, tls).await?;
+            results.push((console::probe(stream, &port.name).await?, None));
+            return Ok(());
+        }
         Service::CardDav => {
             let stream = tls_handshake(stream, port, tls).await?;
             results.push((carddav::probe(stream, &port.name).await?, None));
@@ -292,6 +297,11 @@ pub(super) async fn tls_handshake(
                 if port.service == Service::Webmail =>
             {
                 "there is no trusted certificate for the name of webmail"
+            }
+            CertificateError::NotValidForNameContext { .. } | CertificateError::UnknownIssuer
+                if port.service == Service::Console =>
+            {
+                "there is no trusted certificate for the name of the console"
             }
             CertificateError::NotValidForNameContext { .. } => "the certificate is for another name",
             CertificateError::UnknownIssuer => "the certificate is from an unknown authority",

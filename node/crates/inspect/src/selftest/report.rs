@@ -132,13 +132,14 @@ impl Report {
             false => reachable_checks().collect(),
         };
         // An MTA-STS fault counts as impaired, not down: an enforced policy with a wrong MX certificate blocks only the senders
-        // that follow the policy. Without ManageSieve, LDAP, CardDAV, webmail or push, mail and its filters still work.
+        // that follow the policy. Without ManageSieve, LDAP, CardDAV, webmail, the console or push, mail and its filters still work.
         let dispensable = [
             Service::MtaSts,
             Service::ManageSieve,
             Service::Ldap,
             Service::CardDav,
             Service::Webmail,
+            Service::Console,
             Service::Push,
         ];
         let is_outage = |service| !dispensable.contains(&service) && is_down(service, &checks);
@@ -276,7 +277,7 @@ mod tests {
 
     #[test]
     fn carddav_or_webmail_that_fails_everywhere_is_no_outage_of_mail() {
-        for service in [Service::CardDav, Service::Webmail, Service::Push] {
+        for service in [Service::CardDav, Service::Webmail, Service::Console, Service::Push] {
             let mut checks = report(&[[Off, Off, Failed]]).checks;
             checks.iter_mut().for_each(|check| check.service = service);
             assert_eq!(Report::from_checks(checks).verdict, Verdict::Impaired);

@@ -1,5 +1,5 @@
 //! The names that the cluster wants certificates for: those of the service, those at which mail clients look for settings,
-//! the hosts of the MTA-STS policy, and the names of webmail.
+//! the hosts of the MTA-STS policy, and the names of webmail and of the console.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;

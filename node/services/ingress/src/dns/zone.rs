@@ -68,13 +68,17 @@ impl Zone {
         if default_nodes.is_empty() {
             return None;
         }
-        if !service.webmail_names.is_empty() {
-            // If this host is also a name of the service, the loop below replaces its addresses.
-            let web = dns::advertised_nodes(nodes, &[Listener::Https]);
-            zone.set_addresses(&dns::webmail_name(origin), &web);
+        for (names, host) in [
+            (&service.webmail_names, dns::webmail_name(origin)),
+            (&service.console.names, dns::console_name(origin)),
+        ] {
+            if !names.is_empty() {
+                // If this host is also a name of the service, the loop below replaces its addresses.
+                zone.set_addresses(&host, &dns::advertised_nodes(nodes, &[Listener::Https]));
+            }
         }
-        let names = service.all_names();
-        for name in names.iter().chain(&service.webmail_names).chain([origin]) {
+        let names = [service.all_names(), service.browser_names()].concat();
+        for name in names.iter().chain([origin]) {
             let name_nodes = dns::advertised_nodes(nodes, &service.listeners_of(name));
             zone.set_addresses(
                 name.as_str(),
@@ -169,7 +173,7 @@ impl Zone {
         let spf_owners = senders.iter().map(|sender| &sender.helo).chain(domains);
         // Mail clients use the service's names, so their addresses depend on node health.
         let (mut service, origin) = (inputs.service.all_names(), inputs.origin);
-        service.extend_from_slice(&inputs.service.webmail_names);
+        service.extend(inputs.service.browser_names());
         let addresses = addresses.filter(|(helo, _)| !service.contains(helo) && *helo != origin);
         for (owner, data) in addresses.chain(spf_owners.filter_map(|owner| Some((owner, spf.clone()?)))) {
             if let Some(records) = self.entry(owner.as_str()).filter(|records| !records.contains(&data)) {

@@ -3,12 +3,16 @@
 use std::fs;
 
 use axum::body::Body;
+use axum::http::Request;
 use axum::http::request::Builder;
 use cluster_config::SiteConfig;
+use hyper::service::Service;
+use hyper_util::service::TowerToHyperService;
 use tempfile::TempDir;
 
 use super::*;
 use crate::connection::ClientAddress;
+use crate::hosts::split_by_host;
 use crate::testing::{Answer, CLIENT};
 
 const HOST: &str = "webmail.a.org";
