@@ -7,7 +7,6 @@ pub mod bootstrap;
 pub mod command;
 mod config_syntax;
 mod demo;
-mod dns;
 pub mod exit;
 mod input_file;
 pub mod levels;

@@ -128,16 +128,6 @@ pub const BACKUP_STALL_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// How long `certificate renew` waits for the CA. The command polls every [`POLL_INTERVAL`].
 pub const RENEWAL_TIMEOUT: Duration = Duration::from_secs(180);
-/// Timeout for one query of `dns check`.
-pub const DNS_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
-/// Retries of a failed DNS query.
-pub const DNS_RETRIES: usize = 1;
-/// Domains that `dns check` checks concurrently, each with a dozen queries.
-pub const DNS_DOMAIN_CONCURRENCY: usize = 2;
-/// The TTL that `dns show` gives a record, in seconds.
-pub const RECORD_TTL_S: u32 = 3_600;
-/// The TTL of records that change when nodes are added or removed, in seconds.
-pub const NODE_RECORD_TTL_S: u32 = 300;
 
 /// A certificate with less time left than this causes a warning.
 pub const CERTIFICATE_EXPIRY_WARNING_PERIOD: Duration = Duration::from_secs(30 * 86_400);
@@ -240,8 +230,7 @@ mail_model::limits_table!("cli":
     RESTART_TIMEOUT as "RESTARTED_WITHIN", LEADER_TRANSFER_TIMEOUT as "HAND_OVER_WITHIN",
     LEADER_TRANSFER_POLL_INTERVAL as "HAND_OVER_LOOK_EVERY", POLL_INTERVAL as "LOOK_EVERY",
     RENEWAL_TIMEOUT as "RENEWAL_WITHIN", CERTIFICATE_EXPIRY_WARNING_PERIOD as "CERTIFICATE_ENDS_SOON",
-    DNS_QUERY_TIMEOUT as "DNS_ANSWER_WITHIN", DNS_RETRIES, DNS_DOMAIN_CONCURRENCY as "DNS_DOMAINS_AT_ONCE",
-    RECORD_TTL_S, NODE_RECORD_TTL_S, SSH_TIMEOUT, CLOCK_OFFSET_MAX, NEW_CLUSTER_TIMEOUT, TEST_MESSAGE_TIMEOUT,
+    SSH_TIMEOUT, CLOCK_OFFSET_MAX, NEW_CLUSTER_TIMEOUT, TEST_MESSAGE_TIMEOUT,
     SCRIPT_ERROR_LINES, SHEET_BYTES_MAX, IMPORT_ATTEMPTS_MAX, IMPORT_RETRY_DELAY,
     IMPORT_ERRORS_SHOWN_MAX, GENERATED_PASSWORD_GROUPS,
     CALL_ATTEMPTS_MAX, CALL_RETRY_DELAY, TRANSFER_JOBS_DEFAULT, TRANSFER_JOBS_MAX, IMPORT_RENEW_INTERVAL,

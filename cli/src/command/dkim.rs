@@ -6,10 +6,10 @@ use admin_api::{DkimDomainRow, DkimKeyRow, DkimReport, GetDkim, RotateDkim};
 use anyhow::ensure;
 use clap::Subcommand;
 use cluster_config::sending::Signatures;
+use inspect::dns::NO_KEYS;
 
 use super::{Global, note};
 use crate::admin_client::AdminClient;
-use crate::dns::NO_KEYS;
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Cell, Rows, Tone};
 

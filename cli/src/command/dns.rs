@@ -7,14 +7,14 @@ use admin_api::{GetDkim, GetPublicAddresses};
 use anyhow::ensure;
 use clap::{Args, Subcommand};
 use cluster_config::Listener;
+use inspect::dns::check::{self, Finding, Verdict};
+use inspect::dns::resolver::Network;
+use inspect::dns::{NO_KEYS, OutboundSetup, Site, records};
 use mail_model::Domain;
 use serde::Serialize;
 
 use super::{Global, domain, note};
 use crate::admin_client::AdminClient;
-use crate::dns::check::{self, Finding, Verdict};
-use crate::dns::resolver::Network;
-use crate::dns::{NO_KEYS, OutboundSetup, Site, records};
 use crate::exit::NEEDS_ATTENTION;
 use crate::output::{self, Rows, Tone};
 

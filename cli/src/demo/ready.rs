@@ -6,6 +6,8 @@ use cluster_config::{ClusterConfig, Listener, ListenerBinding, Transport};
 use futures::future::join_all;
 use hickory_resolver::proto::rr::RecordType;
 use inspect::cluster_status::{ClusterStatus, NodeState};
+use inspect::dns::Data;
+use inspect::dns::resolver::{Dns, Network, Via};
 use tokio::io::AsyncReadExt;
 use tokio::net::TcpStream;
 use tokio::time::{Instant, sleep, timeout};
@@ -13,8 +15,6 @@ use tokio::time::{Instant, sleep, timeout};
 use super::processes::Nodes;
 use crate::admin_client::AdminClient;
 use crate::command::status;
-use crate::dns::Data;
-use crate::dns::resolver::{Dns, Network, Via};
 use crate::limits::{DEMO_GREETING_TIMEOUT, DEMO_POLL_INTERVAL, DEMO_READY_TIMEOUT};
 use crate::progress::Progress;
 

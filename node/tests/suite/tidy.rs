@@ -50,7 +50,10 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("cluster-directory", &["mail-model", "placement", "replication"]),
     ("mailstore", &["mail-message", "mail-model", "replication"]),
     ("cluster-config", &["mail-model", "placement"]),
-    ("inspect", &["cluster-config", "mail-model", "placement"]),
+    (
+        "inspect",
+        &["cluster-config", "dns-client", "mail-model", "placement", "spf"],
+    ),
     ("admin-api", &["cluster-config", "mail-model", "placement"]),
     ("backup-archive", &["mail-model"]),
     (
@@ -59,7 +62,6 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "admin-api",
             "backup-archive",
             "cluster-config",
-            "dns-client",
             "inspect",
             "ldap-tree",
             "mail-files",
@@ -70,7 +72,6 @@ const CRATE_DEPENDENCIES: &[(&str, &[&str])] = &[
             "mail-message",
             "placement",
             "sieve",
-            "spf",
             "user-files",
             "vcard",
         ],

@@ -1,4 +1,4 @@
-//! The limits of the self-test and of the list of problems.
+//! The limits of the self-test, of the DNS checks and of the list of problems.
 
 use std::time::Duration;
 
@@ -23,8 +23,21 @@ pub const SHELF_REASON_CHARS_MAX: usize = 160;
 /// A shelf that will be full within this many days is a problem.
 pub const FULL_SOON_DAYS: u64 = 30;
 
+/// Timeout for one query of `dns check`.
+pub const DNS_QUERY_TIMEOUT: Duration = Duration::from_secs(4);
+/// Retries of a failed DNS query.
+pub const DNS_RETRIES: usize = 1;
+/// Domains that `dns check` checks concurrently, each with a dozen queries.
+pub const DNS_DOMAIN_CONCURRENCY: usize = 2;
+/// The TTL that `dns show` gives a record, in seconds.
+pub const RECORD_TTL_S: u32 = 3_600;
+/// The TTL of records that change when nodes are added or removed, in seconds.
+pub const NODE_RECORD_TTL_S: u32 = 300;
+
 mail_model::limits_table!("inspect":
     PROBE_CONNECT_TIMEOUT as "PROBE_ACCEPTED_WITHIN", PROBE_SESSION_TIMEOUT as "PROBE_TALK_WITHIN",
     PROBE_ANSWER_BYTES_MAX, PROBE_POLICIES_MAX,
     SHELF_REASON_CHARS_MAX, FULL_SOON_DAYS,
+    DNS_QUERY_TIMEOUT as "DNS_ANSWER_WITHIN", DNS_RETRIES, DNS_DOMAIN_CONCURRENCY as "DNS_DOMAINS_AT_ONCE",
+    RECORD_TTL_S, NODE_RECORD_TTL_S,
 );

@@ -37,7 +37,7 @@ fn site(line: &str) -> Site {
         is_drained: false,
     };
     Site {
-        service: ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, crate::config_syntax::SYNTAX)
+        service: ClusterConfig::parse(Path::new("/d/cluster.toml"), &file, cluster_config::SyntaxChecks::NONE)
             .unwrap()
             .service,
         nodes: (1..=3).map(node).collect(),

@@ -25,26 +25,30 @@ use crate::limits::DNS_DOMAIN_CONCURRENCY;
 /// The verdict of a check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "lowercase")]
-pub(crate) enum Verdict {
+pub enum Verdict {
+    /// The records are correct.
     Ok,
     /// The record works, with a limitation that the administrator should know about.
     Note,
     /// The DNS gave no answer.
     Unknown,
+    /// A record is missing or wrong.
     Wrong,
 }
 
 /// The result of one check of one name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct Finding {
+pub struct Finding {
     /// The machine-readable name of the check.
-    pub(crate) check: &'static str,
-    pub(crate) name: String,
-    pub(crate) verdict: Verdict,
+    pub check: &'static str,
+    /// The name that was checked.
+    pub name: String,
+    /// Whether its records are correct.
+    pub verdict: Verdict,
     /// What was found in the DNS.
-    pub(crate) found: String,
+    pub found: String,
     /// The consequence of the problem; empty if the record is correct.
-    pub(crate) why: String,
+    pub why: String,
 }
 
 /// A problem that a check found.
@@ -85,7 +89,7 @@ impl Finding {
 }
 
 /// Runs all checks.
-pub(crate) async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
+pub async fn findings(site: &Site, dns: &impl Dns) -> Vec<Finding> {
     let (checker, names) = (Checker { site, dns }, site.names());
     let mut findings = match &site.service.zone {
         Some(zone) => delegation::check_zone(&checker, zone).await,

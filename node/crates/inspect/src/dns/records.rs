@@ -20,14 +20,15 @@ pub(super) const PLAIN_RECORDS_CAVEAT: &str = "Plain records do not follow the h
     address first hang for up to two minutes. A zone or floating addresses in the cluster file avoid that.";
 
 /// Records that belong together.
-pub(crate) struct Section {
+pub struct Section {
     /// The purpose of the records, in whole sentences.
-    pub(crate) description: String,
-    pub(crate) records: Vec<(String, Data)>,
+    pub description: String,
+    /// Each name with its data.
+    pub records: Vec<(String, Data)>,
 }
 
 /// How long a record may be cached, in seconds.
-pub(crate) fn ttl_s(data: &Data) -> u32 {
+pub fn ttl_s(data: &Data) -> u32 {
     match data {
         Data::Address(_) | Data::Ns(_) => NODE_RECORD_TTL_S,
         _ => RECORD_TTL_S,
@@ -35,7 +36,7 @@ pub(crate) fn ttl_s(data: &Data) -> u32 {
 }
 
 /// All sections of records for the site.
-pub(crate) fn sections(site: &Site) -> Vec<Section> {
+pub fn sections(site: &Site) -> Vec<Section> {
     let mut sections = Vec::from_iter(site.service.zone.as_ref().map(|zone| delegation_section(site, zone)));
     sections.push(service_names_section(site));
     let undelegated_domains = site.domains.iter().filter(|name| site.zone_of(name.as_str()).is_none());

@@ -14,7 +14,7 @@ use crate::limits::{DNS_QUERY_TIMEOUT, DNS_RETRIES};
 
 /// Where a query is sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Via {
+pub enum Via {
     /// The recursive resolver, which gives the same answers as clients get.
     Resolver,
     /// One name server, queried without recursion.
@@ -22,20 +22,23 @@ pub(crate) enum Via {
 }
 
 /// Names with their data: the alias chain, the requested records, and the glue of a referral.
-pub(crate) type Answer = Vec<(String, Data)>;
+pub type Answer = Vec<(String, Data)>;
 
 /// A source of DNS answers.
-pub(crate) trait Dns: Sync {
+pub trait Dns: Sync {
     /// An empty answer means that no such records exist. An error means that the result is unknown.
     fn query(&self, via: Via, name: &str, kind: RecordType) -> impl Future<Output = Result<Answer, String>> + Send;
 }
 
 /// Queries the real DNS.
-pub(crate) struct Network(Client);
+pub struct Network(Client);
 
 impl Network {
     /// Uses the given resolver, or else the resolvers of `/etc/resolv.conf`.
-    pub(crate) fn new(resolver: Option<SocketAddr>) -> anyhow::Result<Self> {
+    ///
+    /// # Errors
+    /// When that file cannot be read.
+    pub fn new(resolver: Option<SocketAddr>) -> anyhow::Result<Self> {
         let servers = match resolver {
             Some(address) => vec![address],
             None => {

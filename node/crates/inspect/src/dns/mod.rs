@@ -1,16 +1,16 @@
 //! Generates the records for a site's own DNS (`records`), and checks them (`check`). Only `resolver` uses sockets.
 
-pub(crate) mod check;
-pub(crate) mod records;
-pub(crate) mod resolver;
+pub mod check;
+pub mod records;
+pub mod resolver;
 #[cfg(test)]
 mod tests;
 
 use std::fmt;
 use std::net::IpAddr;
 
-use admin_api::{DkimDomainRow, DkimReport};
 use cluster_config::ServiceConfig;
+use cluster_config::admin::{DkimDomainRow, DkimReport};
 use cluster_config::dns::PublicNode;
 use cluster_config::mta_sts::Policy;
 use cluster_config::sending::OutboundRoutes;
@@ -18,25 +18,29 @@ use hickory_resolver::proto::rr::Name;
 use mail_model::Domain;
 
 /// Explains why a cluster that is configured to send mail has no DKIM keys.
-pub(crate) const NO_KEYS: &str =
+pub const NO_KEYS: &str =
     "the cluster has no DKIM keys yet: it generates them from level 7 on, once its nodes run with [outbound]";
 
 /// The DNS-related facts about a cluster.
-pub(crate) struct Site {
-    pub(crate) service: ServiceConfig,
-    pub(crate) nodes: Vec<PublicNode>,
+pub struct Site {
+    /// The table `[service]` of the cluster file.
+    pub service: ServiceConfig,
+    /// The nodes, with their public addresses.
+    pub nodes: Vec<PublicNode>,
     /// The mail domains to show or check.
-    pub(crate) domains: Vec<Domain>,
+    pub domains: Vec<Domain>,
     /// Hosts in front of the cluster that accept mail from other servers.
-    pub(crate) relays: Vec<Domain>,
+    pub relays: Vec<Domain>,
     /// `None` if the cluster sends no outbound mail.
-    pub(crate) outbound: Option<OutboundSetup>,
+    pub outbound: Option<OutboundSetup>,
 }
 
 /// How a cluster sends and signs outgoing mail.
-pub(crate) struct OutboundSetup {
-    pub(crate) routes: OutboundRoutes,
-    pub(crate) dkim: DkimReport,
+pub struct OutboundSetup {
+    /// The senders and smarthosts.
+    pub routes: OutboundRoutes,
+    /// The signing keys.
+    pub dkim: DkimReport,
 }
 
 impl OutboundSetup {
@@ -88,11 +92,16 @@ impl Site {
 
 /// The data of a record. Names are in lower case, and lack the final dot.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Data {
+pub enum Data {
+    /// A or AAAA.
     Address(IpAddr),
+    /// The target of an alias.
     Cname(String),
+    /// A name server.
     Ns(String),
+    /// The primary name server of a zone.
     Soa(String),
+    /// The name of an address.
     Ptr(String),
     /// The record's strings, concatenated.
     Txt(String),
@@ -100,15 +109,18 @@ pub(crate) enum Data {
     Mx(u16, String),
     /// An empty target means that the service is not offered.
     Srv {
+        /// Clients try lower numbers first.
         priority: u16,
+        /// The port.
         port: u16,
+        /// The host.
         target: String,
     },
 }
 
 impl Data {
     /// The record type, as written in a zone file.
-    pub(crate) fn kind(&self) -> &'static str {
+    pub fn kind(&self) -> &'static str {
         match self {
             Self::Address(IpAddr::V4(_)) => "A",
             Self::Address(IpAddr::V6(_)) => "AAAA",

@@ -1,6 +1,6 @@
 //! Tests of the records that outgoing mail needs.
 
-use admin_api::{DkimDomainRow, DkimKeyRow, DkimReport};
+use cluster_config::admin::{DkimDomainRow, DkimKeyRow, DkimReport};
 use cluster_config::sending::{Algorithm, NO_KEY, OutboundRoutes, Sender, Signatures, dkim_name, selectors};
 
 use super::*;
