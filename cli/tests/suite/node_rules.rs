@@ -2,7 +2,7 @@
 
 use std::sync::mpsc::{Receiver, channel};
 
-use admin_api::CALLS;
+use admin_api::{CALLS, CallKind};
 use serde_json::{Value, json};
 
 use super::daily::run;
@@ -109,7 +109,7 @@ const NEWER_CHANGES: [&str; 3] = [
 fn is_change(path: &str) -> bool {
     CALLS
         .iter()
-        .any(|call| call.is_change && call.path.strip_prefix("/v1/") == Some(path))
+        .any(|call| call.kind == CallKind::Change && call.path.strip_prefix("/v1/") == Some(path))
 }
 
 #[test]

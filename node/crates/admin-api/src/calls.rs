@@ -1,8 +1,16 @@
-//! The table of all calls: whether a call reads or changes, its type, its path below `/v1/`, its reply, and the level that
-//! it needs. A call that needs a level only for some values declares none, and its handler checks.
+//! The table of all calls. The checks, the audit records and the API's description follow from it. Each entry has:
+//! - `read`, `private` (reads somebody's mail or personal data) or `change`. The last two are audited.
+//! - The type of the call, its path below `/v1/`, and its reply.
+//! - `needs`: the permission. It has no default.
+//! - `on`: the subjects, as methods of [`Subjects`] with the fields that they take. Without subjects, the call needs the
+//!   permission in the whole cluster.
+//! - `at named` or `at each`, if the reply or the effect belongs to the node that runs the call.
+//! - `level`. A call that needs a level only for some values declares none, and its handler checks.
+//! - `retry safe`, if repeating the change after an unknown outcome succeeds and has no further effect.
 
 use cluster_config::Inventory;
 use mail_model::Level;
+use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
@@ -10,294 +18,450 @@ use crate::mailing_lists as lists;
 use crate::*;
 
 /// An admin call. The request body is the implementing type as JSON.
-pub trait Call: Serialize + DeserializeOwned + Send + Sync + 'static {
+pub trait Call: Serialize + DeserializeOwned + JsonSchema + Send + Sync + 'static {
+    /// The declaration of the call.
+    const INFO: CallInfo;
     /// The URL path.
-    const PATH: &'static str;
+    const PATH: &'static str = Self::INFO.path;
     /// Whether the call changes state. A read-only call may be retried on any node.
-    const IS_CHANGE: bool;
+    const IS_CHANGE: bool = matches!(Self::INFO.kind, CallKind::Change);
     /// The level below which a node refuses the call.
-    const LEVEL: Level;
+    const LEVEL: Level = Self::INFO.level;
     /// The reply to a successful call.
-    type Reply: Serialize + DeserializeOwned + Send + 'static;
+    type Reply: Serialize + DeserializeOwned + JsonSchema + Send + 'static;
+
+    /// The accounts, addresses and domains that this request is about.
+    fn subjects(&self) -> Subjects {
+        Subjects::default()
+    }
 }
 
-/// The constants of one [`Call`].
+/// What a call does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CallKind {
+    /// It reads settings or state.
+    Read,
+    /// It reads somebody's mail or personal data.
+    Private,
+    /// It changes something.
+    Change,
+}
+
+impl CallKind {
+    /// Whether the audit log records such calls.
+    #[must_use]
+    pub fn is_audited(self) -> bool {
+        self != Self::Read
+    }
+}
+
+/// Where a call runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// All nodes give the same result.
+    AnyNode,
+    /// The call is about one node, which the caller may name.
+    NamedNode,
+    /// Each node has a part of the result. The caller may name one node, or ask all.
+    EachNode,
+}
+
+/// The declaration of one [`Call`].
 #[derive(Clone, Copy, Debug)]
 pub struct CallInfo {
-    /// See [`Call::PATH`].
+    /// The URL path.
     pub path: &'static str,
-    /// See [`Call::IS_CHANGE`].
-    pub is_change: bool,
-    /// See [`Call::LEVEL`].
+    /// What the call does.
+    pub kind: CallKind,
+    /// What the caller needs.
+    pub permission: Permission,
+    /// The names of the methods of [`Subjects`] that the declaration uses.
+    pub subject_kinds: &'static [&'static str],
+    /// Where the call runs.
+    pub place: Place,
+    /// The level below which a node refuses the call.
     pub level: Level,
+    /// Whether the call may be repeated after an unknown outcome. True for all reads.
+    pub is_repeatable: bool,
+    /// The JSON schema of the request, or a reference to it.
+    pub request_schema: fn(&mut SchemaGenerator) -> Schema,
+    /// The JSON schema of the reply, or a reference to it.
+    pub reply_schema: fn(&mut SchemaGenerator) -> Schema,
+}
+
+impl CallInfo {
+    /// Whether every request of this call needs the permission in the whole cluster.
+    #[must_use]
+    pub fn needs_cluster(&self) -> bool {
+        let is_cluster_wide = |kind: &&str| ["cluster", "everybody", "team", "redirect"].contains(kind);
+        self.subject_kinds.is_empty() || self.subject_kinds.iter().any(is_cluster_wide)
+    }
+
+    /// Whether `privileges` allow this call for some subjects. The node checks the subjects of each request.
+    #[must_use]
+    pub fn is_open_to(&self, privileges: &Privileges) -> bool {
+        let administrator = || Privileges::of_roles([(Role::Administrator, Scope::Cluster)]).without(Permission::Roles);
+        match privileges.scope(self.permission) {
+            None => false,
+            Some(Scope::Domains(_)) => !self.needs_cluster(),
+            Some(Scope::Cluster) => !self.subject_kinds.contains(&"everybody") || privileges.covers(&administrator()),
+        }
+    }
 }
 
 macro_rules! calls {
-    (@is_change read) => { false };
-    (@is_change change) => { true };
+    (@kind read) => { CallKind::Read };
+    (@kind private) => { CallKind::Private };
+    (@kind change) => { CallKind::Change };
+    (@place) => { Place::AnyNode };
+    (@place named) => { Place::NamedNode };
+    (@place each) => { Place::EachNode };
     (@level) => { Level::FIRST };
     (@level $level:ident) => { Level::$level };
-    ($($kind:ident $call:ty, $path:literal -> $reply:ty $(, level $level:ident)?;)*) => {
+    (@is_repeatable change) => { false };
+    (@is_repeatable change safe) => { true };
+    (@is_repeatable $kind:ident) => { true };
+    ($(
+        $kind:ident $call:ty, $path:literal -> $reply:ty, needs $permission:ident
+        $(, on [$($subject:ident $(($($field:tt).*))?),+])?
+        $(, at $place:ident)?
+        $(, level $level:ident)?
+        $(, retry $retry:ident)?;
+    )*) => {
         $(impl Call for $call {
-            const PATH: &'static str = concat!("/v1/", $path);
-            const IS_CHANGE: bool = calls!(@is_change $kind);
-            const LEVEL: Level = calls!(@level $($level)?);
+            const INFO: CallInfo = CallInfo {
+                path: concat!("/v1/", $path),
+                kind: calls!(@kind $kind),
+                permission: Permission::$permission,
+                subject_kinds: &[$($(stringify!($subject)),+)?],
+                place: calls!(@place $($place)?),
+                level: calls!(@level $($level)?),
+                is_repeatable: calls!(@is_repeatable $kind $($retry)?),
+                request_schema: SchemaGenerator::subschema_for::<$call>,
+                reply_schema: SchemaGenerator::subschema_for::<$reply>,
+            };
             type Reply = $reply;
+
+            $(fn subjects(&self) -> Subjects {
+                let mut subjects = Subjects::default();
+                $(subjects.$subject($(&(*self)$(.$field)*)?);)+
+                subjects
+            })?
         })*
 
         /// All calls.
-        pub const CALLS: &[CallInfo] = &[$(CallInfo {
-            path: <$call as Call>::PATH,
-            is_change: <$call>::IS_CHANGE,
-            level: <$call>::LEVEL,
-        }),*];
+        pub const CALLS: &[CallInfo] = &[$(<$call as Call>::INFO),*];
     };
 }
 
 calls! {
-    read GetAccountItems, "account/items" -> AccountItems;
-    change RenameAccount, "account/rename" -> EventReport, level ACCOUNT_ITEMS;
-    read PreviewRename, "account/rename/preview" -> EventReport, level ACCOUNT_ITEMS;
-    change LeaveAccount, "account/leave" -> EventReport, level ACCOUNT_ITEMS;
-    read PreviewLeave, "account/leave/preview" -> EventReport, level ACCOUNT_ITEMS;
-    change SecureAccount, "account/secure" -> EventReport, level ACCOUNT_ITEMS;
-    read PreviewSecure, "account/secure/preview" -> EventReport, level ACCOUNT_ITEMS;
+    read GetAccountItems, "account/items" -> AccountItems, needs ViewAccounts, on [account(address)];
+    change RenameAccount, "account/rename" -> EventReport,
+        needs Accounts, on [account(address), address(new_address)], level ACCOUNT_ITEMS, retry safe;
+    read PreviewRename, "account/rename/preview" -> EventReport,
+        needs Accounts, on [account(0.address), address(0.new_address)], level ACCOUNT_ITEMS;
+    change LeaveAccount, "account/leave" -> EventReport,
+        needs Accounts, on [account(address), party(colleague)], level ACCOUNT_ITEMS, retry safe;
+    read PreviewLeave, "account/leave/preview" -> EventReport,
+        needs Accounts, on [account(0.address), party(0.colleague)], level ACCOUNT_ITEMS;
+    change SecureAccount, "account/secure" -> EventReport,
+        needs Accounts, on [account(address)], level ACCOUNT_ITEMS, retry safe;
+    read PreviewSecure, "account/secure/preview" -> EventReport,
+        needs Accounts, on [account(0.address)], level ACCOUNT_ITEMS;
 
-    change StartAccountMoves, "account/move/start" -> Vec<MoveStart>, level ACCOUNT_MOVES;
-    change StopAccountMoves, "account/move/stop" -> Done, level ACCOUNT_MOVES;
-    read GetAccountMoves, "account/move/get" -> Vec<Option<AccountMoveRow>>, level ACCOUNT_MOVES;
-    read ListAccountMoves, "account/move/list" -> Page<AccountMoveRow>, level ACCOUNT_MOVES;
-    read ListSupersededCopies, "account/move/superseded" -> Vec<SupersededCopyRow>, level ACCOUNT_MOVES;
+    change StartAccountMoves, "account/move/start" -> Vec<MoveStart>, needs Operate, level ACCOUNT_MOVES;
+    change StopAccountMoves, "account/move/stop" -> Done, needs Operate, level ACCOUNT_MOVES, retry safe;
+    read GetAccountMoves, "account/move/get" -> Vec<Option<AccountMoveRow>>, needs Operate, level ACCOUNT_MOVES;
+    read ListAccountMoves, "account/move/list" -> Page<AccountMoveRow>, needs ViewCluster, level ACCOUNT_MOVES;
+    read ListSupersededCopies, "account/move/superseded" -> Vec<SupersededCopyRow>,
+        needs ViewCluster, level ACCOUNT_MOVES;
 
-    read ListAccounts, "account/list" -> Page<AccountRow>;
-    read MatchAccounts, "account/match" -> Page<MatchRow>;
-    change AddAccount, "account/add" -> AccountCreated;
-    change SetAccountEnabled, "account/enable" -> Done;
-    change SetPassword, "account/password" -> Done;
-    change SetQuota, "account/quota" -> Done;
+    read ListAccounts, "account/list" -> Page<AccountRow>, needs ViewAccounts, on [rows];
+    read MatchAccounts, "account/match" -> Page<MatchRow>, needs ViewAccounts, on [rows];
+    change AddAccount, "account/add" -> AccountCreated, needs Accounts, on [address(address)];
+    change SetAccountEnabled, "account/enable" -> Done, needs Accounts, on [account(address)], retry safe;
+    change SetPassword, "account/password" -> Done, needs Accounts, on [account(address)], retry safe;
+    change SetQuota, "account/quota" -> Done, needs Accounts, on [account(address)], retry safe;
 
-    change AddAddress, "account/address/add" -> Done;
-    change RemoveAddress, "account/address/remove" -> Done;
+    change AddAddress, "account/address/add" -> Done, needs Accounts, on [account(account), address(address)];
+    change RemoveAddress, "account/address/remove" -> Done, needs Accounts, on [account(address)];
 
-    read ListAliases, "alias/list" -> Page<AliasRow>;
-    read FindAlias, "alias/find" -> Option<AliasRow>;
-    change AddAlias, "alias/add" -> Done;
-    change RemoveAlias, "alias/remove" -> Done;
-    change SetCatchAll, "alias/catch-all" -> Done;
+    read ListAliases, "alias/list" -> Page<AliasRow>, needs ViewAccounts, on [rows];
+    read FindAlias, "alias/find" -> Option<AliasRow>, needs ViewAccounts, on [rows];
+    change AddAlias, "alias/add" -> Done, needs Accounts, on [address(address), target(targets)];
+    change RemoveAlias, "alias/remove" -> Done, needs Accounts, on [address(address)];
+    change SetCatchAll, "alias/catch-all" -> Done, needs Accounts, on [domain(domain), target(target)], retry safe;
 
-    change AddAnnouncement, "announcement/add" -> u64, level SERVICE_ADDRESSES;
-    change WithdrawAnnouncement, "announcement/withdraw" -> Done, level SERVICE_ADDRESSES;
-    read ListAnnouncements, "announcement/list" -> Vec<AnnouncementRow>, level SERVICE_ADDRESSES;
+    change AddAnnouncement, "announcement/add" -> u64, needs Operate, level SERVICE_ADDRESSES;
+    change WithdrawAnnouncement, "announcement/withdraw" -> Done, needs Operate, level SERVICE_ADDRESSES;
+    read ListAnnouncements, "announcement/list" -> Vec<AnnouncementRow>, needs ViewCluster, level SERVICE_ADDRESSES;
 
-    read GetNode, "node" -> NodeReport;
-    read GetAuthority, "authority" -> Authority;
+    read GetNode, "node" -> NodeReport, needs ViewCluster, at each;
+    read GetAuthority, "authority" -> Authority, needs Certificate;
 
-    read GetBackup, "backup/get" -> BackupReport;
-    read ProbeArchive, "backup/reach" -> Option<ArchiveRow>, level BACKUP;
-    change CreateArchive, "backup/make" -> (), level BACKUP;
-    change SetBackupDestination, "backup/place" -> u64, level BACKUP;
-    change RunBackup, "backup/run" -> u64, level BACKUP;
-    change ScheduleBackup, "backup/schedule" -> (), level BACKUP;
-    change StopBackup, "backup/stop" -> (), level BACKUP;
+    read GetBackup, "backup/get" -> BackupReport, needs ViewCluster, at each;
+    read ProbeArchive, "backup/reach" -> Option<ArchiveRow>, needs Certificate, level BACKUP;
+    change CreateArchive, "backup/make" -> (), needs Certificate, level BACKUP;
+    change SetBackupDestination, "backup/place" -> u64, needs Certificate, level BACKUP;
+    change RunBackup, "backup/run" -> u64, needs Operate, level BACKUP;
+    change ScheduleBackup, "backup/schedule" -> (), needs Settings, level BACKUP, retry safe;
+    change StopBackup, "backup/stop" -> (), needs Certificate, level BACKUP;
 
-    read GetCapacity, "capacity" -> CapacityReport, level CAPACITY;
-    read ListClasses, "class/list" -> Vec<ClassRow>, level CAPACITY;
-    change SetClass, "class/set" -> Done, level CAPACITY;
+    read GetCapacity, "capacity" -> CapacityReport, needs ViewCluster, level CAPACITY;
+    read ListClasses, "class/list" -> Vec<ClassRow>, needs ViewCluster, level CAPACITY;
+    change SetClass, "class/set" -> Done, needs Operate, level CAPACITY, retry safe;
 
-    read ListCertificates, "certificate/list" -> Vec<CertificateRow>, level SERVICE_ADDRESSES;
-    change RenewCertificates, "certificate/renew" -> Vec<String>, level SERVICE_ADDRESSES;
+    read ListCertificates, "certificate/list" -> Vec<CertificateRow>, needs ViewSettings, level SERVICE_ADDRESSES;
+    change RenewCertificates, "certificate/renew" -> Vec<String>, needs Operate, level SERVICE_ADDRESSES;
 
-    read CheckAccount, "check" -> CheckRow;
-    read CheckMail, "check/mail" -> MailCheckRow;
-    read CheckGroup, "check/group" -> GroupCheckRow;
-    read CompareGroup, "check/copies" -> CopiesRow;
-    change RecoverGroup, "group/recover" -> GroupRecoveryReport;
+    read CheckAccount, "check" -> CheckRow, needs Content, on [account(address)];
+    read CheckMail, "check/mail" -> MailCheckRow, needs Content, on [account(address)];
+    read CheckGroup, "check/group" -> GroupCheckRow, needs Operate;
+    read CompareGroup, "check/copies" -> CopiesRow, needs Operate;
+    change RecoverGroup, "group/recover" -> GroupRecoveryReport, needs Certificate;
 
-    read GetConfig, "config" -> NodeSettings;
-    read CheckConfig, "config/check" -> ConfigCheck;
+    read GetConfig, "config" -> NodeSettings, needs ViewSettings, at each;
+    read CheckConfig, "config/check" -> ConfigCheck, needs Certificate;
 
-    read ListBooks, "contacts/books" -> Vec<AddressBook>, level CONTACTS;
-    change AddBook, "contacts/add-book" -> String, level CONTACTS;
-    read ReadCards, "contacts/cards" -> Vec<StoredCard>, level CONTACTS;
-    read ReadDeletedEntries, "contacts/deleted-entries" -> Vec<(u8, Vec<u64>)>, level CONTACTS;
-    change ChangeCards, "contacts/change" -> Vec<CardChangeOutcome>, level CONTACTS;
-    read ListDeletedCards, "contacts/deleted" -> DeletedCardsReport, level CONTACTS;
-    change UndeleteCards, "contacts/undelete" -> DeletedCardsOutcome, level CONTACTS;
-    change ForgetCards, "contacts/forget" -> DeletedCardsOutcome, level CONTACTS;
+    private ListBooks, "contacts/books" -> Vec<AddressBook>, needs Content, on [account(account)], level CONTACTS;
+    change AddBook, "contacts/add-book" -> String, needs Content, on [account(account)], level CONTACTS;
+    private ReadCards, "contacts/cards" -> Vec<StoredCard>, needs Content, on [account(account)], level CONTACTS;
+    private ReadDeletedEntries, "contacts/deleted-entries" -> Vec<(u8, Vec<u64>)>,
+        needs Content, on [account(account)], level CONTACTS;
+    change ChangeCards, "contacts/change" -> Vec<CardChangeOutcome>,
+        needs Content, on [account(account)], level CONTACTS;
+    private ListDeletedCards, "contacts/deleted" -> DeletedCardsReport,
+        needs Support, on [account(account)], level CONTACTS;
+    change UndeleteCards, "contacts/undelete" -> DeletedCardsOutcome,
+        needs Support, on [account(account)], level CONTACTS;
+    change ForgetCards, "contacts/forget" -> DeletedCardsOutcome,
+        needs Content, on [account(account)], level CONTACTS, retry safe;
 
-    read ListDeleted, "mailbox/deleted" -> DeletedReport, level UNDELETE;
-    change Undelete, "mailbox/undelete" -> DeletedMailOutcome, level UNDELETE;
-    change ForgetDeleted, "mailbox/forget" -> DeletedMailOutcome, level UNDELETE;
+    private ListDeleted, "mailbox/deleted" -> DeletedReport, needs Support, on [account(address)], level UNDELETE;
+    change Undelete, "mailbox/undelete" -> DeletedMailOutcome, needs Support, on [account(address)], level UNDELETE;
+    change ForgetDeleted, "mailbox/forget" -> DeletedMailOutcome,
+        needs Content, on [account(address)], level UNDELETE, retry safe;
 
-    read GetDkim, "dkim/get" -> DkimReport;
-    change RotateDkim, "dkim/rotate" -> (), level OUTBOUND_MAIL;
+    read GetDkim, "dkim/get" -> DkimReport, needs ViewAccounts, on [rows];
+    change RotateDkim, "dkim/rotate" -> (), needs Settings, level OUTBOUND_MAIL;
 
-    read GetPublicAddresses, "dns/public" -> PublicAddressReport;
+    read GetPublicAddresses, "dns/public" -> PublicAddressReport, needs ViewCluster;
 
-    read ListDomains, "domain/list" -> Page<DomainRow>;
-    change AddDomain, "domain/add" -> Done;
-    change RemoveDomain, "domain/remove" -> Done;
+    read ListDomains, "domain/list" -> Page<DomainRow>, needs ViewAccounts, on [rows];
+    change AddDomain, "domain/add" -> Done, needs Settings, on [domain(domain), domain(alias_of), cluster];
+    change RemoveDomain, "domain/remove" -> Done, needs Settings, on [domain(domain), cluster];
 
-    read ListEvents, "events" -> Page<EventRow>;
-    read ListPendingEvents, "events/untold" -> Vec<EventRow>;
+    read ListEvents, "events" -> Page<EventRow>, needs ViewCluster;
+    read ListPendingEvents, "events/untold" -> Vec<EventRow>, needs ViewCluster, at each;
 
-    change RebuildIndex, "index/rebuild" -> Done;
+    change UnlockAccount, "account/unlock" -> Done, needs Support, on [account(address)], level PERSONS, retry safe;
+    change ResetPassword, "account/password/reset" -> TemporaryPassword,
+        needs Support, on [account(address)], level PERSONS;
+    change SignOut, "account/sign-out" -> SignedOut,
+        needs Support, on [account(address)], level ADMIN_ROLES, retry safe;
 
-    change StartSync, "ldap/source/sync" -> StartedSync, level SIGN_IN;
-    read PreviewSync, "ldap/source/preview" -> StartedSync, level SIGN_IN;
-    read GetSync, "ldap/source/progress" -> SyncProgress;
-    change UnlinkAccount, "ldap/source/unlink" -> Done, level SIGN_IN;
+    change RebuildIndex, "index/rebuild" -> Done, needs Operate, on [account(address), cluster], at each, retry safe;
 
-    change SetRule, "list/set" -> String, level SCREENING;
-    change RemoveRule, "list/remove" -> String, level SCREENING;
-    read ListRules, "list/rules" -> Vec<RuleRow>, level SCREENING;
-    read ListSubscriptions, "list/subscriptions" -> Vec<SubscriptionRow>;
+    change StartSync, "ldap/source/sync" -> StartedSync, needs Settings, on [everybody], at named, level SIGN_IN;
+    read PreviewSync, "ldap/source/preview" -> StartedSync, needs Settings, on [everybody], at named, level SIGN_IN;
+    read GetSync, "ldap/source/progress" -> SyncProgress, needs Settings, on [everybody], at named;
+    change UnlinkAccount, "ldap/source/unlink" -> Done, needs Accounts, on [account(address), cluster], level SIGN_IN;
 
-    read GetInventory, "inventory" -> Inventory;
-    change AddNode, "node/add" -> Inventory;
-    read CheckNewNode, "node/check" -> Done;
-    change DrainNode, "node/drain" -> DrainReply;
-    change RemoveNode, "node/remove" -> Removal;
-    change AddShelf, "shelf/add" -> Inventory;
-    change RemoveShelf, "shelf/remove" -> Removal;
+    change SetRule, "list/set" -> String, needs Accounts, on [account(account)], level SCREENING, retry safe;
+    change RemoveRule, "list/remove" -> String, needs Accounts, on [account(account)], level SCREENING;
+    read ListRules, "list/rules" -> Vec<RuleRow>, needs ViewAccounts, on [rule_owner()], level SCREENING;
+    read ListSubscriptions, "list/subscriptions" -> Vec<SubscriptionRow>, needs ViewSettings, at each;
 
-    read lists::ListLists, "mailing-list/list" -> Vec<lists::ListSummary>, level MAILING_LISTS;
-    read lists::GetList, "mailing-list/show" -> Option<lists::ListRow>, level MAILING_LISTS;
-    change lists::CreateList, "mailing-list/create" -> lists::ListRow, level MAILING_LISTS;
-    change lists::RemoveList, "mailing-list/remove" -> EventReport;
-    change lists::ChangeList, "mailing-list/set" -> Done, level MAILING_LISTS;
-    read lists::ListMembers, "mailing-list/member/list" -> Page<lists::MemberRow>, level MAILING_LISTS;
-    change lists::AddMembers, "mailing-list/member/add" -> Vec<lists::MemberOutcome>, level MAILING_LISTS;
-    change lists::RemoveMembers, "mailing-list/member/remove" -> Vec<lists::MemberOutcome>, level MAILING_LISTS;
-    change lists::ChangeMember, "mailing-list/member/set" -> lists::MemberRow, level MAILING_LISTS;
-    read lists::ListHeld, "mailing-list/held" -> lists::HeldReport, level MAILING_LISTS;
-    change lists::Moderate, "mailing-list/moderate" -> Done, level MAILING_LISTS;
-    change lists::SendDigest, "mailing-list/digest" -> usize, level MAILING_LISTS;
-    change lists::RemovePost, "mailing-list/remove-post" -> Done, level MAILING_LISTS;
-    change lists::SettleRestored, "mailing-list/restored" -> usize, level MAILING_LISTS;
-    change lists::SetOldUrls, "mailing-list/import/old-urls" -> Done, level MAILING_LISTS;
-    change lists::MarkImported, "mailing-list/import/mark" -> Done, level MAILING_LISTS;
-    read lists::FindImported, "mailing-list/import/find" -> Vec<bool>, level MAILING_LISTS;
+    read GetInventory, "inventory" -> Inventory, needs ViewCluster, at each;
+    change AddNode, "node/add" -> Inventory, needs Certificate;
+    read CheckNewNode, "node/check" -> Done, needs Certificate;
+    change DrainNode, "node/drain" -> DrainReply, needs Operate, retry safe;
+    change RemoveNode, "node/remove" -> Removal, needs Operate;
+    change AddShelf, "shelf/add" -> Inventory, needs Operate;
+    change RemoveShelf, "shelf/remove" -> Removal, needs Operate;
 
-    read FindMessages, "message/find" -> FoundMessages;
-    read CheckMessageRemoval, "message/remove/check" -> Vec<RemovalOutcome>, level MESSAGE_REMOVAL;
-    change RemoveMessages, "message/remove" -> Vec<RemovalOutcome>, level MESSAGE_REMOVAL;
+    read lists::ListLists, "mailing-list/list" -> Vec<lists::ListSummary>,
+        needs ViewAccounts, on [rows], level MAILING_LISTS;
+    read lists::GetList, "mailing-list/show" -> Option<lists::ListRow>,
+        needs ViewAccounts, on [account(list)], level MAILING_LISTS;
+    change lists::CreateList, "mailing-list/create" -> lists::ListRow,
+        needs Lists, on [address(address), list_settings(settings)], level MAILING_LISTS;
+    change lists::RemoveList, "mailing-list/remove" -> EventReport, needs Lists, on [account(list)];
+    change lists::ChangeList, "mailing-list/set" -> Done,
+        needs Lists, on [account(list), list_settings(settings)], level MAILING_LISTS, retry safe;
+    private lists::ListMembers, "mailing-list/member/list" -> Page<lists::MemberRow>,
+        needs Lists, on [account(list)], level MAILING_LISTS;
+    change lists::AddMembers, "mailing-list/member/add" -> Vec<lists::MemberOutcome>,
+        needs Lists, on [account(list)], level MAILING_LISTS, retry safe;
+    change lists::RemoveMembers, "mailing-list/member/remove" -> Vec<lists::MemberOutcome>,
+        needs Lists, on [account(list)], level MAILING_LISTS, retry safe;
+    change lists::ChangeMember, "mailing-list/member/set" -> lists::MemberRow,
+        needs Lists, on [account(list)], level MAILING_LISTS, retry safe;
+    private lists::ListHeld, "mailing-list/held" -> lists::HeldReport,
+        needs Lists, on [account(list)], level MAILING_LISTS;
+    change lists::Moderate, "mailing-list/moderate" -> Done, needs Lists, on [account(list)], level MAILING_LISTS;
+    change lists::SendDigest, "mailing-list/digest" -> usize, needs Lists, on [account(list)], level MAILING_LISTS;
+    change lists::RemovePost, "mailing-list/remove-post" -> Done, needs Lists, on [account(list)], level MAILING_LISTS;
+    change lists::SettleRestored, "mailing-list/restored" -> usize,
+        needs Lists, on [account(list)], level MAILING_LISTS;
+    change lists::SetOldUrls, "mailing-list/import/old-urls" -> Done,
+        needs Lists, on [account(list), cluster], level MAILING_LISTS, retry safe;
+    change lists::MarkImported, "mailing-list/import/mark" -> Done,
+        needs Lists, on [account(list)], level MAILING_LISTS, retry safe;
+    read lists::FindImported, "mailing-list/import/find" -> Vec<bool>,
+        needs Lists, on [account(list)], level MAILING_LISTS;
 
-    change SetImporting, "import/set" -> ImportPause, level IMPORT;
-    read RenewImport, "import/renew" -> Done, level IMPORT;
-    change SetOldServer, "migrate/server/set" -> Done, level IMPORT;
-    change ForgetOldServer, "migrate/server/forget" -> Done, level IMPORT;
-    read GetOldServer, "migrate/server" -> Option<OldServerRow>, level IMPORT;
-    change ChangeMigration, "migrate/change" -> Done, level IMPORT;
-    read GetMigration, "migrate/account" -> Option<MigrationRow>, level IMPORT;
-    read ListMigrations, "migrate/list" -> Page<MigrationRow>, level IMPORT;
-    read VerifyMigration, "migrate/verify" -> VerificationState, level IMPORT;
+    private FindMessages, "message/find" -> FoundMessages, needs Content, on [account(addresses)];
+    read CheckMessageRemoval, "message/remove/check" -> Vec<RemovalOutcome>,
+        needs Content, on [removal_targets(0.targets)], level MESSAGE_REMOVAL;
+    change RemoveMessages, "message/remove" -> Vec<RemovalOutcome>,
+        needs Content, on [removal_targets(targets)], level MESSAGE_REMOVAL;
 
-    change SetForwarding, "account/forward" -> Done, level OUTBOUND_MAIL;
-    change SetAllowance, "account/allowance" -> Done, level OUTBOUND_MAIL;
-    change TrustAccount, "account/trust" -> AccountTrusted, level THEFT_DETECTION;
-    read GetOutboundSettings, "account/outward/get" -> Option<OutboundSettingsRow>;
-    read ListOutboundSettings, "account/outward" -> Vec<OutboundSettingsRow>;
+    change SetImporting, "import/set" -> ImportPause, needs Content, on [account(address)], level IMPORT, retry safe;
+    read RenewImport, "import/renew" -> Done, needs Content, on [account(address)], level IMPORT;
+    change SetOldServer, "migrate/server/set" -> Done, needs Certificate, level IMPORT, retry safe;
+    change ForgetOldServer, "migrate/server/forget" -> Done, needs Certificate, level IMPORT;
+    read GetOldServer, "migrate/server" -> Option<OldServerRow>, needs ViewSettings, level IMPORT;
+    change ChangeMigration, "migrate/change" -> Done, needs Content, on [account(address), everybody], level IMPORT;
+    read GetMigration, "migrate/account" -> Option<MigrationRow>,
+        needs ViewAccounts, on [account(address)], level IMPORT;
+    read ListMigrations, "migrate/list" -> Page<MigrationRow>, needs ViewAccounts, level IMPORT;
+    private VerifyMigration, "migrate/verify" -> VerificationState,
+        needs Content, on [account(address), everybody], at named, level IMPORT;
 
-    read ListAppPasswords, "app-password/list" -> Vec<AppPasswordRow>;
-    change RevokeAppPasswords, "app-password/revoke" -> Done, level APP_PASSWORDS;
-    change RemoveSecondFactor, "second-factor/remove" -> Done, level SIGN_IN;
-    change ResetOpenidSubjects, "openid/reset" -> Done, level OPENID_SUBJECTS;
-    read ListWithoutScram, "account/without-scram" -> WithoutScramPage, level APP_PASSWORDS;
+    change SetForwarding, "account/forward" -> Done,
+        needs Accounts, on [account(address), target(targets)], level OUTBOUND_MAIL, retry safe;
+    change SetAllowance, "account/allowance" -> Done,
+        needs Accounts, on [account(address), cluster], level OUTBOUND_MAIL, retry safe;
+    change TrustAccount, "account/trust" -> AccountTrusted,
+        needs Accounts, on [account(address)], level THEFT_DETECTION, retry safe;
+    read GetOutboundSettings, "account/outward/get" -> Option<OutboundSettingsRow>,
+        needs ViewAccounts, on [account(address)];
+    read ListOutboundSettings, "account/outward" -> Vec<OutboundSettingsRow>, needs ViewAccounts, on [rows];
 
-    read ReadPersonalData, "account/report/data" -> PersonalData, level JMAP;
-    read ReadDeletedMail, "account/report/deleted-mail" -> DeletedMailPage, level UNDELETE;
-    read ReadDeletedCards, "account/report/deleted-cards" -> Vec<DeletedCardRecord>, level CONTACTS;
-    change ClearIdentities, "account/identity/clear" -> Vec<IdentityRow>, level JMAP;
+    read ListAppPasswords, "app-password/list" -> Vec<AppPasswordRow>, needs ViewAccounts, on [account(address)];
+    change RevokeAppPasswords, "app-password/revoke" -> Done, needs Support, on [account(address)], level APP_PASSWORDS;
+    change RemoveSecondFactor, "second-factor/remove" -> Done,
+        needs Accounts, on [account(address)], level SIGN_IN, retry safe;
+    change ResetOpenidSubjects, "openid/reset" -> Done,
+        needs Accounts, on [account(address)], level OPENID_SUBJECTS, retry safe;
+    read ListWithoutScram, "account/without-scram" -> WithoutScramPage, needs ViewAccounts, level APP_PASSWORDS;
 
-    change ChangeAccount, "account/set" -> Done, level PERSONS;
-    change ImportAccounts, "account/import" -> Vec<Result<ImportPlan, Failure>>, level PERSONS;
-    read CheckImport, "account/import/check" -> Vec<Result<ImportPlan, Failure>>, level PERSONS;
-    change SetMoved, "account/moved" -> Done, level PERSONS;
-    read ListMoved, "account/moved/list" -> Page<MovedRow>, level PERSONS;
+    private ReadPersonalData, "account/report/data" -> PersonalData, needs Content, on [account(address)], level JMAP;
+    private ReadDeletedMail, "account/report/deleted-mail" -> DeletedMailPage,
+        needs Content, on [account(address)], level UNDELETE;
+    private ReadDeletedCards, "account/report/deleted-cards" -> Vec<DeletedCardRecord>,
+        needs Content, on [account(address)], level CONTACTS;
+    change ClearIdentities, "account/identity/clear" -> Vec<IdentityRow>,
+        needs Accounts, on [account(address)], level JMAP;
 
-    read GetPlan, "plan" -> PlanReport;
-    change ControlRebalance, "plan/steer" -> PlanReport;
+    change ChangeAccount, "account/set" -> Done,
+        needs Accounts, on [account(address), account_settings(settings)], level PERSONS, retry safe;
+    change ImportAccounts, "account/import" -> Vec<Result<ImportPlan, Failure>>,
+        needs Accounts, on [import_rows(rows)], level PERSONS, retry safe;
+    read CheckImport, "account/import/check" -> Vec<Result<ImportPlan, Failure>>,
+        needs Accounts, on [import_rows(rows)], level PERSONS;
+    change SetMoved, "account/moved" -> Done, needs Accounts, on [address(address)], level PERSONS, retry safe;
+    read ListMoved, "account/moved/list" -> Page<MovedRow>, needs ViewAccounts, on [rows], level PERSONS;
 
-    read GetPolicy, "policy" -> PolicyRow;
-    change SetPolicy, "policy/set" -> Done;
-    change ApplyDefaultQuota, "policy/apply-quota" -> DefaultQuotaProgress;
-    change SetSubaddressing, "domain/detail" -> Done;
+    read GetPlan, "plan" -> PlanReport, needs ViewCluster;
+    change ControlRebalance, "plan/steer" -> PlanReport, needs Operate;
 
-    read GetPosixSettings, "posix" -> PosixSettingsRow, level POSIX_ACCOUNTS;
-    change SetPosixSettings, "posix/set" -> PosixSettingsRow, level POSIX_ACCOUNTS;
-    change AssignPosixNumbers, "posix/assign" -> AssignedNumbers, level POSIX_ACCOUNTS;
+    read GetPolicy, "policy" -> PolicyRow, needs ViewSettings;
+    change SetPolicy, "policy/set" -> Done, needs Settings, on [everybody], retry safe;
+    change ApplyDefaultQuota, "policy/apply-quota" -> DefaultQuotaProgress, needs Settings, retry safe;
+    change SetSubaddressing, "domain/detail" -> Done, needs Accounts, on [domain(domain)], retry safe;
 
-    read ListQueue, "queue/list" -> QueuePage;
-    read SumQueue, "queue/sum" -> Vec<QueueSum>;
-    change ChangeQueue, "queue/change" -> QueueChanged;
-    read ListScheduled, "queue/scheduled/list" -> QueuePage;
-    change ChangeScheduled, "queue/scheduled/change" -> QueueChanged, level SCHEDULED_MAIL_HOLDS;
+    read GetPosixSettings, "posix" -> PosixSettingsRow, needs ViewSettings, level POSIX_ACCOUNTS;
+    change SetPosixSettings, "posix/set" -> PosixSettingsRow, needs Settings, level POSIX_ACCOUNTS, retry safe;
+    change AssignPosixNumbers, "posix/assign" -> AssignedNumbers, needs Settings, level POSIX_ACCOUNTS, retry safe;
 
-    change RemoveAccount, "account/remove" -> EventReport;
-    read PreviewRemove, "account/remove/preview" -> EventReport;
-    read ListRemoved, "account/removed" -> Page<RemovedRow>;
-    read FindRemoved, "account/removed/find" -> RemovedRow;
-    change RestoreAccount, "account/restore" -> AccountCreated;
-    change EraseAccount, "account/erase" -> EventReport;
+    private ListQueue, "queue/list" -> QueuePage, needs Queue;
+    read SumQueue, "queue/sum" -> Vec<QueueSum>, needs Queue;
+    change ChangeQueue, "queue/change" -> QueueChanged, needs Queue, on [redirect(redirect)];
+    private ListScheduled, "queue/scheduled/list" -> QueuePage, needs Queue;
+    change ChangeScheduled, "queue/scheduled/change" -> QueueChanged, needs Queue, level SCHEDULED_MAIL_HOLDS;
 
-    read GetLabel, "backup/label" -> LabelRow, level BACKUP;
-    change StartRestore, "backup/restore" -> u64, level BACKUP;
-    change StartContactsRestore, "backup/restore-contacts" -> u64, level CONTACTS;
-    read GetRestore, "backup/restore/progress" -> RestoreReport;
+    change RemoveAccount, "account/remove" -> EventReport, needs Accounts, on [account(address)];
+    read PreviewRemove, "account/remove/preview" -> EventReport, needs Accounts, on [account(0.address)];
+    read ListRemoved, "account/removed" -> Page<RemovedRow>, needs ViewAccounts, on [rows];
+    read FindRemoved, "account/removed/find" -> RemovedRow, needs ViewAccounts, on [rows];
+    change RestoreAccount, "account/restore" -> AccountCreated, needs Accounts, on [account_id(account)];
+    change EraseAccount, "account/erase" -> EventReport, needs Accounts, on [account_id(account)], retry safe;
 
-    read TestScreening, "filter/test" -> ScreeningTestReport;
+    read GetLabel, "backup/label" -> LabelRow, needs Content, on [everybody], at named, level BACKUP;
+    change StartRestore, "backup/restore" -> u64,
+        needs Content, on [account(order.accounts), account(order.to), everybody], at named, level BACKUP;
+    change StartContactsRestore, "backup/restore-contacts" -> u64,
+        needs Content, on [account(restore.order.accounts), account(restore.order.to), everybody],
+        at named, level CONTACTS;
+    read GetRestore, "backup/restore/progress" -> RestoreReport, needs Content, on [everybody], at named;
 
-    read ListScripts, "sieve/list" -> ScriptsReport;
-    read GetScript, "sieve/get" -> String;
-    read CheckScript, "sieve/check" -> Option<String>;
-    change PutScript, "sieve/put" -> Done, level SIEVE;
-    change ActivateScript, "sieve/activate" -> Done, level SIEVE;
-    change DeleteScript, "sieve/delete" -> Done, level SIEVE;
-    change SetVacation, "account/vacation" -> Done, level SIEVE;
-    read ListOwnForwarding, "sieve/forwarding" -> Vec<OwnForwardingRow>;
-    change StopOwnForwarding, "sieve/stop-forwarding" -> Done, level SIEVE;
+    change AssignRole, "role/assign" -> RoleChanged,
+        needs Roles, on [role_holder(holder), everybody], level ADMIN_ROLES, retry safe;
+    change RevokeRole, "role/revoke" -> RoleChanged,
+        needs Roles, on [role_holder(holder), everybody], level ADMIN_ROLES;
+    read ListRoles, "role/list" -> Vec<RoleRow>, needs ViewSettings, on [account(address), cluster], level ADMIN_ROLES;
+    change SetDomainLimits, "role/limit/set" -> Done,
+        needs Roles, on [domain(domain), everybody], level ADMIN_ROLES, retry safe;
+    read ListDomainLimits, "role/limit/list" -> Vec<DomainLimitsRow>, needs ViewAccounts, on [rows], level ADMIN_ROLES;
 
-    change ResizeGroups, "group/resize" -> SeatGoalRow;
+    read TestScreening, "filter/test" -> ScreeningTestReport, needs Settings, at named;
 
-    change SetSendAs, "send-as/set" -> Done, level ACCOUNT_RULES;
-    read ListSendAs, "send-as/list" -> Vec<SendAsRow>, level ACCOUNT_RULES;
-    read ListForeignFrom, "send-as/missing" -> Vec<ForeignFromRow>, level ACCOUNT_RULES;
+    private ListScripts, "sieve/list" -> ScriptsReport, needs Support, on [account(account)];
+    private GetScript, "sieve/get" -> String, needs Accounts, on [account(account)];
+    read CheckScript, "sieve/check" -> Option<String>, needs Accounts, on [account(account)];
+    change PutScript, "sieve/put" -> Done, needs Accounts, on [account(account)], level SIEVE, retry safe;
+    change ActivateScript, "sieve/activate" -> Done, needs Accounts, on [account(account)], level SIEVE, retry safe;
+    change DeleteScript, "sieve/delete" -> Done, needs Accounts, on [account(account)], level SIEVE;
+    change SetVacation, "account/vacation" -> Done, needs Support, on [account(account)], level SIEVE, retry safe;
+    read ListOwnForwarding, "sieve/forwarding" -> Vec<OwnForwardingRow>, needs ViewAccounts, on [account_id(accounts)];
+    change StopOwnForwarding, "sieve/stop-forwarding" -> Done,
+        needs Accounts, on [account(account)], level SIEVE, retry safe;
 
-    read ListSessions, "session/list" -> Page<SessionRow>;
-    change EndSessions, "session/end" -> SessionsEnded;
-    change EndWebSessions, "session/end-web" -> SessionsEnded, level SIGN_IN;
+    change ResizeGroups, "group/resize" -> SeatGoalRow, needs Operate, retry safe;
 
-    read GetShelf, "shelf" -> ShelfReport;
-    change RecheckShelf, "shelf/look" -> Done;
-    change ScrubShelf, "shelf/scrub" -> Done;
-    change TrustShelf, "shelf/trust" -> Done;
-    change ReplaceShelf, "shelf/replace" -> Done;
-    change DrainShelf, "shelf/drain" -> DrainReply;
-    read ProbeShelf, "shelf/probe" -> ShelfProbeReport;
-    change PurgeShelves, "shelf/purge" -> Done;
-    read GetPurge, "shelf/purge-status" -> Option<PurgeReport>;
+    change SetSendAs, "send-as/set" -> Done, needs Accounts, on [account(account), sender(from)], level ACCOUNT_RULES;
+    read ListSendAs, "send-as/list" -> Vec<SendAsRow>, needs ViewAccounts, on [rows], level ACCOUNT_RULES;
+    read ListForeignFrom, "send-as/missing" -> Vec<ForeignFromRow>, needs ViewAccounts, on [rows], level ACCOUNT_RULES;
 
-    read FindAccount, "account/find" -> AccountRow;
-    read GetUsage, "account/usage" -> Vec<(u64, UsageRow)>;
-    read ListMailboxes, "mailbox/list" -> Vec<MailboxRow>;
-    change SetSpecialUse, "mailbox/use" -> Done;
+    read ListSessions, "session/list" -> Page<SessionRow>, needs ViewAccounts, on [account_id(account)], at each;
+    change EndSessions, "session/end" -> SessionsEnded, needs Support, on [account_id(account)], at each, retry safe;
+    change EndWebSessions, "session/end-web" -> SessionsEnded,
+        needs Support, on [account(address)], level SIGN_IN, retry safe;
 
-    read ListTeams, "team/list" -> Page<TeamRow>, level LDAP;
-    change AddTeam, "team/add" -> Done, level LDAP;
-    change AddTeamMembers, "team/member/add" -> Done, level LDAP;
-    change RemoveTeamMembers, "team/member/remove" -> Done, level LDAP;
-    change ChangeTeam, "team/set" -> Done, level LDAP;
-    change RemoveTeam, "team/remove" -> Done, level LDAP;
-    read ListApplications, "ldap/application/list" -> Page<ApplicationRow>, level LDAP;
-    change SetApplication, "ldap/application/set" -> Password, level LDAP;
-    change RemoveApplication, "ldap/application/remove" -> Done, level LDAP;
+    read GetShelf, "shelf" -> ShelfReport, needs ViewCluster, at named;
+    change RecheckShelf, "shelf/look" -> Done, needs Operate, at named, retry safe;
+    change ScrubShelf, "shelf/scrub" -> Done, needs Operate, at named, retry safe;
+    change TrustShelf, "shelf/trust" -> Done, needs Operate, at named;
+    change ReplaceShelf, "shelf/replace" -> Done, needs Operate, at named;
+    change DrainShelf, "shelf/drain" -> DrainReply, needs Operate, retry safe;
+    read ProbeShelf, "shelf/probe" -> ShelfProbeReport, needs Operate, at named;
+    change PurgeShelves, "shelf/purge" -> Done, needs Operate, at each, retry safe;
+    read GetPurge, "shelf/purge-status" -> Option<PurgeReport>, needs ViewCluster, at each;
 
-    read Trace, "trace" -> TraceReply;
+    read FindAccount, "account/find" -> AccountRow, needs ViewAccounts, on [account(address)];
+    read GetUsage, "account/usage" -> Vec<(u64, UsageRow)>, needs ViewAccounts, on [account_id(accounts)];
+    private ListMailboxes, "mailbox/list" -> Vec<MailboxRow>, needs Support, on [account(address)];
+    change SetSpecialUse, "mailbox/use" -> Done, needs Accounts, on [account(address)], retry safe;
 
-    read GetUpgrade, "upgrade" -> UpgradeReport;
-    change RaiseLevel, "upgrade/raise" -> Done;
-    change RestartNode, "node/restart" -> Done;
+    read ListTeams, "team/list" -> Page<TeamRow>, needs ViewAccounts, level LDAP;
+    change AddTeam, "team/add" -> Done, needs Accounts, on [team(name), address(addresses)], level LDAP;
+    change AddTeamMembers, "team/member/add" -> Done,
+        needs Accounts, on [team(0.name), party(0.addresses)], level LDAP, retry safe;
+    change RemoveTeamMembers, "team/member/remove" -> Done,
+        needs Accounts, on [team(0.name), party(0.addresses)], level LDAP;
+    change ChangeTeam, "team/set" -> Done, needs Accounts, on [team(name), address(addresses)], level LDAP, retry safe;
+    change RemoveTeam, "team/remove" -> Done, needs Accounts, on [team(name)], level LDAP;
+    read ListApplications, "ldap/application/list" -> Page<ApplicationRow>, needs ViewSettings, level LDAP;
+    change SetApplication, "ldap/application/set" -> Password, needs Settings, on [everybody], level LDAP;
+    change RemoveApplication, "ldap/application/remove" -> Done, needs Settings, level LDAP;
+
+    private Trace, "trace" -> TraceReply, needs Trace, on [rows], at each;
+
+    read GetUpgrade, "upgrade" -> UpgradeReport, needs ViewCluster;
+    change RaiseLevel, "upgrade/raise" -> Done, needs Certificate;
+    change RestartNode, "node/restart" -> Done, needs Operate, at named;
 }
 
 #[cfg(test)]

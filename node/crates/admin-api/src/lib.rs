@@ -29,6 +29,7 @@ mod dkim;
 mod dns;
 mod domains;
 mod events;
+mod help_desk;
 mod identities;
 mod index;
 mod ldap_source;
@@ -37,6 +38,7 @@ mod machines;
 pub mod mailing_lists;
 mod messages;
 mod migration;
+mod nodes;
 mod outbound;
 mod passwords;
 mod patterns;
@@ -45,10 +47,12 @@ mod persons;
 mod plan;
 mod policy;
 mod posix;
+mod privileges;
 mod queue;
 mod removed;
 mod reply;
 mod restore;
+mod roles;
 mod screening_test;
 mod scripts;
 mod seats;
@@ -56,6 +60,7 @@ mod send_as;
 mod sessions;
 mod shelves;
 mod sizes;
+mod subjects;
 mod teams;
 mod trace;
 mod upgrade;
@@ -77,7 +82,7 @@ pub use backup::{
     ArchiveRow, BackupAccess, BackupReport, BackupScheduleRow, CreateArchive, GetBackup, ProbeArchive, RunBackup,
     ScheduleBackup, SetBackupDestination, StopBackup,
 };
-pub use calls::{CALLS, Call, CallInfo};
+pub use calls::{CALLS, Call, CallInfo, CallKind, Place};
 pub use capacity::{ClassRow, GetCapacity, ListClasses, SetClass};
 pub use certificates::{ListCertificates, RenewCertificates};
 pub use check::{
@@ -99,6 +104,7 @@ pub use dkim::{GetDkim, RotateDkim};
 pub use dns::{GetPublicAddresses, PublicAddressReport};
 pub use domains::{AddDomain, DomainRow, ListDomains, RemoveDomain};
 pub use events::{EventRow, ListEvents, ListPendingEvents};
+pub use help_desk::{ResetPassword, SignOut, SignedOut, TemporaryPassword, UnlockAccount};
 pub use identities::{ClearIdentities, IdentityRow};
 pub use index::RebuildIndex;
 pub use ldap_source::{GetSync, PreviewSync, StartSync, StartedSync, UnlinkAccount};
@@ -112,6 +118,7 @@ pub use migration::{
     ChangeMigration, ForgetOldServer, GetMigration, GetOldServer, ImportPause, ListMigrations, MigrationRow,
     MigrationStep, OldServerRow, RenewImport, SetImporting, SetOldServer, VerifyMigration,
 };
+pub use nodes::{NodeReplies, NodeReply, Unanswered};
 pub use outbound::{
     AccountTrusted, Allowance, GetOutboundSettings, ListOutboundSettings, OutboundSettingsRow, SetAllowance,
     SetForwarding, TrustAccount,
@@ -138,10 +145,15 @@ pub use posix::{
     AssignPosixNumbers, AssignedNumbers, GetPosixSettings, PosixDetails, PosixFields, PosixNumber, PosixSettingsRow,
     SetPosixSettings,
 };
+pub use privileges::{Permission, Privileges, Role, Scope};
 pub use queue::{ChangeQueue, ChangeScheduled, ListQueue, ListScheduled, QueuePage, QueueSum, SumBy, SumQueue};
 pub use removed::{EraseAccount, FindRemoved, ListRemoved, PreviewRemove, RemoveAccount, RemovedRow, RestoreAccount};
 pub use reply::{Done, Page};
 pub use restore::{LabelRow, StartContactsRestore, StartRestore};
+pub use roles::{
+    AssignRole, DomainLimitsRow, ListDomainLimits, ListRoles, RevokeRole, RoleChanged, RoleHolder, RoleRow,
+    SetDomainLimits,
+};
 pub use screening_test::{FindingRow, ScreeningTestReport, TestScreening, VerdictRow};
 pub use scripts::{
     ActivateScript, CheckScript, DeleteScript, GetScript, ListOwnForwarding, ListScripts, OwnForwardingRow, PutScript,
@@ -155,6 +167,7 @@ pub use shelves::{
     ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfPurgeRow, ShelfReport, TrustShelf,
 };
 pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse, UsageRow};
+pub use subjects::{Subject, Subjects};
 pub use teams::{
     AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, ListApplications, ListTeams, NamedMembers, RemoveApplication,
     RemoveTeam, RemoveTeamMembers, SetApplication, TeamMembers, TeamRow,

@@ -1,0 +1,54 @@
+//! Who makes a call. An entrance authenticates the caller; the dispatcher reads the caller's privileges at each call.
+
+use std::net::IpAddr;
+
+use admin_api::Privileges;
+use serde::{Deserialize, Serialize};
+
+/// The authenticated caller of an admin call.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Caller {
+    /// The name for logs and notices: that of a certificate or a token, or a person's address.
+    pub name: String,
+    /// What the caller's privileges follow from.
+    pub identity: Identity,
+    /// The address that the request came from.
+    pub client: Option<IpAddr>,
+}
+
+/// How a caller was authenticated.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Identity {
+    /// An administrator's certificate. It has all privileges, and needs no quorum.
+    Certificate,
+    /// A person who is signed in, with the roles of the account and of its teams.
+    Person {
+        /// The id of the account.
+        account: u64,
+    },
+    /// A valid token.
+    Token {
+        /// The id of the account whose privileges bound those of the token; `None` for the token of a program.
+        owner: Option<u64>,
+        /// What the token was created with.
+        privileges: Privileges,
+    },
+}
+
+impl Caller {
+    /// The holder of the administrator's certificate of this name.
+    #[must_use]
+    pub fn certificate(name: String) -> Self {
+        Self {
+            name,
+            identity: Identity::Certificate,
+            client: None,
+        }
+    }
+
+    /// Whether the caller has an administrator's certificate.
+    #[must_use]
+    pub fn is_certificate(&self) -> bool {
+        self.identity == Identity::Certificate
+    }
+}
