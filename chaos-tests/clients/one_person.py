@@ -157,6 +157,8 @@ def give_on_account_page(demo: Demo) -> str:
     browser = Browser(demo, 1)
     browser.sign_in(ACCOUNT_PAGE)
     browser.submit("New mail is forwarded", action="forward", forward_to="own@example.net", keeps_copy="on")
+    demo.tool("policy set --password-reset on")
+    browser.submit("A code is on its way", action="propose-recovery-address", recovery_address="ann@example.net")
     browser.submit("Scan this picture", action="begin-second-factor")
     [key] = browser.find('name="key" value="([^"]+)')
     browser.submit("Your second factor is on.", action="confirm-second-factor", key=key, code=totp(key))
@@ -234,6 +236,8 @@ def secure(demo: Demo, app_password: str, token: str) -> None:
     assert not can_log_in(demo, NEW, app_password) and not is_token_accepted(demo, token)
     items = items_of(demo, NEW)
     ended = {"app_password", "session", "ssh_key", "push_subscription", "own_forwarding", "suspicion"}
+    ended.add("recovery_address")
+    assert not items["recovery_address"], items
     assert before - kinds_in(items) <= ended and not items["push_subscription"], "nothing else is deleted"
     assert items["script"]["rules"].startswith("not active") and not items["own_forwarding"], items
     assert items["vacation"] == {"off": "Away"} and "Bcc bcc@example.net" in items["identity"][NEW], items

@@ -156,6 +156,10 @@ impl Metrics {
         describe_gauge!("holdfast_build_info", "1, with the version of the program");
         describe_counter!("holdfast_logins_total", "password checks, by outcome");
         describe_counter!(
+            "holdfast_password_resets_total",
+            "links that reset a password, by step: sent, not-sent or done"
+        );
+        describe_counter!(
             "holdfast_recipients_total",
             "recipients of mail that came in, by protocol and outcome"
         );
@@ -174,6 +178,9 @@ impl Metrics {
         // Initialize counters to zero. If they were absent, an alert rule would miss the first increment.
         for outcome in LOGIN_OUTCOMES {
             counter!("holdfast_logins_total", "outcome" => outcome).increment(0);
+        }
+        for step in ["sent", "not-sent", "done"] {
+            counter!("holdfast_password_resets_total", "step" => step).increment(0);
         }
         counter!("holdfast_delivery_log_lost_total").increment(0);
         counter!("holdfast_events_lost_total").increment(0);

@@ -15,7 +15,7 @@ use crate::admin_client::AdminClient;
 use crate::limits::QUOTA_UPDATE_CONCURRENCY;
 use crate::output::{self, Rows};
 
-/// Show and set the default quota and domain, the postmaster, the time zone, rules for senders and second factors, and how long deleted, undeliverable, Junk and Trash mail is kept
+/// Show and set the default quota and domain, the postmaster, the time zone, rules for senders, second factors and password resets, and how long deleted, undeliverable, Junk and Trash mail is kept
 #[derive(Subcommand)]
 #[command(after_help = "Examples:\n  holdfast policy show\n  holdfast policy set --default-quota 5G")]
 pub(super) enum Policy {
@@ -69,6 +69,9 @@ pub(super) struct Set {
     /// LDAP also take only app passwords from now on
     #[arg(long, value_name = "RULE", value_parser = ["optional", "web", "required"])]
     second_factor: Option<String>,
+    /// Whether people can set a recovery address at another site, and reset a forgotten password by a link to it
+    #[arg(long, value_name = "SWITCH", value_parser = ["on", "off"])]
+    password_reset: Option<String>,
 }
 
 pub(super) fn run(global: &Global, policy: &Policy) -> anyhow::Result<()> {
@@ -103,6 +106,7 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
         junk_days,
         trash_days,
         second_factor,
+        password_reset,
     } = policy;
     let days_or_never = |days: Option<u32>| days.map_or("never".to_owned(), |days| days.to_string());
     let rows = [
@@ -146,6 +150,7 @@ fn show(global: &Global, client: &AdminClient) -> anyhow::Result<()> {
                 SecondFactorRule::Required => "required".to_owned(),
             },
         ),
+        ("password reset", if password_reset { "on" } else { "off" }.to_owned()),
     ];
     output::rows(&Rows {
         kind: None,
@@ -183,6 +188,9 @@ async fn apply_changes(client: &AdminClient, set: &Set) -> anyhow::Result<()> {
             "web" => PolicyChange::SecondFactor(SecondFactorRule::Web),
             _ => PolicyChange::SecondFactor(SecondFactorRule::Required),
         }),
+        set.password_reset
+            .as_deref()
+            .map(|switch| PolicyChange::PasswordReset(switch == "on")),
     ];
     let changes = changes.into_iter().flatten().collect();
     client.call_any(&SetPolicy { changes }).await?;

@@ -357,6 +357,7 @@ fn the_fields_of_lists_are_documented() {
             undeliverable_bytes: Some(1),
             junk_days: Some(1),
             trash_days: Some(1),
+            password_reset: false,
             second_factor: Default::default(),
         },
     );

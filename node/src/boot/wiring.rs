@@ -123,11 +123,10 @@ impl Wiring {
         if let Some(source) = &ldap_source {
             session.auth.set_source(source.password_source());
         }
-        let (delivery, https) = (Arc::new(delivery), setup.node.listeners.get(&Listener::Https));
-        let origin = https.map(|listener| cluster_config::https_origin(&service.names[0], listener.port));
+        let delivery = Arc::new(delivery);
         Ok(Self {
             session,
-            lists: Lists::new(delivery.clone(), origin),
+            lists: Lists::new(delivery.clone(), https_origin(setup)),
             delivery,
             budgets: Arc::default(),
             index: Index::default(),
@@ -193,6 +192,7 @@ impl Wiring {
             auth: self.session.auth.clone(),
             access: self.session.access.clone(),
             delivery: self.delivery.clone(),
+            origin: https_origin(setup),
             lists: self.lists.clone(),
             mail: self.mail_layer(),
             move_audit: MoveAudit::new(mover(status)),
@@ -250,4 +250,13 @@ pub(super) fn mover(status: &NodeStatus) -> Mover {
     let journal = status.node.journal.clone();
     let report = move |kind, group, text: String| journal.record(kind, Subject::Group(group), text);
     Mover::new(Arc::new(status.node.replicator.clone()), Arc::new(report))
+}
+
+/// The start of the links in mails from this node.
+fn https_origin(setup: &Setup) -> Option<String> {
+    let listener = setup.node.listeners.get(&Listener::Https)?;
+    Some(cluster_config::https_origin(
+        &setup.config.service.names[0],
+        listener.port,
+    ))
 }

@@ -16,7 +16,7 @@ use cluster_directory::Directory;
 use delivery::filtering::ReplyWorker;
 use delivery::theft::SuspicionMonitor;
 use delivery::undeliverable::UndeliverableExpiry;
-use delivery::{CloseWorker, DeliveryContext, QueueWorker};
+use delivery::{CloseWorker, DeliveryContext, QueueWorker, TrafficReporter};
 use dkim::{DkimFollower, DkimRotator};
 use ingress::acme::{CertificateFollower, Orderer};
 use ingress::dns::Publisher;
@@ -132,6 +132,10 @@ pub(super) fn start(
             context: delivery.clone(),
             journal: local.journal.clone(),
             suspected: status.suspected.clone(),
+        }),
+        workers.start(TrafficReporter {
+            context: delivery.clone(),
+            node: local.id,
         }),
         workers.start(UndeliverableExpiry {
             context: delivery.clone(),

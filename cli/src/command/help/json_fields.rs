@@ -373,7 +373,7 @@ const PARAGRAPHS: &[(&[&str], &str)] = &[
          `time_zone` (null: UTC), `foreign_from` (`refuse` or `warn`), `send_as_hosts`, `undelete_days` (null before \
          the upgrade to level 9), `undeliverable_days` (null before the upgrade to level 11), `undeliverable_bytes` \
          (null: no limit), `junk_days` and `trash_days` (null: never), `second_factor` (`optional`, `web` or \
-         `required`).",
+         `required`), `password_reset`.",
     ),
     (
         &["account app-password list"],

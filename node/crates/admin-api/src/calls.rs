@@ -208,6 +208,7 @@ calls! {
     change StopBackup, "backup/stop" -> (), needs Certificate, level BACKUP;
 
     read GetCapacity, "capacity" -> CapacityReport, needs ViewCluster, level CAPACITY;
+    read GetStatistics, "statistics" -> Statistics, needs ViewCluster, level STATISTICS;
     read ListClasses, "class/list" -> Vec<ClassRow>, needs ViewCluster, level CAPACITY;
     change SetClass, "class/set" -> Done, needs Operate, level CAPACITY, retry safe;
 

@@ -60,6 +60,7 @@ mod send_as;
 mod sessions;
 mod shelves;
 mod sizes;
+mod statistics;
 mod subjects;
 mod teams;
 mod trace;
@@ -167,6 +168,7 @@ pub use shelves::{
     ReplaceShelf, ScrubShelf, ShelfProbeReport, ShelfPurgeRow, ShelfReport, TrustShelf,
 };
 pub use sizes::{FindAccount, GetUsage, ListMailboxes, MailboxRow, SetSpecialUse, UsageRow};
+pub use statistics::{GetStatistics, Statistics, StatisticsPeriod, StatisticsPoint};
 pub use subjects::{Subject, Subjects};
 pub use teams::{
     AddTeam, AddTeamMembers, ApplicationRow, ChangeTeam, ListApplications, ListTeams, NamedMembers, RemoveApplication,

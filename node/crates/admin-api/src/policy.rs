@@ -42,6 +42,9 @@ pub struct PolicyRow {
     /// What is demanded of an account without a second factor.
     #[serde(default)]
     pub second_factor: SecondFactorRule,
+    /// Whether people can reset a forgotten password by a link to their recovery address.
+    #[serde(default)]
+    pub password_reset: bool,
 }
 
 /// See [`PolicyRow::second_factor`].
@@ -105,6 +108,8 @@ pub enum PolicyChange {
     TrashDays(u32),
     /// The new rule.
     SecondFactor(SecondFactorRule),
+    /// Whether it is allowed. It needs outbound mail.
+    PasswordReset(bool),
 }
 
 /// Turns subaddressing (`ann+anything` reaches `ann`) on or off for a domain.

@@ -7,6 +7,7 @@
 //! - Every call ends within the timeouts in [`super::limits`].
 
 mod account_moves;
+mod account_recovery;
 mod backup;
 mod capacity;
 mod codec;
@@ -15,6 +16,7 @@ mod openid;
 mod persons;
 mod posix;
 mod references;
+mod statistics;
 mod suspicions;
 mod teams;
 #[cfg(test)]

@@ -72,6 +72,9 @@ pub(super) const UUIDS: &[u8] = &[0x1B];
 /// The OpenID Connect subjects of an account. The row stays until the account is erased. From level 23 on.
 /// Key: account. Value: a list of `OpenidBinding`, oldest first.
 pub(super) const OPENID_BINDINGS: &[u8] = &[0xA5];
+/// The recovery addresses of accounts. From level 25 on.
+/// Key: account. Value: `AccountRecovery`.
+const ACCOUNT_RECOVERIES: &[u8] = &[0xD8];
 /// The new address of somebody who has left. The row is deleted when the old address gets a new owner. From level 12
 /// on.
 /// Key: old address.
@@ -204,6 +207,12 @@ pub(super) const GROUP_SPACE: &[u8] = &[0x74];
 /// The first measurement of each day. The last 31 are kept. From level 20 on.
 /// Key: day since 1970 (8 bytes).
 pub(super) const USAGE_HISTORY: &[u8] = &[0x75];
+/// Traffic and space in each recent hour. From level 25 on.
+/// Key: hour since 1970 (8 bytes). Value: `HourStatistics`.
+pub(super) const STATISTICS: &[u8] = &[0xD6];
+/// The latest queue lengths. From level 25 on.
+/// Value: a map from node to length and time.
+pub(super) const QUEUE_LENGTHS: &[u8] = &[0xD7];
 /// Exists if balancing counts bytes. From level 20 on.
 pub(super) const COUNTS_BYTES: &[u8] = &[0x76];
 
@@ -274,6 +283,11 @@ pub(super) fn usage_of_day(day: u64) -> Vec<u8> {
     [USAGE_HISTORY, &day.to_be_bytes()].concat()
 }
 
+/// `hour` counts from 1970.
+pub(super) fn statistics(hour: u64) -> Vec<u8> {
+    [STATISTICS, &hour.to_be_bytes()].concat()
+}
+
 pub(super) fn certificate(name: &Domain) -> Vec<u8> {
     [CERTIFICATES, name.as_str().as_bytes()].concat()
 }
@@ -304,6 +318,10 @@ pub(super) fn send_as_state(id: AccountId) -> Vec<u8> {
 
 pub(super) fn person(id: AccountId) -> Vec<u8> {
     [PERSONS, &id.0.to_be_bytes()].concat()
+}
+
+pub(super) fn account_recovery(id: AccountId) -> Vec<u8> {
+    [ACCOUNT_RECOVERIES, &id.0.to_be_bytes()].concat()
 }
 
 pub(super) fn openid_bindings(id: AccountId) -> Vec<u8> {

@@ -56,8 +56,9 @@ pub use command::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates}
 pub use command::{
     BackupProgress, BeginBackupRun, ReportBackup, ResumeBackupLog, ScheduleBackup, SetBackupDestination, StopBackup,
 };
-pub use command::{BalanceByBytes, RecordUsage, SetClass};
+pub use command::{BalanceByBytes, RecordUsage, ReportTraffic, SetClass};
 pub use command::{BindOpenidSubject, ResetOpenidSubjects};
+pub use command::{ChangeAccountRecovery, RecoveryStep};
 pub use command::{ChangeSeats, SetNodeKey, SetSeats, SetSecret};
 pub use command::{ChangeSuspicion, SuspicionChange};
 pub use command::{ChangeTeam, RemoveApplication, RemoveTeam, SetApplication, TrackPeople};
@@ -90,6 +91,7 @@ pub use record::{
     Policy, RemovedAccount, Replica, SendAs, SendAsState, Shelf, Subject, Target,
 };
 pub use record::{AccountMove, MoveStage};
+pub use record::{AccountRecovery, RecoveryLink};
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
 pub use record::{Allowance, OutboundSettings};
 pub use record::{Application, LoginRules, Members, Person, Team};
@@ -104,6 +106,7 @@ pub use record::{
     Envelope, NodeAddress, NodeKey, RemovedNode, RemovedShelf, SealedSecret, SecretName, ShelfAttributes,
 };
 pub use record::{FloatingTerm, PublicEndpoints};
+pub use record::{HourStatistics, Traffic};
 pub use record::{ListRule, RuleEffect, RuleName, RuleTerms};
 pub use record::{OpenidBinding, OpenidSubject, SubjectMatch};
 pub use record::{PreviousPassword, SourceEntry, SourceLink, SourceStatus, SyncReport, TeamSource};

@@ -106,6 +106,18 @@ pub const SEND_AS_HOSTS_MAX: usize = 200;
 /// Bytes of a time zone's name, a network or an IP address.
 pub const POLICY_TEXT_BYTES_MAX: usize = 64;
 
+/// Hours for which traffic and space are retained.
+pub const STATISTICS_HOURS: u64 = 32 * 24;
+/// Milliseconds for which a node's report of its queues counts.
+pub const QUEUE_LENGTH_TTL_MS: u64 = 90_000;
+
+/// Bytes of a recovery address.
+pub const RECOVERY_ADDRESS_BYTES_MAX: usize = 320;
+/// Milliseconds for which a link to a recovery address works.
+pub const RECOVERY_LINK_TTL_MS: u64 = 3_600_000;
+/// Links that one account gets in that time.
+pub const RECOVERY_LINKS_MAX: usize = 5;
+
 /// Bytes of the reason why an account is suspected of being stolen.
 pub const SUSPICION_REASON_BYTES_MAX: usize = 200;
 /// Milliseconds after `holdfast account trust` in which an account is not suspected, so that a mailing can finish.
@@ -318,6 +330,7 @@ mail_model::limits_table!("mailstore: directory":
     ORDER_NAMES_MAX, ORDER_STEP_BYTES_MAX, BACKUP_DESTINATION_BYTES_MAX as "BACKUP_PLACE_BYTES_MAX", BACKUP_DAYS_MAX,
     BACKUP_LOG_INTERVAL_S_MAX as "BACKUP_LOG_EVERY_S_MAX", BACKUP_ERROR_BYTES_MAX, LIST_RULES_MAX, LIST_TEXT_BYTES_MAX,
     LIST_HITS_BATCH_MAX as "LIST_HITS_AT_ONCE_MAX", PERSON_TEXT_BYTES_MAX, LOGINS_BATCH_MAX,
+    STATISTICS_HOURS, QUEUE_LENGTH_TTL_MS, RECOVERY_ADDRESS_BYTES_MAX, RECOVERY_LINK_TTL_MS, RECOVERY_LINKS_MAX,
     SUSPICION_REASON_BYTES_MAX, TRUST_PERIOD_MS, UNCHECKED_RECIPIENTS_MAX, UNCHECKED_WINDOW_MS,
     MOVE_ERROR_CHARS_MAX, MAIL_GROUPS_MAX, LARGE_BOOTSTRAP_SHELVES_MAX, LARGE_BOOTSTRAP_REPLICAS_MAX,
     CLASS_NAME_BYTES_MAX, DOMAIN_CLASSES_MAX, MEASURED_DOMAINS_MAX, USAGE_HISTORY_DAYS, GROWTH_DAYS_MIN,

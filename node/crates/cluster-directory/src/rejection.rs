@@ -552,6 +552,14 @@ pub enum Rejection {
     #[n(173)]
     #[error("the account is copied from another directory server: change its password there")]
     PasswordAtSource,
+    /// See [`AccountRecovery::is_allowed`](crate::AccountRecovery::is_allowed).
+    #[n(590)]
+    #[error("the password of this account cannot be reset by a link")]
+    RecoveryNotAllowed,
+    /// The link is wrong, used, replaced or expired.
+    #[n(591)]
+    #[error("the link has been used, or has expired")]
+    InvalidRecoveryLink,
     /// The account is linked to another directory server, which decides on its primary address.
     #[n(300)]
     #[error("the account is copied from another directory server: change its addresses there")]

@@ -12,8 +12,8 @@ use crate::{
     capacity, certificates, check, config, contacts, default_quota, deleted, deleted_cards, dkim, dns, domains, drain,
     events, filter_test, groups, grow, identities, import, index, inventory, ldap_source, lists, mailing_lists,
     messages, migrate, moved, outbound, passwords, patterns, personal_data, persons, plan, policy, posix, purge, queue,
-    removed, resize, restore, scripts, send_as, sessions, shelves, shrink, special_use, team_members, teams, trace,
-    transfer, upgrade, usage,
+    removed, resize, restore, scripts, send_as, sessions, shelves, shrink, special_use, statistics, team_members,
+    teams, trace, transfer, upgrade, usage,
 };
 
 pub(super) fn all() -> Handlers {
@@ -160,6 +160,7 @@ pub(super) fn all() -> Handlers {
         .call(index::rebuild)
         .call(resize::resize)
         .call(capacity::get)
+        .call(statistics::get)
         .call(capacity::list_classes)
         .call(capacity::set_class)
         .call(plan::get)

@@ -75,6 +75,7 @@ mod sessions;
 mod shelves;
 mod shrink;
 mod special_use;
+mod statistics;
 mod team_members;
 mod teams;
 mod trace;

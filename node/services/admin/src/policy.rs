@@ -37,6 +37,7 @@ pub(super) async fn get(node: CallContext, _: GetPolicy) -> Result<PolicyRow, Ap
             Some(Rule::Web) => SecondFactorRule::Web,
             Some(Rule::Required) => SecondFactorRule::Required,
         },
+        password_reset: policy.allows_password_reset,
         default_quota_bytes: policy.default_quota_bytes,
         default_domain: policy.default_domain.as_ref().map(ToString::to_string),
         postmaster,
@@ -69,6 +70,18 @@ pub(super) async fn set(node: CallContext, call: SetPolicy) -> Result<Done, ApiE
                 SecondFactorRule::Web => Some(Rule::Web),
                 SecondFactorRule::Required => Some(Rule::Required),
             }),
+            PolicyChange::PasswordReset(true)
+                if !node
+                    .delivery
+                    .relay_policy
+                    .is_enabled(&node.directory, Read::Fresh)
+                    .await? =>
+            {
+                return Err(ApiError::refused(
+                    "a password reset sends mail to other sites, and the cluster file has no [outbound]",
+                ));
+            }
+            PolicyChange::PasswordReset(allows) => Change::PasswordReset(*allows),
             PolicyChange::UndeliverableBytes(bytes) => Change::UndeliverableBytes(bytes.unwrap_or(0)),
             PolicyChange::UndeliverableDays(days @ ..=UNDELIVERABLE_DAYS_MAX) => Change::UndeliverableDays(*days),
             PolicyChange::UndeliverableDays(_) => {

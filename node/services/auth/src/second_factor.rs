@@ -64,16 +64,20 @@ pub fn code_at(key: &TotpKey, time_ms: u64) -> String {
 /// Generates recovery codes for the owner, and their hashes for the directory.
 #[must_use]
 pub fn generate_recovery_codes() -> (Vec<Secret>, Vec<RecoveryHash>) {
-    let generate = |_| {
-        let code = cluster_config::generate_password(RECOVERY_CODE_GROUPS, |end| rand::random_range(..end));
-        let hash = recovery_hash(&code);
-        (Secret::new(code), hash)
-    };
-    (0..RECOVERY_CODES_MAX).map(generate).unzip()
+    (0..RECOVERY_CODES_MAX).map(|_| generate_recovery_code()).unzip()
+}
+
+/// Generates one code and its hash. The mails to a recovery address have such codes, too.
+#[must_use]
+pub fn generate_recovery_code() -> (Secret, RecoveryHash) {
+    let code = cluster_config::generate_password(RECOVERY_CODE_GROUPS, |end| rand::random_range(..end));
+    let hash = recovery_hash(&code);
+    (Secret::new(code), hash)
 }
 
 /// A recovery code is too long to guess, so a fast hash protects it.
-fn recovery_hash(code: &str) -> RecoveryHash {
+#[must_use]
+pub fn recovery_hash(code: &str) -> RecoveryHash {
     let mut hash = [0; 32];
     hash.copy_from_slice(digest(&SHA256, without_separators(code).as_bytes()).as_ref());
     hash.into()

@@ -62,6 +62,11 @@ pub const SEED_MESSAGES_MAX: usize = 5_000;
 pub const SEED_AGE_MIN: Duration = Duration::from_secs(86_400);
 /// Interval at which a node reads the suspicions.
 pub const SUSPICION_POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How often a node with traffic or queued mail reports to the statistics.
+pub const TRAFFIC_REPORT_INTERVAL: Duration = Duration::from_secs(60);
+const _: () = assert!(TRAFFIC_REPORT_INTERVAL.as_secs() * 1_000 < cluster_directory::limits::QUEUE_LENGTH_TTL_MS);
+/// How often any other node reports, so that each hour has its used space.
+pub const IDLE_TRAFFIC_REPORT_INTERVAL: Duration = Duration::from_secs(1_800);
 /// Interval at which a leader passes over its queues again while an account is suspected or trusted.
 pub const SUSPICION_RESCAN_INTERVAL: Duration = Duration::from_secs(60);
 /// Milliseconds within which all nodes act on a change of a suspicion, with a margin for their clocks.
@@ -164,4 +169,5 @@ mail_model::limits_table!("node: delivery":
     LIST_CHECK_TIMEOUT, LIST_ADDRESSES_MAX,
     SENDING_READ_TIMEOUT, SENDING_RECORD_TIMEOUT, SEED_TIMEOUT, SEED_MESSAGES_MAX, SEED_AGE_MIN,
     SUSPICION_POLL_INTERVAL, SUSPICION_RESCAN_INTERVAL, SUSPICION_SPREAD_MS,
+    TRAFFIC_REPORT_INTERVAL, IDLE_TRAFFIC_REPORT_INTERVAL,
 );

@@ -13,6 +13,7 @@ pub mod limits;
 mod reader;
 mod record;
 mod repeats;
+mod traffic;
 mod writer;
 
 use std::io;
@@ -22,6 +23,7 @@ use std::sync::mpsc::{self, SyncSender};
 
 use limits::{FLUSH_TIMEOUT, RECORDS_QUEUED_MAX};
 use tokio::task::spawn_blocking;
+use traffic::TrafficCounter;
 use writer::{Writer, WriterCommand};
 
 pub use reader::{Query, SearchResult};
@@ -39,6 +41,7 @@ pub struct DeliveryLog {
 struct Inner {
     dir: PathBuf,
     commands: SyncSender<WriterCommand>,
+    traffic: TrafficCounter,
 }
 
 impl DeliveryLog {
@@ -54,12 +57,18 @@ impl DeliveryLog {
         std::thread::Builder::new()
             .name("delivery-log".to_owned())
             .spawn(move || writer.run(&receiver))?;
-        let inner = Arc::new(Inner { dir, commands });
+        let traffic = TrafficCounter::default();
+        let inner = Arc::new(Inner { dir, commands, traffic });
         Ok(Self { inner })
+    }
+
+    pub(crate) fn traffic(&self) -> &TrafficCounter {
+        &self.inner.traffic
     }
 
     /// Queues a record for writing.
     pub fn record(&self, mut record: DeliveryRecord) {
+        self.inner.traffic.count_outgoing(&record.outcome);
         record.truncate_fields();
         if self
             .inner

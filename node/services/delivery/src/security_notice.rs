@@ -31,6 +31,10 @@ pub enum SecurityChange {
     AppPassword(String),
     /// Forwarding to these targets.
     Forwarding(Vec<String>),
+    /// This recovery address.
+    RecoveryAddress(String),
+    /// A password that was set by a link to the recovery address.
+    PasswordReset,
 }
 
 /// Who has made a change.
@@ -113,6 +117,16 @@ impl SecurityChange {
                 "New recovery codes were made for your second factor. The old ones no longer work.".to_owned(),
                 "make new recovery codes there",
             ),
+            Self::RecoveryAddress(address) => (
+                "Your account has a new recovery address",
+                format!("Whoever reads the mail of {address:?} can now reset your password."),
+                "remove the recovery address there",
+            ),
+            Self::PasswordReset => (
+                "Your password was reset",
+                "A new password was set by a link to your recovery address.".to_owned(),
+                "remove the recovery address there",
+            ),
             Self::AppPassword(name) => (
                 "An app password was made for your account",
                 format!("An app password with the name {name:?} was made for your account."),
@@ -145,7 +159,11 @@ impl SecurityChange {
             Self::Forwarding(targets) => {
                 format!("forwarding {targets:?} {who} {}", time_ms / FORWARDING_NOTICE_PERIOD_MS)
             }
-            Self::SecondFactor | Self::RecoveryCodes | Self::AppPassword(_) => DeliveryId::random().to_string(),
+            Self::SecondFactor
+            | Self::RecoveryCodes
+            | Self::RecoveryAddress(_)
+            | Self::PasswordReset
+            | Self::AppPassword(_) => DeliveryId::random().to_string(),
         };
         OwnerNotice {
             key,

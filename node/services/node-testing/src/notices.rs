@@ -1,10 +1,10 @@
-//! Reads the mails that a node has stored for the owner of an account.
+//! Reads the mails that a node has stored for the owner of an account, or queued for other sites.
 
 use cluster_directory::Read;
 use mail_model::Uid;
 use mailstore::front::Freshness;
 
-use crate::TestServices;
+use crate::{TestNode, TestServices};
 
 /// All messages in the INBOX of the login name `user`, oldest first, without the soft line breaks of quoted-printable.
 pub async fn inbox_texts(services: &TestServices, user: &str) -> Vec<String> {
@@ -22,6 +22,27 @@ pub async fn inbox_texts(services: &TestServices, user: &str) -> Vec<String> {
     for details in &messages {
         let bytes = account.read(details, 0..u64::MAX).read_head(1 << 20).await;
         texts.push(String::from_utf8_lossy(&bytes.expect("it is readable")).replace("=\r\n", ""));
+    }
+    texts
+}
+
+/// The messages that wait for other sites, each with its signatures or trace fields.
+pub async fn outgoing_texts(node: &TestNode) -> Vec<String> {
+    let (store, mut texts) = (&node.services.store, Vec::new());
+    for group in store.outbound_groups() {
+        let queue = store.outbound(group);
+        queue.catch_up().await.expect("the message is readable");
+        for entry in queue.page(None).await.expect("the message is readable") {
+            let reader = queue.read(entry.message.envelope.prefix.into(), entry.message.body);
+            let bytes = reader
+                .await
+                .expect("the message is readable")
+                .read_head(usize::MAX)
+                .await
+                .expect("the message is readable");
+            assert_eq!(bytes.len() as u64, entry.message.bytes);
+            texts.push(String::from_utf8(bytes).expect("the message is readable"));
+        }
     }
     texts
 }

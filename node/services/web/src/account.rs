@@ -16,7 +16,9 @@ mod openid;
 mod overview;
 mod owner;
 mod page;
+mod password_reset;
 mod passwords;
+mod recovery_address;
 mod rules;
 mod second_factor;
 mod sessions;
@@ -57,6 +59,11 @@ pub(super) fn routes(context: Arc<WebContext>, branding: Arc<Branding>, refuses_
         .route("/account", get(show).post(submit))
         .route("/account/sign-in", get(sign_in::form).post(sign_in::by_password))
         .route("/account/code", post(sign_in::by_code).get(show))
+        .route(
+            "/account/forgot",
+            get(password_reset::address_form).post(password_reset::request_link),
+        )
+        .route("/account/reset", get(password_reset::show_link).post(reset_password))
         .route("/account/openid", get(openid::begin))
         .route(openid::CALLBACK_PATH, get(openid::finish));
     Routes {
@@ -86,6 +93,10 @@ async fn submit(State(state): State<AccountPageState>, visitor: Visitor, fields:
         }
     };
     run_to_completion(Box::pin(owner.serve(fields))).await
+}
+
+async fn reset_password(State(state): State<AccountPageState>, visitor: Visitor, fields: Fields) -> Result<Response> {
+    run_to_completion(password_reset::use_link(state, &visitor, fields).await?).await
 }
 
 async fn run_to_completion(change: impl Future<Output = Response> + Send + 'static) -> Result<Response> {

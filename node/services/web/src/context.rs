@@ -35,6 +35,8 @@ pub struct WebContext {
     pub delivery: Arc<delivery::DeliveryContext>,
     /// The settings from the cluster file.
     pub settings: Settings,
+    /// The start of the links that are mailed, if this node serves HTTPS.
+    pub origin: Option<String>,
     /// The mailing lists.
     pub lists: Lists,
     /// Searches their archives, and the mail of JMAP clients.
@@ -78,6 +80,7 @@ impl WebContext {
             screening: services.screening.clone(),
             delivery: services.delivery.clone(),
             settings: services.delivery.settings.clone(),
+            origin: Some("https://mail.demo.test".to_owned()),
             lists: Lists::new(services.delivery.clone(), Some("https://mail.demo.test".to_owned())),
             mail: MailLayer {
                 zone: services.delivery.zone.clone(),

@@ -80,6 +80,10 @@ pub const OPENID_FLOW_TTL: Duration = Duration::from_secs(900);
 pub const RULE_CHANGE_BURST_MAX: u64 = 100;
 /// The time in which that burst is refilled.
 pub const RULE_CHANGE_REFILL_PERIOD: Duration = Duration::from_secs(3_600);
+/// Links to reset a password that one host may request at once. A whole campus may be behind it.
+pub const RESET_REQUEST_BURST_MAX: u64 = 60;
+/// The time in which that allowance refills.
+pub const RESET_REQUEST_REFILL_PERIOD: Duration = Duration::from_secs(3_600);
 /// Deleted messages that the account page lists.
 pub const DELETED_SHOWN_MAX: usize = 50;
 /// Characters that it shows of a sender or a subject.
@@ -168,6 +172,7 @@ mail_model::limits_table!("node: web":
     QUEUE_DOMAINS_SHOWN_MAX, RECENT_EVENTS_MAX, PLANNED_RESTART_DURATION_MAX, ACCOUNT_OVERVIEW_TIMEOUT,
     WEB_TRANSFER_TIMEOUT, WEB_UPLOAD_BYTES_MAX, WEB_PUSH_TTL, OPENID_FLOW_TTL, DELETED_SHOWN_MAX,
     DELETED_TEXT_CHARS_SHOWN_MAX, UNDELETE_CONCURRENCY, UNDELETE_TIMEOUT, RULE_CHANGE_BURST_MAX, RULE_CHANGE_REFILL_PERIOD,
+    RESET_REQUEST_BURST_MAX, RESET_REQUEST_REFILL_PERIOD,
     SIGN_IN_RETURN_TTL, LIST_ROWS_PER_PAGE, LIST_POSTS_PER_PAGE, LIST_POST_BYTES_MAX, LIST_WHOLE_POST_BYTES_MAX,
     LIST_SOURCE_BYTES_PER_TEXT_BYTE, LIST_POST_PARTS_MAX, LIST_QUOTE_LINES_MAX, LIST_RECORDS_PER_READ,
     LIST_SEARCH_CONCURRENCY, LIST_SEARCH_TIMEOUT, LIST_SEARCH_WORDS_MAX, LIST_SEARCH_BYTES_MAX, LIST_SEARCH_RESULTS_MAX,

@@ -6,6 +6,7 @@
 //! - A reply reports only the outcome, never data that the caller can read itself.
 
 mod account_move;
+mod account_recovery;
 mod activate_account;
 mod add_account;
 mod add_address;
@@ -63,6 +64,7 @@ mod set_seats;
 mod set_secret;
 mod set_send_as;
 mod source;
+mod statistics;
 mod steer_rebalance;
 mod suspicion;
 mod teams;
@@ -76,6 +78,7 @@ use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
 pub use account_move::{AccountMoveStep, ChangeAccountMove};
+pub use account_recovery::{ChangeAccountRecovery, RecoveryStep};
 pub use activate_account::ActivateAccount;
 pub use add_account::{AddAccount, AddMailingList};
 pub use add_address::AddAddress;
@@ -136,6 +139,7 @@ pub use set_seats::SetSeats;
 pub use set_secret::SetSecret;
 pub use set_send_as::SetSendAs;
 pub use source::{RecordSourcePassword, RecordSync, SourcePassword, SyncAccount};
+pub use statistics::ReportTraffic;
 pub use steer_rebalance::SteerRebalance;
 pub use suspicion::{ChangeSuspicion, SuspicionChange};
 pub use teams::{ChangeTeam, RemoveTeam};
@@ -262,6 +266,8 @@ pub enum DirectoryCommand {
     SetClass(#[n(0)] SetClass),
     #[n(201)]
     RecordUsage(#[n(0)] RecordUsage),
+    #[n(590)]
+    ReportTraffic(#[n(0)] ReportTraffic),
     #[n(202)]
     BalanceByBytes(#[n(0)] BalanceByBytes),
     #[n(56)]
@@ -342,6 +348,8 @@ pub enum DirectoryCommand {
     SetRecoveryCodes(#[n(0)] SetRecoveryCodes),
     #[n(153)]
     TryCode(#[n(0)] TryCode),
+    #[n(591)]
+    ChangeAccountRecovery(#[n(0)] ChangeAccountRecovery),
     #[n(340)]
     BindOpenidSubject(#[n(0)] BindOpenidSubject),
     #[n(341)]
@@ -424,6 +432,7 @@ impl DirectoryCommand {
             Self::SetSecondFactor(_) | Self::RemoveSecondFactor(_) | Self::SetRecoveryCodes(_) | Self::TryCode(_) => {
                 Level::SIGN_IN
             }
+            Self::SetPolicy(command) if command.sets_password_reset() => Level::PASSWORD_RESET,
             Self::SyncAccount(command) => command.level(),
             Self::RecordSourcePassword(command) => command.level(),
             Self::RecordSync(command) => command.level(),
@@ -486,6 +495,8 @@ impl DirectoryCommand {
             Self::SetPolicy(command) if command.sets_folder_expiry() => Level::PERSONS,
             Self::SetPolicy(command) if command.needs_forwarding() => Level::FORWARDING,
             Self::AddAlias(command) if command.has_remote_target() => Level::OUTBOUND_MAIL,
+            Self::ReportTraffic(_) => Level::STATISTICS,
+            Self::ChangeAccountRecovery(_) => Level::PASSWORD_RESET,
             Self::ChangeSuspicion(_) => Level::THEFT_DETECTION,
             Self::SetForwarding(_) | Self::SetAllowance(_) => Level::OUTBOUND_MAIL,
             Self::RebootstrapCluster(_) => Level::BACKUP,
@@ -593,6 +604,8 @@ impl DirectoryCommand {
             Self::DrainShelf(command) => command.apply(txn, applied),
             Self::SetClass(command) => command.apply(txn),
             Self::RecordUsage(command) => command.apply(txn, applied),
+            Self::ReportTraffic(command) => command.apply(txn, applied),
+            Self::ChangeAccountRecovery(command) => command.apply(txn, applied),
             Self::BalanceByBytes(command) => command.apply(txn),
             Self::SteerRebalance(command) => command.apply(txn, applied),
             Self::AddNode(command) => command.apply(txn, applied),
@@ -708,6 +721,8 @@ into_command!(
     SteerRebalance,
     SetClass,
     RecordUsage,
+    ReportTraffic,
+    ChangeAccountRecovery,
     BalanceByBytes,
     AddNode,
     SetAddress,

@@ -37,6 +37,7 @@ const MACHINE_TABLES: &[&[u8]] = &[
     key::USAGE,
     key::GROUP_SPACE,
     key::USAGE_HISTORY,
+    key::QUEUE_LENGTHS,
 ];
 
 /// The tables with private keys that [`crate::SecretName::CertificateKeys`] decrypts.

@@ -62,6 +62,9 @@ pub enum PolicyChange {
     /// See [`Policy::second_factor`].
     #[n(13)]
     SecondFactor(#[n(0)] Option<SecondFactorRule>),
+    /// See [`Policy::allows_password_reset`].
+    #[n(590)]
+    PasswordReset(#[n(0)] bool),
 }
 
 /// Changes the policy atomically: if one change is rejected, none applies.
@@ -96,6 +99,11 @@ impl SetPolicy {
         self.changes
             .iter()
             .any(|change| matches!(change, JunkDays(_) | TrashDays(_)))
+    }
+
+    pub(super) fn sets_password_reset(&self) -> bool {
+        let needs_level = |change| matches!(change, &PolicyChange::PasswordReset(_));
+        self.changes.iter().any(needs_level)
     }
 
     pub(super) fn sets_second_factor(&self) -> bool {
@@ -147,6 +155,7 @@ fn prepare(
         PolicyChange::JunkDays(days) => policy.junk_days = *days,
         PolicyChange::TrashDays(days) => policy.trash_days = *days,
         PolicyChange::SecondFactor(rule) => policy.second_factor = *rule,
+        PolicyChange::PasswordReset(allows) => policy.allows_password_reset = *allows,
         PolicyChange::DefaultDomain(domain) => {
             if let Some(domain) = domain {
                 ensure_own_domain(txn, domain)?;

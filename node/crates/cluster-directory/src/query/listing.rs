@@ -218,6 +218,13 @@ pub(super) fn send_as_states(
     )
 }
 
+pub(super) fn statistics(rows: &dyn Rows) -> Result<Vec<(u64, record::HourStatistics)>, ShelfError> {
+    let hours = rows::list(rows, &KeyRange::prefix(key::STATISTICS), usize::MAX)?.into_iter();
+    Ok(hours
+        .filter_map(|(row, hour)| Some((key::last_u64(&row)?, hour)))
+        .collect())
+}
+
 pub(super) fn suspicions(
     rows: &dyn Rows,
     after: Option<AccountId>,

@@ -160,6 +160,11 @@ pub(super) enum Request {
     /// Lists the states of the accounts after this one.
     #[n(351)]
     Suspicions(#[n(0)] Option<AccountId>),
+    /// This and the next query exist from level 25 on.
+    #[n(590)]
+    Statistics,
+    #[n(591)]
+    AccountRecovery(#[n(0)] AccountId),
     /// From level 21 on.
     #[n(210)]
     Cluster,
@@ -293,6 +298,10 @@ pub(super) enum Reply {
     Suspicion(#[n(0)] record::SuspicionState),
     #[n(351)]
     Suspicions(#[n(0)] Page<(AccountId, record::SuspicionState)>),
+    #[n(590)]
+    Statistics(#[n(0)] Vec<(u64, record::HourStatistics)>),
+    #[n(591)]
+    AccountRecovery(#[n(0)] Box<record::AccountRecovery>),
     #[n(210)]
     Cluster(#[n(0)] Option<record::Cluster>),
     #[n(200)]
@@ -390,6 +399,10 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::OutboundSettingsPage(after) => Reply::OutboundSettingsPage(listing::outbound_settings(view, *after)?),
         Request::Suspicion(id) => Reply::Suspicion(rows::read(view, &key::suspicion(*id))?.unwrap_or_default()),
         Request::Suspicions(after) => Reply::Suspicions(listing::suspicions(view, *after)?),
+        Request::Statistics => Reply::Statistics(listing::statistics(view)?),
+        Request::AccountRecovery(id) => {
+            Reply::AccountRecovery(rows::read(view, &key::account_recovery(*id))?.unwrap_or_default())
+        }
         Request::Keyring(name) => Reply::Keyring(keys::keyring(view, *name)?),
         Request::Backup => Reply::Backup(backup::backup(view)?),
         Request::DkimKeys => Reply::DkimKeys(dkim::keys(view)?),

@@ -45,6 +45,9 @@ pub struct Policy {
     /// `None` if a second factor is optional. From level 16 on.
     #[n(12)]
     pub second_factor: Option<SecondFactorRule>,
+    /// Whether a link to a recovery address may reset a password. From level 25 on.
+    #[cbor(n(13), skip_if = "std::ops::Not::not")]
+    pub allows_password_reset: bool,
 }
 
 #[cfg(test)]

@@ -4,9 +4,10 @@ use cluster_config::{InboundConfig, SieveConfig};
 use mail_model::Uid;
 use mailstore::front::Freshness;
 use mailstore::query::Details;
+use node_testing::notices::outgoing_texts;
 use node_testing::{OtherNode, TestNode, node_at_latest_level, node_holding_suspected};
 
-use super::filtering::{accept, configure, folders, last_filter_result, outgoing_texts, set_script, settle};
+use super::filtering::{accept, configure, folders, last_filter_result, set_script, settle};
 use super::other_sites::{authenticated_client, send};
 use super::*;
 

@@ -45,22 +45,6 @@ pub(super) fn configure(node: &mut TestNode, config: &SieveConfig) -> OtherNode 
     other
 }
 
-/// The messages that wait for other sites, each with its signatures or trace fields.
-pub(super) async fn outgoing_texts(node: &TestNode) -> Vec<String> {
-    let (store, mut texts) = (&node.services.store, Vec::new());
-    for group in store.outbound_groups() {
-        let queue = store.outbound(group);
-        queue.catch_up().await.unwrap();
-        for entry in queue.page(None).await.unwrap() {
-            let reader = queue.read(entry.message.envelope.prefix.into(), entry.message.body);
-            let bytes = reader.await.unwrap().read_head(usize::MAX).await.unwrap();
-            assert_eq!(bytes.len() as u64, entry.message.bytes);
-            texts.push(String::from_utf8(bytes).unwrap());
-        }
-    }
-    texts
-}
-
 /// The folders that have mail, each with its numbers of messages and of unread ones.
 pub(super) async fn folders(node: &TestNode, user: &str) -> String {
     let account = account(&node.services, user).await;

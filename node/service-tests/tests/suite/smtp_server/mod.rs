@@ -14,6 +14,7 @@ mod recipients;
 mod repetition;
 mod screening;
 mod senders;
+mod statistics;
 mod stream;
 mod submission;
 mod theft;

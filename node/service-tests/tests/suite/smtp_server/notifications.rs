@@ -4,9 +4,10 @@ use cluster_config::{InboundConfig, SieveConfig};
 use cluster_directory::RuleEffect;
 use mailstore::command::Observation;
 use mailstore::record::{Hold, Originator, RecipientHash};
+use node_testing::notices::outgoing_texts;
 use node_testing::{TestNode, node_at_latest_level, node_holding_suspected};
 
-use super::filtering::{accept, configure, folders, last_filter_result, outgoing_texts, set_script, settle};
+use super::filtering::{accept, configure, folders, last_filter_result, set_script, settle};
 use super::lists::set_list_rule;
 use super::other_sites::{all_queued, authenticated_client, id, recipients, send};
 use super::*;

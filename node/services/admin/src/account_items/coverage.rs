@@ -57,6 +57,7 @@ const DIRECTORY_TABLES: &[(&str, Coverage)] = &[
     ("PERSONS", Kind("ssh_key")),
     ("TEAMS", Kind("team")),
     ("OPENID_BINDINGS", Kind("openid_subject")),
+    ("ACCOUNT_RECOVERIES", Kind("recovery_address")),
     ("SUSPICIONS UNCHECKED_RECIPIENTS", Kind("suspicion")),
     (
         "PERSONS UIDS UUIDS",

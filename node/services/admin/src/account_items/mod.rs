@@ -16,6 +16,7 @@ mod own_forwarding;
 mod plan;
 mod push_subscriptions;
 mod queued_mail;
+mod recovery_address;
 mod references;
 mod scheduled_mail;
 mod scripts;
@@ -44,6 +45,7 @@ const KINDS: &[(&str, &dyn ItemKind)] = &[
     ("push_subscription", &push_subscriptions::PushSubscriptions),
     ("ssh_key", &ssh_keys::SshKeys),
     ("second_factor", &second_factor::SecondFactor),
+    ("recovery_address", &recovery_address::RecoveryAddress),
     ("openid_subject", &openid_subject::OpenidSubject),
     ("scheduled_mail", &scheduled_mail::ScheduledMail),
     ("queued_mail", &queued_mail::QueuedMail),

@@ -90,6 +90,11 @@ impl Transaction {
             }
         )
         .increment(1);
+        let disposition = verdict.map(|verdict| verdict.disposition);
+        self.context
+            .delivery_log
+            .traffic()
+            .count_incoming(&outcome, disposition);
         DeliveryRecord {
             time_ms: now_ms(),
             id: self.id_text.clone(),

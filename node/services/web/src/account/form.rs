@@ -20,15 +20,16 @@ pub(super) struct Fields {
     /// A new password.
     pub(super) new: String,
     pub(super) again: String,
-    /// The key of a second factor that is being set up.
+    /// The key of a second factor that is being set up, or of a link that resets a password.
     pub(super) key: String,
+    pub(super) recovery_address: String,
     /// A new app password, which also has `last_day`. Without `has_scopes` it is for mail.
     pub(super) name: String,
     pub(super) has_scopes: Option<String>,
     pub(super) mail: Option<String>,
     pub(super) contacts: Option<String>,
     pub(super) ldap: Option<String>,
-    /// The app password to revoke.
+    /// The app password to revoke, or the account of a link.
     pub(super) id: u64,
     /// The session, rule or deleted message that the action is about.
     pub(super) item: String,
@@ -70,6 +71,9 @@ pub(super) enum Action {
     ConfirmSecondFactor,
     RemoveSecondFactor,
     RenewRecoveryCodes,
+    ProposeRecoveryAddress,
+    VerifyRecoveryAddress,
+    RemoveRecoveryAddress,
     EndSession,
     EndOtherSessions,
     SignOut,
@@ -96,6 +100,7 @@ impl Action {
                 | Self::ConfirmSecondFactor
                 | Self::RemoveSecondFactor
                 | Self::RenewRecoveryCodes
+                | Self::ProposeRecoveryAddress
         )
     }
 }

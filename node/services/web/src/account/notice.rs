@@ -90,6 +90,8 @@ impl From<Rejection> for Notice {
             Rejection::AppPasswordExists => Self::refused("You have an app password of this name already."),
             Rejection::NoSuchAppPassword => Self::refused("This app password is gone already."),
             Rejection::NoSecondFactor => Self::refused("You have no second factor."),
+            Rejection::RecoveryNotAllowed => Self::refused("Your account cannot use a recovery address."),
+            Rejection::InvalidRecoveryLink => Self::refused("This code or link is wrong, or has expired."),
             Rejection::NoSuchListRule { .. } => Self::refused("This rule is gone already."),
             Rejection::TooMany { what, .. } if what.starts_with("app passwords") => Self::refused(&format!(
                 "You have {APP_PASSWORDS_MAX} app passwords. Revoke one first."

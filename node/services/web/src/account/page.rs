@@ -16,6 +16,7 @@ use super::notice::Notice;
 use super::overview::Overview;
 use super::owner::Owner;
 use super::passwords::AppPasswordRow;
+use super::recovery_address::RecoverySection;
 use super::rules::RuleRow;
 use super::second_factor::Setup;
 use super::sessions::SessionRow;
@@ -58,6 +59,7 @@ struct Page {
     second_factor: Option<(String, usize)>,
     is_second_factor_demanded: bool,
     setup: Option<Setup>,
+    recovery: Option<RecoverySection>,
     app_passwords: Option<Vec<AppPasswordRow>>,
     sessions: Option<Vec<SessionRow>>,
 }
@@ -72,6 +74,7 @@ enum Section {
     Deleted,
     Password,
     SecondFactor,
+    RecoveryAddress,
     AppPasswords,
     Sessions,
 }
@@ -111,6 +114,9 @@ impl Page {
             | Action::ConfirmSecondFactor
             | Action::RemoveSecondFactor
             | Action::RenewRecoveryCodes => (Section::SecondFactor, self.has_sign_in_level),
+            Action::ProposeRecoveryAddress | Action::VerifyRecoveryAddress | Action::RemoveRecoveryAddress => {
+                (Section::RecoveryAddress, self.recovery.is_some())
+            }
             Action::CreateAppPassword | Action::RevokeAppPassword => {
                 (Section::AppPasswords, self.app_passwords.is_some())
             }
@@ -199,6 +205,9 @@ impl Owner {
             Action::ConfirmSecondFactor => Box::pin(self.confirm_second_factor(fields)).await,
             Action::RemoveSecondFactor => self.remove_second_factor().await,
             Action::RenewRecoveryCodes => self.renew_recovery_codes().await,
+            Action::ProposeRecoveryAddress => Box::pin(self.propose_recovery_address(fields)).await,
+            Action::VerifyRecoveryAddress => Box::pin(self.verify_recovery_address(fields)).await,
+            Action::RemoveRecoveryAddress => self.remove_recovery_address().await,
             Action::EndSession => self.end_session(fields.item.clone()).await,
             Action::EndOtherSessions => self.end_other_sessions().await,
             Action::SignOut => {
@@ -231,6 +240,7 @@ impl Owner {
             in_time(self.rule_rows()),
             in_time(self.session_rows()),
         );
+        let recovery = in_time(self.recovery_section()).await;
         let is_setting_up = matches!(typed.action, Action::BeginSecondFactor | Action::ConfirmSecondFactor)
             || self.duty() == Some(Duty::SetUpSecondFactor);
         let may_set_up = self.session.is_some() && self.check_allowed(Action::ConfirmSecondFactor).is_ok();
@@ -266,6 +276,7 @@ impl Owner {
             second_factor: factor.map(|factor| (self.state.day(factor.created_ms), factor.recovery_hashes.len())),
             is_second_factor_demanded: self.policy.second_factor.is_some(),
             setup: (is_setting_up && may_set_up).then(|| self.second_factor_setup(&typed)),
+            recovery,
             app_passwords: (self.level >= Level::APP_PASSWORDS).then(|| app_passwords.collect()),
             sessions,
             typed,

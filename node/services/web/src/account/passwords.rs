@@ -88,8 +88,13 @@ impl Owner {
             0 => "",
             _ => " Your app passwords no longer work: make new ones.",
         };
+        // Whoever knew the old password could have set it.
+        let recovery_address = self.recovery_section().await.and_then(|section| section.verified);
+        let recovery_note = recovery_address.map_or_else(String::new, |address| {
+            format!(" Your recovery address is still {address}: remove it if it is not yours.")
+        });
         Ok(Notice::done(format!(
-            "Your password is changed.{advice} Your mail clients will ask for a password again.{app_password_note}"
+            "Your password is changed.{advice} Your mail clients will ask for a password again.{app_password_note}{recovery_note}"
         )))
     }
 

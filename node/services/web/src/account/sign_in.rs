@@ -125,7 +125,7 @@ pub(super) async fn by_code(
     }
 }
 
-fn code_notice(error: CodeError) -> Notice {
+pub(super) fn code_notice(error: CodeError) -> Notice {
     let forbidden = |text| Notice::new(StatusCode::FORBIDDEN, text);
     match error {
         CodeError::Wrong => {

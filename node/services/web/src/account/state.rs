@@ -17,7 +17,10 @@ use super::notice::Notice;
 use super::tab::Tab;
 use crate::branding::Branding;
 use crate::cookie::SESSION_COOKIE;
-use crate::limits::{RULE_CHANGE_BURST_MAX, RULE_CHANGE_REFILL_PERIOD, UNDELETE_CONCURRENCY};
+use crate::limits::{
+    RESET_REQUEST_BURST_MAX, RESET_REQUEST_REFILL_PERIOD, RULE_CHANGE_BURST_MAX, RULE_CHANGE_REFILL_PERIOD,
+    UNDELETE_CONCURRENCY,
+};
 use crate::visitor::Visitor;
 use crate::{RouteKind, WebContext, render};
 
@@ -36,6 +39,7 @@ pub(super) struct AccountPageState {
     pub(super) tab: Option<Tab>,
     pub(super) undelete_permits: Arc<Semaphore>,
     pub(super) rule_changes: Arc<Mutex<RateLimiter>>,
+    pub(super) reset_requests: Arc<Mutex<RateLimiter>>,
 }
 
 /// A valid session, which may still await its code.
@@ -88,6 +92,10 @@ impl AccountPageState {
             is_webmail: false,
             tab: None,
             undelete_permits: Arc::new(Semaphore::new(UNDELETE_CONCURRENCY)),
+            reset_requests: Arc::new(Mutex::new(RateLimiter::new(
+                RESET_REQUEST_BURST_MAX,
+                RESET_REQUEST_REFILL_PERIOD,
+            ))),
             rule_changes: Arc::new(Mutex::new(RateLimiter::new(
                 RULE_CHANGE_BURST_MAX,
                 RULE_CHANGE_REFILL_PERIOD,

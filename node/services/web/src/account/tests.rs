@@ -1,5 +1,6 @@
 //! Tests of the account page against an in-memory node.
 
+mod password_reset;
 mod sessions;
 mod webmail;
 

@@ -50,6 +50,7 @@ mod level_24_notify;
 mod level_24_posix;
 mod level_24_push;
 mod level_24_scripts;
+mod level_25_recovery;
 mod level_3;
 mod level_4;
 mod level_5;
@@ -417,6 +418,7 @@ fn every_script_has_its_log() {
         .chain(level_24_posix::SCRIPTS)
         .chain(level_16::SCRIPTS)
         .chain(level_23_openid::SCRIPTS)
+        .chain(level_25_recovery::SCRIPTS)
         .chain(level_23_source::SCRIPTS)
         .chain(level_17::SCRIPTS)
         .chain(level_18::SCRIPTS)

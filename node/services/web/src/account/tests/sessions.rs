@@ -18,13 +18,13 @@ const SIGNED_IN: &str = "value=\"sign-out\"";
 
 /// Keeps the session cookie and the form token, and follows redirects.
 #[derive(Clone, Default)]
-struct Browser {
+pub(super) struct Browser {
     cookie: String,
     token: String,
 }
 
 impl Browser {
-    async fn signed_in(services: &TestServices) -> Self {
+    pub(super) async fn signed_in(services: &TestServices) -> Self {
         let mut browser = Self::default();
         assert_response(&browser.sign_in(services, PASSWORD).await, 200, SIGNED_IN);
         browser
@@ -44,7 +44,7 @@ impl Browser {
         self.send(services, Request::get("/account"), String::new()).await
     }
 
-    async fn post(&mut self, services: &TestServices, fields: &str) -> (u16, String) {
+    pub(super) async fn post(&mut self, services: &TestServices, fields: &str) -> (u16, String) {
         let form = format!("token={}&{fields}", self.token);
         self.send(services, Request::post("/account"), form).await
     }
@@ -70,7 +70,7 @@ impl Browser {
     }
 
     /// Sets up a second factor, and returns its key and the page with the recovery codes.
-    async fn set_up_factor(&mut self, services: &TestServices) -> (TotpKey, String) {
+    pub(super) async fn set_up_factor(&mut self, services: &TestServices) -> (TotpKey, String) {
         let page = self.post(services, "action=begin-second-factor").await;
         let text = between(&page.1, "name=\"key\" value=\"", '"');
         let (key, form) = (
