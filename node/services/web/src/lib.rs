@@ -151,7 +151,7 @@ impl Site {
         let style = (
             [(header::CONTENT_TYPE, "text/css")],
             concat!(
-                include_str!("../templates/colors.css"),
+                include_str!("../templates/tokens.css"),
                 include_str!("../templates/style.css")
             ),
         );
