@@ -5,10 +5,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::{fmt, io};
 
-use mail_model::SpecialUse;
+use mail_model::{AclEntry, AclScope, SpecialUse};
 
+use crate::acl;
 use crate::eml::EmlFiles;
-use crate::maildir::Maildir;
+use crate::maildir::{Maildir, is_maildir};
 use crate::mbox::{Mbox, MboxOptions};
 use crate::mbx::Mbx;
 use crate::mix::Mix;
@@ -106,6 +107,30 @@ impl Folder {
             self.name == [INBOX],
             problems,
         ))
+    }
+
+    /// Reads Dovecot's access control list. `None` if Dovecot does not serve the format.
+    ///
+    /// # Errors
+    /// Fails if the file is unreadable or invalid.
+    pub fn acl(&self) -> io::Result<Option<Vec<AclEntry>>> {
+        let (tree, root) = (&self.tree, self.tree.root());
+        match (self.format, self.path.parent().zip(self.path.file_name())) {
+            // The top of a public namespace is no folder, and has the default.
+            (Format::Maildir, _) if !is_maildir(root) && self.path != root => {
+                let own = acl::read(tree, &self.path, AclScope::Folder)?;
+                Ok(Some([own, acl::read(tree, root, AclScope::Default)?].concat()))
+            }
+            (Format::Maildir, _) => acl::read(tree, &self.path, AclScope::Folder).map(Some),
+            (Format::Mbox, Some((parent, name))) => {
+                let directory = parent.join(".imap").join(name);
+                match directory.is_dir() {
+                    true => acl::read(tree, &directory, AclScope::Folder).map(Some),
+                    false => Ok(Some(Vec::new())),
+                }
+            }
+            _ => Ok(None),
+        }
     }
 
     fn records(&self, problems: &mut Problems) -> io::Result<Box<dyn Records>> {

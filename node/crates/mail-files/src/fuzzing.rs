@@ -3,6 +3,8 @@
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
+use mail_model::AclScope;
+
 use crate::limits::IN_MEMORY_BYTES_MAX;
 use crate::maildir::lists::Lists;
 use crate::mbox::{Mbox, MboxOptions, Vocabulary};
@@ -12,7 +14,7 @@ use crate::problem::Problems;
 use crate::reader::{FolderReader, Records};
 use crate::source::Source;
 use crate::unsupported::Unsupported;
-use crate::{eml, message_file, names};
+use crate::{acl, eml, message_file, names};
 
 /// Reads `input` as each format.
 ///
@@ -31,6 +33,16 @@ pub fn read_as_every_format(input: &[u8]) {
     Unsupported::of_file(Path::new("1."), input);
     drop(eml::record(source));
     names::decode_levels(input, b'.');
+    read_as_acl(&String::from_utf8_lossy(input));
+}
+
+fn read_as_acl(text: &str) {
+    drop(acl::parse(text, AclScope::Folder));
+    if let Ok(global) = acl::GlobalAcl::parse(text) {
+        for name in [names::INBOX, "a*b"] {
+            drop(global.entries("shared/ann/", &[name.to_owned()]));
+        }
+    }
 }
 
 fn read_as_mbox(source: &Source, is_mboxrd: bool) {
@@ -103,7 +115,9 @@ mod tests {
     use rand::rngs::StdRng;
     use rand::{RngExt, SeedableRng};
 
-    const SEEDS: [&str; 6] = [
+    const SEEDS: [&str; 8] = [
+        "# a\nowner lrwa\n\"-group=a \\\"b\" lr :admin, x\n",
+        "* anyone lr\n\"shared/?nn/*b\" -user=bob w:read\n",
         "From a Mon Jan  5 10:00:00 2015 +0100\nX-IMAPbase: 7 0000000009\nX-UID: 3\nContent-Length: 8\n\n>From x\n\n\
          From b Tue Jan  6 10:00 PST 2015\nX-Keywords: a\n b\nX-UID: 4294967295\nStatus: RO\n\ntext\n",
         "From \r\nX-Mozilla-Status: 1001\r\nDate: 5 Jan 2015 10:00 +0100\r\n\r\na\r\nFrom - \r\nX-Mozilla-Status: 0008\r\n\r\n",

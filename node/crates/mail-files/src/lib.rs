@@ -12,6 +12,7 @@
 //!
 //! Must not know: the cluster.
 
+mod acl;
 mod compression;
 mod content;
 mod convert;
@@ -38,9 +39,10 @@ mod text;
 mod tree;
 mod unsupported;
 
+pub use acl::GlobalAcl;
 pub use content::Content;
 pub use discover::{OpenError, ReadOptions, Store, open};
-pub use export::{ExportFormat, Exporter, FolderWriter};
+pub use export::{ExportFormat, Exporter, FolderWriter, write_maildir_acl};
 pub use folder::{Folder, Format};
 pub use problem::Problem;
 pub use reader::{FolderReader, Message};

@@ -22,6 +22,8 @@ pub const COMPRESSION_WINDOW_BYTES_MAX: usize = 64 << 20;
 pub const LZ4_BLOCK_BYTES_MAX: usize = 1 << 20;
 /// Maximum labels that the error for a Takeout file in an unknown language quotes.
 pub const QUOTED_LABELS_MAX: usize = 12;
+/// Largest file with the rights of a folder.
+pub const ACL_FILE_BYTES_MAX: usize = 256 << 10;
 /// Longest file name that an export gives to a folder. File systems allow 255 bytes, and servers append suffixes.
 pub const EXPORTED_NAME_BYTES_MAX: usize = 240;
 
@@ -30,5 +32,5 @@ const _: () = assert!(FILE_LINE_BYTES_MAX <= FILE_CHUNK_BYTES && SEPARATOR_BYTES
 mail_model::limits_table!("mail-files":
     IN_MEMORY_BYTES_MAX, FILE_CHUNK_BYTES, FILE_LINE_BYTES_MAX, SEPARATOR_BYTES_MAX, FORMAT_PROBE_BYTES, HIDDEN_FIELDS_MAX,
     IMPORTED_KEYWORDS_MAX, DIRECTORY_DEPTH_MAX, EXPORTED_NAME_BYTES_MAX, COMPRESSION_WINDOW_BYTES_MAX, LZ4_BLOCK_BYTES_MAX,
-    QUOTED_LABELS_MAX,
+    QUOTED_LABELS_MAX, ACL_FILE_BYTES_MAX,
 );

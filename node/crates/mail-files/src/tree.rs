@@ -34,6 +34,10 @@ impl Tree {
         Ok((Self { root, identity }, real))
     }
 
+    pub(crate) fn root(&self) -> &Path {
+        &self.root
+    }
+
     /// Resolves the links in `path`. Fails if they lead out of the tree.
     pub(crate) fn resolve(&self, path: &Path) -> io::Result<PathBuf> {
         let real = fs::canonicalize(path)?;

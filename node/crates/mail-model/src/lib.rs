@@ -1,6 +1,7 @@
 //! Ids and value types that all other crates share. Values are validated on construction. Nothing here does I/O or uses a
 //! database, a socket or a clock.
 
+mod acl;
 mod address;
 mod calendar;
 mod card;
@@ -26,6 +27,7 @@ mod sasl;
 mod script_name;
 mod typed_address;
 
+pub use acl::{AclEntry, AclIdentifier, AclScope, FolderGrants, GranteeName, ImportedRights, NamedGrant};
 pub use address::{Address, Domain, InvalidAddress};
 pub use calendar::CalendarDate;
 pub use card::{CardOrigin, CardTag, ImportUndo, Splice};

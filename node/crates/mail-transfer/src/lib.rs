@@ -9,6 +9,7 @@
 //! | `mirror` | migration: makes folders equal to those of the old server |
 //! | `verify` | compares source and account afterwards |
 //! | `export` | writes an account to files |
+//! | `rights` | turns the source's access control lists into grants |
 //! | `scripts`, `notice` | copies Sieve scripts; tells an owner that theirs is not active here |
 //! | `digest`, `inventory`, `names` | which messages are the same, and what a folder is called here; no I/O |
 //!
@@ -31,6 +32,7 @@ mod notice;
 mod progress;
 pub mod protocol;
 mod report;
+mod rights;
 mod scripts;
 mod server;
 pub mod source;
@@ -43,12 +45,13 @@ pub use digest::{Sameness, StoredDigest};
 pub use error::Error;
 pub use export::export;
 pub use mail_client::Login;
-pub use mail_files::{ExportFormat, ReadOptions};
+pub use mail_files::{ExportFormat, GlobalAcl, ReadOptions, write_maildir_acl};
 pub use mirror::{Mirror, MirrorOutcome, is_sudden_loss};
 pub use names::{FolderMap, NamedFolder, name_folders};
 pub use notice::InactiveScript;
 pub use progress::Progress;
 pub use report::{FolderReport, Report};
+pub use rights::{Findings, read_rights};
 pub use scripts::{FetchedScripts, ImportedScripts, ScriptStore, Scripts, import_scripts};
 pub use server::{Server, ServerSettings, TlsStream};
 pub use verify::{AbsentMessage, Comparison, Verifier};

@@ -84,6 +84,25 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
         })
     }
 
+    /// Lists the folders of the shared namespaces that the login can see, as if they were an account without an inbox.
+    ///
+    /// # Errors
+    /// Fails if the server refuses the list.
+    pub async fn public_folders(&mut self) -> Result<Listing> {
+        let namespaces = self.namespaces().await?.into_public();
+        let entries = self.list_personal("LIST", &namespaces, &mut BTreeSet::new()).await?;
+        let selectable = entries.into_values().filter(|entry| entry.is_selectable);
+        let mut folders = Vec::from_iter(selectable.map(|entry| entry.folder));
+        folders.sort_by(|left, right| left.name.cmp(&right.name));
+        Ok(Listing {
+            subscriptions: folders.iter().map(|folder| folder.name.clone()).collect(),
+            folders,
+            foreign: Vec::new(),
+            stripped_prefix: Some(decode_name(namespaces.prefix())).filter(|prefix| !prefix.is_empty()),
+            separator: namespaces.separator().map(char::from),
+        })
+    }
+
     async fn namespaces(&mut self) -> Result<Namespaces> {
         let mut namespaces = Namespaces::default();
         if self.offers("NAMESPACE") {
@@ -105,8 +124,10 @@ impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
     ) -> Result<Entries> {
         let mut entries = self.list(name, b"*", namespaces, foreign).await?;
         // A server may show a namespace only to a client that names its prefix.
-        let prefix = namespaces.prefix();
-        if !prefix.is_empty() && !entries.keys().any(|name| name.starts_with(prefix)) {
+        for prefix in namespaces.prefixes_to_list() {
+            if entries.keys().any(|name| name.starts_with(prefix)) {
+                continue;
+            }
             let below_prefix = self.list(name, &[prefix, b"*"].concat(), namespaces, foreign).await;
             entries.extend(unless_refused(below_prefix)?.unwrap_or_default());
         }

@@ -3,6 +3,7 @@
 //! At most one command is in progress. Every response passes through `next_response`, which keeps the capabilities and the
 //! number of messages up to date.
 
+mod acl;
 mod bodies;
 mod command;
 mod examine;

@@ -10,8 +10,12 @@ pub(super) const INBOX: &str = "INBOX";
 #[derive(Default)]
 pub(super) struct Namespaces {
     personal: Vec<Namespace>,
-    /// The shared namespaces, and those of other users.
+    /// Those of other users, and then the shared ones.
     foreign: Vec<Namespace>,
+    /// How many of them belong to other users.
+    other_users: usize,
+    /// Whether the shared namespaces have taken the place of the personal ones.
+    is_public: bool,
 }
 
 struct Namespace {
@@ -45,10 +49,37 @@ impl Namespaces {
         let mut classes = values
             .iter()
             .map(|class| class.items().iter().filter_map(Namespace::parse));
+        let personal = classes.next().into_iter().flatten().collect();
+        let mut foreign = Vec::from_iter(classes.next().into_iter().flatten());
+        let other_users = foreign.len();
+        foreign.extend(classes.flatten());
         Self {
-            personal: classes.next().into_iter().flatten().collect(),
-            foreign: classes.flatten().collect(),
+            personal,
+            foreign,
+            other_users,
+            is_public: false,
         }
+    }
+
+    /// Treats the shared namespaces as the account, and all others as foreign.
+    pub(super) fn into_public(mut self) -> Self {
+        let shared = self.foreign.split_off(self.other_users);
+        self.foreign.append(&mut self.personal);
+        Self {
+            personal: shared,
+            is_public: true,
+            ..self
+        }
+    }
+
+    /// The prefixes that a server may leave out of `LIST "" "*"`.
+    pub(super) fn prefixes_to_list(&self) -> Vec<&[u8]> {
+        let mut prefixes = match self.is_public {
+            true => self.personal.iter().map(|shared| &shared.prefix[..]).collect(),
+            false => vec![self.prefix()],
+        };
+        prefixes.retain(|prefix| !prefix.is_empty());
+        prefixes
     }
 
     /// The prefix that is stripped from names. It is that of the first personal namespace, unless another has none: stripping
@@ -72,7 +103,11 @@ impl Namespaces {
             let containing = namespaces.iter().filter(|namespace| namespace.contains(name));
             containing.map(|namespace| namespace.prefix.len()).max()
         };
-        is_inbox(name) || longest_prefix(&self.personal) >= longest_prefix(&self.foreign)
+        let (own, foreign) = (longest_prefix(&self.personal), longest_prefix(&self.foreign));
+        match self.is_public {
+            true => !is_inbox(name) && own > foreign,
+            false => is_inbox(name) || own >= foreign,
+        }
     }
 
     /// The levels of a folder's name in Unicode, without the prefix.
@@ -80,7 +115,7 @@ impl Namespaces {
         // `INBOX.INBOX` keeps its prefix, because it is not the inbox.
         let stripped = name
             .strip_prefix(self.prefix())
-            .filter(|rest| !rest.is_empty() && !is_inbox(rest));
+            .filter(|rest| !rest.is_empty() && (self.is_public || !is_inbox(rest)));
         let levels = stripped.unwrap_or(name).split(|byte| Some(*byte) == separator);
         let mut levels: Vec<String> = levels.map(decode_name).collect();
         if is_inbox(levels[0].as_bytes()) {

@@ -12,13 +12,13 @@ use std::io::{self, Read, Write};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-use mail_model::{FlagSet, InternalDate, Keyword, MailboxName, Uid, UidValidity};
+use mail_model::{FlagSet, InternalDate, Keyword, MailboxName, NamedGrant, Uid, UidValidity};
 
 use self::maildir::MaildirWriter;
 use self::mbox::MboxWriter;
 use self::paths::StoredName;
 use crate::discover::subscriptions::{DOVECOT_MAILDIR, DOVECOT_MBOX, VERSION_2};
-use crate::text;
+use crate::{acl, text};
 
 /// The formats that can be written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -114,6 +114,18 @@ impl Exporter {
         sync_file_system(&self.root)?;
         Ok(self.notes)
     }
+}
+
+/// Adds Dovecot's file of rights to a folder of the finished Maildir export at `root`.
+///
+/// # Errors
+/// Fails if the folder is not there, or if writing fails.
+pub fn write_maildir_acl(root: &Path, name: &MailboxName, grants: &[NamedGrant]) -> io::Result<()> {
+    let directory = StoredName::new(name, ExportFormat::Maildir).maildir_path(root);
+    let mut file = create_file(&directory.join(acl::FILE_NAME))?;
+    file.write_all(acl::format(grants).as_bytes())?;
+    file.sync_all()?;
+    File::open(directory)?.sync_all()
 }
 
 /// What is stored about a message beside its text.

@@ -3,13 +3,14 @@
 use std::collections::VecDeque;
 use std::io::Read;
 use std::path::PathBuf;
+use std::sync::Arc;
 
 use async_trait::async_trait;
-use mail_files::{Folder, FolderReader, ReadOptions};
+use mail_files::{Folder, FolderReader, GlobalAcl, ReadOptions};
 use tokio::sync::mpsc;
 use tokio::task::spawn_blocking;
 
-use super::{Catalog, Item, Problem, Selection, Source, SourceFolder, special_use};
+use super::{Acl, Catalog, Item, Problem, Selection, Source, SourceFolder, special_use};
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, BATCH_MESSAGES, READ_AHEAD_BATCHES};
 use crate::protocol::{Entry, Message, Numbers};
@@ -19,6 +20,7 @@ use crate::report::listing;
 pub struct FileSource {
     path: PathBuf,
     options: ReadOptions,
+    global_acl: Option<(Arc<GlobalAcl>, String)>,
     folders: Vec<Folder>,
     batch: VecDeque<Item>,
     batches: Option<mpsc::Receiver<VecDeque<Item>>>,
@@ -31,10 +33,17 @@ impl FileSource {
         Self {
             path,
             options,
+            global_acl: None,
             folders: Vec::new(),
             batch: VecDeque::new(),
             batches: None,
         }
+    }
+
+    /// Adds Dovecot's global file of rights, and the prefix under which its patterns match these folders.
+    #[must_use]
+    pub fn with_global_acl(self, global_acl: Option<(Arc<GlobalAcl>, String)>) -> Self {
+        Self { global_acl, ..self }
     }
 }
 
@@ -100,6 +109,21 @@ impl Source for FileSource {
         }
         let item = self.batch.pop_front();
         item.ok_or_else(|| Error::Permanent("the thread that reads the files has stopped".to_owned()))
+    }
+
+    async fn acl(&mut self, index: usize) -> Result<Option<Acl>, Error> {
+        let folder = self.folders[index].clone();
+        let entries = spawn_blocking(move || folder.acl()).await?;
+        let entries = entries.map_err(|error| Error::UnreadableFolder(error.to_string()))?;
+        Ok(entries.map(|mut entries| {
+            if let Some((global, prefix)) = &self.global_acl {
+                entries.extend(global.entries(prefix, &self.folders[index].name));
+            }
+            Acl {
+                entries,
+                ..Acl::default()
+            }
+        }))
     }
 }
 

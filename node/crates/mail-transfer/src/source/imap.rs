@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use mail_client::{ClientError, FolderState, ImapClient, Listing, Login, RemoteFolder, RemoteMessage, match_uidls};
-use mail_model::{SEPARATOR, Uid};
+use mail_model::{AclEntry, AclIdentifier, AclScope, Rights, SEPARATOR, Uid};
 
-use super::{Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder, View, special_use};
+use super::{Acl, Catalog, Item, LiveSource, Problem, Selection, Source, SourceFolder, View, special_use};
 use crate::error::Error;
 use crate::limits::{BATCH_BYTES, FETCH_MESSAGES};
 use crate::protocol::{Entry, Message, Numbers};
@@ -21,6 +21,8 @@ use crate::server::{Server, TlsStream};
 pub struct ImapSource {
     server: Arc<Server>,
     login: Login,
+    /// Whether it reads the public folders instead of the user's own.
+    is_public: bool,
     client: Option<ImapClient<TlsStream>>,
     folders: Vec<RemoteFolder>,
     /// The folder that was examined last.
@@ -38,6 +40,7 @@ impl ImapSource {
         Self {
             server,
             login,
+            is_public: false,
             client: None,
             folders: Vec::new(),
             examined: None,
@@ -45,6 +48,12 @@ impl ImapSource {
             uidls: HashMap::new(),
             fetched: VecDeque::new(),
         }
+    }
+
+    /// With `is_public`, reads the public folders that the user can see, and none of the user's own.
+    #[must_use]
+    pub fn of_public_folders(self, is_public: bool) -> Self {
+        Self { is_public, ..self }
     }
 
     /// Logs out.
@@ -202,6 +211,56 @@ impl ImapSource {
     }
 }
 
+async fn read_acl(
+    client: &mut ImapClient<TlsStream>,
+    folder: &RemoteFolder,
+    login: &Login,
+    is_public: bool,
+) -> Result<Acl, ClientError> {
+    let (user, master) = match login {
+        Login::Password { user, .. } => (user, None),
+        Login::Master { user, master, .. } => (user, Some(master)),
+    };
+    let names = |entry: &AclEntry, wanted: &String| matches!(&entry.identifier, AclIdentifier::User(name) if name.eq_ignore_ascii_case(wanted));
+    let mut acl = Acl {
+        is_additive: client.adds_up_rights(),
+        ..Acl::default()
+    };
+    // The rights of a master login may be those of the master.
+    let shows_own_rights = is_public && master.is_none();
+    match client.acl(folder).await {
+        Ok(entries) => acl.entries = entries,
+        Err(ClientError::Refused { .. }) if shows_own_rights => {
+            acl.gap = Some(format!(
+                "the rights of all but {user:?}, who lacks the right a to read them"
+            ));
+            acl.entries.push(AclEntry {
+                scope: AclScope::Folder,
+                identifier: AclIdentifier::User(user.clone()),
+                is_negative: false,
+                rights: Rights::ALL,
+                unsupported: Vec::new(),
+            });
+        }
+        Err(error) => return Err(error),
+    }
+    acl.entries
+        .retain(|entry| master.is_none_or(|master| master == user || !names(entry, master)));
+    // Dovecot shows the entry `owner` under the name of the login, even in a folder that has no owner.
+    let own_rights = match shows_own_rights {
+        true => client.my_rights(folder).await?,
+        false => Rights::ALL,
+    };
+    for entry in acl.entries.iter_mut().filter(|entry| names(entry, user)) {
+        if !is_public {
+            entry.identifier = AclIdentifier::Owner;
+        } else if !entry.is_negative {
+            entry.rights = entry.rights & own_rights;
+        }
+    }
+    Ok(acl)
+}
+
 fn source_folder(folder: &RemoteFolder) -> SourceFolder {
     let view = if folder.shows_all { View::All } else { View::Subset };
     SourceFolder {
@@ -228,7 +287,8 @@ fn notes_on(listing: &Listing) -> Vec<String> {
         report::listing(
             "shared folders and those of other people, which are not copied",
             &listing.foreign,
-        ),
+        )
+        .map(|note| format!("{note}; each comes with its owner's account, or by holdfast import --public")),
     ];
     notes.into_iter().flatten().collect()
 }
@@ -248,7 +308,11 @@ fn numbers(state: FolderState) -> Numbers {
 #[async_trait]
 impl Source for ImapSource {
     async fn catalog(&mut self) -> Result<Catalog, Error> {
-        let listing = self.client().await?.folders().await;
+        let listing = if self.is_public {
+            self.client().await?.public_folders().await
+        } else {
+            self.client().await?.folders().await
+        };
         let listing = listing.inspect_err(|_| self.client = None)?;
         let mut folders = Vec::from_iter(listing.folders.iter().map(source_folder));
         let mut problems = Vec::from_iter(notes_on(&listing).into_iter().map(Problem::Note));
@@ -269,7 +333,7 @@ impl Source for ImapSource {
     }
 
     async fn open(&mut self, folder: usize, selection: Selection) -> Result<Option<Numbers>, Error> {
-        let is_inbox = self.folders[folder].name == ["INBOX"];
+        let is_inbox = !self.is_public && self.folders[folder].name == ["INBOX"];
         self.select(folder, selection, is_inbox).await
     }
 
@@ -287,6 +351,25 @@ impl Source for ImapSource {
         // Reconnecting has examined the folder again.
         self.examined = Some(folder);
         Ok(self.fetched.pop_front().unwrap_or(Item::End(folder.1.uid_next)))
+    }
+
+    async fn acl(&mut self, index: usize) -> Result<Option<Acl>, Error> {
+        let (folder, login, is_public) = (self.folders[index].clone(), self.login.clone(), self.is_public);
+        let client = self.client().await?;
+        if !client.offers_acl() {
+            let unknown = || Error::UnreadableFolder("the old server does not offer GETACL".to_owned());
+            return if is_public { Err(unknown()) } else { Ok(None) };
+        }
+        match read_acl(client, &folder, &login, is_public).await {
+            Ok(acl) => Ok(Some(acl)),
+            Err(ClientError::Refused { command, .. }) => {
+                Err(Error::UnreadableFolder(format!("the old server refuses {command}")))
+            }
+            Err(error) => {
+                self.client = None;
+                Err(error.into())
+            }
+        }
     }
 }
 

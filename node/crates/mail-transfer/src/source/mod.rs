@@ -9,7 +9,7 @@ mod state;
 use std::collections::BTreeSet;
 
 use async_trait::async_trait;
-use mail_model::{SpecialUse, Uid};
+use mail_model::{AclEntry, SpecialUse, Uid};
 
 pub use self::account::AccountSource;
 pub(crate) use self::account::{damaged, uid_next, vanished};
@@ -39,6 +39,11 @@ pub trait Source: Send {
 
     /// The next item of the open folder. UIDs ascend.
     async fn next(&mut self) -> Result<Item, Error>;
+
+    /// Who may use a folder; `None` if the source does not record that.
+    async fn acl(&mut self, _folder: usize) -> Result<Option<Acl>, Error> {
+        Ok(None)
+    }
 }
 
 /// A source that is in use, and can tell cheaply what has changed.
@@ -65,6 +70,17 @@ pub struct Catalog {
     pub problems: Vec<Problem>,
     /// Whether the source is a running server, which may assign further UIDs.
     pub is_live: bool,
+}
+
+/// The access control list of a folder.
+#[derive(Clone, Debug, Default)]
+pub struct Acl {
+    /// Its entries.
+    pub entries: Vec<AclEntry>,
+    /// Whether a user has the rights of all matching entries. Otherwise Dovecot's order of precedence applies.
+    pub is_additive: bool,
+    /// Which entries could not be read, if any.
+    pub gap: Option<String>,
 }
 
 /// One folder of a source.

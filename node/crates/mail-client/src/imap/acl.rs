@@ -1,0 +1,104 @@
+//! Reads the rights on a folder (RFC 4314), with the identifiers of Dovecot, Cyrus and Courier.
+
+use mail_model::{AclEntry, AclIdentifier, AclScope, Rights};
+use tokio::io::{AsyncRead, AsyncWrite};
+
+use super::command::Command;
+use super::{ImapClient, RemoteFolder};
+use crate::error::{ClientError, Result};
+
+impl<S: AsyncRead + AsyncWrite + Unpin + Send> ImapClient<S> {
+    /// Whether the server has GETACL and MYRIGHTS.
+    pub fn offers_acl(&self) -> bool {
+        self.offers("ACL")
+    }
+
+    /// Whether the server is known to add up all entries that match a user. Dovecot, which announces `RIGHTS=texk`, does not.
+    pub fn adds_up_rights(&self) -> bool {
+        self.offers("ACL2=UNION") || self.has_rfc_4314_rights() && !self.offers("RIGHTS=texk")
+    }
+
+    /// The access control list of a folder.
+    ///
+    /// # Errors
+    /// [`ClientError::Refused`] if the login lacks the right `a`.
+    pub async fn acl(&mut self, folder: &RemoteFolder) -> Result<Vec<AclEntry>> {
+        let (is_rfc_4314, mut entries) = (self.has_rfc_4314_rights(), Vec::new());
+        self.run_for("ACL", Command::new("GETACL").string(&folder.wire_name), |data| {
+            let values = data.values()?;
+            entries.clear();
+            for pair in values.get(1..).unwrap_or_default().chunks(2) {
+                let texts = pair[0].text().zip(pair.get(1).and_then(|letters| letters.text()));
+                let (name, letters) = texts.ok_or_else(|| ClientError::protocol("malformed list of rights"))?;
+                entries.push(entry(&String::from_utf8_lossy(name), letters, is_rfc_4314));
+            }
+            Ok(())
+        })
+        .await?;
+        Ok(entries)
+    }
+
+    /// The rights of the login on a folder.
+    ///
+    /// # Errors
+    /// [`ClientError::Refused`] if it has none.
+    pub async fn my_rights(&mut self, folder: &RemoteFolder) -> Result<Rights> {
+        let (is_rfc_4314, mut rights) = (self.has_rfc_4314_rights(), Rights::NONE);
+        self.run_for("MYRIGHTS", Command::new("MYRIGHTS").string(&folder.wire_name), |data| {
+            let values = data.values()?;
+            let letters = values.get(1).and_then(|letters| letters.text());
+            rights = entry("owner", letters.unwrap_or_default(), is_rfc_4314).rights;
+            Ok(())
+        })
+        .await?;
+        Ok(rights)
+    }
+
+    fn has_rfc_4314_rights(&self) -> bool {
+        let mut offered = self.capabilities.iter();
+        offered.any(|capability| capability.to_ascii_uppercase().starts_with("RIGHTS="))
+    }
+}
+
+fn entry(name: &str, letters: &[u8], is_rfc_4314: bool) -> AclEntry {
+    let (is_negative, name) = name.strip_prefix('-').map_or((false, name), |rest| (true, rest));
+    let (scope, name) = (name.strip_prefix('#')).map_or((AclScope::Folder, name), |rest| (AclScope::Global, rest));
+    let mut entry = AclEntry {
+        scope,
+        identifier: identifier(name),
+        is_negative,
+        rights: Rights::NONE,
+        unsupported: Vec::new(),
+    };
+    for letter in letters.iter().copied().map(char::from) {
+        match (letter, Rights::from_letter(letter)) {
+            (_, Some(right)) => entry.rights |= right,
+            ('c', None) if !is_rfc_4314 => entry.rights |= Rights::CREATE,
+            ('d', None) if !is_rfc_4314 => entry.rights |= Rights::REMOVE,
+            // A newer server adds c and d as soon as a part of them is given.
+            ('c' | 'd' | 'p', None) => {}
+            _ => entry.unsupported.push(letter.to_string()),
+        }
+    }
+    // In RFC 2086 either of the two may include deleting the folder.
+    let old_letters = [b'c', b'd'].iter().filter(|letter| letters.contains(letter)).count();
+    if !is_rfc_4314 && (old_letters == 2 || is_negative && old_letters == 1) {
+        entry.rights |= Rights::DELETE_MAILBOX;
+    }
+    entry
+}
+
+fn identifier(name: &str) -> AclIdentifier {
+    let after = |prefixes: &[&str]| {
+        let rest = prefixes.iter().find_map(|prefix| name.strip_prefix(*prefix));
+        rest.map(str::to_owned)
+    };
+    match name {
+        "anyone" => AclIdentifier::Anyone,
+        "authenticated" => AclIdentifier::Authenticated,
+        "owner" => AclIdentifier::Owner,
+        _ => (after(&["!$", "group-override="]).map(AclIdentifier::GroupOverride))
+            .or_else(|| after(&["$", "group:", "group="]).map(AclIdentifier::Group))
+            .unwrap_or_else(|| AclIdentifier::User(name.strip_prefix("user=").unwrap_or(name).to_owned())),
+    }
+}

@@ -1,0 +1,315 @@
+//! Turns the access control lists of a source into grants.
+//!
+//! Here a person has the rights of all grants that match. Other servers also have negative entries, and in Dovecot a more specific
+//! entry replaces the others.
+//!
+//! Invariants
+//! - Nobody gets a right that they lacked on the old server, whoever is in a group now or later.
+//! - A right that is dropped for that reason is reported as missing.
+
+use std::collections::BTreeMap;
+
+use mail_model::{AclEntry, AclIdentifier, AclScope, FolderGrants, GranteeName, NamedGrant, Rights};
+
+use crate::error::Error;
+use crate::names::{FolderMap, name_folders};
+use crate::report::{Report, listing};
+use crate::source::{Acl, Problem, Source};
+
+type Grants = BTreeMap<GranteeName, Rights>;
+
+/// Reads the grants of each folder that is copied, and records what cannot be mapped. A folder whose list is unknown is left out.
+///
+/// # Errors
+/// If the source cannot be used.
+pub async fn read_rights(
+    source: &mut dyn Source,
+    map: &FolderMap,
+    report: &mut Report,
+) -> Result<Vec<FolderGrants>, Error> {
+    let catalog = source.catalog().await?;
+    let mut folders = BTreeMap::<String, Vec<Option<Grants>>>::new();
+    let mut findings = Findings::default();
+    for folder in name_folders(&catalog.folders, map) {
+        let acl = match source.acl(folder.index).await {
+            Err(Error::UnreadableFolder(cause)) => {
+                findings.add(
+                    true,
+                    format!("the rights cannot be read ({cause})"),
+                    folder.name.as_str(),
+                );
+                None
+            }
+            acl => acl?,
+        };
+        let grants = acl.map(|acl| grants_of(&acl, folder.name.as_str(), &mut findings));
+        folders.entry(folder.name.to_string()).or_default().push(grants);
+    }
+    let merged = folders.into_iter().filter_map(|(folder, sources)| {
+        let grants = common_grants(sources, &folder, &mut findings)?.into_iter();
+        let grants = grants.map(|(grantee, rights)| NamedGrant { grantee, rights }).collect();
+        Some(FolderGrants { folder, grants })
+    });
+    let merged = merged.collect();
+    findings.record_in(report);
+    Ok(merged)
+}
+
+/// Texts for a report, each with the folders that it is about, so that a thousand folders give one line.
+#[derive(Default)]
+pub struct Findings(BTreeMap<(bool, String), Vec<String>>);
+
+impl Findings {
+    /// `is_missing` says that somebody lacks a right here.
+    pub fn add(&mut self, is_missing: bool, text: String, folder: &str) {
+        self.0.entry((is_missing, text)).or_default().push(folder.to_owned());
+    }
+
+    /// Adds one line for each text.
+    pub fn record_in(self, report: &mut Report) {
+        for ((is_missing, text), folders) in self.0 {
+            let line = listing(&format!("{text}; folders"), &folders).unwrap_or_default();
+            report.record(if is_missing {
+                Problem::Missing(line)
+            } else {
+                Problem::Note(line)
+            });
+        }
+    }
+}
+
+/// A folder into which several go gets only the rights that all of them give.
+fn common_grants(sources: Vec<Option<Grants>>, folder: &str, findings: &mut Findings) -> Option<Grants> {
+    let first = sources.iter().flatten().next()?.clone();
+    if sources.iter().all(|other| other.as_ref() == Some(&first)) {
+        return Some(first);
+    }
+    let text = "--map joins folders that have different rights, so only the common ones are given";
+    findings.add(true, text.to_owned(), folder);
+    let mut common = first;
+    for other in sources.into_iter().map(Option::unwrap_or_default) {
+        for (grantee, rights) in &mut common {
+            *rights = *rights & other.get(grantee).copied().unwrap_or_default();
+        }
+    }
+    common.retain(|_, rights| !rights.is_empty());
+    Some(common)
+}
+
+fn grants_of(acl: &Acl, folder: &str, findings: &mut Findings) -> Grants {
+    if let Some(gap) = &acl.gap {
+        findings.add(true, gap.clone(), folder);
+    }
+    let entries = merged(&acl.entries);
+    let (mut safe, mut intended) = (Grants::new(), Grants::new());
+    for entry in entries.iter().filter(|entry| !entry.is_negative) {
+        let Some(grantee) = grantee(entry) else {
+            if !entry.rights.contains(Rights::ALL - Rights::ADMINISTER) {
+                let text = format!("the owner had only the rights {}, and has all here", entry.rights);
+                findings.add(false, text, folder);
+            }
+            continue;
+        };
+        let left_by = |applies: fn(&GranteeName, &GranteeName) -> bool| {
+            let applies = |other: &&AclEntry| self::grantee(other).is_some_and(|other| applies(&other, &grantee));
+            let others = entries.iter().filter(applies);
+            others.fold(entry.rights, |rights, other| {
+                rights & left_by(other, entry, acl.is_additive)
+            })
+        };
+        *safe.entry(grantee.clone()).or_default() |= left_by(may_overlap);
+        *intended.entry(grantee.clone()).or_default() |= left_by(includes);
+        if !entry.unsupported.is_empty() {
+            let text = format!("{grantee} had rights that do not exist here: {:?}", entry.unsupported);
+            findings.add(false, text, folder);
+        }
+    }
+    for (grantee, rights) in intended {
+        let dropped = rights - safe[&grantee];
+        if !dropped.is_empty() {
+            let text = format!(
+                "the rights {dropped} of {grantee}, because other entries take them from some people, which no grant can do here"
+            );
+            findings.add(true, text, folder);
+        }
+    }
+    safe.retain(|_, rights| !rights.is_empty());
+    safe
+}
+
+/// Joins the entries that differ only in their rights.
+fn merged(entries: &[AclEntry]) -> Vec<AclEntry> {
+    let mut merged = BTreeMap::<_, AclEntry>::new();
+    for entry in entries {
+        let joined = merged.entry((rank(entry), grantee(entry), entry.is_negative));
+        joined.or_insert_with(|| entry.clone()).rights |= entry.rights;
+    }
+    merged.into_values().collect()
+}
+
+/// `None` for the owner.
+fn grantee(entry: &AclEntry) -> Option<GranteeName> {
+    match &entry.identifier {
+        AclIdentifier::Anyone | AclIdentifier::Authenticated => Some(GranteeName::Everyone),
+        AclIdentifier::Group(name) | AclIdentifier::GroupOverride(name) => Some(GranteeName::Group(name.clone())),
+        AclIdentifier::User(name) => Some(GranteeName::User(name.clone())),
+        AclIdentifier::Owner => None,
+    }
+}
+
+/// In Dovecot, an entry replaces those of a lower rank.
+fn rank(entry: &AclEntry) -> (AclScope, u8) {
+    let kind = match entry.identifier {
+        AclIdentifier::Anyone => 0,
+        AclIdentifier::Authenticated => 1,
+        AclIdentifier::Group(_) => 2,
+        AclIdentifier::Owner => 3,
+        AclIdentifier::User(_) => 4,
+        AclIdentifier::GroupOverride(_) => 5,
+    };
+    (entry.scope, kind)
+}
+
+/// The rights of `entry` that a person keeps whom `other` matches too.
+fn left_by(other: &AclEntry, entry: &AclEntry, is_additive: bool) -> Rights {
+    let is_default = |entry: &AclEntry| entry.scope == AclScope::Default;
+    match other.is_negative {
+        true if is_default(entry) && !is_default(other) => Rights::NONE,
+        true if is_default(other) && !is_default(entry) => Rights::ALL,
+        true => Rights::ALL - other.rights,
+        false if !is_additive && rank(other) > rank(entry) => other.rights,
+        false => Rights::ALL,
+    }
+}
+
+/// Whether one person may be matched by both. `bob` and `Bob@example.org` may be one account here.
+fn may_overlap(left: &GranteeName, right: &GranteeName) -> bool {
+    let (GranteeName::User(left), GranteeName::User(right)) = (left, right) else {
+        return true;
+    };
+    let (left, right) = (left.to_lowercase(), right.to_lowercase());
+    let is_local_part = |name: &str, address: &str| address.rsplit_once('@').is_some_and(|(local, _)| local == name);
+    left == right || is_local_part(&left, &right) || is_local_part(&right, &left)
+}
+
+/// Whether `outer` matches everybody whom `inner` matches.
+fn includes(outer: &GranteeName, inner: &GranteeName) -> bool {
+    *outer == GranteeName::Everyone || outer == inner
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn entry(identifier: AclIdentifier, letters: &str) -> AclEntry {
+        AclEntry {
+            scope: AclScope::Folder,
+            identifier,
+            is_negative: letters.starts_with('-'),
+            rights: Rights::from_letters(letters.trim_start_matches('-')).unwrap(),
+            unsupported: Vec::new(),
+        }
+    }
+
+    fn user(name: &str) -> AclIdentifier {
+        AclIdentifier::User(name.to_owned())
+    }
+
+    fn group(name: &str) -> AclIdentifier {
+        AclIdentifier::Group(name.to_owned())
+    }
+
+    /// The grants, and how many lines say that something is missing.
+    fn mapped(entries: &[AclEntry], is_additive: bool) -> (Grants, u64) {
+        let (mut findings, mut report) = (Findings::default(), Report::default());
+        let acl = Acl {
+            entries: entries.to_vec(),
+            is_additive,
+            gap: None,
+        };
+        let grants = grants_of(&acl, "A", &mut findings);
+        findings.record_in(&mut report);
+        (grants, report.missing_count)
+    }
+
+    fn shown(entries: &[AclEntry], is_additive: bool) -> String {
+        let (grants, missing) = mapped(entries, is_additive);
+        let rights = Vec::from_iter(grants.values().map(Rights::to_string));
+        format!("{}, missing {missing}", rights.join(" "))
+    }
+
+    #[test]
+    fn usual_lists_are_kept_and_exceptions_are_reported() {
+        let anyone = entry(AclIdentifier::Anyone, "lr");
+        let usual = [anyone.clone(), entry(group("a"), "lri"), entry(user("bob"), "lrwi")];
+        assert_eq!(shown(&usual, false), "lr lri lrwi, missing 0");
+        let narrower = [entry(group("a"), "lri"), entry(user("bob"), "lr")];
+        assert_eq!(shown(&narrower, false), "lr lr, missing 1");
+        assert_eq!(shown(&narrower, true), "lri lr, missing 0");
+        assert_eq!(shown(&[anyone, entry(user("bob"), "-r")], true), "l, missing 1");
+        let own = [
+            entry(user("bob"), "lrw"),
+            entry(user("bob"), "-w"),
+            entry(user("cy"), "lrw"),
+        ];
+        assert_eq!(shown(&own, false), "lr lrw, missing 0");
+    }
+
+    /// Dovecot's rule: of the matching entries, the positive and the negative ones of the highest rank count.
+    fn in_dovecot(matching: &[&AclEntry]) -> Rights {
+        let has_own = matching.iter().any(|entry| entry.scope != AclScope::Default);
+        let highest = |is_negative: bool| {
+            let counts =
+                |entry: &&&AclEntry| entry.is_negative == is_negative && has_own != (entry.scope == AclScope::Default);
+            let top = matching.iter().filter(counts).map(|entry| rank(entry)).max();
+            let entries = matching.iter().filter(counts).filter(|entry| Some(rank(entry)) == top);
+            entries.fold(Rights::NONE, |rights, entry| rights | entry.rights)
+        };
+        highest(false) - highest(true)
+    }
+
+    #[test]
+    fn nobody_gets_more_rights_than_dovecot_gave() {
+        let identifiers = [
+            AclIdentifier::Anyone,
+            AclIdentifier::Authenticated,
+            group("a"),
+            user("bob"),
+            AclIdentifier::GroupOverride("b".to_owned()),
+        ];
+        let mut all = Vec::new();
+        for scope in [AclScope::Default, AclScope::Folder, AclScope::Global] {
+            for identifier in &identifiers {
+                all.extend(["", "r", "-r"].map(|letters| AclEntry {
+                    scope,
+                    ..entry(identifier.clone(), letters)
+                }));
+            }
+        }
+        let triples = (0..all.len()).flat_map(|a| (0..=a).flat_map(move |b| (0..=b).map(move |c| [a, b, c])));
+        for entries in triples.map(|indexes| indexes.map(|index| all[index].clone())) {
+            let grants = mapped(&entries, false).0;
+            // The bits say whether the person is in a, is in b, and is bob.
+            for person in 0..8 {
+                let matches = |grantee: &GranteeName| match grantee {
+                    GranteeName::Everyone => true,
+                    GranteeName::Group(name) => person & (if name == "a" { 1 } else { 2 }) != 0,
+                    GranteeName::User(_) => person & 4 != 0,
+                };
+                let matching = Vec::from_iter(entries.iter().filter(|entry| matches(&grantee(entry).unwrap())));
+                let before = in_dovecot(&matching);
+                let mut here = grants.iter().filter(|(grantee, _)| matches(grantee));
+                assert!(here.all(|(_, rights)| before.contains(*rights)), "{person} {entries:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn joined_folders_keep_only_their_common_rights() {
+        let grants = |letters| Some(mapped(&[entry(user("bob"), letters)], false).0);
+        let common = |sources| common_grants(sources, "A", &mut Findings::default());
+        assert_eq!(common(vec![grants("lrw"), grants("lri")]), grants("lr"));
+        assert_eq!(common(vec![grants("lr"), None]), Some(Grants::new()));
+        assert_eq!(common(vec![None]), None);
+    }
+}
