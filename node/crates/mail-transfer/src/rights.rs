@@ -110,15 +110,15 @@ fn grants_of(acl: &Acl, folder: &str, findings: &mut Findings) -> Grants {
             }
             continue;
         };
-        let left_by = |applies: fn(&GranteeName, &GranteeName) -> bool| {
+        let remaining = |applies: fn(&GranteeName, &GranteeName) -> bool| {
             let applies = |other: &&AclEntry| self::grantee(other).is_some_and(|other| applies(&other, &grantee));
             let others = entries.iter().filter(applies);
             others.fold(entry.rights, |rights, other| {
                 rights & left_by(other, entry, acl.is_additive)
             })
         };
-        *safe.entry(grantee.clone()).or_default() |= left_by(may_overlap);
-        *intended.entry(grantee.clone()).or_default() |= left_by(includes);
+        *safe.entry(grantee.clone()).or_default() |= remaining(may_overlap);
+        *intended.entry(grantee.clone()).or_default() |= remaining(includes);
         if !entry.unsupported.is_empty() {
             let text = format!("{grantee} had rights that do not exist here: {:?}", entry.unsupported);
             findings.add(false, text, folder);

@@ -27,6 +27,12 @@ pub const IMPORT_UID_VALIDITY_MAX: u32 = 0xF000_0000;
 /// Messages that an import uploads at a time, and adds with one entry. A delivery to the same shelf may wait for one such step.
 pub const IMPORT_STEP_MESSAGES: usize = 16;
 
+/// Grants that an import remembers for one folder.
+pub const IMPORTED_GRANTS_MAX: usize = 1_000;
+
+/// Folders whose imported grants one query returns.
+pub const IMPORTED_GRANTS_PAGE: usize = 32;
+
 /// Largest prefix: trace headers of one delivery.
 pub const PREFIX_BYTES_MAX: usize = 8 << 10;
 
@@ -602,6 +608,7 @@ mail_model::limits_table!("mailstore":
     SENDING_WINDOW_MS, FIRST_TIME_RECIPIENTS_MAX, REFUSAL_SAMPLE_MIN, REFUSED_SHARE_DIVISOR, SPAM_MESSAGES_MIN,
     SPAM_RECIPIENTS_MIN, KNOWN_RECIPIENTS_PER_ROW, RECIPIENT_HASHES_PER_COMMAND,
     IMPORT_UID_SKIP, IMPORT_MODSEQ_SKIP, IMPORT_MODSEQ_MAX, IMPORT_UID_VALIDITY_MAX, IMPORT_STEP_MESSAGES,
+    IMPORTED_GRANTS_MAX, IMPORTED_GRANTS_PAGE,
     LIST_RECORDS_PER_COMMAND, LIST_RECORD_NAME_BYTES_MAX, LIST_TARGETS_PER_COMMAND,
     WEB_SESSIONS_MAX, PENDING_WEB_SESSIONS_MAX, WEB_SESSION_TEXT_BYTES_MAX,
     PUSH_SUBSCRIPTIONS_PER_ACCOUNT, PUSH_SUBSCRIPTION_BYTES_MAX,

@@ -66,6 +66,9 @@ where
         results.push(format!("{uid} {bodies:?}"));
     }
     results.push(format!("{:?}", client.fetch_headers(&uids).await?));
+    results.push(format!("{:?}", client.acl(&listing.folders[0]).await?));
+    results.push(format!("{:?}", client.my_rights(&listing.folders[0]).await?));
+    results.push(format!("{:?}", client.public_folders().await?));
     Ok(())
 }
 

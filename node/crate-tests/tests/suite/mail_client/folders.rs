@@ -40,6 +40,75 @@ async fn the_personal_prefix_is_stripped_and_other_namespaces_are_only_named() {
 }
 
 #[tokio::test]
+async fn public_folders_include_nothing_of_any_user() {
+    let cyrus = r#"C: h2 NAMESPACE
+        S: * NAMESPACE (("INBOX." ".")) (("user." ".")) (("" "."))
+        S: h2 OK
+        C: h3 LIST "" "*"
+        S: * LIST () "." INBOX
+        S: * LIST () "." INBOX.Sent
+        S: * LIST () "." user.bob
+        S: * LIST () "." news.local
+        S: h3 OK"#;
+    let hidden_in_dovecot = r#"C: h2 NAMESPACE
+        S: * NAMESPACE (("" "/")) (("shared/" "/")) (("Public/" "/"))
+        S: h2 OK
+        C: h3 LIST "" "*"
+        S: * LIST () "/" Sent
+        S: * LIST () "/" shared/bob/Sent
+        S: h3 OK
+        C: h4 LIST "" "Public/*"
+        S: * LIST () "/" Public/news/local
+        S: h4 OK"#;
+    for transcript in [cyrus, hidden_in_dovecot] {
+        let listing = imap("NAMESPACE", transcript).await.public_folders().await.unwrap();
+        assert_eq!(names(&listing), ["news|local"]);
+    }
+}
+
+#[tokio::test]
+async fn rights_are_read_with_the_identifiers_and_letters_of_each_server() {
+    let cases = [
+        (
+            "ACL RIGHTS=texk",
+            "-#!$a lrtcd",
+            r#"false Global true GroupOverride("a") lrt []"#,
+        ),
+        (
+            "ACL RIGHTS=kxten",
+            "group:a lrpn",
+            r#"true Folder false Group("a") lr ["n"]"#,
+        ),
+        ("ACL", "bob lrd", r#"false Folder false User("bob") lrte []"#),
+        ("ACL", "-anyone c", "false Folder true Anyone kx []"),
+    ];
+    for (capabilities, reply, expected) in cases {
+        let transcript = format!(
+            r#"C: h2 LIST "" "*"
+            S: h2 OK
+            C: h3 LSUB "" "*"
+            S: h3 OK
+            C: h4 GETACL "INBOX"
+            S: * ACL INBOX {reply}
+            S: h4 OK"#
+        );
+        let mut client = imap(capabilities, &transcript).await;
+        let inbox = client.folders().await.unwrap().folders.remove(0);
+        let entry = client.acl(&inbox).await.unwrap().remove(0);
+        let shown = format!(
+            "{} {:?} {} {:?} {} {:?}",
+            client.adds_up_rights(),
+            entry.scope,
+            entry.is_negative,
+            entry.identifier,
+            entry.rights,
+            entry.unsupported
+        );
+        assert_eq!(shown, expected);
+    }
+}
+
+#[tokio::test]
 async fn odd_names_are_kept_and_virtual_folders_are_marked() {
     let transcript = r#"C: h2 LIST "" "*"
         S: * LIST (\All) "/" [Gmail]/All

@@ -27,6 +27,14 @@ A: b UID 3)
 h7 OK
 * 1 FETCH (UID 3 BODY[HEADER] "A: b")
 h8 OK
+* ACL INBOX ann lrswipcda "-#!$a b" rn
+h9 OK
+* MYRIGHTS INBOX lr
+h10 OK
+* NAMESPACE (("" "/")) NIL (("Public/" "/"))
+h11 OK
+* LIST () "/" Public/a
+h12 OK
 "#;
 const POP3: &str = "+OK\n+OK\nSASL PLAIN\n.\n+ \n+OK\n+OK\n1 20\n2 30\n.\n+OK\n1 a\n2 b\n.\n+OK\nA: b\n..\n\n.\n";
 const SIEVE: &str =

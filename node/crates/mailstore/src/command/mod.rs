@@ -38,6 +38,7 @@ mod pop3_quit;
 mod prepare_import;
 mod purge_deleted;
 mod queue;
+mod record_imported_grants;
 mod record_sending;
 mod rename_mailbox;
 mod reopen;
@@ -103,6 +104,7 @@ pub use pop3_quit::Pop3Quit;
 pub use prepare_import::{ImportTarget, PrepareImport, SourceNumbers};
 pub use purge_deleted::{PurgeDeleted, PurgeOutcome};
 pub use queue::{CompleteQueued, Enqueue, QueueEntryId, QueuedRecipient, Retry, RetryQueued};
+pub use record_imported_grants::RecordImportedGrants;
 pub use record_sending::{Detection, Observation, RecordSending};
 pub use rename_mailbox::RenameMailbox;
 pub use reopen::{Reopen, Reopened};
@@ -289,6 +291,7 @@ impl AnyCommand {
             | Self::RetainUndeliverable(_)
             | Self::RemoveUndeliverable(_)
             | Self::UpdateImported(_)
+            | Self::RecordImportedGrants(_)
             | Self::FinishImport(_)
             | Self::EraseAccount(_) => false,
         }
@@ -349,6 +352,7 @@ commands! {
     91 ImportMessages
     92 UpdateImported
     93 FinishImport
+    518 RecordImportedGrants
     100 ChangeScripts
     101 CompleteReplies
     110 ChangeWebSessions

@@ -36,6 +36,7 @@ impl AnyCommand {
             Self::ImportMessages(command) => command.account,
             Self::UpdateImported(command) => command.account,
             Self::FinishImport(command) => command.account,
+            Self::RecordImportedGrants(command) => command.account,
             Self::ChangeScripts(command) => command.account,
             Self::ChangeWebSessions(command) => command.account,
             Self::ChangePush(command) => command.account,

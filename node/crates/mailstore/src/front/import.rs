@@ -3,17 +3,21 @@
 //! Invariant: an error may leave some steps applied. The caller reads the account again and continues from what it finds. Sweeps free
 //! the bodies that were uploaded in vain.
 
+use std::collections::BTreeMap;
+
 use bytes::Bytes;
 use futures::future::try_join_all;
 use mail_model::{FlagSet, InternalDate, MailboxId, MailboxName, Uid};
 
 use super::append::flag_bytes;
 use super::{Account, Body, Freshness, NewMessage, StoreError};
-use crate::command::{FinishImport, ImportMessages, ImportTarget, PrepareImport, SourceNumbers, UpdateImported};
+use crate::command::{
+    FinishImport, ImportMessages, ImportTarget, PrepareImport, RecordImportedGrants, SourceNumbers, UpdateImported,
+};
 use crate::id::IdSeed;
 use crate::limits::{APPEND_BYTES_MAX, COMMAND_TIMEOUT, IMPORT_STEP_MESSAGES, MESSAGES_PER_COMMAND};
-use crate::query::{GetImports, Imports};
-use crate::record::Pop3Identity;
+use crate::query::{GetImports, Imports, ListImportedGrants};
+use crate::record::{ImportedGrants, Pop3Identity};
 
 /// One message to import.
 pub struct ImportedMessage {
@@ -46,6 +50,41 @@ impl Account {
     pub async fn imports(&self) -> Result<Imports, StoreError> {
         let account = self.id();
         self.query(Freshness::Latest, GetImports { account }).await
+    }
+
+    /// Reads which grants earlier imports have found, by the name of the folder. Needs a cluster at level 25.
+    ///
+    /// # Errors
+    /// See [`StoreError`].
+    pub async fn imported_grants(&self) -> Result<BTreeMap<String, ImportedGrants>, StoreError> {
+        let (account, mut all) = (self.id(), BTreeMap::<String, ImportedGrants>::new());
+        loop {
+            let after = all.keys().next_back().cloned();
+            match self
+                .query(Freshness::Latest, ListImportedGrants { account, after })
+                .await?
+            {
+                page if page.is_empty() => return Ok(all),
+                page => all.extend(page),
+            }
+        }
+    }
+
+    /// Runs [`RecordImportedGrants`].
+    ///
+    /// # Errors
+    /// See [`StoreError`]; safe to repeat.
+    pub async fn record_imported_grants(&self, folder: MailboxName, record: ImportedGrants) -> Result<(), StoreError> {
+        let account = self.id();
+        self.run(
+            RecordImportedGrants {
+                account,
+                folder,
+                record,
+            },
+            None,
+        )
+        .await
     }
 
     /// Runs [`PrepareImport`].

@@ -1,14 +1,16 @@
-//! GetImports: what earlier imports have left in an account. From level 13 on.
+//! GetImports and ListImportedGrants: what earlier imports have left in an account. From level 13 on.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use mail_model::{AccountId, Level, MailboxId};
 use minicbor::{Decode, Encode};
 
+use crate::limits::IMPORTED_GRANTS_PAGE;
 use crate::query::GroupQuery;
-use crate::record::Imported;
-use crate::rows::{Failure, Rows};
+use crate::record::{Imported, ImportedGrants, ObjectKind, ObjectValue};
+use crate::rows::{Failure, Row, Rows, missing};
 use crate::state::{account_row, all_mailboxes};
+use crate::{codec, key};
 
 /// Reads the import state of an account.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -47,5 +49,35 @@ impl GroupQuery for GetImports {
             }
         }
         Ok(imports)
+    }
+}
+
+/// Reads a page of the records of imported grants, by the names of their folders. The last page is empty. From level 25 on.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct ListImportedGrants {
+    /// The account.
+    #[n(0)]
+    pub account: AccountId,
+    /// The last name of the previous page.
+    #[n(1)]
+    pub after: Option<String>,
+}
+
+impl GroupQuery for ListImportedGrants {
+    type Reply = Vec<(String, ImportedGrants)>;
+
+    fn run(&self, rows: &impl Rows, _: Level) -> Result<Self::Reply, Failure> {
+        let kind = ObjectKind::ImportedGrants;
+        let last = (self.after.as_ref()).map(|name| key::object_value(self.account, kind, name));
+        let range = key::after(key::object_values(self.account, kind), last);
+        let decode = |(row_key, bytes): Row| {
+            let name = key::object_name_of(&row_key).ok_or_else(|| missing("name of an object"))?;
+            let value: ObjectValue = codec::decode("value of an object", &bytes)?;
+            Ok((name.to_owned(), codec::decode("imported grants", &value.0)?))
+        };
+        rows.rows(&range, IMPORTED_GRANTS_PAGE)?
+            .into_iter()
+            .map(decode)
+            .collect()
     }
 }

@@ -56,7 +56,7 @@ pub use details::{DetailRows, Details, GetDetails, Summary};
 pub use due::GetDue;
 pub use held_bodies::{BodyHolder, ListHeldBodies};
 pub use hot_page::{GetHotPage, HotPage};
-pub use imports::{GetImports, Imports};
+pub use imports::{GetImports, Imports, ListImportedGrants};
 pub use list::{ListMailboxes, MailboxInfo, MailboxList};
 pub use listing::{GetListing, Listing};
 pub use maildrop::{GetMaildrop, MaildropItem, MaildropPage};
@@ -152,6 +152,7 @@ queries! {
     50 GetRestores
     51 HasBodies
     60 GetImports
+    519 ListImportedGrants
     70 ListScripts
     71 GetScript
     72 GetRemembered

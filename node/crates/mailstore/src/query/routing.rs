@@ -27,6 +27,7 @@ impl AnyQuery {
             Self::ListHeldBodies(query) => query.account,
             Self::GetRestores(query) => query.account,
             Self::GetImports(query) => query.account,
+            Self::ListImportedGrants(query) => query.account,
             Self::ListScripts(query) => query.account,
             Self::GetScript(query) => query.account,
             Self::GetRemembered(query) => query.account,

@@ -53,7 +53,7 @@ pub use deletion_counters::{BareTombstoneRow, DeletionCountersRow, UnsweptRow};
 pub use delivery::{DeliveryRow, Placement};
 pub use due::Due;
 pub use erased::ErasedRow;
-pub use imported::Imported;
+pub use imported::{Imported, ImportedGrant, ImportedGrants};
 pub use list::{
     IMPORTED_RECORDS, ListFolder, ListSchedule, ListTotals, MEMBER_RECORDS, NOTICE_RECORDS, OLD_URL_RECORDS,
     RESTORED_RECORDS, RESTORING_RECORD, ROLE_CHECK_RECORD, ROLES_ORIGIN_RECORD, RolesOrigin, SETTINGS_RECORD,

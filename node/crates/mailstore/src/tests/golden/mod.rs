@@ -50,6 +50,7 @@ mod level_24_notify;
 mod level_24_posix;
 mod level_24_push;
 mod level_24_scripts;
+mod level_25_import;
 mod level_25_recovery;
 mod level_3;
 mod level_4;
@@ -433,6 +434,7 @@ fn every_script_has_its_log() {
         .chain(level_22_drafts::SCRIPTS)
         .chain(level_23_scheduled_mail::SCRIPTS)
         .chain(level_24_push::SCRIPTS)
+        .chain(level_25_import::SCRIPTS)
         .chain(level_22_old_server::SCRIPTS)
     {
         if log::path(name).exists() {
