@@ -9,7 +9,7 @@
 //! - An address is encoded as `domain 00 local`. Neither part can contain a zero byte, so one key is never a prefix of another
 //!   and all addresses of a domain are contiguous.
 
-use mail_model::{AccountId, Address, Domain, GroupId, NodeId, ReplicaId, ShelfId};
+use mail_model::{AccountId, Address, Domain, Grantee, GroupId, NodeId, ReplicaId, ShelfId};
 
 use super::record::{EntryKey, RuleName, SecretName, Target};
 
@@ -181,6 +181,19 @@ pub(super) const SYNC_REPORT: &[u8] = &[0x53];
 /// Key: account. Value: its id.
 pub(super) const MAILING_LISTS: &[u8] = &[0x54];
 
+/// Who has access to an account. This and the next three tables exist from level 25 on.
+/// Key: owner, grantee. A grantee is `02` account, `04` team UUID (16 bytes), or `05` for everyone. Value: `Share`.
+pub(super) const SHARES: &[u8] = &[0xC5];
+/// The accounts that a grantee has access to.
+/// Key: grantee, owner. Value: the owner.
+pub(super) const RECEIVED_SHARES: &[u8] = &[0xC6];
+/// The teams that have a share.
+/// Key: UUID (16 bytes). Value: the name.
+pub(super) const GRANTEE_TEAMS: &[u8] = &[0xC7];
+/// The direct and nested members of those teams.
+/// Key: account, UUID (16 bytes). Value: the name.
+pub(super) const GRANTEE_MEMBERS: &[u8] = &[0xC8];
+
 /// The accounts that are moving to another group, or have failed to. From level 20 on.
 /// Key: account. Value: `AccountMove`.
 pub(super) const ACCOUNT_MOVES: &[u8] = &[0x78];
@@ -221,6 +234,7 @@ const TARGET_ADDRESS: &[u8] = &[1];
 const TARGET_ACCOUNT: &[u8] = &[2];
 const TARGET_REMOTE: &[u8] = &[3];
 const TARGET_TEAM: &[u8] = &[4];
+const EVERYONE: &[u8] = &[5];
 
 pub(super) fn node(id: NodeId) -> Vec<u8> {
     [NODES, &id.0].concat()
@@ -346,6 +360,56 @@ pub(super) fn uuid(uuid: &[u8; 16]) -> Vec<u8> {
 
 pub(super) fn team(name: &str) -> Vec<u8> {
     [TEAMS, name.to_ascii_lowercase().as_bytes()].concat()
+}
+
+fn grantee_bytes(grantee: Grantee) -> Vec<u8> {
+    match grantee {
+        Grantee::Account(id) => [TARGET_ACCOUNT, &id.0.to_be_bytes()].concat(),
+        Grantee::Team(uuid) => [TARGET_TEAM, &uuid].concat(),
+        Grantee::Everyone => EVERYONE.to_vec(),
+    }
+}
+
+/// The key prefix of the shares of one owner.
+pub(super) fn shares_of(owner: AccountId) -> Vec<u8> {
+    [SHARES, &owner.0.to_be_bytes()].concat()
+}
+
+pub(super) fn share(owner: AccountId, grantee: Grantee) -> Vec<u8> {
+    [shares_of(owner), grantee_bytes(grantee)].concat()
+}
+
+/// Decodes the grantee from a key of [`SHARES`].
+pub(super) fn grantee_of(key: &[u8]) -> Option<Grantee> {
+    let (_, grantee) = key.strip_prefix(SHARES)?.split_first_chunk::<8>()?;
+    match grantee.split_at_checked(1)? {
+        (TARGET_ACCOUNT, id) => Some(Grantee::Account(AccountId(u64::from_be_bytes(id.try_into().ok()?)))),
+        (TARGET_TEAM, uuid) => uuid.try_into().ok().map(Grantee::Team),
+        (EVERYONE, []) => Some(Grantee::Everyone),
+        _ => None,
+    }
+}
+
+/// The key prefix of the shares that one grantee has received.
+pub(super) fn received_by(grantee: Grantee) -> Vec<u8> {
+    [RECEIVED_SHARES, &grantee_bytes(grantee)].concat()
+}
+
+pub(super) fn received_share(grantee: Grantee, owner: AccountId) -> Vec<u8> {
+    [received_by(grantee).as_slice(), &owner.0.to_be_bytes()].concat()
+}
+
+pub(super) fn grantee_team(uuid: &[u8; 16]) -> Vec<u8> {
+    [GRANTEE_TEAMS, uuid].concat()
+}
+
+/// The key prefix of the rows of [`GRANTEE_MEMBERS`] of one account.
+pub(super) fn grantee_teams_of(member: AccountId) -> Vec<u8> {
+    [GRANTEE_MEMBERS, &member.0.to_be_bytes()].concat()
+}
+
+pub(super) fn grantee_member(member: AccountId, uuid: &[u8; 16]) -> Vec<u8> {
+    [grantee_teams_of(member).as_slice(), uuid].concat()
 }
 
 /// `table` is [`UID_NUMBERS`] or [`GID_NUMBERS`].

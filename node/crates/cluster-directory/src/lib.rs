@@ -28,6 +28,8 @@ mod record;
 mod references;
 mod rejection;
 mod rows;
+mod share_watch;
+mod shares;
 pub mod text;
 
 #[cfg(test)]
@@ -51,6 +53,7 @@ pub use command::{
 pub use command::{AddAnnouncement, WithdrawAnnouncement};
 pub use command::{AddAppPassword, ChangePassword, RecordAppPasswordUse, RemoveAppPasswords, RenewCredentials};
 pub use command::{AddNode, AddShelf, AddedShelf, DrainNode, RemoveNode, RemoveShelf, SetAddress};
+pub use command::{AddSharedAccount, ConvertAccount, RemoveShare, SetShare};
 pub use command::{AdvanceDkim, DkimStep, RotateDkim};
 pub use command::{AdvanceOrder, ConfirmChallenges, OrderStep, RenewCertificates};
 pub use command::{
@@ -85,11 +88,13 @@ pub use query::{Forward, Forwarder, Route};
 pub use query::{Holding, Identifier, Owner};
 pub use query::{ListRules, ListSelector};
 pub use query::{PosixState, PosixTrial};
+pub use query::{ShareSummary, Standing};
 pub use query::{TeamSummary, TransferSummary};
 pub use record::{
     Account, AccountState, Announcement, AppPassword, Cluster, Credential, DomainKind, Event, ForeignFrom, Group, Node,
     Policy, RemovedAccount, Replica, SendAs, SendAsState, Shelf, Subject, Target,
 };
+pub use record::{AccountKind, Share};
 pub use record::{AccountMove, MoveStage};
 pub use record::{AccountRecovery, RecoveryLink};
 pub use record::{AcmeAccount, Certificate, Challenge, NameRecord, Order, OrderFailure, Orders};
@@ -113,4 +118,5 @@ pub use record::{PreviousPassword, SourceEntry, SourceLink, SourceStatus, SyncRe
 pub use record::{RecoveryHash, Scope, SecondFactor, SecondFactorRule, TotpKey};
 pub use record::{Suspicion, SuspicionState};
 pub use references::Reference;
-pub use rejection::{PosixRejection, Rejection};
+pub use rejection::{PosixRejection, Rejection, ShareRejection};
+pub use share_watch::ShareWatch;

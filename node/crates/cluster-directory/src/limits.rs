@@ -76,6 +76,26 @@ const _: () = assert!(
         < PAYLOAD_BYTES_MAX
 );
 
+/// Persons and teams that have access to one account. For more, share with a team.
+pub const SHARES_OF_OWNER_MAX: usize = 1_000;
+
+/// Accounts that are shared with one person, with one team, or with everyone.
+pub const SHARES_OF_GRANTEE_MAX: usize = 1_000;
+
+/// Other accounts that are listed for one person. The person's own shares come first, then those of teams, then those for everyone.
+pub const VISIBLE_OWNERS_MAX: usize = 2_000;
+
+/// Persons who each get an event when a share changes. For more, one event goes to all.
+pub const SHARE_EVENTS_MAX: usize = 200;
+
+/// Delay before a failed read of a person's end dates is retried.
+pub const SHARE_WATCH_RETRY_DELAY: Duration = Duration::from_secs(1);
+
+/// Longest wait for an end date before the clock is read again, because it may have been set.
+pub const SHARE_WATCH_SLEEP_MAX: Duration = Duration::from_secs(60);
+
+const _: () = assert!(SHARES_OF_GRANTEE_MAX < VISIBLE_OWNERS_MAX);
+
 /// Accounts whose logins one command records.
 pub const LOGINS_BATCH_MAX: usize = 1_000;
 
@@ -337,6 +357,8 @@ mail_model::limits_table!("mailstore: directory":
     GROWTH_INTERVAL_MS_MIN,
     OLD_SERVER_BYTES_MAX, TRANSFER_BYTES_MAX, ENTRY_NAME_BYTES_MAX, TEAM_ACCOUNTS_MAX, TEAM_TEAMS_MAX, TEAM_ADDRESSES_MAX,
     OPENID_BINDINGS_MAX, OPENID_TEXT_BYTES_MAX, SSH_KEYS_MAX, SSH_KEY_BYTES_MAX, POSIX_RECOVERY_GAP,
+    SHARES_OF_OWNER_MAX, SHARES_OF_GRANTEE_MAX, VISIBLE_OWNERS_MAX, SHARE_EVENTS_MAX, SHARE_WATCH_RETRY_DELAY,
+    SHARE_WATCH_SLEEP_MAX,
     RECOVERY_CODES_MAX, WRONG_CODES_FREE, WRONG_CODE_WAIT_MS_MIN, WRONG_CODE_WAIT_MS_MAX, SOURCE_DN_BYTES_MAX,
     SYNC_REPORT_BYTES_MAX, PERSONAL_RULES_UP_TO, PREVIOUS_PASSWORD_GRACE_MS,
 );

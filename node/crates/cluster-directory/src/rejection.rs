@@ -2,12 +2,14 @@
 //! administrator.
 
 mod posix;
+mod share;
 
 use mail_model::{AccountId, Address, ClusterId, Domain, GroupId, Level, NodeId, ReplicaId, ShelfId};
 use minicbor::{Decode, Encode};
 use replication::ShelfError;
 
 pub use self::posix::PosixRejection;
+pub use self::share::ShareRejection;
 use super::record::{AccountState, Stage, Target};
 
 /// Why a command was rejected. A rejected command has no effect.
@@ -441,6 +443,10 @@ pub enum Rejection {
     #[n(430)]
     #[error("{0}")]
     Posix(#[n(0)] PosixRejection),
+    /// A share or a shared account cannot be changed in this way.
+    #[n(520)]
+    #[error(transparent)]
+    Share(#[n(0)] ShareRejection),
     /// The person has another UUID.
     #[n(134)]
     #[error("the UUID of a person cannot be changed")]
@@ -724,6 +730,12 @@ impl From<Rejection> for CommandError {
 impl From<PosixRejection> for CommandError {
     fn from(rejection: PosixRejection) -> Self {
         Self::Rejection(Rejection::Posix(rejection))
+    }
+}
+
+impl From<ShareRejection> for CommandError {
+    fn from(rejection: ShareRejection) -> Self {
+        Self::Rejection(Rejection::Share(rejection))
     }
 }
 

@@ -279,6 +279,26 @@ pub async fn add_active_account(directory: &Directory, name: &str) -> NewAccount
     new
 }
 
+/// The command by which an administrator shares a whole account without an end date.
+#[must_use]
+pub fn set_share(
+    owner: AccountId,
+    grantee: mail_model::Grantee,
+    rights: mail_model::Rights,
+    send: mail_model::SendRight,
+) -> crate::SetShare {
+    crate::SetShare {
+        owner,
+        grantee,
+        share: crate::Share {
+            rights,
+            send,
+            ..crate::Share::default()
+        },
+        keeps_existing: false,
+    }
+}
+
 /// The system group before bootstrap.
 #[must_use]
 pub fn empty_group() -> SystemGroup {

@@ -81,7 +81,7 @@ impl PersonCreator {
             let lacking = page
                 .rows
                 .iter()
-                .filter(|summary| summary.person.is_none() && !summary.is_list);
+                .filter(|summary| summary.person.is_none() && !summary.kind.is_list());
             scan.lacking.extend(lacking.map(|summary| (summary.account, now)));
             scan.last_read = page.rows.last().map(|summary| summary.account).or(scan.last_read);
             if !page.has_more {

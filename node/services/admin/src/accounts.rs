@@ -59,7 +59,7 @@ pub(super) async fn set_enabled(node: CallContext, call: SetAccountEnabled) -> R
         true => directory.change(EnableAccount { account }).await?,
         false => directory.change(DisableAccount { account }).await?,
     };
-    if call.enabled && record.is_list {
+    if call.enabled && record.kind.is_list() {
         super::mailing_lists::wake(&node, account, record.group).await;
     }
     tracing::info!(%account, enabled = call.enabled, "account changed");
@@ -188,7 +188,7 @@ async fn holder_address(node: &CallContext, address: &Address) -> Option<String>
 /// Like [`find`], for a call that makes no sense for a mailing list.
 pub(super) async fn find_person(node: &CallContext, text: &str) -> Result<(AccountId, Account), ApiError> {
     let (id, account) = find(node, text).await?;
-    match account.is_list {
+    match account.kind.is_list() {
         true => Err(not_a_person(text)),
         false => Ok((id, account)),
     }

@@ -117,7 +117,7 @@ impl Importer {
             Some(Owner::Alias) => return Err(ApiError::refused(format_args!("{address} is an alias, not an account"))),
             None => new_address(&row.address).map(|_| None)?,
         };
-        if stored.as_ref().is_some_and(|stored| stored.is_list) {
+        if stored.as_ref().is_some_and(|stored| stored.kind.is_list()) {
             return Err(super::accounts::not_a_person(&row.address));
         }
         if let Some(primary) = stored

@@ -16,7 +16,7 @@ pub(super) async fn list(node: CallContext, call: MatchAccounts) -> Result<Page<
 async fn matching(directory: &Directory, call: &MatchAccounts) -> Result<Page<MatchRow>, ApiError> {
     let row = |summary: &AccountSummary| {
         let address = summary.addresses.first()?.to_string();
-        let is_match = (call.includes_lists || !summary.is_list) && matches_pattern(&call.pattern, &address);
+        let is_match = (call.includes_lists || !summary.kind.is_list()) && matches_pattern(&call.pattern, &address);
         is_match.then_some(MatchRow {
             account: summary.account.0,
             address,

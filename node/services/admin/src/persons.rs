@@ -37,7 +37,7 @@ pub(super) fn details(zone: &ClusterZone, summary: &AccountSummary) -> AccountDe
         is_locked: rules.is_locked,
         end_date: rules.expires_ms.map(|end_ms| zone.day_ending_at(end_ms)),
         is_expired: rules.is_expired(now_ms()),
-        lacks_password: summary.lacks_password && !summary.is_list,
+        lacks_password: summary.lacks_password && summary.kind.is_person(),
         must_change_password: rules.must_change_password,
         last_login_ms: summary.last_login_ms,
         phone: text(|person| &person.phone),
@@ -53,7 +53,7 @@ pub(super) fn details(zone: &ClusterZone, summary: &AccountSummary) -> AccountDe
             SourceStatus::Blocked => "blocked".to_owned(),
             SourceStatus::Removed => "removed".to_owned(),
         }),
-        is_list: summary.is_list,
+        is_list: summary.kind.is_list(),
         posix: person.and_then(|person| person.posix.as_deref()).map(posix::details),
         is_posix_removed: person.is_some_and(|person| person.is_posix_removed),
         ssh_keys: Vec::from_iter(

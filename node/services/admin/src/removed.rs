@@ -25,7 +25,7 @@ pub(super) async fn list(node: CallContext, call: ListRemoved) -> Result<Page<Re
             addresses: record.addresses().map(ToString::to_string).collect(),
             removed_ms: record.removed_ms,
             kept_until_ms: Some(kept_until_ms).filter(|_| !record.is_erased),
-            is_list: record.is_list,
+            is_list: record.kind.is_list(),
         }
     };
     Ok(Page {
@@ -50,7 +50,7 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
     let account = AccountId(call.account);
     let not_removed = || ApiError::refused(format_args!("account {account} is not removed, or is erased"));
     let record = by_id(&node, account).await?.ok_or_else(not_removed)?.record;
-    let (group, is_list) = (record.group, record.is_list);
+    let (group, kind) = (record.group, record.kind);
     // An account whose creation never finished has no mailboxes to restore.
     let lookup = node.store.account(account, group).quota(Freshness::Latest).await;
     if let Err(error) = lookup {
@@ -59,16 +59,16 @@ pub(super) async fn restore(node: CallContext, call: RestoreAccount) -> Result<A
             _ => error.into(),
         });
     }
-    let credentials = if is_list {
-        Vec::new()
-    } else {
+    let credentials = if kind.is_person() {
         let address = record.addresses().next().map(ToString::to_string).unwrap_or_default();
         weak_passwords::check(&node.local.config, &call.password, &address).await?;
         node.auth.make_credentials(&Secret::new(call.password.0)).await?
+    } else {
+        Vec::new()
     };
     let command = RestoreInDirectory { account, credentials };
     node.directory.change(command).await?;
-    if is_list {
+    if kind.is_list() {
         super::mailing_lists::wake(&node, account, group).await;
     }
     // The policy may have changed since the account was removed.

@@ -71,7 +71,7 @@ async fn find_person(directory: &Directory, text: String) -> Result<(Address, Ac
         .await?;
     if let Some(Owner::Account(id)) = owner
         && let Some(account) = directory.account(id, Read::Fresh).await?
-        && !account.is_list
+        && account.kind.is_person()
     {
         return Ok((address, id));
     }

@@ -31,7 +31,8 @@ pub async fn notify_owner(
     notice: OwnerNotice,
 ) -> Result<(), NotifyError> {
     let record = context.directory.account(account, Read::Fresh).await?;
-    let has_own_inbox = |record: &Account| !record.is_list && matches!(record.stage, None | Some(Stage::Switched));
+    let has_own_inbox =
+        |record: &Account| !record.kind.is_list() && matches!(record.stage, None | Some(Stage::Switched));
     let Some(record) = record.filter(has_own_inbox) else {
         return Ok(());
     };

@@ -56,7 +56,7 @@ impl State {
             let page = directory.accounts(after, Read::Fresh).await?;
             self.accounts.extend(page.rows);
             if !page.has_more {
-                self.accounts.retain(|account| !account.is_list);
+                self.accounts.retain(|account| account.kind.is_person());
                 return Ok(());
             }
         }

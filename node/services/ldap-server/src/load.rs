@@ -116,7 +116,9 @@ where
 
 /// The entry, and the end date that will change it.
 fn person(summary: AccountSummary, now_ms: u64) -> Option<(ldap_tree::Person, Option<u64>)> {
-    let person = summary.person.filter(|_| summary.state == AccountState::Active)?;
+    // Websites and machines would take a shared account for a user.
+    let is_shown = summary.state == AccountState::Active && !summary.kind.is_shared();
+    let person = summary.person.filter(|_| is_shown)?;
     let is_suspended = summary.source.is_some_and(|link| link.entry.is_missing);
     let shows_access = person.posix.is_some() || !person.ssh_keys.is_empty();
     let expires_ms = summary.login_rules.expires_ms.filter(|_| shows_access);

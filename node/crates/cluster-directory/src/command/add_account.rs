@@ -13,7 +13,7 @@ use super::{
 use crate::group_choice::{self, Candidate};
 use crate::key;
 use crate::limits::MAIL_GROUPS_MAX;
-use crate::record::{Account, AccountState, Cluster, Credential, Group, LoginRules};
+use crate::record::{Account, AccountKind, AccountState, Cluster, Credential, Group, LoginRules};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
 
@@ -39,6 +39,28 @@ pub struct AddMailingList {
     pub address: Address,
 }
 
+/// Like [`AddAccount`], for a shared account, which has no credentials. From level 25 on.
+#[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
+pub struct AddSharedAccount {
+    /// The account's first address.
+    #[n(0)]
+    pub address: Address,
+    /// As [`AddAccount::quota_bytes`].
+    #[n(1)]
+    pub quota_bytes: Option<u64>,
+}
+
+impl AddSharedAccount {
+    pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
+        let account = AddAccount {
+            address: self.address.clone(),
+            credentials: Vec::new(),
+            quota_bytes: self.quota_bytes,
+        };
+        account.add(txn, applied, AccountKind::Shared)
+    }
+}
+
 impl AddMailingList {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let account = AddAccount {
@@ -46,23 +68,20 @@ impl AddMailingList {
             credentials: Vec::new(),
             quota_bytes: Some(0),
         };
-        account.add(txn, applied, true)
+        account.add(txn, applied, AccountKind::List)
     }
 }
 
 impl AddAccount {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
-        self.add(txn, applied, false)
+        self.add(txn, applied, AccountKind::Person)
     }
 
-    fn add(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt, is_list: bool) -> Result<ChangeReply, CommandError> {
+    fn add(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt, kind: AccountKind) -> Result<ChangeReply, CommandError> {
         let cluster = require_cluster(txn)?;
         ensure_own_domain(txn, self.address.domain())?;
         ensure_credentials(&self.credentials)?;
-        if let Some((account, record)) = self
-            .unfinished_account(txn)?
-            .filter(|(_, record)| record.is_list == is_list)
-        {
+        if let Some((account, record)) = self.unfinished_account(txn)?.filter(|(_, record)| record.kind == kind) {
             return Ok(self.resume(txn, applied, account, record));
         }
         ensure_address_unused(txn, &self.address)?;
@@ -81,8 +100,8 @@ impl AddAccount {
         record.accounts = record.accounts.saturating_add(1);
         rows::write(txn, key::group(group), &record);
         assign_address(txn, &self.address, account)?;
-        rows::write(txn, key::account(account), &self.new_record(group, applied, is_list));
-        if is_list {
+        rows::write(txn, key::account(account), &self.new_record(group, applied, kind));
+        if kind.is_list() {
             rows::write(txn, key::mailing_list(account), &account);
         }
         Ok(ChangeReply::AccountAdded {
@@ -92,7 +111,7 @@ impl AddAccount {
         })
     }
 
-    fn new_record(&self, group: GroupId, applied: &AppliedAt, is_list: bool) -> Account {
+    fn new_record(&self, group: GroupId, applied: &AppliedAt, kind: AccountKind) -> Account {
         Account {
             group,
             state: AccountState::Creating,
@@ -108,7 +127,7 @@ impl AddAccount {
             second_factor: None,
             source: None,
             password_version: None,
-            is_list,
+            kind,
         }
     }
 

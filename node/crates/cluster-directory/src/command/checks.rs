@@ -8,7 +8,7 @@ use crate::limits::{
     SCHEME_BYTES_MAX,
 };
 use crate::record::{Account, Cluster, Credential, DomainKind, RemovedAccount};
-use crate::rejection::{CommandError, Rejection};
+use crate::rejection::{CommandError, Rejection, ShareRejection};
 use crate::rows::{self, Rows};
 
 /// Returns the cluster record, or rejects the command if the cluster is not bootstrapped yet.
@@ -78,6 +78,14 @@ pub(super) fn existing_account(rows: &dyn Rows, account: AccountId) -> Result<Ac
         }
         None => Err(Rejection::NoSuchAccount { account }.into()),
     }
+}
+
+/// Rejects a change to the login of a shared account.
+pub(super) fn ensure_not_shared(account: &Account) -> Result<(), CommandError> {
+    if account.kind.is_shared() {
+        return Err(ShareRejection::HasNoLogin.into());
+    }
+    Ok(())
 }
 
 /// Returns the removed account, or rejects the command if it cannot be restored.

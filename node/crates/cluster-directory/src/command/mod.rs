@@ -22,6 +22,7 @@ mod bootstrap;
 mod change_seats;
 mod checks;
 mod classes;
+mod conversions;
 mod disable_account;
 mod dkim;
 mod drain_shelf;
@@ -63,6 +64,7 @@ mod set_quota;
 mod set_seats;
 mod set_secret;
 mod set_send_as;
+mod shares;
 mod source;
 mod statistics;
 mod steer_rebalance;
@@ -80,7 +82,7 @@ use replication::{AppliedAt, StateTxn};
 pub use account_move::{AccountMoveStep, ChangeAccountMove};
 pub use account_recovery::{ChangeAccountRecovery, RecoveryStep};
 pub use activate_account::ActivateAccount;
-pub use add_account::{AddAccount, AddMailingList};
+pub use add_account::{AddAccount, AddMailingList, AddSharedAccount};
 pub use add_address::AddAddress;
 pub use add_alias::AddAlias;
 pub use add_domain::AddDomain;
@@ -138,6 +140,7 @@ pub use set_quota::SetQuota;
 pub use set_seats::SetSeats;
 pub use set_secret::SetSecret;
 pub use set_send_as::SetSendAs;
+pub use shares::{ConvertAccount, RemoveShare, SetShare};
 pub use source::{RecordSourcePassword, RecordSync, SourcePassword, SyncAccount};
 pub use statistics::ReportTraffic;
 pub use steer_rebalance::SteerRebalance;
@@ -150,8 +153,8 @@ pub use usage::{BalanceByBytes, RecordUsage};
 
 use self::checks::{
     ensure_account_rules_level, ensure_address_unused, ensure_credentials, ensure_entry_name, ensure_growth_level,
-    ensure_mail_out_level, ensure_node_keys_level, ensure_one_name_level, ensure_own_domain, ensure_policy_text,
-    ensure_release_name, existing_account, require_cluster, restorable_account,
+    ensure_mail_out_level, ensure_node_keys_level, ensure_not_shared, ensure_one_name_level, ensure_own_domain,
+    ensure_policy_text, ensure_release_name, existing_account, require_cluster, restorable_account,
 };
 use super::record::{Account, AddressOwner, SecretName};
 use super::rejection::{CommandError, Rejection};
@@ -191,6 +194,14 @@ pub enum DirectoryCommand {
     RemoveAddress(#[n(0)] RemoveAddress),
     #[n(300)]
     RenameAccount(#[n(0)] RenameAccount),
+    #[n(520)]
+    AddSharedAccount(#[n(0)] AddSharedAccount),
+    #[n(521)]
+    ConvertAccount(#[n(0)] ConvertAccount),
+    #[n(522)]
+    SetShare(#[n(0)] SetShare),
+    #[n(523)]
+    RemoveShare(#[n(0)] RemoveShare),
     #[n(14)]
     AddAlias(#[n(0)] AddAlias),
     #[n(15)]
@@ -429,6 +440,9 @@ impl DirectoryCommand {
         match self {
             Self::AddMailingList(_) => Level::MAILING_LISTS,
             Self::RenameAccount(_) => Level::ACCOUNT_ITEMS,
+            Self::AddSharedAccount(_) | Self::ConvertAccount(_) | Self::SetShare(_) | Self::RemoveShare(_) => {
+                Level::SHARING
+            }
             Self::SetSecondFactor(_) | Self::RemoveSecondFactor(_) | Self::SetRecoveryCodes(_) | Self::TryCode(_) => {
                 Level::SIGN_IN
             }
@@ -532,6 +546,7 @@ impl DirectoryCommand {
                 | Self::AddAddress(_)
                 | Self::RemoveAddress(_)
                 | Self::RenameAccount(_)
+                | Self::ConvertAccount(_)
                 | Self::AddAlias(_)
                 | Self::RemoveAlias(_)
                 | Self::ChangeTeam(_)
@@ -542,6 +557,14 @@ impl DirectoryCommand {
                 | Self::RecoverFromReplica(_)
                 | Self::RebootstrapCluster(_)
         )
+    }
+
+    /// The account that the command may make look different to those who have access to it.
+    fn changed_owner(&self) -> Option<AccountId> {
+        match self {
+            Self::ChangeTransfer(command) => Some(command.account),
+            _ => modifications::account_of(self),
+        }
     }
 
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
@@ -556,6 +579,9 @@ impl DirectoryCommand {
             false => None,
         };
         let reply = self.dispatch(txn, applied)?;
+        if let Some(owner) = self.changed_owner().filter(|_| applied.level >= Level::SHARING) {
+            crate::shares::notify_readers(txn, owner)?;
+        }
         if changes_people {
             track_people::advance_version(txn, applied)?;
         }
@@ -588,6 +614,10 @@ impl DirectoryCommand {
             Self::AddAddress(command) => command.apply(txn),
             Self::RemoveAddress(command) => command.apply(txn, applied),
             Self::RenameAccount(command) => command.apply(txn),
+            Self::AddSharedAccount(command) => command.apply(txn, applied),
+            Self::ConvertAccount(command) => command.apply(txn, applied),
+            Self::SetShare(command) => command.apply(txn, applied),
+            Self::RemoveShare(command) => command.apply(txn),
             Self::AddAlias(command) => command.apply(txn, applied),
             Self::SetForwarding(command) => command.apply(txn, applied),
             Self::SetAllowance(command) => command.apply(txn, applied),
@@ -670,119 +700,6 @@ impl DirectoryCommand {
         }
     }
 }
-
-macro_rules! into_command {
-    ($($name:ident),+) => {
-        $(impl From<$name> for DirectoryCommand {
-            fn from(command: $name) -> Self {
-                Self::$name(command)
-            }
-        })+
-    };
-}
-
-into_command!(
-    BootstrapCluster,
-    AddDomain,
-    RemoveDomain,
-    AddDomainAlias,
-    RemoveDomainAlias,
-    AddAccount,
-    AddMailingList,
-    ActivateAccount,
-    DisableAccount,
-    EnableAccount,
-    RemoveAccount,
-    SetCredentials,
-    ChangePassword,
-    RenewCredentials,
-    AddAppPassword,
-    RemoveAppPasswords,
-    RecordAppPasswordUse,
-    RevokeSessions,
-    SetQuota,
-    AddAddress,
-    RemoveAddress,
-    RenameAccount,
-    AddAlias,
-    RemoveAlias,
-    SetForwarding,
-    SetAllowance,
-    ChangeSuspicion,
-    SetCatchAll,
-    SetPolicy,
-    RetireReplicas,
-    ReplaceReplica,
-    AdvanceReplica,
-    SetSeats,
-    ChangeSeats,
-    AppendEvents,
-    DrainShelf,
-    SteerRebalance,
-    SetClass,
-    RecordUsage,
-    ReportTraffic,
-    ChangeAccountRecovery,
-    BalanceByBytes,
-    AddNode,
-    SetAddress,
-    SetPublicEndpoints,
-    SetFloatingHolder,
-    RemoveNode,
-    DrainNode,
-    AddShelf,
-    RemoveShelf,
-    SetNodeKey,
-    SetSecret,
-    AdvanceOrder,
-    ConfirmChallenges,
-    RenewCertificates,
-    AdvanceDkim,
-    RotateDkim,
-    SetBackupDestination,
-    StopBackup,
-    ScheduleBackup,
-    BeginBackupRun,
-    ResumeBackupLog,
-    ReportBackup,
-    RecoverFromReplica,
-    RebootstrapCluster,
-    RestoreAccount,
-    BeginErasure,
-    EndErasure,
-    ReportVersion,
-    RaiseLevel,
-    GroupAtLevel,
-    AddAnnouncement,
-    WithdrawAnnouncement,
-    SetSendAs,
-    RecordForeignFrom,
-    SetListRule,
-    RemoveListRule,
-    CountListHits,
-    UpdateAccount,
-    RecordLogins,
-    SetMoved,
-    ChangeAccountMove,
-    ChangeTransfer,
-    SetOldServer,
-    ChangeTeam,
-    RemoveTeam,
-    SetApplication,
-    RemoveApplication,
-    TrackPeople,
-    TrackModifications,
-    SetPosixSettings,
-    SetSecondFactor,
-    RemoveSecondFactor,
-    SetRecoveryCodes,
-    BindOpenidSubject,
-    ResetOpenidSubjects,
-    TryCode,
-    SyncAccount,
-    RecordSourcePassword,
-    RecordSync
-);
 
 /// Gives an unused address to an account.
 fn assign_address(txn: &mut StateTxn<'_>, address: &Address, account: AccountId) -> Result<(), CommandError> {

@@ -188,7 +188,8 @@ impl Shown {
 
 impl ShownPerson {
     fn read(rows: &dyn Rows, id: AccountId) -> Result<Option<Self>, ShelfError> {
-        let account = rows::account(rows, id)?.filter(|account| account.state == AccountState::Active);
+        let account = rows::account(rows, id)?;
+        let account = account.filter(|account| account.state == AccountState::Active && !account.kind.is_shared());
         Ok(account.zip(rows::person(rows, id)?).map(|(account, person)| {
             let rules = account.login_rules;
             let is_missing = account.source.is_some_and(|link| link.entry.is_missing);
@@ -203,7 +204,8 @@ impl ShownPerson {
     }
 }
 
-fn account_of(command: &DirectoryCommand) -> Option<AccountId> {
+/// The account whose state, names or addresses a command changes.
+pub(super) fn account_of(command: &DirectoryCommand) -> Option<AccountId> {
     match command {
         DirectoryCommand::ActivateAccount(command) => Some(command.account),
         DirectoryCommand::DisableAccount(command) => Some(command.account),
@@ -215,6 +217,7 @@ fn account_of(command: &DirectoryCommand) -> Option<AccountId> {
         DirectoryCommand::AddAddress(command) => Some(command.account),
         DirectoryCommand::RemoveAddress(command) => Some(command.account),
         DirectoryCommand::RenameAccount(command) => Some(command.account),
+        DirectoryCommand::ConvertAccount(command) => Some(command.account),
         _ => None,
     }
 }

@@ -108,7 +108,7 @@ impl PersonChange {
             }
         }
         let (unchanged, mut claims) = (PosixChange::default(), Claims::default());
-        if level >= Level::POSIX_ACCOUNTS && !account.is_list {
+        if level >= Level::POSIX_ACCOUNTS && account.kind.is_person() {
             let change = self.posix.as_deref().unwrap_or(&unchanged);
             claims = change.plan(txn, id, &mut person, before.as_ref().map(|before| before.uid.as_str()))?;
         }

@@ -1,7 +1,7 @@
 //! RemoveAccount: makes an account unreachable and frees its addresses. A tombstone records how to restore the account, and which
 //! mail its group has to erase later.
 
-use mail_model::AccountId;
+use mail_model::{AccountId, Grantee};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
@@ -13,6 +13,7 @@ use crate::record::{RemovedAccount, Target};
 use crate::references;
 use crate::rejection::CommandError;
 use crate::rows;
+use crate::shares;
 
 /// Removes an account that nothing refers to.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
@@ -44,6 +45,8 @@ impl RemoveAccount {
         super::persons::delete_ssh_keys(txn, self.account)?;
         super::account_recovery::delete_row(txn, self.account)?;
         transfer::delete_transfer(txn, self.account, &record);
+        shares::delete_given(txn, self.account)?;
+        shares::delete_received(txn, Grantee::Account(self.account))?;
         let tombstone = RemovedAccount {
             group: record.group,
             address: record.primary().cloned(),
@@ -52,9 +55,9 @@ impl RemoveAccount {
             quota_bytes: record.quota_bytes,
             created_ms: Some(record.created_ms),
             is_erased: false,
-            is_list: record.is_list,
+            kind: record.kind,
         };
-        if record.is_list {
+        if record.kind.is_list() {
             txn.delete(key::mailing_list(self.account));
         }
         rows::write(txn, key::removed(self.account), &tombstone);

@@ -9,7 +9,7 @@ use super::{
 };
 use crate::key;
 use crate::record::{Account, Credential};
-use crate::rejection::CommandError;
+use crate::rejection::{CommandError, ShareRejection};
 use crate::rows;
 
 /// Restores a removed account with all its addresses. The account gets new credentials, since the old ones were discarded.
@@ -28,6 +28,9 @@ impl RestoreAccount {
         let account = self.account;
         let removed = restorable_account(txn, account)?;
         ensure_credentials(&self.credentials)?;
+        if removed.kind.is_shared() && !self.credentials.is_empty() {
+            return Err(ShareRejection::HasNoLogin.into());
+        }
         for address in removed.addresses() {
             ensure_own_domain(txn, address.domain())?;
             ensure_address_unused(txn, address)?;
@@ -37,7 +40,7 @@ impl RestoreAccount {
             credential_version: applied.index.0,
             ..removed.to_account()
         };
-        if record.is_list {
+        if record.kind.is_list() {
             rows::write(txn, key::mailing_list(account), &account);
         }
         if let Some(mut group) = rows::group(txn, record.group)? {

@@ -4,7 +4,7 @@ use mail_model::AccountId;
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
-use super::{ChangeReply, ensure_credentials, existing_account};
+use super::{ChangeReply, ensure_credentials, ensure_not_shared, existing_account};
 use crate::access;
 use crate::key;
 use crate::record::Credential;
@@ -26,6 +26,7 @@ impl SetCredentials {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let mut record = existing_account(txn, self.account)?;
         ensure_credentials(&self.credentials)?;
+        ensure_not_shared(&record)?;
         if record.source.is_some() {
             return Err(Rejection::PasswordAtSource.into());
         }

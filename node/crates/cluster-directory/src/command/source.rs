@@ -12,7 +12,7 @@ use super::passwords::load_verified_account;
 use super::release_addresses::release_addresses;
 use super::{
     ChangeReply, PersonChange, assign_address, end_sessions_before_lock, ensure_address_unused, ensure_credentials,
-    ensure_own_domain, existing_account, require_cluster,
+    ensure_not_shared, ensure_own_domain, existing_account, require_cluster,
 };
 use crate::limits::{ACCOUNT_ADDRESSES_MAX, SOURCE_DN_BYTES_MAX, SYNC_REPORT_BYTES_MAX};
 use crate::record::{
@@ -91,6 +91,7 @@ impl SyncAccount {
 
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let before = existing_account(txn, self.account)?;
+        ensure_not_shared(&before)?;
         let mut record = before.clone();
         match &self.entry {
             Some(entry) => {

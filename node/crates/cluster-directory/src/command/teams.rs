@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use mail_model::Level;
+use mail_model::{Grantee, Level};
 use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
@@ -14,6 +14,7 @@ use crate::record::{Members, Target, Team, TeamSource};
 use crate::references::{self, Referrer};
 use crate::rejection::{CommandError, Rejection};
 use crate::rows::{self, Rows};
+use crate::shares::{self, MembersBefore};
 
 /// Changes a team atomically. Adding a member that it has, or removing one that it lacks, is not an error.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Encode, Decode)]
@@ -41,7 +42,7 @@ pub struct ChangeTeam {
     pub gid_number: Option<NumberChange>,
 }
 
-/// Removes a team that has no address and is not part of another team.
+/// Removes a team that has no address and is not part of another team. Its shares end with it.
 #[derive(Clone, Debug, PartialEq, Eq, Encode, Decode)]
 pub struct RemoveTeam {
     /// The team.
@@ -81,16 +82,19 @@ impl ChangeTeam {
             team.source = Some(source.clone());
         }
         let nested_before = nested_targets(&team);
-        team.members = self.members(txn, &team)?;
+        let ancestors = ancestors(txn, &team.name)?;
+        team.members = self.members(txn, &team, &ancestors)?;
+        let members_before = MembersBefore::read(txn, &ancestors)?;
         if applied.level >= Level::POSIX_ACCOUNTS {
             posix::plan_team(txn, self.gid_number, &mut team, is_new)?.write(txn);
         }
         references::replace_references(txn, &Referrer::Team(&team.name), &nested_before, &nested_targets(&team));
         rows::write(txn, key::team(&team.name), &team);
+        members_before.update_index(txn)?;
         Ok(ChangeReply::Done)
     }
 
-    fn members(&self, rows: &dyn Rows, team: &Team) -> Result<Members, CommandError> {
+    fn members(&self, rows: &dyn Rows, team: &Team, ancestors: &BTreeSet<String>) -> Result<Members, CommandError> {
         let mut members = team.members.clone();
         members.accounts.retain(|id| !self.remove.accounts.contains(id));
         let removed = BTreeSet::from_iter(self.remove.teams.iter().map(|name| name.to_ascii_lowercase()));
@@ -104,7 +108,6 @@ impl ChangeTeam {
         for id in self.add.accounts.difference(&team.members.accounts) {
             existing_account(rows, *id)?;
         }
-        let ancestors = ancestors(rows, &team.name)?;
         for name in &self.add.teams {
             let nested = rows::team(rows, name)?.ok_or_else(|| no_such_team(name))?.name;
             if ancestors.contains(&nested) {
@@ -124,6 +127,9 @@ impl RemoveTeam {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>) -> Result<ChangeReply, CommandError> {
         let team = rows::team(txn, &self.name)?.ok_or_else(|| no_such_team(&self.name))?;
         references::ensure_unreferenced(txn, &Target::Team(team.name.clone()))?;
+        if shares::is_grantee(txn, &team)? {
+            shares::delete_received(txn, Grantee::Team(team.uuid))?;
+        }
         references::replace_references(txn, &Referrer::Team(&team.name), &nested_targets(&team), &[]);
         txn.delete(key::team(&team.name));
         Ok(ChangeReply::Done)

@@ -5,7 +5,7 @@ use minicbor::{Decode, Encode};
 use replication::{AppliedAt, StateTxn};
 
 use super::persons::PersonChange;
-use super::{ChangeReply, end_sessions_before_lock, ensure_credentials, existing_account};
+use super::{ChangeReply, end_sessions_before_lock, ensure_credentials, ensure_not_shared, existing_account};
 use crate::record::{Credential, LoginRules};
 use crate::rejection::{CommandError, Rejection};
 use crate::{access, key, rows};
@@ -65,6 +65,9 @@ impl LoginChange {
 impl UpdateAccount {
     pub(super) fn apply(&self, txn: &mut StateTxn<'_>, applied: &AppliedAt) -> Result<ChangeReply, CommandError> {
         let before = existing_account(txn, self.account)?;
+        if self.first_password.is_some() || !self.login_changes.is_empty() {
+            ensure_not_shared(&before)?;
+        }
         let mut record = before.clone();
         let lacks_password = before.credentials.is_empty() && before.source.is_none();
         if let Some(password) = self.first_password.as_ref().filter(|_| lacks_password) {

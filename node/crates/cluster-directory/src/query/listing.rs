@@ -7,8 +7,8 @@ use replication::{KeyRange, ShelfError};
 use crate::key;
 use crate::limits::{PAGE_BYTES_MAX, PAGE_ROWS_MAX};
 use crate::record::{
-    self, Account, AccountState, Alias, Application, DomainKind, DomainRecord, LoginRules, OutboundSettings, Person,
-    RemovedAccount, SendAsState, SourceLink, Target,
+    self, Account, AccountKind, AccountState, Alias, Application, DomainKind, DomainRecord, LoginRules,
+    OutboundSettings, Person, RemovedAccount, SendAsState, SourceLink, Target,
 };
 use crate::rows::{self, Rows};
 
@@ -62,9 +62,9 @@ pub struct AccountSummary {
     /// See [`Account::source`].
     #[n(11)]
     pub source: Option<Box<SourceLink>>,
-    /// See [`Account::is_list`].
-    #[cbor(n(12), skip_if = "std::ops::Not::not")]
-    pub is_list: bool,
+    /// See [`Account::kind`].
+    #[cbor(n(12), skip_if = "AccountKind::is_default")]
+    pub kind: AccountKind,
 }
 
 /// One line of a list of domains.
@@ -125,7 +125,7 @@ pub(super) fn accounts(
                 lacks_password: level >= Level::PERSONS && account.credentials.is_empty() && account.source.is_none(),
                 has_second_factor: account.second_factor.is_some(),
                 source: account.source,
-                is_list: account.is_list,
+                kind: account.kind,
             })
         },
     )?;

@@ -77,7 +77,7 @@ pub(super) fn login(rows: &dyn Rows, name: &str) -> Result<LoginReply, ShelfErro
     let Some(id) = owner_of(rows, &address)? else {
         return Ok(LoginReply::Unknown);
     };
-    let Some(account) = rows::account(rows, id)?.filter(|account| !account.is_list) else {
+    let Some(account) = rows::account(rows, id)?.filter(|account| account.kind.is_person()) else {
         return Ok(LoginReply::Unknown);
     };
     Ok(LoginReply::Known(LoginRecord {

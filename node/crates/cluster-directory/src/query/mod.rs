@@ -17,13 +17,14 @@ mod owner;
 mod posix;
 mod referrers;
 mod resolve;
+mod shares;
 mod teams;
 mod topology;
 mod transfers;
 
 use std::collections::BTreeMap;
 
-use mail_model::{AccountId, Address, Domain, Level};
+use mail_model::{AccountId, Address, Domain, Grantee, Level};
 use minicbor::{Decode, Encode};
 use replication::{ShelfError, StateView};
 
@@ -46,6 +47,7 @@ pub use owner::{Identifier, Owner};
 pub use posix::{PosixState, PosixTrial};
 pub use resolve::{Forward, Recipient, Route};
 pub(super) use resolve::{Reachability, Resolution, check_reachability};
+pub use shares::{ShareSummary, Standing};
 pub use teams::TeamSummary;
 pub(crate) use topology::topology;
 pub use topology::{GroupInfo, NodeInfo, ReplicaInfo, ShelfInfo, Topology};
@@ -154,6 +156,22 @@ pub(super) enum Request {
     /// Lists the outbound settings of the accounts after this account id. From level 7 on.
     #[n(45)]
     OutboundSettingsPage(#[n(0)] Option<AccountId>),
+    /// What a person may do in one other account, or in all. This and the next three queries exist from level 25 on.
+    #[n(520)]
+    Standings {
+        #[n(0)]
+        person: AccountId,
+        #[n(1)]
+        owner: Option<AccountId>,
+        #[n(2)]
+        now_ms: u64,
+    },
+    #[n(521)]
+    Share(#[n(0)] AccountId, #[n(1)] Grantee),
+    #[n(522)]
+    GivenShares(#[n(0)] AccountId),
+    #[n(523)]
+    ReceivedShares(#[n(0)] Grantee),
     /// This and the next query exist from level 23 on.
     #[n(350)]
     Suspicion(#[n(0)] AccountId),
@@ -294,6 +312,12 @@ pub(super) enum Reply {
     OutboundSettings(#[n(0)] OutboundSettings),
     #[n(45)]
     OutboundSettingsPage(#[n(0)] Page<(AccountId, OutboundSettings)>),
+    #[n(520)]
+    Standings(#[n(0)] Vec<Standing>),
+    #[n(521)]
+    Share(#[n(0)] Option<record::Share>),
+    #[n(522)]
+    Shares(#[n(0)] Vec<ShareSummary>),
     #[n(350)]
     Suspicion(#[n(0)] record::SuspicionState),
     #[n(351)]
@@ -397,6 +421,12 @@ fn reply(view: &StateView, level: Level, request: &Request) -> Result<Reply, She
         Request::SendAsStates { after, limit } => Reply::SendAsStates(listing::send_as_states(view, *after, *limit)?),
         Request::OutboundSettings(id) => Reply::OutboundSettings(rows::outbound_settings(view, *id)?),
         Request::OutboundSettingsPage(after) => Reply::OutboundSettingsPage(listing::outbound_settings(view, *after)?),
+        Request::Standings { person, owner, now_ms } => {
+            Reply::Standings(shares::standings(view, *person, *owner, *now_ms)?)
+        }
+        Request::Share(owner, grantee) => Reply::Share(crate::shares::get(view, *owner, *grantee)?),
+        Request::GivenShares(owner) => Reply::Shares(shares::given(view, *owner)?),
+        Request::ReceivedShares(grantee) => Reply::Shares(shares::received(view, *grantee)?),
         Request::Suspicion(id) => Reply::Suspicion(rows::read(view, &key::suspicion(*id))?.unwrap_or_default()),
         Request::Suspicions(after) => Reply::Suspicions(listing::suspicions(view, *after)?),
         Request::Statistics => Reply::Statistics(listing::statistics(view)?),

@@ -48,7 +48,7 @@ pub struct Recipient {
     /// The accounts that forward the mail to this account. From [`Level::FORWARDING`] on.
     #[cbor(n(5), skip_if = "Vec::is_empty")]
     pub forwarders: Vec<Forwarder>,
-    /// See [`Account::is_list`].
+    /// Whether the account is a mailing list.
     #[cbor(n(6), skip_if = "std::ops::Not::not")]
     pub is_list: bool,
 }
@@ -236,7 +236,7 @@ fn match_list_suffix(rows: &dyn Rows, address: &Address, level: Level) -> Result
     let Some(id) = holder else {
         return Ok(None);
     };
-    let Some(list) = rows::account(rows, id)?.filter(|account| account.is_list) else {
+    let Some(list) = rows::account(rows, id)?.filter(|account| account.kind.is_list()) else {
         return Ok(None);
     };
     // A list recognizes a suffix only after one of its own addresses.
@@ -316,7 +316,7 @@ fn first_active_account(rows: &dyn Rows) -> Result<Option<AccountId>, ShelfError
     rows.scan_rows(
         &KeyRange::prefix(key::ACCOUNTS),
         &mut |row, value| match rows::decode::<Account>(row, value) {
-            Ok(account) if account.state == AccountState::Active && !account.is_list => {
+            Ok(account) if account.state == AccountState::Active && !account.kind.is_list() => {
                 result = Ok(key::last_u64(row).map(AccountId));
                 Break(())
             }
@@ -365,7 +365,7 @@ fn expand(rows: &dyn Rows, matched: Match) -> Result<Resolution, ShelfError> {
                 detail: matched.detail.clone(),
                 quota_bytes: account.effective_quota(default_quota),
                 forwarders: Vec::new(),
-                is_list: account.is_list,
+                is_list: account.kind.is_list(),
             }),
             AccountState::Creating => not_ready = true,
             AccountState::Disabled => disabled = true,

@@ -5,7 +5,7 @@ use std::fmt;
 use mail_model::{AccountId, Address, GroupId};
 use minicbor::{Decode, Encode};
 
-use super::{SecondFactor, SourceLink, Stage};
+use super::{AccountKind, SecondFactor, SourceLink, Stage};
 
 /// The lifecycle state of an account: Creating -> Active <-> Disabled. An account can be removed in any state, and then has a
 /// separate record.
@@ -209,9 +209,9 @@ pub struct Account {
     /// The version at which the password was set, if something else has raised the version since. From level 16 on.
     #[n(13)]
     pub password_version: Option<u64>,
-    /// Whether the account is a mailing list, to which nobody can log in. From level 17 on.
-    #[cbor(n(14), skip_if = "std::ops::Not::not")]
-    pub is_list: bool,
+    /// What the account is for. Only a person logs in.
+    #[cbor(n(14), skip_if = "AccountKind::is_default")]
+    pub kind: AccountKind,
 }
 
 impl Account {
@@ -329,9 +329,9 @@ pub struct RemovedAccount {
     /// Whether the mail is being erased, so that the account can no longer be restored.
     #[cbor(n(6), skip_if = "std::ops::Not::not")]
     pub is_erased: bool,
-    /// See [`Account::is_list`].
-    #[cbor(n(7), skip_if = "std::ops::Not::not")]
-    pub is_list: bool,
+    /// See [`Account::kind`].
+    #[cbor(n(7), skip_if = "AccountKind::is_default")]
+    pub kind: AccountKind,
 }
 
 impl RemovedAccount {
@@ -358,7 +358,7 @@ impl RemovedAccount {
             second_factor: None,
             source: None,
             password_version: None,
-            is_list: self.is_list,
+            kind: self.kind,
         }
     }
 }
@@ -392,7 +392,7 @@ mod tests {
             second_factor: None,
             source: None,
             password_version: None,
-            is_list: false,
+            kind: AccountKind::Person,
         };
         golden::check(&account, "01870302818263616e6e63622e63058182615361760907");
         let has_logged_in = Account {
@@ -411,7 +411,7 @@ mod tests {
             quota_bytes: None,
             created_ms: None,
             is_erased: false,
-            is_list: false,
+            kind: AccountKind::Person,
         };
         golden::check(&removed, "0183038263616e6e63622e6307");
         let complete = RemovedAccount {

@@ -5,6 +5,7 @@
 //! never as missing.
 
 mod account;
+mod account_kind;
 mod account_move;
 mod account_recovery;
 mod alias;
@@ -27,6 +28,7 @@ mod posix;
 mod public;
 mod second_factor;
 mod sending;
+mod share;
 mod source;
 mod statistics;
 mod suspicion;
@@ -39,6 +41,7 @@ use replication::{ShelfError, ShelfLabel};
 
 pub(super) use account::AddressOwner;
 pub use account::{Account, AccountState, AppPassword, Credential, LoginRules, RemovedAccount, Scope};
+pub use account_kind::AccountKind;
 pub use account_move::{AccountMove, MoveStage};
 pub use account_recovery::{AccountRecovery, RecoveryLink};
 pub(super) use alias::Alias;
@@ -70,6 +73,7 @@ pub use posix::{PosixAccount, PosixGroup, PosixSettings, SshKey};
 pub use public::{FloatingTerm, PublicEndpoints};
 pub use second_factor::{RecoveryHash, SecondFactor, SecondFactorRule, TotpKey};
 pub use sending::{ForeignFrom, SendAs, SendAsState};
+pub use share::Share;
 pub use source::{PreviousPassword, SourceEntry, SourceLink, SourceStatus, SyncReport, TeamSource};
 pub use statistics::{HourStatistics, Traffic};
 pub use suspicion::{Suspicion, SuspicionState};

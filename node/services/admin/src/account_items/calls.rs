@@ -115,7 +115,7 @@ pub(crate) async fn remove(node: CallContext, call: RemoveAccount) -> Result<Eve
 
 pub(crate) async fn remove_list(node: CallContext, call: RemoveList) -> Result<EventReport, ApiError> {
     let list = Person::from(find(&node, &call.list).await?);
-    if !list.account.is_list {
+    if !list.account.kind.is_list() {
         let address = list.address();
         return Err(ApiError::refused(format_args!(
             "{address} is the account of a person, not a mailing list"

@@ -166,7 +166,7 @@ mod tests {
             quota_bytes: None,
             created_ms: None,
             is_erased: false,
-            is_list: false,
+            kind: cluster_directory::AccountKind::Person,
         };
         let mut account = tombstone.to_account();
         assert!(!old_password_survives_secure(&account, 1));

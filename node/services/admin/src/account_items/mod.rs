@@ -79,7 +79,7 @@ const ROUTING_KINDS: &[&str] = &[
 
 /// A mailing list, and an account whose creation has not finished, have only the [`ROUTING_KINDS`].
 fn kinds_of(person: &Person) -> Vec<(&'static str, &'static dyn ItemKind)> {
-    let has_all = !person.account.is_list && person.account.state != AccountState::Creating;
+    let has_all = !person.account.kind.is_list() && person.account.state != AccountState::Creating;
     let kinds = KINDS.iter().copied();
     kinds
         .filter(|(name, _)| has_all || ROUTING_KINDS.contains(name))

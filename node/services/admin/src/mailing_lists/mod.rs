@@ -37,7 +37,7 @@ async fn try_find(node: &CallContext, text: &str) -> Result<Option<List>, ApiErr
         return Ok(None);
     };
     match node.directory.account(id, Read::Local).await? {
-        Some(account) if !account.is_list => Err(ApiError::refused(format_args!(
+        Some(account) if !account.kind.is_list() => Err(ApiError::refused(format_args!(
             "{address} is the account of a person, not a mailing list"
         ))),
         Some(account) if account.state == AccountState::Disabled => Err(ApiError::refused(format_args!(

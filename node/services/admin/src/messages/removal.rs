@@ -184,7 +184,7 @@ impl MailAccess {
 
     /// `None` for a person.
     async fn mailing_list(&self, record: &AccountRecord) -> Result<Option<List>, ApiError> {
-        let Some(address) = record.primary().filter(|_| record.is_list) else {
+        let Some(address) = record.primary().filter(|_| record.kind.is_list()) else {
             return Ok(None);
         };
         let list = Box::pin(self.lists.find(address, Read::Local)).await?;

@@ -106,7 +106,7 @@ async fn of_accounts(directory: &Directory, after: Option<AccountId>) -> Result<
             .person
             .as_ref()
             .is_none_or(|person| person.posix.is_none() && !person.is_posix_removed);
-        is_due && !row.is_list && row.state != AccountState::Creating
+        is_due && row.kind.is_person() && row.state != AccountState::Creating
     };
     let command = |row: &AccountSummary| {
         let change = PosixChange {

@@ -34,7 +34,7 @@ fn account(number: u64) -> AccountSummary {
         }),
         lacks_password: false,
         has_second_factor: false,
-        is_list: false,
+        kind: cluster_directory::AccountKind::Person,
         source: Some(Box::new(SourceLink::new(entry))),
     }
 }

@@ -235,7 +235,7 @@ impl Lists {
         record: Account,
         freshness: Freshness,
     ) -> Result<Option<List>, ListError> {
-        let is_complete_list = record.is_list && record.state != AccountState::Creating;
+        let is_complete_list = record.kind.is_list() && record.state != AccountState::Creating;
         let Some(address) = record.primary().filter(|_| is_complete_list).cloned() else {
             return Ok(None);
         };
